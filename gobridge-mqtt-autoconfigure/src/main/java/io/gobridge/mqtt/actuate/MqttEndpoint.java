@@ -9,7 +9,7 @@ import java.util.function.Function;
 
 import io.gobridge.mqtt.retire.Retirements;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
-import io.gobridge.mqtt.session.SessionClock;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.SessionState;
 import org.jspecify.annotations.Nullable;
 

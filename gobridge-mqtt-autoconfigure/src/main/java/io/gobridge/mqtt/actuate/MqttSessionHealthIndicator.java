@@ -3,10 +3,10 @@ package io.gobridge.mqtt.actuate;
 import java.util.List;
 import java.util.Map;
 
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.MigrationRequired;
-import io.gobridge.mqtt.session.SessionClock;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSnapshot;
 

@@ -5,7 +5,7 @@ import java.util.Map;
 
 import io.gobridge.mqtt.router.HandlerWatch;
 import io.gobridge.mqtt.router.RouteActivity;
-import io.gobridge.mqtt.session.SessionClock;
+import io.gobridge.mqtt.runtime.SessionClock;
 
 /**
  * The current work of a session's routes, looked up once for all gauges of a scrape.

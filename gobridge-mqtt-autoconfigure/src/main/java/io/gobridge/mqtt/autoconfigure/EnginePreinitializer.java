@@ -9,7 +9,7 @@ import io.gobridge.mqtt.route.HandlerMethodSettings;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteAnnotationBeanPostProcessor;
 import io.gobridge.mqtt.route.TopicVariable;
-import io.gobridge.mqtt.session.SessionClock;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.transport.PahoBrokerConnector;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 

@@ -9,6 +9,27 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
+import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.deadletter.Redrive;
+import io.gobridge.mqtt.deadletter.StoredDeadLetters;
+import io.gobridge.mqtt.outbox.OutboxDecorator;
+import io.gobridge.mqtt.publish.PublishObservations;
+import io.gobridge.mqtt.retire.Retirements;
+import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
+import io.gobridge.mqtt.route.HandlerMethodSettings;
+import io.gobridge.mqtt.route.MqttFailureHandler;
+import io.gobridge.mqtt.route.MqttRouteAnnotationBeanPostProcessor;
+import io.gobridge.mqtt.route.MqttRouteRegistry;
+import io.gobridge.mqtt.route.MqttRouteSnapshot;
+import io.gobridge.mqtt.route.PayloadReader;
+import io.gobridge.mqtt.route.RouteConfiguration;
+import io.gobridge.mqtt.router.ReceiveObservations;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.session.BrokerConnector;
+import io.gobridge.mqtt.topic.TopicFilter;
+import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
+import io.gobridge.mqtt.transport.PahoHints;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -28,27 +49,6 @@ import org.springframework.core.env.Environment;
 import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.messaging.handler.invocation.HandlerMethodArgumentResolver;
 import org.springframework.validation.Validator;
-
-import io.gobridge.mqtt.deadletter.MqttDeadLetters;
-import io.gobridge.mqtt.deadletter.Redrive;
-import io.gobridge.mqtt.deadletter.StoredDeadLetters;
-import io.gobridge.mqtt.outbox.OutboxDecorator;
-import io.gobridge.mqtt.publish.PublishObservations;
-import io.gobridge.mqtt.retire.Retirements;
-import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
-import io.gobridge.mqtt.route.HandlerMethodSettings;
-import io.gobridge.mqtt.route.MqttFailureHandler;
-import io.gobridge.mqtt.route.MqttRouteAnnotationBeanPostProcessor;
-import io.gobridge.mqtt.route.MqttRouteRegistry;
-import io.gobridge.mqtt.route.MqttRouteSnapshot;
-import io.gobridge.mqtt.route.PayloadReader;
-import io.gobridge.mqtt.route.RouteConfiguration;
-import io.gobridge.mqtt.router.ReceiveObservations;
-import io.gobridge.mqtt.session.BrokerConnector;
-import io.gobridge.mqtt.session.SessionClock;
-import io.gobridge.mqtt.topic.TopicFilter;
-import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
-import io.gobridge.mqtt.transport.PahoHints;
 
 /**
  * Auto-configuration of sessions, routes and templates.

@@ -27,7 +27,7 @@ import io.gobridge.mqtt.ledger.LedgerHistory;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
 import io.gobridge.mqtt.outbox.JdbcOutbox;
 import io.gobridge.mqtt.outbox.Outbox;
-import io.gobridge.mqtt.session.SessionClock;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;

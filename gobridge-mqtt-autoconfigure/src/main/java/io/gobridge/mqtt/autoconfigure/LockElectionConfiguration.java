@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.gobridge.mqtt.integration.LockElection;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.Election;
-import io.gobridge.mqtt.session.SessionClock;
 import io.gobridge.mqtt.session.SessionSettings;
 
 import org.springframework.beans.BeanWrapper;

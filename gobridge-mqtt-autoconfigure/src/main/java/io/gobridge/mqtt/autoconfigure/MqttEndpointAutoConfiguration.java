@@ -3,7 +3,7 @@ package io.gobridge.mqtt.autoconfigure;
 import io.gobridge.mqtt.actuate.MqttEndpoint;
 import io.gobridge.mqtt.actuate.ReconcileJournal;
 import io.gobridge.mqtt.retire.Retirements;
-import io.gobridge.mqtt.session.SessionClock;
+import io.gobridge.mqtt.runtime.SessionClock;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;

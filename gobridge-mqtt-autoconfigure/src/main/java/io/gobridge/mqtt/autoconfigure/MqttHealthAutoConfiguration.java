@@ -6,7 +6,7 @@ import java.util.Map;
 
 import io.gobridge.mqtt.actuate.MqttSessionHealthIndicator;
 import io.gobridge.mqtt.actuate.MqttSessionParts;
-import io.gobridge.mqtt.session.SessionClock;
+import io.gobridge.mqtt.runtime.SessionClock;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;

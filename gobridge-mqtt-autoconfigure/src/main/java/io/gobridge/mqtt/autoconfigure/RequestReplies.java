@@ -18,7 +18,7 @@ import io.gobridge.mqtt.reconcile.SubscriptionState;
 import io.gobridge.mqtt.reconcile.SubscriptionStatus;
 import io.gobridge.mqtt.router.ReplyIntake;
 import io.gobridge.mqtt.router.RoutePlanner;
-import io.gobridge.mqtt.session.SessionLoop;
+import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.topic.RetainHandling;
 import io.gobridge.mqtt.topic.TopicFilter;
 import io.gobridge.mqtt.topic.TopicNames;

@@ -8,11 +8,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import javax.net.ssl.SSLSocketFactory;
-import org.jspecify.annotations.Nullable;
-
-import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.ssl.NoSuchSslBundleException;
-import org.springframework.boot.ssl.SslBundles;
 
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.publish.PublishSettings;
@@ -23,10 +18,10 @@ import io.gobridge.mqtt.retire.Retirement;
 import io.gobridge.mqtt.retire.Retirements;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.RouterSettings;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.MqttCredentialsProvider;
 import io.gobridge.mqtt.session.ReconnectSettings;
-import io.gobridge.mqtt.session.SessionClock;
 import io.gobridge.mqtt.session.SessionProtocol;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.event.MqttSessionEvent;
@@ -34,6 +29,11 @@ import io.gobridge.mqtt.topic.InvalidTopicFilterException;
 import io.gobridge.mqtt.topic.TopicFilter;
 import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
 import io.gobridge.mqtt.transport.PahoBrokerConnector;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.ssl.NoSuchSslBundleException;
+import org.springframework.boot.ssl.SslBundles;
 
 /**
  * Creates what ends a session: from its properties, or from a session in use.

@@ -18,7 +18,7 @@ import io.gobridge.mqtt.publish.PublishOptions;
 import io.gobridge.mqtt.router.DeadLetterListener;
 import io.gobridge.mqtt.router.RouterStatistics.DeadLetterOutcome;
 import io.gobridge.mqtt.router.UnsentDelivery;
-import io.gobridge.mqtt.session.SessionClock;
+import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 
 /**

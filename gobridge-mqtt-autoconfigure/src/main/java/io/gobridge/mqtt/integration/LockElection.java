@@ -8,8 +8,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.Election;
-import io.gobridge.mqtt.session.SessionClock;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.context.ApplicationEventPublisher;

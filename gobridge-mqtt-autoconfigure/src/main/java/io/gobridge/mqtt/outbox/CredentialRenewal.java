@@ -5,7 +5,7 @@ import java.util.HashSet;
 import java.util.Set;
 
 import io.gobridge.mqtt.RunsOn;
-import io.gobridge.mqtt.session.SessionClock;
+import io.gobridge.mqtt.runtime.SessionClock;
 
 /**
  * Decides whether a message refused as not authorized is tried again with fresh

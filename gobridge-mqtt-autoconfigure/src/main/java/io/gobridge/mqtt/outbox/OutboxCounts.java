@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.LongAdder;
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.publish.PublishResult;
-import io.gobridge.mqtt.session.LogLimit;
+import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -10,10 +10,10 @@ import java.util.concurrent.CompletionException;
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.outbox.OutboxStatistics.Outcome;
 import io.gobridge.mqtt.publish.MqttPublishException;
+import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.ReasonCodes;
-import io.gobridge.mqtt.session.SessionLoop;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -15,9 +15,9 @@ import java.util.function.Predicate;
 import io.gobridge.mqtt.publish.DurableResult;
 import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.OutboundPublish;
-import io.gobridge.mqtt.session.SessionClock;
-import io.gobridge.mqtt.session.SessionLoop;
 import org.jspecify.annotations.Nullable;
 
 /**

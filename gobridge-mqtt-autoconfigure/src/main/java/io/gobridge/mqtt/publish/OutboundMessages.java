@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.ConnectionListener;
 import io.gobridge.mqtt.session.Degradations;
@@ -22,8 +24,6 @@ import io.gobridge.mqtt.session.OutboundFlow;
 import io.gobridge.mqtt.session.OutboundPublish;
 import io.gobridge.mqtt.session.PacketIdentifiers;
 import io.gobridge.mqtt.session.Reconciler;
-import io.gobridge.mqtt.session.SessionClock;
-import io.gobridge.mqtt.session.SessionLoop;
 import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -2,8 +2,8 @@ package io.gobridge.mqtt.publish;
 
 import java.time.Duration;
 
-import io.gobridge.mqtt.session.SessionClock;
-import io.gobridge.mqtt.session.SessionLoop;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.SessionLoop;
 
 /**
  * Spaces PUBLISH packets evenly: at the configured rate, or at a lower one after the

@@ -3,10 +3,10 @@ package io.gobridge.mqtt.publish;
 import java.util.List;
 
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.BrokerConnection;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.OutboundPublish;
-import io.gobridge.mqtt.session.SessionClock;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,8 +3,8 @@ package io.gobridge.mqtt.publish;
 import java.time.Duration;
 import java.util.stream.LongStream;
 
-import io.gobridge.mqtt.session.SessionClock;
-import io.gobridge.mqtt.session.SessionLoop;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.SessionLoop;
 import org.jspecify.annotations.Nullable;
 
 /**

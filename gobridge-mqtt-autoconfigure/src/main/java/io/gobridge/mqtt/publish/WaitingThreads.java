@@ -2,8 +2,8 @@ package io.gobridge.mqtt.publish;
 
 import java.util.function.BooleanSupplier;
 
-import io.gobridge.mqtt.session.SessionLoop;
-import io.gobridge.mqtt.session.WireThreads;
+import io.gobridge.mqtt.runtime.SessionLoop;
+import io.gobridge.mqtt.runtime.WireThreads;
 import reactor.core.scheduler.Schedulers;
 
 import org.springframework.util.ClassUtils;

@@ -10,8 +10,8 @@ import java.util.Set;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.router.InboundActivity;
+import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.ConnectionEpoch;
-import io.gobridge.mqtt.session.SessionLoop;
 
 /**
  * Determines, under live traffic, whether Artemis has sent everything it had queued when

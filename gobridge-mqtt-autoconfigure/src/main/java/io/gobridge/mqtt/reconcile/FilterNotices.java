@@ -4,7 +4,7 @@ import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.plan.WantedSubscription;
 import io.gobridge.mqtt.reconcile.Answer.Grant;
 import io.gobridge.mqtt.reconcile.Answer.Refusal;
-import io.gobridge.mqtt.session.LogText;
+import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.topic.RetainHandling;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -8,10 +8,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.plan.SubscriptionPlan;
+import io.gobridge.mqtt.runtime.SessionTimer;
 import io.gobridge.mqtt.session.ConnectionClosedException;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.Reconciler;
-import io.gobridge.mqtt.session.SessionTimer;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,8 +3,8 @@ package io.gobridge.mqtt.reconcile;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.plan.Coverage;
-import io.gobridge.mqtt.session.SessionClock;
-import io.gobridge.mqtt.session.SessionLoop;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.SessionLoop;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -13,11 +13,11 @@ import java.util.function.Supplier;
 
 import io.gobridge.mqtt.ledger.LedgerHistory;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.ProtocolVersion;
-import io.gobridge.mqtt.session.SessionClock;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.event.MqttSessionEvent;
 import io.gobridge.mqtt.session.event.MqttSessionRetiredEvent;

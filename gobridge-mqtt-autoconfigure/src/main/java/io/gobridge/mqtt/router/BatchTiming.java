@@ -6,7 +6,7 @@ import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.RunsOn;
-import io.gobridge.mqtt.session.SessionLoop;
+import io.gobridge.mqtt.runtime.SessionLoop;
 
 /**
  * Says when no batch of a session can grow: the broker sends no more until it gets

@@ -3,7 +3,7 @@ package io.gobridge.mqtt.router;
 import java.time.Duration;
 
 import io.gobridge.mqtt.RunsOn;
-import io.gobridge.mqtt.session.SessionClock;
+import io.gobridge.mqtt.runtime.SessionClock;
 
 /**
  * How many messages the broker sends before it gets an acknowledgement: our Receive

@@ -4,7 +4,7 @@ import java.util.function.Consumer;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
-import io.gobridge.mqtt.session.SessionClock;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,8 +1,8 @@
 package io.gobridge.mqtt.router;
 
 import io.gobridge.mqtt.route.MqttFailureDecision;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.RecoveryRequests;
-import io.gobridge.mqtt.session.SessionClock;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -6,7 +6,7 @@ import java.util.concurrent.Executor;
 import io.gobridge.mqtt.deadletter.WriteFailure;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttFailureDecision;
-import io.gobridge.mqtt.session.LogLimit;
+import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;

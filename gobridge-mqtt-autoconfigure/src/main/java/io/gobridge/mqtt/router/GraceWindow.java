@@ -2,8 +2,8 @@ package io.gobridge.mqtt.router;
 
 import java.time.Duration;
 
-import io.gobridge.mqtt.session.SessionClock;
-import io.gobridge.mqtt.session.SessionLoop;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.SessionLoop;
 
 /**
  * The time in which routes may still appear. At most one timer is set, however often the

@@ -4,11 +4,10 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
-import org.jspecify.annotations.Nullable;
-
 import io.gobridge.mqtt.route.MqttFailureDecision;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.ConnectionEpoch;
-import io.gobridge.mqtt.session.SessionClock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How the handlers of a session are called, and what follows when one fails.

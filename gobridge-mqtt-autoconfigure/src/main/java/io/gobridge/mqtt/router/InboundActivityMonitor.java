@@ -6,7 +6,7 @@ import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.router.InboundActivity.Load;
-import io.gobridge.mqtt.session.SessionClock;
+import io.gobridge.mqtt.runtime.SessionClock;
 
 /**
  * Derives the {@link InboundActivity} of one connection from samples, so that a message

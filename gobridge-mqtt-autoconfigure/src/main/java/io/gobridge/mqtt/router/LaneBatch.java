@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 
 import io.gobridge.mqtt.RunsOn;
-import io.gobridge.mqtt.session.SessionLoop;
+import io.gobridge.mqtt.runtime.SessionLoop;
 
 /**
  * What one lane of a batch route has taken and not handled yet. No handler has begun with

@@ -5,7 +5,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
-import io.gobridge.mqtt.session.SessionLoop;
+import io.gobridge.mqtt.runtime.SessionLoop;
 
 /**
  * What is left to the broker on a connection that is still up. It comes again only on the

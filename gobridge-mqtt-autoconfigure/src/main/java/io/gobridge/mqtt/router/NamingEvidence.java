@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.plan.WantedSubscription;
-import io.gobridge.mqtt.session.SessionClock;
+import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 
 /**

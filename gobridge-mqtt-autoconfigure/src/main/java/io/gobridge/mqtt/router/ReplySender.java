@@ -20,9 +20,9 @@ import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.publish.PreparedPublish;
 import io.gobridge.mqtt.route.Reply;
 import io.gobridge.mqtt.route.StreamedReplies;
-import io.gobridge.mqtt.session.Backoff;
+import io.gobridge.mqtt.runtime.Backoff;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.OutboundPublish;
-import io.gobridge.mqtt.session.SessionClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 

@@ -7,8 +7,8 @@ import java.util.zip.CRC32C;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.ProtocolVersion;
-import io.gobridge.mqtt.session.SessionClock;
 import org.jspecify.annotations.Nullable;
 
 /**

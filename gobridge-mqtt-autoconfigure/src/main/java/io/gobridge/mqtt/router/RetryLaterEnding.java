@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.message.SettlementResult;
-import io.gobridge.mqtt.session.SessionClock;
+import io.gobridge.mqtt.runtime.SessionClock;
 import org.slf4j.event.Level;
 
 /**

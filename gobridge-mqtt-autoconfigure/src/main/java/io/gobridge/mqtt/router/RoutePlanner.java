@@ -18,8 +18,8 @@ import io.gobridge.mqtt.plan.Demand;
 import io.gobridge.mqtt.plan.SubscriptionPlan;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.route.RouteRegistryListener;
+import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.ConnectionClosedException;
-import io.gobridge.mqtt.session.SessionLoop;
 import org.jspecify.annotations.Nullable;
 
 /**

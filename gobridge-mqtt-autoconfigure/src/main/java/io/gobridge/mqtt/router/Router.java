@@ -12,12 +12,12 @@ import io.gobridge.mqtt.plan.Coverage;
 import io.gobridge.mqtt.plan.SubscriptionPlan;
 import io.gobridge.mqtt.plan.WantedSubscription;
 import io.gobridge.mqtt.route.RouteRegistration;
+import io.gobridge.mqtt.runtime.LogLimit;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.InboundFlow;
-import io.gobridge.mqtt.session.LogLimit;
-import io.gobridge.mqtt.session.SessionClock;
-import io.gobridge.mqtt.session.SessionLoop;
 import org.jspecify.annotations.Nullable;
 
 /**

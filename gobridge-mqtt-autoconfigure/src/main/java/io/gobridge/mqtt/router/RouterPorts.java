@@ -4,9 +4,9 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.RecoveryRequests;
-import io.gobridge.mqtt.session.SessionClock;
 import org.jspecify.annotations.Nullable;
 
 /**

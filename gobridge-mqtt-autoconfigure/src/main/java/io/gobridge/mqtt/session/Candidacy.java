@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.runtime.SessionLoop;
+import io.gobridge.mqtt.runtime.Tenure;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -2,6 +2,8 @@ package io.gobridge.mqtt.session;
 
 import java.time.Instant;
 
+import io.gobridge.mqtt.runtime.Tenure;
+
 /**
  * One connection from CONNACK to its end. Packet identifiers, settlement order and grants
  * are valid only within their epoch; when it is retired, they all expire at once. Safe

@@ -5,6 +5,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.SessionLoop;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.session;
 
 import java.util.concurrent.CompletableFuture;
 
+import io.gobridge.mqtt.runtime.Tenure;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,6 +3,8 @@ package io.gobridge.mqtt.session;
 import java.time.Duration;
 
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.SessionLoop;
 
 /**
  * One stop of a session, as steps on the session thread, none of which waits. First, no

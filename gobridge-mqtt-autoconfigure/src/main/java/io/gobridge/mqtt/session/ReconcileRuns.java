@@ -7,6 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.runtime.Backoff;
+import io.gobridge.mqtt.runtime.SessionLoop;
+import io.gobridge.mqtt.runtime.SessionTimer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

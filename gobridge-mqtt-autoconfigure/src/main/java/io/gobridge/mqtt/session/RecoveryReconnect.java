@@ -3,6 +3,8 @@ package io.gobridge.mqtt.session;
 import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.SessionLoop;
 import org.jspecify.annotations.Nullable;
 
 /**

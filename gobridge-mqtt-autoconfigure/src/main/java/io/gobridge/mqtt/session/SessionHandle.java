@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.Tenure;
 import io.gobridge.mqtt.session.event.MqttSessionDegradedEvent;
 import io.gobridge.mqtt.session.event.MqttSessionEvent;
 import org.jspecify.annotations.Nullable;

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.session.event.MqttMigrationDecidedEvent;
 import io.gobridge.mqtt.session.event.MqttMigrationRequiredEvent;
 import io.gobridge.mqtt.session.event.MqttReconciledEvent;

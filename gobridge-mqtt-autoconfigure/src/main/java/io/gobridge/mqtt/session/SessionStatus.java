@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -10,10 +10,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import io.gobridge.mqtt.session.SessionClock;
-import org.jspecify.annotations.Nullable;
-
 import javax.net.SocketFactory;
+
+import io.gobridge.mqtt.runtime.SessionClock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Connects to the first address of a host name that answers: a name may have an IPv6

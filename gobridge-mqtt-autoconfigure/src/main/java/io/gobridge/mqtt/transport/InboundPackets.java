@@ -3,8 +3,8 @@ package io.gobridge.mqtt.transport;
 import java.io.IOException;
 
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.ConnectionListener;
-import io.gobridge.mqtt.session.SessionClock;
 
 /**
  * Passes the packets of one connection to the decoder of their type, which passes them to

@@ -2,7 +2,7 @@ package io.gobridge.mqtt.transport;
 
 import java.util.concurrent.TimeUnit;
 
-import io.gobridge.mqtt.session.SessionClock;
+import io.gobridge.mqtt.runtime.SessionClock;
 
 /**
  * Keeps one connection alive and notices when it is not (MQTT 5, section 3.1.2.10).

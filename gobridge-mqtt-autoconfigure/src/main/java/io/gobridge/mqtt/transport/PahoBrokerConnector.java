@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Supplier;
 
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.BrokerConnection;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.ConnectionListener;
 import io.gobridge.mqtt.session.PacketIdentifiers;
-import io.gobridge.mqtt.session.SessionClock;
 
 /**
  * Dials the broker of one session with Eclipse Paho, a fresh client for every attempt.

@@ -6,7 +6,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-import io.gobridge.mqtt.session.SelfReplacingWorker;
+import io.gobridge.mqtt.runtime.SelfReplacingWorker;
 import org.slf4j.LoggerFactory;
 
 /**

@@ -5,7 +5,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 
 import io.gobridge.mqtt.RunsOn;
-import io.gobridge.mqtt.session.WireThreads;
+import io.gobridge.mqtt.runtime.WireThreads;
 
 /**
  * The one thread that writes to the socket of a connection.

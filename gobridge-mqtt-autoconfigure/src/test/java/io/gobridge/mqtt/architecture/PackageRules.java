@@ -61,7 +61,8 @@ final class PackageRules {
 	private static ArchRule edge(String base, String from, List<String> to) {
 		DescribedPredicate<JavaClass> own = resideInAPackage(base + "..");
 		DescribedPredicate<JavaClass> root = resideInAPackage(base);
-		DescribedPredicate<JavaClass> allowed = resideInAPackage(base + "." + from + "..").or(root);
+		DescribedPredicate<JavaClass> allowed = resideInAPackage(base + "." + from + "..").or(root)
+			.or(resideInAPackage(base + ".runtime"));
 		for (String target : to) {
 			allowed = allowed.or(resideInAPackage(base + "." + target + ".."));
 		}

@@ -4,8 +4,8 @@ import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.actuate.MqttSessionHealthIndicator;
 import io.gobridge.mqtt.broker.ScriptedBroker;
-import io.gobridge.mqtt.session.SessionClock;
-import io.gobridge.mqtt.session.SessionLoop;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.SessionLoop;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.health.contributor.Status;

@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.Election;
-import io.gobridge.mqtt.session.SessionClock;
 import org.junit.jupiter.api.Test;
 import org.mockito.ArgumentMatchers;
 import org.mockito.Mockito;

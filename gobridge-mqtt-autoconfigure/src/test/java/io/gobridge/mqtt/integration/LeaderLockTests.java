@@ -7,9 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
+import io.gobridge.mqtt.runtime.Tenure;
 import io.gobridge.mqtt.session.Election;
 import io.gobridge.mqtt.session.SteppedClock;
-import io.gobridge.mqtt.session.Tenure;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-import io.gobridge.mqtt.session.SessionLoop;
+import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.SteppedLoop;
 import org.jspecify.annotations.Nullable;
 

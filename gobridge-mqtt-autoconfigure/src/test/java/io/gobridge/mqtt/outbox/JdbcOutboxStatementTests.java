@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-import io.gobridge.mqtt.session.SessionClock;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.EnabledIfMariaDb;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.MariaDb;

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
-import io.gobridge.mqtt.session.WireThreads;
+import io.gobridge.mqtt.runtime.WireThreads;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

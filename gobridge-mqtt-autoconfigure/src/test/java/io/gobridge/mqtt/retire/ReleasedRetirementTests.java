@@ -5,7 +5,7 @@ import java.util.List;
 
 import io.gobridge.mqtt.ledger.LedgerHistory;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
-import io.gobridge.mqtt.session.SessionClock;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.store.ReleasedData;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -3,6 +3,8 @@ package io.gobridge.mqtt.session;
 import java.time.Duration;
 import java.time.Instant;
 
+import io.gobridge.mqtt.runtime.SessionClock;
+
 /**
  * A clock that stands still until a test moves it.
  */

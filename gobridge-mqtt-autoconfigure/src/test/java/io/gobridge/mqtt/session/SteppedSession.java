@@ -2,6 +2,8 @@ package io.gobridge.mqtt.session;
 
 import java.util.function.DoubleSupplier;
 
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.SessionLoop;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -7,7 +7,7 @@ import java.net.Socket;
 
 import javax.net.SocketFactory;
 
-import io.gobridge.mqtt.session.SessionClock;
+import io.gobridge.mqtt.runtime.SessionClock;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.session;
+package io.gobridge.mqtt.runtime;
 
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +20,7 @@ public final class LogText {
 	 * @param parts sentences with or without a capital and a full stop, addresses, and
 	 * {@code null} for what is not known
 	 */
-	static String sentences(@Nullable Object... parts) {
+	public static String sentences(@Nullable Object... parts) {
 		StringBuilder text = new StringBuilder();
 		for (Object part : parts) {
 			if (part != null) {

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.session;
+package io.gobridge.mqtt.runtime;
 
 import java.time.Duration;
 
@@ -11,7 +11,7 @@ public final class Backoff {
 
 	private final Duration last;
 
-	private Duration next;
+	private int steps;
 
 	/**
 	 * Creates a back-off.
@@ -21,7 +21,13 @@ public final class Backoff {
 	public Backoff(Duration first, Duration last) {
 		this.first = first;
 		this.last = last;
-		this.next = first;
+	}
+
+	/** Returns {@code first} multiplied {@code steps} times, but at most {@code last}. */
+	public static Duration delay(Duration first, double multiplier, int steps, Duration last) {
+		// In floating point, so that many steps end at infinity instead of overflowing.
+		double nanos = first.toNanos() * Math.pow(multiplier, steps);
+		return (nanos < last.toNanos()) ? Duration.ofNanos((long) nanos) : last;
 	}
 
 	/**
@@ -29,9 +35,10 @@ public final class Backoff {
 	 * @return the delay
 	 */
 	public Duration next() {
-		Duration delay = this.next;
-		Duration doubled = delay.multipliedBy(2);
-		this.next = (doubled.compareTo(this.last) < 0) ? doubled : this.last;
+		Duration delay = delay(this.first, 2, this.steps, this.last);
+		if (!delay.equals(this.last)) {
+			this.steps++;
+		}
 		return delay;
 	}
 
@@ -39,7 +46,7 @@ public final class Backoff {
 	 * Starts again from the initial delay.
 	 */
 	public void reset() {
-		this.next = this.first;
+		this.steps = 0;
 	}
 
 }

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.session;
+package io.gobridge.mqtt.runtime;
 
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.locks.LockSupport;

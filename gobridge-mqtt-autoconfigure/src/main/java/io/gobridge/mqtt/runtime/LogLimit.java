@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.session;
+package io.gobridge.mqtt.runtime;
 
 import java.time.Duration;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.session;
+package io.gobridge.mqtt.runtime;
 
 import java.time.Duration;
 
@@ -14,7 +14,7 @@ import java.time.Duration;
 public final class Tenure {
 
 	/** The tenure of a session that nobody else uses. */
-	static final Tenure UNBOUNDED = new Tenure(SessionClock.SYSTEM, false, 0);
+	public static final Tenure UNBOUNDED = new Tenure(SessionClock.SYSTEM, false, 0);
 
 	private final SessionClock clock;
 

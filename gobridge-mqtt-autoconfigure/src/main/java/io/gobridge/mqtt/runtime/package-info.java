@@ -1,0 +1,7 @@
+/**
+ * Internal. Threads, time, back-off and log limits, usable by every package.
+ */
+@NullMarked
+package io.gobridge.mqtt.runtime;
+
+import org.jspecify.annotations.NullMarked;
