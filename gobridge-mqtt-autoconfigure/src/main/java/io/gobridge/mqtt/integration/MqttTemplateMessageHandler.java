@@ -247,7 +247,13 @@ public class MqttTemplateMessageHandler extends AbstractMessageHandler {
 		MqttOperations operations = Objects.requireNonNull(this.operations, "not initialized");
 		CompletableFuture<PublishResult> result = operations.publish(topic, message.getPayload(), options);
 		if (this.async) {
-			result.whenComplete((value, failure) -> completed(message, topic, value, failure));
+			CompletableFuture<PublishResult> reported = result
+				.whenComplete((value, failure) -> completed(message, topic, value, failure));
+			if (this.failureChannel != null || this.failureChannelName != null) {
+				// The flow deals with it, so a route does not fail for a message that was
+				// not stored.
+				reported.exceptionally((failure) -> null);
+			}
 			return;
 		}
 		succeeded(message, await(message, topic, result));

@@ -16,17 +16,4 @@ import java.util.concurrent.CompletableFuture;
  */
 public record DurablePublish(CompletableFuture<Void> stored, CompletableFuture<PublishResult> published) {
 
-	/**
-	 * Completes when the message is stored. A handler that takes this future is
-	 * responsible for its failure.
-	 * @return the future
-	 */
-	@Override
-	public CompletableFuture<Void> stored() {
-		if (this.published instanceof DurablePublishFuture future) {
-			future.setUsed(true);
-		}
-		return this.stored;
-	}
-
 }

@@ -1,61 +1,18 @@
 package io.gobridge.mqtt.publish;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
+
+import io.gobridge.mqtt.runtime.Futures;
 
 /**
  * The future of a durable publish, which knows whether its message is stored. Internal.
  */
-public final class DurablePublishFuture extends CompletableFuture<PublishResult> {
+public final class DurablePublishFuture extends TrackedFuture<PublishResult> {
 
-	private final CompletableFuture<Void> stored;
-
-	/** Whether the caller has waited for the result or added a dependent stage. */
-	private volatile boolean used;
-
-	DurablePublishFuture(CompletableFuture<Void> stored) {
-		this.stored = stored;
-	}
-
-	CompletableFuture<Void> stored() {
-		return this.stored;
-	}
-
-	boolean isUsed() {
-		return this.used;
-	}
-
-	void setUsed(boolean used) {
-		this.used = used;
-	}
-
-	@Override
-	public <U> CompletableFuture<U> newIncompleteFuture() {
-		this.used = true;
-		return super.newIncompleteFuture();
-	}
-
-	@Override
-	public PublishResult join() {
-		this.used = true;
-		return super.join();
-	}
-
-	@Override
-	public PublishResult get() throws InterruptedException, ExecutionException {
-		this.used = true;
-		return super.get();
-	}
-
-	@Override
-	public PublishResult get(long timeout, TimeUnit unit)
-			throws InterruptedException, ExecutionException, TimeoutException {
-		this.used = true;
-		return super.get(timeout, unit);
+	DurablePublishFuture(StoreOutcome outcome) {
+		super(outcome);
 	}
 
 	/**
@@ -65,21 +22,27 @@ public final class DurablePublishFuture extends CompletableFuture<PublishResult>
 	 * @return {@code true} for a timeout after the message was stored
 	 */
 	public boolean isTimeoutAfterStoring(Throwable failure) {
-		Throwable cause = (failure instanceof CompletionException) ? failure.getCause() : failure;
+		Throwable cause = Futures.unwrap(failure);
 		boolean timeout = cause instanceof TimeoutException
 				|| (cause instanceof MqttPublishException ex && ex.getKind() == MqttPublishException.Kind.TIMEOUT);
-		return timeout && this.stored.isDone() && !this.stored.isCompletedExceptionally();
+		return timeout && this.outcome.stored.isDone() && !this.outcome.stored.isCompletedExceptionally();
 	}
 
 	/**
 	 * Keeps this type, because the action runs after a timeout too. Other dependent
-	 * stages are plain futures: their failure can mean that work was skipped.
+	 * stages do not: their failure can mean that work was skipped.
 	 */
 	@Override
 	public CompletableFuture<PublishResult> whenComplete(BiConsumer<? super PublishResult, ? super Throwable> action) {
-		DurablePublishFuture dependent = new DurablePublishFuture(this.stored);
-		super.whenComplete(action).handle((result, failure) -> (failure != null)
-				? dependent.completeExceptionally(failure) : dependent.complete(result));
+		DurablePublishFuture dependent = new DurablePublishFuture(this.outcome);
+		super.whenComplete(action).whenComplete((result, failure) -> {
+			if (failure != null) {
+				dependent.completeExceptionally(failure);
+			}
+			else {
+				dependent.complete(result);
+			}
+		});
 		return dependent;
 	}
 

@@ -15,9 +15,11 @@ import io.gobridge.mqtt.session.OutboundPublish;
  */
 public final class DurableResult {
 
-	private final CompletableFuture<Void> stored;
+	private final StoreOutcome outcome = new StoreOutcome();
 
-	private final DurablePublishFuture published;
+	private final CompletableFuture<Void> stored = new TrackedFuture<>(this.outcome);
+
+	private final DurablePublishFuture published = new DurablePublishFuture(this.outcome);
 
 	private final Consumer<PublishOutcome> counter;
 
@@ -25,14 +27,16 @@ public final class DurableResult {
 
 	private final AtomicBoolean ended = new AtomicBoolean();
 
-	DurableResult(CompletableFuture<Void> stored, Consumer<PublishOutcome> counter, @Nullable PublishWatch watch) {
-		this.stored = stored;
-		this.published = new DurablePublishFuture(stored);
+	DurableResult(Consumer<PublishOutcome> counter, @Nullable PublishWatch watch) {
 		this.counter = counter;
 		this.watch = watch;
 		if (watch != null) {
 			watch.follow(this.published);
 		}
+	}
+
+	DurablePublish futures() {
+		return new DurablePublish(this.stored, this.published);
 	}
 
 	DurablePublishFuture published() {
@@ -54,7 +58,10 @@ public final class DurableResult {
 	 * The message is stored.
 	 */
 	public void stored() {
-		inContext(() -> this.stored.complete(null));
+		inContext(() -> {
+			this.outcome.stored.complete(null);
+			this.stored.complete(null);
+		});
 	}
 
 	/**
@@ -79,8 +86,10 @@ public final class DurableResult {
 	 * @param failure why
 	 */
 	public void refuse(MqttPublishException failure) {
+		this.outcome.failing(failure);
 		inContext(() -> this.stored.completeExceptionally(failure));
 		fail(failure);
+		this.outcome.stored.completeExceptionally(failure);
 	}
 
 	private void end(PublishOutcome outcome, @Nullable PublishResult result, @Nullable MqttPublishException failure,

@@ -7,8 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the durable publishes that a handler makes on its own thread. If it ignores a
- * result, its message must not be acknowledged before that publish is stored. Internal.
+ * Collects the durable publishes that a handler makes on its own thread. Its message must
+ * not be acknowledged before each is stored, or the handler has seen that it was not.
+ * Internal.
  */
 public final class IgnoredPublishes {
 
@@ -42,27 +43,23 @@ public final class IgnoredPublishes {
 			if (current.publishes == null) {
 				current.publishes = new ArrayList<>();
 			}
-			// Our own observation does not count.
-			publish.setUsed(false);
 			current.publishes.add(publish);
 		}
 	}
 
 	/**
-	 * Completes when the publishes whose results nobody has used are stored or rolled
-	 * back. Otherwise fails with a {@link NotStoredException}.
+	 * Completes when each publish is stored, rolled back, or has failed in a way that the
+	 * handler has seen. Otherwise fails with a {@link NotStoredException}.
 	 */
 	public static CompletableFuture<Void> stored(List<DurablePublishFuture> publishes) {
-		return CompletableFuture.allOf(publishes.stream()
-			.filter((publish) -> !publish.isUsed())
-			.map((publish) -> publish.stored().exceptionally((failure) -> {
-				if (failure instanceof MqttPublishException ex
-						&& ex.getKind() == MqttPublishException.Kind.ROLLED_BACK) {
+		return CompletableFuture
+			.allOf(publishes.stream().map((publish) -> publish.outcome.stored.exceptionally((failure) -> {
+				if (publish.outcome.isFailureSeen() || (failure instanceof MqttPublishException ex
+						&& ex.getKind() == MqttPublishException.Kind.ROLLED_BACK)) {
 					return null;
 				}
 				throw new NotStoredException(failure);
-			}))
-			.toArray(CompletableFuture[]::new));
+			})).toArray(CompletableFuture[]::new));
 	}
 
 	/** Never retried, because the handler itself has succeeded. */

@@ -58,7 +58,7 @@ public final class MqttTemplate implements MqttOperations {
 	public CompletableFuture<PublishResult> publish(String topic, @Nullable Object payload, PublishOptions options) {
 		Objects.requireNonNull(topic, "topic");
 		if (isDurable(options)) {
-			return store(topic, payload, options, new CompletableFuture<>());
+			return publishDurably(topic, payload, options).published();
 		}
 		PublishWatch watch = this.observations.begin(this.messages.session(), topic, options);
 		return watched(watch, () -> this.messages.send(this.assembly.assemble(topic, payload, options),
@@ -85,8 +85,9 @@ public final class MqttTemplate implements MqttOperations {
 	@Override
 	public DurablePublish publishDurably(String topic, @Nullable Object payload, PublishOptions options) {
 		Objects.requireNonNull(topic, "topic");
-		CompletableFuture<Void> stored = new CompletableFuture<>();
-		return new DurablePublish(stored, store(topic, payload, options, stored));
+		DurableResult result = store(topic, payload, options);
+		IgnoredPublishes.add(result.published());
+		return result.futures();
 	}
 
 	OutboundPublish assemble(String topic, Object payload, PublishOptions options) {
@@ -102,10 +103,9 @@ public final class MqttTemplate implements MqttOperations {
 		return (wanted != null) ? wanted : options.qos() > 0 && this.durable.byDefault();
 	}
 
-	private CompletableFuture<PublishResult> store(String topic, @Nullable Object payload, PublishOptions options,
-			CompletableFuture<Void> stored) {
+	DurableResult store(String topic, @Nullable Object payload, PublishOptions options) {
 		PublishWatch watch = this.observations.begin(this.messages.session(), topic, options);
-		DurableResult result = new DurableResult(stored, this.messages::count, watch);
+		DurableResult result = new DurableResult(this.messages::count, watch);
 		try {
 			if (options.qos() == 0) {
 				throw MqttPublishException.of(Kind.INVALID, topic,
@@ -124,8 +124,7 @@ public final class MqttTemplate implements MqttOperations {
 			}
 			throw ex;
 		}
-		IgnoredPublishes.add(result.published());
-		return result.published();
+		return result;
 	}
 
 	@Override

@@ -56,7 +56,7 @@ public final class PreparedPublish {
 	 */
 	public CompletableFuture<?> send() {
 		return this.template.isDurable(this.options)
-				? this.template.publishDurably(this.message.topic(), this.message.payload(), this.options).stored()
+				? this.template.store(this.message.topic(), this.message.payload(), this.options).futures().stored()
 				: this.template.publish(this.message.topic(), this.message.payload(), this.options);
 	}
 

@@ -422,6 +422,16 @@ class ApplicationTransactionTests {
 	}
 
 	@Test
+	void refusalBehindAStageForSuccessKeepsTheBatch() {
+		TransactionalRoutes.batch = (numbers) -> context.getBean(MqttOperations.class)
+			.publishDurably("out/#", "x")
+			.published()
+			.thenAccept((result) -> insert(1));
+		send("plain", 10);
+		assertThat(deadLetters().count()).isEqualTo(10);
+	}
+
+	@Test
 	void ignoredRollbackAndInspectedRefusalAreTheHandlersBusiness() {
 		MqttOperations mqtt = context.getBean(MqttOperations.class);
 		PublishOptions durable = PublishOptions.builder().durable(true).build();

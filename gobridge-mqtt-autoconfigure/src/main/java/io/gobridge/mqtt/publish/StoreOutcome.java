@@ -1,0 +1,40 @@
+package io.gobridge.mqtt.publish;
+
+import java.util.concurrent.CompletableFuture;
+
+import io.gobridge.mqtt.runtime.Futures;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Whether a durable publish was stored and, if not, whether its caller has seen the
+ * failure. Kept apart from the caller's futures, which the caller can complete itself.
+ */
+final class StoreOutcome {
+
+	/** Fails only after the caller's own stages have received the failure. */
+	final CompletableFuture<Void> stored = new CompletableFuture<>();
+
+	private volatile @Nullable MqttPublishException failure;
+
+	private volatile boolean seen;
+
+	/** Records the failure, before the caller's futures get it. */
+	void failing(MqttPublishException failure) {
+		this.failure = failure;
+	}
+
+	/**
+	 * Notes what the caller has received. Other failures, such as its own timeout, do not
+	 * count.
+	 */
+	void received(@Nullable Throwable thrown) {
+		if (thrown != null && Futures.unwrap(thrown) == this.failure) {
+			this.seen = true;
+		}
+	}
+
+	boolean isFailureSeen() {
+		return this.seen;
+	}
+
+}

@@ -1,0 +1,133 @@
+package io.gobridge.mqtt.publish;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * A future of a durable publish, or a stage derived from one, that notices when the
+ * caller receives the failure to store: by waiting, or in a stage that can recover from
+ * it. {@code whenComplete} cannot recover, and so does not count. Neither do stages that
+ * the JDK creates without asking this future, as for {@code allOf}.
+ *
+ * @param <T> the result
+ */
+class TrackedFuture<T> extends CompletableFuture<T> {
+
+	final StoreOutcome outcome;
+
+	TrackedFuture(StoreOutcome outcome) {
+		this.outcome = outcome;
+	}
+
+	@Override
+	public <U> CompletableFuture<U> newIncompleteFuture() {
+		return new TrackedFuture<>(this.outcome);
+	}
+
+	@Override
+	public T join() {
+		try {
+			return super.join();
+		}
+		catch (CompletionException ex) {
+			this.outcome.received(ex.getCause());
+			throw ex;
+		}
+	}
+
+	@Override
+	public T getNow(T valueIfAbsent) {
+		try {
+			return super.getNow(valueIfAbsent);
+		}
+		catch (CompletionException ex) {
+			this.outcome.received(ex.getCause());
+			throw ex;
+		}
+	}
+
+	@Override
+	public T get() throws InterruptedException, ExecutionException {
+		try {
+			return super.get();
+		}
+		catch (ExecutionException ex) {
+			this.outcome.received(ex.getCause());
+			throw ex;
+		}
+	}
+
+	@Override
+	public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
+		try {
+			return super.get(timeout, unit);
+		}
+		catch (ExecutionException ex) {
+			this.outcome.received(ex.getCause());
+			throw ex;
+		}
+	}
+
+	@Override
+	public <U> CompletableFuture<U> handle(BiFunction<? super T, Throwable, ? extends U> fn) {
+		return super.handle(tracked(fn));
+	}
+
+	@Override
+	public <U> CompletableFuture<U> handleAsync(BiFunction<? super T, Throwable, ? extends U> fn) {
+		return super.handleAsync(tracked(fn));
+	}
+
+	@Override
+	public <U> CompletableFuture<U> handleAsync(BiFunction<? super T, Throwable, ? extends U> fn, Executor executor) {
+		return super.handleAsync(tracked(fn), executor);
+	}
+
+	@Override
+	public CompletableFuture<T> exceptionally(Function<Throwable, ? extends T> fn) {
+		return super.exceptionally(tracked(fn));
+	}
+
+	@Override
+	public CompletableFuture<T> exceptionallyAsync(Function<Throwable, ? extends T> fn) {
+		return super.exceptionallyAsync(tracked(fn));
+	}
+
+	@Override
+	public CompletableFuture<T> exceptionallyAsync(Function<Throwable, ? extends T> fn, Executor executor) {
+		return super.exceptionallyAsync(tracked(fn), executor);
+	}
+
+	@Override
+	public CompletableFuture<T> exceptionallyCompose(Function<Throwable, ? extends CompletionStage<T>> fn) {
+		return super.exceptionallyCompose(tracked(fn));
+	}
+
+	@Override
+	public CompletableFuture<T> exceptionallyComposeAsync(Function<Throwable, ? extends CompletionStage<T>> fn) {
+		return super.exceptionallyComposeAsync(tracked(fn));
+	}
+
+	@Override
+	public CompletableFuture<T> exceptionallyComposeAsync(Function<Throwable, ? extends CompletionStage<T>> fn,
+			Executor executor) {
+		return super.exceptionallyComposeAsync(tracked(fn), executor);
+	}
+
+	/** Tracks this future and not the function, which an executor may call much later. */
+	private <F> F tracked(F recovery) {
+		// Reactor subscribes with handle(), also for a subscriber that drops errors.
+		if (!recovery.getClass().getName().startsWith("reactor.")) {
+			super.whenComplete((result, failure) -> this.outcome.received(failure));
+		}
+		return recovery;
+	}
+
+}
