@@ -8,9 +8,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.message.MqttDelivery;
 import org.jspecify.annotations.Nullable;
-
-import io.gobridge.mqtt.message.AckMode;
 
 /**
  * Remembers the QoS 1 requests of one route whose handler has succeeded, until they are
@@ -30,13 +29,12 @@ final class AnsweredRequests {
 		this.sessionStart = sessionStart;
 	}
 
-	void add(RoutedDelivery request, CompletableFuture<Void> sent) {
-		Receipt receipt = request.receipt();
-		if (receipt == null || request.qos() != 1 || request.route().definition().ackMode() == AckMode.MANUAL) {
+	void add(@Nullable Settlement settlement, MqttDelivery request, CompletableFuture<Void> sent) {
+		if (!(settlement instanceof Receipt receipt) || request.qos() != 1) {
 			return;
 		}
 		Entry entry = new Entry(receipt.epoch.number(), sent,
-				() -> receipt.isAcknowledged() ? null : Fingerprint.of(request.delivery()));
+				() -> receipt.isAcknowledged() ? null : Fingerprint.of(request));
 		this.entries.put(receipt.packetId, entry);
 		receipt.result().thenRun(() -> {
 			ByteBuffer fingerprint = entry.fingerprint().get();
@@ -54,18 +52,17 @@ final class AnsweredRequests {
 	 * @param request a delivery whose handler is about to be called
 	 * @return completes when it may be acknowledged; {@code null} if it needs the handler
 	 */
-	@Nullable CompletableFuture<Void> resume(RoutedDelivery request) {
-		Receipt receipt = request.receipt();
-		if (receipt == null || this.entries.isEmpty()) {
+	@Nullable CompletableFuture<Void> resume(@Nullable Settlement settlement, MqttDelivery request) {
+		if (this.entries.isEmpty() || !(settlement instanceof Receipt receipt)) {
 			return null;
 		}
 		Entry entry = this.entries.remove(receipt.packetId);
-		if (entry == null || !request.delivery().duplicate() || entry.epoch() < this.sessionStart.getAsLong()
+		if (entry == null || !request.duplicate() || entry.epoch() < this.sessionStart.getAsLong()
 				|| entry.sent().isCompletedExceptionally()
-				|| !Fingerprint.of(request.delivery()).equals(entry.fingerprint().get())) {
+				|| !Fingerprint.of(request).equals(entry.fingerprint().get())) {
 			return null;
 		}
-		add(request, entry.sent());
+		add(receipt, request, entry.sent());
 		// Waits for the other replies too: the broker would not read an acknowledgement
 		// that follows one it disconnects for.
 		return CompletableFuture.allOf(Stream

@@ -14,7 +14,7 @@ import io.gobridge.mqtt.route.BatchRouteHandler;
  * One call of the handler of a batch route. Observed as one, in the trace of its first
  * message.
  */
-final class BatchAttempt implements HandlerAttempt {
+final class BatchAttempt implements HandlerCall {
 
 	private final List<BatchCalls.Element> elements;
 

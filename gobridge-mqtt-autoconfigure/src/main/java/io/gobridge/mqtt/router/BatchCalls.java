@@ -62,8 +62,7 @@ final class BatchCalls {
 			}
 			else if (failure instanceof IgnoredPublishes.NotStoredException) {
 				// Finding the message would repeat a handler that has succeeded.
-				part.forEach((element) -> this.dispatch.failures()
-					.failed(element.delivery, failure, RoutedDelivery::succeeded));
+				part.forEach((element) -> this.dispatch.failures().failed(element.delivery, failure));
 			}
 			else {
 				together = failed(part, failure, watch, left);
@@ -82,7 +81,7 @@ final class BatchCalls {
 					elements.add(new Element(delivery, this.handler.read(delivery.delivery())));
 				}
 				catch (Throwable ex) {
-					this.dispatch.failures().failed(delivery, ex, RoutedDelivery::succeeded);
+					this.dispatch.failures().failed(delivery, ex);
 				}
 			}
 		}
@@ -109,7 +108,7 @@ final class BatchCalls {
 		try {
 			CompletionStage<?> stage = this.dispatch.attempt(new BatchAttempt(part, this.handler));
 			if (stage != null) {
-				RoutedDelivery.await(stage, this.life);
+				this.life.await(stage);
 			}
 			return watch.wasAborted(part.size()) ? new IllegalStateException(
 					"The database rolled back the batch after an SQL error that the handler caught") : null;
@@ -142,7 +141,7 @@ final class BatchCalls {
 		part.subList(0, handled).forEach((element) -> element.delivery.succeeded());
 		int next = handled;
 		if (known) {
-			this.dispatch.failures().failed(part.get(next++).delivery, cause, RoutedDelivery::succeeded);
+			this.dispatch.failures().failed(part.get(next++).delivery, cause);
 		}
 		boolean stopping = this.life.isStopping();
 		for (int i = part.size() - 1; i >= next; i--) {

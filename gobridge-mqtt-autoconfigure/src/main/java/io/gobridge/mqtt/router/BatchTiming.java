@@ -3,7 +3,6 @@ package io.gobridge.mqtt.router;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.IntSupplier;
-import java.util.stream.Stream;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.runtime.SessionLoop;
@@ -22,7 +21,7 @@ final class BatchTiming {
 
 	private final SessionLoop loop;
 
-	private volatile List<RouteBatches> batches = List.of();
+	private volatile List<LaneBatch> batches = List.of();
 
 	BatchTiming(BrokerWindow window, IntSupplier unacknowledged, SessionLoop loop) {
 		this.window = window;
@@ -32,18 +31,18 @@ final class BatchTiming {
 
 	/** These are the routes from now on. */
 	void of(List<RouteDispatch> routes) {
-		this.batches = routes.stream().flatMap((route) -> Stream.ofNullable(route.batches())).toList();
+		this.batches = routes.stream().flatMap((route) -> route.batches().stream()).toList();
 	}
 
 	/** One more message has been taken. */
 	@RunsOn(RunsOn.Kind.WIRE)
 	void accepted() {
-		List<RouteBatches> batches = this.batches;
+		List<LaneBatch> batches = this.batches;
 		if (!batches.isEmpty()) {
 			int unacknowledged = this.unacknowledged.getAsInt();
 			this.window.arrived(unacknowledged);
 			if (this.window.isFull(unacknowledged)) {
-				batches.forEach(RouteBatches::ask);
+				batches.forEach(LaneBatch::ask);
 			}
 		}
 	}

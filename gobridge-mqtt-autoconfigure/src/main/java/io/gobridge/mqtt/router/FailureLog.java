@@ -41,8 +41,8 @@ final class FailureLog {
 	 * @param end what becomes of it, to complete a sentence
 	 * @param ends the same for several messages in general
 	 */
-	void log(Level level, Route route, RoutedDelivery delivery, HandlingFailure failure, String end, String ends) {
-		log(level, route, delivery.delivery(), failure, end, ends, delivery.context()::run);
+	void log(Level level, RoutedDelivery delivery, HandlingFailure failure, String end, String ends) {
+		log(level, delivery.route(), delivery.delivery(), failure, end, ends, delivery.context()::run);
 	}
 
 	/** The same for a message that was handled from a store. */
@@ -73,28 +73,20 @@ final class FailureLog {
 	 */
 	void retriesUnread(Throwable failure) {
 		WriteFailure known = WriteFailure.of(failure);
-		this.limit.log("retries", (first) -> {
-			if (first) {
-				logger.warn("Session '{}': messages that wait in the store to be handled again cannot be read or "
-						+ "written: {}. {}", this.session, known.problem(), known.remedy());
-			}
-		}, (rest) -> {
-		});
+		this.limit.logFirst("retries",
+				() -> logger.warn("Session '{}': messages that wait in the store to be handled again cannot be read or "
+						+ "written: {}. {}", this.session, known.problem(), known.remedy()));
 	}
 
 	/**
 	 * Logs that a stored message has no route to handle it again.
 	 */
 	void unclaimed(@Nullable String route, String topic) {
-		this.limit.log("unclaimed", (first) -> {
-			if (first) {
-				logger.warn(
+		this.limit.logFirst("unclaimed",
+				() -> logger.warn(
 						"Session '{}': a message on {} waits in the store for route '{}', which is not registered or "
 								+ "no longer wants this topic. It stays there until the route takes it",
-						this.session, TopicNames.printable(topic), route);
-			}
-		}, (rest) -> {
-		});
+						this.session, TopicNames.printable(topic), route));
 	}
 
 	/**
@@ -114,14 +106,10 @@ final class FailureLog {
 	 * Logs that a failure handler wants more retries than are allowed.
 	 */
 	void retriesUsedUp(Route route, int retries, MqttFailureDecision end) {
-		this.limit.log(List.of(route.id(), "retries"), (first) -> {
-			if (first) {
-				logger.warn("Route '{}': the MqttFailureHandler wants another retry after all {} of them, and "
+		this.limit.logFirst(List.of(route.id(), "retries"),
+				() -> logger.warn("Route '{}': the MqttFailureHandler wants another retry after all {} of them, and "
 						+ "gets {} instead. Raise gobridge.mqtt.route.retry.max-retries, or that of the "
-						+ "route under gobridge.mqtt.routes", route.id(), retries, end.name());
-			}
-		}, (rest) -> {
-		});
+						+ "route under gobridge.mqtt.routes", route.id(), retries, end.name()));
 	}
 
 	/**
@@ -129,16 +117,13 @@ final class FailureLog {
 	 * begins, and later how many there were.
 	 */
 	void shed(Route route) {
-		this.limit.log(route, (first) -> {
-			if (first) {
-				logger
-					.warn("Session '{}', route '{}': QoS 0 messages come faster than they are handled and are dropped. "
-							+ "Raise {}route.queue-capacity or the concurrency of the route, or subscribe at QoS 1. "
-							+ "Large messages may need a larger heap", this.session, route.id(),
-							SessionSettings.prefix(this.session));
-			}
-		}, (rest) -> logger.warn("Session '{}', route '{}': {} QoS 0 messages were dropped in the last {} s",
-				this.session, route.id(), rest + LogLimit.LINES, LogLimit.WINDOW.toSeconds()));
+		this.limit.logFirst(route, () -> logger.warn(
+				"Session '{}', route '{}': QoS 0 messages come faster than they are handled and are dropped. "
+						+ "Raise {}route.queue-capacity or the concurrency of the route, or subscribe at QoS 1. "
+						+ "Large messages may need a larger heap",
+				this.session, route.id(), SessionSettings.prefix(this.session)),
+				(rest) -> logger.warn("Session '{}', route '{}': {} QoS 0 messages were dropped in the last {} s",
+						this.session, route.id(), rest + LogLimit.LINES, LogLimit.WINDOW.toSeconds()));
 	}
 
 	/**
@@ -146,17 +131,15 @@ final class FailureLog {
 	 * @param room how many may wait
 	 */
 	void shedWaiting(String topic, int room) {
-		this.limit.log("waiting", (first) -> {
-			if (first) {
-				logger.warn(
+		this.limit.logFirst("waiting",
+				() -> logger.warn(
 						"Session '{}': {} messages wait for a route, and QoS 0 messages beyond that "
 								+ "are dropped, the first of them on {}. Register or resume its route, or raise "
 								+ "{}session.receive-maximum, which is how many may wait if the heap allows",
-						this.session, room, TopicNames.printable(topic), SessionSettings.prefix(this.session));
-			}
-		}, (rest) -> logger.warn(
-				"Session '{}': {} QoS 0 messages that waited for a route were dropped in the last {} s", this.session,
-				rest + LogLimit.LINES, LogLimit.WINDOW.toSeconds()));
+						this.session, room, TopicNames.printable(topic), SessionSettings.prefix(this.session)),
+				(rest) -> logger.warn(
+						"Session '{}': {} QoS 0 messages that waited for a route were dropped in the last {} s",
+						this.session, rest + LogLimit.LINES, LogLimit.WINDOW.toSeconds()));
 	}
 
 }

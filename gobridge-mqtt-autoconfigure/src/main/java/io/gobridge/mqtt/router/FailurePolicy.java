@@ -6,7 +6,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
-import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.route.MqttFailureDecision;
@@ -20,7 +19,7 @@ import org.slf4j.event.Level;
  * What becomes of a delivery whose handler has failed: retry in place if a retry can
  * help, then the end that the route chose.
  */
-final class FailurePolicy {
+final class FailurePolicy implements FailureHandling {
 
 	private static final Logger logger = LoggerFactory.getLogger(FailurePolicy.class);
 
@@ -28,7 +27,7 @@ final class FailurePolicy {
 
 	private final FailureDecisions decisions;
 
-	private final FailureEndings endings;
+	private final DeliveryRecoverer recoverer;
 
 	private final Executor retryLater;
 
@@ -40,26 +39,18 @@ final class FailurePolicy {
 	 * Creates the policy of one route.
 	 * @param retryLater runs the retries of a handler that failed after it had returned
 	 */
-	FailurePolicy(Route route, FailureDecisions decisions, FailureEndings endings, Executor retryLater,
+	FailurePolicy(Route route, FailureDecisions decisions, DeliveryRecoverer recoverer, Executor retryLater,
 			HandlerLife life, FailureLog log) {
 		this.route = route;
 		this.decisions = decisions;
-		this.endings = endings;
+		this.recoverer = recoverer;
 		this.retryLater = retryLater;
 		this.life = life;
 		this.log = log;
 	}
 
-	/** See {@link HandlerLife#mayBegin()}. */
-	boolean mayBegin() {
-		return this.life.mayBegin();
-	}
-
-	/**
-	 * A handler threw. Retries on the same thread, so that the lane keeps its order.
-	 */
-	@RunsOn(RunsOn.Kind.HANDLER)
-	void failed(RoutedDelivery delivery, Throwable failure, RouteDispatch.Completion completion) {
+	@Override
+	public void failed(RoutedDelivery delivery, Throwable failure) {
 		if (delivery.isSettled()) {
 			delivery.context()
 				.run(() -> logger.warn(
@@ -72,16 +63,13 @@ final class FailurePolicy {
 			return;
 		}
 		Throwable last = failure;
-		Duration delay = this.decisions.retry().initialInterval();
 		// Each late rollback enters here anew, and must not restart the count.
 		int first = (failure instanceof DeferredAcknowledgment.RolledBackException) ? delivery.attempts() : 1;
-		for (int i = 1; i < first; i++) {
-			delay = this.decisions.retry().after(delay);
-		}
 		MqttFailureDecision decision = decide(delivery, last, first);
 		for (int attempt = first + 1; decision == MqttFailureDecision.RETRY; attempt++) {
+			Duration delay = this.decisions.retry().delayAfter(attempt - 1);
 			if (attempt == 2) {
-				this.log.log(Level.WARN, this.route, delivery, HandlingFailure.of(last),
+				this.log.log(Level.WARN, delivery, HandlingFailure.of(last),
 						"is retried in " + delay.toMillis() + " ms", "were retried");
 			}
 			if (!this.life.waitBeforeRetry(delay)) {
@@ -93,9 +81,9 @@ final class FailurePolicy {
 				return;
 			}
 			try {
-				delivery.attemptAndWait(this.life);
+				delivery.attemptAndWait();
 				if (!this.life.isStopped()) {
-					completion.completed(delivery);
+					delivery.completed();
 					return;
 				}
 			}
@@ -103,7 +91,6 @@ final class FailurePolicy {
 				last = ex;
 			}
 			decision = decide(delivery, last, attempt);
-			delay = this.decisions.retry().after(delay);
 		}
 		end(delivery, last, decision);
 	}
@@ -115,16 +102,12 @@ final class FailurePolicy {
 				: delivery.context().call(() -> this.decisions.decide(delivery.delivery(), failure, attempt));
 	}
 
-	/**
-	 * A stage that a handler had returned failed. Its lane has moved on, so the retries
-	 * run beside it.
-	 * @param ended run when there are no more
-	 */
-	void failedLater(RoutedDelivery delivery, Throwable failure, RouteDispatch.Completion completion, Runnable ended) {
+	@Override
+	public void failedLater(RoutedDelivery delivery, Throwable failure, Runnable ended) {
 		try {
 			this.retryLater.execute(() -> {
 				try {
-					failed(delivery, failure, completion);
+					failed(delivery, failure);
 				}
 				finally {
 					ended.run();
@@ -138,17 +121,14 @@ final class FailurePolicy {
 		}
 	}
 
-	/**
-	 * The session stops before the next attempt. The broker keeps what has not been
-	 * acknowledged; a QoS 0 message exists nowhere else.
-	 */
-	void leave(RoutedDelivery delivery, Throwable failure) {
+	@Override
+	public void leave(RoutedDelivery delivery, Throwable failure) {
 		if (delivery.qos() == 0 && !this.life.isStopped()) {
 			end(delivery, failure, this.decisions.end());
 		}
 		else if (delivery.takeSettlement()) {
 			boolean kept = delivery.qos() > 0;
-			this.log.log(Level.WARN, this.route, delivery, HandlingFailure.of(failure),
+			this.log.log(Level.WARN, delivery, HandlingFailure.of(failure),
 					(kept ? "is left to the broker" : "is dropped") + ", since the session stops",
 					(kept ? "were left to the broker" : "were dropped") + " by a stop");
 			delivery.leaveAndTell();
@@ -170,34 +150,31 @@ final class FailurePolicy {
 			delivery.leaveAndTell();
 		}
 		else {
-			this.route.registration().countFailed();
-			this.endings.of(decision).end(this.route, delivery, HandlingFailure.of(failure));
+			this.recoverer.recover(delivery, HandlingFailure.of(failure), decision);
 		}
 	}
 
-	CompletableFuture<SettlementResult> rejected(RoutedDelivery delivery, String reason) {
-		if (!delivery.takeSettlement()) {
-			return delivery.alreadySettled();
-		}
-		this.route.registration().countFailed();
-		return this.endings.rejection().end(this.route, delivery, HandlingFailure.rejected(reason));
+	@Override
+	public CompletableFuture<SettlementResult> rejected(RoutedDelivery delivery, String reason) {
+		return delivery.takeSettlement()
+				? this.recoverer.recover(delivery, HandlingFailure.rejected(reason), MqttFailureDecision.DEAD_LETTER)
+				: delivery.alreadySettled();
 	}
 
-	CompletableFuture<SettlementResult> redeliver(RoutedDelivery delivery) {
-		if (!delivery.takeSettlement()) {
-			return delivery.alreadySettled();
-		}
-		this.route.registration().countFailed();
-		return this.endings.redelivery().end(this.route, delivery, HandlingFailure.leftByHandler());
+	@Override
+	public CompletableFuture<SettlementResult> redeliver(RoutedDelivery delivery) {
+		return delivery.takeSettlement()
+				? this.recoverer.recover(delivery, HandlingFailure.leftByHandler(), MqttFailureDecision.REDELIVER)
+				: delivery.alreadySettled();
 	}
 
-	/**
-	 * Decides about a message that was handled again from the store and has failed, on a
-	 * thread that may block.
-	 * @param message the message before this attempt
-	 * @param then gets the decision, or {@code null} if the session stops
-	 */
-	void decideLater(DeadLetter message, Throwable failure, Consumer<@Nullable MqttFailureDecision> then) {
+	@Override
+	public void released(RoutedDelivery delivery) {
+		this.recoverer.released(delivery);
+	}
+
+	@Override
+	public void decideLater(DeadLetter message, Throwable failure, Consumer<@Nullable MqttFailureDecision> then) {
 		try {
 			this.retryLater.execute(() -> then.accept(this.life.isStopped() ? null
 					: this.decisions.decide(message.delivery(), failure, message.metadata().attempts() + 1)));
@@ -207,10 +184,8 @@ final class FailurePolicy {
 		}
 	}
 
-	/**
-	 * A QoS 0 message found no room in its lane.
-	 */
-	void shed() {
+	@Override
+	public void shed() {
 		this.log.shed(this.route);
 	}
 

@@ -1,27 +1,23 @@
 package io.gobridge.mqtt.router;
 
-import java.util.List;
 import java.util.concurrent.CompletionStage;
-
-import io.micrometer.observation.Observation;
-import org.jspecify.annotations.Nullable;
 
 import io.gobridge.mqtt.message.DeliveryContext;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.micrometer.observation.Observation;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A delivery whose handler is about to be called, as observers see it.
  */
 interface HandlerAttempt {
 
-	Route route();
+	String routeId();
 
 	MqttDelivery delivery();
 
 	/** What the thread of the handler is marked with. */
-	default DeliveryContext named() {
-		return route().context().on(delivery().topic());
-	}
+	DeliveryContext named();
 
 	/** How many attempts there were before this one. */
 	int attempts();
@@ -31,12 +27,6 @@ interface HandlerAttempt {
 
 	/** Keeps the observation of this attempt for whatever follows. */
 	void observed(Observation observation);
-
-	/** The context for work that follows the attempt. */
-	AttemptContext context();
-
-	/** The messages of this attempt that came from the broker. */
-	List<RoutedDelivery> received();
 
 	/**
 	 * Calls the handler.

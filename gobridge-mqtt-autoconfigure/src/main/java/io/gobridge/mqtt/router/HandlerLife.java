@@ -2,10 +2,15 @@ package io.gobridge.mqtt.router;
 
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -91,6 +96,27 @@ final class HandlerLife {
 		this.delays.add(delay);
 		delay.thenRun(() -> this.delays.remove(delay));
 		return delay.completeOnTimeout(true, isStopping() ? 0 : duration.toNanos(), TimeUnit.NANOSECONDS);
+	}
+
+	/**
+	 * Waits for a handler, at most until the session has stopped. Nobody interrupts a
+	 * thread that retries beside its lane, so it has to check for itself.
+	 */
+	void await(CompletionStage<?> stage) throws Exception {
+		CompletableFuture<?> future = stage.toCompletableFuture();
+		while (!this.stopped) {
+			try {
+				future.get(1, TimeUnit.SECONDS);
+				return;
+			}
+			catch (TimeoutException | InterruptedException ex) {
+				// Only a stop ends the wait: the work is still running.
+			}
+			catch (ExecutionException ex) {
+				throw (ex.getCause() instanceof Exception cause) ? cause : new CompletionException(ex.getCause());
+			}
+		}
+		throw new CancellationException("The session stopped before the handler completed");
 	}
 
 }

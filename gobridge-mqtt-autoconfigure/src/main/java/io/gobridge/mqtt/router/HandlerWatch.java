@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.router.Settlement.Participant;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.runtime.SessionClock;
@@ -31,7 +32,7 @@ public final class HandlerWatch {
 
 	private final Supplier<List<RouteDispatch>> routes;
 
-	private final Supplier<@Nullable EpochRouter> connection;
+	private final Supplier<@Nullable AcknowledgmentTracker> connection;
 
 	private final RouterStatistics statistics;
 
@@ -48,30 +49,29 @@ public final class HandlerWatch {
 	private boolean looking;
 
 	/** When handlers were first seen with the delivery that they are working on. */
-	private Map<RoutedDelivery, Long> begun = Map.of();
+	private Map<Participant, Long> begun = Map.of();
 
 	/** The connection whose window is full, and since when with the same count. */
-	private @Nullable EpochRouter full;
+	private @Nullable AcknowledgmentTracker full;
 
 	private long fullSince;
 
 	private long written;
 
 	/** The connection on which something was left to the broker, and since when. */
-	private @Nullable EpochRouter leaving;
+	private @Nullable AcknowledgmentTracker leaving;
 
 	private long leftSince;
 
-	HandlerWatch(RouterSettings settings, Supplier<List<RouteDispatch>> routes,
-			Supplier<@Nullable EpochRouter> connection, RouterStatistics statistics, SessionLoop loop,
-			SessionClock clock) {
-		this.settings = settings;
+	HandlerWatch(RouterContext context, Supplier<List<RouteDispatch>> routes,
+			Supplier<@Nullable AcknowledgmentTracker> connection) {
+		this.settings = context.settings();
 		this.routes = routes;
 		this.connection = connection;
-		this.statistics = statistics;
-		this.loop = loop;
-		this.clock = clock;
-		this.troubles = new Degradations(settings.session(), clock);
+		this.statistics = context.statistics();
+		this.loop = context.loop();
+		this.clock = context.clock();
+		this.troubles = new Degradations(this.settings.session(), this.clock);
 	}
 
 	/**
@@ -107,9 +107,9 @@ public final class HandlerWatch {
 	private void look() {
 		// Whatever fails here, the next connection starts over.
 		this.looking = false;
-		EpochRouter epoch = this.connection.get();
+		AcknowledgmentTracker epoch = this.connection.get();
 		this.routes.get().forEach((dispatch) -> dispatch.route().rescheduleLanes());
-		Map<String, RoutedDelivery> stuck = stuck(epoch);
+		Map<String, Participant> stuck = stuck(epoch);
 		for (Degradation trouble : this.troubles.current()) {
 			if (trouble.reason() == Degradation.Reason.STUCK_HANDLER && !stuck.containsKey(trouble.subject())) {
 				this.troubles.end(trouble.reason(), trouble.subject());
@@ -125,20 +125,20 @@ public final class HandlerWatch {
 	}
 
 	/** The delivery of each route that a handler has been working on for too long. */
-	private Map<String, RoutedDelivery> stuck(@Nullable EpochRouter epoch) {
+	private Map<String, Participant> stuck(@Nullable AcknowledgmentTracker epoch) {
 		long now = this.clock.nanoTime();
-		Map<RoutedDelivery, Long> next = new HashMap<>();
-		Map<String, RoutedDelivery> stuck = new HashMap<>();
-		Consumer<RoutedDelivery> visitor = (delivery) -> {
+		Map<Participant, Long> next = new HashMap<>();
+		Map<String, Participant> stuck = new HashMap<>();
+		Consumer<Participant> visitor = (delivery) -> {
 			long since = this.begun.getOrDefault(delivery, now);
 			next.put(delivery, since);
 			if (now - since >= this.settings.stuckAfter().toNanos()) {
-				stuck.putIfAbsent(delivery.route().id(), delivery);
+				stuck.putIfAbsent(delivery.routeId(), delivery);
 			}
 		};
 		for (RouteDispatch dispatch : this.routes.get()) {
 			for (LaneTask task : dispatch.route().running()) {
-				if (task instanceof RoutedDelivery delivery) {
+				if (task instanceof Participant delivery) {
 					visitor.accept(delivery);
 				}
 			}
@@ -152,7 +152,7 @@ public final class HandlerWatch {
 		return stuck;
 	}
 
-	private void stuck(String route, RoutedDelivery delivery) {
+	private void stuck(String route, Participant delivery) {
 		String prefix = SessionSettings.prefix(this.settings.session());
 		this.troubles.begin(Degradation.Reason.STUCK_HANDLER, route,
 				"route '" + route + "' has not settled a message on "
@@ -163,7 +163,7 @@ public final class HandlerWatch {
 						+ Runbook.STUCK_HANDLER);
 	}
 
-	private void windowFull(@Nullable EpochRouter epoch) {
+	private void windowFull(@Nullable AcknowledgmentTracker epoch) {
 		long written = this.statistics.resultCount(SettlementResult.WRITTEN);
 		if (epoch == null || !(epoch.isFull() || waitsWithoutHandler())) {
 			this.full = null;
@@ -204,15 +204,15 @@ public final class HandlerWatch {
 	}
 
 	/** What is left to the broker is redelivered only on a new connection. */
-	private void recoveryPending(@Nullable EpochRouter epoch) {
-		if (epoch == null || !epoch.leftBehind().isAny()) {
+	private void recoveryPending(@Nullable AcknowledgmentTracker epoch) {
+		if (epoch == null || !epoch.hasLeftAny()) {
 			this.leaving = null;
 		}
 		else if (epoch != this.leaving) {
 			this.leaving = epoch;
 			this.leftSince = this.clock.nanoTime();
 		}
-		Duration limit = this.settings.stuckAfter().plus(RedeliverEnding.SPACING);
+		Duration limit = this.settings.stuckAfter().plus(AcknowledgmentTracker.REDELIVERY_SPACING);
 		if (this.leaving == null || this.clock.nanoTime() - this.leftSince < limit.toNanos()) {
 			this.troubles.end(Degradation.Reason.RECOVERY_PENDING, "");
 			return;
@@ -229,7 +229,7 @@ public final class HandlerWatch {
 	 * @return the message, or {@code null} if there is none
 	 */
 	public @Nullable UnsettledDelivery oldest() {
-		EpochRouter epoch = this.connection.get();
+		AcknowledgmentTracker epoch = this.connection.get();
 		return (epoch != null) ? oldest(unsettled(epoch)) : null;
 	}
 
@@ -244,30 +244,22 @@ public final class HandlerWatch {
 		return unsettled.stream().min(Comparator.comparing(UnsettledDelivery::since)).orElse(null);
 	}
 
-	private static List<UnsettledDelivery> unsettled(EpochRouter epoch) {
+	private static List<UnsettledDelivery> unsettled(AcknowledgmentTracker epoch) {
 		List<UnsettledDelivery> unsettled = new ArrayList<>();
 		epoch.forEachUnreleased((receipt) -> {
-			MqttDelivery delivery = receipt.delivery;
+			MqttDelivery delivery = receipt.delivery();
 			if (delivery != null) {
 				List<String> routes = new ArrayList<>();
-				forEachUnsettled(receipt, (routed) -> routes.add(routed.route().id()));
+				receipt.forEachUnsettled((routed) -> routes.add(routed.routeId()));
 				unsettled.add(new UnsettledDelivery(delivery.topic(), routes, delivery.receivedAt()));
 			}
 		});
 		return unsettled;
 	}
 
-	private static void forEachUnsettled(@Nullable EpochRouter epoch, Consumer<RoutedDelivery> visitor) {
+	private static void forEachUnsettled(@Nullable AcknowledgmentTracker epoch, Consumer<Participant> visitor) {
 		if (epoch != null) {
-			epoch.forEachUnreleased((receipt) -> forEachUnsettled(receipt, visitor));
-		}
-	}
-
-	private static void forEachUnsettled(Receipt receipt, Consumer<RoutedDelivery> visitor) {
-		for (RoutedDelivery routed = receipt.routed(); routed != null; routed = routed.sibling()) {
-			if (!routed.isSettled()) {
-				visitor.accept(routed);
-			}
+			epoch.forEachUnreleased((receipt) -> receipt.forEachUnsettled(visitor));
 		}
 	}
 
@@ -286,7 +278,7 @@ public final class HandlerWatch {
 			activities.merge(dispatch.route().id(), new RouteActivity(dispatch.queued(), dispatch.active(), null),
 					RouteActivity::and);
 		}
-		forEachUnsettled(this.connection.get(), (delivery) -> activities.merge(delivery.route().id(),
+		forEachUnsettled(this.connection.get(), (delivery) -> activities.merge(delivery.routeId(),
 				new RouteActivity(0, 0, delivery.delivery().receivedAt()), RouteActivity::and));
 		return activities;
 	}

@@ -64,10 +64,6 @@ final class Lane {
 	// has already left for other work.
 	private @Nullable Thread runner;
 
-	Lane(String name, LaneSettings settings) {
-		this(name, settings, new InboundMemory().newAccount(), Runnable::run);
-	}
-
 	Lane(String name, LaneSettings settings, InboundMemory.Account memory, Executor inContext) {
 		this.inContext = inContext;
 		this.memory = memory;

@@ -6,6 +6,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.gobridge.mqtt.runtime.Threads;
+
 import org.springframework.core.task.VirtualThreadTaskExecutor;
 
 /**
@@ -29,11 +31,8 @@ public final class LaneThreads {
 	public static Executor platform(String session) {
 		AtomicInteger count = new AtomicInteger();
 		return new ThreadPoolExecutor(0, Integer.MAX_VALUE, KEEP_ALIVE_SECONDS, TimeUnit.SECONDS,
-				new SynchronousQueue<>(), (task) -> {
-					Thread thread = new Thread(task, prefix(session) + count.getAndIncrement());
-					thread.setDaemon(true);
-					return thread;
-				});
+				new SynchronousQueue<>(),
+				(task) -> Threads.daemon(prefix(session) + count.getAndIncrement(), null, task));
 	}
 
 	/**

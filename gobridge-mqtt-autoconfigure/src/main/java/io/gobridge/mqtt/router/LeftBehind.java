@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.router;
 
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,13 +26,15 @@ final class LeftBehind {
 
 	private final InboundActivityMonitor monitor;
 
+	private final Duration silence;
+
 	private final int tooMany;
 
 	private final Runnable whenTooMany;
 
 	private final AtomicInteger count = new AtomicInteger();
 
-	private final Set<Place> places = ConcurrentHashMap.newKeySet();
+	private final Set<Object> orderKeys = ConcurrentHashMap.newKeySet();
 
 	/** Saves a look-up for every message as long as nothing is left. */
 	private volatile boolean any;
@@ -40,22 +43,25 @@ final class LeftBehind {
 	 * Creates it with nothing left.
 	 * @param receiveMaximum our Receive Maximum, in which messages that are left take up
 	 * room
+	 * @param silence how long the broker must be silent before its window counts as full
 	 * @param whenTooMany run when half of that room is taken, or all of the broker's
 	 * window
 	 */
-	LeftBehind(int receiveMaximum, SessionLoop loop, InboundActivityMonitor monitor, Runnable whenTooMany) {
+	LeftBehind(int receiveMaximum, SessionLoop loop, InboundActivityMonitor monitor, Duration silence,
+			Runnable whenTooMany) {
 		this.loop = loop;
 		this.monitor = monitor;
+		this.silence = silence;
 		this.tooMany = (receiveMaximum + 1) / 2;
 		this.whenTooMany = whenTooMany;
 	}
 
-	boolean holdsBack(RouteDispatch route, String orderKey) {
-		return this.any && this.places.contains(new Place(route, orderKey));
+	boolean holdsBack(Settlement.Participant delivery) {
+		return this.any && this.orderKeys.contains(delivery.orderKey());
 	}
 
-	void holdBack(RouteDispatch route, String orderKey) {
-		this.places.add(new Place(route, orderKey));
+	void holdBack(Settlement.Participant delivery) {
+		this.orderKeys.add(delivery.orderKey());
 		this.any = true;
 	}
 
@@ -71,16 +77,13 @@ final class LeftBehind {
 				if (this.count.get() == left && silent.getAsBoolean()) {
 					this.whenTooMany.run();
 				}
-			}, EpochRouter.FULL_SPACING);
+			}, this.silence);
 		}
 	}
 
 	/** Whether something was left. */
 	boolean isAny() {
 		return this.count.get() > 0;
-	}
-
-	private record Place(RouteDispatch route, String orderKey) {
 	}
 
 }

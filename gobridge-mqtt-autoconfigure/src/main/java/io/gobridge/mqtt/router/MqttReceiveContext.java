@@ -20,7 +20,7 @@ public final class MqttReceiveContext extends ReceiverContext<MqttDelivery> {
 
 	MqttReceiveContext(HandlerAttempt attempt) {
 		super((carrier, key) -> carrier.userProperties().first(key), Kind.CONSUMER);
-		this.route = attempt.route().id();
+		this.route = attempt.routeId();
 		this.delivery = attempt.delivery();
 		this.attempt = attempt.attempts() + 1;
 		this.redriven = attempt.isRedriven();

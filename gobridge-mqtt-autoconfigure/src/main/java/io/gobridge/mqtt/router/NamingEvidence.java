@@ -37,7 +37,7 @@ final class NamingEvidence {
 
 	private final SessionClock clock;
 
-	private final Supplier<@Nullable EpochRouter> connection;
+	private final Supplier<@Nullable AcknowledgmentTracker> connection;
 
 	private final Duration backlog;
 
@@ -61,7 +61,7 @@ final class NamingEvidence {
 	/** The broker has just begun the session, and had queued nothing before. */
 	private boolean newSession;
 
-	NamingEvidence(RouterSettings settings, SessionClock clock, Supplier<@Nullable EpochRouter> connection) {
+	NamingEvidence(RouterSettings settings, SessionClock clock, Supplier<@Nullable AcknowledgmentTracker> connection) {
 		this.connection = connection;
 		this.clock = clock;
 		this.bufferLimit = settings.memory().bufferLimit();
@@ -155,7 +155,7 @@ final class NamingEvidence {
 			this.held.remove().release();
 		}
 		Held message = new Held(delivery, receipt, identifiers, given, missed, this.clock.nanoTime());
-		EpochRouter epoch = this.connection.get();
+		AcknowledgmentTracker epoch = this.connection.get();
 		if (epoch != null && receipt != null) {
 			message.lastInWindow = epoch.watchLastInWindow(receipt);
 		}
@@ -307,7 +307,7 @@ final class NamingEvidence {
 		}
 
 		private boolean isStale() {
-			return this.receipt != null && this.receipt.epoch.isRetired() && !this.receipt.isAcknowledged();
+			return this.receipt != null && !this.receipt.isOwed() && !this.receipt.isAcknowledged();
 		}
 
 		/**

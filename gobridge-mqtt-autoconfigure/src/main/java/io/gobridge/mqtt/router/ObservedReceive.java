@@ -3,6 +3,7 @@ package io.gobridge.mqtt.router;
 import java.util.concurrent.CompletionStage;
 
 import io.gobridge.mqtt.message.DeliveryContext;
+import io.gobridge.mqtt.runtime.Futures;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
@@ -53,8 +54,8 @@ final class ObservedReceive implements ReceiveObservations {
 			stop(observation, null);
 			return null;
 		}
-		return stage.whenComplete(
-				(value, failure) -> stop(observation, (failure != null) ? RouteDispatch.unwrap(failure) : null));
+		return stage
+			.whenComplete((value, failure) -> stop(observation, (failure != null) ? Futures.unwrap(failure) : null));
 	}
 
 	private @Nullable Observation start(HandlerAttempt attempt) {
@@ -66,7 +67,7 @@ final class ObservedReceive implements ReceiveObservations {
 		}
 		catch (RuntimeException ex) {
 			logger.warn("A handler of route '{}' runs without an observation, as none could be started",
-					attempt.route().id(), ex);
+					attempt.routeId(), ex);
 			return null;
 		}
 	}

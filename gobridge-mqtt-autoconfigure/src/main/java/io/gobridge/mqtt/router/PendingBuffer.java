@@ -177,7 +177,7 @@ final class PendingBuffer {
 
 		/** Its connection has ended: the broker delivers it again. */
 		boolean isStale() {
-			return this.receipt != null && this.receipt.epoch.isRetired();
+			return this.receipt != null && !this.receipt.isOwed();
 		}
 
 	}

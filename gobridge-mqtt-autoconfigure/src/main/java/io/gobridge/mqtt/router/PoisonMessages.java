@@ -30,7 +30,7 @@ final class PoisonMessages {
 
 	private final String session;
 
-	private final @Nullable DeadLetterWrites writes;
+	private final @Nullable DeadLetterWriter writes;
 
 	private final SessionClock clock;
 
@@ -38,7 +38,7 @@ final class PoisonMessages {
 
 	private final LogLimit limit;
 
-	PoisonMessages(String session, @Nullable DeadLetterWrites writes, SessionClock clock, RouterStatistics statistics,
+	PoisonMessages(String session, @Nullable DeadLetterWriter writes, SessionClock clock, RouterStatistics statistics,
 			LogLimit limit) {
 		this.session = session;
 		this.writes = writes;
@@ -53,7 +53,7 @@ final class PoisonMessages {
 	 */
 	void drop(PoisonMessage message) {
 		this.statistics.poison(message.kind());
-		DeadLetterWrites writes = this.writes;
+		DeadLetterWriter writes = this.writes;
 		if (writes == null || message.kind() == Poison.MALFORMED) {
 			tell(message, "dropped");
 			return;
@@ -69,12 +69,12 @@ final class PoisonMessages {
 	 */
 	CompletableFuture<Void> giveUp(PoisonMessage message, BooleanSupplier owed) {
 		this.statistics.poison(message.kind());
-		DeadLetterWrites writes = this.writes;
+		DeadLetterWriter writes = this.writes;
 		if (writes == null) {
 			tell(message, "acknowledged and dropped");
 			return CompletableFuture.completedFuture(null);
 		}
-		return writes.write(() -> letter(message), owed)
+		return writes.write(() -> letter(message), owed, null)
 			.thenAccept((letter) -> tell(message, kept(letter) + " and acknowledged"));
 	}
 
@@ -83,7 +83,7 @@ final class PoisonMessages {
 	 * @return completes when it is a dead letter, or dropped and counted
 	 */
 	CompletableFuture<?> overflow(MqttDelivery delivery, int payloadSize) {
-		DeadLetterWrites writes = this.writes;
+		DeadLetterWriter writes = this.writes;
 		CompletableFuture<DeadLetterMetadata> written = (writes != null)
 				? writes.writeOnce(() -> DeadLetter.of(delivery, DeadLetterCode.OVER_LIMIT, this.clock.now())
 					.payloadSize(payloadSize)

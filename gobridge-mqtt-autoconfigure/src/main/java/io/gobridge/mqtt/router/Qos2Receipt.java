@@ -12,13 +12,13 @@ final class Qos2Receipt extends Receipt {
 
 	private final Qos2Exchange exchange;
 
-	private final BiConsumer<Qos2Receipt, Qos2Exchange> whenLeft;
+	private final BiConsumer<MqttDelivery, Receipt> handler;
 
 	Qos2Receipt(ConnectionEpoch epoch, int packetId, SettlementLine line, MqttDelivery delivery, Qos2Exchange exchange,
-			BiConsumer<Qos2Receipt, Qos2Exchange> whenLeft) {
+			BiConsumer<MqttDelivery, Receipt> handler) {
 		super(epoch, packetId, line, delivery);
 		this.exchange = exchange;
-		this.whenLeft = whenLeft;
+		this.handler = handler;
 	}
 
 	@Override
@@ -28,7 +28,13 @@ final class Qos2Receipt extends Receipt {
 
 	@Override
 	void left() {
-		this.whenLeft.accept(this, this.exchange);
+		Receipt joined = this.exchange.left(this);
+		MqttDelivery copy = (joined != null) ? joined.delivery : null;
+		// Not if its own connection has ended too: nobody would take it to a route, or
+		// drop it. The broker delivers it again.
+		if (joined != null && copy != null && !joined.purge() && !joined.isPurged()) {
+			this.handler.accept(copy, joined);
+		}
 	}
 
 }

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.router;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * claimed when the first handler begins, settled when all routes have settled, and
  * released when its acknowledgement is sent; or it is left to the broker.
  */
-class Receipt {
+class Receipt implements Settlement {
 
 	private static final VarHandle PROGRESS;
 
@@ -64,7 +65,7 @@ class Receipt {
 	@Nullable MqttDelivery delivery;
 
 	/** What the newest of its routes got; dropped with the delivery. */
-	private @Nullable RoutedDelivery routed;
+	private @Nullable Participant routed;
 
 	/** The packet received after this one; written by the wire thread only. */
 	volatile @Nullable Receipt next;
@@ -102,19 +103,55 @@ class Receipt {
 		REMAINING.getAndAdd(this, routes);
 	}
 
-	/**
-	 * A route gets it.
-	 * @return what the route before it got, or {@code null}
-	 */
-	final @Nullable RoutedDelivery routed(RoutedDelivery to) {
-		RoutedDelivery before = this.routed;
-		this.routed = to;
+	@Override
+	public final @Nullable Participant join(Participant participant) {
+		Participant before = this.routed;
+		this.routed = participant;
 		return before;
 	}
 
-	/** What the newest of its routes got, as far as the caller's thread has seen it. */
-	final @Nullable RoutedDelivery routed() {
-		return this.routed;
+	/** Visits the routes that have not settled, as far as the calling thread has seen. */
+	final void forEachUnsettled(Consumer<Participant> visitor) {
+		for (Participant next = this.routed; next != null; next = next.sibling()) {
+			if (!next.isSettled()) {
+				visitor.accept(next);
+			}
+		}
+	}
+
+	/** The message, until the packet is settled or left. */
+	final @Nullable MqttDelivery delivery() {
+		return this.delivery;
+	}
+
+	@Override
+	public final boolean isOwed() {
+		return !this.epoch.isRetired();
+	}
+
+	/** Whether the broker had kept the session when this connection began. */
+	final boolean isOfPresentSession() {
+		return this.epoch.connAck().sessionPresent();
+	}
+
+	@Override
+	public final long round() {
+		return this.epoch.number();
+	}
+
+	@Override
+	public final void requestRedelivery() {
+		this.line.connection.requestRedelivery();
+	}
+
+	@Override
+	public final boolean isStale() {
+		if (purge()) {
+			this.line.connection.purged();
+		}
+		// On a live connection another route has left it. It must still reach begin(),
+		// which keeps later messages from overtaking it.
+		return isPurged() && this.epoch.isRetired();
 	}
 
 	/**
@@ -122,9 +159,10 @@ class Receipt {
 	 * left to the broker: this one is left too.
 	 * @return whether the handler may begin
 	 */
-	final boolean begin(RouteDispatch route, String orderKey) {
+	@Override
+	public final boolean begin(Participant participant) {
 		LeftBehind left = this.line.connection.leftBehind();
-		if (left.holdsBack(route, orderKey) && !this.epoch.isRetired()) {
+		if (left.holdsBack(participant) && !this.epoch.isRetired()) {
 			if (PROGRESS.compareAndSet(this, WAITING, PURGED)) {
 				left.count();
 				givenBack();
@@ -140,7 +178,7 @@ class Receipt {
 		if (!this.epoch.isRetired()) {
 			// Another route has left it, so it comes again for this one as well: what
 			// follows must not overtake it here either.
-			left.holdBack(route, orderKey);
+			left.holdBack(participant);
 		}
 		return false;
 	}
@@ -213,7 +251,8 @@ class Receipt {
 	/**
 	 * One route has settled. If it was the last, the packet is settled.
 	 */
-	final void settledByRoute() {
+	@Override
+	public final void settledByRoute() {
 		try {
 			if (this.remaining == 1 || (int) REMAINING.getAndAdd(this, -1) == 1) {
 				settle();
@@ -222,14 +261,16 @@ class Receipt {
 		catch (Error ex) {
 			// Out of memory, or the settling thread has run out of stack: how far it got
 			// is not known.
-			unwritten(ex);
+			this.line.connection.unwritten(ex);
 			throw ex;
 		}
 	}
 
-	/** The broker has to deliver it again, on a new connection. */
-	final void unwritten(Throwable failure) {
-		this.line.connection.unwritten(failure);
+	@Override
+	public final void abort(Throwable failure) {
+		if (!isDone()) {
+			this.line.connection.unwritten(failure);
+		}
 	}
 
 	/** Settles a packet that no route gets, if there is one to settle. */
@@ -258,8 +299,9 @@ class Receipt {
 	 * Leaves the packet to the broker: it is never acknowledged in this epoch, and those
 	 * behind it do not wait for it. Those of the same topic are left by the route too.
 	 */
-	final void leave(RouteDispatch route, String orderKey) {
-		this.line.connection.leftBehind().holdBack(route, orderKey);
+	@Override
+	public final void leave(Participant participant) {
+		this.line.connection.leftBehind().holdBack(participant);
 		leave();
 	}
 
@@ -312,7 +354,8 @@ class Receipt {
 	 * known by now, and nobody can have attached a callback to it.
 	 */
 	@SuppressWarnings("unchecked")
-	final CompletableFuture<SettlementResult> result() {
+	@Override
+	public final CompletableFuture<SettlementResult> result() {
 		SettlementResult known = outcome();
 		if (known != null) {
 			return CompletableFuture.completedFuture(known);

@@ -32,7 +32,7 @@ final class ReceiptOrderLine extends SettlementLine {
 
 	private volatile int passedOver;
 
-	ReceiptOrderLine(EpochRouter connection, int qos) {
+	ReceiptOrderLine(AcknowledgmentTracker connection, int qos) {
 		super(connection, qos);
 		Receipt anchor = new Receipt(connection.epoch(), 0, this, null);
 		this.tail = anchor;

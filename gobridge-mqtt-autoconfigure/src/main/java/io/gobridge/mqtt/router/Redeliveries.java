@@ -10,7 +10,6 @@ import java.util.concurrent.locks.ReentrantLock;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.runtime.SessionClock;
-import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.SessionSettings;
@@ -72,14 +71,13 @@ final class Redeliveries {
 	 * A route wants to leave a message to the broker.
 	 * @return whether it may; otherwise it has done so too often
 	 */
-	boolean mayLeave(RoutedDelivery delivery, ConnectionEpoch epoch) {
+	boolean mayLeave(RoutedDelivery delivery, long epoch) {
 		Key key = Key.of(delivery);
 		this.lock.lock();
 		try {
 			forgetOld();
 			Count known = this.counts.get(key);
-			int connections = (known == null) ? 1
-					: (known.epoch == epoch.number()) ? known.connections : known.connections + 1;
+			int connections = (known == null) ? 1 : (known.epoch == epoch) ? known.connections : known.connections + 1;
 			if (isExhausted(key, delivery.delivery()) || connections > this.settings.maxRedeliveries()) {
 				if (this.exhausted.size() == CAPACITY) {
 					this.exhausted.remove(this.exhausted.keySet().iterator().next());
@@ -97,7 +95,7 @@ final class Redeliveries {
 				repeats(key, delivery.delivery().topic(), connections);
 			}
 			remove(key);
-			this.counts.put(key, new Count(connections, epoch.number(), this.clock.nanoTime()));
+			this.counts.put(key, new Count(connections, epoch, this.clock.nanoTime()));
 			this.topics.merge(key.topic, 1, Integer::sum);
 			this.any = true;
 			return true;

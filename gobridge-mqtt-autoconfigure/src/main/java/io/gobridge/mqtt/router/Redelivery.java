@@ -5,22 +5,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import io.micrometer.observation.Observation;
-import org.jspecify.annotations.Nullable;
-
 import io.gobridge.mqtt.deadletter.RedriveException;
 import io.gobridge.mqtt.deadletter.RedriveException.Reason;
-import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
+import io.gobridge.mqtt.runtime.Futures;
+import io.micrometer.observation.Observation;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A dead letter on its way through a route again. The broker knows nothing of it:
  * settling it means saying whether it was handled. Whether it is retried is not decided
  * here.
  */
-final class Redelivery implements LaneTask, HandlerAttempt, Acknowledgment, DeferredAcknowledgment.Target {
+final class Redelivery implements LaneTask, HandlerCall, Acknowledgment, DeferredAcknowledgment.Target {
 
 	private final RouteDispatch dispatch;
 
@@ -84,7 +83,7 @@ final class Redelivery implements LaneTask, HandlerAttempt, Acknowledgment, Defe
 
 	@Override
 	public void run() {
-		if (!this.dispatch.failures().mayBegin()) {
+		if (!this.dispatch.life().mayBegin()) {
 			fail(new RedriveException(Reason.STOPPED,
 					"The session is exclusive, and another instance leads it: ask that one"));
 			return;
@@ -137,9 +136,9 @@ final class Redelivery implements LaneTask, HandlerAttempt, Acknowledgment, Defe
 
 	private void returned(@Nullable Throwable failure) {
 		if (failure != null) {
-			fail(RouteDispatch.unwrap(failure));
+			fail(Futures.unwrap(failure));
 		}
-		else if (route().definition().ackMode() != AckMode.MANUAL) {
+		else if (!this.dispatch.isManual()) {
 			acknowledgeNow();
 		}
 		this.returned.complete(null);
@@ -204,9 +203,7 @@ final class Redelivery implements LaneTask, HandlerAttempt, Acknowledgment, Defe
 
 	@Override
 	public void discarded() {
-		if (this.settled.compareAndSet(false, true)) {
-			this.handled.completeExceptionally(new RedriveException(Reason.STOPPED, "The session was stopped"));
-		}
+		fail(new RedriveException(Reason.STOPPED, "The session was stopped"));
 	}
 
 	/** Whatever QoS it was delivered with, it must not be shed. */

@@ -21,6 +21,7 @@ import io.gobridge.mqtt.publish.PreparedPublish;
 import io.gobridge.mqtt.route.Reply;
 import io.gobridge.mqtt.route.StreamedReplies;
 import io.gobridge.mqtt.runtime.Backoff;
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.OutboundPublish;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,7 @@ import org.springframework.util.StringUtils;
  * Sends the replies of one route. A failed reply is retried on its own and then kept as
  * an outbound dead letter; the failure never reaches the handler's failure policy.
  */
-final class ReplySender {
+final class ReplySender implements ReplyHandling {
 
 	/** Keeps a long result from overflowing the publish buffer. */
 	private static final int CHUNK_SIZE = 128;
@@ -49,7 +50,7 @@ final class ReplySender {
 
 	private final Executor executor;
 
-	private final @Nullable DeadLetterWrites writes;
+	private final @Nullable DeadLetterWriter writes;
 
 	private final ErrorReplies errorReplies;
 
@@ -69,35 +70,31 @@ final class ReplySender {
 	/** Wakes the first reply of the backlog. */
 	private volatile CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
 
-	ReplySender(Route route, RouterSettings.Retry retry, HandlerLife life, Executor executor,
-			@Nullable DeadLetterWrites writes, ErrorReplies errorReplies, SessionClock clock, FailureLog log,
-			InboundMemory memory) {
-		this.memory = memory;
+	ReplySender(RouterContext context, Route route, RouterSettings.Retry retry, HandlerLife life, Executor executor,
+			@Nullable DeadLetterWriter writes, FailureLog log) {
+		this.memory = context.settings().memory();
 		this.route = route;
 		this.retry = retry;
 		this.life = life;
 		this.executor = executor;
 		this.writes = writes;
-		this.errorReplies = errorReplies;
-		this.clock = clock;
+		this.errorReplies = context.ports().errorReplies();
+		this.clock = context.clock();
 		this.log = log;
 	}
 
-	/**
-	 * Completes when the requests may be acknowledged. Fails only once the session has
-	 * stopped, or if a stream of replies fails.
-	 */
-	CompletableFuture<Void> send(@Nullable Object result, AttemptContext context) {
+	@Override
+	public @Nullable CompletableFuture<Void> send(@Nullable Object result, AttemptContext context) {
 		if (result instanceof StreamedReplies stream) {
 			// The handler's code produces the next part, so it needs a handler thread.
 			stream.sender()
-				.complete((part) -> send(part, context).thenRunAsync(
+				.complete((part) -> sendPart(part, context).thenRunAsync(
 						() -> Assert.state(!this.life.isStopped(), "The session stopped before the handler completed"),
 						this.executor));
-			return stream.rest().thenCompose((last) -> send(last, context));
+			return stream.rest().thenCompose((last) -> sendPart(last, context));
 		}
 		if (!(result instanceof PendingReplies pending)) {
-			return CompletableFuture.completedFuture(null);
+			return null;
 		}
 		List<Reply> replies = pending.replies();
 		CompletableFuture<Void> sent = CompletableFuture.completedFuture(null);
@@ -113,13 +110,14 @@ final class ReplySender {
 		return sent;
 	}
 
-	/**
-	 * Keeps a lane from producing more replies while earlier ones wait for memory. The
-	 * end of its own call frees it, so that the acknowledgement is not delayed.
-	 */
-	void awaitBacklog(CompletableFuture<?> call) throws Exception {
+	private CompletableFuture<Void> sendPart(@Nullable Object part, AttemptContext context) {
+		return Objects.requireNonNullElseGet(send(part, context), () -> CompletableFuture.completedFuture(null));
+	}
+
+	@Override
+	public void awaitBacklog(CompletableFuture<?> call) throws Exception {
 		while (!backlog().isDone() && !call.isDone()) {
-			RoutedDelivery.await(CompletableFuture.anyOf(backlog(), call).exceptionally((failure) -> null), this.life);
+			this.life.await(CompletableFuture.anyOf(backlog(), call).exceptionally((failure) -> null));
 		}
 	}
 
@@ -163,8 +161,6 @@ final class ReplySender {
 
 		private @Nullable PreparedPublish prepared;
 
-		private Duration delay = ReplySender.this.retry.initialInterval();
-
 		private int attempts;
 
 		Send(MqttTemplate template, Reply reply, AttemptContext context) {
@@ -193,7 +189,7 @@ final class ReplySender {
 					this.done.complete(null);
 				}
 				else {
-					failed(RouteDispatch.unwrap(failure));
+					failed(Futures.unwrap(failure));
 				}
 				return null;
 			}));
@@ -225,8 +221,7 @@ final class ReplySender {
 				keep(deadLetter(failure), failure, new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(30)));
 			}
 			else {
-				Duration wait = this.delay;
-				this.delay = ReplySender.this.retry.after(wait);
+				Duration wait = ReplySender.this.retry.delayAfter(this.attempts);
 				if (this.attempts == 1) {
 					log(Level.WARN, failure, "is retried in " + wait.toMillis() + " ms", "was retried");
 				}
@@ -302,7 +297,7 @@ final class ReplySender {
 		}
 
 		private void keep(DeadLetter letter, Throwable failure, Backoff backoff) {
-			DeadLetterWrites writes = ReplySender.this.writes;
+			DeadLetterWriter writes = ReplySender.this.writes;
 			if (writes == null) {
 				giveUp(letter, failure, "is dropped. Set dead-letter.store to keep it", "was dropped");
 				return;

@@ -29,10 +29,6 @@ final class Route {
 
 	private final long bufferLimit;
 
-	Route(RouteRegistration registration, LaneSettings common) {
-		this(registration, common, new InboundMemory());
-	}
-
 	Route(RouteRegistration registration, LaneSettings common, InboundMemory memory) {
 		this.registration = registration;
 		this.bufferLimit = memory.bufferLimit();

@@ -20,7 +20,15 @@ public record RouteActivity(int queued, int active, @Nullable Instant oldest) {
 	/** A route that was registered again may still drain under the same id. */
 	RouteActivity and(RouteActivity other) {
 		return new RouteActivity(this.queued + other.queued, this.active + other.active,
-				EpochRouter.older(this.oldest, other.oldest));
+				older(this.oldest, other.oldest));
+	}
+
+	/** Returns the earlier of two times, either of which may be absent. */
+	static @Nullable Instant older(@Nullable Instant one, @Nullable Instant other) {
+		if (one == null || other == null) {
+			return (one != null) ? one : other;
+		}
+		return one.isBefore(other) ? one : other;
 	}
 
 }

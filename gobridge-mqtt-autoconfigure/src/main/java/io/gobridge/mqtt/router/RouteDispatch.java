@@ -1,8 +1,9 @@
 package io.gobridge.mqtt.router;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -14,7 +15,7 @@ import io.gobridge.mqtt.publish.IgnoredPublishes;
 import io.gobridge.mqtt.route.BatchRouteHandler;
 import io.gobridge.mqtt.route.MqttRouteHandler;
 import io.gobridge.mqtt.route.ReturnValues;
-import io.gobridge.mqtt.route.StreamedReplies;
+import io.gobridge.mqtt.runtime.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,46 +27,56 @@ final class RouteDispatch {
 
 	private final MqttRouteHandler handler;
 
-	private final Completion completion;
-
-	private final FailurePolicy failures;
+	private final FailureHandling failures;
 
 	private final RouterStatistics statistics;
 
 	private final ReceiveObservations observations;
 
-	private final Redeliveries redeliveries;
-
-	private final @Nullable RouteBatches batches;
+	/** One for each lane of a batch route, so that a topic never spans two. */
+	private final List<LaneBatch> batches = new ArrayList<>(0);
 
 	private final HandlerLife life;
 
-	private final ReplySender replies;
+	private final ReplyHandling replies;
 
 	private final AnsweredRequests answered;
+
+	private final boolean manual;
 
 	private final boolean awaitCompletion;
 
 	/** Handlers that returned a stage that has not completed yet, or is being retried. */
 	private final AtomicInteger asynchronous = new AtomicInteger();
 
-	RouteDispatch(Route route, FailurePolicy failures, RouterStatistics statistics, ReceiveObservations observations,
-			Redeliveries redeliveries, HandlerLife life, BatchTiming timing, ReplySender replies,
-			AnsweredRequests answered, boolean awaitCompletion) {
+	RouteDispatch(RouterContext context, Route route, HandlerLife life, FailureHandling failures, ReplyHandling replies,
+			AnsweredRequests answered, BatchTiming timing) {
 		this.route = route;
 		this.handler = route.definition().handler();
-		this.completion = (route.definition().ackMode() == AckMode.MANUAL) ? RoutedDelivery::returned
-				: RoutedDelivery::succeeded;
+		this.manual = route.definition().ackMode() == AckMode.MANUAL;
 		this.failures = failures;
-		this.statistics = statistics;
-		this.observations = observations;
-		this.redeliveries = redeliveries;
+		this.statistics = context.statistics();
+		this.observations = context.ports().observations();
 		this.life = life;
 		this.replies = replies;
 		this.answered = answered;
-		this.awaitCompletion = awaitCompletion;
-		this.batches = (this.handler instanceof BatchRouteHandler batched)
-				? new RouteBatches(this, batched, life, timing) : null;
+		this.awaitCompletion = Objects.requireNonNullElse(route.definition().awaitCompletion(),
+				context.settings().awaitCompletion());
+		if (this.handler instanceof BatchRouteHandler batched) {
+			BatchCalls calls = new BatchCalls(this, batched, life);
+			for (int i = 0; i < route.lanes(); i++) {
+				this.batches.add(new LaneBatch(route.lane(i), calls, timing));
+			}
+		}
+	}
+
+	HandlerLife life() {
+		return this.life;
+	}
+
+	/** Whether the handler settles its messages itself. */
+	boolean isManual() {
+		return this.manual;
 	}
 
 	Route route() {
@@ -76,18 +87,11 @@ final class RouteDispatch {
 		return this.handler;
 	}
 
-	FailurePolicy failures() {
+	FailureHandling failures() {
 		return this.failures;
 	}
 
-	Redeliveries redeliveries() {
-		return this.redeliveries;
-	}
-
-	/**
-	 * What waits to be handled together, or {@code null} if messages are handled singly.
-	 */
-	@Nullable RouteBatches batches() {
+	List<LaneBatch> batches() {
 		return this.batches;
 	}
 
@@ -96,10 +100,10 @@ final class RouteDispatch {
 	 * @return {@code false} if each is handled by itself
 	 */
 	boolean collects(RoutedDelivery delivery) {
-		if (this.batches == null) {
+		if (this.batches.isEmpty()) {
 			return false;
 		}
-		this.batches.add(delivery);
+		this.batches.get(this.route.laneIndex(delivery.delivery().topic())).add(delivery);
 		return true;
 	}
 
@@ -107,9 +111,7 @@ final class RouteDispatch {
 	 * No more messages come: hands over what waits for more.
 	 */
 	void finish() {
-		if (this.batches != null) {
-			this.batches.finish();
-		}
+		this.batches.forEach(LaneBatch::finish);
 	}
 
 	/**
@@ -120,9 +122,7 @@ final class RouteDispatch {
 		for (int trimmed = this.route.trimRedeliverable(); trimmed > 0; trimmed--) {
 			this.statistics.add(RouterStatistics.Event.STALE_PURGED);
 		}
-		if (this.batches != null) {
-			this.batches.purge();
-		}
+		this.batches.forEach(LaneBatch::purge);
 	}
 
 	/**
@@ -136,7 +136,7 @@ final class RouteDispatch {
 	 * How many deliveries it has taken that no handler has begun with.
 	 */
 	int queued() {
-		return this.route.queued() + ((this.batches != null) ? this.batches.size() : 0);
+		return this.route.queued() + this.batches.stream().mapToInt(LaneBatch::size).sum();
 	}
 
 	/**
@@ -162,10 +162,10 @@ final class RouteDispatch {
 	 * Hands a delivery to each of its routes.
 	 * @return how many of them have been stopped and have not taken it
 	 */
-	static int offer(List<RouteDispatch> routes, MqttDelivery delivery, @Nullable Receipt receipt) {
+	static int offer(List<RouteDispatch> routes, MqttDelivery delivery, @Nullable Settlement settlement) {
 		int gone = 0;
 		for (int i = 0; i < routes.size(); i++) {
-			if (!routes.get(i).offer(delivery, receipt)) {
+			if (!routes.get(i).offer(delivery, settlement)) {
 				gone++;
 			}
 		}
@@ -178,14 +178,14 @@ final class RouteDispatch {
 	 * the delivery
 	 */
 	@RunsOn({ RunsOn.Kind.WIRE, RunsOn.Kind.SESSION })
-	private boolean offer(MqttDelivery delivery, @Nullable Receipt receipt) {
+	private boolean offer(MqttDelivery delivery, @Nullable Settlement settlement) {
 		Lane lane = this.route.lane(delivery.topic());
-		RoutedDelivery routed = new RoutedDelivery(this, delivery, receipt);
-		boolean fits = receipt != null || routed.charge(lane.memory());
+		RoutedDelivery routed = new RoutedDelivery(this, delivery, settlement);
+		boolean fits = settlement != null || routed.charge(lane.memory());
 		if (fits && lane.offer(routed)) {
 			return true;
 		}
-		if (receipt != null || lane.isStopped()) {
+		if (settlement != null || lane.isStopped()) {
 			routed.releaseCharge();
 			return false;
 		}
@@ -212,11 +212,11 @@ final class RouteDispatch {
 			stage = attempt(delivery);
 		}
 		catch (Throwable ex) {
-			this.failures.failed(delivery, ex, this.completion);
+			this.failures.failed(delivery, ex);
 			return;
 		}
 		if (stage == null) {
-			this.completion.completed(delivery);
+			delivery.completed();
 		}
 		else {
 			follow(delivery, stage);
@@ -227,7 +227,7 @@ final class RouteDispatch {
 	 * One attempt of the handler, observed. It includes the work that the return value
 	 * stands for, sending the replies, and storing ignored durable publishes.
 	 */
-	@Nullable CompletionStage<?> attempt(HandlerAttempt delivery) throws Exception {
+	@Nullable CompletionStage<?> attempt(HandlerCall delivery) throws Exception {
 		CompletionStage<?> returned;
 		List<DurablePublishFuture> publishes;
 		IgnoredPublishes ignored = IgnoredPublishes.start();
@@ -247,19 +247,21 @@ final class RouteDispatch {
 				: IgnoredPublishes.stored(publishes);
 	}
 
-	private @Nullable CompletionStage<?> complete(HandlerAttempt attempt, CompletionStage<?> returned)
-			throws Exception {
+	private @Nullable CompletionStage<?> complete(HandlerCall attempt, CompletionStage<?> returned) throws Exception {
 		CompletableFuture<?> stage = ReturnValues.resolve(returned).thenCompose((result) -> {
-			if (!(result instanceof PendingReplies || result instanceof StreamedReplies)) {
+			CompletableFuture<Void> sent = (result != null) ? this.replies.send(result, attempt.context()) : null;
+			if (sent == null) {
 				return CompletableFuture.completedFuture(null);
 			}
-			CompletableFuture<Void> sent = this.replies.send(result, attempt.context());
-			attempt.received().forEach((request) -> this.answered.add(request, sent));
+			if (!this.manual) {
+				attempt.received()
+					.forEach((request) -> this.answered.add(request.settlement(), request.delivery(), sent));
+			}
 			return sent;
 		});
 		this.replies.awaitBacklog(stage);
 		if (this.awaitCompletion) {
-			RoutedDelivery.await(stage, this.life);
+			this.life.await(stage);
 			return null;
 		}
 		return stage;
@@ -270,7 +272,7 @@ final class RouteDispatch {
 	 * @return whether it is such a request
 	 */
 	boolean resumes(RoutedDelivery delivery) {
-		CompletableFuture<Void> sent = this.answered.resume(delivery);
+		CompletableFuture<Void> sent = this.answered.resume(delivery.settlement(), delivery.delivery());
 		if (sent != null && delivery.begins()) {
 			follow(delivery, sent);
 		}
@@ -287,35 +289,16 @@ final class RouteDispatch {
 		this.asynchronous.incrementAndGet();
 		stage.whenComplete((value, failure) -> {
 			if (failure != null) {
-				this.failures.failedLater(delivery, unwrap(failure), this.completion,
-						this.asynchronous::decrementAndGet);
+				this.failures.failedLater(delivery, Futures.unwrap(failure), this.asynchronous::decrementAndGet);
 				return;
 			}
 			try {
-				this.completion.completed(delivery);
+				delivery.completed();
 			}
 			finally {
 				this.asynchronous.decrementAndGet();
 			}
 		});
-	}
-
-	/**
-	 * The failure that a dependent stage has wrapped.
-	 */
-	static Throwable unwrap(Throwable failure) {
-		@Nullable Throwable cause = failure.getCause();
-		return (failure instanceof CompletionException && cause != null) ? cause : failure;
-	}
-
-	/**
-	 * What follows when a handler has completed without failure.
-	 */
-	@FunctionalInterface
-	interface Completion {
-
-		void completed(RoutedDelivery delivery);
-
 	}
 
 }

@@ -31,7 +31,7 @@ public final class RoutePlanner implements RouteRegistryListener {
 
 	private static final Duration DRAIN_CHECK = Duration.ofMillis(10);
 
-	private final Router router;
+	private final InboundMessageDispatcher dispatcher;
 
 	private final SessionLoop loop;
 
@@ -82,7 +82,7 @@ public final class RoutePlanner implements RouteRegistryListener {
 	 */
 	public RoutePlanner(Router router, SessionLoop loop, PlanTarget target, Executor callers, List<Demand> declared,
 			boolean noLocal) {
-		this.router = router;
+		this.dispatcher = router.dispatcher();
 		this.loop = loop;
 		this.target = target;
 		this.callers = callers;
@@ -118,7 +118,7 @@ public final class RoutePlanner implements RouteRegistryListener {
 		SubscriptionPlan plan = plan(current);
 		this.routed.clear();
 		this.routed.addAll(current);
-		this.router.routes(current, plan);
+		this.dispatcher.routes(current, plan);
 		this.target.plan(plan)
 			.whenComplete((done, failure) -> answered(new LinkedHashSet<>(), plan, this.first, failure));
 	}
@@ -140,13 +140,13 @@ public final class RoutePlanner implements RouteRegistryListener {
 	@Override
 	public CompletableFuture<Void> paused(RouteRegistration route) {
 		// A paused route is covered: it stays in the plan, and what comes for it waits.
-		this.router.pause(route);
+		this.dispatcher.pause(route);
 		return CompletableFuture.completedFuture(null);
 	}
 
 	@Override
 	public CompletableFuture<Void> resumed(RouteRegistration route) {
-		this.router.resume(route);
+		this.dispatcher.resume(route);
 		return CompletableFuture.completedFuture(null);
 	}
 
@@ -223,7 +223,7 @@ public final class RoutePlanner implements RouteRegistryListener {
 			Set<RouteRegistration> removed = new LinkedHashSet<>(this.routed);
 			current.forEach(removed::remove);
 			this.routed.addAll(current);
-			this.router.routes(this.routed, plan);
+			this.dispatcher.routes(this.routed, plan);
 			this.target.plan(plan).whenComplete((done, failure) -> answered(removed, plan, future, failure));
 		}
 		catch (RuntimeException ex) {
@@ -241,7 +241,7 @@ public final class RoutePlanner implements RouteRegistryListener {
 		this.loop.execute(() -> {
 			if (!removed.isEmpty()) {
 				this.routed.removeAll(removed);
-				this.router.routes(this.routed, plan);
+				this.dispatcher.routes(this.routed, plan);
 			}
 			drained(removed, future);
 		});
@@ -252,7 +252,7 @@ public final class RoutePlanner implements RouteRegistryListener {
 	 * whoever waits for it can close what they use.
 	 */
 	private void drained(Set<RouteRegistration> removed, CompletableFuture<Void> future) {
-		removed.removeIf(this.router::isDrained);
+		removed.removeIf(this.dispatcher::isDrained);
 		if (removed.isEmpty()) {
 			complete(future, null);
 		}

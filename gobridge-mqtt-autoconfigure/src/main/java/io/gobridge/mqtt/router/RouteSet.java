@@ -9,24 +9,37 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Executor;
 
 import io.gobridge.mqtt.plan.SubscriptionPlan;
+import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.route.RouteState;
+import io.gobridge.mqtt.session.ConnectionEpoch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The routes of a session: those that take deliveries, those of them that are paused, and
- * those that were removed and still have something to handle. Guarded by the lock of the
- * router.
+ * Assembles and holds the routes of a session: those that take deliveries, those of them
+ * that are paused, and those that were removed and still have something to handle. The
+ * dispatcher's lock guards the collections.
  */
 final class RouteSet {
 
+	private final RouterContext context;
+
 	private final LaneSettings lanes;
 
-	private final HandlerCalls handlers;
+	private final @Nullable DeadLetterWriter deadLetters;
 
-	private final InboundMemory memory;
+	private final @Nullable StoredRetries retries;
+
+	private final Redeliveries redeliveries;
+
+	private final DeliveryRecoverer recoverer;
+
+	private final BatchTiming batches;
+
+	private final FailureLog log;
 
 	private final Map<RouteRegistration, RouteDispatch> dispatches = new LinkedHashMap<>();
 
@@ -34,16 +47,46 @@ final class RouteSet {
 
 	private final Map<RouteRegistration, RouteDispatch> draining = new HashMap<>();
 
-	RouteSet(LaneSettings lanes, HandlerCalls handlers, InboundMemory memory) {
-		this.memory = memory;
+	private volatile HandlerLife life;
+
+	/** The number of the epoch with which the broker's session began. */
+	private volatile long sessionStart;
+
+	RouteSet(RouterContext context, LaneSettings lanes, @Nullable DeadLetterWriter deadLetters,
+			@Nullable StoredRetries retries, BatchTiming batches, FailureLog log) {
+		this.context = context;
 		this.lanes = lanes;
-		this.handlers = handlers;
+		this.deadLetters = deadLetters;
+		this.retries = retries;
+		this.batches = batches;
+		this.log = log;
+		this.life = new HandlerLife(context.ports().ours());
+		this.redeliveries = new Redeliveries(context.settings(), context.clock(), context.ports().degradations());
+		this.recoverer = new DeliveryRecoverer(context, this.redeliveries, deadLetters, retries, log);
 	}
 
-	void clear() {
+	/** Begins a new life, without routes. */
+	void start() {
 		this.dispatches.clear();
 		this.paused.clear();
 		this.draining.clear();
+		this.life = new HandlerLife(this.context.ports().ours());
+		if (this.deadLetters != null) {
+			this.deadLetters.start();
+		}
+	}
+
+	HandlerLife life() {
+		return this.life;
+	}
+
+	/** The broker has begun a new session, and redelivers nothing from before it. */
+	void newSession(ConnectionEpoch epoch) {
+		this.sessionStart = epoch.number();
+	}
+
+	void forgetOldRedeliveries() {
+		this.redeliveries.forget();
 	}
 
 	/**
@@ -68,12 +111,22 @@ final class RouteSet {
 		for (RouteRegistration registration : registrations) {
 			this.dispatches.computeIfAbsent(registration, this::add);
 		}
+		this.batches.of(all());
 		return removed;
 	}
 
 	private RouteDispatch add(RouteRegistration registration) {
-		Route route = new Route(registration, this.lanes, this.memory);
-		RouteDispatch dispatch = this.handlers.dispatch(route);
+		Route route = new Route(registration, this.lanes, this.context.settings().memory());
+		FailureDecisions decisions = new FailureDecisions(route, this.context.settings(), this.log);
+		if (this.retries != null && decisions.end() == MqttFailureDecision.RETRY_LATER) {
+			this.retries.expect();
+		}
+		Executor executor = route.context().on(this.lanes.executor());
+		HandlerLife life = this.life;
+		RouteDispatch dispatch = new RouteDispatch(this.context, route, life,
+				new FailurePolicy(route, decisions, this.recoverer, executor, life, this.log),
+				new ReplySender(this.context, route, decisions.retry(), life, executor, this.deadLetters, this.log),
+				new AnsweredRequests(() -> this.sessionStart), this.batches);
 		if (registration.state() == RouteState.PAUSED) {
 			this.paused.add(dispatch);
 			route.pauseLanes();

@@ -3,28 +3,21 @@ package io.gobridge.mqtt.router;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.List;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 import io.gobridge.mqtt.RunsOn;
-import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
-import io.gobridge.mqtt.router.RouterStatistics.Event;
-import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.micrometer.observation.Observation;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One delivery on its way through one route: runs the handler and settles once.
  */
-final class RoutedDelivery implements LaneTask, HandlerAttempt, Acknowledgment, DeferredAcknowledgment.Target {
+final class RoutedDelivery
+		implements LaneTask, HandlerCall, Acknowledgment, DeferredAcknowledgment.Target, Settlement.Participant {
 
 	private static final VarHandle SETTLED;
 
@@ -47,10 +40,10 @@ final class RoutedDelivery implements LaneTask, HandlerAttempt, Acknowledgment, 
 
 	private final MqttDelivery delivery;
 
-	private final @Nullable Receipt receipt;
+	private final @Nullable Settlement settlement;
 
 	/** The same message on its way through another route. */
-	private final @Nullable RoutedDelivery sibling;
+	private final Settlement.@Nullable Participant sibling;
 
 	@SuppressWarnings("FieldMayBeFinal")
 	private volatile boolean settled;
@@ -73,11 +66,11 @@ final class RoutedDelivery implements LaneTask, HandlerAttempt, Acknowledgment, 
 	/** Bytes charged to the lane at QoS 0, until the handler is done. */
 	private int charge;
 
-	RoutedDelivery(RouteDispatch dispatch, MqttDelivery delivery, @Nullable Receipt receipt) {
+	RoutedDelivery(RouteDispatch dispatch, MqttDelivery delivery, @Nullable Settlement settlement) {
 		this.dispatch = dispatch;
 		this.delivery = delivery;
-		this.receipt = receipt;
-		this.sibling = (receipt != null) ? receipt.routed(this) : null;
+		this.settlement = settlement;
+		this.sibling = (settlement != null) ? settlement.join(this) : null;
 	}
 
 	/** Returns whether the account of the lane has room for this QoS 0 message. */
@@ -99,10 +92,11 @@ final class RoutedDelivery implements LaneTask, HandlerAttempt, Acknowledgment, 
 
 	@Override
 	public int redeliverableBytes() {
-		return (qos() == 1 && this.receipt != null && !isOwed()) ? InboundMemory.weight(this.delivery) : 0;
+		return (qos() == 1 && this.settlement != null && !isOwed()) ? InboundMemory.weight(this.delivery) : 0;
 	}
 
-	@Nullable RoutedDelivery sibling() {
+	@Override
+	public Settlement.@Nullable Participant sibling() {
 		return this.sibling;
 	}
 
@@ -118,23 +112,14 @@ final class RoutedDelivery implements LaneTask, HandlerAttempt, Acknowledgment, 
 
 	@Override
 	public boolean stale() {
-		Receipt owed = this.receipt;
-		if (owed == null) {
-			return false;
-		}
-		if (owed.purge()) {
-			this.dispatch.statistics().add(Event.STALE_PURGED);
-		}
-		// On a living connection another route has left it: run() keeps what follows on
-		// the topic from overtaking it here too.
-		return owed.isPurged() && owed.epoch.isRetired();
+		return this.settlement != null && this.settlement.isStale();
 	}
 
 	@Override
 	public void discarded() {
 		releaseCharge();
 		// A QoS 1 or QoS 2 packet stays unacknowledged: the broker still has it.
-		if (this.receipt == null) {
+		if (this.settlement == null) {
 			this.dispatch.statistics().shed(RouterStatistics.Shed.CLOSING);
 		}
 	}
@@ -159,8 +144,7 @@ final class RoutedDelivery implements LaneTask, HandlerAttempt, Acknowledgment, 
 	 * others.
 	 */
 	boolean begins() {
-		if (this.dispatch.failures().mayBegin()
-				&& (this.receipt == null || this.receipt.begin(this.dispatch, orderKey()))) {
+		if (this.dispatch.life().mayBegin() && (this.settlement == null || this.settlement.begin(this))) {
 			return true;
 		}
 		stale();
@@ -177,7 +161,7 @@ final class RoutedDelivery implements LaneTask, HandlerAttempt, Acknowledgment, 
 		@Nullable CompletionStage<?> stage = null;
 		try {
 			stage = this.dispatch.handler().handle(this.delivery, this);
-			if (stage == null && needsRetry() && route().definition().ackMode() == AckMode.MANUAL) {
+			if (stage == null && needsRetry() && this.dispatch.isManual()) {
 				throw new DeferredAcknowledgment.RolledBackException();
 			}
 		}
@@ -192,8 +176,14 @@ final class RoutedDelivery implements LaneTask, HandlerAttempt, Acknowledgment, 
 		return stage;
 	}
 
-	private String orderKey() {
-		return route().orderKey(this.delivery.topic());
+	@Override
+	public Object orderKey() {
+		return List.of(route(), route().orderKey(this.delivery.topic()));
+	}
+
+	@Override
+	public String routeId() {
+		return route().id();
 	}
 
 	void countAttempt() {
@@ -203,32 +193,11 @@ final class RoutedDelivery implements LaneTask, HandlerAttempt, Acknowledgment, 
 	/**
 	 * One attempt, waiting for a handler that completes later.
 	 */
-	void attemptAndWait(HandlerLife life) throws Exception {
+	void attemptAndWait() throws Exception {
 		CompletionStage<?> stage = this.dispatch.attempt(this);
 		if (stage != null) {
-			await(stage, life);
+			this.dispatch.life().await(stage);
 		}
-	}
-
-	/**
-	 * Waits for a handler, at most until the session has stopped. Nobody interrupts a
-	 * thread that retries beside its lane, so it has to check for itself.
-	 */
-	static void await(CompletionStage<?> stage, HandlerLife life) throws Exception {
-		CompletableFuture<?> future = stage.toCompletableFuture();
-		while (!life.isStopped()) {
-			try {
-				future.get(1, TimeUnit.SECONDS);
-				return;
-			}
-			catch (TimeoutException | InterruptedException ex) {
-				// Only a stop ends the wait: the work is still running.
-			}
-			catch (ExecutionException ex) {
-				throw (ex.getCause() instanceof Exception cause) ? cause : new CompletionException(ex.getCause());
-			}
-		}
-		throw new CancellationException("The session stopped before the handler completed");
 	}
 
 	@Override
@@ -268,10 +237,11 @@ final class RoutedDelivery implements LaneTask, HandlerAttempt, Acknowledgment, 
 	 * further to send one.
 	 */
 	boolean isOwed() {
-		return this.receipt != null && !this.receipt.epoch.isRetired();
+		return this.settlement != null && this.settlement.isOwed();
 	}
 
-	boolean isSettled() {
+	@Override
+	public boolean isSettled() {
 		return this.settled;
 	}
 
@@ -292,7 +262,7 @@ final class RoutedDelivery implements LaneTask, HandlerAttempt, Acknowledgment, 
 
 	@Override
 	public boolean hasLostConnection() {
-		return this.receipt != null && !isOwed();
+		return this.settlement != null && !isOwed();
 	}
 
 	@Override
@@ -308,8 +278,12 @@ final class RoutedDelivery implements LaneTask, HandlerAttempt, Acknowledgment, 
 		retryIfRolledBack();
 	}
 
-	/** A handler that acknowledges manually has completed without failure. */
-	void returned() {
+	/** The handler has completed without failure. */
+	void completed() {
+		if (!this.dispatch.isManual()) {
+			succeeded();
+			return;
+		}
 		releaseCharge();
 		if (!this.settled) {
 			this.returned = true;
@@ -390,13 +364,13 @@ final class RoutedDelivery implements LaneTask, HandlerAttempt, Acknowledgment, 
 	 */
 	void release() {
 		releaseCharge();
-		if (this.receipt != null) {
+		if (this.settlement != null) {
 			try {
-				this.dispatch.redeliveries().ended(this);
+				this.dispatch.failures().released(this);
 			}
 			finally {
 				// Nobody else may settle it any more.
-				this.receipt.settledByRoute();
+				this.settlement.settledByRoute();
 			}
 		}
 	}
@@ -407,15 +381,15 @@ final class RoutedDelivery implements LaneTask, HandlerAttempt, Acknowledgment, 
 	 */
 	void settledOrUnwritten(Throwable failure) {
 		releaseCharge();
-		if (this.receipt != null && !this.receipt.isDone()) {
-			this.receipt.unwritten(failure);
+		if (this.settlement != null) {
+			this.settlement.abort(failure);
 		}
 	}
 
 	CompletableFuture<SettlementResult> releaseAndTell() {
-		Receipt owed = this.receipt;
 		release();
-		return (owed != null) ? owed.result() : CompletableFuture.completedFuture(SettlementResult.WRITTEN);
+		return (this.settlement != null) ? this.settlement.result()
+				: CompletableFuture.completedFuture(SettlementResult.WRITTEN);
 	}
 
 	/**
@@ -423,17 +397,10 @@ final class RoutedDelivery implements LaneTask, HandlerAttempt, Acknowledgment, 
 	 * it what follows on the same topic.
 	 */
 	CompletableFuture<SettlementResult> leaveAndTell() {
-		if (this.receipt != null) {
-			this.receipt.leave(this.dispatch, orderKey());
+		if (this.settlement != null) {
+			this.settlement.leave(this);
 		}
 		return CompletableFuture.completedFuture(SettlementResult.STALE);
-	}
-
-	/**
-	 * The connection that brought it, or {@code null} at QoS 0.
-	 */
-	@Nullable ConnectionEpoch epoch() {
-		return (this.receipt != null) ? this.receipt.epoch : null;
 	}
 
 	@Override
@@ -446,8 +413,8 @@ final class RoutedDelivery implements LaneTask, HandlerAttempt, Acknowledgment, 
 		return List.of(this);
 	}
 
-	@Nullable Receipt receipt() {
-		return this.receipt;
+	@Nullable Settlement settlement() {
+		return this.settlement;
 	}
 
 }

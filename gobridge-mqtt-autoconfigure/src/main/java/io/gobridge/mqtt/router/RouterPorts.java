@@ -32,12 +32,6 @@ public record RouterPorts(RecoveryRequests recovery, OrphanListener orphans, Rec
 		DeadLetterListener deadLetterListener, Degradations degradations, Executor callers, ReplyIntake replies,
 		ErrorReplies errorReplies, @Nullable RetryLater retryLater, BooleanSupplier ours) {
 
-	/** The same with another store, and with nobody told of its records. */
-	RouterPorts keepingIn(DeadLetterStore store) {
-		return new RouterPorts(this.recovery, this.orphans, this.observations, store, null, (deadLetter) -> {
-		}, this.degradations, this.callers, this.replies, this.errorReplies, this.retryLater, this.ours);
-	}
-
 	/**
 	 * Creates the ports of a router that keeps no dead letters and is not observed.
 	 * @param recovery where to ask for a new connection

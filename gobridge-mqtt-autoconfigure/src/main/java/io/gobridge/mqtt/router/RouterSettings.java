@@ -6,6 +6,7 @@ import java.util.Objects;
 
 import io.gobridge.mqtt.route.MqttRetry;
 import io.gobridge.mqtt.route.OnFailure;
+import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.session.InvalidSettingException;
 
 /**
@@ -106,12 +107,10 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 					Objects.requireNonNullElse(route.retryable(), this.retryable));
 		}
 
-		/**
-		 * The delay after another one.
-		 */
-		Duration after(Duration delay) {
-			double next = delay.toNanos() * this.multiplier;
-			return (next < this.maxInterval.toNanos()) ? Duration.ofNanos((long) next) : this.maxInterval;
+		/** The delay after a number of failed attempts, from 1. */
+		Duration delayAfter(int attempts) {
+			return (attempts <= 1) ? this.initialInterval
+					: Backoff.delay(this.initialInterval, this.multiplier, attempts - 1, this.maxInterval);
 		}
 
 	}

@@ -18,7 +18,7 @@ final class SettledOrderLine extends SettlementLine {
 
 	private final AtomicInteger passedOver = new AtomicInteger();
 
-	SettledOrderLine(EpochRouter connection, int qos) {
+	SettledOrderLine(AcknowledgmentTracker connection, int qos) {
 		super(connection, qos);
 	}
 

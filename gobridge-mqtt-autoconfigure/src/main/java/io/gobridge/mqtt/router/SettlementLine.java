@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class SettlementLine {
 
-	final EpochRouter connection;
+	final AcknowledgmentTracker connection;
 
 	final int qos;
 
-	SettlementLine(EpochRouter connection, int qos) {
+	SettlementLine(AcknowledgmentTracker connection, int qos) {
 		this.connection = connection;
 		this.qos = qos;
 	}

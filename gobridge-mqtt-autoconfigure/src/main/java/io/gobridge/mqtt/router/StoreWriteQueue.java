@@ -9,6 +9,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
+import io.gobridge.mqtt.runtime.Futures;
+
 /**
  * Limits the bytes handed to a store at a time. A store copies what it gets and keeps it
  * until it is written; a write that waits here needs no copy, and can be cancelled once
@@ -73,7 +75,7 @@ final class StoreWriteQueue {
 		// thenCompose turns whatever the action throws, errors included, into a failure.
 		CompletableFuture.completedFuture(write.action).thenCompose(Supplier::get).whenComplete((none, failure) -> {
 			if (failure != null) {
-				write.result.completeExceptionally(RouteDispatch.unwrap(failure));
+				write.result.completeExceptionally(Futures.unwrap(failure));
 			}
 			else {
 				write.result.complete(null);

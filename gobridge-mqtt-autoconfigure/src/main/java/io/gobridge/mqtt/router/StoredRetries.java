@@ -20,6 +20,7 @@ import io.gobridge.mqtt.deadletter.RetryStore;
 import io.gobridge.mqtt.deadletter.StoredRetry;
 import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.router.RouterStatistics.Event;
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import org.jspecify.annotations.Nullable;
@@ -56,9 +57,9 @@ final class StoredRetries {
 
 	private final RetryStore store;
 
-	private final @Nullable DeadLetterWrites deadLetters;
+	private final @Nullable DeadLetterWriter deadLetters;
 
-	private final DeadLetterWrites writes;
+	private final RetryingWriter writer;
 
 	private final Supplier<RouteTable> routes;
 
@@ -101,29 +102,25 @@ final class StoredRetries {
 	 * @param deadLetters writes what is given up
 	 * @param routes the routes whose filters match a topic, with what is paused
 	 */
-	StoredRetries(RouterSettings settings, RetryLater later, RouterPorts ports, @Nullable DeadLetterWrites deadLetters,
-			Supplier<RouteTable> routes, SessionLoop loop, SessionClock clock, RouterStatistics statistics,
-			FailureLog log) {
-		this.session = settings.session();
+	StoredRetries(RouterContext context, RetryLater later, @Nullable DeadLetterWriter deadLetters,
+			Supplier<RouteTable> routes, FailureLog log) {
+		this.session = context.settings().session();
 		this.later = later;
 		this.store = later.store();
 		this.deadLetters = deadLetters;
 		this.routes = routes;
-		this.loop = loop;
-		this.clock = clock;
-		this.statistics = statistics;
-		this.errorReplies = ports.errorReplies();
+		this.loop = context.loop();
+		this.clock = context.clock();
+		this.statistics = context.statistics();
+		this.errorReplies = context.ports().errorReplies();
 		this.log = log;
-		this.ours = ports.ours();
-		// What these count are not dead letters.
-		RetryPlace place = new RetryPlace(this, statistics);
-		this.writes = new DeadLetterWrites(settings, ports.keepingIn(place), place, loop, clock, new RouterStatistics(),
-				() -> null);
+		this.ours = context.ports().ours();
+		this.writer = new Writer(context);
 	}
 
 	/** Writes what failed to the place where it waits. */
-	DeadLetterWrites writes() {
-		return this.writes;
+	RetryingWriter writer() {
+		return this.writer;
 	}
 
 	/** A route stores what fails: others may have left something of it. */
@@ -135,7 +132,7 @@ final class StoredRetries {
 	void begin() {
 		if (this.stopped) {
 			this.stopped = false;
-			this.writes.start();
+			this.writer.start();
 			this.loop.execute(() -> {
 				// The timers of an earlier life are gone.
 				this.next = null;
@@ -162,17 +159,11 @@ final class StoredRetries {
 	/**
 	 * Stores a message that has failed.
 	 */
-	CompletableFuture<Void> add(DeadLetter message) {
+	private CompletableFuture<Void> add(DeadLetter message) {
 		Duration delay = this.later.delays().initialInterval();
 		return this.store.add(message, this.clock.now().plus(delay)).thenRun(() -> {
 			this.records.incrementAndGet();
 			this.loop.execute(() -> lookIn(delay));
-		});
-	}
-
-	/** Completes when the store answers. */
-	CompletableFuture<Void> probe() {
-		return this.store.take(Instant.EPOCH, Instant.EPOCH, Instant.EPOCH, 0).thenRun(() -> {
 		});
 	}
 
@@ -282,7 +273,7 @@ final class StoredRetries {
 			remove(message);
 			return;
 		}
-		Throwable failure = RouteDispatch.unwrap(thrown);
+		Throwable failure = Futures.unwrap(thrown);
 		if (!(failure instanceof RedriveException undecided)) {
 			route.failures().decideLater(message.message(), failure, (decision) -> {
 				if (decision == null) {
@@ -340,11 +331,7 @@ final class StoredRetries {
 			});
 			return;
 		}
-		Duration delay = this.later.delays().initialInterval();
-		for (int i = 0; i <= message.retries(); i++) {
-			delay = this.later.delays().after(delay);
-		}
-		Instant due = this.clock.now().plus(delay);
+		Instant due = this.clock.now().plus(this.later.delays().delayAfter(message.retries() + 2));
 		end(message, () -> this.store.failed(message, failed, due));
 	}
 
@@ -369,12 +356,12 @@ final class StoredRetries {
 	 * the process dies before it is removed here.
 	 */
 	private void keep(StoredRetry message, DeadLetter failed, Consumer<DeadLetterMetadata> kept) {
-		DeadLetterWrites writes = this.deadLetters;
+		DeadLetterWriter writes = this.deadLetters;
 		if (writes == null) {
 			release(message, LONGEST_WAIT);
 			return;
 		}
-		writes.write(() -> failed, () -> !this.stopped).whenComplete((metadata, unwritten) -> {
+		writes.write(() -> failed, () -> !this.stopped, null).whenComplete((metadata, unwritten) -> {
 			if (metadata == null) {
 				release(message, this.later.delays().maxInterval());
 				return;
@@ -412,6 +399,37 @@ final class StoredRetries {
 				}
 			});
 		});
+	}
+
+	/** Never cuts a record to fit, since its message will be handled again. */
+	private final class Writer extends RetryingWriter {
+
+		Writer(RouterContext context) {
+			super(context);
+		}
+
+		@Override
+		void attempt(Write write) {
+			write.submit(StoredRetries.this::add, write.record, () -> {
+				succeeded();
+				write.complete(write.record.metadata());
+			}, (failure) -> {
+				this.context.statistics().add(Event.STORE_FAILED);
+				if (failure.permanent()) {
+					refused();
+					write.giveUp(failure);
+				}
+				else {
+					write.retry(failure);
+				}
+			});
+		}
+
+		@Override
+		CompletableFuture<?> probe() {
+			return StoredRetries.this.store.take(Instant.EPOCH, Instant.EPOCH, Instant.EPOCH, 0);
+		}
+
 	}
 
 }

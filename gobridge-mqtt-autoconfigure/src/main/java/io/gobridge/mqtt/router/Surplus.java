@@ -64,7 +64,7 @@ final class Surplus {
 		return this.paused.getAndSet(false);
 	}
 
-	OfEpoch of(EpochRouter owed) {
+	OfEpoch of(AcknowledgmentTracker owed) {
 		return new OfEpoch(owed);
 	}
 
@@ -73,7 +73,7 @@ final class Surplus {
 	 */
 	final class OfEpoch {
 
-		private final EpochRouter owed;
+		private final AcknowledgmentTracker owed;
 
 		/** Bytes that may arrive before the held bytes are added up again. */
 		private long credit;
@@ -84,7 +84,7 @@ final class Surplus {
 
 		private boolean storeStalled;
 
-		private OfEpoch(EpochRouter owed) {
+		private OfEpoch(AcknowledgmentTracker owed) {
 			this.owed = owed;
 		}
 

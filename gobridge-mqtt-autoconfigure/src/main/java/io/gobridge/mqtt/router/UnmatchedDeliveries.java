@@ -31,7 +31,7 @@ final class UnmatchedDeliveries {
 
 	private final RouterPorts ports;
 
-	private final DisplacedDeliveries displaced;
+	private final @Nullable DisplacedDeadLetters displaced;
 
 	private final FailureLog log;
 
@@ -43,16 +43,16 @@ final class UnmatchedDeliveries {
 
 	private long displacedSettled;
 
-	UnmatchedDeliveries(RouterSettings settings, RouterStatistics statistics, GraceWindow grace, RouterPorts ports,
-			DisplacedDeliveries displaced, FailureLog log, InboundMemory.Account memory) {
-		this.pending = new PendingBuffer(memory);
-		this.settings = settings;
-		this.statistics = statistics;
+	UnmatchedDeliveries(RouterContext context, GraceWindow grace, @Nullable DisplacedDeadLetters displaced,
+			FailureLog log) {
+		this.settings = context.settings();
+		this.pending = new PendingBuffer(this.settings.memory().newAccount());
+		this.statistics = context.statistics();
 		this.grace = grace;
-		this.ports = ports;
+		this.ports = context.ports();
 		this.displaced = displaced;
 		this.log = log;
-		this.lines = new UnmatchedLog(settings);
+		this.lines = new UnmatchedLog(this.settings);
 	}
 
 	/**
@@ -67,7 +67,7 @@ final class UnmatchedDeliveries {
 		}
 		else if (isDisplaced(entry)) {
 			hold(entry, PACKET_IDENTIFIERS);
-			this.displaced.giveUp(entry, displacedBy(entry));
+			giveUp(entry, displacedBy(entry));
 		}
 		else if (this.grace.isOpen() && !this.coverage.isRemoved(entry.topic()) && displacedBy(entry) == null) {
 			hold(entry, uncoveredLimit(entry));
@@ -92,7 +92,7 @@ final class UnmatchedDeliveries {
 	 * kept, which may be more.
 	 */
 	private int uncoveredLimit(PendingBuffer.Entry entry) {
-		return (entry.receipt != null && entry.receipt.epoch.connAck().sessionPresent()) ? PACKET_IDENTIFIERS
+		return (entry.receipt != null && entry.receipt.isOfPresentSession()) ? PACKET_IDENTIFIERS
 				: this.settings.receiveMaximum();
 	}
 
@@ -243,7 +243,7 @@ final class UnmatchedDeliveries {
 		});
 		for (PendingBuffer.Entry entry : lost) {
 			List<String> filters = previous.coveredBy(entry.topic());
-			if (entry.receipt == null || !this.displaced.giveUp(entry, filters.isEmpty() ? null : filters.get(0))) {
+			if (entry.receipt == null || !giveUp(entry, filters.isEmpty() ? null : filters.get(0))) {
 				this.pending.remove(entry);
 				dropWanted(entry, entry.receipt, filters);
 			}
@@ -269,7 +269,15 @@ final class UnmatchedDeliveries {
 				displaced.add(entry);
 			}
 		});
-		displaced.forEach((entry) -> this.displaced.giveUp(entry, displacedBy(entry)));
+		displaced.forEach((entry) -> giveUp(entry, displacedBy(entry)));
+	}
+
+	/** Returns {@code false} without a dead-letter store. */
+	private boolean giveUp(PendingBuffer.Entry entry, @Nullable String filter) {
+		if (this.displaced != null) {
+			this.displaced.giveUp(entry, filter);
+		}
+		return this.displaced != null;
 	}
 
 	/** The dead letter of a delivery is durable. */

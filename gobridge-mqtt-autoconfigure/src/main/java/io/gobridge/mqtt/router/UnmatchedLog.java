@@ -3,6 +3,7 @@ package io.gobridge.mqtt.router;
 import java.util.Collection;
 
 import io.gobridge.mqtt.Runbook;
+import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.slf4j.Logger;
@@ -13,17 +14,17 @@ import org.slf4j.LoggerFactory;
  */
 final class UnmatchedLog {
 
-	private static final Logger logger = LoggerFactory.getLogger(Router.class);
+	private static final Logger logger = LoggerFactory.getLogger(UnmatchedLog.class);
 
 	private final RouterSettings settings;
 
-	private final WarnedTopics retained = new WarnedTopics();
+	private final LogLimit.OncePerSubject retained = new LogLimit.OncePerSubject();
 
-	private final WarnedTopics dropped = new WarnedTopics();
+	private final LogLimit.OncePerSubject dropped = new LogLimit.OncePerSubject();
 
-	private final WarnedTopics orphaned = new WarnedTopics();
+	private final LogLimit.OncePerSubject orphaned = new LogLimit.OncePerSubject();
 
-	private final WarnedTopics overflowed = new WarnedTopics();
+	private final LogLimit.OncePerSubject overflowed = new LogLimit.OncePerSubject();
 
 	UnmatchedLog(RouterSettings settings) {
 		this.settings = settings;
@@ -31,7 +32,7 @@ final class UnmatchedLog {
 
 	/** A wanted QoS 0 message found no room. */
 	void noRoom(String topic) {
-		if (this.dropped.isFirst(topic)) {
+		if (this.dropped.isFirst(TopicNames.printable(topic))) {
 			logger.warn("Session '{}': a QoS 0 message on {} is dropped, as there is no more room to wait for a route",
 					this.settings.session(), TopicNames.printable(topic));
 		}
@@ -39,7 +40,7 @@ final class UnmatchedLog {
 
 	/** The broker has exceeded our Receive Maximum with something that nothing wants. */
 	void overflow(String topic) {
-		if (this.overflowed.isFirst(topic)) {
+		if (this.overflowed.isFirst(TopicNames.printable(topic))) {
 			logger.warn(
 					"Session '{}': the broker exceeds the Receive Maximum of {}. A message on {} that no route wants yet "
 							+ "is acknowledged and dropped. {}",
@@ -53,7 +54,7 @@ final class UnmatchedLog {
 	 * that it may have.
 	 */
 	void waits(Collection<String> filters, String topic) {
-		if (this.retained.isFirst(filters.toString())) {
+		if (this.retained.isFirst(TopicNames.printable(filters.toString()))) {
 			logger
 				.warn("Session '{}': messages of {} wait for a route, the first of them on {}. At QoS 1 and QoS 2 they stay "
 						+ "unacknowledged, and take room in the Receive Maximum of {}. Register or resume the route. {}",
@@ -64,7 +65,7 @@ final class UnmatchedLog {
 
 	/** Nothing wants the messages. */
 	void unwanted(String topic) {
-		if (this.orphaned.isFirst(topic)) {
+		if (this.orphaned.isFirst(TopicNames.printable(topic))) {
 			logger.warn(
 					"Session '{}': messages on {} are acknowledged and dropped, as no route and no declared subscription "
 							+ "wants them. Add one, or remove the subscription behind them. {}",
@@ -74,7 +75,7 @@ final class UnmatchedLog {
 
 	/** The filters that brought the messages are no longer wanted. */
 	void unregistered(Collection<String> filters, String topic) {
-		if (this.dropped.isFirst(topic)) {
+		if (this.dropped.isFirst(TopicNames.printable(topic))) {
 			logger.warn(
 					"Session '{}': messages on {} that waited for a route of {} are dropped, as nothing wants them now. "
 							+ "At QoS 1 and QoS 2 they become dead letters instead, unless {}dead-letter.store is none",

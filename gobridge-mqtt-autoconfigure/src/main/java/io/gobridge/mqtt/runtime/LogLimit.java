@@ -1,6 +1,8 @@
 package io.gobridge.mqtt.runtime;
 
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -66,6 +68,21 @@ public final class LogLimit {
 		}
 	}
 
+	/** Writes only the first line of a kind in each window, and later the count. */
+	public void logFirst(Object kind, Runnable line, LongConsumer rest) {
+		log(kind, (first) -> {
+			if (first) {
+				line.run();
+			}
+		}, rest);
+	}
+
+	/** Writes only the first line of a kind in each window. */
+	public void logFirst(Object kind, Runnable line) {
+		logFirst(kind, line, (rest) -> {
+		});
+	}
+
 	private Window window(Object kind) {
 		long now = this.clock.nanoTime();
 		if (this.windows.size() >= KINDS) {
@@ -100,6 +117,23 @@ public final class LogLimit {
 		 * @param delay how long from now
 		 */
 		void schedule(Runnable task, Duration delay);
+
+	}
+
+	/**
+	 * Limits a warning to one line for each subject, without a window. Bounded, because
+	 * others choose subjects such as topics. Not thread-safe.
+	 */
+	public static final class OncePerSubject {
+
+		private static final int CAPACITY = 1000;
+
+		private final Set<String> subjects = new HashSet<>();
+
+		/** Whether the line for a subject of bounded length is to be written. */
+		public boolean isFirst(String subject) {
+			return this.subjects.size() < CAPACITY && this.subjects.add(subject);
+		}
 
 	}
 

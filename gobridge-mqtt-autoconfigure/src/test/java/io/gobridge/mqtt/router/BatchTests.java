@@ -234,10 +234,10 @@ class BatchTests extends RouterFixture {
 		accept("a1", "a2");
 		var removed = this.routes.remove(0);
 		this.router.routes(this.routes, plan());
-		assertThat(this.router.isDrained(removed)).isFalse();
+		assertThat(this.router.dispatcher().isDrained(removed)).isFalse();
 		runLanes();
 		assertThat(this.handled).containsExactly("a1 a2");
-		assertThat(this.router.isDrained(removed)).isTrue();
+		assertThat(this.router.dispatcher().isDrained(removed)).isTrue();
 	}
 
 	@Test
@@ -271,10 +271,10 @@ class BatchTests extends RouterFixture {
 	void keepsWhatItHasWhileItsRouteIsPaused() {
 		batches(3, UnaryOperator.identity());
 		accept("a1", "a2");
-		this.router.pause(this.routes.get(0));
+		this.router.dispatcher().pause(this.routes.get(0));
 		pass(TIMEOUT);
 		assertThat(this.handled).isEmpty();
-		this.router.resume(this.routes.get(0));
+		this.router.dispatcher().resume(this.routes.get(0));
 		runLanes();
 		assertThat(this.handled).containsExactly("a1 a2");
 	}

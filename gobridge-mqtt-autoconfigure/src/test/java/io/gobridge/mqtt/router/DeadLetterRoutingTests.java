@@ -311,7 +311,7 @@ class DeadLetterRoutingTests extends RouterFixture {
 		this.acknowledgments.get(1).reject("still wrong");
 		assertThat(rejected).isCompletedExceptionally();
 		assertThat(this.acknowledgments.get(1).acknowledge()).isCompletedWithValue(SettlementResult.ALREADY_SETTLED);
-		this.router.pause(this.routes.get(1));
+		this.router.dispatcher().pause(this.routes.get(1));
 		assertThat(this.router.redrive(delivered("old/1", "x", 0), "two")).isCompletedExceptionally();
 	}
 
@@ -498,7 +498,7 @@ class DeadLetterRoutingTests extends RouterFixture {
 		first.accept(delivered("old/1", "x", 2), 1, NONE);
 		this.loop.advance(GRACE);
 		// The connection has ended, and its messages are not purged yet.
-		((EpochRouter) first).epoch().retire();
+		((InboundPacketHandler) first).epoch().retire();
 		this.store.fail(0);
 		first.retired();
 		open(2, true).accept(delivered("old/1", "x", 2), 1, NONE);

@@ -56,13 +56,13 @@ class InboundProgressTests extends RouterFixture {
 		});
 		for (int number = 1; number <= 3; number++) {
 			ConnectionEpoch epoch = this.connection.epoch(number, true);
-			recovery.request(epoch, RedeliverEnding.SPACING);
+			recovery.request(epoch, AcknowledgmentTracker.REDELIVERY_SPACING);
 			this.loop.advance(Duration.ofSeconds(1));
 			if (number < 3) {
 				epoch.retire();
 			}
 		}
-		this.loop.advance(RedeliverEnding.SPACING);
+		this.loop.advance(AcknowledgmentTracker.REDELIVERY_SPACING);
 		assertThat(recovery.count()).isEqualTo(2);
 	}
 
@@ -93,7 +93,7 @@ class InboundProgressTests extends RouterFixture {
 		InboundFlow.OfEpoch epoch = open(1, true);
 		epoch.accept(delivered("a", "1", 1), 1, NONE);
 		epoch.accept(delivered("b", "2", 1), 2, NONE);
-		this.router.pause(this.routes.get(0));
+		this.router.dispatcher().pause(this.routes.get(0));
 		runLanes();
 		this.loop.advance(Duration.ofMinutes(2));
 		assertThat(this.router.watch().troubles()).singleElement()

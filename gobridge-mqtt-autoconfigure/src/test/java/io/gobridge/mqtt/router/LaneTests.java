@@ -60,7 +60,7 @@ class LaneTests {
 	@Test
 	void takesNoThreadBeforeTheFirstOfferAndOneThatIsNamedAfter() {
 		List<Runnable> executed = new ArrayList<>();
-		Lane lane = new Lane("a", new LaneSettings(executed::add, 10, 10, 1));
+		Lane lane = TestTask.lane("a", new LaneSettings(executed::add, 10, 10, 1));
 		assertThat(executed).isEmpty();
 		assertThat(lane.isIdle()).isTrue();
 		lane.offer(new TestTask(1, () -> {
@@ -253,7 +253,7 @@ class LaneTests {
 	@Test
 	void triesAgainWhereTheExecutorHasNoThread() {
 		AtomicInteger attempts = new AtomicInteger();
-		Lane lane = new Lane("poor", new LaneSettings((command) -> {
+		Lane lane = TestTask.lane("poor", new LaneSettings((command) -> {
 			if (attempts.getAndIncrement() == 0) {
 				throw new OutOfMemoryError("no native thread, says the test");
 			}
@@ -267,7 +267,7 @@ class LaneTests {
 	@Test
 	void aTaskSeesWhatTheOneBeforeItDidOnAnotherThread() {
 		int[] plain = new int[1];
-		Lane lane = new Lane("hop", new LaneSettings((command) -> new Thread(command).start(), 64, 64, 1));
+		Lane lane = TestTask.lane("hop", new LaneSettings((command) -> new Thread(command).start(), 64, 64, 1));
 		AtomicInteger wrong = new AtomicInteger();
 		for (int i = 0; i < 300; i++) {
 			int expected = i;
@@ -286,7 +286,7 @@ class LaneTests {
 	}
 
 	private Lane lane(int receiveMaximum, int qos0Capacity) {
-		return new Lane("test", new LaneSettings(this.threads, receiveMaximum, qos0Capacity, 1));
+		return TestTask.lane("test", new LaneSettings(this.threads, receiveMaximum, qos0Capacity, 1));
 	}
 
 	private TestTask task(int qos, int number) {

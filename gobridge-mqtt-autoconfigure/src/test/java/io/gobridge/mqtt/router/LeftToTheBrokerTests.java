@@ -45,7 +45,7 @@ class LeftToTheBrokerTests extends RouterFixture {
 		assertThat(this.connection.written).as("the first may still be acknowledged").isEmpty();
 		assertThat(this.acknowledgments.get(0).redeliver()).isCompletedWithValue(SettlementResult.STALE);
 		assertThat(this.connection.written).containsExactly(packet + 2, packet + 3, packet + 4);
-		assertThat(this.recoveries).containsExactly(RedeliverEnding.SPACING);
+		assertThat(this.recoveries).containsExactly(AcknowledgmentTracker.REDELIVERY_SPACING);
 		assertThat(this.router.snapshot().unsettled()).as("it takes room in the window").isOne();
 	}
 
@@ -131,10 +131,10 @@ class LeftToTheBrokerTests extends RouterFixture {
 		InboundFlow.OfEpoch epoch = open(1, false);
 		epoch.accept(delivered("t", "1", 1), 1, NONE);
 		epoch.accept(delivered("t", "2", 1), 2, NONE);
-		this.router.pause(this.routes.get(1));
+		this.router.dispatcher().pause(this.routes.get(1));
 		runLanes();
 		this.acknowledgments.get(0).redeliver();
-		this.router.resume(this.routes.get(1));
+		this.router.dispatcher().resume(this.routes.get(1));
 		runLanes();
 		assertThat(this.handled).as("the second would overtake the first").containsExactly("a:1", "a:2");
 		assertThat(this.connection.written).isEmpty();
@@ -150,10 +150,11 @@ class LeftToTheBrokerTests extends RouterFixture {
 		epoch.accept(delivered("t", "2", 1), 2, NONE);
 		epoch.accept(delivered("t", "3", 1), 3, NONE);
 		runLanes();
-		assertThat(this.recoveries).containsExactly(RedeliverEnding.SPACING);
+		assertThat(this.recoveries).containsExactly(AcknowledgmentTracker.REDELIVERY_SPACING);
 		epoch.accept(delivered("t", "4", 1), 4, NONE);
 		runLanes();
-		assertThat(this.recoveries).containsExactly(RedeliverEnding.SPACING, EpochRouter.FULL_SPACING);
+		assertThat(this.recoveries).containsExactly(AcknowledgmentTracker.REDELIVERY_SPACING,
+				AcknowledgmentTracker.FULL_SPACING);
 		epoch.accept(delivered("t", "5", 1), 5, NONE);
 		runLanes();
 		assertThat(this.recoveries).hasSize(2);
@@ -179,8 +180,8 @@ class LeftToTheBrokerTests extends RouterFixture {
 			epoch.accept(delivered("o", "y", 1), 101, NONE);
 			runLanes();
 		}
-		this.loop.advance(EpochRouter.FULL_SPACING);
-		assertThat(this.recoveries.contains(EpochRouter.FULL_SPACING)).isEqualTo(early);
+		this.loop.advance(AcknowledgmentTracker.FULL_SPACING);
+		assertThat(this.recoveries.contains(AcknowledgmentTracker.FULL_SPACING)).isEqualTo(early);
 	}
 
 	@Test
@@ -260,7 +261,7 @@ class LeftToTheBrokerTests extends RouterFixture {
 		this.acknowledgments.get(0).redeliver();
 		epoch.accept(delivered("t", "2", 1), 2, NONE);
 		runLanes();
-		this.router.pause(this.routes.get(0));
+		this.router.dispatcher().pause(this.routes.get(0));
 		epoch.accept(delivered("t", "3", 1), 3, NONE);
 		runLanes();
 		assertThat(this.handled).as("the second comes again").containsExactly("left:1", "other:1");

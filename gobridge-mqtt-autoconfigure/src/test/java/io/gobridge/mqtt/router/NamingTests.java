@@ -368,14 +368,14 @@ class NamingTests extends RouterFixture {
 
 	@Test
 	void aRouteThatIsPausedGetsWhatItWasNotNamedFor() {
-		this.router.pause(this.routes.get(0));
+		this.router.dispatcher().pause(this.routes.get(0));
 		accept("1", 1, this.exact);
 		this.epoch.accept(delivered("h/1", "2", 1), 2, new int[] { this.wild });
 		runLanes();
 		assertThat(this.handled).containsExactly("wild:2");
 		aWhileLater();
 		assertThat(this.handled).containsExactly("wild:2", "wild:1");
-		this.router.resume(this.routes.get(0));
+		this.router.dispatcher().resume(this.routes.get(0));
 		runLanes();
 		assertThat(this.handled).containsExactly("wild:2", "wild:1", "exact:2", "exact:1");
 		assertThat(this.connection.written).containsExactly("PUBACK 1", "PUBACK 2");

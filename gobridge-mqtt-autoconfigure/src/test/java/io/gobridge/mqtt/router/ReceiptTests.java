@@ -9,13 +9,14 @@ class ReceiptTests extends RouterFixture {
 
 	private final ConnectionEpoch epoch = this.connection.epoch(1, false);
 
-	private final SettlementLine line = AckOrder.SETTLED.line((EpochRouter) this.router.open(this.epoch), 1);
+	private final AcknowledgmentTracker tracker = new AcknowledgmentTracker(context(AckOrder.SETTLED, 8), this.epoch,
+			new Qos2Exchanges(), () -> false);
 
 	/** A lane may have looked whether the packet is stale a moment before. */
 	@Test
 	void noHandlerBeginsWithWhatTheBrokerDeliversAgain() {
-		Receipt waiting = new Receipt(this.epoch, 1, this.line, null);
-		Receipt begun = new Receipt(this.epoch, 2, this.line, null);
+		Receipt waiting = this.tracker.addQos1(delivered("a", "waiting", 1), 1);
+		Receipt begun = this.tracker.addQos1(delivered("a", "begun", 1), 2);
 		assertThat(begun.claim()).isTrue();
 		this.epoch.retire();
 		assertThat(waiting.claim()).isFalse();

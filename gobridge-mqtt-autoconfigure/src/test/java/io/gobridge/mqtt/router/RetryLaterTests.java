@@ -188,7 +188,7 @@ class RetryLaterTests extends RouterFixture {
 	void aPausedRouteIsWaitedForAndOneThatIsGoneIsNotWaitedForForever() {
 		route(flaky("r"));
 		receive("a/1");
-		this.router.pause(this.routes.get(0));
+		this.router.dispatcher().pause(this.routes.get(0));
 		advance(Duration.ofHours(1));
 		assertThat(this.store.entries.values()).singleElement()
 			.satisfies((entry) -> assertThat(entry.retry().retries()).isZero());

@@ -73,7 +73,8 @@ class RouteTests {
 			.handler((delivery) -> {
 			})
 			.build());
-		Route route = new Route(registry.routes("default").get(0), new LaneSettings(Runnable::run, 10, 10, 1));
+		Route route = new Route(registry.routes("default").get(0), new LaneSettings(Runnable::run, 10, 10, 1),
+				new InboundMemory());
 		assertThat(IntStream.range(0, 100).mapToObj((i) -> route.lane("a/north/" + i)).distinct()).hasSize(1);
 		assertThat(route.lane("b/north")).isSameAs(route.lane("a/north/1"));
 		assertThat(IntStream.range(0, 100).mapToObj((i) -> route.lane("a/" + i + "/x")).distinct()).hasSize(8);
@@ -139,7 +140,7 @@ class RouteTests {
 		MqttRouteDefinitionBuilder route = MqttRouteDefinition.builder(topic).topic(topic).handler((delivery) -> {
 		});
 		registry.register(((concurrency > 0) ? route.concurrency(concurrency) : route).build());
-		return new Route(registry.routes("default").get(0), settings);
+		return new Route(registry.routes("default").get(0), settings, new InboundMemory());
 	}
 
 }

@@ -88,15 +88,22 @@ abstract class RouterFixture {
 	Router router = router(AckOrder.RECEIVED, 8);
 
 	Router router(AckOrder order, int receiveMaximum) {
-		return new Router(
+		RouterContext context = context(order, receiveMaximum);
+		return new Router(context.settings(),
+				new LaneSettings((lane) -> this.executor.execute(lane), receiveMaximum, 4, 1), this.loop, this.clock,
+				context.ports());
+	}
+
+	RouterContext context(AckOrder order, int receiveMaximum) {
+		return new RouterContext(
 				new RouterSettings("test", this.durable, receiveMaximum, this.maxHeldBytes, order, OnFailure.DROP,
 						GRACE, new RouterSettings.Retry(2, this.retryInterval, 1.0, this.retryInterval),
 						this.maxRedeliveries, this.stuckAfter),
-				new LaneSettings((lane) -> this.executor.execute(lane), receiveMaximum, 4, 1), this.loop, this.clock,
 				new RouterPorts(this::recover, (topic, identifiers) -> this.orphans.add(topic),
 						ReceiveObservations.NONE, this.deadLetters, this.reserve, this.deadLettered::add,
 						this.degradations, (task) -> this.callers.execute(task), ReplyIntake.NONE, ErrorReplies.NONE,
-						this.retryLater, () -> true));
+						this.retryLater, () -> true),
+				new RouterStatistics(), this.loop, this.clock);
 	}
 
 	private void recover(ConnectionEpoch epoch, Duration spacing) {
@@ -205,7 +212,7 @@ abstract class RouterFixture {
 	}
 
 	void retire(InboundFlow.OfEpoch epoch) {
-		((EpochRouter) epoch).epoch().retire();
+		((InboundPacketHandler) epoch).epoch().retire();
 		epoch.retired();
 	}
 

@@ -281,7 +281,7 @@ class RouterTests extends RouterFixture {
 		RouteRegistration goes = this.routes.get(0);
 		epoch.accept(delivered("a", "1", 1), 1, NONE);
 		epoch.accept(delivered("b", "2", 1), 2, NONE);
-		this.router.pause(goes);
+		this.router.dispatcher().pause(goes);
 		runLanes();
 		assertThat(this.connection.written).isEmpty();
 		this.routes.remove(goes);
@@ -597,7 +597,7 @@ class RouterTests extends RouterFixture {
 		epoch.accept(new LookedUp("a", () -> {
 			this.routes.remove(route);
 			this.router.routes(this.routes, plan());
-			drained.add(this.router.isDrained(route));
+			drained.add(this.router.dispatcher().isDrained(route));
 		}), 1, NONE);
 		runLanes();
 		assertThat(drained).containsExactly(true);
@@ -640,7 +640,7 @@ class RouterTests extends RouterFixture {
 	void aLaneThatIsStoppedLeavesTheMessageToTheBroker() {
 		route(automatic("r", "a"));
 		InboundFlow.OfEpoch epoch = open(1, false);
-		this.router.running().get(0).route().stopLanes();
+		this.router.dispatcher().running().get(0).route().stopLanes();
 		epoch.accept(delivered("a", "x", 1), 1, NONE);
 		epoch.accept(delivered("a", "y", 2), 2, NONE);
 		runLanes();

@@ -79,12 +79,12 @@ class RoutesInTransitionTests extends RouterFixture {
 		InboundFlow.OfEpoch second = open(2, true);
 		second.accept(delivered("a", "x", 2), 1, NONE);
 		retire(second);
-		this.router.pause(this.routes.get(0));
+		this.router.dispatcher().pause(this.routes.get(0));
 		this.acknowledgments.get(0).redeliver();
 		assertThat(this.router.snapshot().pending()).isZero();
 		open(3, true).accept(delivered("a", "x", 2), 1, NONE);
 		assertThat(this.router.snapshot().pending()).isEqualTo(1);
-		this.router.resume(this.routes.get(0));
+		this.router.dispatcher().resume(this.routes.get(0));
 		runLanes();
 		this.acknowledgments.get(1).acknowledge();
 		assertThat(this.connection.written).containsExactly("PUBREC 1");
@@ -134,7 +134,7 @@ class RoutesInTransitionTests extends RouterFixture {
 		InboundFlow.OfEpoch first = open(1, false);
 		first.accept(delivered("a", "x", 2), 1, NONE);
 		// The lane comes to it before it is purged.
-		((EpochRouter) first).epoch().retire();
+		((InboundPacketHandler) first).epoch().retire();
 		open(2, true).accept(delivered("a", "x", 2), 1, NONE);
 		runLanes();
 		assertThat(this.handled).containsExactly("r:x");

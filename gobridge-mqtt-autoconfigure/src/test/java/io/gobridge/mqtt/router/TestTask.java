@@ -49,4 +49,8 @@ class TestTask implements LaneTask {
 		return this.stale.getAsBoolean();
 	}
 
+	static Lane lane(String name, LaneSettings settings) {
+		return new Lane(name, settings, new InboundMemory().newAccount(), Runnable::run);
+	}
+
 }

@@ -255,7 +255,7 @@ class UnmatchedDeliveryTests extends RouterFixture {
 		wanted();
 		InboundFlow.OfEpoch first = open(1, false);
 		first.accept(delivered("none", "x", 1), 1, NONE);
-		((EpochRouter) first).epoch().retire();
+		((InboundPacketHandler) first).epoch().retire();
 		passGrace();
 		assertThat(counted().count(Event.UNMATCHED_DROPPED)).isZero();
 		first.retired();
@@ -295,7 +295,7 @@ class UnmatchedDeliveryTests extends RouterFixture {
 		route(automatic("r", "a"));
 		wanted();
 		InboundFlow.OfEpoch epoch = open(1, false);
-		this.router.pause(this.routes.get(0));
+		this.router.dispatcher().pause(this.routes.get(0));
 		epoch.accept(delivered("a", "1", 1), 1, NONE);
 		passGrace();
 		epoch.accept(delivered("a", "2", 2), 2, NONE);
@@ -303,7 +303,7 @@ class UnmatchedDeliveryTests extends RouterFixture {
 		assertThat(this.handled).isEmpty();
 		assertThat(counted().count(Event.COVERED_RETAINED)).isEqualTo(2);
 		assertThat(this.router.snapshot().pending()).isEqualTo(2);
-		this.router.resume(this.routes.get(0));
+		this.router.dispatcher().resume(this.routes.get(0));
 		epoch.accept(delivered("a", "3", 1), 3, NONE);
 		runLanes();
 		assertThat(this.handled).containsExactly("r:1", "r:2", "r:3");
@@ -315,7 +315,7 @@ class UnmatchedDeliveryTests extends RouterFixture {
 		route(automatic("r", "meters/+/reading"));
 		wanted();
 		InboundFlow.OfEpoch epoch = open(1, false);
-		this.router.pause(this.routes.get(0));
+		this.router.dispatcher().pause(this.routes.get(0));
 		passGrace();
 		epoch.accept(delivered("meters/1/reading", "x", 1), 1, NONE);
 		epoch.accept(delivered("meters/2/reading", "x", 1), 2, NONE);
@@ -330,13 +330,13 @@ class UnmatchedDeliveryTests extends RouterFixture {
 		route(automatic("paused", "#"));
 		wanted();
 		InboundFlow.OfEpoch epoch = open(1, false);
-		this.router.pause(this.routes.get(1));
+		this.router.dispatcher().pause(this.routes.get(1));
 		epoch.accept(delivered("a", "1", 1), 1, NONE);
 		epoch.accept(delivered("b", "2", 1), 2, NONE);
 		runLanes();
 		assertThat(this.handled).containsExactly("running:1");
 		assertThat(this.connection.written).isEmpty();
-		this.router.resume(this.routes.get(1));
+		this.router.dispatcher().resume(this.routes.get(1));
 		runLanes();
 		assertThat(this.handled).containsExactly("running:1", "paused:1", "paused:2");
 		assertThat(this.connection.written).containsExactly("PUBACK 1", "PUBACK 2");
@@ -355,7 +355,7 @@ class UnmatchedDeliveryTests extends RouterFixture {
 		runLanes();
 		assertThat(this.handled).isEmpty();
 		assertThat(this.connection.written).isEmpty();
-		this.router.resume(this.routes.get(0));
+		this.router.dispatcher().resume(this.routes.get(0));
 		runLanes();
 		assertThat(this.handled).containsExactly("x");
 	}
@@ -374,10 +374,10 @@ class UnmatchedDeliveryTests extends RouterFixture {
 		for (int id = 1; id <= 64; id++) {
 			RouteRegistration route = this.routes.get(id % 2);
 			if ((id & 4) == 0) {
-				this.router.pause(route);
+				this.router.dispatcher().pause(route);
 			}
 			else {
-				this.router.resume(route);
+				this.router.dispatcher().resume(route);
 			}
 			if (id % 5 == 0) {
 				runLanes();
@@ -385,7 +385,7 @@ class UnmatchedDeliveryTests extends RouterFixture {
 			epoch.accept(delivered("a", "" + id, 1), id, NONE);
 			sent.add("" + id);
 		}
-		this.routes.forEach(this.router::resume);
+		this.routes.forEach(this.router.dispatcher()::resume);
 		runLanes();
 		for (String route : List.of("one:", "two:")) {
 			assertThat(this.handled.stream().filter((run) -> run.startsWith(route)).map((run) -> run.substring(4)))
@@ -399,11 +399,11 @@ class UnmatchedDeliveryTests extends RouterFixture {
 		route(automatic("r", "a"));
 		RouteRegistration route = this.routes.get(0);
 		open(1, false).accept(delivered("a", "x", 1), 1, NONE);
-		assertThat(this.router.isDrained(route)).isFalse();
+		assertThat(this.router.dispatcher().isDrained(route)).isFalse();
 		unregister(route);
-		assertThat(this.router.isDrained(route)).isFalse();
+		assertThat(this.router.dispatcher().isDrained(route)).isFalse();
 		runLanes();
-		assertThat(this.router.isDrained(route)).isTrue();
+		assertThat(this.router.dispatcher().isDrained(route)).isTrue();
 		assertThat(this.handled).containsExactly("r:x");
 	}
 
@@ -440,7 +440,7 @@ class UnmatchedDeliveryTests extends RouterFixture {
 	@Test
 	void aPausedRouteKeepsTheOrderOfATopicWhereAnOverlappingOneBeginsMeanwhile() {
 		route(automatic("paused", "c"));
-		this.router.pause(this.routes.get(0));
+		this.router.dispatcher().pause(this.routes.get(0));
 		wanted();
 		InboundFlow.OfEpoch epoch = open(1, false);
 		int exact = identifier(plan(), "c");
@@ -454,7 +454,7 @@ class UnmatchedDeliveryTests extends RouterFixture {
 		runLanes();
 		assertThat(this.handled).containsExactly("running:2", "running:4");
 		assertThat(this.connection.written).isEmpty();
-		this.router.resume(this.routes.get(0));
+		this.router.dispatcher().resume(this.routes.get(0));
 		runLanes();
 		assertThat(this.handled.subList(2, this.handled.size())).containsExactly("paused:1", "paused:2", "paused:3",
 				"paused:4");

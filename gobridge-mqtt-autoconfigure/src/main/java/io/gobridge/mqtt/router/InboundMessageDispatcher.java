@@ -1,13 +1,18 @@
 package io.gobridge.mqtt.router;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.plan.Coverage;
+import io.gobridge.mqtt.plan.SubscriptionPlan;
 import io.gobridge.mqtt.plan.WantedSubscription;
+import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.router.RouterStatistics.Event;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.topic.TopicNames;
@@ -16,29 +21,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands each delivery to its routes according to the current table. What the table alone
- * decides needs no lock; everything else is under the lock of the router.
+ * Hands each delivery to the lanes of its routes. What the immutable {@link RouteTable}
+ * alone decides needs no lock. One lock guards the rest: the routes, the deliveries that
+ * wait for one, and the grace window. A route that is registered later gets the waiting
+ * deliveries in order, before anything newer.
  */
-final class Switchboard {
+final class InboundMessageDispatcher {
 
-	private static final Logger logger = LoggerFactory.getLogger(Router.class);
+	private static final Logger logger = LoggerFactory.getLogger(InboundMessageDispatcher.class);
+
+	private final ReentrantLock lock = new ReentrantLock();
 
 	private final String session;
 
 	private final RouterStatistics statistics;
 
-	private final UnmatchedDeliveries unmatched;
-
-	private final NamingEvidence evidence;
-
 	private final ReplyIntake replies;
 
 	private final SessionLoop loop;
 
-	/** Whether the broker could send more than is unacknowledged. */
-	private final BooleanSupplier room;
+	private final RouteSet routes;
 
-	private final ReentrantLock lock;
+	private final BatchTiming batches;
+
+	private final GraceWindow grace;
+
+	private final UnmatchedDeliveries unmatched;
+
+	private final NamingEvidence evidence;
+
+	private volatile @Nullable AcknowledgmentTracker connection;
+
+	private volatile Coverage coverage = Coverage.unknown();
 
 	private volatile RouteTable table = RouteTable.empty();
 
@@ -49,23 +63,126 @@ final class Switchboard {
 
 	private boolean warned;
 
-	Switchboard(String session, RouterStatistics statistics, UnmatchedDeliveries unmatched, NamingEvidence evidence,
-			ReplyIntake replies, SessionLoop loop, BooleanSupplier room, ReentrantLock lock) {
-		this.session = session;
-		this.statistics = statistics;
-		this.unmatched = unmatched;
-		this.evidence = evidence;
-		this.replies = replies;
-		this.loop = loop;
-		this.room = room;
-		this.lock = lock;
+	InboundMessageDispatcher(RouterContext context, RouteSet routes, BatchTiming batches,
+			@Nullable DeadLetterWriter deadLetters, FailureLog log) {
+		this.session = context.settings().session();
+		this.statistics = context.statistics();
+		this.replies = context.ports().replies();
+		this.loop = context.loop();
+		this.routes = routes;
+		this.batches = batches;
+		this.grace = new GraceWindow(context.settings().unmatchedGrace(), context.clock(), this.loop);
+		this.unmatched = new UnmatchedDeliveries(context, this.grace,
+				(deadLetters != null)
+						? new DisplacedDeadLetters(this.session, deadLetters, context.clock(), this::givenUp) : null,
+				log);
+		this.evidence = new NamingEvidence(context.settings(), context.clock(), this::connection);
 	}
 
-	void reset() {
-		this.evidence.reset();
-		this.looking = false;
-		this.table = RouteTable.empty();
-		this.quiesced = false;
+	void start() {
+		locked(() -> {
+			this.routes.start();
+			this.grace.reset();
+			this.evidence.reset();
+			this.looking = false;
+			this.table = RouteTable.empty();
+			this.quiesced = false;
+			this.connection = null;
+		});
+	}
+
+	/** The current connection, if there is one. */
+	@Nullable AcknowledgmentTracker connection() {
+		return this.connection;
+	}
+
+	void routes(Collection<RouteRegistration> routes, SubscriptionPlan plan) {
+		locked(() -> {
+			boolean removed = this.routes.update(routes);
+			swap(this.routes.table(this.table, plan));
+			if (removed && this.connection != null) {
+				// Another handler may be about to take over.
+				this.grace.restart(this::graceTick);
+			}
+		});
+	}
+
+	void pause(RouteRegistration route) {
+		locked(() -> {
+			if (this.routes.pause(route)) {
+				swap(this.routes.table(this.table));
+			}
+		});
+	}
+
+	/** What waited for a route goes to it before anything newer. */
+	void resume(RouteRegistration route) {
+		locked(() -> {
+			Route resumed = this.routes.unpause(route);
+			if (resumed != null) {
+				swap(this.routes.table(this.table));
+				// What its lanes held goes first, then what waited, then what comes.
+				resumed.resumeLanes();
+			}
+		});
+	}
+
+	/** Whether a route has left the table and has nothing left to handle. */
+	boolean isDrained(RouteRegistration route) {
+		return locked(() -> this.routes.isDrained(route));
+	}
+
+	/** All routes, including those that are only draining. */
+	List<RouteDispatch> running() {
+		return locked(this.routes::all);
+	}
+
+	/** Returns the delivery itself unless the broker has rewritten its topic. */
+	@RunsOn(RunsOn.Kind.WIRE)
+	MqttDelivery restoreTopic(MqttDelivery delivery, boolean rewriting) {
+		String topic = this.coverage.restoredTopic(delivery.topic(), rewriting);
+		return (topic != null) ? new RestoredTopicDelivery(topic, delivery) : delivery;
+	}
+
+	/** A delivery that needs an acknowledgement has arrived and been given its place. */
+	@RunsOn(RunsOn.Kind.WIRE)
+	void accepted() {
+		this.batches.accepted();
+	}
+
+	private void givenUp(PendingBuffer.Entry entry) {
+		locked(() -> this.unmatched.givenUp(entry));
+	}
+
+	@RunsOn(RunsOn.Kind.SESSION)
+	private void graceTick() {
+		locked(() -> {
+			if (this.grace.isOver(this::graceTick) && !this.quiesced) {
+				this.unmatched.graceOver();
+			}
+		});
+	}
+
+	void coverage(Coverage coverage) {
+		this.coverage = coverage;
+		locked(() -> this.unmatched.coverage(coverage));
+	}
+
+	/** Reads the state of the deliveries that no running route takes. */
+	<T> T unmatched(Function<UnmatchedDeliveries, T> query) {
+		return locked(() -> query.apply(this.unmatched));
+	}
+
+	/** Whether QoS 1 or QoS 2 deliveries wait for a route past the grace window. */
+	boolean hasBacklog() {
+		return this.unmatched.backlog() > 0;
+	}
+
+	RouterSnapshot snapshot() {
+		AcknowledgmentTracker connection = this.connection;
+		RouterSnapshot idle = locked(
+				() -> new RouterSnapshot(this.unmatched.size(), this.grace.remaining(), 0, null, 0.0));
+		return (connection != null) ? connection.snapshot(idle) : idle;
 	}
 
 	/** Takes nothing from now on. */
@@ -85,7 +202,7 @@ final class Switchboard {
 	 * While the old table is still in force, nobody else offers to the new routes, so
 	 * that what waited stays ahead of what comes.
 	 */
-	void swap(RouteTable next) {
+	private void swap(RouteTable next) {
 		handOver(next,
 				this.unmatched.anyMatch((entry) -> next.isAnyPaused(next.takers(entry.delivery, entry.identifiers))));
 		this.table = next;
@@ -186,21 +303,18 @@ final class Switchboard {
 
 	@RunsOn(RunsOn.Kind.SESSION)
 	private void lookAgain() {
-		this.lock.lock();
-		try {
+		locked(() -> {
 			this.looking = false;
 			if (!this.quiesced) {
 				look();
 				lookLater();
 			}
-		}
-		finally {
-			this.lock.unlock();
-		}
+		});
 	}
 
 	private void look() {
-		if (this.evidence.isProofOfGap(this.room.getAsBoolean())) {
+		AcknowledgmentTracker connection = this.connection;
+		if (this.evidence.isProofOfGap(connection != null && !connection.isFull())) {
 			filtersAreLeftOut();
 		}
 	}
@@ -296,31 +410,53 @@ final class Switchboard {
 		}
 	}
 
-	/**
-	 * A connection is up.
-	 */
-	void connected(boolean sessionPresent) {
-		this.evidence.connected(sessionPresent);
-		this.table = this.table.withNaming(this.evidence.naming());
+	void connected(AcknowledgmentTracker connection) {
+		locked(() -> {
+			this.connection = connection;
+			this.evidence.connected(connection.epoch().connAck().sessionPresent());
+			this.table = this.table.withNaming(this.evidence.naming());
+			this.grace.restart(this::graceTick);
+		});
 	}
 
 	void answered(WantedSubscription subscription, boolean asAsked, boolean before) {
-		this.evidence.answered(subscription, asAsked, before);
+		locked(() -> this.evidence.answered(subscription, asAsked, before));
 	}
 
-	/**
-	 * The connection takes no more.
-	 */
+	/** Called when the connection stops accepting deliveries. */
 	void leaveDoubtful() {
-		this.evidence.leave();
+		locked(this.evidence::leave);
 	}
 
-	/**
-	 * A connection has ended.
-	 */
-	void purge() {
-		this.unmatched.purge();
-		this.evidence.purge();
+	/** A connection has ended: what has not begun is given back to the broker. */
+	@RunsOn(RunsOn.Kind.SESSION)
+	void retired(AcknowledgmentTracker connection) {
+		locked(() -> {
+			if (this.connection == connection) {
+				// It may hold many deliveries, and the next connection may take long.
+				this.connection = null;
+			}
+			this.unmatched.purge();
+			this.evidence.purge();
+			this.routes.all().forEach(RouteDispatch::purge);
+		});
+	}
+
+	private void locked(Runnable action) {
+		locked(() -> {
+			action.run();
+			return true;
+		});
+	}
+
+	private <T> T locked(Supplier<T> action) {
+		this.lock.lock();
+		try {
+			return action.get();
+		}
+		finally {
+			this.lock.unlock();
+		}
 	}
 
 }

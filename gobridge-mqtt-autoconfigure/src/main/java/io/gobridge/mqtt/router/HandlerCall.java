@@ -1,0 +1,28 @@
+package io.gobridge.mqtt.router;
+
+import java.util.List;
+
+import io.gobridge.mqtt.message.DeliveryContext;
+
+/** A handler attempt, with what dispatch needs to send its replies. */
+interface HandlerCall extends HandlerAttempt {
+
+	Route route();
+
+	/** The context for work that follows the attempt. */
+	AttemptContext context();
+
+	/** The messages of this attempt that came from the broker. */
+	List<RoutedDelivery> received();
+
+	@Override
+	default String routeId() {
+		return route().id();
+	}
+
+	@Override
+	default DeliveryContext named() {
+		return route().context().on(delivery().topic());
+	}
+
+}
