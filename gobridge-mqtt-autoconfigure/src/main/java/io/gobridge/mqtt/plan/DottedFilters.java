@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * delivers {@code spBv1.0/g} as {@code spBv1/0/g}, which no longer matches the filter
  * that asked for it.
  */
-final class DottedFilters {
+public final class DottedFilters {
 
 	private final TopicTrie<TopicFilter> known;
 
@@ -37,12 +37,17 @@ final class DottedFilters {
 		return filters.stream().anyMatch((filter) -> rewrite(filter) != null) ? new DottedFilters(filters) : null;
 	}
 
+	/** Returns a filter as RabbitMQ spells it. */
+	public static String withSlashes(String filter) {
+		return filter.replace('.', '/');
+	}
+
 	private static @Nullable TopicFilter rewrite(TopicFilter filter) {
 		if (filter.matchFilter().indexOf('.') < 0) {
 			return null;
 		}
 		try {
-			TopicFilter slashed = TopicFilter.of(filter.matchFilter().replace('.', '/'));
+			TopicFilter slashed = TopicFilter.of(withSlashes(filter.matchFilter()));
 			return slashed.isShared() ? null : slashed;
 		}
 		catch (InvalidTopicFilterException ex) {

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.reconcile;
 
 import java.time.Duration;
 
+import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.session.ReasonCodes;
 import org.jspecify.annotations.Nullable;
 
@@ -14,13 +15,6 @@ sealed interface Answer {
 	 * When to ask again, or {@code null} for not on this connection.
 	 */
 	@Nullable Long due();
-
-	/**
-	 * A delay that doubles with each attempt, in nanoseconds.
-	 */
-	private static long delay(Duration first, Duration last, int attempts) {
-		return Math.min(last.toNanos(), first.toNanos() << Math.min(attempts - 1, 16));
-	}
 
 	/**
 	 * It is subscribed, maybe at a lower QoS than asked for (MQTT 5, section 3.9.3). A
@@ -67,7 +61,7 @@ sealed interface Answer {
 		 */
 		Grant failed(long now, @Nullable Duration recheck) {
 			Long next = isAccepted() ? recheck(now, recheck)
-					: Long.valueOf(now + delay(CONFIRMATION, LAST_RETRY, this.failures + 1));
+					: Long.valueOf(now + Backoff.delay(CONFIRMATION, 2, this.failures, LAST_RETRY).toNanos());
 			return new Grant(this.qos, this.asked, this.answers, this.failures + 1, next);
 		}
 
@@ -102,7 +96,8 @@ sealed interface Answer {
 
 		static Refusal after(@Nullable Refusal before, int code, @Nullable String reason, long now) {
 			int attempts = (before != null) ? before.attempts + 1 : 1;
-			return new Refusal(code, reason, attempts, now + delay(FIRST_RETRY, LAST_RETRY, attempts));
+			return new Refusal(code, reason, attempts,
+					now + Backoff.delay(FIRST_RETRY, 2, attempts - 1, LAST_RETRY).toNanos());
 		}
 
 		static Refusal forConnection(int code, String reason) {

@@ -14,6 +14,7 @@ import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.ledger.LedgerEntry;
 import io.gobridge.mqtt.ledger.LedgerHistory;
 import io.gobridge.mqtt.plan.Coverage;
+import io.gobridge.mqtt.plan.DottedFilters;
 import io.gobridge.mqtt.plan.SubscriptionPlan;
 import io.gobridge.mqtt.plan.WantedSubscription;
 import io.gobridge.mqtt.topic.TopicFilter;
@@ -81,7 +82,7 @@ final class FilterBook {
 		return this.filters.values()
 			.stream()
 			.filter((filter) -> filter.wanted() != null)
-			.map((filter) -> filter.filter().value().replace('.', '/'))
+			.map((filter) -> DottedFilters.withSlashes(filter.filter().value()))
 			.collect(Collectors.toSet());
 	}
 

@@ -194,8 +194,9 @@ public final class FilterReconciler implements Reconciler {
 	private void refresh() {
 		this.book.publish();
 		ConnectionEpoch epoch = this.epoch;
-		this.snapshot = ReconcileSnapshot.of(this.book.all(), this.upkeep.steps(), this.notices,
-				epoch != null && epoch.connAck().subscriptionIdentifiersAvailable(), this.ports.clock().now());
+		this.snapshot = ReconcileSnapshot.of(this.book.all(), this.upkeep.steps(), this.notices.refused(),
+				this.notices.downgraded(), epoch != null && epoch.connAck().subscriptionIdentifiersAvailable(),
+				this.ports.clock().now());
 		this.ports.listener().changed(snapshot());
 	}
 

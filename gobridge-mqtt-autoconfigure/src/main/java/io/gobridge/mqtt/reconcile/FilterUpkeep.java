@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.reconcile;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +12,8 @@ import io.gobridge.mqtt.reconcile.ManagedFilter.Proof;
 import io.gobridge.mqtt.reconcile.NextSteps.Step;
 import io.gobridge.mqtt.router.BrokerQuirks;
 import io.gobridge.mqtt.router.InboundActivity;
+import io.gobridge.mqtt.runtime.Backoff;
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.MigrationRequired;
@@ -34,8 +37,8 @@ final class FilterUpkeep {
 
 	private static final int MAX_RECONNECTS_UNDER_TRAFFIC = 3;
 
-	/** Reconnects that prove nothing end up 32 grace windows apart. */
-	private static final int MAX_DOUBLINGS = 5;
+	/** Reconnects that prove nothing end up this many grace windows apart. */
+	private static final int MAX_RECONNECT_WINDOWS = 32;
 
 	private final ReconcilePorts ports;
 
@@ -196,9 +199,8 @@ final class FilterUpkeep {
 		filters.forEach(this.book::put);
 		CompletableFuture<Void> known = written.whenComplete((done, failure) -> {
 			if (failure != null) {
-				Throwable cause = (failure.getCause() != null) ? failure.getCause() : failure;
 				logger.warn("Session '{}': {} {}: {}. Retrying", this.ports.session(), filters.size(), failed,
-						cause.getMessage());
+						Futures.unwrap(failure).getMessage());
 			}
 			for (ManagedFilter filter : filters) {
 				ManagedFilter current = this.book.get(filter.filter());
@@ -282,7 +284,8 @@ final class FilterUpkeep {
 			this.idleReconnects++;
 		}
 		else if (excess >= 0) {
-			if ((drainedFor >> Math.min(excess, MAX_DOUBLINGS)) < this.ports.settings().unmatchedGrace().toNanos()) {
+			Duration grace = this.ports.settings().unmatchedGrace();
+			if (drainedFor < Backoff.delay(grace, 2, excess, grace.multipliedBy(MAX_RECONNECT_WINDOWS)).toNanos()) {
 				return;
 			}
 			logger.warn("Session '{}': removed filter '{}' stays subscribed, because traffic may hide a backlog that "

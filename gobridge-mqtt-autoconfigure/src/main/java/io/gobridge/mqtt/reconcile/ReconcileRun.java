@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.plan.DottedFilters;
 import io.gobridge.mqtt.plan.SubscriptionPlan;
 import io.gobridge.mqtt.plan.WantedSubscription;
 import io.gobridge.mqtt.reconcile.Answer.Refusal;
@@ -208,9 +209,9 @@ final class ReconcileRun {
 		if (BrokerQuirks.rewritesDots(this.epoch.connAck())) {
 			Set<String> wanted = this.book.wantedWithSlashes();
 			// Removing another spelling of a wanted filter would unbind that one.
-			names.replaceAll((name) -> wanted.contains(name.replace('.', '/')) ? Packet.UNUSED_FILTER : name);
+			names.replaceAll((name) -> wanted.contains(DottedFilters.withSlashes(name)) ? Packet.UNUSED_FILTER : name);
 			for (String name : List.copyOf(names)) {
-				String slashed = name.replace('.', '/');
+				String slashed = DottedFilters.withSlashes(name);
 				if (!slashed.equals(name) && !this.book.contains(slashed)) {
 					names.add(slashed);
 				}

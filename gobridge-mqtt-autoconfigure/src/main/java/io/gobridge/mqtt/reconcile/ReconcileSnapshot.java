@@ -35,7 +35,7 @@ public record ReconcileSnapshot(ReconcileState state, List<SubscriptionStatus> s
 	 * Describes the filters.
 	 * @param identifiers whether the broker supports subscription identifiers
 	 */
-	static ReconcileSnapshot of(Collection<ManagedFilter> filters, NextSteps steps, FilterNotices notices,
+	static ReconcileSnapshot of(Collection<ManagedFilter> filters, NextSteps steps, int refused, int downgraded,
 			boolean identifiers, Instant now) {
 		List<SubscriptionStatus> subscriptions = new ArrayList<>();
 		List<Removal> removing = new ArrayList<>();
@@ -78,7 +78,7 @@ public record ReconcileSnapshot(ReconcileState state, List<SubscriptionStatus> s
 			problems.add("and " + more + " more");
 		}
 		return new ReconcileSnapshot(state(subscriptions, removing), subscriptions, removing, recorded,
-				List.copyOf(problems), notices.refused(), notices.downgraded());
+				List.copyOf(problems), refused, downgraded);
 	}
 
 	private static ReconcileState state(List<SubscriptionStatus> subscriptions, List<Removal> removing) {

@@ -19,6 +19,7 @@ import io.gobridge.mqtt.ledger.LedgerHistory;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.ledger.UnknownHistoryException;
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.runtime.SessionTimer;
 import io.gobridge.mqtt.session.ConnAck;
@@ -270,7 +271,7 @@ public final class RecordedHistory implements SessionHistory {
 	@RunsOn(RunsOn.Kind.SESSION)
 	CompletableFuture<Void> forget(Collection<TopicFilter> gone) {
 		return inLoop(this.ledger.forget(this.identity, gone))
-			.exceptionallyCompose((failure) -> (failure.getCause() instanceof UnknownHistoryException)
+			.exceptionallyCompose((failure) -> (Futures.unwrap(failure) instanceof UnknownHistoryException)
 					? CompletableFuture.completedFuture(null) : CompletableFuture.failedFuture(failure));
 	}
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.plan.DottedFilters;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.session.SubscriptionRequest;
@@ -52,7 +53,7 @@ final class UnsubscribeRepair {
 		if (filter == null || Covering.of(filter, true) != Covering.DISPLACED || !this.attempted.add(name)) {
 			return;
 		}
-		if (this.book.wantedWithSlashes().contains(name.replace('.', '/'))) {
+		if (this.book.wantedWithSlashes().contains(DottedFilters.withSlashes(name))) {
 			logger.warn("Session '{}': removed filter '{}' still delivers. RabbitMQ cannot tell it from a wanted "
 					+ "filter that has dots for slashes: there, keep the earlier spelling", this.session, name);
 			return;
