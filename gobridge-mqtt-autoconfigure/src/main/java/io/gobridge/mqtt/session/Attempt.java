@@ -24,6 +24,9 @@ final class Attempt implements ConnectionListener {
 
 	private static final Logger logger = LoggerFactory.getLogger(Attempt.class);
 
+	/** How long an end that we asked for may take, DISCONNECT included. */
+	static final Duration CLOSE_BOUND = Duration.ofSeconds(1);
+
 	private final String address;
 
 	private final ProtocolVersion protocol;
@@ -251,12 +254,12 @@ final class Attempt implements ConnectionListener {
 			if (objection != null) {
 				// Nobody takes what comes, so none of it is acknowledged.
 				this.objection = objection;
-				connection.close(ConnectionCycle.CLOSE_BOUND, 0);
+				connection.close(CLOSE_BOUND, 0);
 				return;
 			}
 			if (this.endsSession) {
 				this.sessionEnded = true;
-				connection.close(ConnectionCycle.CLOSE_BOUND, 0);
+				connection.close(CLOSE_BOUND, 0);
 				return;
 			}
 			ConnectionEpoch epoch = this.handlers.newEpoch(ack, connection);

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 @RunsOn(RunsOn.Kind.SESSION)
 final class Candidacy implements Election.Candidate {
 
-	private static final Logger logger = LoggerFactory.getLogger(ManagedSession.class);
+	private static final Logger logger = LoggerFactory.getLogger(MqttSession.class);
 
 	/** How long a stop waits for others to be able to win. */
 	private static final Duration GIVE_UP = Duration.ofSeconds(1);
@@ -39,7 +39,7 @@ final class Candidacy implements Election.Candidate {
 
 	private final ConnectionCycle cycle;
 
-	private final SessionJournal journal;
+	private final SessionStatus status;
 
 	private boolean elected;
 
@@ -54,13 +54,13 @@ final class Candidacy implements Election.Candidate {
 	private List<CompletableFuture<Void>> leaving = new ArrayList<>();
 
 	Candidacy(SessionHandle handle, SessionSettings settings, SessionHistory history, SessionLoop loop,
-			ConnectionCycle cycle, SessionJournal journal) {
+			ConnectionCycle cycle, SessionStatus status) {
 		this.handle = handle;
 		this.settings = settings;
 		this.history = history;
 		this.loop = loop;
 		this.cycle = cycle;
-		this.journal = journal;
+		this.status = status;
 	}
 
 	void start() {
@@ -76,7 +76,7 @@ final class Candidacy implements Election.Candidate {
 		}, true);
 		// There is one only if the previous stop was abandoned halfway.
 		this.cycle.cut();
-		this.journal.standingBy();
+		this.status.standingBy();
 		election.begin(this);
 		listen();
 	}
@@ -184,7 +184,7 @@ final class Candidacy implements Election.Candidate {
 	 */
 	private void ended() {
 		if (!this.elected && !this.cycle.isConnecting()) {
-			this.journal.standingBy();
+			this.status.standingBy();
 			left();
 		}
 	}

@@ -59,15 +59,8 @@ public enum ConnectOutcome {
 	}
 
 	private static boolean isTimeout(@Nullable Throwable cause) {
-		// Bounded, because a chain of causes may be circular.
-		Throwable current = cause;
-		for (int depth = 0; current != null && depth < 16; depth++) {
-			if (current instanceof SocketTimeoutException || current instanceof TimeoutException) {
-				return true;
-			}
-			current = current.getCause();
-		}
-		return false;
+		return Remedies.isCausedBy(cause, SocketTimeoutException.class)
+				|| Remedies.isCausedBy(cause, TimeoutException.class);
 	}
 
 }

@@ -2,25 +2,29 @@ package io.gobridge.mqtt.session;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleSupplier;
 
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.runtime.SessionTimer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Dials and redials: the only place that connects. One attempt at a time, from the call
  * of the connector to the report of its end, and the next never begins before the epoch
- * of the previous one is retired.
+ * of the previous one is retired. Each round goes through the addresses in order until
+ * one answers, and each attempt first reads the history of the session.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class ConnectionCycle implements Attempt.Handlers {
 
-	/** How long an end that we asked for may take, DISCONNECT included. */
-	static final Duration CLOSE_BOUND = Duration.ofSeconds(1);
+	private static final Logger logger = LoggerFactory.getLogger(ConnectionCycle.class);
 
 	/**
 	 * How long the transport may be late with the end it has promised. After that the
@@ -42,7 +46,7 @@ final class ConnectionCycle implements Attempt.Handlers {
 
 	private final OutboundFlow outbound;
 
-	private final HistoryReading reading;
+	private final SessionHistory history;
 
 	private final Drain drain;
 
@@ -54,15 +58,31 @@ final class ConnectionCycle implements Attempt.Handlers {
 
 	private final ReconcileRuns runs;
 
-	private final SessionJournal journal;
+	private final SessionStatus status;
 
-	private final DialPlan plan;
+	private final ReconnectPolicy policy;
+
+	private final ProtocolChoice protocol;
 
 	private final SessionTimer timer;
 
 	private final AtomicLong epochs = new AtomicLong();
 
 	private boolean cleanStart;
+
+	/**
+	 * A connection of its own has ended the old session, and there has been none since.
+	 */
+	private boolean sessionEnded;
+
+	/** The index of the address that is dialled next. */
+	private int next;
+
+	/**
+	 * The history is being read. Compared by identity, so that a cancelled read is
+	 * ignored.
+	 */
+	private @Nullable CompletableFuture<Void> reading;
 
 	/** What this process knows of the state of the session is what the broker has. */
 	private volatile boolean resumes;
@@ -71,6 +91,8 @@ final class ConnectionCycle implements Attempt.Handlers {
 
 	/** The current attempt is a connection that is up. */
 	private boolean up;
+
+	private long upSince;
 
 	private boolean redialAtOnce;
 
@@ -82,7 +104,7 @@ final class ConnectionCycle implements Attempt.Handlers {
 
 	ConnectionCycle(SessionHandle handle, SessionSettings settings, BrokerConnector connector,
 			PacketIdentifiers identifiers, InboundFlow inbound, OutboundFlow outbound, SessionHistory history,
-			SessionClock clock, SessionLoop loop, PendingRequests requests, ReconcileRuns runs, SessionJournal journal,
+			SessionClock clock, SessionLoop loop, PendingRequests requests, ReconcileRuns runs, SessionStatus status,
 			DoubleSupplier random) {
 		this.handle = handle;
 		this.settings = settings;
@@ -90,15 +112,16 @@ final class ConnectionCycle implements Attempt.Handlers {
 		this.identifiers = identifiers;
 		this.inbound = inbound;
 		this.outbound = outbound;
-		this.reading = new HistoryReading(history, loop);
+		this.history = history;
 		this.drain = Drain.ofHandlers(inbound, clock, loop);
 		this.clock = clock;
 		this.loop = loop;
 		this.timer = new SessionTimer(loop);
 		this.requests = requests;
 		this.runs = runs;
-		this.journal = journal;
-		this.plan = new DialPlan(settings, handle, clock, journal, random);
+		this.status = status;
+		this.policy = new ReconnectPolicy(settings.reconnect(), clock, random);
+		this.protocol = new ProtocolChoice(settings, handle);
 		this.cleanStart = settings.mode().isDurable() && settings.cleanStart();
 	}
 
@@ -107,41 +130,88 @@ final class ConnectionCycle implements Attempt.Handlers {
 		this.resumes = resumes;
 		this.stopping = null;
 		this.migration = null;
-		this.plan.restart(resumes);
+		this.sessionEnded = false;
+		this.next = 0;
+		if (!resumes) {
+			this.protocol.renew();
+		}
 		Attempt ofAbandonedStop = this.current;
 		if (ofAbandonedStop != null) {
 			close(ofAbandonedStop, Duration.ZERO);
 			retire(ofAbandonedStop);
 		}
-		this.journal.starting();
+		this.status.starting();
 		dial();
 	}
 
+	/** Reads the history and dials, before returning if there is nothing to wait for. */
 	private void dial() {
 		this.timer.cancel();
-		this.reading.begin(this::dial);
+		CompletableFuture<Void> reading = readHistory();
+		this.reading = reading;
+		reading.whenComplete((done, failure) -> {
+			if (this.loop.inLoop()) {
+				onRead(reading, failure);
+			}
+			else {
+				this.loop.execute(() -> onRead(reading, failure));
+			}
+		});
+	}
+
+	private CompletableFuture<Void> readHistory() {
+		try {
+			// A copy, since the history may always return the same future.
+			return this.history.load().copy();
+		}
+		catch (RuntimeException | Error ex) {
+			return CompletableFuture.failedFuture(ex);
+		}
+	}
+
+	private void onRead(CompletableFuture<Void> reading, @Nullable Throwable failure) {
+		if (reading != this.reading) {
+			return;
+		}
+		this.reading = null;
+		try {
+			dial((failure != null) ? Futures.unwrap(failure) : null);
+		}
+		catch (RuntimeException | Error ex) {
+			// The future would swallow it, and the session would wait forever.
+			logger.error("The record of the session was read but could not be used", ex);
+			dial(ex);
+		}
 	}
 
 	private void dial(@Nullable Throwable unreadable) {
 		if (!this.handle.isOurs()) {
 			return;
 		}
-		boolean clean = this.cleanStart || !this.settings.mode().isDurable() || this.plan.hasEndedSession()
-				|| (unreadable == null && this.reading.history().wantsCleanStart());
-		MigrationRequired contradiction = this.plan.contradiction(this.reading.history(), clean);
+		boolean clean = this.cleanStart || !this.settings.mode().isDurable() || this.sessionEnded
+				|| (unreadable == null && this.history.wantsCleanStart());
+		MigrationRequired contradiction = this.protocol.choose(this.history, clean);
 		if (contradiction != null) {
 			requireMigration(contradiction);
 			return;
 		}
-		Attempt attempt = this.plan.attempt(clean, this);
+		String address = this.settings.addresses().get(this.next);
+		this.status.dialling(address);
+		Attempt attempt = new Attempt(address, this.handle.protocol(), clean, this.sessionEnded, this,
+				this.handle.tenure());
 		this.current = attempt;
 		if (unreadable != null) {
 			attempt.notRecalled(unreadable);
 		}
 		else if (attempt.dial(this.connector, this.settings, this.identifiers)) {
 			Duration bound = this.settings.connectTimeout();
-			this.timer.set(() -> giveUp(attempt, Disconnection.noAnswer(bound)), bound.plus(CONNECT_LATENESS));
+			this.timer.set(() -> giveUp(attempt, noAnswer(bound)), bound.plus(CONNECT_LATENESS));
 		}
+	}
+
+	private static Disconnection noAnswer(Duration bound) {
+		return new Disconnection(Disconnection.Kind.UNREACHABLE, -1, "no answer within " + bound,
+				new TimeoutException());
 	}
 
 	private void giveUp(Attempt attempt, Disconnection reason) {
@@ -164,7 +234,7 @@ final class ConnectionCycle implements Attempt.Handlers {
 
 	@Override
 	public @Nullable MigrationRequired objection(ConnAck ack) {
-		return this.reading.history().objection(ack);
+		return this.history.objection(ack);
 	}
 
 	@Override
@@ -192,10 +262,13 @@ final class ConnectionCycle implements Attempt.Handlers {
 		}
 		this.timer.cancel();
 		this.up = true;
-		this.plan.connected();
+		this.upSince = this.clock.nanoTime();
+		this.sessionEnded = false;
+		this.next = 0;
+		this.protocol.connected();
 		this.cleanStart = false;
 		this.resumes = true;
-		MigrationRequired lost = this.journal.connected(attempt, epoch, this.reading.history());
+		MigrationRequired lost = this.status.connected(attempt, epoch, this.history);
 		if (lost != null) {
 			requireMigration(lost);
 			return;
@@ -216,7 +289,7 @@ final class ConnectionCycle implements Attempt.Handlers {
 		Runnable stopping = this.stopping;
 		if (stopping != null) {
 			if (wasUp) {
-				this.journal.closed(reason);
+				this.status.closed(reason);
 			}
 			stopping.run();
 			return;
@@ -226,21 +299,47 @@ final class ConnectionCycle implements Attempt.Handlers {
 			requireMigration(objection);
 		}
 		else if (this.migration != null) {
-			this.journal.closed(reason);
+			this.status.closed(reason);
 			if (this.requests.isConnectionAwaited()) {
 				decided();
 				dial();
 			}
 		}
 		else if (wasUp) {
-			// If the broker ended the connection first, its reason counts.
-			boolean atOnce = this.redialAtOnce && reason.kind() == Disconnection.Kind.CLOSED;
-			this.redialAtOnce = false;
-			dialAfter(this.plan.afterConnection(reason, atOnce));
+			dialAfter(afterConnection(reason));
 		}
 		else {
-			dialAfter(this.plan.afterAttempt(attempt, reason));
+			dialAfter(afterAttempt(attempt, reason));
 		}
+	}
+
+	/** Records the end of a connection, and returns when to dial again. */
+	private Duration afterConnection(Disconnection reason) {
+		// If the broker ended the connection first, its reason counts.
+		boolean atOnce = this.redialAtOnce && reason.kind() == Disconnection.Kind.CLOSED;
+		this.redialAtOnce = false;
+		this.policy.connectionEnded(reason, Duration.ofNanos(this.clock.nanoTime() - this.upSince));
+		Duration delay = atOnce ? Duration.ZERO : this.policy.nextDelay();
+		Guard.run("tell of the end of a connection", () -> this.status.disconnected(reason, this.policy, delay));
+		return delay;
+	}
+
+	/** Records a failed attempt, and returns when to make the next one. */
+	private Duration afterAttempt(Attempt attempt, Disconnection reason) {
+		if (attempt.hasEndedSession()) {
+			this.sessionEnded = true;
+			return Duration.ZERO;
+		}
+		if (this.protocol.adapts(attempt, reason)) {
+			return Duration.ZERO;
+		}
+		Disconnection explained = this.protocol.explain(attempt, reason);
+		this.policy.attemptFailed(reason);
+		this.next = (this.next + 1) % this.settings.addresses().size();
+		// Within a round, the next address is tried at once, from the first to the last.
+		Duration delay = (this.next != 0) ? Duration.ZERO : this.policy.nextDelay();
+		Guard.run("tell of a failed attempt", () -> this.status.attemptFailed(attempt, explained, delay));
+		return delay;
 	}
 
 	private void retire(Attempt attempt) {
@@ -254,7 +353,7 @@ final class ConnectionCycle implements Attempt.Handlers {
 		}
 		ConnectionEpoch epoch = attempt.epoch();
 		if (wasUp && epoch != null) {
-			Guard.run("date the history", () -> this.reading.history().disconnected(this.clock.now()));
+			Guard.run("date the history", () -> this.history.disconnected(this.clock.now()));
 			Guard.run("retire the publishes of a connection", () -> this.outbound.retired(epoch));
 		}
 		// Telling somebody may need a thread that is not available; dialling continues.
@@ -262,7 +361,7 @@ final class ConnectionCycle implements Attempt.Handlers {
 	}
 
 	private void dialAfter(Duration delay) {
-		this.journal.next(this.plan.address());
+		this.status.next(this.settings.addresses().get(this.next));
 		this.timer.set(this::dial, delay);
 	}
 
@@ -273,18 +372,18 @@ final class ConnectionCycle implements Attempt.Handlers {
 		}
 		this.migration = required;
 		this.redialAtOnce = false;
-		this.journal.migrationRequired(required);
+		this.status.migrationRequired(required);
 		this.requests.notConnected(required.reason());
 		this.runs.retire();
 		Attempt attempt = this.current;
 		if (attempt != null) {
 			// A settlement that comes now is stale.
 			attempt.end();
-			close(attempt, this.up ? CLOSE_BOUND : Duration.ZERO);
+			close(attempt, this.up ? Attempt.CLOSE_BOUND : Duration.ZERO);
 		}
 		else {
 			this.timer.cancel();
-			this.reading.cancel();
+			this.reading = null;
 		}
 	}
 
@@ -296,7 +395,7 @@ final class ConnectionCycle implements Attempt.Handlers {
 		}
 		this.requests.awaitConnection(future);
 		Attempt attempt = this.current;
-		if (this.reading.isRunning() || (attempt != null && this.migration != null)) {
+		if (this.reading != null || (attempt != null && this.migration != null)) {
 			// Dials once the history has been read, or the connection has ended.
 			return;
 		}
@@ -306,7 +405,7 @@ final class ConnectionCycle implements Attempt.Handlers {
 		}
 		else if (this.up && !this.redialAtOnce) {
 			this.redialAtOnce = true;
-			this.journal.recovering();
+			this.status.recovering();
 			leave((maxDrain.compareTo(this.settings.drainTimeout()) < 0) ? maxDrain : this.settings.drainTimeout());
 		}
 	}
@@ -314,7 +413,7 @@ final class ConnectionCycle implements Attempt.Handlers {
 	private void decided() {
 		if (this.migration != null) {
 			this.migration = null;
-			this.journal.decided();
+			this.status.decided();
 		}
 	}
 
@@ -345,7 +444,7 @@ final class ConnectionCycle implements Attempt.Handlers {
 		Attempt attempt = this.current;
 		if (attempt == null) {
 			this.timer.cancel();
-			this.reading.cancel();
+			this.reading = null;
 		}
 		else if (!this.up && !attempt.isOver()) {
 			// Its end is waited for, within a bound: a CONNECT still on its way could
@@ -380,12 +479,12 @@ final class ConnectionCycle implements Attempt.Handlers {
 			Guard.run("take no more messages", attempt::quiesce);
 			this.drain.begin(drainTimeout,
 					() -> attempt == this.current && since == this.stopping && this.migration == null,
-					() -> close(attempt, CLOSE_BOUND));
+					() -> close(attempt, Attempt.CLOSE_BOUND));
 		}
 	}
 
 	boolean isConnecting() {
-		return this.current != null || this.reading.isRunning();
+		return this.current != null || this.reading != null;
 	}
 
 	/**
@@ -395,7 +494,7 @@ final class ConnectionCycle implements Attempt.Handlers {
 	boolean close() {
 		Attempt attempt = this.current;
 		if (attempt != null && this.up) {
-			close(attempt, CLOSE_BOUND);
+			close(attempt, Attempt.CLOSE_BOUND);
 		}
 		else {
 			giveUpAttempt();

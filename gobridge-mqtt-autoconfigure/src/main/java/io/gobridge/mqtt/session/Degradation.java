@@ -23,10 +23,6 @@ public record Degradation(Reason reason, String subject, String problem, String 
 		return this.remedy.isEmpty() ? this.problem : this.problem + ". " + this.remedy;
 	}
 
-	boolean isOf(Reason reason, String subject) {
-		return this.reason == reason && this.subject.equals(subject);
-	}
-
 	/**
 	 * The kinds of problem.
 	 */

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Degradations {
 
-	private static final Logger logger = LoggerFactory.getLogger(ManagedSession.class);
+	private static final Logger logger = LoggerFactory.getLogger(MqttSession.class);
 
 	/** More would help nobody; the session is degraded either way. */
 	private static final int CAPACITY = 100;
@@ -127,7 +127,7 @@ public final class Degradations {
 
 	private @Nullable Degradation find(Degradation.Reason reason, String subject) {
 		for (Degradation known : this.current) {
-			if (known.isOf(reason, subject)) {
+			if (known.reason() == reason && known.subject().equals(subject)) {
 				return known;
 			}
 		}

@@ -1,8 +1,5 @@
 package io.gobridge.mqtt.session;
 
-import java.time.Duration;
-import java.util.concurrent.TimeoutException;
-
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,14 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param cause the exception, or {@code null}
  */
 public record Disconnection(Kind kind, int reasonCode, String message, @Nullable Throwable cause) {
-
-	static Disconnection noAnswer(Duration bound) {
-		return unreachable("no answer within " + bound, new TimeoutException());
-	}
-
-	static Disconnection unreachable(String message, @Nullable Throwable cause) {
-		return new Disconnection(Kind.UNREACHABLE, -1, message, cause);
-	}
 
 	/**
 	 * What ended the connection.

@@ -21,7 +21,7 @@ final class GracefulStop {
 	private static final Duration FLUSH = Duration.ofSeconds(1);
 
 	/** What a stop may take beyond the drain timeout. */
-	static final Duration OVERHEAD = ConnectionCycle.CLOSE_BOUND.plus(ConnectionCycle.LATENESS).plus(FLUSH);
+	static final Duration OVERHEAD = Attempt.CLOSE_BOUND.plus(ConnectionCycle.LATENESS).plus(FLUSH);
 
 	private final Drain handlers;
 
@@ -37,7 +37,7 @@ final class GracefulStop {
 
 	private final ConnectionCycle cycle;
 
-	private final SessionJournal journal;
+	private final SessionStatus status;
 
 	private final UserCallbacks callbacks;
 
@@ -59,7 +59,7 @@ final class GracefulStop {
 	 * {@link #end()}
 	 */
 	GracefulStop(Duration drainTimeout, InboundFlow inbound, OutboundFlow outbound, SessionClock clock,
-			SessionLoop loop, ConnectionCycle cycle, SessionJournal journal, UserCallbacks callbacks,
+			SessionLoop loop, ConnectionCycle cycle, SessionStatus status, UserCallbacks callbacks,
 			Runnable whenHandled, Runnable whenEnded) {
 		this.left = drainTimeout;
 		this.handlers = Drain.ofHandlers(inbound, clock, loop);
@@ -70,7 +70,7 @@ final class GracefulStop {
 		this.clock = clock;
 		this.loop = loop;
 		this.cycle = cycle;
-		this.journal = journal;
+		this.status = status;
 		this.callbacks = callbacks;
 		this.whenHandled = whenHandled;
 		this.whenEnded = whenEnded;
@@ -137,7 +137,7 @@ final class GracefulStop {
 		this.phase = Phase.FLUSHING;
 		Guard.run("stop the handlers", this.inbound::stop);
 		Guard.run("stop publishing", this.outbound::stop);
-		this.journal.stopped();
+		this.status.stopped();
 		// Whichever comes first: the listeners have seen everything, or one of them
 		// takes too long.
 		this.loop.schedule(this::flushed, FLUSH);

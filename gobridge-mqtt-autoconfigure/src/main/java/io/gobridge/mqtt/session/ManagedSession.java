@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ManagedSession implements MqttSession {
 
-	private static final Logger logger = LoggerFactory.getLogger(ManagedSession.class);
+	private static final Logger logger = LoggerFactory.getLogger(MqttSession.class);
 
 	private final SessionSettings settings;
 
@@ -57,7 +57,7 @@ public final class ManagedSession implements MqttSession {
 
 	private final SessionLoop loop;
 
-	private final SessionCounters counters = new SessionCounters();
+	private final SessionStatistics statistics = new SessionStatistics();
 
 	private final UserCallbacks callbacks;
 
@@ -65,15 +65,13 @@ public final class ManagedSession implements MqttSession {
 
 	private final SessionStatus status;
 
-	private final SessionJournal journal;
-
 	private final ReconcileRuns runs;
 
 	private final ConnectionCycle cycle;
 
 	private final Candidacy candidacy;
 
-	private volatile SessionControl control = SessionControl.of(this);
+	private volatile @Nullable SessionControl control;
 
 	/** Guards the life: start and stop come from any thread. */
 	private final ReentrantLock lifeLock = new ReentrantLock();
@@ -122,14 +120,13 @@ public final class ManagedSession implements MqttSession {
 		this.outbound = outbound;
 		this.clock = clock;
 		this.loop = loop;
-		this.callbacks = new UserCallbacks(events, callbackExecutor, callers, this.counters.eventsDropped);
+		this.callbacks = new UserCallbacks(events, callbackExecutor, callers, this.statistics.eventsDropped);
 		this.requests = new PendingRequests(this.callbacks);
-		this.status = new SessionStatus(settings, clock, this.counters);
-		this.journal = new SessionJournal(this, settings, this.status, this.counters, this.callbacks);
-		this.runs = new ReconcileRuns(reconciler, loop, this.requests, this.journal::reconciled);
+		this.status = new SessionStatus(this, settings, clock, this.statistics, this.callbacks, this.requests);
+		this.runs = new ReconcileRuns(reconciler, loop, this.requests, this.status::reconciled);
 		this.cycle = new ConnectionCycle(handle, settings, connector, identifiers, inbound, outbound, history, clock,
-				loop, this.requests, this.runs, this.journal, random);
-		this.candidacy = new Candidacy(handle, settings, history, loop, this.cycle, this.journal);
+				loop, this.requests, this.runs, this.status, random);
+		this.candidacy = new Candidacy(handle, settings, history, loop, this.cycle, this.status);
 		handle.attach(this);
 	}
 
@@ -150,15 +147,12 @@ public final class ManagedSession implements MqttSession {
 
 	@Override
 	public SessionSnapshot snapshot() {
-		SessionSnapshot snapshot = this.status.snapshot()
-			.with(this.degradations.current(), this.inbound.needsAttention());
-		Error failure = this.loop.failure();
-		return (failure != null && snapshot.state() != SessionState.STOPPED) ? snapshot.failed(failure) : snapshot;
+		return this.status.snapshot(this.degradations.current(), this.inbound.needsAttention(), this.loop.failure());
 	}
 
 	/** A live view of the counters. */
 	public SessionStatistics statistics() {
-		return this.counters;
+		return this.statistics;
 	}
 
 	/**
@@ -171,7 +165,7 @@ public final class ManagedSession implements MqttSession {
 	 * {@link ConnectionClosedException} when the session is stopped
 	 */
 	public CompletableFuture<Void> firstConnection() {
-		return this.journal.firstConnection();
+		return this.requests.firstConnection();
 	}
 
 	/**
@@ -184,7 +178,7 @@ public final class ManagedSession implements MqttSession {
 	 */
 	public void awaitFirstConnection(Duration timeout)
 			throws ExecutionException, TimeoutException, InterruptedException {
-		this.journal.firstAnswer().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+		this.requests.firstAnswer().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
 	}
 
 	@Override
@@ -231,12 +225,23 @@ public final class ManagedSession implements MqttSession {
 
 	@Override
 	public CompletableFuture<Void> start() {
-		return this.control.start();
+		SessionControl control = this.control;
+		if (control != null) {
+			return control.start();
+		}
+		begin();
+		return CompletableFuture.completedFuture(null);
 	}
 
 	@Override
 	public CompletableFuture<Void> stop() {
-		return this.control.stop();
+		SessionControl control = this.control;
+		if (control != null) {
+			return control.stop();
+		}
+		CompletableFuture<Void> done = new CompletableFuture<>();
+		stop(() -> done.complete(null));
+		return done;
 	}
 
 	/**
@@ -255,7 +260,6 @@ public final class ManagedSession implements MqttSession {
 			this.life = Life.RUNNING;
 			this.quiesced = new CompletableFuture<>();
 			this.stopped = new CompletableFuture<>();
-			this.journal.renew();
 			this.loop.open();
 			this.requests.open();
 			// Within the lock, or a stop that follows at once could reach the session
@@ -341,7 +345,7 @@ public final class ManagedSession implements MqttSession {
 			this.life = Life.STOPPING;
 			CompletableFuture<Void> quiesced = this.quiesced;
 			GracefulStop stop = new GracefulStop(this.settings.drainTimeout(), this.inbound, this.outbound, this.clock,
-					this.loop, this.cycle, this.journal, this.callbacks, () -> quiesced.complete(null),
+					this.loop, this.cycle, this.status, this.callbacks, () -> quiesced.complete(null),
 					() -> this.candidacy.end(this::ended));
 			this.stop = stop;
 			this.loop.execute(() -> this.candidacy.stop(stop));
@@ -376,8 +380,7 @@ public final class ManagedSession implements MqttSession {
 				return;
 			}
 			this.loop.close();
-			unanswered = this.requests.close();
-			unanswered.add(this.journal.end());
+			unanswered = this.requests.close(stoppedException());
 			this.life = Life.STOPPED;
 			quiesced = this.quiesced;
 			result = this.stopped;
@@ -388,8 +391,11 @@ public final class ManagedSession implements MqttSession {
 		quiesced.complete(null);
 		result.complete(null);
 		// Not on the thread for callers: a listener that never returns may hold it.
-		unanswered.forEach((request) -> request
-			.completeExceptionally(new ConnectionClosedException("Session '" + name() + "' was stopped")));
+		unanswered.forEach((request) -> request.completeExceptionally(stoppedException()));
+	}
+
+	private ConnectionClosedException stoppedException() {
+		return new ConnectionClosedException("Session '" + name() + "' was stopped");
 	}
 
 	@Override

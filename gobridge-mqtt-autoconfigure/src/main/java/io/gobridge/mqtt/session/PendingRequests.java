@@ -26,12 +26,47 @@ final class PendingRequests {
 
 	private volatile boolean closed = true;
 
+	/** A stop has ended the first connection's futures. Guarded by the session's lock. */
+	private boolean stopped;
+
+	private volatile CompletableFuture<Void> firstConnection = new CompletableFuture<>();
+
+	/**
+	 * The same for threads that wait: no callbacks depend on it, so it needs no thread.
+	 */
+	private volatile CompletableFuture<Void> firstAnswer = new CompletableFuture<>();
+
 	PendingRequests(UserCallbacks callbacks) {
 		this.callbacks = callbacks;
 	}
 
+	/** Takes requests. A first connection handed out before the first start is kept. */
 	void open() {
+		if (this.stopped) {
+			this.stopped = false;
+			this.firstConnection = new CompletableFuture<>();
+			this.firstAnswer = new CompletableFuture<>();
+		}
 		this.closed = false;
+	}
+
+	CompletableFuture<Void> firstConnection() {
+		return this.firstConnection;
+	}
+
+	CompletableFuture<Void> firstAnswer() {
+		return this.firstAnswer;
+	}
+
+	void completeFirstConnection() {
+		this.firstAnswer.complete(null);
+		complete(this.firstConnection, null);
+	}
+
+	void failFirstConnection(RuntimeException failure) {
+		this.firstAnswer.completeExceptionally(failure);
+		CompletableFuture<Void> first = this.firstConnection;
+		this.callbacks.complete(() -> first.completeExceptionally(failure));
 	}
 
 	<T> CompletableFuture<T> enter() {
@@ -84,17 +119,17 @@ final class PendingRequests {
 
 	/**
 	 * Takes no more requests.
+	 * @param failure for threads that wait for the first connection
 	 * @return what nobody will answer any more, for the caller to fail
 	 */
-	List<CompletableFuture<?>> close() {
+	List<CompletableFuture<?>> close(RuntimeException failure) {
 		this.closed = true;
+		this.stopped = true;
+		this.firstAnswer.completeExceptionally(failure);
 		List<CompletableFuture<?>> unanswered = new ArrayList<>(this.pending);
 		this.pending.removeAll(unanswered);
+		unanswered.add(this.firstConnection);
 		return unanswered;
-	}
-
-	int size() {
-		return this.pending.size();
 	}
 
 }

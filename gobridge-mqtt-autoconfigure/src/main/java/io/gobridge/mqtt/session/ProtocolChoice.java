@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 @RunsOn(RunsOn.Kind.SESSION)
 final class ProtocolChoice {
 
-	private static final Logger logger = LoggerFactory.getLogger(ManagedSession.class);
+	private static final Logger logger = LoggerFactory.getLogger(MqttSession.class);
 
 	private final SessionSettings settings;
 

@@ -135,27 +135,6 @@ public final class ReasonCodes {
 		return String.format(Locale.ROOT, "0x%02X %s", reasonCode, name(reasonCode));
 	}
 
-	/**
-	 * Whether waiting alone is unlikely to help: somebody has to change credentials,
-	 * rights, the configuration or the broker. The session keeps trying, but seldom.
-	 */
-	static boolean isPermanent(int reasonCode) {
-		return switch (reasonCode) {
-			case MALFORMED_PACKET, PROTOCOL_ERROR, UNSUPPORTED_PROTOCOL_VERSION, CLIENT_IDENTIFIER_NOT_VALID,
-					BAD_USER_NAME_OR_PASSWORD, NOT_AUTHORIZED, BANNED, BAD_AUTHENTICATION_METHOD, TOPIC_NAME_INVALID,
-					PACKET_TOO_LARGE, PAYLOAD_FORMAT_INVALID, RETAIN_NOT_SUPPORTED, QOS_NOT_SUPPORTED ->
-				true;
-			default -> false;
-		};
-	}
-
-	/**
-	 * Whether the broker names another server. We stay with the configured addresses.
-	 */
-	static boolean isMoved(int reasonCode) {
-		return reasonCode == USE_ANOTHER_SERVER || reasonCode == SERVER_MOVED;
-	}
-
 	private static String name(int reasonCode) {
 		return switch (reasonCode) {
 			case SUCCESS -> "Success";

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.function.DoubleSupplier;
 
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.SessionClock;
 
 /**
@@ -28,6 +29,9 @@ import io.gobridge.mqtt.runtime.SessionClock;
 final class ReconnectPolicy {
 
 	static final Duration STABLE = Duration.ofSeconds(30);
+
+	/** After this many consecutive cut connections, another client is suspected. */
+	static final int SUSPICIOUS = 3;
 
 	private static final Duration REFUSED_BASE = Duration.ofSeconds(30);
 
@@ -70,14 +74,6 @@ final class ReconnectPolicy {
 	}
 
 	/**
-	 * An attempt ended without a connection.
-	 * @param reason why
-	 */
-	void attemptFailed(Disconnection reason) {
-		note(reason);
-	}
-
-	/**
 	 * A connection that was up has ended.
 	 * @param reason why
 	 * @param up how long it had been up
@@ -89,24 +85,45 @@ final class ReconnectPolicy {
 		else if (reason.kind() == Disconnection.Kind.LOST) {
 			this.shortLived++;
 		}
-		if (reason.kind() == Disconnection.Kind.SERVER_DISCONNECT
-				&& reason.reasonCode() == ReasonCodes.SESSION_TAKEN_OVER) {
+		if (isTakeover(reason)) {
 			this.takeovers++;
 			this.lastTakeover = this.clock.nanoTime();
 		}
-		note(reason);
+		attemptFailed(reason);
 	}
 
-	private void note(Disconnection reason) {
+	/** Notes why an attempt or a connection has ended. */
+	void attemptFailed(Disconnection reason) {
 		if (reason.kind() == Disconnection.Kind.PROTOCOL_ERROR) {
 			this.violations++;
 			this.lastViolation = this.clock.nanoTime();
 		}
 		boolean byBroker = reason.kind() == Disconnection.Kind.REFUSED
 				|| reason.kind() == Disconnection.Kind.SERVER_DISCONNECT;
-		if (byBroker && ReasonCodes.isPermanent(reason.reasonCode())) {
+		if (byBroker && isPermanent(reason.reasonCode())) {
 			this.refusedInRound = true;
 		}
+	}
+
+	static boolean isTakeover(Disconnection reason) {
+		return reason.kind() == Disconnection.Kind.SERVER_DISCONNECT
+				&& reason.reasonCode() == ReasonCodes.SESSION_TAKEN_OVER;
+	}
+
+	/**
+	 * Whether waiting alone is unlikely to help: somebody has to change credentials,
+	 * rights, the configuration or the broker. The session keeps trying, but seldom.
+	 */
+	static boolean isPermanent(int reasonCode) {
+		return switch (reasonCode) {
+			case ReasonCodes.MALFORMED_PACKET, ReasonCodes.PROTOCOL_ERROR, ReasonCodes.UNSUPPORTED_PROTOCOL_VERSION,
+					ReasonCodes.CLIENT_IDENTIFIER_NOT_VALID, ReasonCodes.BAD_USER_NAME_OR_PASSWORD,
+					ReasonCodes.NOT_AUTHORIZED, ReasonCodes.BANNED, ReasonCodes.BAD_AUTHENTICATION_METHOD,
+					ReasonCodes.TOPIC_NAME_INVALID, ReasonCodes.PACKET_TOO_LARGE, ReasonCodes.PAYLOAD_FORMAT_INVALID,
+					ReasonCodes.RETAIN_NOT_SUPPORTED, ReasonCodes.QOS_NOT_SUPPORTED ->
+				true;
+			default -> false;
+		};
 	}
 
 	private void forget() {
@@ -123,19 +140,21 @@ final class ReconnectPolicy {
 	 */
 	Duration nextDelay() {
 		double multiplier = this.settings.multiplier();
-		Duration delay = power(this.settings.initialDelay(), multiplier, this.rounds++, this.settings.maxDelay());
+		Duration delay = Backoff.delay(this.settings.initialDelay(), multiplier, this.rounds++,
+				this.settings.maxDelay());
 		if (this.refusedInRound) {
 			Duration base = longer(REFUSED_BASE, this.settings.initialDelay());
-			delay = longer(delay, power(base, multiplier, this.refusals++, longer(base, this.settings.maxDelay())));
+			delay = longer(delay,
+					Backoff.delay(base, multiplier, this.refusals++, longer(base, this.settings.maxDelay())));
 			this.refusedInRound = false;
 		}
 		Duration total = jitter(delay);
 		if (this.takeovers >= 2 && isRecent(this.lastTakeover)) {
-			total = total.plus(power(TAKEOVER_BASE, 2, this.takeovers - 2, TAKEOVER_MAX));
+			total = total.plus(Backoff.delay(TAKEOVER_BASE, 2, this.takeovers - 2, TAKEOVER_MAX));
 		}
 		if (this.violations >= 1 && isRecent(this.lastViolation)) {
-			total = total
-				.plus(jitter(power(this.settings.initialDelay(), 2, this.violations - 1, this.settings.maxDelay())));
+			total = total.plus(jitter(
+					Backoff.delay(this.settings.initialDelay(), 2, this.violations - 1, this.settings.maxDelay())));
 		}
 		return total;
 	}
@@ -165,13 +184,6 @@ final class ReconnectPolicy {
 	private Duration jitter(Duration delay) {
 		long half = delay.toNanos() / 2;
 		return Duration.ofNanos(half + (long) (half * this.random.getAsDouble()));
-	}
-
-	private static Duration power(Duration base, double multiplier, int exponent, Duration max) {
-		// In floating point, so that a large exponent ends at infinity and not below
-		// zero.
-		double nanos = base.toNanos() * Math.pow(multiplier, exponent);
-		return (nanos < max.toNanos()) ? Duration.ofNanos((long) nanos) : max;
 	}
 
 	private static Duration longer(Duration one, Duration other) {

@@ -156,7 +156,7 @@ final class Remedies {
 		return null;
 	}
 
-	private static boolean isCausedBy(@Nullable Throwable cause, Class<? extends Throwable> type) {
+	static boolean isCausedBy(@Nullable Throwable cause, Class<? extends Throwable> type) {
 		return isCausedBy(cause, type::isInstance);
 	}
 

@@ -20,28 +20,4 @@ public interface SessionControl {
 	 */
 	CompletableFuture<Void> stop();
 
-	/**
-	 * For a session without further parts.
-	 * @param session the session to start and stop
-	 * @return the control of that session
-	 */
-	static SessionControl of(ManagedSession session) {
-		return new SessionControl() {
-
-			@Override
-			public CompletableFuture<Void> start() {
-				session.begin();
-				return CompletableFuture.completedFuture(null);
-			}
-
-			@Override
-			public CompletableFuture<Void> stop() {
-				CompletableFuture<Void> stopped = new CompletableFuture<>();
-				session.stop(() -> stopped.complete(null));
-				return stopped;
-			}
-
-		};
-	}
-
 }

@@ -11,9 +11,4 @@ import java.time.Instant;
  * @param at when it happened last
  */
 public record SessionError(String message, int times, Instant since, Instant at) {
-
-	SessionError again(Instant at) {
-		return new SessionError(this.message, this.times + 1, this.since, at);
-	}
-
 }

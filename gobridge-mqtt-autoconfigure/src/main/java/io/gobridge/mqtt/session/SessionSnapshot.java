@@ -52,27 +52,4 @@ public record SessionSnapshot(String name, SessionState state, SessionMode mode,
 				&& this.state != SessionState.FAILED;
 	}
 
-	/** The same session after an error has aborted one of its tasks. */
-	SessionSnapshot failed(Error failure) {
-		String error = "A task of the session thread was aborted by " + failure.getClass().getName()
-				+ ". Restart the session or the application";
-		return new SessionSnapshot(this.name, SessionState.FAILED, this.mode, this.clientId, this.broker, this.since,
-				this.epoch, this.connectedAt, this.connAck, this.reconnects, this.sessionsLost, this.takeovers, error,
-				this.errors, this.migration, this.degradations);
-	}
-
-	/**
-	 * The same session, with what its parts report.
-	 * @param attention whether what takes the messages needs attention
-	 */
-	SessionSnapshot with(List<Degradation> degradations, boolean attention) {
-		if (degradations.isEmpty() && !attention) {
-			return this;
-		}
-		SessionState shown = (this.state == SessionState.ACTIVE) ? SessionState.DEGRADED : this.state;
-		return new SessionSnapshot(this.name, shown, this.mode, this.clientId, this.broker, this.since, this.epoch,
-				this.connectedAt, this.connAck, this.reconnects, this.sessionsLost, this.takeovers, this.lastError,
-				this.errors, this.migration, degradations);
-	}
-
 }

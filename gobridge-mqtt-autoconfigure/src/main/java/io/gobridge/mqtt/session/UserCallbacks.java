@@ -5,14 +5,12 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
+import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.event.MqttSessionEvent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,14 +56,7 @@ final class UserCallbacks {
 	 * @return the executor
 	 */
 	static Executor ownThread(String name) {
-		ThreadPoolExecutor executor = new ThreadPoolExecutor(1, 1, IDLE.toMillis(), TimeUnit.MILLISECONDS,
-				new LinkedBlockingQueue<>(), (work) -> {
-					Thread thread = new Thread(work, "gobridge-mqtt-" + name + "-events");
-					thread.setDaemon(true);
-					return thread;
-				});
-		executor.allowCoreThreadTimeOut(true);
-		return executor;
+		return Threads.pool(1, IDLE, (work) -> Threads.daemon("gobridge-mqtt-" + name + "-events", null, work));
 	}
 
 	void publish(MqttSessionEvent event) {

@@ -1,6 +1,6 @@
 /**
- * The session with the broker: its state machine, connection epochs, reconnect policy and
- * loop, and the ports to the wire that {@code transport} implements.
+ * The session with the broker: its API and settings, its connection epochs, and the ports
+ * that the wire, the router and the publisher implement.
  */
 @NullMarked
 package io.gobridge.mqtt.session;
