@@ -1,10 +1,10 @@
 package io.gobridge.mqtt.runtime;
 
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -40,14 +40,9 @@ public final class CallerThreads implements Executor, AutoCloseable {
 	public CallerThreads(String session) {
 		// A thread inherits the class loader of whoever starts it, which may be anyone.
 		ClassLoader classLoader = CallerThreads.class.getClassLoader();
-		this.pool = new ThreadPoolExecutor(1, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
-				(work) -> {
-					Thread thread = new Thread(() -> run(work), "gobridge-mqtt-" + session + "-callers");
-					thread.setDaemon(true);
-					thread.setContextClassLoader(classLoader);
-					return thread;
-				});
-		this.pool.allowCoreThreadTimeOut(true);
+		this.pool = Threads.pool(1, Duration.ofSeconds(1),
+				(work) -> Threads.daemon("gobridge-mqtt-" + session + "-callers", classLoader, () -> run(work)));
+		this.pool.setMaximumPoolSize(Integer.MAX_VALUE);
 	}
 
 	private void run(Runnable work) {

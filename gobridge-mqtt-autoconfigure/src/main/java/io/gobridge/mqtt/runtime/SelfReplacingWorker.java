@@ -11,7 +11,7 @@ import java.util.concurrent.locks.LockSupport;
  * @param worker the task that the pool gave to its thread factory
  * @param pool the pool
  */
-public record SelfReplacingWorker(Runnable worker, ThreadPoolExecutor pool) implements Runnable {
+record SelfReplacingWorker(Runnable worker, ThreadPoolExecutor pool) implements Runnable {
 	private static final long RETRY_NANOS = 100_000_000;
 
 	@Override

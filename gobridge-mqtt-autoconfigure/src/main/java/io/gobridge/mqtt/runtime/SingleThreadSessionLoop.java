@@ -41,25 +41,22 @@ final class SingleThreadSessionLoop implements SessionLoop {
 	}
 
 	private ScheduledThreadPoolExecutor newExecutor() {
-		ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1,
-				new ThreadPoolExecutor.DiscardPolicy());
-		executor.setThreadFactory((work) -> newThread(new SelfReplacingWorker(work, executor)));
-		executor.setRemoveOnCancelPolicy(true);
+		ScheduledThreadPoolExecutor executor = Threads.scheduler(this::newThread);
+		executor.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
 		executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
 		return executor;
 	}
 
 	private Thread newThread(Runnable work) {
 		Thread previous = this.thread;
-		Thread next = new Thread(() -> {
+		Thread next = Threads.daemon(this.threadName, null, () -> {
 			// After close() and open() the last task of the old thread, the one that
 			// closed, may not have returned yet: two threads of one session must not
 			// overlap.
 			if (joined(previous)) {
 				work.run();
 			}
-		}, this.threadName);
-		next.setDaemon(true);
+		});
 		this.thread = next;
 		return next;
 	}

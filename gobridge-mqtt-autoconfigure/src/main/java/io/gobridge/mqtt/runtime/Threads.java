@@ -2,6 +2,7 @@ package io.gobridge.mqtt.runtime;
 
 import java.time.Duration;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +35,14 @@ public final class Threads {
 				new LinkedBlockingQueue<>(), factory);
 		pool.allowCoreThreadTimeOut(true);
 		return pool;
+	}
+
+	/** Creates a scheduler with one thread, which is replaced if an error ends it. */
+	public static ScheduledThreadPoolExecutor scheduler(ThreadFactory factory) {
+		ScheduledThreadPoolExecutor scheduler = new ScheduledThreadPoolExecutor(1);
+		scheduler.setThreadFactory((work) -> factory.newThread(new SelfReplacingWorker(work, scheduler)));
+		scheduler.setRemoveOnCancelPolicy(true);
+		return scheduler;
 	}
 
 }

@@ -1,8 +1,8 @@
 package io.gobridge.mqtt.transport;
 
 import io.gobridge.mqtt.RunsOn;
-import io.gobridge.mqtt.session.ConnectionListener.PublishAnswer;
 import io.gobridge.mqtt.session.ConnectionListener;
+import io.gobridge.mqtt.session.ConnectionListener.PublishAnswer;
 import io.gobridge.mqtt.session.ReasonCodes;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +34,7 @@ final class AnswerDecoder {
 	 * called then
 	 */
 	void decode(int type, byte[] buffer, int start, int end) throws MalformedPacketException {
-		int packetId = AnswerHead.packetId(type, buffer, start, end, 2);
+		int packetId = packetId(type, buffer, start, end, 2);
 		int length = end - start;
 		int reasonCode = ReasonCodes.SUCCESS;
 		if (length > 2) {
@@ -62,7 +62,7 @@ final class AnswerDecoder {
 	 * that it answers would otherwise be sent again, and get the same answer.
 	 */
 	void salvage(int type, byte[] buffer, int start, int end) {
-		int packetId = AnswerHead.salvage(buffer, start, end);
+		int packetId = salvagePacketId(buffer, start, end);
 		if (packetId != 0) {
 			tell(type, packetId, (end - start > 2) ? buffer[start + 2] & 0xFF : ReasonCodes.SUCCESS, null);
 		}
@@ -71,6 +71,28 @@ final class AnswerDecoder {
 	private @Nullable String reasonString(byte[] buffer, int start, int end) throws MalformedPacketException {
 		this.cursor.openLast(buffer, start, end, ALLOWED);
 		return this.cursor.reasonString();
+	}
+
+	/**
+	 * Reads the packet identifier that every answer begins with (MQTT 5, section 2.2.1).
+	 * @param shortest the least number of bytes in a body
+	 * @throws MalformedPacketException if the body is shorter or the identifier is 0
+	 */
+	static int packetId(int type, byte[] buffer, int start, int end, int shortest) throws MalformedPacketException {
+		int length = end - start;
+		if (length < shortest) {
+			throw MalformedPacketException.malformed("Packet of type " + type + " with a body of " + length + " bytes");
+		}
+		int packetId = PacketFrames.unsigned16(buffer, start);
+		if (packetId == 0) {
+			throw MalformedPacketException.malformed("Packet of type " + type + " with packet identifier 0");
+		}
+		return packetId;
+	}
+
+	/** Reads the packet identifier of a packet that breaks a rule, 0 if there is none. */
+	static int salvagePacketId(byte[] buffer, int start, int end) {
+		return (end - start < 2) ? 0 : PacketFrames.unsigned16(buffer, start);
 	}
 
 }

@@ -1,7 +1,5 @@
 package io.gobridge.mqtt.transport;
 
-import java.util.Arrays;
-
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,8 +74,8 @@ record AuthPacket(int reasonCode, @Nullable String method, byte[] data) {
 		OutboundBuffer packet = new OutboundBuffer(5 + body.size());
 		packet.put(PacketType.AUTH << 4);
 		packet.putNumber(body.size());
-		packet.putBytes(Arrays.copyOf(body.array(), body.size()));
-		return Arrays.copyOf(packet.array(), packet.size());
+		packet.putBytes(body.toByteArray());
+		return packet.toByteArray();
 	}
 
 }

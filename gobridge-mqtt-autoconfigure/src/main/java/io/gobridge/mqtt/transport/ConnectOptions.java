@@ -2,6 +2,8 @@ package io.gobridge.mqtt.transport;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
 
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.ConnectRequest;
@@ -16,7 +18,43 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConnectOptions {
 
+	static {
+		// Before any class of Paho creates its logger.
+		PahoLogger.install();
+	}
+
 	private ConnectOptions() {
+	}
+
+	/** Loads the first class of Paho. */
+	static void preload() {
+		try {
+			Class.forName(PahoClient.class.getName());
+		}
+		catch (ClassNotFoundException ex) {
+			throw new IllegalStateException(ex);
+		}
+	}
+
+	/**
+	 * Creates the options of one attempt, and gives the customizers the last word.
+	 * @param identification adds who we are
+	 * @throws CustomizerFailedException if a customizer throws
+	 */
+	static MqttConnectionOptions customized(String session, ConnectRequest request, BrokerAddress address,
+			Consumer<MqttConnectionOptions> identification, List<MqttConnectionOptionsCustomizer> customizers) {
+		MqttConnectionOptions options = of(request, address);
+		identification.accept(options);
+		for (MqttConnectionOptionsCustomizer customizer : customizers) {
+			try {
+				customizer.customize(session, options);
+			}
+			catch (RuntimeException | Error ex) {
+				throw new CustomizerFailedException(customizer, ex);
+			}
+		}
+		assertInvariants(options);
+		return options;
 	}
 
 	/**
@@ -70,7 +108,7 @@ final class ConnectOptions {
 	 * Sets what must not be changed, whatever a customizer has done.
 	 * @param options the options
 	 */
-	static void assertInvariants(MqttConnectionOptions options) {
+	private static void assertInvariants(MqttConnectionOptions options) {
 		options.setAutomaticReconnect(false);
 		options.setTopicAliasMaximum(0);
 		options.setServerURIs(new String[0]);

@@ -10,8 +10,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import javax.net.SocketFactory;
-
 import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +47,7 @@ final class HostAddresses {
 	 * @throws IOException if no address answers; the failures of the others are
 	 * suppressed in it
 	 */
-	Socket connect(SocketFactory sockets, String host, int port, int seconds) throws IOException {
+	Socket connect(SocketSource sockets, String host, int port, int seconds) throws IOException {
 		InetAddress[] addresses = ordered(this.resolver.resolve(host));
 		long end = this.clock.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
 		IOException failure = new UnknownHostException(host);
@@ -95,6 +93,13 @@ final class HostAddresses {
 	interface Resolver {
 
 		InetAddress[] resolve(String host) throws UnknownHostException;
+
+	}
+
+	/** Creates a socket that is not connected yet. */
+	interface SocketSource {
+
+		Socket createSocket() throws IOException;
 
 	}
 

@@ -6,9 +6,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.RunsOn;
@@ -59,22 +57,6 @@ final class Identification {
 		this.authenticator = request.authenticator();
 		this.thread = thread;
 		this.timer = timer;
-	}
-
-	/**
-	 * Creates the thread of a session, which exists only while it is needed. There is
-	 * only one, so that an application that does not answer costs no more than that.
-	 */
-	static ThreadPoolExecutor thread(String name) {
-		ThreadPoolExecutor executor = new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
-				(task) -> {
-					Thread thread = new Thread(task, name);
-					thread.setDaemon(true);
-					thread.setContextClassLoader(Identification.class.getClassLoader());
-					return thread;
-				});
-		executor.allowCoreThreadTimeOut(true);
-		return executor;
 	}
 
 	/**

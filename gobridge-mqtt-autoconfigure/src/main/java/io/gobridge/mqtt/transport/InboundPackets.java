@@ -1,7 +1,5 @@
 package io.gobridge.mqtt.transport;
 
-import java.io.IOException;
-
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.ConnectionListener;
@@ -16,8 +14,6 @@ final class InboundPackets {
 	private static final byte[] NOTHING = {};
 
 	private final PahoConnection connection;
-
-	private final ConnectionEnd end;
 
 	private final KeepAlive keepAlive;
 
@@ -35,12 +31,9 @@ final class InboundPackets {
 
 	private long receivedAt;
 
-	private boolean introduced;
-
 	InboundPackets(PahoConnection connection, PacketFrames frames, PublishDecoder publishes,
 			ConnectionListener listener, Breaches breaches) {
 		this.connection = connection;
-		this.end = connection.end();
 		this.keepAlive = connection.keepAlive();
 		this.subscriptions = connection.subscriptions();
 		this.clock = connection.clock();
@@ -48,26 +41,6 @@ final class InboundPackets {
 		this.publishes = publishes;
 		this.breaches = breaches;
 		this.answers = new AnswerDecoder(listener);
-	}
-
-	boolean enter() {
-		if (!this.introduced) {
-			this.introduced = true;
-			this.connection.paho().onReader();
-		}
-		return this.end.enterReader();
-	}
-
-	void leave() {
-		this.end.leaveReader();
-	}
-
-	boolean isEnding() {
-		return this.end.isDecided();
-	}
-
-	boolean isCut() {
-		return this.end.isCut();
 	}
 
 	/**
@@ -78,16 +51,12 @@ final class InboundPackets {
 		this.receivedAt = this.clock.now().toEpochMilli();
 	}
 
-	int size(byte[] buffer, int start, int end) throws MalformedPacketException {
-		return this.frames.read(buffer, start, end);
-	}
-
-	int kept(int size) {
-		return this.frames.kept(size);
+	PacketFrames frames() {
+		return this.frames;
 	}
 
 	/**
-	 * Handles the packet whose size was asked for last.
+	 * Handles the packet whose header {@link #frames()} has read last.
 	 * @param buffer the bytes
 	 * @param start the index of its first byte
 	 * @param end the index after what was kept of it
@@ -113,7 +82,7 @@ final class InboundPackets {
 			case PacketType.SUBACK, PacketType.UNSUBACK -> subscribed(type, buffer, body, end);
 			case PacketType.PINGRESP -> this.keepAlive.pingAnswered();
 			case PacketType.DISCONNECT ->
-				this.connection.disconnectedByServer(ServerDisconnect.decode(buffer, body, end));
+				this.connection.end().cut(Disconnections.ofServer(ServerDisconnect.decode(buffer, body, end)));
 			case PacketType.CONNACK -> {
 				if (!this.frames.isConnected()) {
 					return connectAnswered(
@@ -161,7 +130,7 @@ final class InboundPackets {
 			throw MalformedPacketException.protocolError("CONNACK before the CONNECT");
 		}
 		if (!answer.accepted()) {
-			this.connection.refusedByServer(answer);
+			this.connection.end().cut(Disconnections.refused(answer));
 			return NOTHING;
 		}
 		if (!this.connection.identification().accepted(answer.authenticationData())) {
@@ -171,28 +140,7 @@ final class InboundPackets {
 		this.connection.connected(answer.ack());
 		OutboundBuffer out = new OutboundBuffer(16);
 		PacketEncoder.connAck(out, answer.ack().sessionPresent(), answer.reasonCode());
-		byte[] forPaho = new byte[out.size()];
-		System.arraycopy(out.array(), 0, forPaho, 0, forPaho.length);
-		return forPaho;
-	}
-
-	/**
-	 * See {@link PahoClient#awaitStarted()}.
-	 */
-	void awaitStarted() {
-		this.connection.paho().awaitStarted();
-	}
-
-	void refused(MalformedPacketException cause) {
-		this.connection.violatedByServer(cause);
-	}
-
-	void lost(IOException cause) {
-		this.connection.lost(cause);
-	}
-
-	void failed(Throwable cause) {
-		this.connection.failedInside(cause);
+		return out.toByteArray();
 	}
 
 }

@@ -90,6 +90,10 @@ final class OutboundBuffer {
 		return this.bytes;
 	}
 
+	byte[] toByteArray() {
+		return Arrays.copyOf(this.bytes, this.size);
+	}
+
 	int size() {
 		return this.size;
 	}

@@ -4,7 +4,7 @@ import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.session.ReasonCodes;
 import io.gobridge.mqtt.session.SessionSettings;
-import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the packets in the bytes that came from the broker: reads the fixed header (MQTT
@@ -47,6 +47,7 @@ final class PacketFrames {
 
 	private boolean connected;
 
+	/** Whether AUTH packets may come, even before the CONNACK. */
 	private boolean authenticating;
 
 	private int headerLength;
@@ -61,13 +62,15 @@ final class PacketFrames {
 		this.breaches = breaches;
 	}
 
-	static PacketFrames of(ConnectRequest request, MqttConnectionOptions options, Breaches breaches) {
-		Long maximum = options.getMaximumPacketSize();
+	/**
+	 * Frames the packets after a CONNECT that may have announced a Maximum Packet Size.
+	 */
+	static PacketFrames of(ConnectRequest request, @Nullable Long maximum, Breaches breaches) {
 		PacketFrames frames = new PacketFrames(request.protocol(),
 				(maximum != null) ? (int) Math.min(maximum, Integer.MAX_VALUE) : keptMaximum(request.maxPayloadSize()),
 				breaches);
 		frames.announced = maximum != null;
-		frames.authenticating(request.authenticator() != null);
+		frames.authenticating = request.authenticator() != null;
 		return frames;
 	}
 
@@ -86,13 +89,6 @@ final class PacketFrames {
 	 */
 	void connected() {
 		this.connected = true;
-	}
-
-	/**
-	 * Whether AUTH packets may come, even before the CONNACK.
-	 */
-	void authenticating(boolean authenticating) {
-		this.authenticating = authenticating;
 	}
 
 	boolean isExtended() {
@@ -169,6 +165,11 @@ final class PacketFrames {
 	 */
 	int headerLength() {
 		return this.headerLength;
+	}
+
+	/** Reads a two byte integer (MQTT 5, section 1.5.2). */
+	static int unsigned16(byte[] buffer, int index) {
+		return ((buffer[index] & 0xFF) << 8) | (buffer[index + 1] & 0xFF);
 	}
 
 	private void checkHeader(int header) throws MalformedPacketException {

@@ -27,6 +27,12 @@ final class PacketInput extends InputStream {
 
 	private final InputStream input;
 
+	private final PahoConnection connection;
+
+	private final ConnectionEnd connectionEnd;
+
+	private final PacketFrames frames;
+
 	private final InboundPackets packets;
 
 	private byte[] buffer = new byte[BUFFER];
@@ -44,8 +50,13 @@ final class PacketInput extends InputStream {
 
 	private int given;
 
-	PacketInput(InputStream input, InboundPackets packets) {
+	private boolean introduced;
+
+	PacketInput(InputStream input, PahoConnection connection, InboundPackets packets) {
 		this.input = input;
+		this.connection = connection;
+		this.connectionEnd = connection.end();
+		this.frames = packets.frames();
 		this.packets = packets;
 	}
 
@@ -80,30 +91,34 @@ final class PacketInput extends InputStream {
 	 * Reads until there is something for Paho.
 	 */
 	private void await() throws IOException {
+		if (!this.introduced) {
+			this.introduced = true;
+			this.connection.paho().onReader();
+		}
 		boolean open = false;
-		if (this.packets.enter()) {
+		if (this.connectionEnd.enterReader()) {
 			try {
 				open = pump();
 			}
 			finally {
-				this.packets.leave();
+				this.connectionEnd.leaveReader();
 			}
 		}
 		if (!open) {
-			this.packets.awaitStarted();
+			this.connection.paho().awaitStarted();
 			throw new EOFException("The connection has ended");
 		}
 	}
 
 	private boolean pump() throws SocketTimeoutException {
 		try {
-			while (!this.packets.isCut()) {
+			while (!this.connectionEnd.isCut()) {
 				if (dispatch()) {
 					return true;
 				}
 				int count = this.input.read(this.buffer, this.end, this.buffer.length - this.end);
 				if (count < 0) {
-					this.packets.lost(new EOFException("The broker closed the socket"));
+					this.connection.lost(new EOFException("The broker closed the socket"));
 					return false;
 				}
 				this.end += count;
@@ -115,10 +130,10 @@ final class PacketInput extends InputStream {
 			throw ex;
 		}
 		catch (IOException ex) {
-			this.packets.lost(ex);
+			this.connection.lost(ex);
 		}
 		catch (RuntimeException | Error ex) {
-			this.packets.lost(new IOException("The socket could not be read: " + ex.getClass().getName(), ex));
+			this.connection.lost(new IOException("The socket could not be read: " + ex.getClass().getName(), ex));
 		}
 		return false;
 	}
@@ -133,9 +148,9 @@ final class PacketInput extends InputStream {
 	private boolean dispatch() {
 		int size = PacketFrames.INCOMPLETE;
 		try {
-			while (!this.packets.isEnding()) {
-				size = this.packets.size(this.buffer, this.start, this.end);
-				int kept = this.packets.kept(size);
+			while (!this.connectionEnd.isDecided()) {
+				size = this.frames.read(this.buffer, this.start, this.end);
+				int kept = this.frames.kept(size);
 				int surplus = size - kept;
 				if (surplus > 0) {
 					drop(this.start + kept, surplus);
@@ -156,12 +171,12 @@ final class PacketInput extends InputStream {
 			}
 		}
 		catch (MalformedPacketException ex) {
-			this.packets.refused(ex);
+			this.connection.violatedByServer(ex);
 		}
 		catch (Throwable ex) {
-			this.packets.failed(ex);
+			this.connection.failedInside(ex);
 		}
-		if (this.packets.isEnding()) {
+		if (this.connectionEnd.isDecided()) {
 			this.start = this.end;
 			size = PacketFrames.INCOMPLETE;
 		}

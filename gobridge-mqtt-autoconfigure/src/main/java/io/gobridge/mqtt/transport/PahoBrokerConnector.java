@@ -1,11 +1,13 @@
 package io.gobridge.mqtt.transport;
 
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Supplier;
 
 import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.BrokerConnection;
 import io.gobridge.mqtt.session.BrokerConnector;
@@ -43,7 +45,10 @@ public final class PahoBrokerConnector implements BrokerConnector, AutoCloseable
 
 	private final HostAddresses addresses;
 
-	/** Asks the application for its identity. */
+	/**
+	 * Asks the application for its identity. One thread, so that an application that does
+	 * not answer costs no more than that.
+	 */
 	private final ThreadPoolExecutor identities;
 
 	private final Breaches breaches = new Breaches();
@@ -63,7 +68,8 @@ public final class PahoBrokerConnector implements BrokerConnector, AutoCloseable
 		this.customizers = List.copyOf(customizers);
 		this.timer = new WireTimer(this.threadPrefix + "-timer");
 		this.addresses = new HostAddresses(InetAddress::getAllByName, clock);
-		this.identities = Identification.thread(this.threadPrefix + "-credentials");
+		this.identities = Threads.pool(1, Duration.ofSeconds(1), (task) -> Threads
+			.daemon(this.threadPrefix + "-credentials", PahoBrokerConnector.class.getClassLoader(), task));
 	}
 
 	/**
@@ -83,8 +89,7 @@ public final class PahoBrokerConnector implements BrokerConnector, AutoCloseable
 		}
 		else {
 			connection.identification()
-				.begin(() -> this.timer.execute(() -> new PahoDial(this.session, this.customizers, this.breaches)
-					.dial(connection, request, listener)));
+				.begin(() -> this.timer.execute(() -> connection.dial(this.session, this.customizers, this.breaches)));
 		}
 		return connection;
 	}
@@ -100,8 +105,8 @@ public final class PahoBrokerConnector implements BrokerConnector, AutoCloseable
 			return;
 		}
 		ConnectRequest first = request.get();
-		new PahoDial(this.session, this.customizers, this.breaches).options(first, BrokerAddress.parse(first.uri()),
-				(options) -> ConnectOptions.setCredentials(options, Identification.known(first)));
+		ConnectOptions.customized(this.session, first, BrokerAddress.parse(first.uri()),
+				(options) -> ConnectOptions.setCredentials(options, Identification.known(first)), this.customizers);
 	}
 
 	/**
@@ -109,7 +114,7 @@ public final class PahoBrokerConnector implements BrokerConnector, AutoCloseable
 	 * would otherwise have to do.
 	 */
 	public static void preload() {
-		PahoDial.preload();
+		ConnectOptions.preload();
 	}
 
 	/**

@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.transport;
 
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -33,6 +34,12 @@ final class PahoClient extends MqttAsyncClient implements MqttActionListener {
 
 	/** Adds up to about a second; the sender needs microseconds. */
 	private static final int IDLE_CHECKS = 10_000;
+
+	private static final Duration RELEASE_INTERVAL = Duration.ofMillis(100);
+
+	private static final int PATIENT_RELEASES = 10;
+
+	private static final int MAX_RELEASES = 300;
 
 	private final String threadPrefix;
 
@@ -153,6 +160,17 @@ final class PahoClient extends MqttAsyncClient implements MqttActionListener {
 		}
 	}
 
+	/** Tries to release the client until that succeeds, but eventually gives up. */
+	void releaseLater(WireTimer timer, int tries) {
+		if (tries < MAX_RELEASES) {
+			timer.after(RELEASE_INTERVAL, () -> {
+				if (!release(tries > PATIENT_RELEASES)) {
+					releaseLater(timer, tries + 1);
+				}
+			});
+		}
+	}
+
 	/**
 	 * Releases what Paho holds, if all its threads are gone. Until then it must not be
 	 * closed, because they would run into the fields that it clears.
@@ -160,7 +178,7 @@ final class PahoClient extends MqttAsyncClient implements MqttActionListener {
 	 * miss the one notification that ends it
 	 * @return whether it is done
 	 */
-	boolean release(boolean impatient) {
+	private boolean release(boolean impatient) {
 		boolean alive = false;
 		for (Thread thread : Stream.of(this.connector, this.reader, this.sender, this.callback)
 			.filter((thread) -> thread != null && thread.isAlive())

@@ -8,6 +8,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ThreadPoolExecutor;
 
 import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.BrokerConnection;
 import io.gobridge.mqtt.session.ConnAck;
@@ -99,21 +100,38 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 	}
 
 	/**
-	 * Begins the attempt. Called once, by the timer thread, so that Paho's threads
-	 * inherit its daemon status and do not keep the process alive.
-	 * @param options what Paho sends and how it connects
-	 * @param address where to connect
-	 * @param decoder decodes PUBLISH packets
+	 * Begins the attempt, or ends it if Paho rejects an option. Called once, by the timer
+	 * thread, so that Paho's threads inherit its daemon status and do not keep the
+	 * process alive.
 	 * @param breaches what the broker has broken before
 	 */
-	void dial(MqttConnectionOptions options, BrokerAddress address, PublishDecoder decoder, Breaches breaches)
-			throws MqttException {
-		if (this.end.isDecided()) {
-			return;
+	void dial(String session, List<MqttConnectionOptionsCustomizer> customizers, Breaches breaches) {
+		try {
+			BrokerAddress address = BrokerAddress.parse(this.request.uri());
+			MqttConnectionOptions options = ConnectOptions.customized(session, this.request, address,
+					this.identification::applyTo, customizers);
+			if ((options.getUserName() != null || options.getPassword() != null)
+					&& !this.request.allowPlaintextCredentials()) {
+				// The settings were checked at the start; a customizer may have added
+				// some.
+				BrokerAddress.checkSafeForCredentials(this.request.uri(), session);
+			}
+			if (!this.end.isDecided()) {
+				connect(session, options, address, breaches);
+			}
 		}
+		catch (MqttException | RuntimeException ex) {
+			attemptFailed(ex, false);
+		}
+	}
+
+	private void connect(String session, MqttConnectionOptions options, BrokerAddress address, Breaches breaches)
+			throws MqttException {
 		this.keepAliveSeconds = options.getKeepAliveInterval();
 		this.identification.sent(options.getAuthMethod());
-		PacketFrames frames = PacketFrames.of(this.request, options, breaches);
+		PacketFrames frames = PacketFrames.of(this.request, options.getMaximumPacketSize(), breaches);
+		PublishDecoder decoder = new PublishDecoder(session, this.request.protocol(), this.request.maxPayloadSize(),
+				this.listener, breaches);
 		InboundPackets packets = new InboundPackets(this, frames, decoder, this.listener, breaches);
 		WireModule module = new WireModule(this, address, options, packets, PlainConnect.of(this.request, options));
 		PahoClient client = new PahoClient(this.threadPrefix, address.uri(), this.request.clientId(), module);
@@ -171,9 +189,8 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 	 * @param transport the bytes
 	 */
 	void opened(Transport transport) {
-		Thread thread = new Thread(new WireWriter(this.queue, transport, this, LAST_WORDS),
-				this.threadPrefix + "-writer");
-		thread.setDaemon(true);
+		Thread thread = Threads.daemon(this.threadPrefix + "-writer", null,
+				new WireWriter(this.queue, transport, this, LAST_WORDS));
 		thread.start();
 		this.threadCheck = this.timer.every(THREAD_CHECK.toNanos(), () -> checkThreads(thread));
 	}
@@ -236,14 +253,6 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 		this.end.cut(Disconnections.notOpened(cause, tls));
 	}
 
-	void refusedByServer(ConnectAnswer answer) {
-		this.end.cut(Disconnections.refused(answer));
-	}
-
-	void disconnectedByServer(ServerDisconnect disconnect) {
-		this.end.cut(Disconnections.ofServer(disconnect));
-	}
-
 	void violatedByServer(MalformedPacketException cause) {
 		endWithDisconnect(Disconnections.violated(cause), cause.reasonCode(), LAST_WORDS);
 	}
@@ -264,14 +273,6 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 	 */
 	void lost(IOException cause) {
 		this.end.cut(Disconnections.lost(cause, this.up));
-	}
-
-	/**
-	 * Paho gave up. It has no reason of its own to do so, so this normally follows our
-	 * own end; otherwise it ends what Paho left behind.
-	 */
-	void stoppedByPaho() {
-		lost(new IOException("The client library ended the connection"));
 	}
 
 	/**
@@ -297,7 +298,7 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 		this.identification.end();
 		PahoClient client = this.paho;
 		if (client != null) {
-			this.timer.repeat(client::release);
+			client.releaseLater(this.timer, 0);
 		}
 	}
 

@@ -1,7 +1,5 @@
 package io.gobridge.mqtt.transport;
 
-import java.util.Arrays;
-
 import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.ProtocolVersion;
 import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
@@ -74,7 +72,7 @@ final class PlainConnect {
 		if (password != null) {
 			putBinary(out, password);
 		}
-		return Arrays.copyOf(out.array(), out.size());
+		return out.toByteArray();
 	}
 
 	private static void putBinary(OutboundBuffer out, byte[] value) {

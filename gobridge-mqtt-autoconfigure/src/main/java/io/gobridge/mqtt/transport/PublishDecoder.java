@@ -3,8 +3,8 @@ package io.gobridge.mqtt.transport;
 import java.util.Arrays;
 
 import io.gobridge.mqtt.RunsOn;
-import io.gobridge.mqtt.session.ConnectionListener.Poison;
 import io.gobridge.mqtt.session.ConnectionListener;
+import io.gobridge.mqtt.session.ConnectionListener.Poison;
 import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.session.ReasonCodes;
 
@@ -95,7 +95,7 @@ final class PublishDecoder {
 			throw truncated(end - start);
 		}
 		int topicStart = start + 2;
-		int topicLength = unsigned16(buffer, start);
+		int topicLength = PacketFrames.unsigned16(buffer, start);
 		int topicEnd = topicStart + topicLength;
 		int qos = (header >> 1) & 0x3;
 		int propertyStart = (qos == 0) ? topicEnd : topicEnd + 2;
@@ -104,7 +104,7 @@ final class PublishDecoder {
 		}
 		int packetId = 0;
 		if (qos != 0) {
-			packetId = unsigned16(buffer, topicEnd);
+			packetId = PacketFrames.unsigned16(buffer, topicEnd);
 			if (packetId == 0) {
 				throw MalformedPacketException.malformed("PUBLISH with packet identifier 0 at QoS " + qos);
 			}
@@ -214,10 +214,6 @@ final class PublishDecoder {
 			this.identifiers[slot] = array;
 		}
 		return array;
-	}
-
-	private static int unsigned16(byte[] buffer, int index) {
-		return ((buffer[index] & 0xFF) << 8) | (buffer[index + 1] & 0xFF);
 	}
 
 	private static int sizeOfNumber(byte[] buffer, int index) {

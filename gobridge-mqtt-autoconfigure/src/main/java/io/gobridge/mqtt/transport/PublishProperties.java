@@ -10,7 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The properties of one inbound PUBLISH (MQTT 5, section 3.3.2.3), decoded. Immutable.
  */
-final class PublishProperties {
+record PublishProperties(@Nullable String contentType, @Nullable String responseTopic,
+		byte @Nullable [] correlationData, @Nullable Duration messageExpiry, boolean payloadIsUtf8,
+		UserProperties userProperties) {
 
 	/**
 	 * What a PUBLISH may have. A Topic Alias is refused with a reason code of its own.
@@ -21,29 +23,6 @@ final class PublishProperties {
 			PropertyCursor.USER_PROPERTY);
 
 	static final PublishProperties NONE = new PublishProperties(null, null, null, null, false, UserProperties.empty());
-
-	final @Nullable String contentType;
-
-	final @Nullable String responseTopic;
-
-	final byte @Nullable [] correlationData;
-
-	final @Nullable Duration messageExpiry;
-
-	final boolean payloadIsUtf8;
-
-	final UserProperties userProperties;
-
-	private PublishProperties(@Nullable String contentType, @Nullable String responseTopic,
-			byte @Nullable [] correlationData, @Nullable Duration messageExpiry, boolean payloadIsUtf8,
-			UserProperties userProperties) {
-		this.contentType = contentType;
-		this.responseTopic = responseTopic;
-		this.correlationData = correlationData;
-		this.messageExpiry = messageExpiry;
-		this.payloadIsUtf8 = payloadIsUtf8;
-		this.userProperties = userProperties;
-	}
 
 	/**
 	 * Decodes properties that the reader has checked.

@@ -96,7 +96,7 @@ final class PublishSalvage {
 			this.header = ((header & 0x6) == 0x6) ? header & ~0x6 : header;
 			this.buffer = buffer;
 			this.topicStart = Math.min(start + 2, end);
-			int length = (end - start >= 2) ? unsigned16(start) : Integer.MAX_VALUE;
+			int length = (end - start >= 2) ? PacketFrames.unsigned16(buffer, start) : Integer.MAX_VALUE;
 			this.framed = length <= end - this.topicStart;
 			this.topicEnd = this.framed ? this.topicStart + length : this.topicStart;
 			this.end = end;
@@ -118,7 +118,7 @@ final class PublishSalvage {
 			int position = this.topicEnd;
 			int packetId = 0;
 			if ((this.header & 0x6) != 0 && this.framed && this.end - position >= 2) {
-				packetId = unsigned16(position);
+				packetId = PacketFrames.unsigned16(this.buffer, position);
 				position += 2;
 			}
 			int payloadStart = (this.framed && PublishSalvage.this.extended) ? properties(position, dropped) : position;
@@ -184,10 +184,6 @@ final class PublishSalvage {
 			catch (MalformedPacketException ex) {
 				return false;
 			}
-		}
-
-		private int unsigned16(int index) {
-			return ((this.buffer[index] & 0xFF) << 8) | (this.buffer[index + 1] & 0xFF);
 		}
 
 	}

@@ -85,32 +85,32 @@ final class ReceivedPublish implements MqttDelivery {
 
 	@Override
 	public @Nullable String contentType() {
-		return properties().contentType;
+		return properties().contentType();
 	}
 
 	@Override
 	public @Nullable String responseTopic() {
-		return properties().responseTopic;
+		return properties().responseTopic();
 	}
 
 	@Override
 	public byte @Nullable [] correlationData() {
-		return properties().correlationData;
+		return properties().correlationData();
 	}
 
 	@Override
 	public @Nullable Duration messageExpiry() {
-		return properties().messageExpiry;
+		return properties().messageExpiry();
 	}
 
 	@Override
 	public boolean payloadIsUtf8() {
-		return properties().payloadIsUtf8;
+		return properties().payloadIsUtf8();
 	}
 
 	@Override
 	public UserProperties userProperties() {
-		return properties().userProperties;
+		return properties().userProperties();
 	}
 
 	@Override

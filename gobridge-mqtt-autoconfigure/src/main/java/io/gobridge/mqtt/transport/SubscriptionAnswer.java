@@ -28,7 +28,7 @@ record SubscriptionAnswer(int packetId, SubscriptionAck ack) {
 	 * @throws MalformedPacketException if the packet must not come
 	 */
 	static SubscriptionAnswer decode(int type, byte[] buffer, int start, int end) throws MalformedPacketException {
-		int packetId = AnswerHead.packetId(type, buffer, start, end, 3);
+		int packetId = AnswerDecoder.packetId(type, buffer, start, end, 3);
 		PropertyCursor cursor = new PropertyCursor();
 		int position = cursor.open(buffer, start + 2, end, ALLOWED);
 		String reasonString = cursor.reasonString();
@@ -51,7 +51,7 @@ record SubscriptionAnswer(int packetId, SubscriptionAck ack) {
 			int code = buffer[position] & 0xFF;
 			returnCodes.add((code <= 2 || ReasonCodes.isError(code)) ? code : ReasonCodes.UNSPECIFIED_ERROR);
 		}
-		return new SubscriptionAnswer(AnswerHead.salvage(buffer, start, end),
+		return new SubscriptionAnswer(AnswerDecoder.salvagePacketId(buffer, start, end),
 				new SubscriptionAck(Collections.unmodifiableList(returnCodes), null));
 	}
 
@@ -70,7 +70,7 @@ record SubscriptionAnswer(int packetId, SubscriptionAck ack) {
 		catch (MalformedPacketException ex) {
 			// Nothing is granted then.
 		}
-		return new SubscriptionAnswer(AnswerHead.salvage(buffer, start, end),
+		return new SubscriptionAnswer(AnswerDecoder.salvagePacketId(buffer, start, end),
 				new SubscriptionAck(Collections.unmodifiableList(reasonCodes), null));
 	}
 

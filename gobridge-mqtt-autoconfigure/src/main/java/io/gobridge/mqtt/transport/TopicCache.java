@@ -77,17 +77,7 @@ final class TopicCache {
 		return (hash ^ (hash >>> 29)) * MULTIPLIER;
 	}
 
-	private static final class Entry {
-
-		private final byte[] bytes;
-
-		private final String topic;
-
-		Entry(byte[] bytes, String topic) {
-			this.bytes = bytes;
-			this.topic = topic;
-		}
-
+	private record Entry(byte[] bytes, String topic) {
 	}
 
 }

@@ -48,7 +48,8 @@ final class WireModule extends TCPNetworkModule {
 	WireModule(PahoConnection connection, BrokerAddress address, MqttConnectionOptions options, InboundPackets packets,
 			byte @Nullable [] connect) {
 		super(SocketFactory.getDefault(), address.host(), address.port(), "");
-		this.sockets = new GuardedSocketFactory(address.tls() ? null : options.getSocketFactory(), connection.end());
+		SocketFactory custom = address.tls() ? null : options.getSocketFactory();
+		this.sockets = (custom != null) ? custom : SocketFactory.getDefault();
 		this.connection = connection;
 		this.address = address;
 		this.options = options;
@@ -66,7 +67,8 @@ final class WireModule extends TCPNetworkModule {
 		boolean tlsBegun = false;
 		try {
 			this.socket = this.connection.addresses()
-				.connect(this.sockets, this.address.host(), this.address.port(), this.options.getConnectionTimeout());
+				.connect(this::newSocket, this.address.host(), this.address.port(),
+						this.options.getConnectionTimeout());
 			this.socket.setTcpNoDelay(true);
 			// The attempt as a whole is bounded from outside.
 			this.socket.setSoTimeout(0);
@@ -77,11 +79,11 @@ final class WireModule extends TCPNetworkModule {
 				tlsBegun = false;
 				this.socket = tls;
 			}
-			Transport transport = this.address.webSocket()
-					? WebSocketTransport.open(this.socket, this.address, this.options, this.connection::nudgeWriter)
-					: new SocketTransport(this.socket);
+			Transport transport = this.address.webSocket() ? Transport.webSocket(this.socket, this.address,
+					this.options.getCustomWebSocketHeaders(), this.connection::nudgeWriter)
+					: Transport.plain(this.socket);
 			this.socket.setSoTimeout(READ_TIMEOUT_MILLIS);
-			this.input = new PacketInput(transport.input(), this.packets);
+			this.input = new PacketInput(transport.input(), this.connection, this.packets);
 			this.output = new PahoOutput(this.connection, this.connect);
 			this.connection.opened(transport);
 		}
@@ -89,6 +91,13 @@ final class WireModule extends TCPNetworkModule {
 			this.connection.attemptFailed(ex, tlsBegun);
 			throw ex;
 		}
+	}
+
+	/** Cutting the connection closes the socket, even while it is still connecting. */
+	private Socket newSocket() throws IOException {
+		Socket socket = this.sockets.createSocket();
+		this.connection.end().guard(socket);
+		return socket;
 	}
 
 	@Override
@@ -107,7 +116,8 @@ final class WireModule extends TCPNetworkModule {
 	 */
 	@Override
 	public void stop() {
-		this.connection.stoppedByPaho();
+		// Normally this follows our own end; otherwise it ends what Paho left behind.
+		this.connection.lost(new IOException("The client library ended the connection"));
 	}
 
 	@Override

@@ -6,7 +6,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-import io.gobridge.mqtt.runtime.SelfReplacingWorker;
+import io.gobridge.mqtt.runtime.Threads;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -16,22 +16,10 @@ import org.slf4j.LoggerFactory;
  */
 final class WireTimer implements Executor {
 
-	private static final long TIDY_MILLIS = 100;
-
-	private static final int PATIENCE = 10;
-
-	private static final int LIMIT = 300;
-
 	private final ScheduledThreadPoolExecutor executor;
 
 	WireTimer(String name) {
-		this.executor = new ScheduledThreadPoolExecutor(1);
-		this.executor.setThreadFactory((task) -> {
-			Thread thread = new Thread(new SelfReplacingWorker(task, this.executor), name);
-			thread.setDaemon(true);
-			return thread;
-		});
-		this.executor.setRemoveOnCancelPolicy(true);
+		this.executor = Threads.scheduler((task) -> Threads.daemon(name, null, task));
 		this.executor.setKeepAliveTime(1, TimeUnit.SECONDS);
 		this.executor.allowCoreThreadTimeOut(true);
 	}
@@ -77,38 +65,6 @@ final class WireTimer implements Executor {
 		catch (Throwable ex) {
 			// Out of memory. Throwing would cancel all later runs.
 		}
-	}
-
-	/**
-	 * Tries something until it succeeds, but eventually gives up.
-	 * @param attempt what to try
-	 */
-	void repeat(Attempt attempt) {
-		repeat(attempt, 0);
-	}
-
-	private void repeat(Attempt attempt, int count) {
-		if (count < LIMIT) {
-			after(Duration.ofMillis(TIDY_MILLIS), () -> {
-				if (!attempt.succeeds(count > PATIENCE)) {
-					repeat(attempt, count + 1);
-				}
-			});
-		}
-	}
-
-	/**
-	 * Something that may have to be tried more than once.
-	 */
-	interface Attempt {
-
-		/**
-		 * Tries it.
-		 * @param impatient whether it has failed often enough
-		 * @return whether it need not be tried again
-		 */
-		boolean succeeds(boolean impatient);
-
 	}
 
 }

@@ -56,7 +56,7 @@ final class WireWriter implements Runnable {
 					// One that sees the end of the stream first may take it for a
 					// failure, and ignore the last packets.
 					if (!this.queue.awaitClosed(this.patience)) {
-						this.transport.endOutput();
+						this.transport.outputEnd().close();
 						this.events.finished();
 					}
 					return;

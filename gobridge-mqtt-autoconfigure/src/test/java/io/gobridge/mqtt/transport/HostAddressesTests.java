@@ -5,8 +5,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 
-import javax.net.SocketFactory;
-
 import io.gobridge.mqtt.runtime.SessionClock;
 import org.junit.jupiter.api.Test;
 
@@ -25,8 +23,7 @@ class HostAddressesTests {
 	@Test
 	void aDeadAddressIsFollowedByTheNext() throws IOException {
 		try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
-				Socket socket = this.addresses.connect(SocketFactory.getDefault(), "broker", server.getLocalPort(),
-						10)) {
+				Socket socket = this.addresses.connect(Socket::new, "broker", server.getLocalPort(), 10)) {
 			assertThat(socket.getInetAddress().getHostAddress()).isEqualTo("127.0.0.1");
 		}
 	}
@@ -45,7 +42,7 @@ class HostAddressesTests {
 	}
 
 	private String connected(int port) throws IOException {
-		try (Socket socket = this.addresses.connect(SocketFactory.getDefault(), "broker", port, 10)) {
+		try (Socket socket = this.addresses.connect(Socket::new, "broker", port, 10)) {
 			return socket.getInetAddress().getHostAddress();
 		}
 	}
@@ -57,7 +54,7 @@ class HostAddressesTests {
 			port = server.getLocalPort();
 		}
 		assertThatExceptionOfType(IOException.class)
-			.isThrownBy(() -> this.addresses.connect(SocketFactory.getDefault(), "broker", port, 10))
+			.isThrownBy(() -> this.addresses.connect(Socket::new, "broker", port, 10))
 			.withMessageContaining("127.0.0.1")
 			.satisfies((ex) -> assertThat(ex.getSuppressed()[0]).hasMessageContaining("127.0.0.2"));
 	}

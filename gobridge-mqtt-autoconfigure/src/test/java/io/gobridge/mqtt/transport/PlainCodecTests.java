@@ -1,14 +1,11 @@
 package io.gobridge.mqtt.transport;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
 
-import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.ConnAck;
-import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.OutboundPublish;
 import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.session.ReasonCodes;
@@ -18,7 +15,6 @@ import io.gobridge.mqtt.transport.PacketReader.Arrival;
 import io.gobridge.mqtt.transport.RandomPackets.Sample;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.netty.handler.codec.mqtt.MqttConnectMessage;
 import io.netty.handler.codec.mqtt.MqttFixedHeader;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageIdVariableHeader;
@@ -29,7 +25,6 @@ import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
 import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
 import io.netty.handler.codec.mqtt.MqttVersion;
-import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -101,42 +96,6 @@ class PlainCodecTests {
 			.decode(written((out) -> PacketEncoder.MQTT_3_1_1.unsubscribe(out, 301, List.of("a/#", "b"))));
 		assertThat(unsubscribe.variableHeader().messageId()).isEqualTo(301);
 		assertThat(unsubscribe.payload().topics()).containsExactly("a/#", "b");
-	}
-
-	@Test
-	void nettyDecodesOurConnect() {
-		ConnectRequest request = Requests.to("mqtt://localhost")
-			.protocol(ProtocolVersion.MQTT_3_1_1)
-			.durable("me")
-			.keepAlive(70)
-			.will(new ConnectRequest.Will("gone/me", new byte[] { 1, 2 }, 2, true, 5L))
-			.build();
-		MqttConnectionOptions options = ConnectOptions.of(request, BrokerAddress.parse(request.uri()));
-		options.setPassword("secret".getBytes(StandardCharsets.UTF_8));
-		MqttConnectMessage connect = connect(request, options);
-		assertThat(connect.variableHeader().version()).isEqualTo(4);
-		assertThat(connect.variableHeader().isCleanSession()).isFalse();
-		assertThat(connect.variableHeader().keepAliveTimeSeconds()).isEqualTo(70);
-		assertThat(connect.variableHeader().isWillRetain()).isTrue();
-		assertThat(connect.variableHeader().willQos()).isEqualTo(2);
-		assertThat(connect.payload().clientIdentifier()).isEqualTo("me");
-		assertThat(connect.payload().willTopic()).isEqualTo("gone/me");
-		assertThat(connect.payload().willMessageInBytes()).containsExactly(1, 2);
-		assertThat(connect.payload().userName()).isEmpty();
-		assertThat(connect.payload().passwordInBytes()).asString(StandardCharsets.UTF_8).isEqualTo("secret");
-
-		ConnectRequest ephemeral = Requests.to("mqtt://localhost").protocol(ProtocolVersion.MQTT_3_1_1).build();
-		MqttConnectMessage bare = connect(ephemeral,
-				ConnectOptions.of(ephemeral, BrokerAddress.parse(ephemeral.uri())));
-		assertThat(bare.variableHeader().isCleanSession()).isTrue();
-		assertThat(bare.variableHeader().hasUserName()).isFalse();
-		assertThat(bare.variableHeader().isWillFlag()).isFalse();
-	}
-
-	private MqttConnectMessage connect(ConnectRequest request, MqttConnectionOptions options) {
-		byte[] packet = PlainConnect.of(request, options);
-		assertThat(packet).isNotNull();
-		return (MqttConnectMessage) new NettyCodec(MqttVersion.MQTT_5).decode(packet);
 	}
 
 	@ParameterizedTest

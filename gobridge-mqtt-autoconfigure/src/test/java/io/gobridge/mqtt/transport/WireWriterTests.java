@@ -1,9 +1,7 @@
 package io.gobridge.mqtt.transport;
 
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.time.Duration;
 
 import org.junit.jupiter.api.Test;
@@ -18,7 +16,12 @@ class WireWriterTests {
 
 	private final PacketQueue queue = new PacketQueue();
 
-	private final RecordingTransport transport = new RecordingTransport();
+	private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+
+	private volatile boolean ended;
+
+	private final Transport transport = new Transport(InputStream.nullInputStream(), this.output,
+			() -> this.ended = true);
 
 	private Thread disconnect(Duration patience) {
 		this.queue.open();
@@ -39,37 +42,14 @@ class WireWriterTests {
 		await().until(() -> !writer.isAlive() || writer.getState() == Thread.State.TIMED_WAITING);
 		this.queue.close();
 		writer.join();
-		assertThat(this.transport.output.toByteArray()).containsExactly(0xE0, 0);
-		assertThat(this.transport.ended).isFalse();
+		assertThat(this.output.toByteArray()).containsExactly(0xE0, 0);
+		assertThat(this.ended).isFalse();
 	}
 
 	@Test
 	void endsTheStreamIfTheBrokerDoesNot() throws InterruptedException {
 		disconnect(Duration.ofMillis(1)).join();
-		assertThat(this.transport.ended).isTrue();
-	}
-
-	private static final class RecordingTransport implements Transport {
-
-		private final ByteArrayOutputStream output = new ByteArrayOutputStream();
-
-		private volatile boolean ended;
-
-		@Override
-		public InputStream input() {
-			return new ByteArrayInputStream(new byte[0]);
-		}
-
-		@Override
-		public OutputStream output() {
-			return this.output;
-		}
-
-		@Override
-		public void endOutput() {
-			this.ended = true;
-		}
-
+		assertThat(this.ended).isTrue();
 	}
 
 	private static final class NoEvents implements WireWriter.Events {
