@@ -29,8 +29,6 @@ final class BaselineOperation {
 
 	private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-	private static final int CONFLICT = 409;
-
 	private static final String FORM = "filters must be an array of topic filters, as in {\"filters\": [\"a/#\"]}, or, "
 			+ "with WebFlux or Jersey, that array as a string, as in {\"filters\": \"[\\\"a/#\\\"]\"}";
 
@@ -46,15 +44,15 @@ final class BaselineOperation {
 			baseline = parse(filters).stream().map(TopicFilter::of).distinct().toList();
 		}
 		catch (InvalidTopicFilterException ex) {
-			return message(WebEndpointResponse.STATUS_BAD_REQUEST, ex.getMessage());
+			return Responses.badRequest(ex.getMessage());
 		}
 		catch (JsonParseException ex) {
-			return message(WebEndpointResponse.STATUS_BAD_REQUEST, FORM);
+			return Responses.badRequest(FORM);
 		}
 		RecordedHistory ledger = this.parts.ledger();
 		SessionState state = this.parts.session().state();
 		if (ledger == null || state != SessionState.MIGRATION_REQUIRED) {
-			return message(CONFLICT, "The session is " + state + ", not MIGRATION_REQUIRED: its history is its own");
+			return Responses.conflict("The session is " + state + ", not MIGRATION_REQUIRED: its history is its own");
 		}
 		return record(ledger, baseline);
 	}
@@ -83,29 +81,22 @@ final class BaselineOperation {
 			ledger.baseline(baseline).get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
 		}
 		catch (ExecutionException ex) {
-			return unavailable((ex.getCause() != null) ? ex.getCause().getMessage() : ex.getMessage());
+			return Responses.unavailable((ex.getCause() != null) ? ex.getCause().getMessage() : ex.getMessage());
 		}
 		catch (TimeoutException ex) {
-			return unavailable("The ledger was not written within " + PATIENCE + "; ask again");
+			return Responses.unavailable("The ledger was not written within " + PATIENCE + "; ask again");
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
-			return unavailable("Interrupted; ask again");
+			return Responses.unavailable("Interrupted; ask again");
 		}
 		List<String> recorded = baseline.stream().map(TopicFilter::value).toList();
 		logger.info("Session '{}': an operator has recorded the baseline {}", this.parts.name(), recorded);
 		// The state of the session shows the result.
 		this.parts.session().reconnect();
 		return new WebEndpointResponse<>(
-				Map.of("session", this.parts.name(), "baseline", recorded, "reconnect", "REQUESTED"), 202);
-	}
-
-	private static WebEndpointResponse<Object> unavailable(@Nullable String message) {
-		return message(WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE, message);
-	}
-
-	private static WebEndpointResponse<Object> message(int status, @Nullable String message) {
-		return new WebEndpointResponse<>(Map.of("message", String.valueOf(message)), status);
+				Map.of("session", this.parts.name(), "baseline", recorded, "reconnect", "REQUESTED"),
+				Responses.ACCEPTED);
 	}
 
 }

@@ -55,10 +55,6 @@ public final class MqttDeadLettersEndpoint {
 
 	private static final MimeType LINES = new MimeType("application", "x-ndjson");
 
-	private static final int ACCEPTED = 202;
-
-	private static final int CONFLICT = 409;
-
 	private final MqttDeadLetters deadLetters;
 
 	private final DeadLetterDescriber describer;
@@ -113,10 +109,10 @@ public final class MqttDeadLettersEndpoint {
 		DeadLetterFilter filter = filter(session, route, code, topicFilter, from, until);
 		int size = (limit != null) ? limit : DEFAULT_LIMIT;
 		if (size < 1 || size > MAX_LIMIT) {
-			return badRequest("limit is " + size + "; it may be 1 to " + MAX_LIMIT);
+			return Responses.badRequest("limit is " + size + "; it may be 1 to " + MAX_LIMIT);
 		}
 		if (format != null && !"lines".equals(format)) {
-			return badRequest("format may be 'lines', or left out");
+			return Responses.badRequest("format may be 'lines', or left out");
 		}
 		return guarded(() -> {
 			if (format != null) {
@@ -175,7 +171,7 @@ public final class MqttDeadLettersEndpoint {
 		boolean shown = isShown(security);
 		return guarded(() -> this.deadLetters.find(id)
 			.map((found) -> new WebEndpointResponse<Object>(this.describer.describe(found, shown)))
-			.orElseGet(MqttDeadLettersEndpoint::notFound));
+			.orElseGet(Responses::notFound));
 	}
 
 	/**
@@ -219,7 +215,8 @@ public final class MqttDeadLettersEndpoint {
 			@Nullable OffsetDateTime from, @Nullable OffsetDateTime until, @Nullable Integer rate,
 			@Nullable String targetRoute) {
 		if (targetRoute != null && !"redrive".equals(action)) {
-			return badRequest("Field 'targetRoute' is valid only for the action redrive; filter with 'route'");
+			return Responses
+				.badRequest("Field 'targetRoute' is valid only for the action redrive; filter with 'route'");
 		}
 		DeadLetterFilter filter = filter(session, route, code, topicFilter, from, until);
 		return guarded(() -> {
@@ -229,12 +226,13 @@ public final class MqttDeadLettersEndpoint {
 				case "delete" -> this.deadLetters.deleteAll(filter, (rate != null) ? rate : DELETED_A_SECOND);
 				case "stop" -> this.deadLetters.stopRun();
 				default -> {
-					return badRequest("action may be redrive, delete or stop");
+					return Responses.badRequest("action may be redrive, delete or stop");
 				}
 			}
 			return this.deadLetters.lastRun()
-				.map((run) -> new WebEndpointResponse<Object>(this.describer.run(run, isShown(security)), ACCEPTED))
-				.orElseGet(MqttDeadLettersEndpoint::notFound);
+				.map((run) -> new WebEndpointResponse<Object>(this.describer.run(run, isShown(security)),
+						Responses.ACCEPTED))
+				.orElseGet(Responses::notFound);
 		});
 	}
 
@@ -266,7 +264,7 @@ public final class MqttDeadLettersEndpoint {
 	public WebEndpointResponse<Object> redrive(@Selector String id, @Selector String action,
 			@Nullable String targetRoute) {
 		if (!"redrive".equals(action)) {
-			return notFound();
+			return Responses.notFound();
 		}
 		return guarded(() -> {
 			CompletableFuture<@Nullable RedriveResult> ended = this.deadLetters.redrive(id, targetRoute)
@@ -277,15 +275,15 @@ public final class MqttDeadLettersEndpoint {
 				return new WebEndpointResponse<>(
 						Map.of("id", id, "redrive", "RUNNING", "message", "The handler has not ended within "
 								+ this.patience.toSeconds() + " s; the dead letter is deleted if it ends well"),
-						ACCEPTED);
+						Responses.ACCEPTED);
 			}
 			Map<String, @Nullable Object> described = this.describer.redriven(result, isShown(SecurityContext.NONE));
 			return switch (result.outcome()) {
 				case HANDLED -> new WebEndpointResponse<>(described);
-				case FAILED -> new WebEndpointResponse<>(described, CONFLICT);
+				case FAILED -> new WebEndpointResponse<>(described, Responses.CONFLICT);
 				case NOT_DELETED ->
 					new WebEndpointResponse<>(described, WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE);
-				case NOT_FOUND -> notFound();
+				case NOT_FOUND -> Responses.notFound();
 			};
 		});
 	}
@@ -298,7 +296,7 @@ public final class MqttDeadLettersEndpoint {
 	@DeleteOperation
 	public WebEndpointResponse<Object> delete(@Selector String id) {
 		return guarded(() -> this.deadLetters.delete(id)
-				? new WebEndpointResponse<>(WebEndpointResponse.STATUS_NO_CONTENT) : notFound());
+				? new WebEndpointResponse<>(WebEndpointResponse.STATUS_NO_CONTENT) : Responses.notFound());
 	}
 
 	private boolean isShown(SecurityContext security) {
@@ -317,26 +315,14 @@ public final class MqttDeadLettersEndpoint {
 			return operation.get();
 		}
 		catch (StoreException ex) {
-			return message(WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE, ex.getMessage());
+			return Responses.unavailable(ex.getMessage());
 		}
 		catch (IllegalArgumentException | UnsupportedOperationException ex) {
-			return badRequest(ex.getMessage());
+			return Responses.badRequest(ex.getMessage());
 		}
 		catch (IllegalStateException ex) {
-			return message(CONFLICT, ex.getMessage());
+			return Responses.conflict(ex.getMessage());
 		}
-	}
-
-	private static WebEndpointResponse<Object> badRequest(@Nullable String message) {
-		return message(WebEndpointResponse.STATUS_BAD_REQUEST, message);
-	}
-
-	private static WebEndpointResponse<Object> message(int status, @Nullable String message) {
-		return new WebEndpointResponse<>(Map.of("message", String.valueOf(message)), status);
-	}
-
-	private static WebEndpointResponse<Object> notFound() {
-		return new WebEndpointResponse<>(WebEndpointResponse.STATUS_NOT_FOUND);
 	}
 
 }

@@ -103,7 +103,7 @@ public final class MqttEndpoint {
 			return new PurgeOperation(parts, this.retirements).run(confirm, broker,
 					Boolean.TRUE.equals(discardMessages));
 		}
-		return (parts != null && "reconcile".equals(action)) ? reconcile(parts) : notFound();
+		return (parts != null && "reconcile".equals(action)) ? reconcile(parts) : Responses.notFound();
 	}
 
 	private static WebEndpointResponse<Object> reconcile(MqttSessionParts parts) {
@@ -115,10 +115,10 @@ public final class MqttEndpoint {
 			case MIGRATION_REQUIRED -> parts.session().reconnect();
 			default -> {
 				String message = "The session is " + state + "; what is missing is asked for when it is connected";
-				return new WebEndpointResponse<>(Map.of("message", message), 409);
+				return Responses.conflict(message);
 			}
 		}
-		return new WebEndpointResponse<>(Map.of("session", parts.name(), "reconcile", "REQUESTED"), 202);
+		return new WebEndpointResponse<>(Map.of("session", parts.name(), "reconcile", "REQUESTED"), Responses.ACCEPTED);
 	}
 
 	/**
@@ -137,7 +137,7 @@ public final class MqttEndpoint {
 			@Selector String action, String filters) {
 		MqttSessionParts parts = this.sessions.get(session);
 		if (parts == null || !"ledger".equals(kind) || !"baseline".equals(action)) {
-			return notFound();
+			return Responses.notFound();
 		}
 		return new BaselineOperation(parts).run(filters);
 	}
@@ -155,13 +155,13 @@ public final class MqttEndpoint {
 			@Selector String action) {
 		MqttSessionParts parts = this.sessions.get(session);
 		if (parts == null || !"routes".equals(kind) || !hasRoute(parts, id)) {
-			return notFound();
+			return Responses.notFound();
 		}
 		MqttRouteRegistry registry = parts.registry();
 		return switch (action) {
 			case "pause" -> change(parts, id, registry::pause);
 			case "resume" -> change(parts, id, registry::resume);
-			default -> notFound();
+			default -> Responses.notFound();
 		};
 	}
 
@@ -173,15 +173,11 @@ public final class MqttEndpoint {
 			.filter((route) -> route.id().equals(id))
 			.findFirst()
 			.map((route) -> new WebEndpointResponse<Object>(SessionDescriber.describe(route)))
-			.orElseGet(MqttEndpoint::notFound);
+			.orElseGet(Responses::notFound);
 	}
 
 	private static boolean hasRoute(MqttSessionParts parts, String id) {
 		return parts.routes().stream().anyMatch((route) -> route.id().equals(id));
-	}
-
-	private static WebEndpointResponse<Object> notFound() {
-		return new WebEndpointResponse<>(WebEndpointResponse.STATUS_NOT_FOUND);
 	}
 
 }

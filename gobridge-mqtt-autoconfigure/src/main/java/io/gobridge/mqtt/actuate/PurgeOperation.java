@@ -25,8 +25,6 @@ final class PurgeOperation {
 
 	private static final Logger logger = LoggerFactory.getLogger(PurgeOperation.class);
 
-	private static final int CONFLICT = 409;
-
 	private final MqttSessionParts parts;
 
 	private final Retirements retirements;
@@ -45,7 +43,7 @@ final class PurgeOperation {
 		if (confirm != null && confirm.equals(settings.clientId()) && there.equals(here)) {
 			String objection = objection(settings.mode(), discard);
 			if (objection != null) {
-				return new WebEndpointResponse<>(Map.of("message", objection), CONFLICT);
+				return Responses.conflict(objection);
 			}
 			if (!isBeingEnded(confirm, here)) {
 				logger.warn("Session '{}' is stopped, and will be ended at {}: an operator has asked for it", session,
@@ -65,7 +63,8 @@ final class PurgeOperation {
 
 	private static WebEndpointResponse<Object> requested(String session, String clientId, String broker) {
 		return new WebEndpointResponse<>(
-				Map.of("session", session, "clientId", clientId, "broker", broker, "purge", "REQUESTED"), 202);
+				Map.of("session", session, "clientId", clientId, "broker", broker, "purge", "REQUESTED"),
+				Responses.ACCEPTED);
 	}
 
 	private boolean isBeingEnded(String clientId, String broker) {

@@ -1,0 +1,41 @@
+package io.gobridge.mqtt.actuate;
+
+import java.util.Map;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+
+/**
+ * The responses that the endpoints have in common.
+ */
+final class Responses {
+
+	static final int ACCEPTED = 202;
+
+	static final int CONFLICT = 409;
+
+	private Responses() {
+	}
+
+	static WebEndpointResponse<Object> notFound() {
+		return new WebEndpointResponse<>(WebEndpointResponse.STATUS_NOT_FOUND);
+	}
+
+	static WebEndpointResponse<Object> badRequest(@Nullable String message) {
+		return message(WebEndpointResponse.STATUS_BAD_REQUEST, message);
+	}
+
+	static WebEndpointResponse<Object> conflict(@Nullable String message) {
+		return message(CONFLICT, message);
+	}
+
+	static WebEndpointResponse<Object> unavailable(@Nullable String message) {
+		return message(WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE, message);
+	}
+
+	private static WebEndpointResponse<Object> message(int status, @Nullable String message) {
+		return new WebEndpointResponse<>(Map.of("message", String.valueOf(message)), status);
+	}
+
+}
