@@ -35,7 +35,7 @@ final class AbandonedSessionDetector {
 
 	private final RecordStore store;
 
-	private final Map<LedgerIdentity, SessionStores.Assignment> ledgers;
+	private final Map<LedgerIdentity, StoreAssignment> ledgers;
 
 	private @Nullable List<Candidate> candidates;
 

@@ -57,11 +57,11 @@ final class ConfiguredSessions {
 	}
 
 	private EngineSettings settings(String name, List<MqttSessionCustomizer> customizers, InboundMemory memory) {
-		ConnectionProperties connection = Objects.requireNonNull(this.names.properties(this.properties, name));
 		MqttConnectionDetails details = this.beanFactory
 			.getBean(Objects.requireNonNull(this.names.connectionDetails().get(name)), MqttConnectionDetails.class);
 		try {
-			return new PropertiesMapper(name, connection, this.environment.getProperty("spring.application.name"))
+			return new PropertiesMapper(name, this.properties.connection(name),
+					this.environment.getProperty("spring.application.name"))
 				.identifiedBy(bean(MqttCredentialsProvider.class, name), bean(MqttAuthenticator.class, name))
 				.sharing(memory)
 				.map(details, customizers, handlers(name));

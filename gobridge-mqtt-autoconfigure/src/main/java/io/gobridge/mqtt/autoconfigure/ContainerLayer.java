@@ -33,14 +33,14 @@ final class ContainerLayer {
 	/**
 	 * Warns once if a durable session relies on a store that is lost with the container.
 	 * A temporary directory gives no warning: that was chosen on purpose.
-	 * @param store the directory of the store
+	 * @param store the directory of the store, absolute and without links
 	 */
 	static void warnIfItHolds(Path store) {
 		if (!looked.add(store) || store.startsWith(System.getProperty("java.io.tmpdir"))) {
 			return;
 		}
 		try {
-			if (holds(EmbeddedStores.canonical(store), Files.readAllLines(MOUNTS))) {
+			if (holds(store, Files.readAllLines(MOUNTS))) {
 				logger
 					.warn("The store {} is on the disk of this container and goes with it: the next container will not "
 							+ "know what this one has subscribed, nor have its dead letters. Mount a volume there, or keep "

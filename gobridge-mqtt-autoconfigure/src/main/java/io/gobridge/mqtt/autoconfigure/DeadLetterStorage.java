@@ -15,6 +15,11 @@ enum DeadLetterStorage {
 	TOPIC,
 
 	/** Nowhere: they are dropped. */
-	NONE
+	NONE;
+
+	/** Whether what is kept there can be read again. */
+	boolean isStore() {
+		return this == EMBEDDED || this == JDBC;
+	}
 
 }

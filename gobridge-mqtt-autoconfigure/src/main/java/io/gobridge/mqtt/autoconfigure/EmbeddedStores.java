@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -48,7 +49,7 @@ final class EmbeddedStores {
 	 * Makes different paths to one directory equal, for example through a symbolic link,
 	 * even before it exists.
 	 */
-	static Path canonical(Path directory) {
+	private static Path canonical(Path directory) {
 		Path absolute = directory.toAbsolutePath().normalize();
 		@Nullable Path existing = absolute;
 		while (existing != null) {
@@ -68,7 +69,7 @@ final class EmbeddedStores {
 		private final EmbeddedStore store;
 
 		/** By outbox name. */
-		private final Map<String, EmbeddedOutbox.Place> outboxes = new HashMap<>();
+		private final Map<String, EmbeddedOutbox.Place> outboxes = new ConcurrentHashMap<>();
 
 		private int users;
 
@@ -105,13 +106,7 @@ final class EmbeddedStores {
 
 		/** The state shared by the outboxes with this name. */
 		EmbeddedOutbox.Place outbox(String name) {
-			lock.lock();
-			try {
-				return this.shared.outboxes.computeIfAbsent(name, (missing) -> new EmbeddedOutbox.Place());
-			}
-			finally {
-				lock.unlock();
-			}
+			return this.shared.outboxes.computeIfAbsent(name, (missing) -> new EmbeddedOutbox.Place());
 		}
 
 		@Override

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
@@ -24,8 +23,6 @@ import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.event.MqttDeadLetteredEvent;
 import io.gobridge.mqtt.session.event.MqttSessionEvent;
 import org.jspecify.annotations.Nullable;
-
-import org.springframework.messaging.converter.StringMessageConverter;
 
 /**
  * Empties a session with the engine of any other: without routes, all that was recorded
@@ -68,9 +65,8 @@ final class EmptyingEngine implements Emptying {
 				store.identity(), store.earlier(),
 				(own) -> store.deadLetters().create((publisher != null) ? publisher : own), store.reserve(),
 				store.embedded(), null, null);
-		this.engine = new SessionEngine(settings, new DefaultMqttRouteRegistry(List.of(name), name),
-				new StringMessageConverter(), NO_REPLIES, List.of(), null, null, this::happened, emptying, connector,
-				null);
+		this.engine = new SessionEngine(settings, emptying, null, new EnginePorts(
+				new DefaultMqttRouteRegistry(List.of(name), name), NO_REPLIES, this::happened, connector));
 	}
 
 	private void happened(MqttSessionEvent event) {
@@ -133,9 +129,7 @@ final class EmptyingEngine implements Emptying {
 
 	@Override
 	public void close() {
-		CompletableFuture<Void> stopped = new CompletableFuture<>();
-		this.engine.stop(() -> stopped.complete(null));
-		stopped.join();
+		this.engine.stop().join();
 		this.engine.close();
 	}
 

@@ -18,7 +18,6 @@ import org.springframework.boot.autoconfigure.preinitialize.BackgroundPreinitial
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.boot.convert.ApplicationConversionService;
-import org.springframework.messaging.converter.StringMessageConverter;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -38,10 +37,10 @@ final class EnginePreinitializer implements BackgroundPreinitializer {
 		EngineSettings settings = settings();
 		DefaultMqttRouteRegistry registry = new DefaultMqttRouteRegistry(List.of(SESSION), SESSION);
 		register(registry, new Handlers());
-		try (SessionStores stores = new SessionStores(() -> null);
-				SessionEngine engine = new SessionEngine(settings, registry, new StringMessageConverter(),
-						(reply, type) -> null, List.of(), null, null, (event) -> {
-						}, stores.of(settings))) {
+		EnginePorts ports = new EnginePorts(registry, (reply, type) -> null, (event) -> {
+		}, null);
+		try (SessionStores stores = new SessionStores(() -> null, null);
+				SessionEngine engine = new SessionEngine(settings, stores.of(settings), null, ports)) {
 			engine.rehearse();
 			if (ClassUtils.isPresent(METERS, getClass().getClassLoader())) {
 				Meters.bind(engine);

@@ -33,6 +33,7 @@ import io.gobridge.mqtt.transport.PahoHints;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -119,7 +120,7 @@ public final class GoBridgeMqttAutoConfiguration {
 				ApplicationConversionService::getSharedInstance);
 		return new HandlerMethodSettings(conversionService, mqttPayloadConverters.ofApplication(),
 				mqttPayloadConverters.format(), argumentResolvers.orderedStream().toList(), validator.getIfUnique(),
-				new TemplateReplies(engines::getObject, beanFactory));
+				new TemplateReplies(engines::getObject, new EmbeddedValueResolver(beanFactory)));
 	}
 
 	/**
@@ -153,15 +154,17 @@ public final class GoBridgeMqttAutoConfiguration {
 		for (EngineSettings each : settings) {
 			String name = each.session().name();
 			SessionStore store = mqttSessionStores.of(each).decorate(name, outboxDecorator.getIfAvailable());
-			boolean autoStartup = Objects.requireNonNull(mqttSessionNames.properties(properties, name)).isAutoStartup();
+			boolean autoStartup = properties.connection(name).isAutoStartup();
 			if (autoStartup) {
 				store.beginToOpen();
 				automatic.add(name);
 			}
-			SessionEngine engine = new SessionEngine(each, mqttRouteRegistry, mqttPayloadConverters.outbound(),
-					replies::read, options, receiveObservations.getIfAvailable(), publishObservations.getIfAvailable(),
-					events::publishEvent, store, connector.getIfAvailable(),
-					SessionElections.of(each, elections.getIfAvailable()));
+			EnginePorts ports = new EnginePorts(mqttRouteRegistry, mqttPayloadConverters.outbound(), replies::read,
+					options, receiveObservations.getIfAvailable(() -> ReceiveObservations.NONE),
+					publishObservations.getIfAvailable(() -> PublishObservations.NONE), events::publishEvent,
+					connector.getIfAvailable());
+			SessionEngine engine = new SessionEngine(each, store, SessionElections.of(each, elections.getIfAvailable()),
+					ports);
 			if (!autoStartup) {
 				engine.refusePublishing();
 			}
@@ -213,12 +216,12 @@ public final class GoBridgeMqttAutoConfiguration {
 	@Bean
 	SessionLifecycle mqttSessionLifecycle(SessionEngines mqttSessionEngines, MqttProperties properties) {
 		properties.getLifecycle().validate();
-		return new SessionLifecycle(mqttSessionEngines, properties.getLifecycle().getConsumerPhase());
+		return SessionLifecycle.consuming(mqttSessionEngines, properties.getLifecycle().getConsumerPhase());
 	}
 
 	@Bean
-	PublishingLifecycle mqttPublishingLifecycle(SessionEngines mqttSessionEngines, MqttProperties properties) {
-		return new PublishingLifecycle(mqttSessionEngines, properties.getLifecycle().getPublisherPhase());
+	SessionLifecycle mqttPublishingLifecycle(SessionEngines mqttSessionEngines, MqttProperties properties) {
+		return SessionLifecycle.publishing(mqttSessionEngines, properties.getLifecycle().getPublisherPhase());
 	}
 
 	@Bean

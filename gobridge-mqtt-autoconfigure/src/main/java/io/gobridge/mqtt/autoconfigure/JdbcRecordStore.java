@@ -32,7 +32,6 @@ import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.jdbc.BadSqlGrammarException;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -45,15 +44,9 @@ final class JdbcRecordStore implements RecordStore {
 
 	private final JdbcStore store;
 
-	private JdbcRecordStore(DataSource dataSource) {
+	JdbcRecordStore(DataSource dataSource) {
 		this.dataSource = dataSource;
 		this.store = new JdbcStore(dataSource, Runnable::run);
-	}
-
-	/** Returns the store of the only or primary DataSource, if there is one. */
-	static @Nullable RecordStore find(BeanFactory beanFactory) {
-		DataSource dataSource = beanFactory.getBeanProvider(DataSource.class).getIfUnique();
-		return (dataSource != null) ? new JdbcRecordStore(dataSource) : null;
 	}
 
 	@Override

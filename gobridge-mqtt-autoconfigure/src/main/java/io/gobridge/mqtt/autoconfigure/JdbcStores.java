@@ -36,11 +36,8 @@ final class JdbcStores implements DatabaseStores, AutoCloseable {
 	 * Creates the stores.
 	 * @param dataSource the database
 	 * @param first runs before each operation, on its thread
+	 * @param application the name that dead letters are stored under
 	 */
-	JdbcStores(DataSource dataSource, Runnable first) {
-		this(dataSource, first, "");
-	}
-
 	JdbcStores(DataSource dataSource, Runnable first, String application) {
 		this.threads = new StoreThreads("gobridge-mqtt-jdbc-");
 		this.store = new JdbcStore(dataSource, (task) -> this.threads.execute(() -> {

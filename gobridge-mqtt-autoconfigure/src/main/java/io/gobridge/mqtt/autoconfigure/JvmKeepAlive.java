@@ -2,6 +2,8 @@ package io.gobridge.mqtt.autoconfigure;
 
 import java.util.concurrent.CountDownLatch;
 
+import io.gobridge.mqtt.runtime.Threads;
+
 import org.springframework.beans.factory.DisposableBean;
 
 /**
@@ -25,18 +27,16 @@ final class JvmKeepAlive implements DisposableBean {
 	 */
 	void applicationReady(boolean consuming) {
 		if (this.choice == KeepJvmAlive.ALWAYS || (this.choice == KeepJvmAlive.AUTO && consuming)) {
-			Thread thread = new Thread(this::awaitClose, "gobridge-mqtt-keep-alive");
+			Thread thread = Threads.daemon("gobridge-mqtt-keep-alive", null, this::awaitClose);
 			thread.setDaemon(false);
 			thread.start();
 		}
 	}
 
 	private void awaitClose() {
-		boolean waiting = true;
-		while (waiting) {
+		while (this.closed.getCount() > 0) {
 			try {
 				this.closed.await();
-				waiting = false;
 			}
 			catch (InterruptedException ex) {
 				// Only closing the context ends the wait.

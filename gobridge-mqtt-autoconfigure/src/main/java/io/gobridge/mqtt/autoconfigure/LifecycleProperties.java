@@ -1,21 +1,32 @@
 package io.gobridge.mqtt.autoconfigure;
 
+import org.springframework.context.SmartLifecycle;
+
 /**
  * Where sessions are in the order of what starts and stops with the application.
  */
 final class LifecycleProperties {
 
+	/** Like listener containers; after the web server, whose phases are lower. */
+	static final int DEFAULT_CONSUMER_PHASE = SmartLifecycle.DEFAULT_PHASE - 100;
+
+	/**
+	 * Far below the web server (2048 below the maximum phase), the adapters of Spring
+	 * Integration (half the maximum) and beans without a phase (0).
+	 */
+	static final int DEFAULT_PUBLISHER_PHASE = Integer.MIN_VALUE / 2;
+
 	/**
 	 * Phase in which sessions connect, and in which handlers start and stop. By default
 	 * after the web server has started, and before it shuts down.
 	 */
-	private int consumerPhase = SessionLifecycle.DEFAULT_PHASE;
+	private int consumerPhase = DEFAULT_CONSUMER_PHASE;
 
 	/**
 	 * Phase in which publishing starts and stops, and in which sessions disconnect. By
 	 * default after the web server has shut down.
 	 */
-	private int publisherPhase = PublishingLifecycle.DEFAULT_PHASE;
+	private int publisherPhase = DEFAULT_PUBLISHER_PHASE;
 
 	public int getConsumerPhase() {
 		return this.consumerPhase;

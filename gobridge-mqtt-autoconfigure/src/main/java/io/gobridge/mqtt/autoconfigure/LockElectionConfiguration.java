@@ -6,7 +6,6 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import io.gobridge.mqtt.integration.LockElection;
 import io.gobridge.mqtt.runtime.SessionClock;
-import io.gobridge.mqtt.session.Election;
 import io.gobridge.mqtt.session.SessionSettings;
 
 import org.springframework.beans.BeanWrapper;
@@ -51,7 +50,8 @@ class LockElectionConfiguration {
 			}
 			LockRegistry<?> registry = registry(session, beanFactory, registries);
 			stopRedisLast(registry, beanFactory, properties.getLifecycle().getPublisherPhase());
-			return create(session, settings, registry, events);
+			return new LockElection(session, registry, settings.lockKey(), settings.role(), settings.timeToLive(),
+					SessionClock.SYSTEM, events);
 		};
 	}
 
@@ -76,12 +76,6 @@ class LockElectionConfiguration {
 		}
 	}
 
-	private static Election create(String session, ExclusiveSettings settings, LockRegistry<?> registry,
-			ApplicationEventPublisher events) {
-		return new LockElection(session, registry, settings.lockKey(), settings.role(), settings.timeToLive(),
-				SessionClock.SYSTEM, events);
-	}
-
 	private static LockRegistry<?> registry(String session, ListableBeanFactory beanFactory,
 			ObjectProvider<LockRegistry<?>> provider) {
 		LockRegistry<?> registry = provider.getIfUnique();
@@ -100,7 +94,7 @@ class LockElectionConfiguration {
 		return registry;
 	}
 
-	static MqttConfigurationException refused(String session, String why, String remedy) {
+	private static MqttConfigurationException refused(String session, String why, String remedy) {
 		return new MqttConfigurationException(SessionSettings.prefix(session) + "session.mode",
 				"is 'exclusive', but " + why, remedy);
 	}

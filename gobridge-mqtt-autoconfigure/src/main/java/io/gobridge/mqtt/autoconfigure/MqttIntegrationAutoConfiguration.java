@@ -30,9 +30,8 @@ public final class MqttIntegrationAutoConfiguration {
 
 	@Bean(SessionBeans.CLIENT_MANAGERS)
 	ClientManagers mqttClientManagers(SessionEngines mqttSessionEngines, MqttRouteRegistry mqttRouteRegistry,
-			MqttSessionNames mqttSessionNames, MqttProperties properties,
-			ObjectProvider<ReceiveObservations> receiveObservations) {
-		return new ClientManagers(mqttSessionEngines, mqttRouteRegistry, mqttSessionNames, properties,
+			MqttProperties properties, ObjectProvider<ReceiveObservations> receiveObservations) {
+		return new ClientManagers(mqttSessionEngines, mqttRouteRegistry, properties,
 				receiveObservations.getIfAvailable(() -> ReceiveObservations.NONE) != ReceiveObservations.NONE);
 	}
 

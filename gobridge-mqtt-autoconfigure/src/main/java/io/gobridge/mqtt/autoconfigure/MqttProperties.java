@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 import org.jspecify.annotations.Nullable;
 
@@ -96,6 +97,11 @@ final class MqttProperties extends ConnectionProperties {
 
 	public Map<String, ConnectionProperties> getSessions() {
 		return this.sessions;
+	}
+
+	/** The properties of a configured session. */
+	ConnectionProperties connection(String session) {
+		return MqttSessionNames.DEFAULT.equals(session) ? this : Objects.requireNonNull(this.sessions.get(session));
 	}
 
 }

@@ -1,11 +1,20 @@
 package io.gobridge.mqtt.autoconfigure;
 
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
+import io.gobridge.mqtt.route.MqttFailureHandler;
+import io.gobridge.mqtt.route.MqttRetry;
+import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
+import io.gobridge.mqtt.route.RouteConfiguration;
+import io.gobridge.mqtt.session.InvalidSettingException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,10 +25,6 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.PropertyMapper;
 import org.springframework.util.function.SingletonSupplier;
 
-import io.gobridge.mqtt.route.MqttFailureHandler;
-import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
-import io.gobridge.mqtt.route.RouteConfiguration;
-
 /**
  * The application's configuration of routes: the keys under {@code gobridge.mqtt.routes}
  * and the bean that decides about failures.
@@ -28,7 +33,10 @@ final class MqttRouteConfiguration implements RouteConfiguration {
 
 	private static final Logger logger = LoggerFactory.getLogger(MqttRouteConfiguration.class);
 
-	private final RouteOverrides overrides;
+	/** By the id as written in the configuration. */
+	private final Map<String, RouteOverride> overrides;
+
+	private final Map<String, MqttRetry> retries = new HashMap<>();
 
 	private final BeanFactory beanFactory;
 
@@ -38,9 +46,31 @@ final class MqttRouteConfiguration implements RouteConfiguration {
 
 	MqttRouteConfiguration(Map<String, RouteOverride> routes, BeanFactory beanFactory,
 			ObjectProvider<MqttFailureHandler> failureHandler) {
-		this.overrides = new RouteOverrides(routes);
+		this.overrides = new LinkedHashMap<>(routes);
+		routes.forEach((id, route) -> this.retries.put(id, check("routes[" + id + "].", route)));
 		this.beanFactory = beanFactory;
 		this.failureHandler = SingletonSupplier.ofNullable(failureHandler::getIfUnique);
+	}
+
+	/** Checks the configuration of a route, and returns its retries. */
+	private static MqttRetry check(String keys, RouteOverride route) {
+		try {
+			if (route.qos() != null) {
+				PropertyValues.qos(keys + "qos", route.qos());
+			}
+			atLeastOne(keys + "concurrency", route.concurrency());
+			atLeastOne(keys + "batch-size", route.batchSize());
+			return RetryMapper.map(keys + "retry.", route.retry());
+		}
+		catch (InvalidSettingException ex) {
+			throw new MqttConfigurationException(MqttSessionNames.DEFAULT, ex);
+		}
+	}
+
+	private static void atLeastOne(String key, @Nullable Integer value) {
+		if (value != null && value < 1) {
+			throw new InvalidSettingException(key, "is " + value, "Set it to 1 or more.");
+		}
 	}
 
 	@Override
@@ -50,13 +80,12 @@ final class MqttRouteConfiguration implements RouteConfiguration {
 
 	@Override
 	public @Nullable String configure(String id, MqttRouteDefinitionBuilder builder) {
-		String configured = this.overrides.find(id);
+		String configured = find(id);
 		if (configured == null) {
 			return null;
 		}
 		this.used.add(configured);
-		RouteOverrides.Checked override = this.overrides.get(configured);
-		RouteOverride route = override.route();
+		RouteOverride route = Objects.requireNonNull(this.overrides.get(configured));
 		PropertyMapper map = PropertyMapper.get();
 		map.from(route::session).to(builder::session);
 		map.from(route::qos).to(builder::qos);
@@ -73,8 +102,30 @@ final class MqttRouteConfiguration implements RouteConfiguration {
 		map.from(route::autoStartup).to(builder::autoStartup);
 		map.from(route::batchSize).to(builder::batchSize);
 		map.from(route::batchTimeout).to(builder::batchTimeout);
-		builder.retry(override.retry());
-		return RouteOverrides.keys(configured);
+		builder.retry(Objects.requireNonNull(this.retries.get(configured)));
+		return keys(configured);
+	}
+
+	/**
+	 * Finds the configuration of a route. Environment variables preserve neither case nor
+	 * punctuation, so both are ignored if no id matches exactly.
+	 * @param id the id of the route
+	 * @return the id as written in the configuration, or {@code null}
+	 */
+	private @Nullable String find(String id) {
+		if (this.overrides.containsKey(id)) {
+			return id;
+		}
+		String plain = plain(id);
+		return this.overrides.keySet().stream().filter((known) -> plain(known).equals(plain)).findFirst().orElse(null);
+	}
+
+	private static String plain(String id) {
+		return id.replaceAll("[^\\p{L}\\p{N}]", "").toLowerCase(Locale.ROOT);
+	}
+
+	private static String keys(String configured) {
+		return "gobridge.mqtt.routes[" + configured + "]";
 	}
 
 	private MqttFailureHandler failureHandler(String configured, String name) {
@@ -82,7 +133,7 @@ final class MqttRouteConfiguration implements RouteConfiguration {
 			return this.beanFactory.getBean(name, MqttFailureHandler.class);
 		}
 		catch (BeansException ex) {
-			throw new MqttConfigurationException(RouteOverrides.keys(configured) + ".failure-handler",
+			throw new MqttConfigurationException(keys(configured) + ".failure-handler",
 					"is '" + name + "', which is not a bean of type MqttFailureHandler",
 					"Name such a bean, or remove the key for the one of the application.");
 		}
@@ -94,17 +145,17 @@ final class MqttRouteConfiguration implements RouteConfiguration {
 	 * @param ids the ids of the existing routes
 	 */
 	void warnOfUnused(List<String> ids) {
-		for (String configured : this.overrides.ids()) {
+		for (String configured : this.overrides.keySet()) {
 			if (!this.used.contains(configured)) {
 				List<String> near = ids.stream()
-					.filter((id) -> UnknownKeyFailureAnalyzer.distance(id, configured) <= Math.max(2, id.length() / 3))
-					.sorted(Comparator.comparingInt((id) -> UnknownKeyFailureAnalyzer.distance(id, configured)))
+					.filter((id) -> EditDistance.between(id, configured) <= Math.max(2, id.length() / 3))
+					.sorted(Comparator.comparingInt((id) -> EditDistance.between(id, configured)))
 					.limit(3)
 					.toList();
 				logger.warn(
 						"{} is for a route that does not exist, and changes nothing unless one with this id is "
 								+ "registered later. {}",
-						RouteOverrides.keys(configured),
+						keys(configured),
 						near.isEmpty() ? "There are " + ids : "Did you mean " + String.join(" or ", near) + "?");
 			}
 		}

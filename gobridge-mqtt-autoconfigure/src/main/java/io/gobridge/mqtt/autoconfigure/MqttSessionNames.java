@@ -3,8 +3,6 @@ package io.gobridge.mqtt.autoconfigure;
 import java.util.List;
 import java.util.Map;
 
-import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
@@ -52,24 +50,9 @@ record MqttSessionNames(List<String> names, Map<String, String> connectionDetail
 		return (this.names.size() == 1) ? this.names.get(0) : DEFAULT;
 	}
 
-	String sessionBean(String session) {
-		return DEFAULT.equals(session) ? "mqttSession" : session + "MqttSession";
-	}
-
-	String templateBean(String session) {
-		return DEFAULT.equals(session) ? "mqttTemplate" : session + "MqttTemplate";
-	}
-
-	String clientManagerBean(String session) {
-		return DEFAULT.equals(session) ? "mqttClientManager" : session + "MqttClientManager";
-	}
-
-	static String connectionDetailsBean(String session) {
-		return DEFAULT.equals(session) ? "mqttConnectionDetails" : session + "MqttConnectionDetails";
-	}
-
-	@Nullable ConnectionProperties properties(MqttProperties properties, String session) {
-		return DEFAULT.equals(session) ? properties : properties.getSessions().get(session);
+	/** The name of a session's bean: {@code mqttTemplate}, {@code plantMqttTemplate}. */
+	static String beanName(String session, String kind) {
+		return (DEFAULT.equals(session) ? "mqtt" : session + "Mqtt") + kind;
 	}
 
 }

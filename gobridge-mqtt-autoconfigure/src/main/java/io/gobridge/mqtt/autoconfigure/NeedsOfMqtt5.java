@@ -4,14 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.gobridge.mqtt.publish.ReplyTopic;
-import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
-import io.gobridge.mqtt.route.InvalidRouteException;
-import io.gobridge.mqtt.route.RouteLimit;
-import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.InvalidSettingException;
-import io.gobridge.mqtt.session.ProtocolVersion;
-import io.gobridge.mqtt.session.SessionHandle;
 import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
 
@@ -92,31 +86,6 @@ final class NeedsOfMqtt5 {
 	private void add(String key, String value, String why, String remedy) {
 		this.needs.add(new InvalidSettingException(key, value + ", but MQTT 3.1.1 " + why, remedy + ", or set "
 				+ SessionSettings.prefix(this.settings.name()) + "session.protocol=5 if the broker speaks MQTT 5."));
-	}
-
-	/**
-	 * Refuses routes that the session cannot serve, and lets it know what keeps it from
-	 * MQTT 3.1.1.
-	 * @param configured what the configuration needs, or {@code null}
-	 */
-	static void limit(SessionHandle handle, String session, DefaultMqttRouteRegistry registry,
-			@Nullable InvalidSettingException configured) {
-		String prefix = SessionSettings.prefix(session);
-		String key = prefix + "session.protocol";
-		registry.limit(session, RouteLimit.ofMqtt311(() -> handle.protocol() == ProtocolVersion.MQTT_3_1_1, key));
-		RouteLimit limit = RouteLimit.ofMqtt311(() -> true, key);
-		handle.needOfMqtt5(() -> (configured != null) ? prefix + configured.key() + " " + configured.reason()
-				: ofRoutes(registry, session, limit));
-	}
-
-	private static @Nullable String ofRoutes(DefaultMqttRouteRegistry registry, String session, RouteLimit limit) {
-		for (RouteRegistration route : registry.routes(session)) {
-			InvalidRouteException refusal = limit.refusal(route.definition());
-			if (refusal != null) {
-				return "MQTT route " + refusal.route() + ": " + refusal.reason();
-			}
-		}
-		return null;
 	}
 
 }

@@ -1,6 +1,8 @@
 package io.gobridge.mqtt.autoconfigure;
 
 import java.nio.charset.StandardCharsets;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,13 +26,11 @@ import io.gobridge.mqtt.session.MqttAuthenticator;
 import io.gobridge.mqtt.session.MqttCredentialsProvider;
 import io.gobridge.mqtt.session.OutboundPublish;
 import io.gobridge.mqtt.session.ReconnectSettings;
+import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionProtocol;
 import io.gobridge.mqtt.session.SessionSettings;
-import io.gobridge.mqtt.topic.InvalidTopicFilterException;
-import io.gobridge.mqtt.topic.InvalidTopicNameException;
 import io.gobridge.mqtt.topic.RetainHandling;
 import io.gobridge.mqtt.topic.TopicFilter;
-import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.ssl.NoSuchSslBundleException;
@@ -88,9 +88,8 @@ final class PropertiesMapper {
 			boolean durable = settings.mode().isDurable();
 			return new EngineSettings(settings, router(settings, durable), reconcile(durable), publish(),
 					replyTopic(settings), this.properties.getRoute().isErrorReplies(), lanes(settings, handlers),
-					declared(), this.properties.getSession().isNoLocal(),
-					new StorePropertiesMapper(this.properties).map(settings), outbox(), retries(),
-					needOfMqtt5(settings), ExclusiveSettings.of(settings, this.properties.getExclusive()));
+					declared(), this.properties.getSession().isNoLocal(), stores(settings), outbox(), retries(),
+					needOfMqtt5(settings), exclusive(settings));
 		}
 		catch (InvalidSettingException ex) {
 			throw new MqttConfigurationException(this.session, ex);
@@ -180,9 +179,8 @@ final class PropertiesMapper {
 			}
 			return null;
 		}
-		byte[] payload = (will.getPayload() != null) ? will.getPayload().getBytes(StandardCharsets.UTF_8) : new byte[0];
 		Duration delay = will.getDelay();
-		return new ConnectRequest.Will(will.getTopic(), payload, will.getQos(), will.isRetain(),
+		return new ConnectRequest.Will(will.getTopic(), utf8(will.getPayload()), will.getQos(), will.isRetain(),
 				(delay != null) ? wholeSeconds("session.will.delay", delay) : null);
 	}
 
@@ -243,20 +241,13 @@ final class PropertiesMapper {
 			}
 			return null;
 		}
-		try {
-			TopicNames.validate(topic);
-		}
-		catch (InvalidTopicNameException ex) {
-			throw new InvalidSettingException("session.birth.topic", "is '" + topic + "': " + ex.getReason(),
-					"Set a topic name without wildcards.");
-		}
-		if (birth.getQos() < 0 || birth.getQos() > 2) {
-			throw new InvalidSettingException("session.birth.qos", "is " + birth.getQos(), "Set it to 0, 1 or 2.");
-		}
-		byte[] payload = (birth.getPayload() != null) ? birth.getPayload().getBytes(StandardCharsets.UTF_8)
-				: new byte[0];
-		return new OutboundPublish(topic, payload, birth.getQos(), birth.isRetain(), true, null, null, null, null,
+		return new OutboundPublish(PropertyValues.topic("session.birth.topic", topic), utf8(birth.getPayload()),
+				PropertyValues.qos("session.birth.qos", birth.getQos()), birth.isRetain(), true, null, null, null, null,
 				UserProperties.empty());
+	}
+
+	private static byte[] utf8(@Nullable String payload) {
+		return (payload != null) ? payload.getBytes(StandardCharsets.UTF_8) : new byte[0];
 	}
 
 	/**
@@ -267,7 +258,7 @@ final class PropertiesMapper {
 		RetryLaterProperties later = route.getRetryLater();
 		RetryChoice choice = new RetryChoice(ownName(), RetryMapper.map(later), later.getMaxRecords());
 		DeadLetterStorage store = this.properties.getDeadLetter().getStore();
-		if (store == DeadLetterStorage.EMBEDDED || store == DeadLetterStorage.JDBC) {
+		if (store.isStore()) {
 			return choice;
 		}
 		if (route.getOnFailure() == OnFailure.RETRY_LATER) {
@@ -307,27 +298,16 @@ final class PropertiesMapper {
 		for (int i = 0; i < subscriptions.size(); i++) {
 			SubscriptionProperties subscription = subscriptions.get(i);
 			String key = "subscriptions[" + i + "]";
-			TopicFilter filter = filter(key, subscription.getFilter());
-			if (subscription.getQos() < 0 || subscription.getQos() > 2) {
-				throw new InvalidSettingException(key + ".qos", "is " + subscription.getQos(), "Set it to 0, 1 or 2.");
+			if (subscription.getFilter() == null) {
+				throw new InvalidSettingException(key + ".filter", "is missing", "Set a topic filter.");
 			}
-			demands.add(new Demand(SessionSettings.prefix(this.session) + key, filter, subscription.getQos(),
+			TopicFilter filter = PropertyValues.filter(key + ".filter", subscription.getFilter(),
+					"Set a topic filter, for example sensors/+/temperature.");
+			demands.add(new Demand(SessionSettings.prefix(this.session) + key, filter,
+					PropertyValues.qos(key + ".qos", subscription.getQos()),
 					this.properties.getSession().isNoLocal() && !filter.isShared(), false, RetainHandling.DEFAULT));
 		}
 		return demands;
-	}
-
-	private TopicFilter filter(String key, @Nullable String filter) {
-		if (filter == null) {
-			throw new InvalidSettingException(key + ".filter", "is missing", "Set a topic filter.");
-		}
-		try {
-			return TopicFilter.of(filter);
-		}
-		catch (InvalidTopicFilterException ex) {
-			throw new InvalidSettingException(key + ".filter", "is '" + filter + "': " + ex.getReason(),
-					"Set a topic filter, for example sensors/+/temperature.");
-		}
 	}
 
 	private int maxPayloadSize() {
@@ -349,6 +329,72 @@ final class PropertiesMapper {
 					"Define it, under spring.ssl.bundle.pem." + name + " or spring.ssl.bundle.jks." + name
 							+ ", or correct the name.");
 		}
+	}
+
+	private StoreSettings stores(SessionSettings session) {
+		Path path = storePath();
+		LedgerProperties ledger = this.properties.getLedger();
+		if (!ledger.getBaseline().isEmpty() && !session.mode().isDurable()) {
+			throw new InvalidSettingException("ledger.baseline",
+					"is " + ledger.getBaseline() + ", but an ephemeral session leaves nothing at the broker",
+					"Remove it.");
+		}
+		List<TopicFilter> baseline = PropertyValues.filters("ledger.baseline", ledger.getBaseline(),
+				"Set the exact filter that the older installation has subscribed to, with $share/<group>/ "
+						+ "if it was shared.");
+		DeadLetterProperties deadLetter = this.properties.getDeadLetter();
+		String topic = deadLetter.getTopic().replace("{clientId}", session.clientId());
+		if (deadLetter.getStore() == DeadLetterStorage.TOPIC) {
+			PropertyValues.topic("dead-letter.topic", topic);
+		}
+		return new StoreSettings(path, ledger.getStore(), baseline, ledger.getUnknownHistory(), deadLetter.getStore(),
+				topic, deadLetter.getMaxRecords());
+	}
+
+	private Path storePath() {
+		String path = this.properties.getStore().getPath();
+		if (path.isBlank()) {
+			throw new InvalidSettingException("store.path", "is empty",
+					"Set the directory of the embedded store, for example ./.gobridge.");
+		}
+		try {
+			return Path.of(path).toAbsolutePath().normalize();
+		}
+		catch (InvalidPathException ex) {
+			throw new InvalidSettingException("store.path",
+					"is '" + path + "', which is not a valid path: " + ex.getReason(),
+					"Set the directory of the embedded store, for example ./.gobridge.");
+		}
+	}
+
+	private @Nullable ExclusiveSettings exclusive(SessionSettings session) {
+		ExclusiveProperties exclusive = this.properties.getExclusive();
+		String lockKey = exclusive.getLockKey();
+		if (session.mode() != SessionMode.EXCLUSIVE) {
+			if (lockKey != null) {
+				throw new InvalidSettingException("exclusive.lock-key",
+						"is '" + lockKey + "', but there is no lock for a session that is not exclusive",
+						"Set session.mode=exclusive, or remove it.");
+			}
+			return null;
+		}
+		if (session.failFast()) {
+			throw new InvalidSettingException("session.fail-fast",
+					"is true, but only the leading instance of an exclusive session has a connection", "Remove it.");
+		}
+		if (lockKey != null && lockKey.isBlank()) {
+			throw new InvalidSettingException("exclusive.lock-key", "is empty",
+					"Remove it for the client identifier, or set a name that all instances share.");
+		}
+		if (exclusive.getRole().isBlank()) {
+			throw new InvalidSettingException("exclusive.role", "is empty", "Remove it, or set a name.");
+		}
+		if (exclusive.getTimeToLive().compareTo(Duration.ofSeconds(1)) < 0) {
+			throw new InvalidSettingException("exclusive.time-to-live", "is " + exclusive.getTimeToLive(),
+					"Set it to 1s at least; the lock is renewed ten times in that time.");
+		}
+		return new ExclusiveSettings((lockKey != null) ? lockKey : session.clientId(), exclusive.getRole(),
+				exclusive.getTimeToLive());
 	}
 
 }

@@ -1,7 +1,5 @@
 package io.gobridge.mqtt.autoconfigure;
 
-import java.util.function.Supplier;
-
 import io.gobridge.mqtt.plan.WantedSubscription;
 import io.gobridge.mqtt.reconcile.Orphan;
 import io.gobridge.mqtt.reconcile.ReconcileListener;
@@ -20,8 +18,7 @@ import io.gobridge.mqtt.session.event.MqttSubscriptionRefusedEvent;
  * @param router is told when the broker serves a subscription
  * @param replies is told about the subscription for replies
  */
-record ReconcileNotices(SessionHandle session, Supplier<Router> router,
-		RequestReplies replies) implements ReconcileListener {
+record ReconcileNotices(SessionHandle session, Router router, RequestReplies replies) implements ReconcileListener {
 
 	@Override
 	public void reconcileDue() {
@@ -60,7 +57,7 @@ record ReconcileNotices(SessionHandle session, Supplier<Router> router,
 
 	@Override
 	public void answered(WantedSubscription subscription, boolean asAsked, boolean before) {
-		this.router.get().answered(subscription, asAsked, before);
+		this.router.answered(subscription, asAsked, before);
 	}
 
 }

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.MqttDelivery;
@@ -47,16 +46,19 @@ final class RequestReplies implements ReplySubscription, ReplyIntake {
 
 	private final SessionLoop loop;
 
-	private final Supplier<@Nullable RoutePlanner> planner;
+	private volatile @Nullable RoutePlanner planner;
 
 	/** Only used on the session's thread. */
 	private @Nullable String wanted;
 
-	RequestReplies(Function<ReplySubscription, RequestFlow> requests, SessionLoop loop,
-			Supplier<@Nullable RoutePlanner> planner) {
+	RequestReplies(Function<ReplySubscription, RequestFlow> requests, SessionLoop loop) {
 		this.requests = requests.apply(this);
 		this.allSessions = new RequestFlow[] { this.requests };
 		this.loop = loop;
+	}
+
+	/** Called at each start, which has a new planner. */
+	void subscribeThrough(RoutePlanner planner) {
 		this.planner = planner;
 	}
 
@@ -73,7 +75,7 @@ final class RequestReplies implements ReplySubscription, ReplyIntake {
 	@Override
 	@RunsOn(RunsOn.Kind.SESSION)
 	public void want(@Nullable String topic) {
-		RoutePlanner planner = this.planner.get();
+		RoutePlanner planner = this.planner;
 		this.wanted = topic;
 		if (planner == null) {
 			return;

@@ -10,22 +10,15 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLSocketFactory;
 
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
-import io.gobridge.mqtt.publish.PublishSettings;
-import io.gobridge.mqtt.publish.ReplyTopic;
-import io.gobridge.mqtt.reconcile.UnknownHistory;
 import io.gobridge.mqtt.retire.RetiredSession;
 import io.gobridge.mqtt.retire.Retirement;
 import io.gobridge.mqtt.retire.Retirements;
-import io.gobridge.mqtt.route.OnFailure;
-import io.gobridge.mqtt.router.RouterSettings;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.MqttCredentialsProvider;
-import io.gobridge.mqtt.session.ReconnectSettings;
 import io.gobridge.mqtt.session.SessionProtocol;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.event.MqttSessionEvent;
-import io.gobridge.mqtt.topic.InvalidTopicFilterException;
 import io.gobridge.mqtt.topic.TopicFilter;
 import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
 import io.gobridge.mqtt.transport.PahoBrokerConnector;
@@ -39,23 +32,6 @@ import org.springframework.boot.ssl.SslBundles;
  * Creates what ends a session: from its properties, or from a session in use.
  */
 final class RetirementFactory {
-
-	/** No route is waited for, and nobody has to be told that none comes. */
-	private static final int PATIENT = 4;
-
-	private static final Duration FIRST_DELAY = Duration.ofMinutes(1);
-
-	/** An attempt has ended before its session would connect again by itself. */
-	private static final ReconnectSettings LATER = new ReconnectSettings(FIRST_DELAY, FIRST_DELAY, 1);
-
-	/**
-	 * The old session may have had a longer expiry than the one in use, and each
-	 * connection sets it anew. What waits must survive until the next attempt. Artemis
-	 * ends a session at once if this is more than 24 days.
-	 */
-	private static final Duration EXPIRY = Duration.ofDays(24);
-
-	private static final Duration DRAIN = Duration.ofSeconds(5);
 
 	private final SessionStores stores;
 
@@ -94,8 +70,8 @@ final class RetirementFactory {
 			}
 			retirements.add(create(engines.get(session), retired.get(i), key, identities));
 		}
-		Duration begin = engines.get(names.names().get(0)).settings().router().unmatchedGrace().multipliedBy(PATIENT);
-		return new Retirements(retirements, engines.isAutoStartup(), begin, FIRST_DELAY,
+		Duration begin = EmptyingSettings.grace(engines.get(names.names().get(0)).settings());
+		return new Retirements(retirements, engines.isAutoStartup(), begin, EmptyingSettings.FIRST_DELAY,
 				(session, discard) -> create(engines.get(session), discard));
 	}
 
@@ -103,13 +79,13 @@ final class RetirementFactory {
 	 * Creates it for a session that is in use until then.
 	 * @param discard whether the messages that wait in it may be thrown away
 	 */
-	Retirement create(SessionEngine used, boolean discard) {
+	private Retirement create(SessionEngine used, boolean discard) {
 		SessionSettings session = used.settings().session();
 		String remedy = "Name its exact filters in " + SessionSettings.prefix(session.name())
 				+ "ledger.baseline, restart and ask again, or say by \"discardMessages\": true that what waits in it may "
 				+ "go.";
-		return create(used, named(session, session.clientId()), SessionSettings.prefix(session.name()), List.of(), true,
-				discard, remedy);
+		return create(used, EmptyingSettings.connection(session, session.clientId()),
+				SessionSettings.prefix(session.name()), List.of(), true, discard, remedy);
 	}
 
 	/**
@@ -119,7 +95,8 @@ final class RetirementFactory {
 	 * @param identities knows which client identifiers are in use
 	 * @throws MqttConfigurationException if the properties do not work
 	 */
-	Retirement create(SessionEngine engine, RetiredProperties retired, String key, SessionIdentities identities) {
+	private Retirement create(SessionEngine engine, RetiredProperties retired, String key,
+			SessionIdentities identities) {
 		EngineSettings used = engine.settings();
 		String clientId = retired.getClientId();
 		try {
@@ -127,7 +104,8 @@ final class RetirementFactory {
 				throw new InvalidSettingException("client-id", "is missing",
 						"Set the client identifier of the session that is no longer needed.");
 			}
-			SessionSettings.Builder session = connected(named(used.session(), clientId), used.session(), retired);
+			SessionSettings.Builder session = connected(EmptyingSettings.connection(used.session(), clientId),
+					used.session(), retired);
 			identities.retire(key, session.build());
 			if (used.stores().deadLetters() == DeadLetterStorage.NONE && !retired.isDiscardMessages()) {
 				throw new InvalidSettingException("discard-messages",
@@ -136,7 +114,9 @@ final class RetirementFactory {
 								+ "the session",
 						"Set dead-letter.store to embedded, jdbc or topic, or this to true to lose them.");
 			}
-			return create(engine, session, key, filters(retired), false, retired.isDiscardMessages(),
+			List<TopicFilter> filters = PropertyValues.filters("filters", retired.getFilters(),
+					"Set the exact filter that was subscribed, with $share/<group>/ if it was shared.");
+			return create(engine, session, key, filters, false, retired.isDiscardMessages(),
 					"Name its exact filters in " + key + "filters, or set " + key
 							+ "discard-messages=true to lose what waits in it.");
 		}
@@ -144,26 +124,6 @@ final class RetirementFactory {
 			throw new MqttConfigurationException(key + ex.key(), ex.reason(),
 					ex.remedy().replace(SessionSettings.prefix(used.session().name()), key));
 		}
-	}
-
-	/** Connects like the session that it belongs to, without its will. */
-	private static SessionSettings.Builder named(SessionSettings used, String clientId) {
-		return SessionSettings.builder(RetiredSession.name(used.name(), clientId))
-			.clientId(clientId)
-			.protocol(used.protocol())
-			.addresses(used.addresses())
-			.credentials(used.credentials())
-			.authenticator(used.authenticator())
-			.allowPlaintextCredentials(used.allowPlaintextCredentials())
-			.sslSocketFactory(used.sslSocketFactory())
-			.verifyHostname(used.verifyHostname())
-			.expiry((used.expiry().compareTo(EXPIRY) > 0) ? used.expiry() : EXPIRY)
-			.keepAlive(used.keepAlive())
-			.connectTimeout(used.connectTimeout())
-			.receiveMaximum(used.receiveMaximum())
-			.maxPayloadSize(used.maxPayloadSize())
-			.reconnect(LATER)
-			.drainTimeout(DRAIN);
 	}
 
 	/**
@@ -213,52 +173,24 @@ final class RetirementFactory {
 		return sockets;
 	}
 
-	private static List<TopicFilter> filters(RetiredProperties retired) {
-		List<TopicFilter> filters = new ArrayList<>();
-		for (int i = 0; i < retired.getFilters().size(); i++) {
-			try {
-				filters.add(TopicFilter.of(retired.getFilters().get(i)));
-			}
-			catch (InvalidTopicFilterException ex) {
-				throw new InvalidSettingException("filters[" + i + "]",
-						"is '" + retired.getFilters().get(i) + "': " + ex.getReason(),
-						"Set the exact filter that was subscribed, with $share/<group>/ if it was shared.");
-			}
-		}
-		return filters;
-	}
-
 	private Retirement create(SessionEngine engine, SessionSettings.Builder connection, String key,
 			List<TopicFilter> filters, boolean own, boolean discard, String remedy) {
 		EngineSettings used = engine.settings();
 		SessionSettings session = connection.build();
-		EngineSettings settings = settings(used, session, filters);
+		EngineSettings settings = EmptyingSettings.engine(used, session, filters);
 		SessionStore store = this.stores.of(settings);
 		SubscriptionLedger ledger = Objects.requireNonNull(store.ledger());
 		return new Retirement(
 				new RetiredSession(used.session().name(), session, Objects.requireNonNull(store.identity()), key,
 						filters, used.router().unmatchedGrace(), own, discard, remedy),
 				ledger, this.stores.claims(settings),
-				(connector, protocol) -> new EmptyingEngine(
-						settings(used, connection.protocol(SessionProtocol.of(protocol)).build(), filters), protocol,
-						store, connector, this.events, own ? null : engine.template()),
+				(connector,
+						protocol) -> new EmptyingEngine(
+								EmptyingSettings.engine(used, connection.protocol(SessionProtocol.of(protocol)).build(),
+										filters),
+								protocol, store, connector, this.events, own ? null : engine.template()),
 				new PahoBrokerConnector(session.name(), SessionClock.SYSTEM, this.customizers), SessionClock.SYSTEM,
 				this.events);
-	}
-
-	private static EngineSettings settings(EngineSettings used, SessionSettings session, List<TopicFilter> filters) {
-		String name = session.name();
-		RouterSettings router = used.router();
-		StoreSettings stores = used.stores();
-		return new EngineSettings(session,
-				new RouterSettings(name, true, session.receiveMaximum(), router.maxHeldBytes(), router.ackOrder(),
-						OnFailure.DEAD_LETTER, router.unmatchedGrace().multipliedBy(PATIENT), router.retry(),
-						router.maxRedeliveries(), router.stuckAfter(), true, false, router.memory()),
-				used.reconcile().emptying(name), PublishSettings.DEFAULT,
-				new ReplyTopic(ReplyTopic.DEFAULT, session.clientId(), "0"), false, used.lanes(), List.of(), false,
-				new StoreSettings(stores.path(), stores.ledger(), filters, UnknownHistory.FAIL, stores.deadLetters(),
-						stores.deadLetterTopic(), stores.maxDeadLetters()),
-				OutboxChoice.NONE, null, null, null);
 	}
 
 }

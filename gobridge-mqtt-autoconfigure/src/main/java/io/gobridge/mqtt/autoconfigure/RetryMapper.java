@@ -1,12 +1,16 @@
 package io.gobridge.mqtt.autoconfigure;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
+import io.gobridge.mqtt.route.MqttRetry;
 import io.gobridge.mqtt.router.RouterSettings;
 import io.gobridge.mqtt.session.InvalidSettingException;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.ClassUtils;
 
@@ -29,19 +33,49 @@ final class RetryMapper {
 	}
 
 	static RouterSettings.Retry map(RetryLaterProperties later) {
+		return delays("route.retry-later.", later.getMaxRetries(), later.getInitialInterval(), later.getMultiplier(),
+				later.getMaxInterval());
+	}
+
+	/**
+	 * Maps the retries of a single route.
+	 * @param keys what its keys begin with
+	 */
+	static MqttRetry map(String keys, RouteOverride.@Nullable Retry retry) {
+		if (retry == null) {
+			return MqttRetry.DEFAULT;
+		}
+		List<Class<? extends Throwable>> notRetryable = (retry.notRetryable() != null)
+				? exceptions(keys + "not-retryable", retry.notRetryable()) : null;
+		List<Class<? extends Throwable>> retryable = (retry.retryable() != null)
+				? exceptions(keys + "retryable", retry.retryable()) : null;
+		// Only a check; anything not set here was checked with the session.
+		RetryProperties defaults = new RetryProperties();
+		delays(keys, Objects.requireNonNullElse(retry.maxRetries(), defaults.getMaxRetries()),
+				Objects.requireNonNullElse(retry.initialInterval(), defaults.getInitialInterval()),
+				Objects.requireNonNullElse(retry.multiplier(), defaults.getMultiplier()),
+				Objects.requireNonNullElse(retry.maxInterval(), defaults.getMaxInterval()));
+		if (notRetryable != null && retryable != null) {
+			checkApart(keys, notRetryable, retryable);
+		}
+		return new MqttRetry(retry.maxRetries(), retry.initialInterval(), retry.multiplier(), retry.maxInterval(),
+				notRetryable, retryable);
+	}
+
+	private static RouterSettings.Retry delays(String keys, int maxRetries, Duration initial, double multiplier,
+			Duration max) {
 		try {
-			return new RouterSettings.Retry(later.getMaxRetries(), later.getInitialInterval(), later.getMultiplier(),
-					later.getMaxInterval());
+			return new RouterSettings.Retry(maxRetries, initial, multiplier, max);
 		}
 		catch (InvalidSettingException ex) {
-			throw new InvalidSettingException(ex.key().replace(KEYS, "route.retry-later."), ex.reason(), ex.remedy());
+			throw new InvalidSettingException(ex.key().replace(KEYS, keys), ex.reason(), ex.remedy());
 		}
 	}
 
 	/**
 	 * An exception in both lists would be ambiguous.
 	 */
-	static void checkApart(String keys, List<Class<? extends Throwable>> notRetryable,
+	private static void checkApart(String keys, List<Class<? extends Throwable>> notRetryable,
 			List<Class<? extends Throwable>> retryable) {
 		Set<Class<?>> both = new HashSet<>(notRetryable);
 		both.retainAll(retryable);
@@ -56,7 +90,7 @@ final class RetryMapper {
 	 * Finds the classes of exceptions.
 	 * @param key the key that has their names
 	 */
-	static List<Class<? extends Throwable>> exceptions(String key, List<String> names) {
+	private static List<Class<? extends Throwable>> exceptions(String key, List<String> names) {
 		List<Class<? extends Throwable>> classes = new ArrayList<>();
 		for (String name : names) {
 			Class<?> found;

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 import io.gobridge.mqtt.integration.MqttSessionClientManager;
 import io.gobridge.mqtt.publish.MqttTemplate;
@@ -54,9 +53,9 @@ final class SessionBeans implements BeanDefinitionRegistryPostProcessor, Environ
 		registerConnectionDetails(beanFactory, registry, names);
 		for (String name : names.names()) {
 			boolean primary = name.equals(names.primary());
-			register(registry, names.sessionBean(name),
+			register(registry, MqttSessionNames.beanName(name, "Session"),
 					definition(ManagedSession.class, ENGINES, "session", name, primary));
-			register(registry, names.templateBean(name),
+			register(registry, MqttSessionNames.beanName(name, "Template"),
 					definition(MqttTemplate.class, ENGINES, "template", name, primary));
 		}
 		if (registry.containsBeanDefinition(CLIENT_MANAGERS)) {
@@ -75,7 +74,7 @@ final class SessionBeans implements BeanDefinitionRegistryPostProcessor, Environ
 			RootBeanDefinition definition = definition(MqttSessionClientManager.class, CLIENT_MANAGERS, "clientManager",
 					name, !others && name.equals(names.primary()));
 			definition.setFallback(others);
-			register(registry, names.clientManagerBean(name), definition);
+			register(registry, MqttSessionNames.beanName(name, "ClientManager"), definition);
 		}
 	}
 
@@ -110,7 +109,7 @@ final class SessionBeans implements BeanDefinitionRegistryPostProcessor, Environ
 		Map<String, String> connectionDetails = new LinkedHashMap<>();
 		for (String name : names) {
 			String bean = (common != null) ? common : own.of(name);
-			connectionDetails.put(name, (bean != null) ? bean : MqttSessionNames.connectionDetailsBean(name));
+			connectionDetails.put(name, (bean != null) ? bean : MqttSessionNames.beanName(name, "ConnectionDetails"));
 		}
 		return new MqttSessionNames(List.copyOf(names), Map.copyOf(connectionDetails));
 	}
@@ -127,8 +126,7 @@ final class SessionBeans implements BeanDefinitionRegistryPostProcessor, Environ
 			}
 			RootBeanDefinition definition = new RootBeanDefinition(PropertiesMqttConnectionDetails.class,
 					() -> new PropertiesMqttConnectionDetails(session,
-							Objects
-								.requireNonNull(names.properties(beanFactory.getBean(MqttProperties.class), session)),
+							beanFactory.getBean(MqttProperties.class).connection(session),
 							beanFactory.getBeanProvider(SslBundles.class)));
 			definition.setFallback(!session.equals(names.primary()));
 			register(registry, bean, definition);
@@ -144,10 +142,6 @@ final class SessionBeans implements BeanDefinitionRegistryPostProcessor, Environ
 		definition.getConstructorArgumentValues().addIndexedArgumentValue(0, session);
 		definition.setPrimary(primary);
 		return definition;
-	}
-
-	@Override
-	public void postProcessBeanFactory(ConfigurableListableBeanFactory beanFactory) {
 	}
 
 }

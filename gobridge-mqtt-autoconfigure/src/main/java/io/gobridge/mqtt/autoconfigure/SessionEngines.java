@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.autoconfigure;
 
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -7,12 +9,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.actuate.MqttSessionParts;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.session.ManagedSession;
+import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionState;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -26,10 +31,6 @@ final class SessionEngines implements AutoCloseable {
 	private final Map<String, SessionEngine> engines;
 
 	private final List<SessionEngine> automatic;
-
-	SessionEngines(Map<String, SessionEngine> engines) {
-		this(engines, engines.keySet());
-	}
 
 	/**
 	 * Creates them.
@@ -63,7 +64,7 @@ final class SessionEngines implements AutoCloseable {
 	 * The sessions to start with the context. If none starts by itself, the context was
 	 * started by hand, and that means all of them.
 	 */
-	Collection<SessionEngine> toStart() {
+	private Collection<SessionEngine> toStart() {
 		return isAutoStartup() ? this.automatic : all();
 	}
 
@@ -107,18 +108,62 @@ final class SessionEngines implements AutoCloseable {
 		return this.engines.values();
 	}
 
+	void openPublishing() {
+		toStart().forEach(SessionEngine::openPublishing);
+	}
+
 	/**
-	 * Runs an asynchronous action on several engines at the same time.
-	 * @param action the action, with the callback to run when it is done
-	 * @param callback called when all are done
+	 * Starts the sessions, and stops them again if one fails. Waits for a broker only if
+	 * its session has to fail fast.
 	 */
-	static void each(Collection<SessionEngine> engines, BiConsumer<SessionEngine, Runnable> action, Runnable callback) {
-		List<CompletableFuture<Void>> done = engines.stream().map((engine) -> {
-			CompletableFuture<Void> future = new CompletableFuture<>();
-			action.accept(engine, () -> future.complete(null));
-			return future;
-		}).toList();
-		CompletableFuture.allOf(done.toArray(CompletableFuture[]::new)).thenRun(callback);
+	void start() {
+		List<SessionEngine> started = new ArrayList<>();
+		try {
+			for (SessionEngine engine : toStart()) {
+				engine.start();
+				started.add(engine);
+			}
+			started.forEach((engine) -> awaitFirstConnection(engine.session()));
+		}
+		catch (RuntimeException ex) {
+			SessionEngine.await(inParallel(started, SessionEngine::stop));
+			throw ex;
+		}
+	}
+
+	private static void awaitFirstConnection(ManagedSession session) {
+		SessionSettings settings = session.settings();
+		if (!settings.failFast()) {
+			return;
+		}
+		Duration timeout = settings.connectTimeout();
+		try {
+			session.awaitFirstConnection(timeout);
+		}
+		catch (ExecutionException ex) {
+			throw new SessionStartException(session.snapshot(), ex.getCause());
+		}
+		catch (TimeoutException ex) {
+			throw new SessionStartException(session.snapshot(), timeout);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			throw new SessionStartException(session.snapshot(), ex);
+		}
+	}
+
+	/** Lets the handlers of all sessions finish, each within its drain timeout. */
+	CompletableFuture<Void> quiesce() {
+		return inParallel(all(), SessionEngine::quiesce);
+	}
+
+	CompletableFuture<Void> stop() {
+		return inParallel(all(), SessionEngine::stop);
+	}
+
+	private static CompletableFuture<Void> inParallel(Collection<SessionEngine> engines,
+			Function<SessionEngine, CompletableFuture<Void>> action) {
+		return CompletableFuture.allOf(engines.stream().map(action).toArray(CompletableFuture[]::new));
 	}
 
 	/**
@@ -134,7 +179,7 @@ final class SessionEngines implements AutoCloseable {
 	 */
 	@Override
 	public void close() {
-		SessionLifecycle.await((callback) -> each(all(), SessionEngine::stop, callback));
+		SessionEngine.await(stop());
 		all().forEach(SessionEngine::close);
 	}
 

@@ -6,10 +6,7 @@ import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.outbox.Outbox;
 import io.gobridge.mqtt.outbox.OutboxDecorator;
 import io.gobridge.mqtt.publish.MqttOperations;
-import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
-import io.gobridge.mqtt.route.RouteLimit;
 import io.gobridge.mqtt.router.RetryLater;
-import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.store.EmbeddedStore;
 import org.jspecify.annotations.Nullable;
 
@@ -32,9 +29,6 @@ import org.jspecify.annotations.Nullable;
 record SessionStore(@Nullable SubscriptionLedger ledger, @Nullable LedgerIdentity identity,
 		@Nullable LedgerIdentity earlier, DeadLetterSource deadLetters, @Nullable DeadLetterStore reserve,
 		@Nullable EmbeddedStore embedded, @Nullable Outbox outbox, @Nullable RetryLater retries) {
-
-	/** Keeps nothing. */
-	static final SessionStore NONE = new SessionStore(null, null, null, (operations) -> null, null, null, null, null);
 
 	SessionStore decorate(String session, @Nullable OutboxDecorator decorator) {
 		return (decorator == null || this.outbox == null) ? this
@@ -66,16 +60,6 @@ record SessionStore(@Nullable SubscriptionLedger ledger, @Nullable LedgerIdentit
 		}
 		if (this.outbox != null) {
 			this.outbox.open();
-		}
-	}
-
-	/**
-	 * Refuses routes that need a store that is not there.
-	 */
-	void limit(String session, DefaultMqttRouteRegistry registry) {
-		if (this.retries == null) {
-			registry.limit(session, RouteLimit.withoutRetryLater(session,
-					"Set " + SessionSettings.prefix(session) + "dead-letter.store to embedded or jdbc."));
 		}
 	}
 

@@ -39,11 +39,7 @@ final class SessionSwitch implements SessionControl {
 
 	@Override
 	public CompletableFuture<Void> stop() {
-		return next(() -> {
-			CompletableFuture<Void> stopped = new CompletableFuture<>();
-			this.engine.stop(() -> stopped.complete(null));
-			return stopped;
-		});
+		return next(this.engine::stop);
 	}
 
 	private CompletableFuture<Void> next(Supplier<CompletableFuture<Void>> step) {

@@ -29,15 +29,15 @@ final class StoreInventory {
 
 	private final Map<Path, RecordStore> embedded = new LinkedHashMap<>();
 
-	private final Map<String, SessionStores.Assignment> sessions = new LinkedHashMap<>();
+	private final Map<String, StoreAssignment> sessions = new LinkedHashMap<>();
 
 	/** Includes retired sessions. */
-	private final Map<LedgerIdentity, SessionStores.Assignment> identities = new HashMap<>();
+	private final Map<LedgerIdentity, StoreAssignment> identities = new HashMap<>();
 
-	StoreInventory(String application, List<SessionStores.Assignment> assignments, @Nullable RecordStore database) {
+	StoreInventory(String application, List<StoreAssignment> assignments, @Nullable RecordStore database) {
 		this.application = application;
 		this.database = database;
-		for (SessionStores.Assignment assignment : assignments) {
+		for (StoreAssignment assignment : assignments) {
 			this.embedded.computeIfAbsent(assignment.directory().path(),
 					(path) -> new EmbeddedRecordStore(assignment.directory(), application, assignment.settings()));
 			this.sessions.putIfAbsent(assignment.session(), assignment);
@@ -78,7 +78,7 @@ final class StoreInventory {
 
 	/** Where a session keeps such messages; {@code null} for nowhere or in a bean. */
 	@Nullable RecordStore storeOf(String session, RecordGroup.Type type) {
-		SessionStores.Assignment assignment = assignment(session);
+		StoreAssignment assignment = assignment(session);
 		EngineSettings settings = assignment.settings();
 		// The embedded dead letters are also listed with a topic or without a store.
 		RecordStore deadLetters = choose(assignment, settings.stores().deadLetters() == DeadLetterStorage.JDBC);
@@ -91,7 +91,7 @@ final class StoreInventory {
 	}
 
 	@Nullable DeadLetterStore deadLetterBean(String session) {
-		return assignment(session).own().deadLetters();
+		return assignment(session).deadLetterBean();
 	}
 
 	/** Whether a session has a place for such messages. */
@@ -118,7 +118,7 @@ final class StoreInventory {
 			.toList();
 		List<History> histories = new ArrayList<>();
 		store.histories(elsewhere).forEach((identity, history) -> {
-			SessionStores.Assignment owner = this.identities.get(identity);
+			StoreAssignment owner = this.identities.get(identity);
 			if (owner == null || elsewhere.contains(identity)) {
 				histories.add(new History(identity, history, owner));
 			}
@@ -127,9 +127,9 @@ final class StoreInventory {
 	}
 
 	/** The sessions in use whose ledger is in a store, by their current identity. */
-	Map<LedgerIdentity, SessionStores.Assignment> ledgersIn(RecordStore store) {
-		Map<LedgerIdentity, SessionStores.Assignment> ledgers = new HashMap<>();
-		for (SessionStores.Assignment assignment : this.sessions.values()) {
+	Map<LedgerIdentity, StoreAssignment> ledgersIn(RecordStore store) {
+		Map<LedgerIdentity, StoreAssignment> ledgers = new HashMap<>();
+		for (StoreAssignment assignment : this.sessions.values()) {
 			LedgerIdentity identity = assignment.store().identity();
 			if (identity != null && hasLedgerIn(assignment, store)) {
 				ledgers.put(identity, assignment);
@@ -143,16 +143,16 @@ final class StoreInventory {
 		return this.identities.containsKey(identity);
 	}
 
-	private boolean hasLedgerIn(SessionStores.Assignment assignment, RecordStore store) {
-		return assignment.own().ledger() == null
+	private boolean hasLedgerIn(StoreAssignment assignment, RecordStore store) {
+		return !assignment.hasLedgerBean()
 				&& store == choose(assignment, assignment.settings().stores().ledger() == LedgerStorage.JDBC);
 	}
 
-	private @Nullable RecordStore choose(SessionStores.Assignment assignment, boolean jdbc) {
+	private @Nullable RecordStore choose(StoreAssignment assignment, boolean jdbc) {
 		return jdbc ? this.database : this.embedded.get(assignment.directory().path());
 	}
 
-	private SessionStores.Assignment assignment(String session) {
+	private StoreAssignment assignment(String session) {
 		return Objects.requireNonNull(this.sessions.get(session));
 	}
 
@@ -163,7 +163,7 @@ final class StoreInventory {
 	 * @param content the history
 	 * @param owner the session with that identity, or {@code null} if there is none
 	 */
-	record History(LedgerIdentity identity, LedgerHistory content, SessionStores.@Nullable Assignment owner) {
+	record History(LedgerIdentity identity, LedgerHistory content, @Nullable StoreAssignment owner) {
 
 		/** The ledger that its owner uses now. */
 		SubscriptionLedger currentLedger() {

@@ -1,7 +1,8 @@
 package io.gobridge.mqtt.autoconfigure;
 
 import java.util.List;
-import java.util.Objects;
+
+import javax.sql.DataSource;
 
 import io.gobridge.mqtt.retire.Retirements;
 
@@ -32,8 +33,9 @@ final class StoreInventoryConfiguration {
 		// A native image may not find the class by its name.
 		boolean jdbc = beanFactory.getBeanProvider(DatabaseStores.class).getIfAvailable() != null || ClassUtils
 			.isPresent("org.springframework.jdbc.core.simple.JdbcClient", beanFactory.getBeanClassLoader());
+		DataSource dataSource = jdbc ? beanFactory.getBeanProvider(DataSource.class).getIfUnique() : null;
 		return new StoreInventory(applicationName(environment), mqttSessionStores.assignments(),
-				jdbc ? JdbcRecordStore.find(beanFactory) : null);
+				(dataSource != null) ? new JdbcRecordStore(dataSource) : null);
 	}
 
 	@Bean
@@ -49,9 +51,7 @@ final class StoreInventoryConfiguration {
 		return () -> {
 			boolean imported = false;
 			for (String session : mqttSessionNames.names()) {
-				List<String> names = Objects.requireNonNull(mqttSessionNames.properties(properties, session))
-					.getStore()
-					.getImportFrom();
+				List<String> names = properties.connection(session).getStore().getImportFrom();
 				if (!names.isEmpty()) {
 					new StoreImporter(mqttStoreInventory, session).importFrom(names);
 					imported = true;

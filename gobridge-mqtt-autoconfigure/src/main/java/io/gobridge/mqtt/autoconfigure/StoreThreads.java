@@ -1,10 +1,12 @@
 package io.gobridge.mqtt.autoconfigure;
 
+import java.time.Duration;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+
+import io.gobridge.mqtt.runtime.Threads;
 
 /**
  * Threads that wait for a store, so that the engine's threads do not. They end when idle.
@@ -23,16 +25,9 @@ final class StoreThreads implements Executor, AutoCloseable {
 	 */
 	StoreThreads(String name) {
 		AtomicInteger number = new AtomicInteger();
-		this.executor = new ThreadPoolExecutor(THREADS, THREADS, SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
-				(task) -> {
-					Thread thread = new Thread(task, name + number.incrementAndGet());
-					thread.setDaemon(true);
-					// Not the class loader of the web application whose request happens
-					// to need it first.
-					thread.setContextClassLoader(StoreThreads.class.getClassLoader());
-					return thread;
-				});
-		this.executor.allowCoreThreadTimeOut(true);
+		// Not the class loader of the web application that happens to need it first.
+		this.executor = Threads.pool(THREADS, Duration.ofSeconds(SECONDS),
+				(task) -> Threads.daemon(name + number.incrementAndGet(), StoreThreads.class.getClassLoader(), task));
 	}
 
 	@Override

@@ -13,8 +13,6 @@ import io.gobridge.mqtt.route.Reply;
 import io.gobridge.mqtt.route.ReplyPublisher;
 import io.gobridge.mqtt.router.PendingReplies;
 
-import org.springframework.beans.factory.config.ConfigurableBeanFactory;
-import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.util.StringValueResolver;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -28,9 +26,9 @@ final class TemplateReplies implements ReplyPublisher {
 
 	private final StringValueResolver placeholders;
 
-	TemplateReplies(Supplier<SessionEngines> engines, ConfigurableBeanFactory beanFactory) {
+	TemplateReplies(Supplier<SessionEngines> engines, StringValueResolver placeholders) {
 		this.engines = SingletonSupplier.of(engines);
-		this.placeholders = new EmbeddedValueResolver(beanFactory);
+		this.placeholders = placeholders;
 	}
 
 	@Override

@@ -15,6 +15,7 @@ import io.gobridge.mqtt.ledger.LastSeen;
 import io.gobridge.mqtt.ledger.LedgerEntry;
 import io.gobridge.mqtt.ledger.LedgerHistory;
 import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.event.MqttSessionConnectedEvent;
 import io.gobridge.mqtt.store.StoreException;
@@ -43,7 +44,7 @@ final class UnclaimedRecordsReporter implements ApplicationListener<MqttSessionC
 
 	private final CountDownLatch closed = new CountDownLatch(1);
 
-	private final Thread thread = new Thread(this::report, "gobridge-mqtt-inventory");
+	private final Thread thread = Threads.daemon("gobridge-mqtt-inventory", null, this::report);
 
 	UnclaimedRecordsReporter(StoreInventory inventory, boolean usesDatabase) {
 		this.inventory = inventory;
@@ -58,7 +59,6 @@ final class UnclaimedRecordsReporter implements ApplicationListener<MqttSessionC
 
 	void start() {
 		if (this.started.compareAndSet(false, true)) {
-			this.thread.setDaemon(true);
 			this.thread.start();
 		}
 	}

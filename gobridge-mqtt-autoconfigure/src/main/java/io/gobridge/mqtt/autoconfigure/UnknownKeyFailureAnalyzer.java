@@ -76,8 +76,8 @@ final class UnknownKeyFailureAnalyzer extends AbstractFailureAnalyzer<UnboundCon
 		String key = name.toString().substring(prefix.toString().length());
 		int tolerated = Math.max(2, key.length() / 4);
 		return keys.stream()
-			.filter((known) -> distance(known, key) <= tolerated)
-			.min(Comparator.comparingInt((known) -> distance(known, key)))
+			.filter((known) -> EditDistance.between(known, key) <= tolerated)
+			.min(Comparator.comparingInt((known) -> EditDistance.between(known, key)))
 			.map((known) -> prefix + known)
 			.orElse(null);
 	}
@@ -115,27 +115,6 @@ final class UnknownKeyFailureAnalyzer extends AbstractFailureAnalyzer<UnboundCon
 			}
 		}
 		return names;
-	}
-
-	/**
-	 * How many characters have to be added, left out or changed (Levenshtein).
-	 */
-	static int distance(String one, String other) {
-		int[] row = new int[other.length() + 1];
-		for (int j = 0; j < row.length; j++) {
-			row[j] = j;
-		}
-		for (int i = 1; i <= one.length(); i++) {
-			int diagonal = row[0];
-			row[0] = i;
-			for (int j = 1; j < row.length; j++) {
-				int above = row[j];
-				int changed = diagonal + ((one.charAt(i - 1) == other.charAt(j - 1)) ? 0 : 1);
-				row[j] = Math.min(changed, Math.min(above, row[j - 1]) + 1);
-				diagonal = above;
-			}
-		}
-		return row[other.length()];
 	}
 
 }

@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.autoconfigure;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -12,46 +11,31 @@ import io.gobridge.mqtt.deadletter.WriteFailure;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.outbox.OutboxRecord;
 import io.gobridge.mqtt.outbox.UnsentMessages;
+import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
 import io.gobridge.mqtt.publish.PublishOptions;
 import io.gobridge.mqtt.router.DeadLetterListener;
 import io.gobridge.mqtt.router.RouterStatistics.DeadLetterOutcome;
 import io.gobridge.mqtt.router.UnsentDelivery;
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Turns durable messages that the broker will never accept into dead letters, and dead
  * letters back into messages.
+ *
+ * @param session the name of the session
+ * @param store resolved later, since a store that publishes depends on this object
+ * @param reserve takes what the store refuses permanently, or {@code null}
+ * @param listener is told about each dead letter
+ * @param clock the time
+ * @param counter counts the writes
  */
-final class UnsentDeadLetters implements UnsentMessages {
-
-	private final String session;
-
-	/**
-	 * Resolved later: a store that publishes is built from something that contains this
-	 * object.
-	 */
-	private final Supplier<@Nullable DeadLetterStore> store;
-
-	private final @Nullable DeadLetterStore reserve;
-
-	private final DeadLetterListener listener;
-
-	private final SessionClock clock;
-
-	private final Consumer<DeadLetterOutcome> counter;
-
-	UnsentDeadLetters(String session, Supplier<@Nullable DeadLetterStore> store, @Nullable DeadLetterStore reserve,
-			DeadLetterListener listener, SessionClock clock, Consumer<DeadLetterOutcome> counter) {
-		this.counter = counter;
-		this.session = session;
-		this.store = store;
-		this.reserve = reserve;
-		this.listener = listener;
-		this.clock = clock;
-	}
+record UnsentDeadLetters(String session, Supplier<@Nullable DeadLetterStore> store, @Nullable DeadLetterStore reserve,
+		DeadLetterListener listener, SessionClock clock,
+		Consumer<DeadLetterOutcome> counter) implements UnsentMessages {
 
 	@Override
 	public boolean keeps() {
@@ -96,19 +80,19 @@ final class UnsentDeadLetters implements UnsentMessages {
 				return write(other, whole, whole);
 			}
 			DeadLetter smaller = failure.tooLarge() ? form.smaller() : null;
-			if (smaller == null) {
-				this.counter.accept(DeadLetterOutcome.FAILED);
+			if (smaller != null) {
+				return write(target, whole, smaller);
 			}
-			return (smaller != null) ? write(target, whole, smaller) : CompletableFuture
-				.<@Nullable Void>failedFuture((thrown instanceof CompletionException) ? failure.cause() : thrown);
+			this.counter.accept(DeadLetterOutcome.FAILED);
+			return CompletableFuture.<@Nullable Void>failedFuture(Futures.unwrap(thrown));
 		}).thenCompose((written) -> written);
 	}
 
 	/**
-	 * The options that a message was published with, to publish it again.
+	 * Publishes a message again, with its original options.
 	 */
-	static PublishOptions options(MqttDelivery delivery) {
-		return PublishOptions.builder()
+	static CompletableFuture<Void> publish(MqttDelivery delivery, MqttOperations operations) {
+		PublishOptions options = PublishOptions.builder()
 			.qos(delivery.qos())
 			// Not durable: the dead letter is kept until the broker has the message.
 			.durable(false)
@@ -120,6 +104,8 @@ final class UnsentDeadLetters implements UnsentMessages {
 			.payloadIsUtf8(delivery.payloadIsUtf8())
 			.userProperties(delivery.userProperties())
 			.build();
+		return operations.publish(delivery.topic(), delivery.payload(), options).thenRun(() -> {
+		});
 	}
 
 }

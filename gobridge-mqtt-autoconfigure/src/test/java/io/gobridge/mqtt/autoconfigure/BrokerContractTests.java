@@ -25,7 +25,6 @@ import io.gobridge.mqtt.broker.ReceivedPacket;
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TestBroker;
 import io.gobridge.mqtt.broker.TestClient;
-import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.publish.PublishOptions;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.session.ConnAck;
@@ -473,7 +472,7 @@ class BrokerContractTests {
 		this.peer.publish("twice/x", 1, "one");
 		await().until(() -> received.contains("one"));
 		CountDownLatch stopped = new CountDownLatch(1);
-		engine.engine().stop(stopped::countDown);
+		engine.engine().stop().thenRun(stopped::countDown);
 		assertThat(stopped.await(60, TimeUnit.SECONDS)).isTrue();
 		assertThat(engine.session().state()).isEqualTo(SessionState.STOPPED);
 		this.peer.publish("twice/x", 1, "two");

@@ -73,8 +73,8 @@ class ConfigurationMetadataTests {
 		table.put("enabled", "true");
 		table.put("keep-jvm-alive", "auto");
 		table.put("json-mapper", NONE);
-		table.put("lifecycle.consumer-phase", Integer.toString(SessionLifecycle.DEFAULT_PHASE));
-		table.put("lifecycle.publisher-phase", Integer.toString(PublishingLifecycle.DEFAULT_PHASE));
+		table.put("lifecycle.consumer-phase", Integer.toString(LifecycleProperties.DEFAULT_CONSUMER_PHASE));
+		table.put("lifecycle.publisher-phase", Integer.toString(LifecycleProperties.DEFAULT_PUBLISHER_PHASE));
 		table.put("url", "mqtt://localhost:1883");
 		table.put("client-id", "${spring.application.name}");
 		table.put("client-id-suffix", "none");

@@ -14,12 +14,12 @@ import io.gobridge.mqtt.publish.ReplyTopic;
 import io.gobridge.mqtt.reconcile.ReconcileSettings;
 import io.gobridge.mqtt.reconcile.UnknownHistory;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
-import io.gobridge.mqtt.router.LaneSettings;
-import io.gobridge.mqtt.router.LaneThreads;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.route.PayloadReader;
 import io.gobridge.mqtt.router.AckOrder;
+import io.gobridge.mqtt.router.LaneSettings;
+import io.gobridge.mqtt.router.LaneThreads;
 import io.gobridge.mqtt.router.Router;
 import io.gobridge.mqtt.router.RouterSettings;
 import io.gobridge.mqtt.session.ManagedSession;
@@ -31,12 +31,14 @@ import io.gobridge.mqtt.topic.RetainHandling;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.awaitility.Awaitility;
 
-import org.springframework.messaging.converter.StringMessageConverter;
-
 /**
  * One engine without Boot, as a test needs it.
  */
 final class Engines implements AutoCloseable {
+
+	/** Keeps nothing. */
+	static final SessionStore NO_STORE = new SessionStore(null, null, null, (operations) -> null, null, null, null,
+			null);
 
 	final Queue<MqttSessionEvent> events = new ConcurrentLinkedQueue<>();
 
@@ -64,8 +66,8 @@ final class Engines implements AutoCloseable {
 						new StoreSettings(Path.of("unused"), LedgerStorage.EMBEDDED, List.of(), UnknownHistory.FAIL,
 								DeadLetterStorage.NONE, "unused", 1),
 						OutboxChoice.NONE, null, null, null),
-				this.registry, new StringMessageConverter(), new PayloadReader(List.of(), null)::read, List.of(), null,
-				null, this.events::add, SessionStore.NONE);
+				NO_STORE, null,
+				new EnginePorts(this.registry, new PayloadReader(List.of(), null)::read, this.events::add, null));
 	}
 
 	/**

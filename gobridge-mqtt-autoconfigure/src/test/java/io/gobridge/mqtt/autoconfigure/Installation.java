@@ -16,12 +16,12 @@ import io.gobridge.mqtt.publish.ReplyTopic;
 import io.gobridge.mqtt.reconcile.ReconcileSettings;
 import io.gobridge.mqtt.reconcile.UnknownHistory;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
-import io.gobridge.mqtt.router.LaneSettings;
-import io.gobridge.mqtt.router.LaneThreads;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.route.PayloadReader;
 import io.gobridge.mqtt.router.AckOrder;
+import io.gobridge.mqtt.router.LaneSettings;
+import io.gobridge.mqtt.router.LaneThreads;
 import io.gobridge.mqtt.router.RouterSettings;
 import io.gobridge.mqtt.session.ManagedSession;
 import io.gobridge.mqtt.session.ReconnectSettings;
@@ -33,8 +33,6 @@ import io.gobridge.mqtt.session.event.MqttSessionEvent;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
-
-import org.springframework.messaging.converter.StringMessageConverter;
 
 /**
  * One version of an application, with one session and its store, without Boot. Closing it
@@ -51,7 +49,7 @@ final class Installation implements AutoCloseable {
 	private final SessionEngine engine;
 
 	private Installation(Version version) {
-		this.stores = new SessionStores(() -> version.database);
+		this.stores = new SessionStores(() -> version.database, null);
 		this.registry = new DefaultMqttRouteRegistry(List.of(version.name), version.name);
 		version.routes.forEach(this.registry::declare);
 		SessionSettings session = SessionSettings.builder(version.name)
@@ -77,10 +75,9 @@ final class Installation implements AutoCloseable {
 				new StoreSettings(version.store, LedgerStorage.EMBEDDED, version.baseline, version.unknownHistory,
 						version.deadLetters, "dead", 10_000),
 				version.outbox, null, null, null);
-		SessionStore store = version.remembers ? this.stores.of(settings) : SessionStore.NONE;
-		this.engine = new SessionEngine(settings, this.registry, new StringMessageConverter(),
-				new PayloadReader(List.of(), null)::read, List.of(), null, null, this.events::add,
-				version.decorate(store));
+		SessionStore store = version.remembers ? this.stores.of(settings) : Engines.NO_STORE;
+		this.engine = new SessionEngine(settings, version.decorate(store), null,
+				new EnginePorts(this.registry, new PayloadReader(List.of(), null)::read, this.events::add, null));
 	}
 
 	static Version version(String url, String clientId, Path store) {
@@ -151,7 +148,7 @@ final class Installation implements AutoCloseable {
 	@Override
 	public void close() {
 		CountDownLatch stopped = new CountDownLatch(1);
-		this.engine.stop(stopped::countDown);
+		this.engine.stop().thenRun(stopped::countDown);
 		try {
 			if (!stopped.await(20, TimeUnit.SECONDS)) {
 				throw new IllegalStateException("The session does not stop");

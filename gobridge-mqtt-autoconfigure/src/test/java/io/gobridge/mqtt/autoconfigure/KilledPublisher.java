@@ -137,7 +137,7 @@ final class KilledPublisher implements AutoCloseable {
 			dataSource.setUrl(args[3]);
 			dataSource.setUser("app");
 			version.database(new JdbcStores(dataSource, () -> {
-			}));
+			}, ""));
 		}
 		Installation installation = version.build().started();
 		MqttTemplate template = installation.engine().template();

@@ -169,8 +169,10 @@ class LifecycleTests {
 	@Test
 	void handlersBeginAfterTheWebServerAndEndBeforeItWhichEndsBeforePublishing() {
 		this.contextRunner.withPropertyValues("gobridge.mqtt.url=mqtt://127.0.0.1:9").run((context) -> {
-			assertThat(context.getBean(SessionLifecycle.class).getPhase()).isGreaterThan(GRACEFUL_SHUTDOWN_PHASE);
-			assertThat(context.getBean(PublishingLifecycle.class).getPhase()).isLessThan(GRACEFUL_SHUTDOWN_PHASE - 1024)
+			assertThat(context.getBean("mqttSessionLifecycle", SessionLifecycle.class).getPhase())
+				.isGreaterThan(GRACEFUL_SHUTDOWN_PHASE);
+			assertThat(context.getBean("mqttPublishingLifecycle", SessionLifecycle.class).getPhase())
+				.isLessThan(GRACEFUL_SHUTDOWN_PHASE - 1024)
 				.isLessThan(0);
 		});
 	}
@@ -184,8 +186,8 @@ class LifecycleTests {
 			.withBean("before", Observer.class, () -> new Observer(15, order))
 			.withBean("after", Observer.class, () -> new Observer(25, order))
 			.run((context) -> {
-				assertThat(context.getBean(SessionLifecycle.class).getPhase()).isEqualTo(20);
-				assertThat(context.getBean(PublishingLifecycle.class).getPhase()).isEqualTo(10);
+				assertThat(context.getBean("mqttSessionLifecycle", SessionLifecycle.class).getPhase()).isEqualTo(20);
+				assertThat(context.getBean("mqttPublishingLifecycle", SessionLifecycle.class).getPhase()).isEqualTo(10);
 			});
 		assertThat(order).containsExactly("15 starts, running: false", "25 starts, running: true",
 				"25 stops, running: true", "15 stops, running: false");
@@ -231,7 +233,7 @@ class LifecycleTests {
 			this.contextRunner.withPropertyValues("gobridge.mqtt.url=" + broker.url()).run((context) -> {
 				ManagedSession session = context.getBean(ManagedSession.class);
 				MqttOperations template = context.getBean(MqttOperations.class);
-				SessionLifecycle handlers = context.getBean(SessionLifecycle.class);
+				SessionLifecycle handlers = context.getBean("mqttSessionLifecycle", SessionLifecycle.class);
 				awaitActive(session);
 				handlers.stop();
 				assertThat(template.publish("a", "b")).succeedsWithin(Duration.ofSeconds(30));

@@ -11,7 +11,6 @@ import io.gobridge.mqtt.store.JdbcStore;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.boot.sql.init.DatabaseInitializationMode;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
@@ -38,7 +37,7 @@ class ReleasedOwnersTests {
 		JdbcStore store = new JdbcStore(database, Runnable::run);
 		assertThat(new JdbcDeadLetterStore(store, () -> 0, "billing", true).find("bare")).isPresent();
 		assertThat(new JdbcDeadLetterStore(store, () -> 0, "orders", true).find("bare")).isEmpty();
-		RecordStore records = JdbcRecordStore.find(new StaticListableBeanFactory(Map.of("dataSource", database)));
+		RecordStore records = new JdbcRecordStore(database);
 		assertThat(records.clientIds("billing")).isEqualTo(Map
 			.of(new LedgerIdentity("191da19b02dfc9bac4ff5138cea0b9cf444436af110f8b30c9a56f618d0355b0"), "billing-1"));
 	}

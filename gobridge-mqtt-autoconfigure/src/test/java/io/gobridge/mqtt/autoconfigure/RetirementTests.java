@@ -246,8 +246,8 @@ class RetirementTests {
 	void instancesThatShareADatabaseTakeTurns() {
 		DataSource database = TestDatabase.h2();
 		try (JdbcStores one = new JdbcStores(database, () -> {
-		}); JdbcStores another = new JdbcStores(database, () -> {
-		})) {
+		}, ""); JdbcStores another = new JdbcStores(database, () -> {
+		}, "")) {
 			Supplier<Claim> other = another.claims("retired/old");
 			try (Claim first = one.claims("retired/old").get(); Claim second = other.get()) {
 				assertThat(first.isHeld()).isTrue();

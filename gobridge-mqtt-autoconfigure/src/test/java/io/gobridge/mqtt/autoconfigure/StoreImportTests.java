@@ -405,7 +405,7 @@ class StoreImportTests {
 			await()
 				.until(() -> engine.router().storedRetries() == 1 && context.getBean(MqttDeadLetters.class).count() == 1
 						&& engine.router().snapshot().unsettled() == 0);
-			SessionLifecycle.await(engine::stop);
+			engine.stop().join();
 			for (String payload : List.of("1", "2", "3")) {
 				engine.template().publishDurably("out", payload).stored().join();
 			}
