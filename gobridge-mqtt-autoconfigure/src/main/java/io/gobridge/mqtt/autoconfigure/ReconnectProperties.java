@@ -7,7 +7,7 @@ import org.springframework.boot.convert.DurationUnit;
 
 /**
  * How long a session waits before it dials again. A number without a unit is refused, as
- * in {@link RetryProperties}.
+ * in {@link BackoffProperties}.
  */
 final class ReconnectProperties {
 
