@@ -23,7 +23,7 @@ import org.springframework.boot.json.JsonParserFactory;
 /**
  * Tells a session in {@code MIGRATION_REQUIRED} what the broker holds.
  */
-final class BaselineOperation {
+record BaselineOperation(MqttSessionParts parts) {
 
 	private static final Logger logger = LoggerFactory.getLogger(BaselineOperation.class);
 
@@ -31,12 +31,6 @@ final class BaselineOperation {
 
 	private static final String FORM = "filters must be an array of topic filters, as in {\"filters\": [\"a/#\"]}, or, "
 			+ "with WebFlux or Jersey, that array as a string, as in {\"filters\": \"[\\\"a/#\\\"]\"}";
-
-	private final MqttSessionParts parts;
-
-	BaselineOperation(MqttSessionParts parts) {
-		this.parts = parts;
-	}
 
 	WebEndpointResponse<Object> run(String filters) {
 		List<TopicFilter> baseline;

@@ -21,18 +21,9 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
  * Ends a session at its broker: the one in use, or one that is configured to be ended and
  * waits for an operator. Whoever asks has to name the client identifier.
  */
-final class PurgeOperation {
+record PurgeOperation(MqttSessionParts parts, Retirements retirements) {
 
 	private static final Logger logger = LoggerFactory.getLogger(PurgeOperation.class);
-
-	private final MqttSessionParts parts;
-
-	private final Retirements retirements;
-
-	PurgeOperation(MqttSessionParts parts, Retirements retirements) {
-		this.parts = parts;
-		this.retirements = retirements;
-	}
 
 	WebEndpointResponse<Object> run(@Nullable String confirm, @Nullable String broker, boolean discard) {
 		String session = this.parts.name();

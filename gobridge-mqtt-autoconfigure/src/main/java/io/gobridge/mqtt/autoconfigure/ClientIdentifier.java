@@ -13,18 +13,9 @@ import org.jspecify.annotations.Nullable;
  * Works out the client identifier of one connection: the configured one; or the name of
  * the application, to which a named session adds its own; or none.
  */
-final class ClientIdentifier {
+record ClientIdentifier(String session, @Nullable String applicationName) {
 
 	private static final String SUFFIX = "client-id-suffix";
-
-	private final String session;
-
-	private final @Nullable String applicationName;
-
-	ClientIdentifier(String session, @Nullable String applicationName) {
-		this.session = session;
-		this.applicationName = applicationName;
-	}
 
 	String of(ConnectionProperties properties) {
 		boolean durable = properties.getSession().getMode().isDurable();

@@ -19,23 +19,8 @@ import org.springframework.core.env.Environment;
  * Creates the settings of all sessions, each from its properties and the beans that
  * belong to it.
  */
-final class ConfiguredSessions {
-
-	private final MqttSessionNames names;
-
-	private final MqttProperties properties;
-
-	private final Environment environment;
-
-	private final ConfigurableListableBeanFactory beanFactory;
-
-	ConfiguredSessions(MqttSessionNames names, MqttProperties properties, Environment environment,
-			ConfigurableListableBeanFactory beanFactory) {
-		this.names = names;
-		this.properties = properties;
-		this.environment = environment;
-		this.beanFactory = beanFactory;
-	}
+record ConfiguredSessions(MqttSessionNames names, MqttProperties properties, Environment environment,
+		ConfigurableListableBeanFactory beanFactory) {
 
 	/**
 	 * Creates the settings.

@@ -20,16 +20,7 @@ import org.jspecify.annotations.Nullable;
  * a dead letter, there is no directory either, and looking for dead letters does not
  * create one. A store that another process has open contains none of ours.
  */
-final class DormantDeadLetterStore implements DeadLetterStore {
-
-	private final DeadLetterStore store;
-
-	private final Path directory;
-
-	DormantDeadLetterStore(DeadLetterStore store, Path directory) {
-		this.store = store;
-		this.directory = directory;
-	}
+record DormantDeadLetterStore(DeadLetterStore store, Path directory) implements DeadLetterStore {
 
 	@Override
 	public CompletableFuture<Void> write(DeadLetter deadLetter) {

@@ -120,10 +120,10 @@ final class SessionAssembly {
 		this.deadLetters = store.deadLetters().create(this.template);
 		this.router = createRouter(ports.receiveObservations());
 		this.history = createHistory(election != null);
-		this.reconciler = new FilterReconciler(
-				new ReconcilePorts(settings.reconcile(), this.loop, CLOCK, this.router::coverage, this.history,
-						new RouterDisplacedMessages(this.router, this.deadLetters != null, this.handle),
-						new ReconcileNotices(this.handle, this.router, this.replies)));
+		ReconcilerAdapter adapter = new ReconcilerAdapter(this.handle, this.router, this.replies,
+				this.deadLetters != null);
+		this.reconciler = new FilterReconciler(new ReconcilePorts(settings.reconcile(), this.loop, CLOCK,
+				this.router::coverage, this.history, adapter, adapter));
 
 		this.connector = new PahoBrokerConnector(name, CLOCK, ports.customizers());
 		this.session = new ManagedSession(this.handle, settings.session(),

@@ -1,10 +1,14 @@
 package io.gobridge.mqtt.autoconfigure;
 
+import java.util.List;
+
 import io.gobridge.mqtt.plan.WantedSubscription;
+import io.gobridge.mqtt.reconcile.DisplacedMessages;
 import io.gobridge.mqtt.reconcile.Orphan;
 import io.gobridge.mqtt.reconcile.ReconcileListener;
 import io.gobridge.mqtt.reconcile.ReconcileSnapshot;
 import io.gobridge.mqtt.reconcile.SubscriptionStatus;
+import io.gobridge.mqtt.router.InboundActivity;
 import io.gobridge.mqtt.router.Router;
 import io.gobridge.mqtt.session.MigrationRequired;
 import io.gobridge.mqtt.session.SessionHandle;
@@ -12,13 +16,16 @@ import io.gobridge.mqtt.session.event.MqttOrphanDetectedEvent;
 import io.gobridge.mqtt.session.event.MqttSubscriptionRefusedEvent;
 
 /**
- * Passes on notices from reconciling.
+ * Connects the reconciler to the rest of a session: passes on its notices, and tells it
+ * about the messages of removed filters that the router holds.
  *
- * @param session receives all notices for the session
- * @param router is told when the broker serves a subscription
+ * @param session receives the notices for the session
+ * @param router holds the messages, and is told when the broker serves a subscription
  * @param replies is told about the subscription for replies
+ * @param areKept whether there is a dead-letter store for the messages
  */
-record ReconcileNotices(SessionHandle session, Router router, RequestReplies replies) implements ReconcileListener {
+record ReconcilerAdapter(SessionHandle session, Router router, RequestReplies replies,
+		boolean areKept) implements ReconcileListener, DisplacedMessages {
 
 	@Override
 	public void reconcileDue() {
@@ -58,6 +65,26 @@ record ReconcileNotices(SessionHandle session, Router router, RequestReplies rep
 	@Override
 	public void answered(WantedSubscription subscription, boolean asAsked, boolean before) {
 		this.router.answered(subscription, asAsked, before);
+	}
+
+	@Override
+	public List<String> topics() {
+		return this.router.displacedTopics();
+	}
+
+	@Override
+	public boolean areTaken() {
+		return !this.session.isStopping();
+	}
+
+	@Override
+	public InboundActivity activity() {
+		return this.router.activity();
+	}
+
+	@Override
+	public long settled() {
+		return this.router.displacedSettled();
 	}
 
 }
