@@ -1,15 +1,16 @@
 package io.gobridge.mqtt.autoconfigure;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 import io.gobridge.mqtt.retire.Claim;
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.Tenure;
 import io.gobridge.mqtt.store.JdbcLease;
 import io.gobridge.mqtt.store.JdbcStore;
-import io.gobridge.mqtt.store.StoreException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A claim in the database, renewed in the background until it is given back.
@@ -20,15 +21,13 @@ final class JdbcClaim implements Claim {
 
 	private final JdbcLease lease;
 
-	private final Executor later = CompletableFuture.delayedExecutor(JdbcLease.DURATION.toMillis() / 4,
+	private final Executor later = CompletableFuture.delayedExecutor(Tenure.renewalInterval(JdbcLease.DURATION).toMillis(),
 			TimeUnit.MILLISECONDS);
 
 	private final SessionClock clock;
 
-	private volatile boolean held;
-
-	/** When the database has last confirmed it, or before. */
-	private volatile long confirmed;
+	/** From the last answer of the database; {@code null} if another instance has it. */
+	private volatile @Nullable Tenure tenure;
 
 	private volatile boolean closed;
 
@@ -40,25 +39,17 @@ final class JdbcClaim implements Claim {
 		this.store = store;
 		this.lease = lease;
 		this.clock = clock;
-		try {
-			hold().join();
-		}
-		catch (CompletionException ex) {
-			throw (ex.getCause() instanceof StoreException cause) ? cause : ex;
-		}
+		Futures.join(hold());
 		renewLater();
 	}
 
 	private CompletableFuture<Void> hold() {
-		long now = this.clock.nanoTime();
-		return this.store.<Boolean>submit(this.lease::hold).thenAccept((held) -> {
-			this.confirmed = now;
-			this.held = held;
-		});
+		Tenure asked = new Tenure(this.clock::nanoTime, JdbcLease.DURATION, this.clock.nanoTime());
+		return this.store.<Boolean>submit(this.lease::hold).thenAccept((held) -> this.tenure = held ? asked : null);
 	}
 
 	private void renewLater() {
-		if (this.held) {
+		if (this.tenure != null) {
 			this.later.execute(() -> {
 				if (!this.closed) {
 					hold().whenComplete((done, failure) -> renewed());
@@ -80,13 +71,14 @@ final class JdbcClaim implements Claim {
 	/** After a while without an answer another instance may have it. */
 	@Override
 	public boolean isHeld() {
-		return this.held && this.clock.nanoTime() - this.confirmed < JdbcLease.DURATION.toNanos();
+		Tenure current = this.tenure;
+		return current != null && current.isValid();
 	}
 
 	@Override
 	public void close() {
 		this.closed = true;
-		if (this.held) {
+		if (this.tenure != null) {
 			release();
 		}
 	}

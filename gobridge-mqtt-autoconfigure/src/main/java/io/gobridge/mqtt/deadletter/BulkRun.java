@@ -14,6 +14,7 @@ import java.util.function.LongSupplier;
 
 import io.gobridge.mqtt.deadletter.DeadLetterRun.Action;
 import io.gobridge.mqtt.deadletter.DeadLetterRun.State;
+import io.gobridge.mqtt.runtime.Tenure;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +31,6 @@ final class BulkRun implements Runnable {
 	private static final int BYTES_PER_PERMIT = 512 << 10;
 
 	private static final int PAGE = DeadLetterCatalog.PAGE;
-
-	/** Well within the time that a store is held. */
-	private static final long RENEWAL = TimeUnit.SECONDS.toNanos(3);
 
 	/** How long the handlers have to finish when the run is stopped. */
 	private static final int LAST_SECONDS = 10;
@@ -69,10 +67,10 @@ final class BulkRun implements Runnable {
 
 	private volatile End end = End.NONE;
 
-	/** Both are only used on the thread of the run. */
-	private long nextAt;
+	private final Tenure tenure;
 
-	private long heldAt;
+	/** Only used on the thread of the run. */
+	private long nextAt;
 
 	BulkRun(DeadLetterCatalog catalog, Function<DeadLetterCatalog.Found, CompletableFuture<RedriveResult>> redriver,
 			Action action, DeadLetterFilter filter, int perSecond, InstantSource clock, LongSupplier nanoTime) {
@@ -85,7 +83,7 @@ final class BulkRun implements Runnable {
 		this.nanoTime = nanoTime;
 		this.startedAt = clock.instant();
 		this.nextAt = nanoTime.getAsLong();
-		this.heldAt = this.nextAt;
+		this.tenure = new Tenure(nanoTime, Tenure.STORE_LEASE, this.nextAt);
 	}
 
 	@Override
@@ -185,8 +183,8 @@ final class BulkRun implements Runnable {
 	private boolean isNext(int count) throws InterruptedException {
 		long now = this.nanoTime.getAsLong();
 		while (this.nextAt - now > TimeUnit.MILLISECONDS.toNanos(1) && !isOver()) {
-			this.stop.await(Math.min(this.nextAt - now, RENEWAL), TimeUnit.NANOSECONDS);
-			isStillOurs();
+			// A second at most, so the hold does not expire meanwhile.
+			this.stop.await(this.nextAt - now, TimeUnit.NANOSECONDS);
 			now = this.nanoTime.getAsLong();
 		}
 		this.nextAt = Math.max(now, this.nextAt) + count * TimeUnit.SECONDS.toNanos(1) / this.perSecond;
@@ -208,9 +206,8 @@ final class BulkRun implements Runnable {
 	 * @return whether the run may continue
 	 */
 	private boolean isStillOurs() {
-		long now = this.nanoTime.getAsLong();
-		if (!isOver() && now - this.heldAt >= RENEWAL) {
-			this.heldAt = now;
+		if (!isOver() && this.tenure.isRenewalDue()) {
+			this.tenure.extend(this.nanoTime.getAsLong());
 			if (!this.catalog.hold()) {
 				fail("Another instance has taken over");
 			}

@@ -47,8 +47,6 @@ final class OutboxHold {
 
 	private boolean asking;
 
-	private long heldAt;
-
 	private long pausedUntil;
 
 	/**
@@ -113,8 +111,8 @@ final class OutboxHold {
 	 * can take over.
 	 */
 	void renew() {
-		Duration lease = this.outbox.lease();
-		if (lease != null && current() != null && this.clock.nanoTime() - this.heldAt >= lease.dividedBy(3).toNanos()) {
+		Tenure current = current();
+		if (current != null && current.isRenewalDue()) {
 			ask();
 		}
 	}
@@ -141,16 +139,12 @@ final class OutboxHold {
 	}
 
 	private void held(long asked) {
-		Duration lease = this.outbox.lease();
-		// Ends before any other instance considers it over, even if our clock is slow.
-		long until = (lease != null) ? asked + lease.toNanos() * 3 / 4 : 0;
 		Tenure current = current();
-		this.heldAt = asked;
 		if (current != null) {
-			current.extend(until);
+			current.extend(asked);
 		}
 		else if (this.ready.getAsBoolean()) {
-			this.tenure = new Tenure(this.clock, lease != null, until);
+			this.tenure = new Tenure(this.clock::nanoTime, this.outbox.lease(), asked);
 			this.begun.run();
 		}
 	}

@@ -1,6 +1,9 @@
 package io.gobridge.mqtt.runtime;
 
 import java.time.Duration;
+import java.util.function.LongSupplier;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * A period in which this process alone does something that several could do: send from an
@@ -10,30 +13,55 @@ import java.time.Duration;
  * <p>
  * Measured by the monotonic clock, so that a process that was suspended for a while knows
  * at once when it resumes.
+ * <p>
+ * A lease is counted from before the request for it. It is renewed after a third of its
+ * duration, and trusted for three quarters: the tenure ends before another process
+ * considers the lease expired, even if their clocks run apart.
  */
 public final class Tenure {
 
 	/** The tenure of a session that nobody else uses. */
-	public static final Tenure UNBOUNDED = new Tenure(SessionClock.SYSTEM, false, 0);
+	public static final Tenure UNBOUNDED = new Tenure(System::nanoTime, null, 0);
 
-	private final SessionClock clock;
+	/** How long the outbox, a run or a claim in a shared store lasts without renewal. */
+	public static final Duration STORE_LEASE = Duration.ofSeconds(12);
 
-	private final boolean bounded;
+	private final LongSupplier nanoTime;
 
-	private volatile long until;
+	/** {@code null} if it does not end by itself. */
+	private final @Nullable Duration lease;
+
+	private final long trustedNanos;
+
+	private volatile long askedAt;
 
 	private volatile boolean over;
 
 	/**
-	 * Begins one.
+	 * Begins one without a lease, which ends at the time last given to {@link #extend}.
 	 * @param clock the time
 	 * @param bounded whether it ends by itself
 	 * @param until when, by {@link SessionClock#nanoTime()}
 	 */
 	public Tenure(SessionClock clock, boolean bounded, long until) {
-		this.clock = clock;
-		this.bounded = bounded;
-		this.until = until;
+		this(clock::nanoTime, bounded ? Duration.ZERO : null, until);
+	}
+
+	/**
+	 * Begins one under a lease.
+	 * @param lease its duration, or {@code null} for a tenure that does not end by itself
+	 * @param askedAt the time just before the lease was requested
+	 */
+	public Tenure(LongSupplier nanoTime, @Nullable Duration lease, long askedAt) {
+		this.nanoTime = nanoTime;
+		this.lease = lease;
+		this.trustedNanos = (lease != null) ? lease.toNanos() * 3 / 4 : 0;
+		this.askedAt = askedAt;
+	}
+
+	/** Returns how long after a request for a lease the next one is due. */
+	public static Duration renewalInterval(Duration lease) {
+		return lease.dividedBy(3);
 	}
 
 	/**
@@ -44,7 +72,7 @@ public final class Tenure {
 		if (this.over) {
 			return false;
 		}
-		if (this.bounded && this.until - this.clock.nanoTime() <= 0) {
+		if (this.lease != null && elapsed() >= this.trustedNanos) {
 			this.over = true;
 			return false;
 		}
@@ -55,15 +83,23 @@ public final class Tenure {
 	 * How long it lasts if nobody extends it.
 	 */
 	public Duration left() {
-		return Duration.ofNanos(Math.max(this.until - this.clock.nanoTime(), 0));
+		return Duration.ofNanos(Math.max(this.trustedNanos - elapsed(), 0));
+	}
+
+	public boolean isRenewalDue() {
+		return this.lease != null && elapsed() >= renewalInterval(this.lease).toNanos();
+	}
+
+	private long elapsed() {
+		return this.nanoTime.getAsLong() - this.askedAt;
 	}
 
 	/**
-	 * Extends it. One that is over stays over.
-	 * @param until when it ends by itself
+	 * Records a renewal of the lease. A tenure that is over stays over.
+	 * @param askedAt the time just before the renewal was requested
 	 */
-	public void extend(long until) {
-		this.until = until;
+	public void extend(long askedAt) {
+		this.askedAt = askedAt;
 	}
 
 	/**

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 
+import io.gobridge.mqtt.runtime.Tenure;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -17,7 +18,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 public final class JdbcLease {
 
 	/** How long an instance holds the lease without renewing it. */
-	public static final Duration DURATION = Duration.ofSeconds(12);
+	public static final Duration DURATION = Tenure.STORE_LEASE;
 
 	private static final String FIND = "SELECT HOLDER, RENEWAL FROM GOBRIDGE_OUTBOX_LEASE WHERE OUTBOX = ?";
 

@@ -1,0 +1,46 @@
+package io.gobridge.mqtt.deadletter;
+
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+
+import io.gobridge.mqtt.store.EmbeddedStore;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.AdditionalAnswers.delegatesTo;
+import static org.mockito.Mockito.doReturn;
+import static org.mockito.Mockito.mock;
+
+class BulkRunTests {
+
+	@Test
+	void renewsItsHoldAndEndsWhenAnotherInstanceHasTakenOver(@TempDir Path directory) {
+		try (EmbeddedStore files = new EmbeddedStore(directory)) {
+			DeadLetterStore store = mock(DeadLetterStore.class,
+					delegatesTo(new EmbeddedDeadLetterStore(files, 10, "gobridge.mqtt.")));
+			IntStream.range(0, 10).forEach((i) -> store.write(DeadLetterFixture.letter(i)).join());
+			doReturn(true, true, false).when(store).hold();
+			AtomicLong time = new AtomicLong();
+			Redrive twoSeconds = (deadLetter) -> {
+				time.addAndGet(TimeUnit.SECONDS.toNanos(2));
+				return CompletableFuture.completedFuture(null);
+			};
+			DeadLetterRun run = new StoredDeadLetters(List.of(store), Map.of("default", twoSeconds),
+					(filter) -> (topic) -> true, Runnable::run, InstantSource.system(), time::get)
+				.redriveAll(DeadLetterFilter.ALL, 1000)
+				.join();
+			assertThat(run.state()).isEqualTo(DeadLetterRun.State.FAILED);
+			assertThat(run.message()).isEqualTo("Another instance has taken over");
+			assertThat(run.succeeded()).isEqualTo(4);
+			assertThat(store.count()).isEqualTo(6);
+		}
+	}
+
+}
