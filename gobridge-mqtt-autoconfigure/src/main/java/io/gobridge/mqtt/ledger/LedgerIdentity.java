@@ -2,13 +2,12 @@ package io.gobridge.mqtt.ledger;
 
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Locale;
 
+import io.gobridge.mqtt.store.FieldWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,14 +103,7 @@ public record LedgerIdentity(String key) {
 	 * Both are hashed with their lengths, so that no two pairs look alike.
 	 */
 	private static String hash(String address, String clientId) {
-		byte[] first = address.getBytes(StandardCharsets.UTF_8);
-		byte[] second = clientId.getBytes(StandardCharsets.UTF_8);
-		return sha256(ByteBuffer.allocate(2 * Integer.BYTES + first.length + second.length)
-			.putInt(first.length)
-			.put(first)
-			.putInt(second.length)
-			.put(second)
-			.array());
+		return sha256(new FieldWriter(128).writeText(address).writeText(clientId).toByteArray());
 	}
 
 	static String sha256(byte[] bytes) {

@@ -1,0 +1,77 @@
+package io.gobridge.mqtt.store;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+import io.gobridge.mqtt.message.UserProperties;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes the fields of a stored record for {@link FieldReader}. Numbers are big-endian.
+ * Bytes and UTF-8 text follow their length, which is -1 for {@code null}.
+ */
+public final class FieldWriter {
+
+	private ByteBuffer buffer;
+
+	/** Creates a writer. If the expected size is exact, the result is never copied. */
+	public FieldWriter(int expectedSize) {
+		this.buffer = ByteBuffer.allocate(expectedSize);
+	}
+
+	public FieldWriter writeByte(int value) {
+		room(1).put((byte) value);
+		return this;
+	}
+
+	public FieldWriter writeBoolean(boolean value) {
+		return writeByte(value ? 1 : 0);
+	}
+
+	public FieldWriter writeInt(int value) {
+		room(Integer.BYTES).putInt(value);
+		return this;
+	}
+
+	public FieldWriter writeLong(long value) {
+		room(Long.BYTES).putLong(value);
+		return this;
+	}
+
+	public FieldWriter writeText(@Nullable String text) {
+		return writeBytes((text != null) ? text.getBytes(StandardCharsets.UTF_8) : null);
+	}
+
+	public FieldWriter writeBytes(byte @Nullable [] bytes) {
+		return (bytes != null) ? writeInt(bytes.length).writeRest(bytes) : writeInt(-1);
+	}
+
+	/** Writes the last field of a record, which needs no length. */
+	public FieldWriter writeRest(byte[] bytes) {
+		room(bytes.length).put(bytes);
+		return this;
+	}
+
+	public FieldWriter writeUserProperties(UserProperties properties) {
+		writeInt(properties.size());
+		for (UserProperties.Entry entry : properties) {
+			writeText(entry.name()).writeText(entry.value());
+		}
+		return this;
+	}
+
+	public byte[] toByteArray() {
+		byte[] bytes = this.buffer.array();
+		return this.buffer.hasRemaining() ? Arrays.copyOf(bytes, this.buffer.position()) : bytes;
+	}
+
+	private ByteBuffer room(int length) {
+		if (this.buffer.remaining() < length) {
+			int capacity = Math.max(2 * this.buffer.capacity(), this.buffer.position() + length);
+			this.buffer = ByteBuffer.allocate(capacity).put(this.buffer.flip());
+		}
+		return this.buffer;
+	}
+
+}
