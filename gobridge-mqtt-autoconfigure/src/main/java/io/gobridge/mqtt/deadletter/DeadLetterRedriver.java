@@ -4,15 +4,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
-import org.jspecify.annotations.Nullable;
-
 import io.gobridge.mqtt.deadletter.RedriveResult.Outcome;
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.store.StoreException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Redrives dead letters, never the same one twice at a time, and deletes those that were
@@ -111,8 +110,7 @@ final class DeadLetterRedriver {
 
 	private RedriveResult failed(DeadLetter deadLetter, Throwable thrown) {
 		String id = deadLetter.id();
-		@Nullable Throwable cause = thrown.getCause();
-		Throwable failure = (thrown instanceof CompletionException && cause != null) ? cause : thrown;
+		Throwable failure = Futures.unwrap(thrown);
 		if (failure instanceof RedriveException ex && ex.reason() != RedriveException.Reason.REJECTED) {
 			String remedy = (ex.reason() == RedriveException.Reason.NO_ROUTE) ? remedy(deadLetter) : "";
 			return new RedriveResult(id, Outcome.FAILED, ex.getMessage() + remedy, null);

@@ -12,6 +12,7 @@ import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.publish.PublishOptions;
 import io.gobridge.mqtt.publish.PublishResult;
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.store.StoreException.Kind;
 import org.jspecify.annotations.Nullable;
@@ -81,8 +82,7 @@ public final class TopicDeadLetterStore implements DeadLetterStore {
 	 * repeatedly ends before there is an answer counts as one.
 	 */
 	private RuntimeException failed(Throwable failure) {
-		@Nullable Throwable cause = failure.getCause();
-		Throwable thrown = (failure instanceof CompletionException && cause != null) ? cause : failure;
+		Throwable thrown = Futures.unwrap(failure);
 		if (!(thrown instanceof MqttPublishException refused)) {
 			return (thrown instanceof RuntimeException known) ? known : new CompletionException(thrown);
 		}

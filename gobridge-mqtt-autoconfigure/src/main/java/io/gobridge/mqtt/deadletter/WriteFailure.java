@@ -1,10 +1,8 @@
 package io.gobridge.mqtt.deadletter;
 
-import java.util.concurrent.CompletionException;
-
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.store.StoreException.Kind;
-import org.jspecify.annotations.Nullable;
 
 /**
  * How to treat a failed {@link DeadLetterStore#write}.
@@ -24,8 +22,7 @@ public record WriteFailure(boolean permanent, boolean tooLarge, String problem, 
 	 * @return what it means
 	 */
 	public static WriteFailure of(Throwable thrown) {
-		@Nullable Throwable wrapped = thrown.getCause();
-		Throwable cause = (thrown instanceof CompletionException && wrapped != null) ? wrapped : thrown;
+		Throwable cause = Futures.unwrap(thrown);
 		if (!(cause instanceof StoreException known)) {
 			return new WriteFailure(false, false, cause.toString(), "See what the store says.", cause);
 		}

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -15,6 +14,7 @@ import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
 import io.gobridge.mqtt.publish.OutboundMessages;
 import io.gobridge.mqtt.publish.PublishResult;
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
@@ -178,8 +178,7 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 	}
 
 	private static MqttPublishException notStored(String topic, Throwable thrown) {
-		@Nullable Throwable cause = thrown.getCause();
-		Throwable failure = (thrown instanceof CompletionException && cause != null) ? cause : thrown;
+		Throwable failure = Futures.unwrap(thrown);
 		if (failure instanceof OutboxFullException full) {
 			return MqttPublishException.of(Kind.OUTBOX_FULL, topic, "was not stored: the outbox " + full.getMessage(),
 					false, null);

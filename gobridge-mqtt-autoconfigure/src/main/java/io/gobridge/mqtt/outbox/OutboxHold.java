@@ -1,10 +1,10 @@
 package io.gobridge.mqtt.outbox;
 
 import java.time.Duration;
-import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.runtime.Tenure;
@@ -153,8 +153,7 @@ final class OutboxHold {
 	 * The store failed, so it is uncertain whether the outbox is still held.
 	 */
 	void failed(Throwable thrown) {
-		@Nullable Throwable cause = thrown.getCause();
-		Throwable failure = (thrown instanceof CompletionException && cause != null) ? cause : thrown;
+		Throwable failure = Futures.unwrap(thrown);
 		this.counts.storeFailed();
 		end();
 		pause(PAUSE);

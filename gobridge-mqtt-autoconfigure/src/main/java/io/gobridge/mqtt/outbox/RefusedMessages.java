@@ -5,16 +5,15 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.outbox.OutboxStatistics.Outcome;
 import io.gobridge.mqtt.publish.MqttPublishException;
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.ReasonCodes;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides about a message that the broker has not accepted: it is retried, or given up
@@ -136,7 +135,7 @@ final class RefusedMessages {
 				this.degradations.end(Degradation.Reason.OUTBOX, "held");
 				return;
 			}
-			holdBack(entry, failure, "its dead letter could not be written (" + message(thrown) + ")",
+			holdBack(entry, failure, "its dead letter could not be written (" + Futures.unwrap(thrown).getMessage() + ")",
 					"It is tried again in " + HELD.toSeconds() + " s.");
 			this.loop.schedule(this.hold::end, HELD);
 		}));
@@ -169,11 +168,6 @@ final class RefusedMessages {
 		this.callers.end(entry.record().id(), (caller) -> caller.result.fail(failure));
 		this.degradations.begin(Degradation.Reason.OUTBOX, "held",
 				"the broker does not take a durable message, and " + why + ": " + failure.getMessage(), then);
-	}
-
-	private static String message(Throwable thrown) {
-		@Nullable Throwable cause = thrown.getCause();
-		return String.valueOf(((thrown instanceof CompletionException && cause != null) ? cause : thrown).getMessage());
 	}
 
 }

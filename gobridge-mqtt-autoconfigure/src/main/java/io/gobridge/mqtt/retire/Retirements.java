@@ -12,6 +12,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
+import io.gobridge.mqtt.runtime.Backoff;
+import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.ManagedSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -158,11 +160,8 @@ public final class Retirements implements SmartLifecycle {
 
 	private void open() {
 		if (this.threads == null) {
-			ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(AT_A_TIME, (task) -> {
-				Thread thread = new Thread(task, "gobridge-mqtt-retired");
-				thread.setDaemon(true);
-				return thread;
-			});
+			ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(AT_A_TIME,
+					(task) -> Threads.daemon("gobridge-mqtt-retired", null, task));
 			threads.setKeepAliveTime(10, TimeUnit.SECONDS);
 			threads.allowCoreThreadTimeOut(true);
 			threads.setRemoveOnCancelPolicy(true);
@@ -204,7 +203,7 @@ public final class Retirements implements SmartLifecycle {
 		/** In use until an operator asked for its end; {@code null} if configured. */
 		private final @Nullable ManagedSession used;
 
-		private Duration delay = Retirements.this.firstDelay;
+		private final Backoff backoff = new Backoff(Retirements.this.firstDelay, MAX_DELAY);
 
 		/** An operator has asked for it, and it is not settled. */
 		private boolean requested;
@@ -286,9 +285,7 @@ public final class Retirements implements SmartLifecycle {
 					this.requested = false;
 				}
 				else {
-					schedule(this.delay);
-					Duration next = this.delay.multipliedBy(2);
-					this.delay = (next.compareTo(MAX_DELAY) < 0) ? next : MAX_DELAY;
+					schedule(this.backoff.next());
 				}
 			}
 			finally {

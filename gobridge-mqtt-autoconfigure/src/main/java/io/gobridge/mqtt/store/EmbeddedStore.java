@@ -6,12 +6,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 
+import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.Threads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -122,8 +123,7 @@ public final class EmbeddedStore implements AutoCloseable {
 				return CompletableFuture.failedFuture(this.failures.closed());
 			}
 			if (this.thread == null) {
-				Thread worker = new Thread(this::run, "gobridge-mqtt-store");
-				worker.setDaemon(true);
+				Thread worker = Threads.daemon("gobridge-mqtt-store", null, this::run);
 				worker.start();
 				this.thread = worker;
 			}
@@ -143,12 +143,7 @@ public final class EmbeddedStore implements AutoCloseable {
 	 * @throws StoreException if the store failed
 	 */
 	public <T extends @Nullable Object> T call(Function<StoreTransaction, T> operation) {
-		try {
-			return submit(operation).join();
-		}
-		catch (CompletionException ex) {
-			throw (ex.getCause() instanceof RuntimeException cause) ? cause : ex;
-		}
+		return Futures.join(submit(operation));
 	}
 
 	/**

@@ -109,12 +109,13 @@ class StoreFaultTests {
 			if (name.startsWith("slf4j-api") || name.startsWith("jspecify")) {
 				Files.copy(root, classes.resolve(name));
 			}
-			Path compiled = root.resolve("io/gobridge/mqtt/store");
-			if (Files.isDirectory(compiled)) {
-				Path target = Files.createDirectories(classes.resolve("io/gobridge/mqtt/store"));
-				try (Stream<Path> files = Files.list(compiled)) {
-					for (Path file : files.toList()) {
-						Files.copy(file, target.resolve(file.getFileName().toString()));
+			for (String folder : List.of("io/gobridge/mqtt/store", "io/gobridge/mqtt/runtime")) {
+				if (Files.isDirectory(root.resolve(folder))) {
+					Path target = Files.createDirectories(classes.resolve(folder));
+					try (Stream<Path> files = Files.list(root.resolve(folder))) {
+						for (Path file : files.toList()) {
+							Files.copy(file, target.resolve(file.getFileName().toString()));
+						}
 					}
 				}
 			}
