@@ -21,8 +21,8 @@ final class JdbcClaim implements Claim {
 
 	private final JdbcLease lease;
 
-	private final Executor later = CompletableFuture.delayedExecutor(Tenure.renewalInterval(JdbcLease.DURATION).toMillis(),
-			TimeUnit.MILLISECONDS);
+	private final Executor later = CompletableFuture
+		.delayedExecutor(Tenure.renewalInterval(JdbcLease.DURATION).toMillis(), TimeUnit.MILLISECONDS);
 
 	private final SessionClock clock;
 
@@ -61,7 +61,7 @@ final class JdbcClaim implements Claim {
 	private void renewed() {
 		if (this.closed) {
 			// It was given back while it was renewed.
-			release();
+			this.store.update(this.lease::release);
 		}
 		else {
 			renewLater();
@@ -79,15 +79,8 @@ final class JdbcClaim implements Claim {
 	public void close() {
 		this.closed = true;
 		if (this.tenure != null) {
-			release();
+			this.store.update(this.lease::release);
 		}
-	}
-
-	private void release() {
-		this.store.submit((template) -> {
-			this.lease.release(template);
-			return true;
-		});
 	}
 
 }

@@ -69,25 +69,23 @@ public final class EmbeddedDeadLetterStore implements DeadLetterStore {
 		String id = deadLetter.id();
 		byte[] metadata = DeadLetterCodec.metadata(deadLetter.metadata());
 		byte[] message = DeadLetterCodec.message(deadLetter);
-		return this.store.<@Nullable Void>submit((transaction) -> {
+		return this.store.update((transaction) -> {
 			if (transaction.size(METADATA) >= this.maxRecords && !transaction.contains(METADATA, id)) {
 				throw full();
 			}
 			transaction.put(METADATA, id, metadata);
 			transaction.put(MESSAGE, id, message);
-			return null;
 		});
 	}
 
 	@Override
 	public CompletableFuture<Void> probe() {
-		return this.store.<@Nullable Void>submit((transaction) -> {
+		return this.store.update((transaction) -> {
 			if (transaction.size(METADATA) >= this.maxRecords) {
 				throw full();
 			}
 			transaction.put(PROBE, PROBE, new byte[Long.BYTES]);
 			transaction.remove(PROBE, PROBE);
-			return null;
 		});
 	}
 

@@ -8,11 +8,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 
 import io.gobridge.mqtt.store.EmbeddedStore;
 import io.gobridge.mqtt.store.StoreTransaction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Messages to retry later, in the embedded store. If there is no store yet there are no
@@ -52,7 +50,7 @@ public final class EmbeddedRetryStore implements RetryStore {
 	@Override
 	public CompletableFuture<Void> add(DeadLetter message, Instant due) {
 		byte[] content = DeadLetterCodec.encode(message);
-		return change((transaction) -> {
+		return this.store.update((transaction) -> {
 			transaction.put(this.schedule, message.id(), new Entry(due.toEpochMilli(), 0, 0).encode());
 			transaction.put(this.messages, message.id(), content);
 		});
@@ -95,7 +93,7 @@ public final class EmbeddedRetryStore implements RetryStore {
 	@Override
 	public CompletableFuture<Void> keep(Collection<StoredRetry> messages, Instant due) {
 		List<StoredRetry> kept = List.copyOf(messages);
-		return change((transaction) -> kept.stream()
+		return this.store.update((transaction) -> kept.stream()
 			.filter((message) -> isMine(transaction, message))
 			.forEach((message) -> transaction.put(this.schedule, message.id(),
 					new Entry(due.toEpochMilli(), message.retries(), message.taken()).encode())));
@@ -104,7 +102,7 @@ public final class EmbeddedRetryStore implements RetryStore {
 	@Override
 	public CompletableFuture<Void> failed(StoredRetry message, DeadLetter failed, Instant due) {
 		byte[] content = DeadLetterCodec.encode(failed);
-		return change((transaction) -> {
+		return this.store.update((transaction) -> {
 			if (isMine(transaction, message)) {
 				transaction.put(this.schedule, message.id(),
 						new Entry(due.toEpochMilli(), message.retries() + 1, message.taken()).encode());
@@ -120,16 +118,9 @@ public final class EmbeddedRetryStore implements RetryStore {
 
 	@Override
 	public CompletableFuture<Void> remove(String id) {
-		return change((transaction) -> {
+		return this.store.update((transaction) -> {
 			transaction.remove(this.schedule, id);
 			transaction.remove(this.messages, id);
-		});
-	}
-
-	private CompletableFuture<Void> change(Consumer<StoreTransaction> change) {
-		return this.store.<@Nullable Void>submit((transaction) -> {
-			change.accept(transaction);
-			return null;
 		});
 	}
 

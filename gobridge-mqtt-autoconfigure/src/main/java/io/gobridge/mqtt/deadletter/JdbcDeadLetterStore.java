@@ -117,13 +117,12 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 
 	@Override
 	public CompletableFuture<Void> write(DeadLetter deadLetter) {
-		return this.store.<@Nullable Void>submit((template) -> {
+		return this.store.update((template) -> {
 			JdbcClient client = JdbcClient.create(template);
 			// An earlier attempt may have been committed even though it failed.
 			if (client.sql(EXISTS).param(deadLetter.id()).query(Long.class).single() == 0) {
 				insert(template, deadLetter, recordsApplication(template));
 			}
-			return null;
 		});
 	}
 
@@ -132,10 +131,7 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 	 */
 	@Override
 	public CompletableFuture<Void> probe() {
-		return this.store.<@Nullable Void>submit((template) -> {
-			delete(template, List.of(""));
-			return null;
-		});
+		return this.store.update((template) -> delete(template, List.of("")));
 	}
 
 	private void insert(JdbcTemplate template, DeadLetter deadLetter, boolean owned) {

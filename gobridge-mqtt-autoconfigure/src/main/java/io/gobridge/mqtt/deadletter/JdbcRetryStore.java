@@ -5,13 +5,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.PacketLimit;
 import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.store.StoreException.Kind;
-import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.simple.JdbcClient;
 
@@ -64,12 +62,12 @@ public final class JdbcRetryStore implements RetryStore {
 	@Override
 	public CompletableFuture<Void> add(DeadLetter message, Instant due) {
 		byte[] content = DeadLetterCodec.encode(message);
-		return write(message, content, (client) -> {
+		return this.store.update((template) -> {
+			PacketLimit.check(template, message.metadata().topic(), content);
 			// An earlier attempt may have been committed even though it failed.
-			if (client.sql(EXISTS).param(message.id()).query(Long.class).single() == 0) {
-				client.sql(INSERT)
-					.params(message.id(), this.owner, message.metadata().topic(), due.toEpochMilli(), content)
-					.update();
+			if (JdbcClient.create(template).sql(EXISTS).param(message.id()).query(Long.class).single() == 0) {
+				template.update(INSERT, message.id(), this.owner, message.metadata().topic(), due.toEpochMilli(),
+						content);
 			}
 		}).exceptionallyCompose((thrown) -> CompletableFuture.failedFuture(whole(thrown)));
 	}
@@ -126,37 +124,22 @@ public final class JdbcRetryStore implements RetryStore {
 	@Override
 	public CompletableFuture<Void> keep(Collection<StoredRetry> messages, Instant due) {
 		List<StoredRetry> kept = List.copyOf(messages);
-		return change((client) -> kept
-			.forEach((message) -> client.sql(KEEP).params(due.toEpochMilli(), message.id(), message.taken()).update()));
+		return this.store.update((template) -> kept
+			.forEach((message) -> template.update(KEEP, due.toEpochMilli(), message.id(), message.taken())));
 	}
 
 	@Override
 	public CompletableFuture<Void> failed(StoredRetry message, DeadLetter failed, Instant due) {
 		byte[] content = DeadLetterCodec.encode(failed);
-		return write(failed, content,
-				(client) -> client.sql(FAILED)
-					.params(due.toEpochMilli(), message.retries() + 1, content, message.id(), message.taken())
-					.update());
+		return this.store.update((template) -> {
+			PacketLimit.check(template, failed.metadata().topic(), content);
+			template.update(FAILED, due.toEpochMilli(), message.retries() + 1, content, message.id(), message.taken());
+		});
 	}
 
 	@Override
 	public CompletableFuture<Void> remove(String id) {
-		return change((client) -> client.sql(REMOVE).param(id).update());
-	}
-
-	private CompletableFuture<Void> write(DeadLetter message, byte[] content, Consumer<JdbcClient> change) {
-		return this.store.<@Nullable Void>submit((template) -> {
-			PacketLimit.check(template, message.metadata().topic(), content);
-			change.accept(JdbcClient.create(template));
-			return null;
-		});
-	}
-
-	private CompletableFuture<Void> change(Consumer<JdbcClient> change) {
-		return this.store.<@Nullable Void>submit((template) -> {
-			change.accept(JdbcClient.create(template));
-			return null;
-		});
+		return this.store.update((template) -> template.update(REMOVE, id));
 	}
 
 	@Override

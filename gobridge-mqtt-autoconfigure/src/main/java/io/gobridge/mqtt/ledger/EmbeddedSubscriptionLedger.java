@@ -113,25 +113,23 @@ public final class EmbeddedSubscriptionLedger implements SubscriptionLedger {
 	 * @return completes when the change is durable
 	 */
 	public CompletableFuture<Void> delete(LedgerIdentity identity) {
-		return this.store.<@Nullable Void>submit((transaction) -> {
+		return this.store.update((transaction) -> {
 			String prefix = identity.key() + SEPARATOR;
 			entries(transaction, prefix).forEach((entry) -> transaction.remove(TABLE, prefix + entry.filter().value()));
 			transaction.remove(TABLE, identity.key());
-			return null;
 		});
 	}
 
 	@Override
 	public CompletableFuture<Void> remember(LedgerIdentity identity, Collection<LedgerEntry> entries) {
 		List<LedgerEntry> added = List.copyOf(entries);
-		return this.store.<@Nullable Void>submit((transaction) -> {
+		return this.store.update((transaction) -> {
 			if (!transaction.contains(TABLE, identity.key())) {
 				transaction.put(TABLE, identity.key(), value(null, LedgerHistory.MQTT_5));
 			}
 			for (LedgerEntry entry : added) {
 				remember(transaction, identity.key() + SEPARATOR + entry.filter().value(), entry);
 			}
-			return null;
 		});
 	}
 
@@ -151,33 +149,30 @@ public final class EmbeddedSubscriptionLedger implements SubscriptionLedger {
 	@Override
 	public CompletableFuture<Void> forget(LedgerIdentity identity, Collection<TopicFilter> filters) {
 		List<TopicFilter> removed = List.copyOf(filters);
-		return this.store.<@Nullable Void>submit((transaction) -> {
+		return this.store.update((transaction) -> {
 			if (!transaction.contains(TABLE, identity.key())) {
 				throw new UnknownHistoryException();
 			}
 			removed.forEach((filter) -> transaction.remove(TABLE, identity.key() + SEPARATOR + filter.value()));
-			return null;
 		});
 	}
 
 	@Override
 	public CompletableFuture<Void> seen(LedgerIdentity identity, LastSeen seen) {
-		return this.store.<@Nullable Void>submit((transaction) -> {
+		return this.store.update((transaction) -> {
 			byte[] old = transaction.get(TABLE, identity.key());
 			if (old != null) {
 				transaction.put(TABLE, identity.key(), value(seen, history(old, List.of()).protocolLevel()));
 			}
-			return null;
 		});
 	}
 
 	@Override
 	public CompletableFuture<Void> speaks(LedgerIdentity identity, int protocolLevel) {
-		return this.store.<@Nullable Void>submit((transaction) -> {
+		return this.store.update((transaction) -> {
 			byte[] old = transaction.get(TABLE, identity.key());
 			LastSeen lastSeen = (old != null) ? history(old, List.of()).lastSeen() : null;
 			transaction.put(TABLE, identity.key(), value(lastSeen, protocolLevel));
-			return null;
 		});
 	}
 

@@ -144,10 +144,9 @@ public final class JdbcSubscriptionLedger implements SubscriptionLedger {
 	 * @return completes when the change is durable
 	 */
 	public CompletableFuture<Void> delete(LedgerIdentity identity) {
-		return this.store.<@Nullable Void>submit((template) -> {
+		return this.store.update((template) -> {
 			template.update("DELETE FROM GOBRIDGE_LEDGER WHERE SESSION_KEY = ?", identity.key());
 			template.update("DELETE FROM GOBRIDGE_LEDGER_FILTER WHERE SESSION_KEY = ?", identity.key());
-			return null;
 		});
 	}
 
@@ -157,12 +156,11 @@ public final class JdbcSubscriptionLedger implements SubscriptionLedger {
 		for (LedgerEntry entry : entries) {
 			byFilter.merge(entry.filter().value(), entry, LedgerEntry::updatedBy);
 		}
-		return this.store.<@Nullable Void>submit((template) -> {
+		return this.store.update((template) -> {
 			begin(template, identity.key());
 			if (!byFilter.isEmpty()) {
 				remember(template, identity.key(), byFilter);
 			}
-			return null;
 		});
 	}
 
@@ -194,32 +192,29 @@ public final class JdbcSubscriptionLedger implements SubscriptionLedger {
 			.stream()
 			.map((filter) -> new Object[] { identity.key(), hash(filter) })
 			.toList();
-		return this.store.<@Nullable Void>submit((template) -> {
+		return this.store.update((template) -> {
 			checkOurs(template, identity.key());
 			if (!lock(template, identity.key())) {
 				throw new UnknownHistoryException();
 			}
 			batch(template, DELETE, deletes);
-			return null;
 		});
 	}
 
 	@Override
 	public CompletableFuture<Void> seen(LedgerIdentity identity, LastSeen seen) {
-		return this.store.<@Nullable Void>submit((template) -> {
+		return this.store.update((template) -> {
 			if (isOurs(template, identity.key())) {
 				template.update(SEE, seen.at().toEpochMilli(), seen.expirySeconds(), identity.key());
 			}
-			return null;
 		});
 	}
 
 	@Override
 	public CompletableFuture<Void> speaks(LedgerIdentity identity, int protocolLevel) {
-		return this.store.<@Nullable Void>submit((template) -> {
+		return this.store.update((template) -> {
 			begin(template, identity.key());
 			template.update(SPEAK, protocolLevel, identity.key());
-			return null;
 		});
 	}
 

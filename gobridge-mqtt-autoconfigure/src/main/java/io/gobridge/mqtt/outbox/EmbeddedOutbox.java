@@ -84,10 +84,7 @@ public final class EmbeddedOutbox implements Outbox {
 
 	@Override
 	public void open() {
-		this.store.<@Nullable Object>call((transaction) -> {
-			checkFormat(transaction);
-			return null;
-		});
+		this.store.call(this::checkFormat);
 	}
 
 	private boolean checkFormat(StoreTransaction transaction) {
@@ -167,10 +164,7 @@ public final class EmbeddedOutbox implements Outbox {
 	@Override
 	public CompletableFuture<Void> remove(Collection<Long> positions) {
 		List<Long> removed = List.copyOf(positions);
-		return this.store.<@Nullable Void>submit((transaction) -> {
-			removed.forEach((position) -> transaction.remove(this.table, key(position)));
-			return null;
-		});
+		return this.store.update((transaction) -> removed.forEach((position) -> transaction.remove(this.table, key(position))));
 	}
 
 	@Override

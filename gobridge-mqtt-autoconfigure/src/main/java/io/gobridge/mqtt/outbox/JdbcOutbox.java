@@ -18,7 +18,6 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.JdbcLease;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.PacketLimit;
-import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.ResultSetExtractor;
@@ -161,10 +160,7 @@ public final class JdbcOutbox implements Outbox {
 
 	@Override
 	public CompletableFuture<Void> release() {
-		return this.store.<@Nullable Void>submit((template) -> {
-			this.lease.release(template);
-			return null;
-		});
+		return this.store.update(this.lease::release);
 	}
 
 	@Override
@@ -211,18 +207,16 @@ public final class JdbcOutbox implements Outbox {
 	@Override
 	public CompletableFuture<Void> remove(Collection<Long> positions) {
 		List<Object[]> removed = positions.stream().map((position) -> new Object[] { position }).toList();
-		return this.store.<@Nullable Void>submit((template) -> {
-			template.batchUpdate(DELETE, removed);
-			return null;
-		}).thenRun(() -> this.records.addAndGet(-removed.size()));
+		return this.store.update((template) -> template.batchUpdate(DELETE, removed))
+			.thenRun(() -> this.records.addAndGet(-removed.size()));
 	}
 
 	@Override
 	public CompletableFuture<Void> fail(Entry entry, MqttPublishException failure) {
-		return this.store.<@Nullable Void>submit((template) -> {
-			template.update(FAIL, StoredFailure.encode(failure), this.clock.now().toEpochMilli(), entry.position());
-			return null;
-		}).thenRun(this.records::decrementAndGet);
+		return this.store
+			.update((template) -> template.update(FAIL, StoredFailure.encode(failure), this.clock.now().toEpochMilli(),
+					entry.position()))
+			.thenRun(this.records::decrementAndGet);
 	}
 
 	@Override

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 import io.gobridge.mqtt.runtime.Futures;
@@ -100,6 +101,14 @@ public final class EmbeddedStore implements AutoCloseable {
 			this.keepOpen = true;
 		}
 		return enqueue(operation);
+	}
+
+	/** Like {@link #submit}, for an operation without a result. */
+	public CompletableFuture<Void> update(Consumer<StoreTransaction> operation) {
+		return this.<@Nullable Void>submit((transaction) -> {
+			operation.accept(transaction);
+			return null;
+		});
 	}
 
 	/**

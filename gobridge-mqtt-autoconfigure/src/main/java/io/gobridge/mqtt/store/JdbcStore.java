@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 import javax.sql.DataSource;
@@ -78,6 +79,14 @@ public final class JdbcStore {
 			result.completeExceptionally(this.failures.rejected(ex));
 		}
 		return result;
+	}
+
+	/** Like {@link #submit}, for an operation without a result. */
+	public CompletableFuture<Void> update(Consumer<JdbcTemplate> operation) {
+		return this.<@Nullable Void>submit((template) -> {
+			operation.accept(template);
+			return null;
+		});
 	}
 
 	/**
