@@ -97,12 +97,10 @@ final class JdbcFailures {
 	}
 
 	private static @Nullable SQLException sqlException(Throwable ex) {
-		Throwable cause = ex;
-		while (cause != null) {
+		for (Throwable cause = ex; cause != null; cause = cause.getCause()) {
 			if (cause instanceof SQLException sql) {
 				return sql;
 			}
-			cause = cause.getCause();
 		}
 		return null;
 	}
@@ -111,15 +109,9 @@ final class JdbcFailures {
 	 * The URL without anything that may be secret.
 	 */
 	private String location() {
-		String known = this.url;
-		if (known == null) {
-			known = configuredUrl();
-		}
-		if (known == null) {
-			return "of the " + this.dataSource.getClass().getSimpleName();
-		}
-		int parameters = indexOfAny(known, "?;");
-		return USER_INFO.matcher((parameters < 0) ? known : known.substring(0, parameters)).replaceFirst("//");
+		String known = (this.url != null) ? this.url : configuredUrl();
+		return (known != null) ? USER_INFO.matcher(known.split("[?;]", 2)[0]).replaceFirst("//")
+				: "of the " + this.dataSource.getClass().getSimpleName();
 	}
 
 	private @Nullable String configuredUrl() {
@@ -135,15 +127,6 @@ final class JdbcFailures {
 			}
 		}
 		return null;
-	}
-
-	private static int indexOfAny(String text, String characters) {
-		for (int i = 0; i < text.length(); i++) {
-			if (characters.indexOf(text.charAt(i)) >= 0) {
-				return i;
-			}
-		}
-		return -1;
 	}
 
 }

@@ -45,12 +45,12 @@ final class StoreFailures {
 				null);
 	}
 
-	StoreException corrupt(String what, @Nullable Throwable cause) {
+	StoreException corrupt(String what) {
 		return failure(Kind.CORRUPT, "is damaged: " + what,
 				"Nothing was changed. Restore the file from a backup, or move it away: the history of subscriptions and "
 						+ "the dead letters in it are then unknown, and sessions ask for a baseline. "
 						+ Runbook.STORE_DAMAGED,
-				cause);
+				null);
 	}
 
 	StoreException unknownFormat(int format) {

@@ -56,16 +56,17 @@ final class StoreFile {
 
 	private boolean markedOpen;
 
-	private StoreFile(StoreFailures failures, FileChannel channel, StorePreamble.Identity identity) throws IOException {
+	private StoreFile(StoreFailures failures, FileChannel channel) throws IOException {
+		StorePreamble.Identity identity = StorePreamble.read(channel, NAME, failures);
 		this.failures = failures;
 		this.channel = channel;
-		this.salt = identity.saltOrFormat();
+		this.salt = identity.salt();
 		this.index = new StoreIndex(this::read);
 		StoreScan scan = new StoreScan(channel, identity, this.index);
 		this.length = scan.run();
 		if (this.length < 0) {
 			throw failures.corrupt((channel.size() < identity.closedLength()) ? "it is shorter than when it was closed"
-					: "a batch in the middle has a wrong checksum", null);
+					: "a batch in the middle has a wrong checksum");
 		}
 		this.committed = this.length;
 		this.sequence = scan.sequence();
@@ -98,12 +99,7 @@ final class StoreFile {
 	private static StoreFile read(Path file, StoreFailures failures) throws IOException {
 		FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
 		try {
-			StorePreamble.Identity identity = StorePreamble.read(channel);
-			return switch (identity.verdict()) {
-				case READABLE -> new StoreFile(failures, channel, identity);
-				case NOT_A_STORE -> throw failures.corrupt(NAME + " does not begin like a store", null);
-				case UNKNOWN_FORMAT -> throw failures.unknownFormat((int) identity.saltOrFormat());
-			};
+			return new StoreFile(failures, channel);
 		}
 		catch (IOException | RuntimeException ex) {
 			channel.close();
@@ -153,14 +149,9 @@ final class StoreFile {
 	void apply(List<StoreTransaction.Change> changes) {
 		for (StoreTransaction.Change change : changes) {
 			byte[] value = change.value();
-			if (value == null) {
-				this.index.remove(change.table(), change.key());
-				add(change.table(), change.key(), null, null, 0);
-				continue;
-			}
-			int checksum = StoreBatch.checksum(value);
-			StoreIndex.Slot slot = StoreIndex.Slot.inMemory(value, checksum);
-			this.index.put(change.table(), change.key(), slot);
+			int checksum = (value != null) ? StoreBatch.checksum(value) : 0;
+			StoreIndex.Slot slot = (value != null) ? StoreIndex.Slot.inMemory(value, checksum) : null;
+			this.index.set(change.table(), change.key(), slot);
 			add(change.table(), change.key(), value, slot, checksum);
 		}
 	}
@@ -210,7 +201,7 @@ final class StoreFile {
 			throw this.failures.io("read", ex);
 		}
 		if (StoreBatch.checksum(value) != checksum) {
-			throw this.failures.corrupt("a value has a wrong checksum", null);
+			throw this.failures.corrupt("a value has a wrong checksum");
 		}
 		return value;
 	}
@@ -223,7 +214,7 @@ final class StoreFile {
 		Path target = directory.resolve(NEW_NAME);
 		StoreIo.deleteQuietly(target);
 		try (FileChannel channel = create(target)) {
-			StoreFile copy = new StoreFile(this.failures, channel, StorePreamble.read(channel));
+			StoreFile copy = new StoreFile(this.failures, channel);
 			copy.copyFrom(this.index);
 			channel.force(true);
 		}

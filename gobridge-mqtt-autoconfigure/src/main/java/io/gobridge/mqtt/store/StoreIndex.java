@@ -41,14 +41,13 @@ final class StoreIndex {
 		return this.liveBytes;
 	}
 
-	void put(String table, String key, Slot slot) {
-		Slot old = table(table).put(key, slot);
-		this.liveBytes += slot.length - ((old != null) ? old.length : -cost(table, key));
-	}
-
-	void remove(String table, String key) {
-		Slot old = table(table).remove(key);
-		if (old != null) {
+	/** Sets the value of a key, or removes the key if the slot is {@code null}. */
+	void set(String table, String key, @Nullable Slot slot) {
+		Slot old = (slot != null) ? table(table).put(key, slot) : table(table).remove(key);
+		if (slot != null) {
+			this.liveBytes += slot.length - ((old != null) ? old.length : -cost(table, key));
+		}
+		else if (old != null) {
 			this.liveBytes -= cost(table, key) + old.length;
 		}
 	}

@@ -3,7 +3,6 @@ package io.gobridge.mqtt.store;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,8 +10,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps other processes out of a directory, with a lock on a separate file, because
@@ -76,8 +73,7 @@ final class StoreLock {
 
 	private static boolean isLocked(FileChannel channel) throws IOException {
 		try {
-			@Nullable FileLock lock = channel.tryLock();
-			return lock != null;
+			return channel.tryLock() != null;
 		}
 		catch (OverlappingFileLockException ex) {
 			return false;

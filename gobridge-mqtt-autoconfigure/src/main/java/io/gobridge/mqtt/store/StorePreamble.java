@@ -40,23 +40,22 @@ final class StorePreamble {
 
 	/**
 	 * Reads the identity of the file.
-	 * @return its salt, or a failure
+	 * @throws StoreException if it is not a store of this format
 	 */
-	static Identity read(FileChannel channel) throws IOException {
+	static Identity read(FileChannel channel, String name, StoreFailures failures) throws IOException {
 		ByteBuffer bytes = ByteBuffer.allocate(LENGTH);
-		if (channel.size() < LENGTH) {
-			return new Identity(Verdict.NOT_A_STORE, 0, 0);
+		if (channel.size() >= LENGTH) {
+			StoreIo.read(channel, bytes, 0);
 		}
-		StoreIo.read(channel, bytes, 0);
 		if (bytes.getLong(0) != MAGIC || bytes.getInt(IDENTITY) != checksum(bytes, 0, IDENTITY)) {
-			return new Identity(Verdict.NOT_A_STORE, 0, 0);
+			throw failures.corrupt(name + " does not begin like a store");
 		}
 		int format = bytes.getInt(8);
 		if (format != FORMAT) {
-			return new Identity(Verdict.UNKNOWN_FORMAT, format, 0);
+			throw failures.unknownFormat(format);
 		}
 		boolean closed = bytes.getInt(CLOSED_AT + CLOSED_LENGTH) == checksum(bytes, CLOSED_AT, CLOSED_LENGTH);
-		return new Identity(Verdict.READABLE, bytes.getLong(12), closed ? bytes.getLong(CLOSED_AT) : -1);
+		return new Identity(bytes.getLong(12), closed ? bytes.getLong(CLOSED_AT) : -1);
 	}
 
 	/**
@@ -84,22 +83,12 @@ final class StorePreamble {
 	}
 
 	/**
-	 * The result of reading the first bytes of a file.
-	 */
-	enum Verdict {
-
-		READABLE, NOT_A_STORE, UNKNOWN_FORMAT
-
-	}
-
-	/**
 	 * The identity of a file.
 	 *
-	 * @param verdict whether it can be read
-	 * @param saltOrFormat the salt of the checksums in this file, or the unknown format
+	 * @param salt the salt of the checksums in this file
 	 * @param closedLength its length when it was closed, or -1 if it was not closed
 	 */
-	record Identity(Verdict verdict, long saltOrFormat, long closedLength) {
+	record Identity(long salt, long closedLength) {
 	}
 
 }

@@ -40,7 +40,7 @@ final class StoreScan {
 	StoreScan(FileChannel channel, StorePreamble.Identity identity, StoreIndex index) throws IOException {
 		this.channel = channel;
 		this.size = channel.size();
-		this.salt = identity.saltOrFormat();
+		this.salt = identity.salt();
 		this.sound = identity.closedLength();
 		this.index = index;
 	}
@@ -70,7 +70,7 @@ final class StoreScan {
 			if (at + header.length() == this.size && !areValuesComplete(changes)) {
 				return incomplete(at, this.size);
 			}
-			changes.forEach(this::apply);
+			changes.forEach((change) -> this.index.set(change.table(), change.key(), change.slot()));
 			this.sequence = header.sequence();
 			at += header.length();
 		}
@@ -122,15 +122,6 @@ final class StoreScan {
 			}
 		}
 		return true;
-	}
-
-	private void apply(StoreBatch.Read change) {
-		if (change.slot() != null) {
-			this.index.put(change.table(), change.key(), change.slot());
-		}
-		else {
-			this.index.remove(change.table(), change.key());
-		}
 	}
 
 	/**
