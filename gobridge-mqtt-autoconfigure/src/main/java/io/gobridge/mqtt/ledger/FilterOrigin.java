@@ -39,10 +39,7 @@ public enum FilterOrigin {
 				return origin;
 			}
 		}
-		if (code == 0) {
-			return null;
-		}
-		throw new IllegalArgumentException("Origin " + code);
+		return null;
 	}
 
 }

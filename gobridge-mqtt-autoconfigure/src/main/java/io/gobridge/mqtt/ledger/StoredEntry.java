@@ -32,12 +32,11 @@ record StoredEntry(String filter, int identifier, int origin) {
 	}
 
 	private @Nullable FilterOrigin origin(String location) {
-		try {
-			return FilterOrigin.of(this.origin);
-		}
-		catch (IllegalArgumentException ex) {
+		FilterOrigin known = FilterOrigin.of(this.origin);
+		if (FilterOrigin.codeOf(known) != this.origin) {
 			throw laterVersion(location);
 		}
+		return known;
 	}
 
 	/**

@@ -136,7 +136,7 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 				if (atOnce) {
 					this.outbox.refused(failure);
 				}
-				this.callers.refuse(id, failure);
+				this.callers.end(id, (waiting) -> waiting.result.refuse(failure));
 				return;
 			}
 			this.callers.stored(id, result);

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -115,8 +116,7 @@ public final class EmbeddedOutbox implements Outbox {
 	}
 
 	private static String key(long position) {
-		String hex = Long.toHexString(position);
-		return "0".repeat(16 - hex.length()) + hex;
+		return HexFormat.of().toHexDigits(position);
 	}
 
 	private static long position(String key) {
@@ -164,7 +164,8 @@ public final class EmbeddedOutbox implements Outbox {
 	@Override
 	public CompletableFuture<Void> remove(Collection<Long> positions) {
 		List<Long> removed = List.copyOf(positions);
-		return this.store.update((transaction) -> removed.forEach((position) -> transaction.remove(this.table, key(position))));
+		return this.store
+			.update((transaction) -> removed.forEach((position) -> transaction.remove(this.table, key(position))));
 	}
 
 	@Override

@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.outbox;
 
-import java.util.EnumMap;
-import java.util.Map;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -26,7 +25,7 @@ final class OutboxCounts {
 	/** Whether that was logged on this connection. */
 	private final AtomicBoolean unheard = new AtomicBoolean();
 
-	private final Map<OutboxStatistics.Outcome, LongAdder> counts = new EnumMap<>(OutboxStatistics.Outcome.class);
+	private final LongAdder[] counts = new LongAdder[OutboxStatistics.Outcome.values().length];
 
 	private final LongAdder storeFailures = new LongAdder();
 
@@ -35,9 +34,7 @@ final class OutboxCounts {
 	OutboxCounts(String session, LogLimit limit) {
 		this.limit = limit;
 		this.session = session;
-		for (OutboxStatistics.Outcome outcome : OutboxStatistics.Outcome.values()) {
-			this.counts.put(outcome, new LongAdder());
-		}
+		Arrays.setAll(this.counts, (ordinal) -> new LongAdder());
 	}
 
 	void connected() {
@@ -76,11 +73,11 @@ final class OutboxCounts {
 	}
 
 	void add(OutboxStatistics.Outcome outcome) {
-		counter(outcome).increment();
+		this.counts[outcome.ordinal()].increment();
 	}
 
 	long get(OutboxStatistics.Outcome outcome) {
-		return counter(outcome).sum();
+		return this.counts[outcome.ordinal()].sum();
 	}
 
 	void storeFailed() {
@@ -89,14 +86,6 @@ final class OutboxCounts {
 
 	long storeFailures() {
 		return this.storeFailures.sum();
-	}
-
-	private LongAdder counter(OutboxStatistics.Outcome outcome) {
-		LongAdder counter = this.counts.get(outcome);
-		if (counter == null) {
-			throw new IllegalStateException("No counter for " + outcome);
-		}
-		return counter;
 	}
 
 }

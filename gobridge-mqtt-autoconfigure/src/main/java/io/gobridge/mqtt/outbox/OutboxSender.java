@@ -476,7 +476,7 @@ final class OutboxSender {
 
 		@Override
 		public void failing(MqttPublishException failure) {
-			if (Refusal.of(failure).isRetried()) {
+			if (RefusedMessages.isRetried(failure, 0)) {
 				// Now, or the next message would take its place in the window.
 				this.tenure.end();
 			}

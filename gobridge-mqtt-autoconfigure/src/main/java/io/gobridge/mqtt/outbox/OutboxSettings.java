@@ -2,8 +2,6 @@ package io.gobridge.mqtt.outbox;
 
 import java.time.Duration;
 
-import io.gobridge.mqtt.publish.PublishSettings;
-
 /**
  * How a session uses its outbox.
  *
@@ -14,14 +12,5 @@ import io.gobridge.mqtt.publish.PublishSettings;
  * @param renewableCredentials whether a new connection may have other credentials
  */
 public record OutboxSettings(boolean byDefault, Duration timeout, long bufferMemory, boolean renewableCredentials) {
-
-	/**
-	 * Creates settings with the default memory limit, for fixed credentials.
-	 * @param byDefault whether messages are durable unless their options say otherwise
-	 * @param timeout how long a caller waits unless its options say otherwise
-	 */
-	public OutboxSettings(boolean byDefault, Duration timeout) {
-		this(byDefault, timeout, PublishSettings.DEFAULT_BUFFER_MEMORY, false);
-	}
 
 }

@@ -107,11 +107,10 @@ final class RefusedMessages {
 	 */
 	void refused(Outbox.Entry entry, int connections, MqttPublishException failure) {
 		int times = this.refusals.merge(entry.position(), 1, Integer::sum);
-		Refusal refusal = Refusal.of(failure);
-		if (refusal == Refusal.EXPIRED) {
+		if (failure.getKind() == MqttPublishException.Kind.EXPIRED) {
 			over(entry, Outcome.EXPIRED, failure);
 		}
-		else if (refusal == Refusal.FOR_NOW || refusal == Refusal.UNCLEAR && times < ATTEMPTS) {
+		else if (isRetried(failure, times)) {
 			this.sender.again(entry.position(), failure);
 		}
 		else if (failure.getReasonCode() == ReasonCodes.NOT_AUTHORIZED
@@ -128,6 +127,16 @@ final class RefusedMessages {
 		}
 	}
 
+	/** Whether the broker may take a message later that it has refused this often. */
+	static boolean isRetried(MqttPublishException failure, int times) {
+		return switch (failure.getReasonCode()) {
+			case ReasonCodes.QUOTA_EXCEEDED, ReasonCodes.PACKET_IDENTIFIER_IN_USE -> true;
+			// The broker does not say why, so it may never take it.
+			case ReasonCodes.UNSPECIFIED_ERROR, ReasonCodes.IMPLEMENTATION_SPECIFIC_ERROR -> times < ATTEMPTS;
+			default -> false;
+		};
+	}
+
 	private void keep(Outbox.Entry entry, int attempts, MqttPublishException failure) {
 		this.unsent.keep(entry.record(), failure, attempts).whenComplete((none, thrown) -> this.sender.ended(() -> {
 			if (thrown == null) {
@@ -135,7 +144,8 @@ final class RefusedMessages {
 				this.degradations.end(Degradation.Reason.OUTBOX, "held");
 				return;
 			}
-			holdBack(entry, failure, "its dead letter could not be written (" + Futures.unwrap(thrown).getMessage() + ")",
+			holdBack(entry, failure,
+					"its dead letter could not be written (" + Futures.unwrap(thrown).getMessage() + ")",
 					"It is tried again in " + HELD.toSeconds() + " s.");
 			this.loop.schedule(this.hold::end, HELD);
 		}));

@@ -99,13 +99,6 @@ final class WaitingCallers {
 	}
 
 	/**
-	 * The message is not stored.
-	 */
-	void refuse(String id, MqttPublishException failure) {
-		end(id, (caller) -> caller.result.refuse(failure));
-	}
-
-	/**
 	 * Ends the wait for a message.
 	 * @return whether anyone was waiting for it here
 	 */
@@ -167,13 +160,7 @@ final class WaitingCallers {
 		List<Caller> taken = new ArrayList<>();
 		this.lock.lock();
 		try {
-			this.callers.values().removeIf((caller) -> {
-				boolean take = which.test(caller);
-				if (take) {
-					taken.add(caller);
-				}
-				return take;
-			});
+			this.callers.values().removeIf((caller) -> which.test(caller) && taken.add(caller));
 			long now = this.clock.nanoTime();
 			this.callers.values()
 				.stream()

@@ -21,11 +21,6 @@ public enum RetirementState {
 	IN_USE,
 
 	/** An operator has to say what it has subscribed, or that nothing in it counts. */
-	UNDECIDED;
-
-	/** Whether nothing more happens by itself. */
-	boolean isFinal() {
-		return this == ENDED || this == IN_USE || this == UNDECIDED;
-	}
+	UNDECIDED
 
 }

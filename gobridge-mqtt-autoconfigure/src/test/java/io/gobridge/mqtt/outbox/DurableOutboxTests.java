@@ -65,9 +65,8 @@ class DurableOutboxTests {
 	private final OutboundMessages messages = new OutboundMessages("s", PublishSettings.DEFAULT,
 			new PacketIdentifiers(), this.loop, this.clock, Runnable::run);
 
-	private final DurableOutbox durable = new DurableOutbox("s", this.outbox,
-			new OutboxSettings(false, Duration.ofSeconds(30)), this.messages, this.deadLetters, this.loop, this.clock,
-			this.handle, Runnable::run);
+	private final DurableOutbox durable = new DurableOutbox("s", this.outbox, settings(false), this.messages,
+			this.deadLetters, this.loop, this.clock, this.handle, Runnable::run);
 
 	private final MqttTemplate template = new MqttTemplate(this.messages, requests(), new StringMessageConverter(),
 			PublishObservations.NONE, this.durable);
@@ -77,6 +76,10 @@ class DurableOutboxTests {
 	private @Nullable ConnectionEpoch epoch;
 
 	private long epochs;
+
+	private static OutboxSettings settings(boolean byDefault) {
+		return new OutboxSettings(byDefault, Duration.ofSeconds(30), PublishSettings.DEFAULT_BUFFER_MEMORY, false);
+	}
 
 	@BeforeEach
 	void start() {
@@ -205,8 +208,8 @@ class DurableOutboxTests {
 
 	@Test
 	void theDefaultIsForWhatCanBeDurable() {
-		DurableOutbox byDefault = new DurableOutbox("s", this.outbox, new OutboxSettings(true, Duration.ofSeconds(30)),
-				this.messages, this.deadLetters, this.loop, this.clock, this.handle, Runnable::run);
+		DurableOutbox byDefault = new DurableOutbox("s", this.outbox, settings(true), this.messages, this.deadLetters,
+				this.loop, this.clock, this.handle, Runnable::run);
 		MqttTemplate template = new MqttTemplate(this.messages, requests(), new StringMessageConverter(),
 				PublishObservations.NONE, byDefault);
 		template.publish("qos-0", "x", PublishOptions.builder().qos(0).build());
