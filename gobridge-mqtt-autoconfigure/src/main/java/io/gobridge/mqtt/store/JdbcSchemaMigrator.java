@@ -7,11 +7,12 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
+import io.gobridge.mqtt.runtime.Backoff;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +41,9 @@ public final class JdbcSchemaMigrator {
 
 	private static final int ATTEMPTS_PER_STATEMENT = 5;
 
-	private static final int BACKOFF_MILLIS = 50;
+	private static final Duration FIRST_DELAY = Duration.ofMillis(50);
+
+	private static final Duration MAX_DELAY = Duration.ofMillis(200);
 
 	/** A waiting ALTER TABLE blocks the running instances' access to that table. */
 	private static final int OPTIONAL_MIGRATION_TIMEOUT_SECONDS = 3;
@@ -161,7 +164,7 @@ public final class JdbcSchemaMigrator {
 							ex.getErrorCode(), ex);
 				}
 				logger.debug("Repeating migration {}: {}", version, ex.getMessage());
-				LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos((long) BACKOFF_MILLIS * failures[next]));
+				LockSupport.parkNanos(Backoff.delay(FIRST_DELAY, 2, failures[next] - 1, MAX_DELAY).toNanos());
 				// From the top, because MySQL tests for a column in an earlier statement.
 				next = 0;
 			}
