@@ -36,7 +36,7 @@ final class DeliveryHeaders {
 	 * The trace headers of the message. Observed handlers would continue the trace from
 	 * here, although the observation of the route has already continued it.
 	 */
-	private static final Set<String> TRACE = Set.of("traceparent", "tracestate");
+	static final Set<String> TRACE = Set.of("traceparent", "tracestate");
 
 	private DeliveryHeaders() {
 	}

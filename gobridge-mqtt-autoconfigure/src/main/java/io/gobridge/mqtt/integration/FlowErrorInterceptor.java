@@ -94,9 +94,9 @@ final class FlowErrorInterceptor implements ExecutorChannelInterceptor {
 	 * recording the thread of every delivery.
 	 */
 	private static boolean reachesFailurePolicy() {
-		// Compared by name: the client manager needs an optional dependency to load.
-		String prefix = FlowErrorInterceptor.class.getPackageName();
-		Set<String> routes = Set.of(prefix + ".MqttSessionClientManager", MqttRouteMessageProducer.class.getName());
+		// The classes that define the handlers of routes. The client manager itself needs
+		// an optional dependency to load.
+		Set<String> routes = Set.of(ClientRoutes.class.getName(), MqttRouteMessageProducer.class.getName());
 		return StackWalker.getInstance()
 			.walk((frames) -> frames.map(StackWalker.StackFrame::getClassName)
 				// This handler swallows it, also for an executor that runs on the

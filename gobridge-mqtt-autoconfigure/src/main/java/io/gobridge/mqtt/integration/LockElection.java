@@ -4,11 +4,10 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.Election;
 import org.jspecify.annotations.Nullable;
 
@@ -79,14 +78,7 @@ public final class LockElection implements Election {
 	}
 
 	private static ThreadPoolExecutor thread(String name) {
-		ThreadPoolExecutor executor = new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
-				(task) -> {
-					Thread thread = new Thread(task, name);
-					thread.setDaemon(true);
-					return thread;
-				});
-		executor.allowCoreThreadTimeOut(true);
-		return executor;
+		return Threads.pool(1, Duration.ofSeconds(1), (task) -> Threads.daemon(name, null, task));
 	}
 
 	@Override

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -16,6 +15,7 @@ import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.OnFailure;
+import io.gobridge.mqtt.runtime.Futures;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.integration.IntegrationMessageHeaderAccessor;
@@ -195,12 +195,7 @@ public class MqttRouteMessageProducer extends MessageProducerSupport {
 		MqttRouteDefinition definition = handledBy(route, id).build();
 		CompletableFuture<Void> registration = registry().register(definition);
 		if (registration.isCompletedExceptionally()) {
-			try {
-				registration.join();
-			}
-			catch (CompletionException ex) {
-				throw (ex.getCause() instanceof RuntimeException cause) ? cause : ex;
-			}
+			Futures.join(registration);
 		}
 		this.registered = id;
 	}

@@ -3,7 +3,6 @@ package io.gobridge.mqtt.integration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -58,8 +57,6 @@ public final class MqttSessionClientManager implements ClientManager<IMqttAsyncC
 		ApplicationListener<MqttSessionConnectedEvent>, BeanFactoryAware {
 
 	private static final Logger logger = LoggerFactory.getLogger(MqttSessionClientManager.class);
-
-	private static final Set<String> TRACE = Set.of("traceparent", "tracestate");
 
 	private final MqttSession session;
 
@@ -183,10 +180,10 @@ public final class MqttSessionClientManager implements ClientManager<IMqttAsyncC
 		int token = owed ? this.tokens.issue(acknowledgment) : this.tokens.next();
 		try {
 			listener.messageArrived(delivery.topic(),
-					PahoMessages.of(delivery, token, this.observed ? TRACE : Collections.emptySet()));
+					PahoMessages.of(delivery, token, this.observed ? DeliveryHeaders.TRACE : Collections.emptySet()));
 		}
 		catch (Exception ex) {
-			this.tokens.withdraw(token);
+			this.tokens.take(token);
 			throw (ex instanceof MessagingException messaging) ? FlowFailures.unwrap(messaging) : ex;
 		}
 		if (this.manualAcks && !owed) {

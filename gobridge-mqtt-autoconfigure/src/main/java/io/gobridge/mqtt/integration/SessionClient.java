@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.publish.PublishOptions;
@@ -164,17 +163,10 @@ final class SessionClient {
 		PublishOptions options = PahoMessages.options(message);
 		CompletableFuture<PublishResult> result = this.operations.publish(topic, message.getPayload(), options);
 		if (result.isCompletedExceptionally()) {
-			throw SessionClientException.of(cause(result));
+			throw result.handle((value, failure) -> SessionClientException.of(failure)).join();
 		}
 		return new SessionToken(this.tokens.next(), "the publish to '" + topic + "'", List.of(topic), result,
 				userContext, callback);
-	}
-
-	private static Throwable cause(CompletableFuture<?> failed) {
-		return failed.handle((value, failure) -> {
-			Throwable cause = (failure instanceof CompletionException) ? failure.getCause() : failure;
-			return (cause != null) ? cause : new IllegalStateException("It has not failed");
-		}).join();
 	}
 
 	IMqttToken subscribe(MqttSubscription[] subscriptions, @Nullable Object userContext,

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.integration;
 
 import io.gobridge.mqtt.publish.MqttPublishException;
+import io.gobridge.mqtt.runtime.Futures;
 import org.eclipse.paho.mqttv5.client.MqttClientException;
 import org.eclipse.paho.mqttv5.common.MqttException;
 
@@ -24,7 +25,8 @@ final class SessionClientException extends MqttException {
 		this.text = text;
 	}
 
-	static SessionClientException of(Throwable cause) {
+	static SessionClientException of(Throwable failure) {
+		Throwable cause = Futures.unwrap(failure);
 		boolean refused = cause instanceof MqttPublishException publish
 				&& publish.getKind() == MqttPublishException.Kind.REFUSED;
 		return new SessionClientException(

@@ -2,7 +2,6 @@ package io.gobridge.mqtt.integration;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -56,14 +55,8 @@ final class SessionToken implements IMqttToken {
 			listener.onSuccess(this);
 		}
 		else {
-			listener.onFailure(this, failure(failure));
+			listener.onFailure(this, SessionClientException.of(failure));
 		}
-	}
-
-	private static MqttException failure(Throwable failure) {
-		Throwable cause = (failure instanceof CompletionException && failure.getCause() != null) ? failure.getCause()
-				: failure;
-		return SessionClientException.of(cause);
 	}
 
 	@Override
@@ -82,7 +75,7 @@ final class SessionToken implements IMqttToken {
 			}
 		}
 		catch (ExecutionException ex) {
-			throw failure((ex.getCause() != null) ? ex.getCause() : ex);
+			throw SessionClientException.of((ex.getCause() != null) ? ex.getCause() : ex);
 		}
 		catch (TimeoutException ex) {
 			throw SessionClientException.timeout(timeout, this.what);
@@ -101,7 +94,9 @@ final class SessionToken implements IMqttToken {
 	@Override
 	public @Nullable MqttException getException() {
 		return this.future.isCompletedExceptionally()
-				? this.future.handle((value, failure) -> (failure != null) ? failure(failure) : null).join() : null;
+				? this.future.handle((value, failure) -> (failure != null) ? SessionClientException.of(failure) : null)
+					.join()
+				: null;
 	}
 
 	@Override

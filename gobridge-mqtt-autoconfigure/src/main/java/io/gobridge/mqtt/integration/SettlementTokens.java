@@ -40,10 +40,6 @@ final class SettlementTokens {
 		return token;
 	}
 
-	void withdraw(int token) {
-		take(token);
-	}
-
 	/**
 	 * Acknowledges the message with a number. After the connection has ended the call is
 	 * stale, and a second call does nothing.

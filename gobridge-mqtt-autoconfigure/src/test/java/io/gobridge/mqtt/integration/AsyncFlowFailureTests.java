@@ -43,6 +43,7 @@ import org.springframework.integration.dsl.IntegrationFlow;
 import org.springframework.integration.dsl.IntegrationFlowBuilder;
 import org.springframework.integration.dsl.Pollers;
 import org.springframework.integration.dsl.context.IntegrationFlowContext;
+import org.springframework.integration.endpoint.MessageProducerSupport;
 import org.springframework.integration.mqtt.inbound.Mqttv5PahoMessageDrivenChannelAdapter;
 import org.springframework.integration.mqtt.support.MqttHeaders;
 import org.springframework.messaging.Message;
@@ -155,8 +156,9 @@ class AsyncFlowFailureTests {
 		verify(delivery, times(settles ? 0 : 1)).reject(anyString());
 	}
 
-	@Test
-	void anErrorFlowThatThrowsOnTheLaneLeavesTheRetriesToTheRoute() {
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void anErrorFlowThatThrowsOnTheLaneLeavesTheRetriesToTheRoute(boolean clientManager) {
 		AtomicInteger errors = new AtomicInteger();
 		run((context) -> {
 			context.getBean("errorChannel", PublishSubscribeChannel.class).setIgnoreFailures(false);
@@ -164,8 +166,10 @@ class AsyncFlowFailureTests {
 				errors.incrementAndGet();
 				throw new IllegalStateException("bad error flow");
 			});
-			var adapter = new Mqttv5PahoMessageDrivenChannelAdapter(context.getBean(MqttSessionClientManager.class),
-					"orders/#");
+			MessageProducerSupport adapter = clientManager
+					? new Mqttv5PahoMessageDrivenChannelAdapter(context.getBean(MqttSessionClientManager.class),
+							"orders/#")
+					: Mqtt.inboundRoute("orders/#").routeId("orders").ackMode(AckMode.MANUAL).getObject();
 			adapter.setErrorChannelName("errorChannel");
 			return IntegrationFlow.from(adapter).handle(orders()).get();
 		});
