@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.publish;
 
+import java.util.Objects;
+
 import io.gobridge.mqtt.session.OutboundPublish;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,7 +28,7 @@ final class Birth {
 
 	void announce(PublishQueue queue, long now) {
 		if (this.publish != null) {
-			Announcement announcement = new Announcement(this.publish);
+			Announcement announcement = new Announcement();
 			this.newest = announcement;
 			queue.putBack(PendingPublish.of(announcement, now));
 		}
@@ -38,15 +40,9 @@ final class Birth {
 
 	private final class Announcement implements KeptMessage {
 
-		private final OutboundPublish publish;
-
-		private Announcement(OutboundPublish publish) {
-			this.publish = publish;
-		}
-
 		@Override
 		public OutboundPublish publish() {
-			return this.publish;
+			return Objects.requireNonNull(Birth.this.publish);
 		}
 
 		@Override

@@ -34,8 +34,7 @@ record BrokerLimits(BrokerConnection connection, ConnAck connAck) {
 			problem = problem(pending.publish());
 		}
 		if (problem != null) {
-			return new MqttPublishException(MqttPublishException.Kind.LIMIT, pending.topic(),
-					"A message to '" + PublishSyntax.quoted(pending.topic()) + "' was not sent: " + problem,
+			return MqttPublishException.of(MqttPublishException.Kind.LIMIT, pending.topic(), "was not sent: " + problem,
 					pending.connections > 0, null);
 		}
 		pending.checkedAgainst = this.connAck;

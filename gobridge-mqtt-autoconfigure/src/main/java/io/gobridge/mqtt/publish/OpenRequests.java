@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -21,6 +20,7 @@ import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.DeliveryContext;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.publish.MqttRequestException.Kind;
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.SessionSettings;
@@ -107,7 +107,7 @@ final class OpenRequests {
 	 * The message of a request was published, or failed.
 	 */
 	void published(PendingRequest<?> request, @Nullable Throwable thrown) {
-		Throwable failure = (thrown instanceof CompletionException) ? thrown.getCause() : thrown;
+		Throwable failure = (thrown != null) ? Futures.unwrap(thrown) : null;
 		if (failure == null) {
 			request.published = true;
 			if (this.stopped) {

@@ -10,6 +10,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -17,6 +19,7 @@ import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
+import io.gobridge.mqtt.runtime.WireThreads;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.ConnectionListener;
 import io.gobridge.mqtt.session.Degradations;
@@ -28,6 +31,9 @@ import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.scheduler.Schedulers;
+
+import org.springframework.util.ClassUtils;
 
 /**
  * Everything that one session publishes: a bounded queue in front of the in-flight window
@@ -50,13 +56,14 @@ public final class OutboundMessages implements OutboundFlow {
 
 	private static final String NO_ROOM = "there was no room in the publish buffer before the timeout";
 
+	private static final boolean REACTOR_PRESENT = ClassUtils.isPresent("reactor.core.scheduler.NonBlocking",
+			OutboundMessages.class.getClassLoader());
+
 	private final ReentrantLock lock = new ReentrantLock();
 
 	private final PublishSettings settings;
 
 	private final InFlight inFlight;
-
-	private final WaitingThreads waitingThreads;
 
 	private final TimeoutSweep timeouts;
 
@@ -64,11 +71,9 @@ public final class OutboundMessages implements OutboundFlow {
 
 	private final SessionClock clock;
 
-	private final PublishStatistics statistics;
+	private final PublishStatistics statistics = new Statistics();
 
 	private final PublishAnswers answers;
-
-	private final RequestGate requests;
 
 	private final PublishQueue queue;
 
@@ -106,7 +111,6 @@ public final class OutboundMessages implements OutboundFlow {
 		this.inFlight = new InFlight(identifiers, Math.max(settings.bufferMemory() / 2, 1));
 		this.loop = loop;
 		this.limiter = new PublishRateLimiter(settings.rateLimit(), loop, clock, this::resume);
-		this.waitingThreads = new WaitingThreads(loop);
 		this.timeouts = new TimeoutSweep(loop, clock, this::sweep);
 		this.results = new PublishResults(completions);
 		this.clock = clock;
@@ -115,8 +119,6 @@ public final class OutboundMessages implements OutboundFlow {
 		this.line = new SendingLine(this.subscriptions, this.queue, this.inFlight, this.results, clock,
 				settings.birth(), this.limiter);
 		this.answers = new PublishAnswers(this.inFlight, this.results);
-		this.requests = new RequestGate(this::locked, this.queue, this.line, this.inFlight, this.results);
-		this.statistics = new LockedStatistics(this.lock, this.results, this.inFlight, this.queue);
 	}
 
 	/**
@@ -153,10 +155,7 @@ public final class OutboundMessages implements OutboundFlow {
 	}
 
 	private void resume() {
-		locked(() -> {
-			this.limiter.cancel();
-			this.line.drain();
-		});
+		changeAndSend(this.limiter::cancel);
 	}
 
 	private void watch(ConnectionEpoch epoch, PublishWatchdog watching) {
@@ -172,10 +171,6 @@ public final class OutboundMessages implements OutboundFlow {
 		return this.session;
 	}
 
-	RequestGate requests() {
-		return this.requests;
-	}
-
 	/**
 	 * Returns what was published.
 	 * @return the statistics, always up to date
@@ -184,12 +179,10 @@ public final class OutboundMessages implements OutboundFlow {
 		return this.statistics;
 	}
 
-	/** Sends a message that has passed {@link PublishSyntax}. */
-	CompletableFuture<PublishResult> send(OutboundPublish publish, @Nullable Duration timeout) {
-		return send(publish, timeout, null, null);
-	}
-
-	/** The same with an observer; a request is sent once its reply can arrive. */
+	/**
+	 * Sends a message that has passed {@link PublishSyntax}; a request waits until its
+	 * reply can arrive.
+	 */
 	CompletableFuture<PublishResult> send(OutboundPublish publish, @Nullable Duration timeout,
 			@Nullable PublishWatch watch, @Nullable PendingRequest<?> request) {
 		PendingPublish pending = new PendingPublish(publish, this.clock.nanoTime(), this.settings.nanos(timeout), watch,
@@ -258,6 +251,38 @@ public final class OutboundMessages implements OutboundFlow {
 		subscription.whenComplete((done, failure) -> changeAndSend(() -> this.subscriptions.remove(subscription)));
 	}
 
+	/** Replies can arrive, so requests are sent. */
+	void releaseRequests(String replyTopic) {
+		changeAndSend(() -> this.queue.release(replyTopic));
+	}
+
+	/**
+	 * Replies cannot arrive: no request is sent until they can.
+	 * @param requests the open requests
+	 * @param lost selects those that must not be sent, or not again
+	 * @return the selected requests
+	 */
+	List<PendingRequest<?>> withholdRequests(Collection<PendingRequest<?>> requests,
+			Predicate<PendingRequest<?>> lost) {
+		List<PendingRequest<?>> taken = new ArrayList<>();
+		locked(() -> {
+			for (PendingRequest<?> request : requests) {
+				if (lost.test(request)) {
+					taken.add(request);
+					PendingPublish message = request.message;
+					if (message != null) {
+						this.results.cancel(message);
+					}
+				}
+			}
+			this.queue.withhold((over) -> {
+				this.inFlight.giveBack(over);
+				this.results.discard(over);
+			});
+		});
+		return taken;
+	}
+
 	private void changeAndSend(Runnable change) {
 		locked(() -> {
 			change.run();
@@ -265,9 +290,14 @@ public final class OutboundMessages implements OutboundFlow {
 		});
 	}
 
-	/** Whether the calling thread may wait for something other than the connection. */
+	/**
+	 * Whether the calling thread may wait for something other than the connection. The
+	 * threads of the connection and of the session make room in the buffer, and would
+	 * wait for themselves. A thread on which Reactor forbids blocking serves many others.
+	 */
 	public boolean mayWait() {
-		return this.waitingThreads.mayWait();
+		return !this.loop.inLoop() && !WireThreads.isCurrent()
+				&& !(REACTOR_PRESENT && Schedulers.isInNonBlockingThread());
 	}
 
 	void count(PublishOutcome outcome) {
@@ -306,7 +336,7 @@ public final class OutboundMessages implements OutboundFlow {
 			}
 		}
 		if (!this.queue.offer(pending)) {
-			if (this.settings.onOverflow() != OverflowPolicy.WAIT || !this.waitingThreads.mayWait()) {
+			if (this.settings.onOverflow() != OverflowPolicy.WAIT || !mayWait()) {
 				return PublishResults.failure(pending, Kind.BUFFER_FULL,
 						"the publish buffer is full"
 								+ ((this.settings.onOverflow() == OverflowPolicy.WAIT)
@@ -417,13 +447,7 @@ public final class OutboundMessages implements OutboundFlow {
 
 	@Override
 	public boolean isIdle() {
-		this.lock.lock();
-		try {
-			return all().noneMatch(PendingPublish::isWaitedFor);
-		}
-		finally {
-			this.lock.unlock();
-		}
+		return read(() -> all().noneMatch(PendingPublish::isWaitedFor));
 	}
 
 	@Override
@@ -481,6 +505,16 @@ public final class OutboundMessages implements OutboundFlow {
 		return Stream.concat(this.inFlight.stream(), this.queue.stream());
 	}
 
+	private <T> T read(Supplier<T> value) {
+		this.lock.lock();
+		try {
+			return value.get();
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
 	private void locked(Runnable action) {
 		this.lock.lock();
 		try {
@@ -504,6 +538,25 @@ public final class OutboundMessages implements OutboundFlow {
 	private enum Life {
 
 		OPEN, ENDING, STOPPED
+
+	}
+
+	private final class Statistics implements PublishStatistics {
+
+		@Override
+		public long count(PublishOutcome outcome) {
+			return OutboundMessages.this.results.value(outcome);
+		}
+
+		@Override
+		public int inFlight() {
+			return read(OutboundMessages.this.inFlight::size);
+		}
+
+		@Override
+		public int waiting() {
+			return read(OutboundMessages.this.queue::size);
+		}
 
 	}
 

@@ -73,8 +73,8 @@ final class PublishAssembly {
 					+ " for '" + PublishSyntax.quoted(topic) + "' could not be converted", false, ex);
 		}
 		if (message == null) {
-			throw invalid(topic, "There is no message converter for a payload of " + payload.getClass().getName()
-					+ ((wanted != null) ? " with content type " + wanted : ""));
+			throw PublishSyntax.invalid(topic, "There is no message converter for a payload of "
+					+ payload.getClass().getName() + ((wanted != null) ? " with content type " + wanted : ""));
 		}
 		Object converted = message.getPayload();
 		Object type = message.getHeaders().get(MessageHeaders.CONTENT_TYPE);
@@ -85,8 +85,8 @@ final class PublishAssembly {
 		if (converted instanceof String text) {
 			return new Content(encode(topic, text), true, contentType);
 		}
-		throw invalid(topic, "The message converter made " + converted.getClass().getName() + " of a payload of "
-				+ payload.getClass().getName() + ", neither bytes nor text");
+		throw PublishSyntax.invalid(topic, "The message converter made " + converted.getClass().getName()
+				+ " of a payload of " + payload.getClass().getName() + ", neither bytes nor text");
 	}
 
 	private static MessageHeaders headers(MimeType contentType) {
@@ -121,7 +121,7 @@ final class PublishAssembly {
 			return bytes;
 		}
 		catch (CharacterCodingException ex) {
-			throw invalid(topic, "The text for '" + PublishSyntax.quoted(topic)
+			throw PublishSyntax.invalid(topic, "The text for '" + PublishSyntax.quoted(topic)
 					+ "' has an unpaired surrogate and is not valid UTF-8");
 		}
 	}
@@ -140,10 +140,6 @@ final class PublishAssembly {
 					null);
 		}
 		return seconds;
-	}
-
-	private static MqttPublishException invalid(String topic, String message) {
-		return new MqttPublishException(Kind.INVALID, topic, message, false, null);
 	}
 
 	/**

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
@@ -110,9 +111,7 @@ final class PublishResults {
 	}
 
 	static MqttPublishException failure(PendingPublish pending, Kind kind, String why) {
-		return new MqttPublishException(kind, pending.topic(),
-				"A message to '" + PublishSyntax.quoted(pending.topic()) + "' failed: " + why, pending.connections > 0,
-				null);
+		return MqttPublishException.of(kind, pending.topic(), "failed: " + why, pending.connections > 0, null);
 	}
 
 	void count(PublishOutcome outcome) {
@@ -124,11 +123,7 @@ final class PublishResults {
 	}
 
 	private LongAdder counter(PublishOutcome outcome) {
-		LongAdder counter = this.counts.get(outcome);
-		if (counter == null) {
-			throw new IllegalStateException("No counter for " + outcome);
-		}
-		return counter;
+		return Objects.requireNonNull(this.counts.get(outcome));
 	}
 
 	/**

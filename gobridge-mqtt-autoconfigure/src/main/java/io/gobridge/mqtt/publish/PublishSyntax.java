@@ -104,7 +104,7 @@ final class PublishSyntax {
 		return (int) length;
 	}
 
-	private static MqttPublishException invalid(String topic, String message) {
+	static MqttPublishException invalid(String topic, String message) {
 		return new MqttPublishException(Kind.INVALID, topic, message, false, null);
 	}
 

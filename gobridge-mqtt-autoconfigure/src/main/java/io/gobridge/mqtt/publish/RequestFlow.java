@@ -225,7 +225,7 @@ public final class RequestFlow implements OutboundFlow {
 		boolean same = next.equals(this.topic);
 		if (!resumed || !same) {
 			this.ready = false;
-			this.open.fail(this.messages.requests().close(this.open.all(), PendingRequest::isSent), Kind.SESSION_LOST,
+			this.open.fail(this.messages.withholdRequests(this.open.all(), PendingRequest::isSent), Kind.SESSION_LOST,
 					same ? "the broker has lost the session before the reply came"
 							: "the broker has changed the reply topic before the reply came");
 		}
@@ -248,7 +248,7 @@ public final class RequestFlow implements OutboundFlow {
 		this.unusable = why;
 		this.topic = null;
 		unwant();
-		this.open.fail(this.messages.requests().close(this.open.all(), (request) -> true), Kind.INVALID, why);
+		this.open.fail(this.messages.withholdRequests(this.open.all(), (request) -> true), Kind.INVALID, why);
 	}
 
 	private void wantTopic() {
@@ -284,7 +284,7 @@ public final class RequestFlow implements OutboundFlow {
 	public void subscribed(String topic) {
 		if (this.wanted && !this.ready && topic.equals(this.topic)) {
 			this.ready = true;
-			this.messages.requests().open(topic);
+			this.messages.releaseRequests(topic);
 			if (!this.looking) {
 				this.looking = true;
 				this.loop.schedule(this::lookWhetherIdle, IDLE);
@@ -311,8 +311,7 @@ public final class RequestFlow implements OutboundFlow {
 
 	private void refuse(Predicate<PendingRequest<?>> chosen, String topic, int reasonCode, @Nullable String reason,
 			boolean sent) {
-		this.messages.requests()
-			.close(this.open.all(), chosen)
+		this.messages.withholdRequests(this.open.all(), chosen)
 			.forEach((request) -> this.open.fail(request,
 					MqttRequestException.notSubscribed(request.topic, topic, reasonCode, reason, sent)));
 	}
@@ -328,7 +327,7 @@ public final class RequestFlow implements OutboundFlow {
 		}
 		this.looking = false;
 		// In this order: a request that arrives now waits, and wantTopic() sees it.
-		this.messages.requests().close(List.of(), (request) -> false);
+		this.messages.withholdRequests(List.of(), (request) -> false);
 		unwant();
 		wantTopic();
 	}
@@ -380,7 +379,7 @@ public final class RequestFlow implements OutboundFlow {
 		this.wanted = false;
 		this.wantedSoon.set(false);
 		this.topic = null;
-		this.open.stop(() -> this.messages.requests().close(this.open.all(), (request) -> request.published));
+		this.open.stop(() -> this.messages.withholdRequests(this.open.all(), (request) -> request.published));
 	}
 
 }

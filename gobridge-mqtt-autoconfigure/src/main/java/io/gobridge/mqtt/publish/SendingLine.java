@@ -135,12 +135,15 @@ final class SendingLine {
 				continue;
 			}
 			if (!next.mayBeSent()) {
-				withdraw(next);
+				// Another process sends it, or this one does later.
+				skip(next);
+				this.results.withdraw(next);
 				continue;
 			}
 			long now = next.expires() ? this.clock.nanoTime() : 0;
 			if (next.isExpired(now)) {
-				expire(next);
+				skip(next);
+				this.results.expired(next);
 				continue;
 			}
 			if (again == null && !this.birth.is(next) && this.subscriptions.holds(next)) {
@@ -159,27 +162,16 @@ final class SendingLine {
 		}
 	}
 
-	private void expire(PendingPublish next) {
-		if (this.queue.isNext(next)) {
-			drop(next);
-		}
-		else {
-			this.inFlight.expire(next);
-		}
-		this.results.expired(next);
-	}
-
 	/**
-	 * Another process sends it, or this one does later. Nothing is wrong with it.
+	 * Removes the first message, which nothing is wrong with, so its identifier is free.
 	 */
-	private void withdraw(PendingPublish next) {
+	private void skip(PendingPublish next) {
 		if (this.queue.isNext(next)) {
 			drop(next);
 		}
 		else {
 			this.inFlight.expire(next);
 		}
-		this.results.withdraw(next);
 	}
 
 	private boolean write(PendingPublish next, OutboundPublish packet, BrokerConnection connection) {
@@ -193,10 +185,8 @@ final class SendingLine {
 		catch (RuntimeException ex) {
 			// A message that cannot be encoded must not block the line.
 			drop(next);
-			this.results.fail(next,
-					new MqttPublishException(Kind.INVALID, next.topic(),
-							"A message to '" + PublishSyntax.quoted(next.topic()) + "' could not be encoded",
-							next.connections > 0, ex));
+			this.results.fail(next, MqttPublishException.of(Kind.INVALID, next.topic(), "could not be encoded",
+					next.connections > 0, ex));
 			return true;
 		}
 		this.limiter.sent(next.qos());

@@ -64,7 +64,7 @@ class ConcurrentPublishTests {
 			all.add(this.callers.submit(() -> {
 				List<CompletableFuture<PublishResult>> mine = new ArrayList<>();
 				for (int i = 0; i < EACH; i++) {
-					mine.add(messages.send(PublishFixture.message(thread + "/" + i, 1 + (i % 2)), null));
+					mine.add(messages.send(PublishFixture.message(thread + "/" + i, 1 + (i % 2)), null, null, null));
 				}
 				return mine;
 			}));
@@ -92,8 +92,8 @@ class ConcurrentPublishTests {
 		broker.start();
 		List<CompletableFuture<String>> chains = new ArrayList<>();
 		for (int i = 0; i < 100; i++) {
-			chains.add(messages.send(PublishFixture.message("1/" + i, 1), null).thenApply((first) -> {
-				messages.send(PublishFixture.message("2/0", 2), null).join();
+			chains.add(messages.send(PublishFixture.message("1/" + i, 1), null, null, null).thenApply((first) -> {
+				messages.send(PublishFixture.message("2/0", 2), null, null, null).join();
 				return Thread.currentThread().getName();
 			}));
 		}
@@ -110,7 +110,7 @@ class ConcurrentPublishTests {
 		OutboundMessages messages = messages(10);
 		AnsweringBroker broker = new AnsweringBroker(messages);
 		new Opening(messages).open(10, broker);
-		CompletableFuture<String> thread = messages.send(PublishFixture.message("1/1", 1), null)
+		CompletableFuture<String> thread = messages.send(PublishFixture.message("1/1", 1), null, null, null)
 			.thenApply((result) -> Thread.currentThread().getName());
 		broker.start();
 		assertThat(thread.get(60, TimeUnit.SECONDS)).isEqualTo("gobridge-mqtt-s-callers");

@@ -77,7 +77,7 @@ class ExpiryTests {
 	void anExpiredMessageMakesRoomForOthers() {
 		PublishFixture small = new PublishFixture(
 				new PublishSettings(Duration.ofSeconds(30), 1, OverflowPolicy.REJECT));
-		small.messages.send(message("m", 1, 5L), null);
+		small.messages.send(message("m", 1, 5L), null, null, null);
 		small.time.advance(Duration.ofSeconds(5));
 		small.publish("next", 1);
 		small.connect(false, 10);
@@ -141,7 +141,7 @@ class ExpiryTests {
 	}
 
 	private CompletableFuture<PublishResult> publish(String topic, int qos, @Nullable Long expiry) {
-		return this.fixture.messages.send(message(topic, qos, expiry), null);
+		return this.fixture.messages.send(message(topic, qos, expiry), null, null, null);
 	}
 
 	private static OutboundPublish message(String topic, int qos, @Nullable Long expiry) {

@@ -123,7 +123,7 @@ final class PublishFixture {
 	}
 
 	CompletableFuture<PublishResult> publish(String topic, int qos) {
-		return this.messages.send(message(topic, qos), null);
+		return this.messages.send(message(topic, qos), null, null, null);
 	}
 
 	List<CompletableFuture<PublishResult>> publish(String prefix, int qos, int count) {

@@ -58,10 +58,10 @@ class TimeoutTests {
 	@Test
 	void theOptionsMaySayHowLong() {
 		CompletableFuture<PublishResult> slow = this.fixture.messages.send(PublishFixture.message("slow", 1),
-				Duration.ofDays(200_000));
+				Duration.ofDays(200_000), null, null);
 		CompletableFuture<PublishResult> normal = this.fixture.publish("normal", 1);
 		CompletableFuture<PublishResult> quick = this.fixture.messages.send(PublishFixture.message("quick", 0),
-				Duration.ofMillis(5));
+				Duration.ofMillis(5), null, null);
 		this.fixture.time.advance(Duration.ofMillis(5));
 		assertThat(PublishFixture.failure(quick).getKind()).isEqualTo(Kind.TIMEOUT);
 		assertThat(normal).isNotDone();

@@ -111,7 +111,7 @@ class WindowTests {
 		ConnAck ack = PublishFixture.connAck(false, 10, 1, false, 20L);
 		this.fixture.connect(ack);
 		CompletableFuture<PublishResult> qos = this.fixture.publish("a", 2);
-		CompletableFuture<PublishResult> retained = this.fixture.messages.send(retained("a"), null);
+		CompletableFuture<PublishResult> retained = this.fixture.messages.send(retained("a"), null, null, null);
 		CompletableFuture<PublishResult> exact = this.fixture.publish("0123456789", 1);
 		CompletableFuture<PublishResult> large = this.fixture.publish("0123456789a", 1);
 		assertThat(PublishFixture.failure(qos).getKind()).isEqualTo(Kind.LIMIT);
