@@ -35,18 +35,18 @@ final class BatchParameter extends MethodParameter {
 	 * Returns the parameter for the elements of a list.
 	 * @param parameter the parameter of a batch handler
 	 * @return the parameter for one element
-	 * @throws UnresolvableParameterException if it is not a list, or its elements are not
+	 * @throws InvalidHandlerException if it is not a list, or its elements are not
 	 * available in a batch
 	 */
 	static BatchParameter of(MethodParameter parameter) {
 		Class<?> type = parameter.getParameterType();
 		if (!Iterable.class.isAssignableFrom(type) || !type.isAssignableFrom(List.class)) {
-			throw new UnresolvableParameterException("a batch route passes lists, with one element per message",
+			throw new InvalidHandlerException("a batch route passes lists, with one element per message",
 					"Declare it as a List, or remove batchSize and batchTimeout to get single messages.");
 		}
 		ResolvableType element = ResolvableType.forMethodParameter(parameter).getGeneric(0);
 		if (element.toClass() == Acknowledgment.class) {
-			throw new UnresolvableParameterException("a batch is settled as a whole, when its handler has finished",
+			throw new InvalidHandlerException("a batch is settled as a whole, when its handler has finished",
 					"Throw an MqttBatchException to say which message has failed, and remove the parameter.");
 		}
 		return new BatchParameter(parameter, element);

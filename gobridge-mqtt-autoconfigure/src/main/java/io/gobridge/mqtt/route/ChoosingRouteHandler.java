@@ -130,13 +130,12 @@ final class ChoosingRouteHandler implements MqttRouteHandler {
 	 */
 	record Choice(MqttRouteHandler handler, @Nullable Class<?> payload, List<String> names, boolean isDefault) {
 
-		static Choice of(HandlerMethod.Target target, MqttRouteDefinitionBuilder route,
-				HandlerMethodSettings settings) {
+		static Choice of(MethodTarget target, MqttRouteDefinitionBuilder route, HandlerMethodSettings settings) {
 			MqttHandler annotation = Objects
 				.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(target.declared(), MqttHandler.class));
-			HandlerMethodRouteHandler handler = HandlerMethodRouteHandler.create(target, route.ackMode, settings,
-					new RouteTemplates(route.templates()));
-			Class<?> payload = handler.payloadType();
+			HandlerMethodRouteHandler handler = (HandlerMethodRouteHandler) HandlerMethodRouteHandler.create(target,
+					route.ackMode, settings, new RouteTemplates(route.templates()), false);
+			Class<?> payload = handler.method().payloadType();
 			List<String> names = List.of(annotation.value());
 			if (names.isEmpty() && payload != null) {
 				names = List.of(payload.getName(), payload.getSimpleName());

@@ -114,8 +114,7 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	}
 
 	private CompletableFuture<Void> register(MqttRouteDefinition definition, String session, boolean declared) {
-		this.lock.lock();
-		try {
+		return locked(() -> {
 			RouteRegistration existing = this.routes.get(definition.id());
 			if (existing != null) {
 				throw new DuplicateRouteException(definition.id(), existing.definition().description(),
@@ -127,11 +126,8 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 				add(route);
 				return collect(route);
 			}
-			return copy(tell(listener, route));
-		}
-		finally {
-			this.lock.unlock();
-		}
+			return tell(listener, route).copy();
+		});
 	}
 
 	private void add(RouteRegistration route) {
@@ -161,7 +157,7 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	private CompletableFuture<Void> collect(RouteRegistration route) {
 		CompletableFuture<Void> future = new CompletableFuture<>();
 		this.collected.put(route.id(), future);
-		return copy(future);
+		return future.copy();
 	}
 
 	/**
@@ -212,18 +208,14 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 
 	private CompletableFuture<Void> move(String id, RouteState state,
 			BiFunction<RouteRegistryListener, RouteRegistration, CompletableFuture<Void>> how) {
-		this.lock.lock();
-		try {
+		return locked(() -> {
 			RouteRegistration route = route(id);
 			if (route.state() == state) {
 				return CompletableFuture.completedFuture(null);
 			}
 			route.moveTo(state);
 			return tell(route, how);
-		}
-		finally {
-			this.lock.unlock();
-		}
+		});
 	}
 
 	private void forget(RouteRegistration route) {
@@ -246,12 +238,8 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	private CompletableFuture<Void> tell(RouteRegistration route,
 			BiFunction<RouteRegistryListener, RouteRegistration, CompletableFuture<Void>> how) {
 		RouteRegistryListener listener = this.listeners.get(route.session());
-		return (listener != null) ? copy(how.apply(listener, route)) : CompletableFuture.completedFuture(null);
-	}
-
-	// Callers may complete the future they get; that must not affect the engine.
-	private static CompletableFuture<Void> copy(CompletableFuture<Void> future) {
-		return future.copy();
+		// Callers may complete the future they get; that must not affect the engine.
+		return (listener != null) ? how.apply(listener, route).copy() : CompletableFuture.completedFuture(null);
 	}
 
 	@Override
@@ -274,7 +262,7 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	 * @return the routes in the order of their registration
 	 */
 	public List<RouteRegistration> routes(String session) {
-		return locked(() -> ofSession(session));
+		return locked(() -> this.routes.values().stream().filter((route) -> route.session().equals(session)).toList());
 	}
 
 	private <T extends @Nullable Object> T locked(Supplier<T> action) {
@@ -287,16 +275,6 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 		}
 	}
 
-	private List<RouteRegistration> ofSession(String session) {
-		List<RouteRegistration> routes = new ArrayList<>();
-		for (RouteRegistration route : this.routes.values()) {
-			if (route.session().equals(session)) {
-				routes.add(route);
-			}
-		}
-		return routes;
-	}
-
 	/**
 	 * Sets what the configuration of a session demands in addition to its routes. Call
 	 * this once, before the session is attached.
@@ -307,13 +285,7 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	 * conflicts with the declared filters
 	 */
 	public void configure(String session, List<Demand> declared, boolean noLocal) {
-		this.lock.lock();
-		try {
-			demands(session).configure(declared, noLocal, ofSession(session));
-		}
-		finally {
-			this.lock.unlock();
-		}
+		runLocked(() -> demands(session).configure(declared, noLocal, routes(session)));
 	}
 
 	/**
@@ -324,10 +296,16 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	 * @throws InvalidRouteException if a registered route is refused
 	 */
 	public void limit(String session, RouteLimit limit) {
+		runLocked(() -> {
+			this.limits.computeIfAbsent(session, (name) -> new ArrayList<>()).add(limit);
+			routes(session).forEach(this::check);
+		});
+	}
+
+	private void runLocked(Runnable action) {
 		this.lock.lock();
 		try {
-			this.limits.computeIfAbsent(session, (name) -> new ArrayList<>()).add(limit);
-			ofSession(session).forEach(this::check);
+			action.run();
 		}
 		finally {
 			this.lock.unlock();
@@ -355,22 +333,18 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 		if (!this.sessions.contains(session)) {
 			throw new IllegalArgumentException("Session '" + session + "' is not one of " + this.sessions);
 		}
-		this.lock.lock();
-		try {
+		runLocked(() -> {
 			if (this.listeners.putIfAbsent(session, listener) != null) {
 				throw new IllegalStateException("Session '" + session + "' already has a listener");
 			}
-			for (RouteRegistration route : ofSession(session)) {
+			for (RouteRegistration route : routes(session)) {
 				CompletableFuture<Void> registration = listener.registered(route);
 				CompletableFuture<Void> waiting = this.collected.remove(route.id());
 				if (waiting != null) {
 					registration.whenComplete((result, failure) -> complete(waiting, failure));
 				}
 			}
-		}
-		finally {
-			this.lock.unlock();
-		}
+		});
 	}
 
 	private static void complete(CompletableFuture<Void> future, @Nullable Throwable failure) {

@@ -14,21 +14,10 @@ import io.gobridge.mqtt.message.SettlementResult;
  * before it has finished, for example to reject a message. Later it has no effect, as the
  * message has been acknowledged by then. This is logged once per route.
  */
-final class EarlyAcknowledgment implements Acknowledgment {
+record EarlyAcknowledgment(Acknowledgment acknowledgment, String route,
+		AtomicBoolean warned) implements Acknowledgment {
 
 	private static final Logger logger = LoggerFactory.getLogger(EarlyAcknowledgment.class);
-
-	private final Acknowledgment acknowledgment;
-
-	private final String route;
-
-	private final AtomicBoolean warned;
-
-	EarlyAcknowledgment(Acknowledgment acknowledgment, String route, AtomicBoolean warned) {
-		this.acknowledgment = acknowledgment;
-		this.route = route;
-		this.warned = warned;
-	}
 
 	@Override
 	public CompletableFuture<SettlementResult> acknowledge() {

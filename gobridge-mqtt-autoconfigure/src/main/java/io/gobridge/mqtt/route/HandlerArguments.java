@@ -62,7 +62,7 @@ final class HandlerArguments {
 	 * element of each
 	 * @param description describes the method
 	 * @return the arguments in the order of the parameters
-	 * @throws InvalidRouteException if a parameter can never get a value, or two
+	 * @throws InvalidHandlerException if a parameter can never get a value, or two
 	 * parameters could be the payload
 	 */
 	HandlerArgument[] of(MethodParameter[] declared, boolean batch, String description) {
@@ -76,8 +76,7 @@ final class HandlerArguments {
 				requireValidation(parameter, argument == null || parameter.getParameterType() == Message.class);
 				if (argument == null) {
 					if (payload != null) {
-						throw new UnresolvableParameterException(
-								"it could be the payload, but so could " + describe(payload),
+						throw new InvalidHandlerException("it could be the payload, but so could " + describe(payload),
 								"Use the annotations of the other kinds of parameters.");
 					}
 					payload = parameter;
@@ -87,8 +86,8 @@ final class HandlerArguments {
 				}
 				arguments[i] = argument;
 			}
-			catch (UnresolvableParameterException ex) {
-				throw ex.of(description, describe(parameter));
+			catch (InvalidHandlerException ex) {
+				throw ex.at(describe(parameter));
 			}
 		}
 		return arguments;
@@ -115,11 +114,11 @@ final class HandlerArguments {
 		ValidationRequest request = ValidationRequest.of(parameter);
 		boolean other = !payload && request.hints() != null;
 		if (!this.beanValidation && (request.constrained() || other)) {
-			throw new UnresolvableParameterException("it has constraints, but there is no Bean Validation",
+			throw new InvalidHandlerException("it has constraints, but there is no Bean Validation",
 					"Add spring-boot-starter-validation, or remove the constraints.");
 		}
 		if (other && !request.plain()) {
-			throw new UnresolvableParameterException("@Validated is for payloads",
+			throw new InvalidHandlerException("@Validated is for payloads",
 					"Use @Valid, and put the groups on the method.");
 		}
 	}
@@ -153,7 +152,7 @@ final class HandlerArguments {
 
 	private HandlerArgument header(MethodParameter parameter, String name) {
 		if (MqttMessageHeaders.isReserved(name) && !MqttMessageHeaders.NAMES.contains(name)) {
-			throw new UnresolvableParameterException(
+			throw new InvalidHandlerException(
 					"no message has a header '" + name
 							+ "': the name is not a user property's, and none of MqttMessageHeaders",
 					"Use @UserProperty for a user property of this name, or a constant of MqttMessageHeaders.");

@@ -48,9 +48,9 @@ final class HandlerConstraints {
 	 * @param validator the validator of the application
 	 * @param target the method
 	 * @return the constraints, or {@code null} if there are none
-	 * @throws InvalidRouteException if the constraints cannot be applied
+	 * @throws InvalidHandlerException if the constraints cannot be applied
 	 */
-	static @Nullable HandlerConstraints of(Validator validator, HandlerMethod.Target target) {
+	static @Nullable HandlerConstraints of(Validator validator, MethodTarget target) {
 		Method method = target.declared();
 		try {
 			MethodDescriptor descriptor = validator.getConstraintsForClass(target.type())
@@ -61,9 +61,9 @@ final class HandlerConstraints {
 			Object proxied = AopProxyUtils.getSingletonTarget(target.bean());
 			Object bean = (proxied != null) ? proxied : target.bean();
 			if (!method.getDeclaringClass().isInstance(bean)) {
-				throw new InvalidRouteException(target.description(),
+				throw new InvalidHandlerException(
 						"its parameters have constraints that cannot be seen behind the proxy of the bean",
-						"Have the class proxied (proxyTargetClass=true).", null);
+						"Have the class proxied (proxyTargetClass=true).");
 			}
 			HandlerConstraints constraints = new HandlerConstraints(validator, bean, method,
 					groups(method, target.type()));
@@ -71,8 +71,7 @@ final class HandlerConstraints {
 			return constraints;
 		}
 		catch (ConstraintDeclarationException | ConstraintDefinitionException ex) {
-			throw new InvalidRouteException(target.description(),
-					"the constraints of its parameters cannot be applied: " + ex.getMessage(),
+			throw new InvalidHandlerException("the constraints of its parameters cannot be applied: " + ex.getMessage(),
 					"Correct the constraints.", ex);
 		}
 	}
@@ -129,12 +128,11 @@ final class HandlerConstraints {
 		}
 	}
 
-	void validate(@Nullable Object[] values) {
+	/** Returns the descriptions of the violations. */
+	List<String> validate(@Nullable Object[] values) {
 		Set<ConstraintViolation<Object>> violations = violations(values);
-		if (!violations.isEmpty()) {
-			throw new PayloadValidationException("its handler",
-					violations.stream().map(HandlerConstraints::describe).sorted().toList());
-		}
+		return violations.isEmpty() ? List.of()
+				: violations.stream().map(HandlerConstraints::describe).sorted().toList();
 	}
 
 	private Set<ConstraintViolation<Object>> violations(@Nullable Object[] values) {

@@ -16,11 +16,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.core.annotation.AnnotatedMethod;
 import org.springframework.util.ClassUtils;
 import org.springframework.validation.annotation.Validated;
 
@@ -53,7 +51,7 @@ final class HandlerMethod {
 
 	private final @Nullable DeclaredTransaction transaction;
 
-	private HandlerMethod(Target target, HandlerArgument[] arguments, @Nullable HandlerConstraints constraints,
+	private HandlerMethod(MethodTarget target, HandlerArgument[] arguments, @Nullable HandlerConstraints constraints,
 			boolean batch, HandlerArguments chosen) {
 		this.bean = target.bean();
 		this.method = target.invocable();
@@ -69,7 +67,7 @@ final class HandlerMethod {
 		}
 	}
 
-	private static void warnIfFailureCommits(Target target, DeclaredTransaction transaction) {
+	private static void warnIfFailureCommits(MethodTarget target, DeclaredTransaction transaction) {
 		// Kotlin throws checked exceptions without declaring them.
 		List<Class<?>> thrown = KotlinDetector.isKotlinType(target.type()) ? List.of(Exception.class)
 				: List.of(target.declared().getExceptionTypes());
@@ -90,44 +88,36 @@ final class HandlerMethod {
 	 * @param templates the templates of the route
 	 * @param batch whether it takes lists, with one element per message
 	 * @return the method with its arguments
-	 * @throws InvalidRouteException if the method cannot be a handler
+	 * @throws InvalidHandlerException if the method cannot be a handler
 	 */
-	static HandlerMethod of(Target target, AckMode ackMode, HandlerMethodSettings settings, RouteTemplates templates,
-			boolean batch) {
-		MethodParameter[] parameters = new TargetMethod(target).getMethodParameters();
-		if (target.isSuspending()) {
-			// The last parameter is the continuation.
-			parameters = Arrays.copyOf(parameters, parameters.length - 1);
-		}
-		for (MethodParameter parameter : parameters) {
-			parameter.initParameterNameDiscovery(new DefaultParameterNameDiscoverer());
-		}
+	static HandlerMethod of(MethodTarget target, AckMode ackMode, HandlerMethodSettings settings,
+			RouteTemplates templates, boolean batch) {
+		MethodParameter[] parameters = target.parameters();
 		Validator validator = VALIDATION_PRESENT ? HandlerConstraints.unwrap(settings.validator()) : null;
 		HandlerArguments chosen = new HandlerArguments(ackMode, settings, templates, validator != null);
 		HandlerArgument[] arguments = chosen.of(parameters, batch, target.description());
-		requireAcknowledgment(ackMode, parameters, target.description());
+		requireAcknowledgment(ackMode, parameters);
 		HandlerConstraints constraints = null;
 		if (validator != null) {
 			constraints = HandlerConstraints.of(validator, target);
 		}
 		else if (AnnotatedElementUtils.hasAnnotation(target.declared(), Validated.class)
 				|| AnnotatedElementUtils.hasAnnotation(target.type(), Validated.class)) {
-			throw new InvalidRouteException(target.description(),
-					"the class or the method is @Validated, but there is no Bean Validation",
-					"Add spring-boot-starter-validation, or remove the annotation.", null);
+			throw new InvalidHandlerException("the class or the method is @Validated, but there is no Bean Validation",
+					"Add spring-boot-starter-validation, or remove the annotation.");
 		}
 		target.invocable().trySetAccessible();
 		return new HandlerMethod(target, arguments, constraints, batch, chosen);
 	}
 
 	// There is no other way for a method to settle.
-	private static void requireAcknowledgment(AckMode ackMode, MethodParameter[] parameters, String description) {
+	private static void requireAcknowledgment(AckMode ackMode, MethodParameter[] parameters) {
 		if (ackMode == AckMode.MANUAL && Arrays.stream(parameters)
 			.noneMatch((parameter) -> parameter.getParameterType() == Acknowledgment.class)) {
-			throw new InvalidRouteException(description,
+			throw new InvalidHandlerException(
 					"ackMode is MANUAL, but the method has no Acknowledgment to settle with, so nothing would ever"
 							+ " be acknowledged",
-					"Add a parameter of type Acknowledgment, or remove ackMode.", null);
+					"Add a parameter of type Acknowledgment, or remove ackMode.");
 		}
 	}
 
@@ -167,7 +157,10 @@ final class HandlerMethod {
 		}
 		if (this.constraints != null) {
 			@Nullable Object[] all = this.suspending ? Arrays.copyOf(values, values.length + 1) : values;
-			this.constraints.validate(this.batch ? eachAlone(all) : all);
+			List<String> violations = this.constraints.validate(this.batch ? eachAlone(all) : all);
+			if (!violations.isEmpty()) {
+				throw new PayloadValidationException("its handler", violations);
+			}
 		}
 		return values;
 	}
@@ -193,47 +186,6 @@ final class HandlerMethod {
 			}
 			throw new UndeclaredThrowableException(cause);
 		}
-	}
-
-	/**
-	 * The method to invoke.
-	 *
-	 * @param bean the bean, or its proxy
-	 * @param declared the method as written by the user, with the annotations
-	 * @param invocable the method to call on the bean
-	 * @param type the class of the bean without proxies
-	 * @param description describes bean and method
-	 */
-	record Target(Object bean, Method declared, Method invocable, Class<?> type, String description) {
-
-		boolean isSuspending() {
-			return KotlinDetector.isSuspendingFunction(this.declared);
-		}
-
-		Class<?> returnType() {
-			return new TargetMethod(this).getReturnType().getParameterType();
-		}
-
-	}
-
-	/**
-	 * Also finds parameter annotations on interfaces, and resolves type variables against
-	 * the class of the bean.
-	 */
-	private static final class TargetMethod extends AnnotatedMethod {
-
-		private final Class<?> type;
-
-		TargetMethod(Target target) {
-			super(target.declared());
-			this.type = target.type();
-		}
-
-		@Override
-		protected Class<?> getContainingClass() {
-			return this.type;
-		}
-
 	}
 
 }

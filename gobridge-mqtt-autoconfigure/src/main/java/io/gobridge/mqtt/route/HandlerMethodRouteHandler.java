@@ -1,63 +1,38 @@
 package io.gobridge.mqtt.route;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-
-import org.jspecify.annotations.Nullable;
 
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.transaction.DeclaredTransaction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Invokes a method of a bean with each delivery.
  */
-final class HandlerMethodRouteHandler implements MqttRouteHandler {
-
-	private final HandlerMethod method;
-
-	private final ReturnValueHandler result;
-
-	private final String description;
-
-	private HandlerMethodRouteHandler(HandlerMethod method, ReturnValueHandler result, String description) {
-		this.method = method;
-		this.result = result;
-		this.description = description;
-	}
+record HandlerMethodRouteHandler(HandlerMethod method, ReturnValueHandler result,
+		String description) implements MqttRouteHandler {
 
 	/**
-	 * Creates the handler for a method, for single messages or for batches.
-	 * @param target the method
-	 * @param ackMode who settles
-	 * @param settings the converters and other components for the call
-	 * @param templates the templates of the route
+	 * Creates the handler for a method.
 	 * @param batch whether it takes lists, with one element per message
-	 * @return the handler
 	 * @throws InvalidRouteException if the method cannot be a handler
 	 */
-	static MqttRouteHandler create(HandlerMethod.Target target, AckMode ackMode, HandlerMethodSettings settings,
+	static MqttRouteHandler create(MethodTarget target, AckMode ackMode, HandlerMethodSettings settings,
 			RouteTemplates templates, boolean batch) {
-		return batch ? new BatchMethodRouteHandler(HandlerMethod.of(target, ackMode, settings, templates, true),
-				new ReturnValueHandler(target, settings.replyPublisher(), templates, true), target.description())
-				: create(target, ackMode, settings, templates);
-	}
-
-	static HandlerMethodRouteHandler create(HandlerMethod.Target target, AckMode ackMode,
-			HandlerMethodSettings settings, RouteTemplates templates) {
-		HandlerMethod method = HandlerMethod.of(target, ackMode, settings, templates, false);
-		return new HandlerMethodRouteHandler(method,
-				new ReturnValueHandler(target, settings.replyPublisher(), templates, false), target.description());
-	}
-
-	/** @see HandlerArguments#payloadType() */
-	@Nullable Class<?> payloadType() {
-		return this.method.payloadType();
-	}
-
-	/** @see HandlerArguments#userProperty() */
-	@Nullable String userProperty() {
-		return this.method.userProperty();
+		try {
+			HandlerMethod method = HandlerMethod.of(target, ackMode, settings, templates, batch);
+			ReturnValueHandler result = new ReturnValueHandler(target, settings.replyPublisher(), templates, batch);
+			return batch ? new Batch(method, result, target.description())
+					: new HandlerMethodRouteHandler(method, result, target.description());
+		}
+		catch (InvalidHandlerException ex) {
+			throw InvalidRouteException.of(target.description(), ex);
+		}
 	}
 
 	@Override
@@ -69,6 +44,54 @@ final class HandlerMethodRouteHandler implements MqttRouteHandler {
 	@Override
 	public String toString() {
 		return this.description;
+	}
+
+	/** Invokes the method with one list for each parameter. */
+	private record Batch(HandlerMethod method, ReturnValueHandler result,
+			String description) implements BatchRouteHandler {
+
+		@Override
+		public Object read(MqttDelivery delivery) throws Exception {
+			return new Row(delivery, this.method.read(delivery, Settled.INSTANCE));
+		}
+
+		@Override
+		public @Nullable CompletionStage<?> handle(List<Object> elements) throws Exception {
+			List<Row> rows = elements.stream().map(Row.class::cast).toList();
+			Row first = rows.get(0);
+			@Nullable Object[] lists = new @Nullable Object[first.values.length];
+			for (int i = 0; i < lists.length; i++) {
+				List<@Nullable Object> list = new ArrayList<>(rows.size());
+				for (Row row : rows) {
+					list.add(row.values[i]);
+				}
+				lists[i] = Collections.unmodifiableList(list);
+			}
+			Object value = this.method.invoke(lists);
+			return (value != null) ? this.result.handle(rows.stream().map(Row::delivery).toList(), value) : null;
+		}
+
+		@Override
+		public boolean publishesResults() {
+			return this.result.hasSendTo();
+		}
+
+		@Override
+		public @Nullable DeclaredTransaction transaction() {
+			return this.method.transaction();
+		}
+
+		@Override
+		public String toString() {
+			return this.description;
+		}
+
+	}
+
+	/**
+	 * The elements that one message adds to the lists.
+	 */
+	private record Row(MqttDelivery delivery, @Nullable Object[] values) {
 	}
 
 }

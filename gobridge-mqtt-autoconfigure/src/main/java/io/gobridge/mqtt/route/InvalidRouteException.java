@@ -23,6 +23,10 @@ public class InvalidRouteException extends RuntimeException {
 		this.remedy = remedy;
 	}
 
+	static InvalidRouteException of(String route, InvalidHandlerException failure) {
+		return new InvalidRouteException(route, failure.reason(), failure.remedy(), failure.getCause());
+	}
+
 	/**
 	 * Describes the route.
 	 * @return the id of the route or where it was declared

@@ -18,59 +18,30 @@ import io.gobridge.mqtt.topic.TopicTemplate;
  */
 public final class MqttRouteDefinition {
 
-	private final String id;
+	/** A copy of the builder, which nothing changes. */
+	private final MqttRouteDefinitionBuilder origin;
 
 	private final String description;
-
-	private final String session;
 
 	private final List<String> topics;
 
 	private final List<TopicTemplate> templates;
 
-	private final SubscriptionSettings subscription;
-
 	private final RouteOrder order;
 
-	private final HandlingSettings handling;
-
-	private final FailureSettings failures;
+	private final MqttRouteHandler handler;
 
 	private final @Nullable HandlerSource source;
 
-	/** The builder that it was built from. */
-	private final MqttRouteDefinitionBuilder origin;
-
-	MqttRouteDefinition(MqttRouteDefinitionBuilder builder, List<TopicTemplate> templates, RouteOrder order,
-			MqttRouteHandler handler) {
-		this.id = builder.id;
-		this.description = builder.describe();
-		this.session = builder.session;
-		this.topics = List.copyOf(builder.topics);
+	MqttRouteDefinition(MqttRouteDefinitionBuilder origin, List<TopicTemplate> templates, RouteOrder order,
+			MqttRouteHandler handler, @Nullable HandlerSource source) {
+		this.origin = origin;
+		this.description = origin.describe();
+		this.topics = List.copyOf(origin.topics);
 		this.templates = List.copyOf(templates);
 		this.order = order;
-		this.subscription = new SubscriptionSettings(builder.qos, builder.group, builder.noLocal,
-				builder.retainAsPublished, builder.retainHandling);
-		this.handling = new HandlingSettings(builder.concurrency, builder.ackMode, builder.autoStartup, builder.batch,
-				handler);
-		this.failures = new FailureSettings(builder.onFailure, builder.failureHandler, builder.retry);
-		this.source = builder.source;
-		this.origin = builder.copy();
-	}
-
-	private MqttRouteDefinition(MqttRouteDefinition unbound, MqttRouteHandler handler) {
-		this.id = unbound.id;
-		this.description = unbound.description;
-		this.session = unbound.session;
-		this.topics = unbound.topics;
-		this.templates = unbound.templates;
-		this.order = unbound.order;
-		this.subscription = unbound.subscription;
-		this.handling = new HandlingSettings(unbound.handling.concurrency(), unbound.handling.ackMode(),
-				unbound.handling.autoStartup(), unbound.handling.batch(), handler);
-		this.failures = unbound.failures;
-		this.source = null;
-		this.origin = unbound.origin;
+		this.handler = handler;
+		this.source = source;
 	}
 
 	/**
@@ -91,7 +62,8 @@ public final class MqttRouteDefinition {
 	 */
 	MqttRouteDefinition bind(Supplier<HandlerMethodSettings> settings) {
 		HandlerSource source = this.source;
-		return (source != null) ? new MqttRouteDefinition(this, source.create(settings.get(), this)) : this;
+		return (source != null) ? new MqttRouteDefinition(this.origin, this.templates, this.order,
+				source.create(settings.get(), this), null) : this;
 	}
 
 	/**
@@ -109,7 +81,7 @@ public final class MqttRouteDefinition {
 	 * @return the id, unique in the application
 	 */
 	public String id() {
-		return this.id;
+		return this.origin.id;
 	}
 
 	/**
@@ -125,7 +97,7 @@ public final class MqttRouteDefinition {
 	 * @return the name, empty for the default session
 	 */
 	public String session() {
-		return this.session;
+		return this.origin.session;
 	}
 
 	/**
@@ -159,7 +131,7 @@ public final class MqttRouteDefinition {
 	 * @return 0, 1 or 2
 	 */
 	public int qos() {
-		return this.subscription.qos();
+		return this.origin.qos;
 	}
 
 	/**
@@ -167,7 +139,7 @@ public final class MqttRouteDefinition {
 	 * @return the name of the group, or {@code null} if the route receives every message
 	 */
 	public @Nullable String group() {
-		return this.subscription.group();
+		return this.origin.group;
 	}
 
 	/**
@@ -176,7 +148,7 @@ public final class MqttRouteDefinition {
 	 * @return whether No Local is set; never with a {@link #group()}
 	 */
 	public boolean noLocal() {
-		return this.subscription.noLocal();
+		return this.origin.noLocal;
 	}
 
 	/**
@@ -186,7 +158,7 @@ public final class MqttRouteDefinition {
 	 * retained
 	 */
 	public boolean retainAsPublished() {
-		return this.subscription.retainAsPublished();
+		return this.origin.retainAsPublished;
 	}
 
 	/**
@@ -194,7 +166,7 @@ public final class MqttRouteDefinition {
 	 * @return the retain handling
 	 */
 	public RetainHandling retainHandling() {
-		return this.subscription.retainHandling();
+		return this.origin.retainHandling;
 	}
 
 	/**
@@ -202,7 +174,7 @@ public final class MqttRouteDefinition {
 	 * @return a number from 1, or 0 if the route does not say
 	 */
 	public int concurrency() {
-		return this.handling.concurrency();
+		return this.origin.concurrency;
 	}
 
 	/**
@@ -211,7 +183,7 @@ public final class MqttRouteDefinition {
 	 * @return the acknowledge mode
 	 */
 	public AckMode ackMode() {
-		return this.handling.ackMode();
+		return this.origin.ackMode;
 	}
 
 	/**
@@ -219,7 +191,7 @@ public final class MqttRouteDefinition {
 	 * @return the policy; {@link OnFailure#DEFAULT} for the policy of the session
 	 */
 	public OnFailure onFailure() {
-		return this.failures.onFailure();
+		return this.origin.onFailure;
 	}
 
 	/**
@@ -227,7 +199,7 @@ public final class MqttRouteDefinition {
 	 * @return the handler of this route, or {@code null} for that of the application
 	 */
 	public @Nullable MqttFailureHandler failureHandler() {
-		return this.failures.handler();
+		return this.origin.failureHandler;
 	}
 
 	/**
@@ -235,7 +207,7 @@ public final class MqttRouteDefinition {
 	 * @return the differences from the settings of the session
 	 */
 	public MqttRetry retry() {
-		return this.failures.retry();
+		return this.origin.retry;
 	}
 
 	/**
@@ -245,7 +217,7 @@ public final class MqttRouteDefinition {
 	 * @return whether it starts automatically
 	 */
 	public boolean autoStartup() {
-		return this.handling.autoStartup();
+		return this.origin.autoStartup;
 	}
 
 	/**
@@ -269,7 +241,7 @@ public final class MqttRouteDefinition {
 	 * @return the size and the timeout, or {@code null} if each is handled separately
 	 */
 	public @Nullable MqttBatch batch() {
-		return this.handling.batch();
+		return this.origin.batch;
 	}
 
 	/**
@@ -278,12 +250,12 @@ public final class MqttRouteDefinition {
 	 * @return the handler
 	 */
 	public MqttRouteHandler handler() {
-		return this.handling.handler();
+		return this.handler;
 	}
 
 	@Override
 	public String toString() {
-		return "route '" + this.id + "' " + this.topics;
+		return "route '" + this.origin.id + "' " + this.topics;
 	}
 
 	/**
@@ -354,17 +326,6 @@ public final class MqttRouteDefinition {
 		 */
 		void handle(MqttDelivery delivery, Acknowledgment acknowledgment) throws Exception;
 
-	}
-
-	private record SubscriptionSettings(int qos, @Nullable String group, boolean noLocal, boolean retainAsPublished,
-			RetainHandling retainHandling) {
-	}
-
-	private record HandlingSettings(int concurrency, AckMode ackMode, boolean autoStartup, @Nullable MqttBatch batch,
-			MqttRouteHandler handler) {
-	}
-
-	private record FailureSettings(OnFailure onFailure, @Nullable MqttFailureHandler handler, MqttRetry retry) {
 	}
 
 }

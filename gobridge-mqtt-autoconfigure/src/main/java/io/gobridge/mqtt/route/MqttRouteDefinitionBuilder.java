@@ -4,19 +4,24 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-import org.jspecify.annotations.Nullable;
-
-import org.springframework.core.ParameterizedTypeReference;
-
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.topic.RetainHandling;
+import io.gobridge.mqtt.topic.TopicFilter;
 import io.gobridge.mqtt.topic.TopicTemplate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.core.ParameterizedTypeReference;
+import org.springframework.util.Assert;
 
 /**
  * Builds an {@link MqttRouteDefinition}. Only a topic and a handler are required. Not
  * thread-safe.
  */
 public final class MqttRouteDefinitionBuilder implements Cloneable {
+
+	private static final Logger logger = LoggerFactory.getLogger(MqttRouteDefinitionBuilder.class);
 
 	final String id;
 
@@ -61,7 +66,7 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 
 	private boolean settles;
 
-	@Nullable HandlerSource source;
+	private @Nullable HandlerSource source;
 
 	MqttRouteDefinitionBuilder(String id) {
 		this.id = id;
@@ -154,7 +159,7 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	 * @return this
 	 */
 	public MqttRouteDefinitionBuilder concurrency(int concurrency) {
-		new RouteRules(this).require(concurrency >= 1, "concurrency must be at least 1, not " + concurrency);
+		require(concurrency >= 1, "concurrency must be at least 1, not " + concurrency);
 		this.concurrency = concurrency;
 		return this;
 	}
@@ -332,7 +337,7 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	 * @return this
 	 */
 	public <T> MqttRouteDefinitionBuilder handler(Class<T> type, MqttRouteDefinition.PayloadHandler<T> handler) {
-		return bound(PayloadRouteHandler.source(type, null, handler));
+		return bound(PayloadHandlers.single(type, null, handler));
 	}
 
 	/**
@@ -345,7 +350,7 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	 */
 	public <T> MqttRouteDefinitionBuilder handler(ParameterizedTypeReference<T> type,
 			MqttRouteDefinition.PayloadHandler<T> handler) {
-		return bound(PayloadRouteHandler.source(type.getType(), type, handler));
+		return bound(PayloadHandlers.single(type.getType(), type, handler));
 	}
 
 	/**
@@ -359,7 +364,7 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	 */
 	public <T> MqttRouteDefinitionBuilder batchHandler(Class<T> type, MqttRouteDefinition.BatchHandler<T> handler) {
 		this.batch = (this.batch != null) ? this.batch : MqttBatch.DEFAULT;
-		return bound(PayloadBatchHandler.source(type, handler));
+		return bound(PayloadHandlers.batch(type, handler));
 	}
 
 	/**
@@ -389,24 +394,82 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	 * no {@link io.gobridge.mqtt.message.Acknowledgment}
 	 */
 	public MqttRouteDefinition build() {
-		RouteRules rules = new RouteRules(this);
-		MqttRouteHandler handler = rules.checkedHandler(this.handler, this.settles);
-		List<TopicTemplate> templates = rules.checkedTemplates();
+		MqttRouteHandler handler = checkedHandler();
+		List<TopicTemplate> templates = checkedTemplates();
 		try {
-			return new MqttRouteDefinition(this, templates, RouteOrder.by(this.orderBy, templates), handler);
+			return new MqttRouteDefinition(copy(), templates, RouteOrder.by(this.orderBy, templates), handler,
+					this.source);
 		}
 		catch (IllegalArgumentException ex) {
-			throw rules.invalid(String.valueOf(ex.getMessage()), ex);
+			throw invalid(String.valueOf(ex.getMessage()), ex);
 		}
-	}
-
-	List<TopicTemplate> templates() {
-		return new RouteRules(this).templates();
 	}
 
 	String describe() {
 		return "'" + this.id + "'" + ((this.description != null) ? " " + this.description : "")
 				+ ((this.configuredBy != null) ? " with what " + this.configuredBy + " says" : "");
+	}
+
+	private MqttRouteHandler checkedHandler() {
+		MqttRouteHandler handler = this.handler;
+		require(!this.id.isBlank(), "it has no id");
+		if (handler == null) {
+			throw invalid("it has no handler", null);
+		}
+		require(this.ackMode != AckMode.MANUAL || this.settles,
+				"ackMode is MANUAL, but the handler gets no Acknowledgment to settle with, so nothing would ever be"
+						+ " acknowledged");
+		require(this.source != null || (this.batch != null) == handler instanceof BatchRouteHandler,
+				"it must have a batch size if its handler takes batches, and none otherwise");
+		require(this.batch == null || this.ackMode != AckMode.MANUAL,
+				"ackMode is MANUAL, but a batch is settled when its handler has finished");
+		return handler;
+	}
+
+	private List<TopicTemplate> checkedTemplates() {
+		require(!this.topics.isEmpty(), "it has no topic");
+		require(this.qos >= 0 && this.qos <= 2, "qos must be 0, 1 or 2, not " + this.qos);
+		List<TopicTemplate> templates = templates();
+		boolean shared = templates.stream().anyMatch((template) -> template.filter().isShared());
+		// MQTT 5, 3.8.3.1: a protocol error, for which the broker would close the
+		// connection of all routes, and again after each reconnect.
+		require(!(shared && this.noLocal), "noLocal is a protocol error on a shared subscription");
+		if (shared && this.retainHandling != RetainHandling.DEFAULT) {
+			logger.warn("MQTT route {}: retainHandling {} is set on a shared subscription, for which brokers"
+					+ " need not send retained messages at all", describe(), this.retainHandling);
+		}
+		return templates;
+	}
+
+	List<TopicTemplate> templates() {
+		return this.topics.stream().map(this::template).toList();
+	}
+
+	private TopicTemplate template(String topic) {
+		try {
+			TopicTemplate template = TopicTemplate.of(topic);
+			if (this.group == null) {
+				return template;
+			}
+			Assert.isTrue(!template.filter().isShared(),
+					() -> "topic '" + topic + "' already names a group, in addition to group '" + this.group + "'");
+			// Checks the group separately: in the complete text a slash would end it.
+			TopicFilter.shared(this.group, template.filter().value());
+			return TopicTemplate.of("$share/" + this.group + "/" + topic);
+		}
+		catch (IllegalArgumentException ex) {
+			throw invalid(String.valueOf(ex.getMessage()), ex);
+		}
+	}
+
+	private void require(boolean condition, String otherwise) {
+		if (!condition) {
+			throw invalid(otherwise, null);
+		}
+	}
+
+	private InvalidRouteException invalid(String reason, @Nullable Throwable cause) {
+		return new InvalidRouteException(describe(), reason, "Correct the declaration of the route.", cause);
 	}
 
 }

@@ -32,9 +32,8 @@ final class NamedValueArguments {
 	 * @param parameter the parameter
 	 * @param annotation its annotation
 	 * @return the argument
-	 * @throws UnresolvableParameterException if no template has the variable, if only
-	 * some have it and the parameter is required, or if there is no conversion to its
-	 * type
+	 * @throws InvalidHandlerException if no template has the variable, if only some have
+	 * it and the parameter is required, or if there is no conversion to its type
 	 */
 	HandlerArgument topicVariable(MethodParameter parameter, TopicVariable annotation) {
 		String name = name(parameter, annotation.name(), "@TopicVariable");
@@ -46,15 +45,14 @@ final class NamedValueArguments {
 			found |= index >= 0;
 		}
 		if (!found) {
-			throw new UnresolvableParameterException(
+			throw new InvalidHandlerException(
 					"there is no topic variable '" + name + "'; "
 							+ (this.templates.names().isEmpty() ? "there are none at all"
 									: "there are: " + String.join(", ", this.templates.names())),
 					"Correct the name, or put {" + name + "} in the topic.");
 		}
 		if (missing && !parameter.isOptional()) {
-			throw new UnresolvableParameterException(
-					"the topic variable '" + name + "' is not in every template of the route",
+			throw new InvalidHandlerException("the topic variable '" + name + "' is not in every template of the route",
 					"Make the parameter Optional or @Nullable.");
 		}
 		// Topics are logged anyway, so their parts may be too.
@@ -68,7 +66,7 @@ final class NamedValueArguments {
 	 * @param parameter the parameter
 	 * @param annotation its annotation
 	 * @return the argument
-	 * @throws UnresolvableParameterException if there is no conversion to its type
+	 * @throws InvalidHandlerException if there is no conversion to its type
 	 */
 	HandlerArgument userProperty(MethodParameter parameter, UserProperty annotation) {
 		String name = name(parameter, annotation.name(), "@UserProperty");
@@ -77,20 +75,20 @@ final class NamedValueArguments {
 				&& parameter.getParameterType() != Object.class) {
 			Class<?> element = new TypeDescriptor(parameter).getResolvableType().asCollection().resolveGeneric(0);
 			if (element != null && element != String.class && element != Object.class) {
-				throw new UnresolvableParameterException("only lists of String are supported for a user property",
+				throw new InvalidHandlerException("only lists of String are supported for a user property",
 						"Declare a List<String>, or one value.");
 			}
 			return HandlerArgument.of((delivery) -> delivery.userProperties().all(name));
 		}
 		if (nested.getNestedParameterType().isArray()
 				|| Iterable.class.isAssignableFrom(nested.getNestedParameterType())) {
-			throw new UnresolvableParameterException("it would only get the first of several values",
+			throw new InvalidHandlerException("it would only get the first of several values",
 					"Declare a List<String>, which gets all, or one value.");
 		}
 		Conversion conversion = conversion(parameter, (value) -> "user property '" + name + "'");
 		boolean required = annotation.required() && !parameter.isOptional();
 		if (!annotation.required() && parameter.getParameterType().isPrimitive()) {
-			throw new UnresolvableParameterException("a primitive always needs a value",
+			throw new InvalidHandlerException("a primitive always needs a value",
 					"Declare the wrapper type, an Optional, or required = true.");
 		}
 		return HandlerArgument.of((delivery) -> {
@@ -109,7 +107,7 @@ final class NamedValueArguments {
 			return (nested == parameter) ? (value) -> value : Optional::ofNullable;
 		}
 		if (!this.conversionService.canConvert(STRING, target)) {
-			throw new UnresolvableParameterException("the ConversionService cannot convert a String to " + target,
+			throw new InvalidHandlerException("the ConversionService cannot convert a String to " + target,
 					"Declare another type, or a Converter bean and a ConversionService that has it.");
 		}
 		Conversion conversion = (value) -> {
@@ -129,7 +127,7 @@ final class NamedValueArguments {
 	static String name(MethodParameter parameter, String declared, String annotation) {
 		String name = declared.isEmpty() ? parameter.getParameterName() : declared;
 		if (name == null) {
-			throw new UnresolvableParameterException(
+			throw new InvalidHandlerException(
 					annotation + " has no name, and the class was compiled without -parameters",
 					"Give the annotation a name, or compile with -parameters.");
 		}

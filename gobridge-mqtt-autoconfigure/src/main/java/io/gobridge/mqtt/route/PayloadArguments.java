@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 
 import org.jspecify.annotations.Nullable;
@@ -39,13 +40,13 @@ final class PayloadArguments {
 	 * Creates the argument of the payload parameter.
 	 * @param parameter the parameter
 	 * @return the argument
-	 * @throws UnresolvableParameterException if there is no conversion to its type, or no
+	 * @throws InvalidHandlerException if there is no conversion to its type, or no
 	 * validator for it
 	 */
 	HandlerArgument payload(MethodParameter parameter) {
 		Payload annotation = parameter.getParameterAnnotation(Payload.class);
 		if (annotation != null && !annotation.expression().isEmpty()) {
-			throw new UnresolvableParameterException("@Payload with an expression is not supported",
+			throw new InvalidHandlerException("@Payload with an expression is not supported",
 					"Take the whole payload.");
 		}
 		ResolvableType declared = ResolvableType.forMethodParameter(parameter);
@@ -76,7 +77,7 @@ final class PayloadArguments {
 		PayloadValidation validation = validation(parameter, type, true);
 		if (raw == Object.class || raw == byte[].class) {
 			if (validation != null) {
-				throw new UnresolvableParameterException("it cannot be validated, as its payload is bytes",
+				throw new InvalidHandlerException("it cannot be validated, as its payload is bytes",
 						"Declare what the payload is, as in Message<Reading>, or remove the annotation.");
 			}
 			return HandlerInvocation::message;
@@ -96,13 +97,22 @@ final class PayloadArguments {
 	}
 
 	/**
+	 * Creates an argument that reads the payloads of no parameter, which must not be
+	 * empty.
+	 */
+	HandlerArgument reader(Type type, @Nullable Object hint) {
+		return reader(new PayloadConversion.Target(hint, ResolvableType.forType(type).resolve(Object.class), type),
+				false);
+	}
+
+	/**
 	 * Creates an argument that reads payloads.
 	 * @param target the type to convert to
 	 * @param nullable whether an empty payload is {@code null}
 	 * @return the argument
-	 * @throws UnresolvableParameterException if there is no conversion to it
+	 * @throws InvalidHandlerException if there is no conversion to it
 	 */
-	HandlerArgument reader(PayloadConversion.Target target, boolean nullable) {
+	private HandlerArgument reader(PayloadConversion.Target target, boolean nullable) {
 		Class<?> raw = target.raw();
 		if (raw == byte[].class || raw == Object.class) {
 			return HandlerArgument.of(MqttDelivery::payload);
@@ -115,7 +125,7 @@ final class PayloadArguments {
 		}
 		PayloadFormat format = this.settings.format();
 		if (format == null && this.settings.converters().isEmpty()) {
-			throw new UnresolvableParameterException(
+			throw new InvalidHandlerException(
 					"nothing can convert a payload to " + target.type().getTypeName()
 							+ ": there is neither a MessageConverter bean nor Jackson",
 					"Add spring-boot-starter-jackson, define a MessageConverter, or take byte[] or String.");
@@ -160,7 +170,7 @@ final class PayloadArguments {
 		}
 		Validator validator = this.settings.validator();
 		if (validator == null || !PayloadValidation.supports(validator, type)) {
-			throw new UnresolvableParameterException(
+			throw new InvalidHandlerException(
 					"it has to be validated, but " + ((validator != null) ? "the Validator does not support " + type
 							: "there is no Validator, or more than one"),
 					"Add spring-boot-starter-validation, define one Validator bean that supports the type, or remove the"
@@ -180,8 +190,9 @@ final class PayloadArguments {
 		}
 		return (invocation) -> {
 			Object value = argument.resolve(invocation);
-			if (value != null) {
-				validation.validate(value);
+			List<String> violations = (value != null) ? validation.validate(value) : List.of();
+			if (!violations.isEmpty()) {
+				throw new PayloadValidationException("parameter '" + validation.name() + "'", violations);
 			}
 			return value;
 		};

@@ -7,7 +7,6 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.ParameterizedTypeReference;
-import org.springframework.core.ResolvableType;
 import org.springframework.core.convert.support.DefaultConversionService;
 import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.util.ConcurrentReferenceHashMap;
@@ -51,16 +50,11 @@ public final class PayloadReader {
 		}
 		HandlerArgument reader = this.readers.get(type);
 		if (reader == null) {
-			reader = reader(type);
+			reader = this.arguments.reader(type,
+					(type instanceof Class) ? null : ParameterizedTypeReference.forType(type));
 			this.readers.put(type, reader);
 		}
 		return reader.resolve(new HandlerInvocation(delivery, Settled.INSTANCE));
-	}
-
-	private HandlerArgument reader(Type type) throws UnresolvableParameterException {
-		Object hint = (type instanceof Class) ? null : ParameterizedTypeReference.forType(type);
-		return this.arguments.reader(
-				new PayloadConversion.Target(hint, ResolvableType.forType(type).resolve(Object.class), type), false);
 	}
 
 }

@@ -20,19 +20,7 @@ import org.springframework.validation.Validator;
  * Validates the payloads of one parameter, or their elements if they are containers,
  * which a {@link Validator} does not look into.
  */
-final class PayloadValidation {
-
-	private final Validator validator;
-
-	private final Object[] hints;
-
-	private final String name;
-
-	PayloadValidation(Validator validator, Object[] hints, String name) {
-		this.validator = validator;
-		this.hints = hints;
-		this.name = name;
-	}
+record PayloadValidation(Validator validator, Object[] hints, String name) {
 
 	/**
 	 * Whether a validator supports a type.
@@ -56,12 +44,11 @@ final class PayloadValidation {
 		return Map.class.isAssignableFrom(type.toClass()) ? element(type.asMap().getGeneric(1)) : type;
 	}
 
-	void validate(Object value) {
+	/** Returns the descriptions of the violations. */
+	List<String> validate(Object value) {
 		List<String> violations = new ArrayList<>();
 		collect(value, "", violations);
-		if (!violations.isEmpty()) {
-			throw new PayloadValidationException("parameter '" + this.name + "'", violations);
-		}
+		return violations;
 	}
 
 	private void collect(@Nullable Object value, String path, List<String> violations) {

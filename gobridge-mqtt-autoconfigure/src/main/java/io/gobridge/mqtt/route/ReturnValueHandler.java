@@ -48,20 +48,19 @@ final class ReturnValueHandler {
 
 	private final Set<String> warnings = ConcurrentHashMap.newKeySet();
 
-	ReturnValueHandler(HandlerMethod.Target target, @Nullable ReplyPublisher publisher, RouteTemplates templates,
+	ReturnValueHandler(MethodTarget target, @Nullable ReplyPublisher publisher, RouteTemplates templates,
 			boolean batch) {
 		this.publisher = publisher;
 		this.description = target.description();
 		this.suspending = target.isSuspending();
 		this.batch = batch;
 		if (this.suspending) {
-			SuspendingFunction.requireLibraries(this.description);
+			SuspendingFunction.requireLibraries();
 		}
 		Class<?> type = target.returnType();
 		if (Future.class.isAssignableFrom(type) && !CompletionStage.class.isAssignableFrom(type)) {
-			throw new InvalidRouteException(this.description,
-					"a " + type.getSimpleName() + " does not report when it completes", "Return a CompletionStage.",
-					null);
+			throw new InvalidHandlerException("a " + type.getSimpleName() + " does not report when it completes",
+					"Return a CompletionStage.");
 		}
 		SendTo annotation = AnnotatedElementUtils.findMergedAnnotation(target.declared(), SendTo.class);
 		if (annotation == null) {

@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.route;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -24,6 +25,7 @@ import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.publish.DurablePublish;
 import io.gobridge.mqtt.publish.DurablePublishFuture;
 import io.gobridge.mqtt.publish.PublishResult;
+import io.gobridge.mqtt.runtime.Backoff;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.ReactiveAdapter;
@@ -68,7 +70,9 @@ public final class ReturnValues {
 	/** Containers can be cyclic. */
 	private static final int MAX_CONTAINER_DEPTH = 4;
 
-	private static final long MAX_POLL_MILLIS = 100;
+	private static final Duration FIRST_POLL = Duration.ofMillis(1);
+
+	private static final Duration LAST_POLL = Duration.ofMillis(100);
 
 	private ReturnValues() {
 	}
@@ -180,11 +184,11 @@ public final class ReturnValues {
 			return follow(publish.stored(), sink);
 		}
 		if (work instanceof Future<?> future) {
-			return follow(poll(future::isDone, new CompletableFuture<>(), 1).thenCompose((done) -> resultOf(future)),
+			return follow(poll(future::isDone, new CompletableFuture<>(), 0).thenCompose((done) -> resultOf(future)),
 					sink);
 		}
 		if (work instanceof Thread thread) {
-			return poll(() -> thread.getState() == Thread.State.TERMINATED, new CompletableFuture<>(), 1);
+			return poll(() -> thread.getState() == Thread.State.TERMINATED, new CompletableFuture<>(), 0);
 		}
 		if (isJob(work)) {
 			return follow(KotlinReturnValues.Jobs.toFuture(work), sink);
@@ -244,13 +248,14 @@ public final class ReturnValues {
 	 * For work without a callback. Blocking could occupy the thread that has to do it.
 	 */
 	private static CompletableFuture<@Nullable Object> poll(BooleanSupplier done,
-			CompletableFuture<@Nullable Object> result, long delayMillis) {
+			CompletableFuture<@Nullable Object> result, int polls) {
 		if (done.getAsBoolean()) {
 			result.complete(null);
 		}
 		else {
-			CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS, ForkJoinPool.commonPool()::execute)
-				.execute(() -> poll(done, result, Math.min(2 * delayMillis, MAX_POLL_MILLIS)));
+			long delay = Backoff.delay(FIRST_POLL, 2, polls, LAST_POLL).toMillis();
+			CompletableFuture.delayedExecutor(delay, TimeUnit.MILLISECONDS, ForkJoinPool.commonPool()::execute)
+				.execute(() -> poll(done, result, polls + 1));
 		}
 		return result;
 	}

@@ -57,7 +57,8 @@ public interface RouteLimit {
 		if (route.retainHandling() != RetainHandling.DEFAULT) {
 			return "retainHandling is " + route.retainHandling() + ", but MQTT 3.1.1 has no such option";
 		}
-		String property = (route.handler() instanceof HandlerMethodRouteHandler method) ? method.userProperty() : null;
+		String property = (route.handler() instanceof HandlerMethodRouteHandler handler)
+				? handler.method().userProperty() : null;
 		return (property != null)
 				? "it requires the user property '" + property + "', but messages of MQTT 3.1.1 have none" : null;
 	}

@@ -57,7 +57,7 @@ final class RouteMethods {
 		Map<String, Integer> uses = new HashMap<>();
 		for (AnnotatedMethod each : found.methods) {
 			String description = "of bean '" + bean.name() + "', method " + describe(each.method(), bean.type());
-			HandlerMethod.Target target = target(each.method(), bean, description);
+			MethodTarget target = target(each.method(), bean, description);
 			for (MqttRoute annotation : each.annotations()) {
 				MqttRouteDefinitionBuilder builder = new RouteAttributes(beanFactory, description).resolve(annotation,
 						defaultId(bean.name() + "." + each.method().getName(), uses));
@@ -86,9 +86,14 @@ final class RouteMethods {
 		return (use == 1) ? name : name + "#" + use;
 	}
 
-	private static HandlerMethod.Target target(Method method, Bean bean, String description) {
-		return new HandlerMethod.Target(bean.instance(), method, InvocableMethod.of(method, bean, description),
-				bean.type(), description);
+	private static MethodTarget target(Method method, Bean bean, String description) {
+		try {
+			return new MethodTarget(bean.instance(), method,
+					MethodTarget.findInvocable(method, bean.instance(), bean.type()), bean.type(), description);
+		}
+		catch (InvalidHandlerException ex) {
+			throw InvalidRouteException.of(description, ex);
+		}
 	}
 
 	private static MqttRouteHandler choosing(List<Method> methods, Bean bean, MqttRouteDefinitionBuilder route,

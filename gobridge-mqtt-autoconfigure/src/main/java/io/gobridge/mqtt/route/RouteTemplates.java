@@ -5,7 +5,6 @@ import java.util.List;
 
 import org.jspecify.annotations.Nullable;
 
-import io.gobridge.mqtt.topic.TopicFilter;
 import io.gobridge.mqtt.topic.TopicTemplate;
 
 /**
@@ -17,25 +16,6 @@ final class RouteTemplates {
 
 	RouteTemplates(List<TopicTemplate> templates) {
 		this.templates = templates.toArray(TopicTemplate[]::new);
-	}
-
-	/**
-	 * Returns the template of a shared subscription.
-	 * @param topic the template without the group
-	 * @param group the name of the group
-	 * @return the template with the group
-	 * @throws IllegalArgumentException if one of them is invalid, or the topic already
-	 * names a group
-	 */
-	static TopicTemplate shared(String topic, String group) {
-		TopicFilter filter = TopicTemplate.of(topic).filter();
-		if (filter.isShared()) {
-			throw new IllegalArgumentException(
-					"topic '" + topic + "' already names a group, in addition to group '" + group + "'");
-		}
-		// Checks the group separately: in the complete text a slash would end it.
-		TopicFilter.shared(group, filter.value());
-		return TopicTemplate.of("$share/" + group + "/" + topic);
 	}
 
 	/**

@@ -44,7 +44,7 @@ final class SendToTopic {
 			TopicNames.validate(example);
 		}
 		catch (RuntimeException ex) {
-			throw new InvalidRouteException(description, "@SendTo '" + declared + "' is invalid: " + ex.getMessage(),
+			throw new InvalidHandlerException("@SendTo '" + declared + "' is invalid: " + ex.getMessage(),
 					"Name a topic without wildcards. It may use placeholders and the variables " + templates.names()
 							+ ".",
 					ex);

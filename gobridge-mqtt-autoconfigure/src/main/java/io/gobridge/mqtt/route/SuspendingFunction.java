@@ -20,13 +20,11 @@ final class SuspendingFunction {
 	private SuspendingFunction() {
 	}
 
-	static void requireLibraries(String description) {
+	static void requireLibraries() {
 		for (String required : new String[] { "kotlinx.coroutines.reactor.MonoKt", "kotlin.reflect.full.KClasses" }) {
 			if (!ClassUtils.isPresent(required, SuspendingFunction.class.getClassLoader())) {
-				throw new InvalidRouteException(description,
-						"it is a suspending function, but " + required + " is missing",
-						"Add org.jetbrains.kotlinx:kotlinx-coroutines-reactor and org.jetbrains.kotlin:kotlin-reflect.",
-						null);
+				throw new InvalidHandlerException("it is a suspending function, but " + required + " is missing",
+						"Add org.jetbrains.kotlinx:kotlinx-coroutines-reactor and org.jetbrains.kotlin:kotlin-reflect.");
 			}
 		}
 	}

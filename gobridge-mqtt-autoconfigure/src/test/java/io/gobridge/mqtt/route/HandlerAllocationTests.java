@@ -51,7 +51,7 @@ class HandlerAllocationTests {
 			.findFirst()
 			.orElseThrow();
 		MqttRouteHandler handler = HandlerMethodRouteHandler.create(
-				new HandlerMethod.Target(HANDLERS, method, method, Handlers.class, name), AckMode.AUTO,
+				new MethodTarget(HANDLERS, method, method, Handlers.class, name), AckMode.AUTO,
 				new HandlerMethodSettings(new DefaultFormattingConversionService(), List.of(),
 						new JsonPayloadFormat(JsonMapper.builder().build()), List.of(), null, null),
 				new RouteTemplates(List.of(TopicTemplate.of("sensors/{site}/temperature"))), false);

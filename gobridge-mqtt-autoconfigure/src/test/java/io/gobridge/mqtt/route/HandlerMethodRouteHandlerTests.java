@@ -553,8 +553,8 @@ class HandlerMethodRouteHandlerTests {
 			.map(TopicTemplate::of)
 			.toList();
 		return HandlerMethodRouteHandler.create(
-				new HandlerMethod.Target(this.handlers, method, method, Handlers.class, "the test's " + name),
-				this.ackMode, settings, new RouteTemplates(parsed), this.batch);
+				new MethodTarget(this.handlers, method, method, Handlers.class, "the test's " + name), this.ackMode,
+				settings, new RouteTemplates(parsed), this.batch);
 	}
 
 	record Reading(double celsius) {

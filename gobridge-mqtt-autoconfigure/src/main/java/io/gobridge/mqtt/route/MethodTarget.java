@@ -15,83 +15,117 @@ import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.core.DefaultParameterNameDiscoverer;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.MethodParameter;
 import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.AnnotatedMethod;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.util.ClassUtils;
 
 /**
- * Finds the method to call on a bean, or on its proxy, to reach a method of the user, or
- * says why that is impossible.
+ * A handler method and the bean to call it on.
+ *
+ * @param bean the bean, or its proxy
+ * @param declared the method as written by the user, with the annotations
+ * @param invocable the method to call on the bean
+ * @param type the class of the bean without proxies
+ * @param description describes bean and method
  */
-final class InvocableMethod {
+record MethodTarget(Object bean, Method declared, Method invocable, Class<?> type, String description) {
 
 	/** By name: except for the first, their libraries may be missing. */
 	private static final List<String> ASYNCHRONOUS = List.of("org.springframework.scheduling.annotation.Async",
 			"jakarta.ejb.Asynchronous", "jakarta.enterprise.concurrent.Asynchronous");
 
-	private InvocableMethod() {
+	boolean isSuspending() {
+		return KotlinDetector.isSuspendingFunction(this.declared);
+	}
+
+	Class<?> returnType() {
+		return annotated().getReturnType().getParameterType();
+	}
+
+	MethodParameter[] parameters() {
+		MethodParameter[] parameters = annotated().getMethodParameters();
+		if (isSuspending()) {
+			// The last parameter is the continuation.
+			parameters = Arrays.copyOf(parameters, parameters.length - 1);
+		}
+		for (MethodParameter parameter : parameters) {
+			parameter.initParameterNameDiscovery(new DefaultParameterNameDiscoverer());
+		}
+		return parameters;
 	}
 
 	/**
-	 * Finds the method to call.
-	 * @param method the method as written by the user
-	 * @param bean the bean
-	 * @param description describes bean and method
-	 * @return the method to call on the instance of the bean
-	 * @throws InvalidRouteException if there is none, or a call would return before the
+	 * Also finds parameter annotations on interfaces, and resolves type variables against
+	 * the class of the bean.
+	 */
+	private AnnotatedMethod annotated() {
+		return new AnnotatedMethod(this.declared) {
+
+			@Override
+			protected Class<?> getContainingClass() {
+				return type();
+			}
+
+		};
+	}
+
+	/**
+	 * Finds the method to call on a bean, or on its proxy, to reach a method of the user.
+	 * @throws InvalidHandlerException if there is none, or a call would return before the
 	 * method has run
 	 */
-	static Method of(Method method, RouteMethods.Bean bean, String description) {
+	static Method findInvocable(Method method, Object bean, Class<?> type) {
 		if (Modifier.isPrivate(method.getModifiers())) {
-			throw new InvalidRouteException(description, "the method is private", "Give it any other visibility.",
-					null);
+			throw new InvalidHandlerException("the method is private", "Give it any other visibility.");
 		}
-		if (Modifier.isFinal(method.getModifiers()) && AopUtils.isCglibProxy(bean.instance())) {
-			throw new InvalidRouteException(description,
+		if (Modifier.isFinal(method.getModifiers()) && AopUtils.isCglibProxy(bean)) {
+			throw new InvalidHandlerException(
 					"the method is final, so the proxy of the bean cannot delegate it to the bean",
-					"Remove the final modifier.", null);
+					"Remove the final modifier.");
 		}
 		// With Spring's interceptor, only a CompletableFuture tells how the method ended:
 		// a void method would be acknowledged before it has run.
-		if (!CompletableFuture.class.isAssignableFrom(method.getReturnType()) && isAsynchronous(method, bean)) {
-			throw new InvalidRouteException(description,
+		if (!CompletableFuture.class.isAssignableFrom(method.getReturnType()) && isAsynchronous(method, bean, type)) {
+			throw new InvalidHandlerException(
 					"the method is asynchronous (@Async) and returns " + method.getReturnType().getSimpleName()
 							+ ", so the message would be acknowledged before the method has run",
 					"Return a CompletableFuture, which is waited for, or remove @Async: the lanes of the route"
-							+ " are threads of their own.",
-					null);
+							+ " are threads of their own.");
 		}
 		try {
-			return AopUtils.selectInvocableMethod(method, bean.instance().getClass());
+			return AopUtils.selectInvocableMethod(method, bean.getClass());
 		}
 		catch (IllegalStateException ex) {
-			Method generic = genericInterfaceMethod(method, bean);
+			Method generic = genericInterfaceMethod(method, bean, type);
 			if (generic != null) {
 				return generic;
 			}
-			throw new InvalidRouteException(description,
-					"the bean is behind a proxy that only has the methods of its interfaces",
+			throw new InvalidHandlerException("the bean is behind a proxy that only has the methods of its interfaces",
 					"Declare the method in an interface, or have the class proxied (proxyTargetClass=true).", ex);
 		}
 	}
 
-	private static boolean isAsynchronous(Method method, RouteMethods.Bean bean) {
+	private static boolean isAsynchronous(Method method, Object bean, Class<?> type) {
 		MergedAnnotations ofMethod = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY);
-		MergedAnnotations ofType = MergedAnnotations.from(bean.type(), SearchStrategy.TYPE_HIERARCHY);
+		MergedAnnotations ofType = MergedAnnotations.from(type, SearchStrategy.TYPE_HIERARCHY);
 		return ASYNCHRONOUS.stream().anyMatch((name) -> ofMethod.isPresent(name) || ofType.isPresent(name))
-				|| isAdvisedToBeAsynchronous(method, bean);
+				|| isAdvisedToBeAsynchronous(method, bean, type);
 	}
 
 	/**
 	 * Whatever annotation or pointcut makes the method asynchronous, it does so through
 	 * an interceptor of the proxy or of a nested proxy.
 	 */
-	private static boolean isAdvisedToBeAsynchronous(Method method, RouteMethods.Bean bean) {
-		Object candidate = bean.instance();
+	private static boolean isAdvisedToBeAsynchronous(Method method, Object bean, Class<?> type) {
+		Object candidate = bean;
 		while (candidate instanceof Advised advised) {
 			for (Advisor advisor : advised.getAdvisors()) {
-				if (advisor.getAdvice() instanceof AsyncExecutionInterceptor && applies(advisor, method, bean.type())) {
+				if (advisor.getAdvice() instanceof AsyncExecutionInterceptor && applies(advisor, method, type)) {
 					return true;
 				}
 			}
@@ -112,11 +146,11 @@ final class InvocableMethod {
 	 * The method of a JDK proxy if the parameters are type variables in the interface:
 	 * their types are erased there, so a lookup by type fails.
 	 */
-	private static @Nullable Method genericInterfaceMethod(Method method, RouteMethods.Bean bean) {
-		for (Class<?> type : ClassUtils.getAllInterfaces(bean.instance())) {
-			for (Method candidate : type.getMethods()) {
+	private static @Nullable Method genericInterfaceMethod(Method method, Object bean, Class<?> type) {
+		for (Class<?> each : ClassUtils.getAllInterfaces(bean)) {
+			for (Method candidate : each.getMethods()) {
 				if (candidate.getName().equals(method.getName())
-						&& Arrays.equals(resolvedTypes(candidate, bean.type()), method.getParameterTypes())) {
+						&& Arrays.equals(resolvedTypes(candidate, type), method.getParameterTypes())) {
 					return candidate;
 				}
 			}

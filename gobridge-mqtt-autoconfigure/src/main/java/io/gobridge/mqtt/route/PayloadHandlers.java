@@ -1,0 +1,157 @@
+package io.gobridge.mqtt.route;
+
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+
+import io.gobridge.mqtt.message.Acknowledgment;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.topic.TopicTemplate;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.core.convert.ConversionException;
+import org.springframework.core.convert.ConversionService;
+
+/**
+ * Adapts the payload handlers of programmatic routes. Payloads are converted as for a
+ * method.
+ *
+ * @param <T> the type of the payload
+ */
+final class PayloadHandlers<T> {
+
+	private final HandlerArgument payload;
+
+	private final RouteTemplates templates;
+
+	private final ConversionService conversionService;
+
+	private PayloadHandlers(Type type, @Nullable Object hint, HandlerMethodSettings settings,
+			MqttRouteDefinition definition) {
+		try {
+			this.payload = new PayloadArguments(settings, false).reader(type, hint);
+		}
+		catch (InvalidHandlerException ex) {
+			throw InvalidRouteException.of(definition.description(), ex.at("the payload"));
+		}
+		this.templates = new RouteTemplates(definition.templates());
+		this.conversionService = settings.conversionService();
+	}
+
+	/**
+	 * Adapts a handler of single payloads.
+	 * @param hint additional information for converters, or {@code null}
+	 */
+	static <T> HandlerSource single(Type type, @Nullable Object hint, MqttRouteDefinition.PayloadHandler<T> handler) {
+		return (settings, definition) -> {
+			PayloadHandlers<T> reader = new PayloadHandlers<>(type, hint, settings, definition);
+			return (delivery, acknowledgment) -> {
+				handler.handle(reader.payload(delivery, acknowledgment), reader.new Context(delivery, acknowledgment));
+				return null;
+			};
+		};
+	}
+
+	static <T> HandlerSource batch(Class<T> type, MqttRouteDefinition.BatchHandler<T> handler) {
+		return (settings, definition) -> new Batch<>(new PayloadHandlers<>(type, null, settings, definition), handler);
+	}
+
+	@SuppressWarnings("unchecked")
+	private T payload(MqttDelivery delivery, Acknowledgment acknowledgment) throws Exception {
+		return (T) Objects.requireNonNull(this.payload.resolve(new HandlerInvocation(delivery, acknowledgment)));
+	}
+
+	private record Batch<T>(PayloadHandlers<T> reader,
+			MqttRouteDefinition.BatchHandler<T> handler) implements BatchRouteHandler {
+
+		@Override
+		public Object read(MqttDelivery delivery) throws Exception {
+			return new Element<>(this.reader.payload(delivery, Settled.INSTANCE),
+					this.reader.new Context(delivery, Settled.INSTANCE));
+		}
+
+		@Override
+		@SuppressWarnings("unchecked")
+		public @Nullable CompletionStage<?> handle(List<Object> elements) throws Exception {
+			List<T> payloads = new ArrayList<>(elements.size());
+			List<MqttRouteContext> contexts = new ArrayList<>(elements.size());
+			for (Object each : elements) {
+				Element<T> element = (Element<T>) each;
+				payloads.add(element.payload);
+				contexts.add(element.context);
+			}
+			this.handler.handle(Collections.unmodifiableList(payloads), Collections.unmodifiableList(contexts));
+			return null;
+		}
+
+	}
+
+	private record Element<T>(T payload, MqttRouteContext context) {
+	}
+
+	private final class Context implements MqttRouteContext {
+
+		private final MqttDelivery delivery;
+
+		private final Acknowledgment acknowledgment;
+
+		Context(MqttDelivery delivery, Acknowledgment acknowledgment) {
+			this.delivery = delivery;
+			this.acknowledgment = acknowledgment;
+		}
+
+		@Override
+		public MqttDelivery delivery() {
+			return this.delivery;
+		}
+
+		@Override
+		public Acknowledgment acknowledgment() {
+			return this.acknowledgment;
+		}
+
+		@Override
+		public Map<String, String> topicVariables() {
+			TopicTemplate template = PayloadHandlers.this.templates.matching(this.delivery.topic());
+			return template.variables(this.delivery.topic());
+		}
+
+		@Override
+		public String topicVariable(String name) {
+			TopicTemplate template = PayloadHandlers.this.templates.matching(this.delivery.topic());
+			int index = template.variableNames().indexOf(name);
+			if (index < 0) {
+				throw new IllegalArgumentException("There is no topic variable '" + name + "' in '" + template.value()
+						+ "'; there are: " + template.variableNames());
+			}
+			return template.variable(this.delivery.topic(), index);
+		}
+
+		@Override
+		public <V> V topicVariable(String name, Class<V> type) {
+			String value = topicVariable(name);
+			try {
+				V converted = PayloadHandlers.this.conversionService.convert(value, type);
+				if (converted != null) {
+					return converted;
+				}
+			}
+			catch (ConversionException ex) {
+				throw failure(name, value, type, ex);
+			}
+			throw failure(name, value, type, null);
+		}
+
+		private static MqttConversionException failure(String name, String value, Class<?> type,
+				@Nullable ConversionException ex) {
+			return new MqttConversionException("The topic variable '" + name + "' is '" + value
+					+ "', which cannot be converted to " + type.getTypeName(), ex);
+		}
+
+	}
+
+}
