@@ -113,7 +113,7 @@ final class LeaderLock implements Lock {
 			throw ex;
 		}
 		this.candidate.reachable(null);
-		this.tenure = new Tenure(this.clock, true, end(asked));
+		this.tenure = new Tenure(this.clock::nanoTime, this.timeToLive, asked);
 		return true;
 	}
 
@@ -132,7 +132,7 @@ final class LeaderLock implements Lock {
 			renewed = false;
 		}
 		if (renewed && held.isValid()) {
-			held.extend(end(asked));
+			held.extend(asked);
 			return true;
 		}
 		held.end();
@@ -160,14 +160,6 @@ final class LeaderLock implements Lock {
 			this.lock.unlock();
 		}
 		return locked;
-	}
-
-	/**
-	 * Returns the end of the tenure, which comes before other instances consider the lock
-	 * expired, even if their clocks are ahead.
-	 */
-	private long end(long asked) {
-		return asked + this.timeToLive.toNanos() * 3 / 4;
 	}
 
 	private boolean ask(Duration wait) throws InterruptedException {

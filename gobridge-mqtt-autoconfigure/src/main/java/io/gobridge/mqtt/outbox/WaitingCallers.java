@@ -17,6 +17,7 @@ import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
+import io.gobridge.mqtt.runtime.TimeoutSweep;
 import io.gobridge.mqtt.session.OutboundPublish;
 import org.jspecify.annotations.Nullable;
 
@@ -27,9 +28,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class WaitingCallers {
 
-	/** The least time between two sweeps. */
-	private static final long PAUSE = Duration.ofMillis(10).toNanos();
-
 	private static final Duration LONGEST = Duration.ofDays(36500);
 
 	private final ReentrantLock lock = new ReentrantLock();
@@ -37,18 +35,14 @@ final class WaitingCallers {
 	/** In publishing order. */
 	private final Map<String, Caller> callers = new LinkedHashMap<>();
 
-	private final SessionLoop loop;
-
 	private final SessionClock clock;
 
 	private final Executor executor;
 
-	private SessionLoop.@Nullable Cancellable sweep;
-
-	private long sweepAt;
+	private final TimeoutSweep sweep;
 
 	WaitingCallers(SessionLoop loop, SessionClock clock, Executor executor) {
-		this.loop = loop;
+		this.sweep = new TimeoutSweep(loop, clock, this::expire);
 		this.clock = clock;
 		this.executor = executor;
 	}
@@ -78,9 +72,7 @@ final class WaitingCallers {
 		this.lock.lock();
 		try {
 			caller.timed = true;
-			if (this.sweep == null || caller.deadline - this.sweepAt < 0) {
-				schedule(caller.deadline, caller.deadline - this.clock.nanoTime());
-			}
+			this.sweep.cover(caller.deadline);
 		}
 		finally {
 			this.lock.unlock();
@@ -161,31 +153,15 @@ final class WaitingCallers {
 		this.lock.lock();
 		try {
 			this.callers.values().removeIf((caller) -> which.test(caller) && taken.add(caller));
-			long now = this.clock.nanoTime();
-			this.callers.values()
+			this.sweep.next(this.callers.values()
 				.stream()
 				.filter((caller) -> caller.timed)
-				.mapToLong((caller) -> caller.deadline - now)
-				.min()
-				.ifPresentOrElse((left) -> schedule(now + Math.max(left, PAUSE), Math.max(left, PAUSE)), this::cancel);
+				.mapToLong((caller) -> caller.deadline));
 		}
 		finally {
 			this.lock.unlock();
 		}
 		return taken;
-	}
-
-	private void schedule(long at, long delay) {
-		cancel();
-		this.sweepAt = at;
-		this.sweep = this.loop.schedule(this::expire, Duration.ofNanos(Math.max(delay, 0)));
-	}
-
-	private void cancel() {
-		if (this.sweep != null) {
-			this.sweep.cancel();
-			this.sweep = null;
-		}
 	}
 
 	private @Nullable Caller locked(Function<String, @Nullable Caller> access, String id) {

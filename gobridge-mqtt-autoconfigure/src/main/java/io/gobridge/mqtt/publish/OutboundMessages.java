@@ -19,6 +19,7 @@ import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
+import io.gobridge.mqtt.runtime.TimeoutSweep;
 import io.gobridge.mqtt.runtime.WireThreads;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.ConnectionListener;

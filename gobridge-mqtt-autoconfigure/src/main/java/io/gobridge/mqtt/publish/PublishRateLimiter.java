@@ -4,6 +4,7 @@ import java.time.Duration;
 
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
+import io.gobridge.mqtt.runtime.TimeoutSweep;
 
 /**
  * Spaces PUBLISH packets evenly: at the configured rate, or at a lower one after the

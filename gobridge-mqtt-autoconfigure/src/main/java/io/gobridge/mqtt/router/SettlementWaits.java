@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.router;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -8,6 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 import io.gobridge.mqtt.message.SettlementResult;
+import io.gobridge.mqtt.runtime.Backoff;
 
 /**
  * Keeps a transaction from waiting for a packet that only its own commit releases. A
@@ -19,7 +21,7 @@ final class SettlementWaits {
 	private static final ThreadLocal<SettlementWaits> CURRENT = ThreadLocal.withInitial(SettlementWaits::new);
 
 	/** Ends the waits that leave no trace, such as polling {@code isDone()}. */
-	private static final long LAST_PROBE_MILLIS = 512;
+	private static final Duration LAST_PROBE = Duration.ofMillis(512);
 
 	private final Thread thread = Thread.currentThread();
 
@@ -53,7 +55,7 @@ final class SettlementWaits {
 		Result result = new Result(target);
 		actual
 			.whenComplete((settled, failure) -> result.complete((failure != null) ? SettlementResult.FAILED : settled));
-		result.probeIn(1);
+		result.probeLater();
 		return result;
 	}
 
@@ -61,11 +63,14 @@ final class SettlementWaits {
 
 		private final DeferredAcknowledgment.Target target;
 
+		private final Backoff backoff = new Backoff(Duration.ofMillis(1), LAST_PROBE);
+
 		Result(DeferredAcknowledgment.Target target) {
 			this.target = target;
 		}
 
-		private void probeIn(long millis) {
+		private void probeLater() {
+			long millis = this.backoff.next().toMillis();
 			delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run).execute(() -> probe(millis));
 		}
 
@@ -76,12 +81,12 @@ final class SettlementWaits {
 			}
 			boolean awaited = getNumberOfDependents() > 0
 					&& LockSupport.getBlocker(SettlementWaits.this.thread) != null;
-			if (isHeldUp() && (awaited || millis == LAST_PROBE_MILLIS)) {
+			if (isHeldUp() && (awaited || millis == LAST_PROBE.toMillis())) {
 				// Dependent stages may block.
 				defaultExecutor().execute(() -> this.target.context().run(this::completeEarly));
 			}
 			else {
-				probeIn(Math.min(2 * millis, LAST_PROBE_MILLIS));
+				probeLater();
 			}
 		}
 

@@ -38,16 +38,6 @@ public final class Tenure {
 	private volatile boolean over;
 
 	/**
-	 * Begins one without a lease, which ends at the time last given to {@link #extend}.
-	 * @param clock the time
-	 * @param bounded whether it ends by itself
-	 * @param until when, by {@link SessionClock#nanoTime()}
-	 */
-	public Tenure(SessionClock clock, boolean bounded, long until) {
-		this(clock::nanoTime, bounded ? Duration.ZERO : null, until);
-	}
-
-	/**
 	 * Begins one under a lease.
 	 * @param lease its duration, or {@code null} for a tenure that does not end by itself
 	 * @param askedAt the time just before the lease was requested

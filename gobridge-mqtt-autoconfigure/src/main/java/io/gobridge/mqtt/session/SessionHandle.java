@@ -47,7 +47,8 @@ public final class SessionHandle {
 	public SessionHandle(String session, SessionClock clock, @Nullable Election election) {
 		this.degradations = new Degradations(session, clock);
 		this.election = election;
-		this.tenure = (election != null) ? new Tenure(clock, true, clock.nanoTime()) : Tenure.UNBOUNDED;
+		this.tenure = (election != null) ? new Tenure(clock::nanoTime, Duration.ZERO, clock.nanoTime())
+				: Tenure.UNBOUNDED;
 	}
 
 	void attach(ManagedSession session) {

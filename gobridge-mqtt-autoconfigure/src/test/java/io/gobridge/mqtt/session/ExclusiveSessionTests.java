@@ -23,7 +23,8 @@ class ExclusiveSessionTests {
 			this.election);
 
 	private Tenure elect() {
-		Tenure won = new Tenure(this.fixture.clock, true, this.fixture.clock.nanoTime() + LIFE.toNanos());
+		Tenure won = new Tenure(this.fixture.clock::nanoTime, LIFE.multipliedBy(4).dividedBy(3),
+				this.fixture.clock.nanoTime());
 		this.election.candidate().elected(won);
 		this.fixture.loop.runReady();
 		return won;
@@ -121,7 +122,7 @@ class ExclusiveSessionTests {
 	void aLockThatNobodyRenewsEndsTheConnectionInTime() {
 		Tenure tenure = lead();
 		this.fixture.advance(LIFE.minusMillis(1));
-		tenure.extend(this.fixture.clock.nanoTime() + LIFE.toNanos());
+		tenure.extend(this.fixture.clock.nanoTime());
 		this.election.candidate().reachable(null);
 		this.fixture.advance(LIFE.minusMillis(1));
 		assertThat(this.fixture.state()).isEqualTo(SessionState.ACTIVE);

@@ -1,17 +1,15 @@
-package io.gobridge.mqtt.publish;
+package io.gobridge.mqtt.runtime;
 
 import java.time.Duration;
 import java.util.stream.LongStream;
 
-import io.gobridge.mqtt.runtime.SessionClock;
-import io.gobridge.mqtt.runtime.SessionLoop;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps one sweep scheduled for the earliest deadline, instead of a timer for each
- * message. Guarded by the lock of {@link OutboundMessages}.
+ * message. Guarded by its owner's lock.
  */
-final class TimeoutSweep {
+public final class TimeoutSweep {
 
 	/** The minimum time between two sweeps. */
 	private static final long PAUSE = Duration.ofMillis(10).toNanos();
@@ -26,7 +24,7 @@ final class TimeoutSweep {
 
 	private long scheduledFor;
 
-	TimeoutSweep(SessionLoop loop, SessionClock clock, Runnable sweep) {
+	public TimeoutSweep(SessionLoop loop, SessionClock clock, Runnable sweep) {
 		this.loop = loop;
 		this.clock = clock;
 		this.sweep = sweep;
@@ -35,7 +33,7 @@ final class TimeoutSweep {
 	/**
 	 * Ensures that a sweep runs when a deadline has passed.
 	 */
-	void cover(long deadline) {
+	public void cover(long deadline) {
 		if (this.scheduled == null || deadline - this.scheduledFor < 0) {
 			cancel();
 			schedule(deadline, Math.max(deadline - this.clock.nanoTime(), 0));
@@ -45,7 +43,7 @@ final class TimeoutSweep {
 	/**
 	 * Called at the end of a sweep with the remaining deadlines.
 	 */
-	void next(LongStream deadlines) {
+	public void next(LongStream deadlines) {
 		cancel();
 		long now = this.clock.nanoTime();
 		deadlines.map((deadline) -> deadline - now).min().ifPresent((earliest) -> {
@@ -59,7 +57,7 @@ final class TimeoutSweep {
 		this.scheduled = this.loop.schedule(this.sweep, Duration.ofNanos(delay));
 	}
 
-	void cancel() {
+	public void cancel() {
 		if (this.scheduled != null) {
 			this.scheduled.cancel();
 			this.scheduled = null;
