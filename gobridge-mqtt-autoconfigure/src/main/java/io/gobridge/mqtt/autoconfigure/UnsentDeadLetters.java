@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.deadletter.WriteFailure;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.outbox.OutboxRecord;
@@ -17,7 +18,6 @@ import io.gobridge.mqtt.publish.MqttPublishException.Kind;
 import io.gobridge.mqtt.publish.PublishOptions;
 import io.gobridge.mqtt.router.DeadLetterListener;
 import io.gobridge.mqtt.router.RouterStatistics.DeadLetterOutcome;
-import io.gobridge.mqtt.router.UnsentDelivery;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +49,8 @@ record UnsentDeadLetters(String session, Supplier<@Nullable DeadLetterStore> sto
 			return CompletableFuture.failedFuture(new IllegalStateException("Dead letters are not kept"));
 		}
 		DeadLetter letter = DeadLetter
-			.of(new UnsentDelivery(this.session, record.publish(), record.storedAt()), code(failure), this.clock.now())
+			.of(StoredDelivery.unsent(this.session, record.publish(), record.storedAt()), code(failure),
+					this.clock.now())
 			.outbound()
 			.exception(failure)
 			.attempts(attempts)

@@ -6,12 +6,13 @@ import java.util.List;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.UserProperties;
+import io.gobridge.mqtt.session.OutboundPublish;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The message of a dead letter.
+ * A copy of a message, as in a dead letter. Internal.
  */
-record StoredDelivery(String topic, byte[] payload, int qos, boolean retained, boolean duplicate,
+public record StoredDelivery(String topic, byte[] payload, int qos, boolean retained, boolean duplicate,
 		@Nullable String contentType, @Nullable String responseTopic, byte @Nullable [] correlationData,
 		@Nullable Duration messageExpiry, boolean payloadIsUtf8, UserProperties userProperties,
 		List<Integer> subscriptionIdentifiers, String session, Instant receivedAt) implements MqttDelivery {
@@ -21,10 +22,24 @@ record StoredDelivery(String topic, byte[] payload, int qos, boolean retained, b
 	 * more memory.
 	 */
 	static StoredDelivery of(MqttDelivery delivery) {
-		return new StoredDelivery(delivery.topic(), delivery.payload(), delivery.qos(), delivery.retained(),
-				delivery.duplicate(), delivery.contentType(), delivery.responseTopic(), delivery.correlationData(),
-				delivery.messageExpiry(), delivery.payloadIsUtf8(), delivery.userProperties(),
-				List.copyOf(delivery.subscriptionIdentifiers()), delivery.session(), delivery.receivedAt());
+		return of(delivery, delivery.topic());
+	}
+
+	/** Copies a delivery under another topic. */
+	public static StoredDelivery of(MqttDelivery delivery, String topic) {
+		return new StoredDelivery(topic, delivery.payload(), delivery.qos(), delivery.retained(), delivery.duplicate(),
+				delivery.contentType(), delivery.responseTopic(), delivery.correlationData(), delivery.messageExpiry(),
+				delivery.payloadIsUtf8(), delivery.userProperties(), List.copyOf(delivery.subscriptionIdentifiers()),
+				delivery.session(), delivery.receivedAt());
+	}
+
+	/** Gives an outbound message the form of an inbound one, for its dead letter. */
+	public static StoredDelivery unsent(String session, OutboundPublish publish, Instant createdAt) {
+		Long expiry = publish.messageExpiry();
+		return new StoredDelivery(publish.topic(), publish.payload(), publish.qos(), publish.retain(), false,
+				publish.contentType(), publish.responseTopic(), publish.correlationData(),
+				(expiry != null) ? Duration.ofSeconds(expiry) : null, publish.payloadIsUtf8(), publish.userProperties(),
+				List.of(), session, createdAt);
 	}
 
 	StoredDelivery withPayload(byte[] payload) {

@@ -8,6 +8,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.plan.Coverage;
 import io.gobridge.mqtt.plan.SubscriptionPlan;
@@ -141,7 +142,7 @@ final class InboundMessageDispatcher {
 	@RunsOn(RunsOn.Kind.WIRE)
 	MqttDelivery restoreTopic(MqttDelivery delivery, boolean rewriting) {
 		String topic = this.coverage.restoredTopic(delivery.topic(), rewriting);
-		return (topic != null) ? new RestoredTopicDelivery(topic, delivery) : delivery;
+		return (topic != null) ? StoredDelivery.of(delivery, topic) : delivery;
 	}
 
 	/** A delivery that needs an acknowledgement has arrived and been given its place. */

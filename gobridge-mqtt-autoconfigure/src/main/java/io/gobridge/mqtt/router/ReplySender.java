@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
+import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.publish.MqttPublishException;
@@ -276,7 +277,7 @@ final class ReplySender implements ReplyHandling {
 						null, null, request.correlationData(), UserProperties.empty());
 			}
 			return DeadLetter
-				.of(new UnsentDelivery(request.session(), message, request.receivedAt()), code,
+				.of(StoredDelivery.unsent(request.session(), message, request.receivedAt()), code,
 						ReplySender.this.clock.now())
 				.outbound()
 				.route(ReplySender.this.route.id())
