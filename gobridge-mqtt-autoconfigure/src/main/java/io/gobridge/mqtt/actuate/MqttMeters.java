@@ -9,7 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.route.RouteRegistration;
-import io.gobridge.mqtt.router.RouterStatistics;
+import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.event.MqttReconciledEvent;
 import io.micrometer.core.instrument.MeterRegistry;

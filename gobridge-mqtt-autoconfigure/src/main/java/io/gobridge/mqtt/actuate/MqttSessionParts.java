@@ -12,7 +12,7 @@ import io.gobridge.mqtt.reconcile.SubscriptionStatus;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRouteSnapshot;
 import io.gobridge.mqtt.route.RouteRegistration;
-import io.gobridge.mqtt.router.Router;
+import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.ManagedSession;
 import io.gobridge.mqtt.session.SessionSnapshot;

@@ -3,8 +3,8 @@ package io.gobridge.mqtt.actuate;
 import java.time.Duration;
 import java.util.Map;
 
-import io.gobridge.mqtt.router.HandlerWatch;
-import io.gobridge.mqtt.router.RouteActivity;
+import io.gobridge.mqtt.router.inbound.HandlerWatch;
+import io.gobridge.mqtt.router.support.RouteActivity;
 import io.gobridge.mqtt.runtime.SessionClock;
 
 /**

@@ -2,7 +2,7 @@ package io.gobridge.mqtt.actuate;
 
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.route.RouteState;
-import io.gobridge.mqtt.router.RouterStatistics;
+import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.micrometer.core.instrument.Tags;
 

@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.List;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.gobridge.mqtt.router.UnsettledDelivery;
+import io.gobridge.mqtt.router.support.UnsettledDelivery;
 import io.gobridge.mqtt.session.SessionError;
 import org.jspecify.annotations.Nullable;
 

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 
-import io.gobridge.mqtt.router.InboundMemory;
-import io.gobridge.mqtt.router.LaneThreads;
+import io.gobridge.mqtt.router.lane.LaneThreads;
+import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.session.MqttAuthenticator;
 import io.gobridge.mqtt.session.MqttCredentialsProvider;
 import org.jspecify.annotations.Nullable;

@@ -8,7 +8,7 @@ import io.gobridge.mqtt.publish.ReplyTopic;
 import io.gobridge.mqtt.reconcile.UnknownHistory;
 import io.gobridge.mqtt.retire.RetiredSession;
 import io.gobridge.mqtt.route.OnFailure;
-import io.gobridge.mqtt.router.RouterSettings;
+import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.session.ReconnectSettings;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.topic.TopicFilter;

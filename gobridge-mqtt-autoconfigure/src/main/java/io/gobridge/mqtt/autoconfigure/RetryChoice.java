@@ -1,6 +1,6 @@
 package io.gobridge.mqtt.autoconfigure;
 
-import io.gobridge.mqtt.router.RouterSettings;
+import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.session.InvalidSettingException;
 
 /**

@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.Set;
 
 import io.gobridge.mqtt.route.MqttRetry;
-import io.gobridge.mqtt.router.RouterSettings;
+import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import org.jspecify.annotations.Nullable;
 

@@ -6,7 +6,7 @@ import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.outbox.Outbox;
 import io.gobridge.mqtt.outbox.OutboxDecorator;
 import io.gobridge.mqtt.publish.MqttOperations;
-import io.gobridge.mqtt.router.RetryLater;
+import io.gobridge.mqtt.router.support.RetryLater;
 import io.gobridge.mqtt.store.EmbeddedStore;
 import org.jspecify.annotations.Nullable;
 

@@ -20,7 +20,7 @@ import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.outbox.EmbeddedOutbox;
 import io.gobridge.mqtt.outbox.Outbox;
 import io.gobridge.mqtt.retire.Claim;
-import io.gobridge.mqtt.router.RetryLater;
+import io.gobridge.mqtt.router.support.RetryLater;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSettings;

@@ -9,7 +9,7 @@ import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.publish.MqttRequestException;
 import io.gobridge.mqtt.publish.PublishOptions;
 import io.gobridge.mqtt.route.Reply;
-import io.gobridge.mqtt.router.ErrorReplies;
+import io.gobridge.mqtt.router.support.ErrorReplies;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.RunsOn;
-import io.gobridge.mqtt.router.OrphanListener;
+import io.gobridge.mqtt.router.support.OrphanListener;
 import io.gobridge.mqtt.runtime.SessionTimer;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.ReasonCodes;

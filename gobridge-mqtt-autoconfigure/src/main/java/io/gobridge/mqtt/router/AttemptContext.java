@@ -18,15 +18,15 @@ import org.slf4j.MDC;
  * @param diagnostics the diagnostic context of the handler if it has failed or continues
  * elsewhere, or {@code null}
  */
-record AttemptContext(DeliveryContext delivery, @Nullable Observation observation,
+public record AttemptContext(DeliveryContext delivery, @Nullable Observation observation,
 		@Nullable Map<String, String> diagnostics) {
 
 	/** Keeps what this thread has in its diagnostic context. */
-	AttemptContext withDiagnostics() {
+	public AttemptContext withDiagnostics() {
 		return new AttemptContext(this.delivery, this.observation, MDC.getCopyOfContextMap());
 	}
 
-	<T extends @Nullable Object> T call(Supplier<T> task) {
+	public <T extends @Nullable Object> T call(Supplier<T> task) {
 		@Nullable Map<String, String> before = MDC.getCopyOfContextMap();
 		Observation.Scope scope = (this.observation != null) ? ObservedReceive.open(this.observation) : null;
 		DeliveryContext.open(this.delivery);
@@ -45,7 +45,7 @@ record AttemptContext(DeliveryContext delivery, @Nullable Observation observatio
 		}
 	}
 
-	void run(Runnable task) {
+	public void run(Runnable task) {
 		call(() -> {
 			task.run();
 			return null;

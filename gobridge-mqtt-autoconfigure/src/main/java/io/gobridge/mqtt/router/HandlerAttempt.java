@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A delivery whose handler is about to be called, as observers see it.
  */
-interface HandlerAttempt {
+public interface HandlerAttempt {
 
 	String routeId();
 

@@ -17,7 +17,7 @@ import io.gobridge.mqtt.broker.PacketTap;
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
-import io.gobridge.mqtt.router.RouterStatistics;
+import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.session.SessionState;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -38,7 +38,7 @@ import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.route.BatchRouteHandler;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
-import io.gobridge.mqtt.router.RouterStatistics;
+import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionState;
 import org.awaitility.Awaitility;

@@ -12,7 +12,7 @@ import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.OnFailure;
-import io.gobridge.mqtt.router.RouterStatistics;
+import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.session.SessionProtocol;
 import io.gobridge.mqtt.session.SessionState;
 import org.junit.jupiter.api.AfterEach;

@@ -24,7 +24,7 @@ import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.publish.PublishResult;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
-import io.gobridge.mqtt.router.RouterStatistics;
+import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.MqttCredentials;
 import io.gobridge.mqtt.session.MqttCredentialsProvider;

@@ -20,7 +20,7 @@ import io.gobridge.mqtt.publish.MqttRequestException;
 import io.gobridge.mqtt.publish.MqttRequestException.Kind;
 import io.gobridge.mqtt.publish.RequestStatistics;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
-import io.gobridge.mqtt.router.RouterStatistics.Event;
+import io.gobridge.mqtt.router.support.RouterStatistics.Event;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;

@@ -24,7 +24,7 @@ import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.EmbeddedDeadLetterStore;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
-import io.gobridge.mqtt.router.RouterStatistics.Event;
+import io.gobridge.mqtt.router.support.RouterStatistics.Event;
 import io.gobridge.mqtt.session.SessionProtocol;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.EmbeddedStore;

@@ -11,11 +11,11 @@ import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.model.SimulatedBroker.Subscription;
 import io.gobridge.mqtt.plan.Coverage;
 import io.gobridge.mqtt.reconcile.ReconcileState;
-import io.gobridge.mqtt.router.RouterSnapshot;
-import io.gobridge.mqtt.router.RouterStatistics.Event;
-import io.gobridge.mqtt.router.RouterStatistics;
-import io.gobridge.mqtt.router.RouterStatistics.FailureOutcome;
-import io.gobridge.mqtt.router.RouterStatistics.Shed;
+import io.gobridge.mqtt.router.support.RouterSnapshot;
+import io.gobridge.mqtt.router.support.RouterStatistics;
+import io.gobridge.mqtt.router.support.RouterStatistics.Event;
+import io.gobridge.mqtt.router.support.RouterStatistics.FailureOutcome;
+import io.gobridge.mqtt.router.support.RouterStatistics.Shed;
 
 /**
  * Holds what there is against the model.

@@ -1,0 +1,170 @@
+package io.gobridge.mqtt.router.dispatch;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+
+import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.publish.IgnoredPublishes;
+import io.gobridge.mqtt.route.BatchRouteHandler;
+import io.gobridge.mqtt.route.MqttBatch;
+import io.gobridge.mqtt.route.MqttBatchException;
+import io.gobridge.mqtt.router.lane.HandlerLife;
+import io.gobridge.mqtt.transaction.DeclaredTransaction;
+import io.gobridge.mqtt.transaction.RollbackWatch;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls the handler of a batch route, and finds out which message of a batch has failed.
+ * <p>
+ * A batch that fails is begun again with its first message alone; as long as calls
+ * succeed, each gets twice as many as the last. So a failure that has passed costs a few
+ * calls, and a message that always fails is soon on its own. It is then treated like any
+ * other: only it is retried, and only it becomes a dead letter.
+ */
+final class BatchCalls {
+
+	private final RouteDispatch dispatch;
+
+	private final BatchRouteHandler handler;
+
+	private final MqttBatch batch;
+
+	private final HandlerLife life;
+
+	BatchCalls(RouteDispatch dispatch, BatchRouteHandler handler, HandlerLife life) {
+		this.dispatch = dispatch;
+		this.handler = handler;
+		this.batch = Objects.requireNonNull(dispatch.route().definition().batch());
+		this.life = life;
+	}
+
+	MqttBatch batch() {
+		return this.batch;
+	}
+
+	@RunsOn(RunsOn.Kind.HANDLER)
+	void handle(List<RoutedDelivery> batch) {
+		Deque<Element> left = read(batch);
+		int together = left.size();
+		while (!left.isEmpty()) {
+			List<Element> part = take(left, together);
+			if (part.isEmpty()) {
+				continue;
+			}
+			RollbackWatch watch = new RollbackWatch();
+			Throwable failure = call(part, watch);
+			if (failure == null) {
+				part.forEach((element) -> element.delivery.succeeded());
+				together = Math.min(2 * together, this.batch.size());
+			}
+			else if (failure instanceof IgnoredPublishes.NotStoredException) {
+				// Finding the message would repeat a handler that has succeeded.
+				part.forEach((element) -> this.dispatch.failures().failed(element.delivery, failure));
+			}
+			else {
+				together = failed(part, failure, watch, left);
+			}
+		}
+	}
+
+	/**
+	 * Reads the messages that a handler may begin with; what cannot be read is settled.
+	 */
+	private Deque<Element> read(List<RoutedDelivery> batch) {
+		Deque<Element> elements = new ArrayDeque<>(batch.size());
+		for (RoutedDelivery delivery : batch) {
+			if (delivery.begins()) {
+				try {
+					elements.add(new Element(delivery, this.handler.read(delivery.delivery())));
+				}
+				catch (Throwable ex) {
+					this.dispatch.failures().failed(delivery, ex);
+				}
+			}
+		}
+		return elements;
+	}
+
+	/**
+	 * Takes the next messages, except those behind one on the same topic that was left to
+	 * the broker since the batch began.
+	 */
+	private static List<Element> take(Deque<Element> left, int most) {
+		List<Element> taken = new ArrayList<>(Math.min(most, left.size()));
+		while (taken.size() < most && !left.isEmpty()) {
+			Element next = left.remove();
+			if (next.delivery.begins()) {
+				taken.add(next);
+			}
+		}
+		return taken;
+	}
+
+	private @Nullable Throwable call(List<Element> part, RollbackWatch watch) {
+		watch.start();
+		try {
+			CompletionStage<?> stage = this.dispatch.attempt(new BatchAttempt(part, this.handler));
+			if (stage != null) {
+				this.life.await(stage);
+			}
+			return watch.wasAborted(part.size()) ? new IllegalStateException(
+					"The database rolled back the batch after an SQL error that the handler caught") : null;
+		}
+		catch (Throwable ex) {
+			return ex;
+		}
+		finally {
+			watch.stop();
+		}
+	}
+
+	/**
+	 * Settles what is known, and puts back what is not.
+	 * @return how many messages the next call gets
+	 */
+	private int failed(List<Element> part, Throwable failure, RollbackWatch watch, Deque<Element> left) {
+		int handled = 0;
+		int again = 1;
+		Throwable cause = failure;
+		boolean known = part.size() == 1;
+		if (failure instanceof MqttBatchException batch) {
+			cause = (batch.getCause() != null) ? batch.getCause() : batch;
+			if (batch.index() < part.size()) {
+				known = batch.index() == 0 || !(this.handler.publishesResults() || isRolledBack(batch, watch));
+				handled = known ? batch.index() : 0;
+				again = batch.index();
+			}
+		}
+		part.subList(0, handled).forEach((element) -> element.delivery.succeeded());
+		int next = handled;
+		if (known) {
+			this.dispatch.failures().failed(part.get(next++).delivery, cause);
+		}
+		boolean stopping = this.life.isStopping();
+		for (int i = part.size() - 1; i >= next; i--) {
+			left.addFirst(part.get(i));
+		}
+		if (stopping) {
+			while (!left.isEmpty()) {
+				this.dispatch.failures().leave(left.remove().delivery, cause);
+			}
+		}
+		return known ? this.batch.size() : again;
+	}
+
+	private boolean isRolledBack(MqttBatchException failure, RollbackWatch watch) {
+		DeclaredTransaction declared = this.handler.transaction();
+		return watch.mayHaveUndone(failure.index()) || (declared != null && declared.isUndoneBy(failure));
+	}
+
+	/**
+	 * A message and what was read from it.
+	 */
+	record Element(RoutedDelivery delivery, Object value) {
+	}
+
+}

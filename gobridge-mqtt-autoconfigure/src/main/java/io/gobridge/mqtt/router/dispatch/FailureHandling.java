@@ -1,0 +1,51 @@
+package io.gobridge.mqtt.router.dispatch;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.deadletter.DeadLetter;
+import io.gobridge.mqtt.message.SettlementResult;
+import io.gobridge.mqtt.route.MqttFailureDecision;
+import org.jspecify.annotations.Nullable;
+
+/** Decides and carries out what follows when a delivery of one route is not handled. */
+public interface FailureHandling {
+
+	/** A handler threw. Retries on the same thread, so that the lane keeps its order. */
+	@RunsOn(RunsOn.Kind.HANDLER)
+	void failed(RoutedDelivery delivery, Throwable failure);
+
+	/**
+	 * The stage that a handler returned has failed. Its lane has moved on, so the retries
+	 * run beside it.
+	 * @param ended runs after the last retry
+	 */
+	void failedLater(RoutedDelivery delivery, Throwable failure, Runnable ended);
+
+	/**
+	 * The session stops before the next attempt. The broker keeps what has not been
+	 * acknowledged; a QoS 0 message exists nowhere else.
+	 */
+	void leave(RoutedDelivery delivery, Throwable failure);
+
+	/** The handler has rejected the message. */
+	CompletableFuture<SettlementResult> rejected(RoutedDelivery delivery, String reason);
+
+	/** The handler wants the message delivered again. */
+	CompletableFuture<SettlementResult> redeliver(RoutedDelivery delivery);
+
+	/**
+	 * Decides about a stored retry that has failed again, on a thread that may block.
+	 * @param message the message before this attempt
+	 * @param then gets the decision, or {@code null} if the session stops
+	 */
+	void decideLater(DeadLetter message, Throwable failure, Consumer<@Nullable MqttFailureDecision> then);
+
+	/** The route has handled a message or given it up, so earlier failures are void. */
+	void released(RoutedDelivery delivery);
+
+	/** A QoS 0 message found no room in its lane. */
+	void shed();
+
+}

@@ -1,0 +1,189 @@
+package io.gobridge.mqtt.router.dispatch;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+
+import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.router.lane.Lane;
+import io.gobridge.mqtt.router.lane.LaneTask;
+import io.gobridge.mqtt.runtime.SessionLoop;
+
+/**
+ * What one lane of a batch route has taken and not handled yet. No handler has begun with
+ * it, so it goes back to the broker when its connection ends, like anything that waits.
+ * <p>
+ * The lane itself hands the batch over: when the last message that fits arrives, or when
+ * it reaches the task that somebody put behind everything that waits, because there is
+ * nothing more to wait for.
+ */
+final class LaneBatch implements LaneTask {
+
+	private final Lane lane;
+
+	private final BatchCalls calls;
+
+	private final BatchTiming timing;
+
+	private final ReentrantLock lock = new ReentrantLock();
+
+	/** Guarded by the lock, like the timer. */
+	private List<RoutedDelivery> waiting = new ArrayList<>();
+
+	private SessionLoop.Cancellable timer = () -> {
+	};
+
+	/** Bytes of the QoS 0 budget that the waiting messages hold; guarded by the lock. */
+	private long charged;
+
+	/** Whether this is in the lane, as a task. */
+	private final AtomicBoolean asked = new AtomicBoolean();
+
+	/** The oldest has waited long enough. */
+	private volatile boolean due;
+
+	/** There is nothing more to wait for. */
+	private volatile boolean finishing;
+
+	LaneBatch(Lane lane, BatchCalls calls, BatchTiming timing) {
+		this.lane = lane;
+		this.calls = calls;
+		this.timing = timing;
+	}
+
+	@RunsOn(RunsOn.Kind.HANDLER)
+	void add(RoutedDelivery delivery) {
+		// The thread that found the window full may have asked ahead of the last
+		// messages, and a broker that exceeds our Receive Maximum sends no other that
+		// would ask again.
+		if (isFullWith(delivery) || (this.lane.size() == 0 && this.timing.isFull())) {
+			handOver();
+		}
+		else if (this.finishing) {
+			ask();
+		}
+	}
+
+	private boolean isFullWith(RoutedDelivery delivery) {
+		this.lock.lock();
+		try {
+			this.waiting.add(delivery);
+			if (this.waiting.size() == 1) {
+				this.timer = this.timing.after(this.calls.batch().timeout(), this::timeIsOver);
+			}
+			this.charged += delivery.charged();
+			// Leaves room for the messages that arrive while the batch is handled.
+			return this.waiting.size() >= this.calls.batch().size()
+					|| (delivery.charged() > 0 && 2 * this.charged >= this.lane.memory().allowance());
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	private void handOver() {
+		List<RoutedDelivery> batch = take();
+		if (!batch.isEmpty()) {
+			try {
+				this.calls.handle(batch);
+			}
+			catch (Error ex) {
+				batch.forEach((delivery) -> delivery.settledOrUnwritten(ex));
+				throw ex;
+			}
+			this.timing.handled();
+		}
+	}
+
+	private List<RoutedDelivery> take() {
+		this.lock.lock();
+		try {
+			this.timer.cancel();
+			this.due = false;
+			this.charged = 0;
+			List<RoutedDelivery> taken = this.waiting;
+			this.waiting = new ArrayList<>(taken.size());
+			return taken;
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	@RunsOn(RunsOn.Kind.SESSION)
+	private void timeIsOver() {
+		this.due = true;
+		ask();
+	}
+
+	/**
+	 * Makes the lane check whether there is anything left to wait for.
+	 */
+	void ask() {
+		// A lane that was stopped refuses; then it never hands anything over.
+		if (this.asked.compareAndSet(false, true) && !this.lane.offer(this)) {
+			this.asked.set(false);
+		}
+	}
+
+	/**
+	 * From now on everything is handed over at once. Anyone who then asks whether the
+	 * lane is idle does not overlook what waits here, because its task is in the lane.
+	 */
+	void finish() {
+		this.finishing = true;
+		ask();
+	}
+
+	@Override
+	public void run() {
+		// In this order: a thread that finds this in the lane has made its change before
+		// it is read here.
+		this.asked.set(false);
+		if (this.due || this.finishing || this.timing.isFull()) {
+			handOver();
+		}
+	}
+
+	int size() {
+		this.lock.lock();
+		try {
+			return this.waiting.size();
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	/** The connection of some of them has ended. */
+	void purge() {
+		this.lock.lock();
+		try {
+			this.waiting.removeIf(RoutedDelivery::stale);
+			if (this.waiting.isEmpty()) {
+				this.timer.cancel();
+			}
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	@Override
+	public void discarded() {
+		take().forEach(RoutedDelivery::discarded);
+	}
+
+	/** It must never be shed. */
+	@Override
+	public int qos() {
+		return 1;
+	}
+
+	@Override
+	public boolean stale() {
+		return false;
+	}
+
+}

@@ -1,0 +1,235 @@
+package io.gobridge.mqtt.router.dispatch;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.gobridge.mqtt.deadletter.RedriveException;
+import io.gobridge.mqtt.deadletter.RedriveException.Reason;
+import io.gobridge.mqtt.message.Acknowledgment;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.SettlementResult;
+import io.gobridge.mqtt.router.AttemptContext;
+import io.gobridge.mqtt.router.lane.LaneTask;
+import io.gobridge.mqtt.router.lane.Route;
+import io.gobridge.mqtt.router.settlement.DeferredAcknowledgment;
+import io.gobridge.mqtt.runtime.Futures;
+import io.micrometer.observation.Observation;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A dead letter on its way through a route again. The broker knows nothing of it:
+ * settling it means saying whether it was handled. Whether it is retried is not decided
+ * here.
+ */
+public final class Redelivery implements LaneTask, HandlerCall, Acknowledgment, DeferredAcknowledgment.Target {
+
+	private final RouteDispatch dispatch;
+
+	private final MqttDelivery delivery;
+
+	private final int attempts;
+
+	private final AtomicBoolean settled = new AtomicBoolean();
+
+	private final CompletableFuture<Void> handled = new CompletableFuture<>();
+
+	private final CompletableFuture<Void> returned = new CompletableFuture<>();
+
+	/** Whether an acknowledgement waits for a commit. */
+	private volatile boolean deferred;
+
+	private volatile @Nullable Observation observation;
+
+	private Redelivery(RouteDispatch dispatch, MqttDelivery delivery, int attempts) {
+		this.dispatch = dispatch;
+		this.delivery = delivery;
+		this.attempts = attempts;
+	}
+
+	/**
+	 * Hands a message to the lanes of routes.
+	 * @param route the id of the one route that may have it, or {@code null}
+	 * @param matching the routes that run and whose filters match
+	 * @return completes when all of them have succeeded
+	 */
+	public static CompletableFuture<Void> begin(MqttDelivery delivery, @Nullable String route,
+			List<RouteDispatch> matching) {
+		List<RouteDispatch> routes = matching.stream()
+			.filter((taker) -> route == null || taker.route().id().equals(route))
+			.toList();
+		if (routes.isEmpty()) {
+			return CompletableFuture.failedFuture(new RedriveException(Reason.NO_ROUTE,
+					(route != null)
+							? "Route '" + route + "' does not exist, is paused, or does not want topic '"
+									+ delivery.topic() + "'"
+							: "No running route wants topic '" + delivery.topic() + "'"));
+		}
+		return CompletableFuture
+			.allOf(routes.stream().map((taker) -> begin(delivery, 0, taker)).toArray(CompletableFuture[]::new));
+	}
+
+	/**
+	 * Hands a message to a lane of one route.
+	 * @param attempts how often it was handled before
+	 * @return completes when it was handled
+	 */
+	public static CompletableFuture<Void> begin(MqttDelivery delivery, int attempts, RouteDispatch taker) {
+		return new Redelivery(taker, delivery, attempts).offer();
+	}
+
+	private CompletableFuture<Void> offer() {
+		if (!route().lane(this.delivery.topic()).offer(this)) {
+			discarded();
+		}
+		return this.handled;
+	}
+
+	@Override
+	public void run() {
+		if (!this.dispatch.life().mayBegin()) {
+			fail(new RedriveException(Reason.STOPPED,
+					"The session is exclusive, and another instance leads it: ask that one"));
+			return;
+		}
+		CompletionStage<?> stage;
+		try {
+			stage = this.dispatch.attempt(this);
+		}
+		catch (Throwable ex) {
+			fail(ex);
+			return;
+		}
+		if (stage != null) {
+			this.dispatch.track(stage.whenComplete((value, failure) -> returned(failure)));
+		}
+		else {
+			returned(null);
+		}
+	}
+
+	@Override
+	public @Nullable CompletionStage<?> attempt() throws Exception {
+		return this.dispatch.handler().handle(this.delivery, this);
+	}
+
+	@Override
+	public void observed(Observation observation) {
+		this.observation = observation;
+	}
+
+	@Override
+	public Route route() {
+		return this.dispatch.route();
+	}
+
+	@Override
+	public MqttDelivery delivery() {
+		return this.delivery;
+	}
+
+	@Override
+	public int attempts() {
+		return this.attempts;
+	}
+
+	@Override
+	public boolean isRedriven() {
+		return true;
+	}
+
+	private void returned(@Nullable Throwable failure) {
+		if (failure != null) {
+			fail(Futures.unwrap(failure));
+		}
+		else if (!this.dispatch.isManual()) {
+			acknowledgeNow();
+		}
+		this.returned.complete(null);
+	}
+
+	private void fail(Throwable failure) {
+		if (this.settled.compareAndSet(false, true)) {
+			this.handled.completeExceptionally(failure);
+		}
+	}
+
+	@Override
+	public CompletableFuture<SettlementResult> acknowledge() {
+		return (this.deferred || this.settled.get())
+				? CompletableFuture.completedFuture(SettlementResult.ALREADY_SETTLED)
+				: DeferredAcknowledgment.acknowledge(this);
+	}
+
+	@Override
+	public boolean hasLostConnection() {
+		return false;
+	}
+
+	@Override
+	public void acknowledgmentDeferred() {
+		this.deferred = true;
+	}
+
+	@Override
+	public void acknowledgmentRolledBack() {
+		this.deferred = false;
+		this.returned.thenRun(() -> fail(new DeferredAcknowledgment.RolledBackException()));
+	}
+
+	@Override
+	public CompletableFuture<SettlementResult> acknowledgeNow() {
+		if (!this.settled.compareAndSet(false, true)) {
+			return CompletableFuture.completedFuture(SettlementResult.ALREADY_SETTLED);
+		}
+		route().registration().countHandled();
+		this.handled.complete(null);
+		return CompletableFuture.completedFuture(SettlementResult.WRITTEN);
+	}
+
+	@Override
+	public CompletableFuture<SettlementResult> reject(String reason) {
+		return giveBack(Reason.REJECTED, reason);
+	}
+
+	@Override
+	public CompletableFuture<SettlementResult> redeliver() {
+		return giveBack(Reason.POSTPONED, "The handler wants it later");
+	}
+
+	private CompletableFuture<SettlementResult> giveBack(Reason reason, String why) {
+		if (this.deferred || !this.settled.compareAndSet(false, true)) {
+			return CompletableFuture.completedFuture(SettlementResult.ALREADY_SETTLED);
+		}
+		this.handled.completeExceptionally(new RedriveException(reason, why));
+		return CompletableFuture.completedFuture(SettlementResult.WRITTEN);
+	}
+
+	@Override
+	public void discarded() {
+		fail(new RedriveException(Reason.STOPPED, "The session was stopped"));
+	}
+
+	/** Whatever QoS it was delivered with, it must not be shed. */
+	@Override
+	public int qos() {
+		return 1;
+	}
+
+	@Override
+	public boolean stale() {
+		return false;
+	}
+
+	@Override
+	public AttemptContext context() {
+		return new AttemptContext(named(), this.observation, null);
+	}
+
+	@Override
+	public List<RoutedDelivery> received() {
+		return List.of();
+	}
+
+}

@@ -1,0 +1,24 @@
+package io.gobridge.mqtt.router.dispatch;
+
+import java.util.concurrent.CompletableFuture;
+
+import io.gobridge.mqtt.router.AttemptContext;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the replies that the handler of one route returns. */
+public interface ReplyHandling {
+
+	/**
+	 * Sends the replies in a handler's result.
+	 * @return completes when the requests may be acknowledged, and fails only once the
+	 * session has stopped or if a stream of replies fails; {@code null} for no replies
+	 */
+	@Nullable CompletableFuture<Void> send(@Nullable Object result, AttemptContext context);
+
+	/**
+	 * Keeps a lane from producing more replies while earlier ones wait for memory. The
+	 * end of its own call frees it, so that the acknowledgement is not delayed.
+	 */
+	void awaitBacklog(CompletableFuture<?> call) throws Exception;
+
+}

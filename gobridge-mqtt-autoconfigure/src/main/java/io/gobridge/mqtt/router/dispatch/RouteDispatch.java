@@ -1,0 +1,312 @@
+package io.gobridge.mqtt.router.dispatch;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.message.AckMode;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.publish.DurablePublishFuture;
+import io.gobridge.mqtt.publish.IgnoredPublishes;
+import io.gobridge.mqtt.route.BatchRouteHandler;
+import io.gobridge.mqtt.route.MqttRouteHandler;
+import io.gobridge.mqtt.route.ReturnValues;
+import io.gobridge.mqtt.router.ReceiveObservations;
+import io.gobridge.mqtt.router.lane.HandlerLife;
+import io.gobridge.mqtt.router.lane.Lane;
+import io.gobridge.mqtt.router.lane.Route;
+import io.gobridge.mqtt.router.settlement.AnsweredRequests;
+import io.gobridge.mqtt.router.settlement.Settlement;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.router.support.RouterStatistics;
+import io.gobridge.mqtt.runtime.Futures;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What all deliveries of one route share: how its handler is invoked and what follows.
+ */
+public final class RouteDispatch {
+
+	private final Route route;
+
+	private final MqttRouteHandler handler;
+
+	private final FailureHandling failures;
+
+	private final RouterStatistics statistics;
+
+	private final ReceiveObservations observations;
+
+	/** One for each lane of a batch route, so that a topic never spans two. */
+	private final List<LaneBatch> batches = new ArrayList<>(0);
+
+	private final HandlerLife life;
+
+	private final ReplyHandling replies;
+
+	private final AnsweredRequests answered;
+
+	private final boolean manual;
+
+	private final boolean awaitCompletion;
+
+	/** Handlers that returned a stage that has not completed yet, or is being retried. */
+	private final AtomicInteger asynchronous = new AtomicInteger();
+
+	public RouteDispatch(RouterContext context, Route route, HandlerLife life, FailureHandling failures,
+			ReplyHandling replies, AnsweredRequests answered, BatchTiming timing) {
+		this.route = route;
+		this.handler = route.definition().handler();
+		this.manual = route.definition().ackMode() == AckMode.MANUAL;
+		this.failures = failures;
+		this.statistics = context.statistics();
+		this.observations = context.ports().observations();
+		this.life = life;
+		this.replies = replies;
+		this.answered = answered;
+		this.awaitCompletion = Objects.requireNonNullElse(route.definition().awaitCompletion(),
+				context.settings().awaitCompletion());
+		if (this.handler instanceof BatchRouteHandler batched) {
+			BatchCalls calls = new BatchCalls(this, batched, life);
+			for (int i = 0; i < route.lanes(); i++) {
+				this.batches.add(new LaneBatch(route.lane(i), calls, timing));
+			}
+		}
+	}
+
+	HandlerLife life() {
+		return this.life;
+	}
+
+	/** Whether the handler settles its messages itself. */
+	boolean isManual() {
+		return this.manual;
+	}
+
+	public Route route() {
+		return this.route;
+	}
+
+	MqttRouteHandler handler() {
+		return this.handler;
+	}
+
+	public FailureHandling failures() {
+		return this.failures;
+	}
+
+	List<LaneBatch> batches() {
+		return this.batches;
+	}
+
+	/**
+	 * Puts a delivery into the batch of its lane.
+	 * @return {@code false} if each is handled by itself
+	 */
+	boolean collects(RoutedDelivery delivery) {
+		if (this.batches.isEmpty()) {
+			return false;
+		}
+		this.batches.get(this.route.laneIndex(delivery.delivery().topic())).add(delivery);
+		return true;
+	}
+
+	/**
+	 * No more messages come: hands over what waits for more.
+	 */
+	public void finish() {
+		this.batches.forEach(LaneBatch::finish);
+	}
+
+	/**
+	 * A connection has ended: forgets what it brought and no handler has begun.
+	 */
+	public void purge() {
+		this.route.purge();
+		for (int trimmed = this.route.trimRedeliverable(); trimmed > 0; trimmed--) {
+			this.statistics.add(RouterStatistics.Event.STALE_PURGED);
+		}
+		this.batches.forEach(LaneBatch::purge);
+	}
+
+	/**
+	 * Whether no handler of the route runs, and none will.
+	 */
+	public boolean isIdle() {
+		return this.route.isIdle() && this.asynchronous.get() == 0;
+	}
+
+	/**
+	 * How many deliveries it has taken that no handler has begun with.
+	 */
+	public int queued() {
+		return this.route.queued() + this.batches.stream().mapToInt(LaneBatch::size).sum();
+	}
+
+	/**
+	 * How many of its handlers run.
+	 */
+	public int active() {
+		return this.route.running().size() + this.asynchronous.get();
+	}
+
+	/**
+	 * Ends a route that has left the table, when it has nothing to handle any more.
+	 * @return whether it has ended; no handler is called after that
+	 */
+	public boolean stopIfIdle() {
+		return this.route.stopIfIdle() && this.asynchronous.get() == 0;
+	}
+
+	RouterStatistics statistics() {
+		return this.statistics;
+	}
+
+	/**
+	 * Hands a delivery to each of its routes.
+	 * @return how many of them have been stopped and have not taken it
+	 */
+	public static int offer(List<RouteDispatch> routes, MqttDelivery delivery, @Nullable Settlement settlement) {
+		int gone = 0;
+		for (int i = 0; i < routes.size(); i++) {
+			if (!routes.get(i).offer(delivery, settlement)) {
+				gone++;
+			}
+		}
+		return gone;
+	}
+
+	/**
+	 * Hands a delivery to a lane of the route. Never blocks.
+	 * @return {@code false} if the lane was stopped; the caller then has to take care of
+	 * the delivery
+	 */
+	@RunsOn({ RunsOn.Kind.WIRE, RunsOn.Kind.SESSION })
+	private boolean offer(MqttDelivery delivery, @Nullable Settlement settlement) {
+		Lane lane = this.route.lane(delivery.topic());
+		RoutedDelivery routed = new RoutedDelivery(this, delivery, settlement);
+		boolean fits = settlement != null || routed.charge(lane.memory());
+		if (fits && lane.offer(routed)) {
+			return true;
+		}
+		if (settlement != null || lane.isStopped()) {
+			routed.releaseCharge();
+			return false;
+		}
+		// A flood keeps the reader so busy that on few cores the lane gets no time to
+		// make room. Yielding is not waiting: the reader continues either way.
+		Thread.yield();
+		if (!fits || !lane.offer(routed)) {
+			routed.releaseCharge();
+			this.statistics.shed(RouterStatistics.Shed.LANE_FULL);
+			this.failures.shed();
+		}
+		return true;
+	}
+
+	/**
+	 * Runs the handler and settles according to the result. Nothing that the handler
+	 * throws leaves this method, not even an {@link Error}: it is the message that has
+	 * failed, not the connection.
+	 */
+	@RunsOn(RunsOn.Kind.HANDLER)
+	void invoke(RoutedDelivery delivery) {
+		CompletionStage<?> stage;
+		try {
+			stage = attempt(delivery);
+		}
+		catch (Throwable ex) {
+			this.failures.failed(delivery, ex);
+			return;
+		}
+		if (stage == null) {
+			delivery.completed();
+		}
+		else {
+			follow(delivery, stage);
+		}
+	}
+
+	/**
+	 * One attempt of the handler, observed. It includes the work that the return value
+	 * stands for, sending the replies, and storing ignored durable publishes.
+	 */
+	@Nullable CompletionStage<?> attempt(HandlerCall delivery) throws Exception {
+		CompletionStage<?> returned;
+		List<DurablePublishFuture> publishes;
+		IgnoredPublishes ignored = IgnoredPublishes.start();
+		try {
+			returned = this.observations.attempt(delivery);
+		}
+		finally {
+			publishes = ignored.stop();
+		}
+		CompletionStage<?> stage = (returned != null) ? complete(delivery, returned) : null;
+		return (publishes != null) ? afterStoring(stage, publishes) : stage;
+	}
+
+	private static CompletionStage<?> afterStoring(@Nullable CompletionStage<?> stage,
+			List<DurablePublishFuture> publishes) {
+		return (stage != null) ? stage.thenCompose((done) -> IgnoredPublishes.stored(publishes))
+				: IgnoredPublishes.stored(publishes);
+	}
+
+	private @Nullable CompletionStage<?> complete(HandlerCall attempt, CompletionStage<?> returned) throws Exception {
+		CompletableFuture<?> stage = ReturnValues.resolve(returned).thenCompose((result) -> {
+			CompletableFuture<Void> sent = (result != null) ? this.replies.send(result, attempt.context()) : null;
+			if (sent == null) {
+				return CompletableFuture.completedFuture(null);
+			}
+			if (!this.manual) {
+				attempt.received()
+					.forEach((request) -> this.answered.add(request.settlement(), request.delivery(), sent));
+			}
+			return sent;
+		});
+		this.replies.awaitBacklog(stage);
+		if (this.awaitCompletion) {
+			this.life.await(stage);
+			return null;
+		}
+		return stage;
+	}
+
+	/**
+	 * Continues with the replies of a redelivered request whose handler has succeeded.
+	 * @return whether it is such a request
+	 */
+	boolean resumes(RoutedDelivery delivery) {
+		CompletableFuture<Void> sent = this.answered.resume(delivery.settlement(), delivery.delivery());
+		if (sent != null && delivery.begins()) {
+			follow(delivery, sent);
+		}
+		return sent != null;
+	}
+
+	/** Counts a redrive or stored retry as active, so that a stop waits for it. */
+	void track(CompletionStage<?> stage) {
+		this.asynchronous.incrementAndGet();
+		stage.whenComplete((value, failure) -> this.asynchronous.decrementAndGet());
+	}
+
+	void follow(RoutedDelivery delivery, CompletionStage<?> stage) {
+		this.asynchronous.incrementAndGet();
+		stage.whenComplete((value, failure) -> {
+			if (failure != null) {
+				this.failures.failedLater(delivery, Futures.unwrap(failure), this.asynchronous::decrementAndGet);
+				return;
+			}
+			try {
+				delivery.completed();
+			}
+			finally {
+				this.asynchronous.decrementAndGet();
+			}
+		});
+	}
+
+}

@@ -1,0 +1,427 @@
+package io.gobridge.mqtt.router.dispatch;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.message.Acknowledgment;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.SettlementResult;
+import io.gobridge.mqtt.router.AttemptContext;
+import io.gobridge.mqtt.router.lane.LaneTask;
+import io.gobridge.mqtt.router.lane.Route;
+import io.gobridge.mqtt.router.settlement.DeferredAcknowledgment;
+import io.gobridge.mqtt.router.settlement.Settlement;
+import io.gobridge.mqtt.router.support.InboundMemory;
+import io.gobridge.mqtt.router.support.RouterStatistics;
+import io.micrometer.observation.Observation;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One delivery on its way through one route: runs the handler and settles once.
+ */
+public final class RoutedDelivery
+		implements LaneTask, HandlerCall, Acknowledgment, DeferredAcknowledgment.Target, Settlement.Participant {
+
+	private static final VarHandle SETTLED;
+
+	private static final VarHandle CHARGE;
+
+	private static final VarHandle RETURNED;
+
+	static {
+		try {
+			SETTLED = MethodHandles.lookup().findVarHandle(RoutedDelivery.class, "settled", boolean.class);
+			CHARGE = MethodHandles.lookup().findVarHandle(RoutedDelivery.class, "charge", int.class);
+			RETURNED = MethodHandles.lookup().findVarHandle(RoutedDelivery.class, "returned", boolean.class);
+		}
+		catch (ReflectiveOperationException ex) {
+			throw new ExceptionInInitializerError(ex);
+		}
+	}
+
+	private final RouteDispatch dispatch;
+
+	private final MqttDelivery delivery;
+
+	private final @Nullable Settlement settlement;
+
+	/** The same message on its way through another route. */
+	private final Settlement.@Nullable Participant sibling;
+
+	@SuppressWarnings("FieldMayBeFinal")
+	private volatile boolean settled;
+
+	/** Whether an acknowledgement waits for a commit. */
+	private volatile boolean deferred;
+
+	/** Whether an acknowledgement was rolled back and no retry has followed. */
+	private volatile boolean rolledBack;
+
+	/** Whether a handler that acknowledges manually has returned without doing so. */
+	private volatile boolean returned;
+
+	/** Of the last attempt that was observed, has failed or may still fail. */
+	private volatile @Nullable AttemptContext context;
+
+	/** Attempts run one after the other, each seen by the next. */
+	private int attempts;
+
+	/** Bytes charged to the lane at QoS 0, until the handler is done. */
+	private int charge;
+
+	RoutedDelivery(RouteDispatch dispatch, MqttDelivery delivery, @Nullable Settlement settlement) {
+		this.dispatch = dispatch;
+		this.delivery = delivery;
+		this.settlement = settlement;
+		this.sibling = (settlement != null) ? settlement.join(this) : null;
+	}
+
+	/** Returns whether the account of the lane has room for this QoS 0 message. */
+	boolean charge(InboundMemory.Account account) {
+		int bytes = account.charge(this.delivery);
+		this.charge = Math.max(bytes, 0);
+		return bytes != InboundMemory.Account.REFUSED;
+	}
+
+	int charged() {
+		return this.charge;
+	}
+
+	void releaseCharge() {
+		if (this.charge != 0) {
+			route().lane(this.delivery.topic()).memory().release((int) CHARGE.getAndSet(this, 0));
+		}
+	}
+
+	@Override
+	public int redeliverableBytes() {
+		return (qos() == 1 && this.settlement != null && !isOwed()) ? InboundMemory.weight(this.delivery) : 0;
+	}
+
+	@Override
+	public Settlement.@Nullable Participant sibling() {
+		return this.sibling;
+	}
+
+	@Override
+	public MqttDelivery delivery() {
+		return this.delivery;
+	}
+
+	@Override
+	public int qos() {
+		return this.delivery.qos();
+	}
+
+	@Override
+	public boolean stale() {
+		return this.settlement != null && this.settlement.isStale();
+	}
+
+	@Override
+	public void discarded() {
+		releaseCharge();
+		// A QoS 1 or QoS 2 packet stays unacknowledged: the broker still has it.
+		if (this.settlement == null) {
+			this.dispatch.statistics().shed(RouterStatistics.Shed.CLOSING);
+		}
+	}
+
+	@Override
+	@RunsOn(RunsOn.Kind.HANDLER)
+	public void run() {
+		try {
+			if (!this.dispatch.resumes(this) && !this.dispatch.collects(this) && begins()) {
+				this.dispatch.invoke(this);
+			}
+		}
+		catch (Error ex) {
+			// Thrown by the engine, not the handler: nobody else would settle it.
+			settledOrUnwritten(ex);
+			throw ex;
+		}
+	}
+
+	/**
+	 * Whether its handler may begin, or continue with what it has begun together with
+	 * others.
+	 */
+	boolean begins() {
+		if (this.dispatch.life().mayBegin() && (this.settlement == null || this.settlement.begin(this))) {
+			return true;
+		}
+		stale();
+		discarded();
+		return false;
+	}
+
+	@Override
+	public @Nullable CompletionStage<?> attempt() throws Exception {
+		countAttempt();
+		if (this.rolledBack) {
+			this.rolledBack = false;
+		}
+		@Nullable CompletionStage<?> stage = null;
+		try {
+			stage = this.dispatch.handler().handle(this.delivery, this);
+			if (stage == null && needsRetry() && this.dispatch.isManual()) {
+				throw new DeferredAcknowledgment.RolledBackException();
+			}
+		}
+		catch (Throwable ex) {
+			keepDiagnosticContext();
+			throw ex;
+		}
+		if (stage != null) {
+			// It may fail on any thread.
+			keepDiagnosticContext();
+		}
+		return stage;
+	}
+
+	@Override
+	public Object orderKey() {
+		return List.of(route(), route().orderKey(this.delivery.topic()));
+	}
+
+	@Override
+	public String routeId() {
+		return route().id();
+	}
+
+	void countAttempt() {
+		this.attempts++;
+	}
+
+	/**
+	 * One attempt, waiting for a handler that completes later.
+	 */
+	public void attemptAndWait() throws Exception {
+		CompletionStage<?> stage = this.dispatch.attempt(this);
+		if (stage != null) {
+			this.dispatch.life().await(stage);
+		}
+	}
+
+	@Override
+	public void observed(Observation observation) {
+		this.context = new AttemptContext(named(), observation, null);
+	}
+
+	/**
+	 * Keeps the diagnostic context of the thread for what is logged about this delivery
+	 * later. An observation ends with the attempt, and takes its trace off the thread.
+	 */
+	private void keepDiagnosticContext() {
+		this.context = context().withDiagnostics();
+	}
+
+	/**
+	 * What is known on every thread that does something for this delivery.
+	 */
+	@Override
+	public AttemptContext context() {
+		AttemptContext kept = this.context;
+		return (kept != null) ? kept : new AttemptContext(named(), null, null);
+	}
+
+	@Override
+	public int attempts() {
+		return this.attempts;
+	}
+
+	@Override
+	public boolean isRedriven() {
+		return false;
+	}
+
+	/**
+	 * Whether the broker still waits for the acknowledgement, so that it is worth trying
+	 * further to send one.
+	 */
+	public boolean isOwed() {
+		return this.settlement != null && this.settlement.isOwed();
+	}
+
+	@Override
+	public boolean isSettled() {
+		return this.settled;
+	}
+
+	/**
+	 * The handler has succeeded: settles, without anybody asking for the result.
+	 */
+	void succeeded() {
+		if (SETTLED.compareAndSet(this, false, true)) {
+			this.dispatch.route().registration().countHandled();
+			release();
+		}
+	}
+
+	@Override
+	public CompletableFuture<SettlementResult> acknowledge() {
+		return (this.settled || this.deferred) ? alreadySettled() : DeferredAcknowledgment.acknowledge(this);
+	}
+
+	@Override
+	public boolean hasLostConnection() {
+		return this.settlement != null && !isOwed();
+	}
+
+	@Override
+	public void acknowledgmentDeferred() {
+		this.deferred = true;
+		this.rolledBack = false;
+	}
+
+	@Override
+	public void acknowledgmentRolledBack() {
+		this.deferred = false;
+		this.rolledBack = true;
+		retryIfRolledBack();
+	}
+
+	/** The handler has completed without failure. */
+	public void completed() {
+		if (!this.dispatch.isManual()) {
+			succeeded();
+			return;
+		}
+		releaseCharge();
+		if (!this.settled) {
+			this.returned = true;
+			retryIfRolledBack();
+		}
+	}
+
+	private boolean needsRetry() {
+		return this.rolledBack && !this.settled;
+	}
+
+	/** Nothing else would settle a message whose handler has already returned. */
+	private void retryIfRolledBack() {
+		if (needsRetry() && RETURNED.compareAndSet(this, true, false)) {
+			this.dispatch.follow(this,
+					CompletableFuture.failedFuture(new DeferredAcknowledgment.RolledBackException()));
+		}
+	}
+
+	@Override
+	public CompletableFuture<SettlementResult> acknowledgeNow() {
+		if (!SETTLED.compareAndSet(this, false, true)) {
+			return alreadySettled();
+		}
+		this.dispatch.route().registration().countHandled();
+		return inContext(releaseAndTell());
+	}
+
+	@Override
+	public CompletableFuture<SettlementResult> reject(String reason) {
+		return this.deferred ? alreadySettled()
+				: DeferredAcknowledgment.guard(inContext(this.dispatch.failures().rejected(this, reason)), this);
+	}
+
+	@Override
+	public CompletableFuture<SettlementResult> redeliver() {
+		return this.deferred ? alreadySettled()
+				: DeferredAcknowledgment.guard(inContext(this.dispatch.failures().redeliver(this)), this);
+	}
+
+	/**
+	 * The callbacks that the application attaches to a settlement run in the context of
+	 * the delivery too. The future of the packet may be shared with other routes.
+	 */
+	private CompletableFuture<SettlementResult> inContext(CompletableFuture<SettlementResult> result) {
+		if (result.isDone()) {
+			return result;
+		}
+		AttemptContext carried = context();
+		CompletableFuture<SettlementResult> own = new CompletableFuture<>();
+		result.whenComplete((settled, failure) -> carried.run(() -> {
+			if (failure != null) {
+				own.completeExceptionally(failure);
+			}
+			else {
+				own.complete(settled);
+			}
+		}));
+		return own;
+	}
+
+	/**
+	 * Takes the right to settle.
+	 * @return whether the caller has it; nobody else settles then
+	 */
+	public boolean takeSettlement() {
+		releaseCharge();
+		return SETTLED.compareAndSet(this, false, true);
+	}
+
+	public CompletableFuture<SettlementResult> alreadySettled() {
+		this.dispatch.statistics().result(SettlementResult.ALREADY_SETTLED);
+		return CompletableFuture.completedFuture(SettlementResult.ALREADY_SETTLED);
+	}
+
+	/**
+	 * Acknowledges on behalf of this route, once it has taken the settlement.
+	 */
+	void release() {
+		releaseCharge();
+		if (this.settlement != null) {
+			try {
+				this.dispatch.failures().released(this);
+			}
+			finally {
+				// Nobody else may settle it any more.
+				this.settlement.settledByRoute();
+			}
+		}
+	}
+
+	/**
+	 * Something has gone wrong that may have cut the settlement short, such as a stack
+	 * overflow in the handler that settled.
+	 */
+	public void settledOrUnwritten(Throwable failure) {
+		releaseCharge();
+		if (this.settlement != null) {
+			this.settlement.abort(failure);
+		}
+	}
+
+	public CompletableFuture<SettlementResult> releaseAndTell() {
+		release();
+		return (this.settlement != null) ? this.settlement.result()
+				: CompletableFuture.completedFuture(SettlementResult.WRITTEN);
+	}
+
+	/**
+	 * Leaves the packet to the broker, once this route has taken the settlement, and with
+	 * it what follows on the same topic.
+	 */
+	public CompletableFuture<SettlementResult> leaveAndTell() {
+		if (this.settlement != null) {
+			this.settlement.leave(this);
+		}
+		return CompletableFuture.completedFuture(SettlementResult.STALE);
+	}
+
+	@Override
+	public Route route() {
+		return this.dispatch.route();
+	}
+
+	@Override
+	public List<RoutedDelivery> received() {
+		return List.of(this);
+	}
+
+	public @Nullable Settlement settlement() {
+		return this.settlement;
+	}
+
+}

@@ -1,0 +1,139 @@
+package io.gobridge.mqtt.router.failure;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+
+import io.gobridge.mqtt.deadletter.DeadLetter;
+import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
+import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.deadletter.WriteFailure;
+import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.router.support.RouterStatistics.DeadLetterOutcome;
+import io.gobridge.mqtt.router.support.RouterStatistics.Event;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the dead letters of a session. A record that the store refuses is cut down to
+ * what it accepts. If that does not help, the whole record goes to the reserve store. If
+ * there is none, or it refuses too, the message is left to the broker.
+ */
+public final class DeadLetterWriter extends RetryingWriter {
+
+	private static final Logger logger = LoggerFactory.getLogger(DeadLetterWriter.class);
+
+	/** After this many refusals in a row, the reserve is used at once for a while. */
+	private static final int REFUSALS = 3;
+
+	private static final Duration AVOIDED = Duration.ofMinutes(1);
+
+	private final DeadLetterStore store;
+
+	private final @Nullable DeadLetterStore reserve;
+
+	private final Supplier<@Nullable AcknowledgmentTracker> connection;
+
+	/** Whether a message was left to the broker, and needs a new connection. */
+	private final AtomicBoolean left = new AtomicBoolean();
+
+	/** Since the store last took a record. Two threads may count two refusals as one. */
+	private volatile int refusals;
+
+	private volatile long avoidedUntil;
+
+	public DeadLetterWriter(RouterContext context, DeadLetterStore store,
+			Supplier<@Nullable AcknowledgmentTracker> connection) {
+		super(context);
+		this.store = store;
+		this.reserve = context.ports().reserveDeadLetters();
+		this.connection = connection;
+	}
+
+	@Override
+	void attempt(Write write) {
+		if (this.reserve != null && this.refusals >= REFUSALS
+				&& this.context.clock().nanoTime() - this.avoidedUntil < 0) {
+			divert(write, this.reserve);
+		}
+		else {
+			attempt(write, write.record);
+		}
+	}
+
+	private void attempt(Write write, DeadLetter form) {
+		write.submit(this.store::write, form, () -> {
+			succeeded();
+			kept(write, form, (form != write.record) ? DeadLetterOutcome.SHORTENED : DeadLetterOutcome.WRITTEN);
+		}, (failure) -> {
+			this.context.statistics().add(Event.STORE_FAILED);
+			DeadLetter smaller = failure.tooLarge() ? form.smaller() : null;
+			if (smaller != null) {
+				attempt(write, smaller);
+				return;
+			}
+			if (failure.permanent()) {
+				refused();
+				this.refusals++;
+				this.avoidedUntil = this.context.clock().nanoTime() + AVOIDED.toNanos();
+			}
+			failed(write, failure, this.reserve);
+		});
+	}
+
+	private void divert(Write write, DeadLetterStore reserve) {
+		write.submit(reserve::write, write.record, () -> kept(write, write.record, DeadLetterOutcome.DIVERTED),
+				(failure) -> {
+					this.context.statistics().add(Event.STORE_FAILED);
+					failed(write, failure, null);
+				});
+	}
+
+	private void failed(Write write, WriteFailure failure, @Nullable DeadLetterStore reserve) {
+		this.context.statistics().deadLetter(write.record.metadata().route(), DeadLetterOutcome.FAILED);
+		if (!failure.permanent()) {
+			write.retry(failure);
+		}
+		else if (reserve != null) {
+			degraded(failure, "Meanwhile they go to the embedded store.");
+			divert(write, reserve);
+		}
+		else {
+			if (write.owed.getAsBoolean()) {
+				this.left.set(true);
+			}
+			write.giveUp(failure);
+		}
+	}
+
+	private void kept(Write write, DeadLetter form, DeadLetterOutcome outcome) {
+		DeadLetterMetadata metadata = form.metadata();
+		this.context.statistics().deadLetter(metadata.route(), outcome);
+		if (form.isCut()) {
+			logger.debug("Session '{}': of dead letter {} the store takes {} of {} bytes of payload",
+					this.context.settings().session(), metadata.id(), form.delivery().payload().length,
+					metadata.payloadSize());
+		}
+		this.context.ports().deadLetterListener().deadLettered(metadata);
+		write.complete(metadata);
+	}
+
+	@Override
+	CompletableFuture<?> probe() {
+		return this.store.probe();
+	}
+
+	@Override
+	void succeeded() {
+		this.refusals = 0;
+		super.succeeded();
+		AcknowledgmentTracker connection = this.connection.get();
+		if (connection != null && this.left.compareAndSet(true, false)) {
+			connection.requestRedelivery();
+		}
+	}
+
+}

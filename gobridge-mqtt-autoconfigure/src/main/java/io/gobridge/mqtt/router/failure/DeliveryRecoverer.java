@@ -1,0 +1,146 @@
+package io.gobridge.mqtt.router.failure;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+import io.gobridge.mqtt.Runbook;
+import io.gobridge.mqtt.deadletter.DeadLetter;
+import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
+import io.gobridge.mqtt.message.SettlementResult;
+import io.gobridge.mqtt.route.MqttFailureDecision;
+import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
+import io.gobridge.mqtt.router.settlement.Settlement;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.router.support.RouterStatistics.FailureOutcome;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
+
+/**
+ * Settles the deliveries that a route has given up. The caller must have taken the
+ * settlement. The lane continues during a write; the acknowledgement follows in its turn.
+ */
+public final class DeliveryRecoverer {
+
+	private final RouterContext context;
+
+	private final Redeliveries redeliveries;
+
+	private final @Nullable DeadLetterWriter deadLetters;
+
+	private final @Nullable StoredRetries retries;
+
+	private final FailureLog log;
+
+	public DeliveryRecoverer(RouterContext context, Redeliveries redeliveries, @Nullable DeadLetterWriter deadLetters,
+			@Nullable StoredRetries retries, FailureLog log) {
+		this.context = context;
+		this.redeliveries = redeliveries;
+		this.deadLetters = deadLetters;
+		this.retries = retries;
+		this.log = log;
+	}
+
+	CompletableFuture<SettlementResult> recover(RoutedDelivery delivery, HandlingFailure failure,
+			MqttFailureDecision decision) {
+		delivery.route().registration().countFailed();
+		return switch (decision) {
+			case DEFAULT, RETRY, DEAD_LETTER -> deadLetter(delivery, failure);
+			case DROP -> drop(delivery, failure);
+			case REDELIVER -> redeliver(delivery, failure);
+			case RETRY_LATER -> retryLater(delivery, failure);
+		};
+	}
+
+	/** Stops counting the redeliveries of a message. */
+	void released(RoutedDelivery delivery) {
+		this.redeliveries.ended(delivery);
+	}
+
+	private CompletableFuture<SettlementResult> drop(RoutedDelivery delivery, HandlingFailure failure) {
+		this.log.log(Level.ERROR, delivery, failure, "is acknowledged and dropped", "were acknowledged and dropped");
+		delivery.route().registration().countDropped();
+		return giveUp(delivery, failure, FailureOutcome.DROPPED);
+	}
+
+	private CompletableFuture<SettlementResult> deadLetter(RoutedDelivery delivery, HandlingFailure failure) {
+		if (this.deadLetters == null) {
+			return drop(delivery, failure);
+		}
+		return write(this.deadLetters, delivery, failure).handle((metadata, unwritten) -> {
+			if (metadata == null) {
+				return (delivery.qos() == 0) ? drop(delivery, failure) : delivery.leaveAndTell();
+			}
+			this.log.log(Level.ERROR, delivery, failure,
+					"is kept as dead letter " + metadata.id() + ". " + Runbook.DEAD_LETTERS_GROWING,
+					"became dead letters");
+			delivery.route().registration().countDeadLettered();
+			return giveUp(delivery, failure, FailureOutcome.DEAD_LETTERED);
+		}).thenCompose((settled) -> settled);
+	}
+
+	private CompletableFuture<SettlementResult> giveUp(RoutedDelivery delivery, HandlingFailure failure,
+			FailureOutcome outcome) {
+		this.context.statistics().failed(delivery.routeId(), outcome);
+		this.context.ports().errorReplies().givenUp(delivery.delivery(), failure.code(), delivery.context()::run);
+		return delivery.releaseAndTell();
+	}
+
+	/** A message that the store will not take becomes a dead letter. */
+	private CompletableFuture<SettlementResult> retryLater(RoutedDelivery delivery, HandlingFailure failure) {
+		if (this.retries == null || !this.retries.hasRoom()) {
+			return deadLetter(delivery, failure);
+		}
+		return write(this.retries.writer(), delivery, failure).handle((metadata, unwritten) -> {
+			if (metadata == null) {
+				return (delivery.qos() == 0 || delivery.isOwed()) ? deadLetter(delivery, failure)
+						: delivery.leaveAndTell();
+			}
+			this.log.log(Level.WARN, delivery, failure, "is stored and tried again later",
+					"were stored to be tried again later");
+			delivery.route().registration().countStoredForLater();
+			this.context.statistics().failed(delivery.routeId(), FailureOutcome.RETRY_LATER);
+			return delivery.releaseAndTell();
+		}).thenCompose((settled) -> settled);
+	}
+
+	/**
+	 * A broker redelivers only on a new connection (MQTT 5, section 4.4), and neither at
+	 * QoS 0 nor to an ephemeral session. A message that returns too often is given up.
+	 */
+	private CompletableFuture<SettlementResult> redeliver(RoutedDelivery delivery, HandlingFailure failure) {
+		Settlement settlement = delivery.settlement();
+		if (settlement == null || !this.context.settings().durable()) {
+			return drop(delivery, failure);
+		}
+		if (!this.redeliveries.mayLeave(delivery, settlement.round())) {
+			return deadLetter(delivery, failure);
+		}
+		this.log.log(Level.WARN, delivery, failure, "is left to the broker", "were left to the broker");
+		this.context.statistics().failed(delivery.routeId(), FailureOutcome.REDELIVERED);
+		CompletableFuture<SettlementResult> result = delivery.leaveAndTell();
+		delivery.route().registration().countRedelivered();
+		settlement.requestRedelivery();
+		return result;
+	}
+
+	private CompletableFuture<DeadLetterMetadata> write(RetryingWriter writer, RoutedDelivery delivery,
+			HandlingFailure failure) {
+		Supplier<DeadLetter> letter = () -> letter(delivery, failure);
+		return (delivery.qos() == 0) ? writer.writeOnce(letter, delivery.context())
+				: writer.write(letter, delivery::isOwed, delivery.context());
+	}
+
+	private DeadLetter letter(RoutedDelivery delivery, HandlingFailure failure) {
+		DeadLetter.Builder letter = DeadLetter.of(delivery.delivery(), failure.code(), this.context.clock().now())
+			.route(delivery.routeId())
+			.attempts(delivery.attempts());
+		if (failure.cause() != null) {
+			letter.exception(failure.cause());
+		}
+		if (failure.reason() != null) {
+			letter.reason(failure.reason());
+		}
+		return letter.build();
+	}
+
+}

@@ -1,0 +1,97 @@
+package io.gobridge.mqtt.router.failure;
+
+import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.MqttFailure;
+import io.gobridge.mqtt.route.MqttFailureDecision;
+import io.gobridge.mqtt.route.MqttFailureHandler;
+import io.gobridge.mqtt.route.OnFailure;
+import io.gobridge.mqtt.router.lane.Route;
+import io.gobridge.mqtt.router.support.RouterSettings;
+
+/**
+ * Decides what follows a failed attempt of one route: what the application's failure
+ * handler says, otherwise what the settings say.
+ */
+public final class FailureDecisions {
+
+	private final Route route;
+
+	private final RouterSettings.Retry retry;
+
+	private final RetryableFailures retryable;
+
+	private final OnFailure onFailure;
+
+	private final FailureLog log;
+
+	public FailureDecisions(Route route, RouterSettings settings, FailureLog log) {
+		this.route = route;
+		this.retry = settings.retry().with(route.definition().retry());
+		this.retryable = new RetryableFailures(this.retry.notRetryable(), this.retry.retryable());
+		OnFailure declared = route.definition().onFailure();
+		this.onFailure = (declared != OnFailure.DEFAULT) ? declared : settings.onFailure();
+		this.log = log;
+	}
+
+	public RouterSettings.Retry retry() {
+		return this.retry;
+	}
+
+	/**
+	 * Decides about one failure.
+	 * @param attempt the number of the attempt, from 1
+	 * @return anything but {@link MqttFailureDecision#DEFAULT}
+	 */
+	@RunsOn(RunsOn.Kind.HANDLER)
+	MqttFailureDecision decide(MqttDelivery delivery, Throwable failure, int attempt) {
+		MqttFailureDecision decision = ask(delivery, failure, attempt);
+		if (decision == MqttFailureDecision.DEFAULT) {
+			return bySettings(failure, attempt);
+		}
+		if (decision == MqttFailureDecision.RETRY && attempt > this.retry.maxRetries()) {
+			MqttFailureDecision end = end();
+			this.log.retriesUsedUp(this.route, this.retry.maxRetries(), end);
+			return end;
+		}
+		return decision;
+	}
+
+	private MqttFailureDecision ask(MqttDelivery delivery, Throwable failure, int attempt) {
+		try {
+			MqttFailureHandler handler = this.route.registration().failureHandler();
+			if (handler == null) {
+				return MqttFailureDecision.DEFAULT;
+			}
+			MqttFailureDecision decision = handler.handle(new MqttFailure(this.route.id(), delivery, failure, attempt));
+			if (decision != null) {
+				return decision;
+			}
+			this.log.undecided(this.route, "returned null", null);
+		}
+		catch (Throwable ex) {
+			this.log.undecided(this.route, "failed", ex);
+		}
+		return MqttFailureDecision.DEFAULT;
+	}
+
+	private MqttFailureDecision bySettings(Throwable failure, int attempt) {
+		boolean retryable = this.retryable.contains(failure);
+		if (retryable && attempt <= this.retry.maxRetries()) {
+			return MqttFailureDecision.RETRY;
+		}
+		// What cannot be handled now cannot be handled later either.
+		return (this.onFailure == OnFailure.RETRY_LATER && !retryable) ? MqttFailureDecision.DEAD_LETTER : end();
+	}
+
+	/** What follows the last retry. */
+	public MqttFailureDecision end() {
+		return switch (this.onFailure) {
+			case DEFAULT, DEAD_LETTER -> MqttFailureDecision.DEAD_LETTER;
+			case DROP -> MqttFailureDecision.DROP;
+			case REDELIVER -> MqttFailureDecision.REDELIVER;
+			case RETRY_LATER -> MqttFailureDecision.RETRY_LATER;
+		};
+	}
+
+}

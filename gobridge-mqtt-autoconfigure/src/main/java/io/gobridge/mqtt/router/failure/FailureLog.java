@@ -1,0 +1,147 @@
+package io.gobridge.mqtt.router.failure;
+
+import java.util.List;
+import java.util.concurrent.Executor;
+
+import io.gobridge.mqtt.deadletter.WriteFailure;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.MqttFailureDecision;
+import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
+import io.gobridge.mqtt.router.lane.Route;
+import io.gobridge.mqtt.runtime.LogLimit;
+import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.topic.TopicNames;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * The log lines about messages that a route could not handle, always with the diagnostic
+ * context of the handler, including its trace. Limited by route and cause: the first in a
+ * minute has a stack trace, a few more do not, and the rest are counted.
+ */
+public final class FailureLog {
+
+	private static final Logger logger = LoggerFactory.getLogger(FailureLog.class);
+
+	private final String session;
+
+	private final LogLimit limit;
+
+	public FailureLog(String session, LogLimit limit) {
+		this.session = session;
+		this.limit = limit;
+	}
+
+	public LogLimit limit() {
+		return this.limit;
+	}
+
+	/**
+	 * Writes what becomes of a message.
+	 * @param end what becomes of it, to complete a sentence
+	 * @param ends the same for several messages in general
+	 */
+	void log(Level level, RoutedDelivery delivery, HandlingFailure failure, String end, String ends) {
+		log(level, delivery.route(), delivery.delivery(), failure, end, ends, delivery.context()::run);
+	}
+
+	/** The same for a message that was handled from a store. */
+	void log(Level level, Route route, MqttDelivery delivery, HandlingFailure failure, String end, String ends) {
+		log(level, route, delivery, failure, end, ends, route.context().on(delivery.topic())::run);
+	}
+
+	private void log(Level level, Route route, MqttDelivery delivery, HandlingFailure failure, String end, String ends,
+			Executor context) {
+		Throwable cause = failure.cause();
+		String causeName = (cause != null) ? cause.getClass().getName() : "";
+		String what = failure.what();
+		this.limit.log(List.of(route.id(), ends, failure.code(), causeName),
+				(first) -> context.execute(() -> logger.atLevel(level)
+					.setCause(first ? cause : null)
+					.log("Session '{}', route '{}': {}{}. The message on {} (QoS {}) {}", this.session, route.id(),
+							what,
+							(first || cause == null || what.endsWith(String.valueOf(cause.getMessage()))) ? ""
+									: " (" + cause + ")",
+							TopicNames.printable(delivery.topic()), delivery.qos(), end)),
+				(rest) -> logger.atLevel(level)
+					.log("Session '{}', route '{}': {} more messages {} in the last {} s{}", this.session, route.id(),
+							rest, ends, LogLimit.WINDOW.toSeconds(), causeName.isEmpty() ? "" : ": " + causeName));
+	}
+
+	/**
+	 * Logs that messages waiting in a store cannot be read or written.
+	 */
+	void retriesUnread(Throwable failure) {
+		WriteFailure known = WriteFailure.of(failure);
+		this.limit.logFirst("retries",
+				() -> logger.warn("Session '{}': messages that wait in the store to be handled again cannot be read or "
+						+ "written: {}. {}", this.session, known.problem(), known.remedy()));
+	}
+
+	/**
+	 * Logs that a stored message has no route to handle it again.
+	 */
+	void unclaimed(@Nullable String route, String topic) {
+		this.limit.logFirst("unclaimed",
+				() -> logger.warn(
+						"Session '{}': a message on {} waits in the store for route '{}', which is not registered or "
+								+ "no longer wants this topic. It stays there until the route takes it",
+						this.session, TopicNames.printable(topic), route));
+	}
+
+	/**
+	 * Logs that a failure handler has not decided.
+	 */
+	void undecided(Route route, String what, @Nullable Throwable cause) {
+		this.limit.log(List.of(route.id(), "undecided"),
+				(first) -> logger.atError()
+					.setCause(first ? cause : null)
+					.log("Route '{}': the MqttFailureHandler {}{}. The settings of the route decide instead",
+							route.id(), what, (first || cause == null) ? "" : " (" + cause + ")"),
+				(rest) -> logger.error("Route '{}': the MqttFailureHandler {} {} more times in the last {} s",
+						route.id(), what, rest, LogLimit.WINDOW.toSeconds()));
+	}
+
+	/**
+	 * Logs that a failure handler wants more retries than are allowed.
+	 */
+	void retriesUsedUp(Route route, int retries, MqttFailureDecision end) {
+		this.limit.logFirst(List.of(route.id(), "retries"),
+				() -> logger.warn("Route '{}': the MqttFailureHandler wants another retry after all {} of them, and "
+						+ "gets {} instead. Raise gobridge.mqtt.route.retry.max-retries, or that of the "
+						+ "route under gobridge.mqtt.routes", route.id(), retries, end.name()));
+	}
+
+	/**
+	 * Logs that a route gets more QoS 0 messages than it can handle: one line when it
+	 * begins, and later how many there were.
+	 */
+	void shed(Route route) {
+		this.limit.logFirst(route, () -> logger.warn(
+				"Session '{}', route '{}': QoS 0 messages come faster than they are handled and are dropped. "
+						+ "Raise {}route.queue-capacity or the concurrency of the route, or subscribe at QoS 1. "
+						+ "Large messages may need a larger heap",
+				this.session, route.id(), SessionSettings.prefix(this.session)),
+				(rest) -> logger.warn("Session '{}', route '{}': {} QoS 0 messages were dropped in the last {} s",
+						this.session, route.id(), rest + LogLimit.LINES, LogLimit.WINDOW.toSeconds()));
+	}
+
+	/**
+	 * Logs that QoS 0 messages waiting for a route are dropped, because too many wait.
+	 * @param room how many may wait
+	 */
+	public void shedWaiting(String topic, int room) {
+		this.limit.logFirst("waiting",
+				() -> logger.warn(
+						"Session '{}': {} messages wait for a route, and QoS 0 messages beyond that "
+								+ "are dropped, the first of them on {}. Register or resume its route, or raise "
+								+ "{}session.receive-maximum, which is how many may wait if the heap allows",
+						this.session, room, TopicNames.printable(topic), SessionSettings.prefix(this.session)),
+				(rest) -> logger.warn(
+						"Session '{}': {} QoS 0 messages that waited for a route were dropped in the last {} s",
+						this.session, rest + LogLimit.LINES, LogLimit.WINDOW.toSeconds()));
+	}
+
+}

@@ -1,0 +1,197 @@
+package io.gobridge.mqtt.router.failure;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
+import io.gobridge.mqtt.router.settlement.Fingerprint;
+import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.session.Degradation.Reason;
+import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.topic.TopicNames;
+
+/**
+ * Counts on how many connections a route has left a message to the broker, so that one
+ * that fails forever is given up. In memory: a restart starts from zero. A message is
+ * identified by what it carries, as a broker may give it another packet identifier;
+ * messages with the same content count as one. Costs nothing as long as no message is
+ * left.
+ */
+public final class Redeliveries {
+
+	/**
+	 * How many messages are counted at a time. The oldest is forgotten to make room for
+	 * another.
+	 */
+	private static final int CAPACITY = 10_000;
+
+	/** How long a message is remembered that does not come back. */
+	private static final Duration FORGOTTEN_AFTER = Duration.ofMinutes(10);
+
+	private final RouterSettings settings;
+
+	private final SessionClock clock;
+
+	private final Degradations degradations;
+
+	private final ReentrantLock lock = new ReentrantLock();
+
+	/** In the order of the last access; guarded by the lock, like the map below. */
+	private final Map<Key, Count> counts = new LinkedHashMap<>();
+
+	/**
+	 * When each message that has used up its redeliveries last failed, oldest first. It
+	 * may still come again: MQTT 3.1.1 sends a retained message after every SUBSCRIBE,
+	 * and another route may leave it to the broker.
+	 */
+	private final Map<Key, Long> exhausted = new LinkedHashMap<>();
+
+	/** How many messages come back again and again, by the id of the route. */
+	private final Map<String, Integer> repeating = new HashMap<>();
+
+	/**
+	 * How many messages by topic hash, so that each success can check without the lock.
+	 */
+	private final Map<Integer, Integer> topics = new ConcurrentHashMap<>();
+
+	private volatile boolean any;
+
+	public Redeliveries(RouterSettings settings, SessionClock clock, Degradations degradations) {
+		this.settings = settings;
+		this.clock = clock;
+		this.degradations = degradations;
+	}
+
+	/**
+	 * A route wants to leave a message to the broker.
+	 * @return whether it may; otherwise it has done so too often
+	 */
+	boolean mayLeave(RoutedDelivery delivery, long epoch) {
+		Key key = Key.of(delivery);
+		this.lock.lock();
+		try {
+			forgetOld();
+			Count known = this.counts.get(key);
+			int connections = (known == null) ? 1 : (known.epoch == epoch) ? known.connections : known.connections + 1;
+			if (isExhausted(key, delivery.delivery()) || connections > this.settings.maxRedeliveries()) {
+				if (this.exhausted.size() == CAPACITY) {
+					this.exhausted.remove(this.exhausted.keySet().iterator().next());
+				}
+				this.exhausted.put(key, this.clock.nanoTime());
+				remove(key);
+				return false;
+			}
+			if (known == null && this.counts.size() == CAPACITY) {
+				remove(this.counts.keySet().iterator().next());
+			}
+			if (connections > 1) {
+				// Before the one that it replaces goes, or the problem would end and
+				// begin again.
+				repeats(key, delivery.delivery().topic(), connections);
+			}
+			remove(key);
+			this.counts.put(key, new Count(connections, epoch, this.clock.nanoTime()));
+			this.topics.merge(key.topic, 1, Integer::sum);
+			this.any = true;
+			return true;
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	/** A newly published message with equal content starts a new count. */
+	private boolean isExhausted(Key key, MqttDelivery message) {
+		Long at = this.exhausted.remove(key);
+		return at != null && (message.retained() || message.duplicate())
+				&& this.clock.nanoTime() - at < FORGOTTEN_AFTER.toNanos();
+	}
+
+	private void repeats(Key key, String topic, int connections) {
+		this.repeating.merge(key.route, 1, Integer::sum);
+		this.degradations.begin(Reason.REDELIVERY_REPEATS, key.route,
+				"a message on " + TopicNames.printable(topic) + " has failed on " + connections
+						+ " connections, and route '" + key.route + "' leaves it to the broker again",
+				"After " + this.settings.maxRedeliveries() + " redeliveries ("
+						+ SessionSettings.prefix(this.settings.session())
+						+ "route.max-redeliveries) it takes the dead-letter path.");
+	}
+
+	/**
+	 * A route has handled a message, or given it up.
+	 */
+	void ended(RoutedDelivery delivery) {
+		if (!this.any || !this.topics.containsKey(delivery.delivery().topic().hashCode())) {
+			return;
+		}
+		Key key = Key.of(delivery);
+		this.lock.lock();
+		try {
+			remove(key);
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	/**
+	 * Forgets messages that do not come back: another client may have got them, or the
+	 * broker may have dropped them.
+	 */
+	public void forget() {
+		if (this.any) {
+			this.lock.lock();
+			try {
+				forgetOld();
+			}
+			finally {
+				this.lock.unlock();
+			}
+		}
+	}
+
+	private void forgetOld() {
+		long now = this.clock.nanoTime();
+		while (!this.counts.isEmpty()) {
+			Map.Entry<Key, Count> oldest = this.counts.entrySet().iterator().next();
+			if (now - oldest.getValue().at < FORGOTTEN_AFTER.toNanos()) {
+				return;
+			}
+			remove(oldest.getKey());
+		}
+	}
+
+	private void remove(Key key) {
+		Count removed = this.counts.remove(key);
+		if (removed == null) {
+			return;
+		}
+		this.topics.computeIfPresent(key.topic, (topic, count) -> (count > 1) ? count - 1 : null);
+		if (removed.connections > 1 && this.repeating.computeIfPresent(key.route,
+				(route, count) -> (count > 1) ? count - 1 : null) == null) {
+			this.degradations.end(Reason.REDELIVERY_REPEATS, key.route);
+		}
+		this.any = !this.counts.isEmpty();
+	}
+
+	private record Key(String route, int topic, ByteBuffer fingerprint) {
+
+		static Key of(RoutedDelivery delivery) {
+			MqttDelivery message = delivery.delivery();
+			return new Key(delivery.route().id(), message.topic().hashCode(), Fingerprint.of(message));
+		}
+
+	}
+
+	private record Count(int connections, long epoch, long at) {
+	}
+
+}

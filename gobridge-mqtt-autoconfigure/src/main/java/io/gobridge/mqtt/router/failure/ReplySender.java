@@ -1,0 +1,365 @@
+package io.gobridge.mqtt.router.failure;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+
+import io.gobridge.mqtt.deadletter.DeadLetter;
+import io.gobridge.mqtt.deadletter.DeadLetterCode;
+import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
+import io.gobridge.mqtt.deadletter.StoredDelivery;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.UserProperties;
+import io.gobridge.mqtt.publish.MqttPublishException;
+import io.gobridge.mqtt.publish.MqttTemplate;
+import io.gobridge.mqtt.publish.PreparedPublish;
+import io.gobridge.mqtt.route.Reply;
+import io.gobridge.mqtt.route.StreamedReplies;
+import io.gobridge.mqtt.router.AttemptContext;
+import io.gobridge.mqtt.router.dispatch.ReplyHandling;
+import io.gobridge.mqtt.router.lane.HandlerLife;
+import io.gobridge.mqtt.router.lane.Route;
+import io.gobridge.mqtt.router.support.ErrorReplies;
+import io.gobridge.mqtt.router.support.InboundMemory;
+import io.gobridge.mqtt.router.support.PendingReplies;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.runtime.Backoff;
+import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.session.OutboundPublish;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
+
+import org.springframework.util.Assert;
+import org.springframework.util.StringUtils;
+
+/**
+ * Sends the replies of one route. A failed reply is retried on its own and then kept as
+ * an outbound dead letter; the failure never reaches the handler's failure policy.
+ */
+public final class ReplySender implements ReplyHandling {
+
+	/** Keeps a long result from overflowing the publish buffer. */
+	private static final int CHUNK_SIZE = 128;
+
+	/** A route may wait for its database indefinitely, but not for an ACL to change. */
+	private static final int MAX_REFUSAL_RETRIES = 10;
+
+	private final Route route;
+
+	private final RouterSettings.Retry retry;
+
+	private final HandlerLife life;
+
+	private final Executor executor;
+
+	private final @Nullable DeadLetterWriter writes;
+
+	private final ErrorReplies errorReplies;
+
+	private final SessionClock clock;
+
+	private final FailureLog log;
+
+	private final InboundMemory memory;
+
+	/** The size of this route's replies that are converted and not finished. */
+	private final AtomicLong heldBytes = new AtomicLong();
+
+	/** Completes when the last reply that waits for memory has started. */
+	private final AtomicReference<CompletableFuture<Void>> backlog = new AtomicReference<>(
+			CompletableFuture.completedFuture(null));
+
+	/** Wakes the first reply of the backlog. */
+	private volatile CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
+
+	public ReplySender(RouterContext context, Route route, RouterSettings.Retry retry, HandlerLife life,
+			Executor executor, @Nullable DeadLetterWriter writes, FailureLog log) {
+		this.memory = context.settings().memory();
+		this.route = route;
+		this.retry = retry;
+		this.life = life;
+		this.executor = executor;
+		this.writes = writes;
+		this.errorReplies = context.ports().errorReplies();
+		this.clock = context.clock();
+		this.log = log;
+	}
+
+	@Override
+	public @Nullable CompletableFuture<Void> send(@Nullable Object result, AttemptContext context) {
+		if (result instanceof StreamedReplies stream) {
+			// The handler's code produces the next part, so it needs a handler thread.
+			stream.sender()
+				.complete((part) -> sendPart(part, context).thenRunAsync(
+						() -> Assert.state(!this.life.isStopped(), "The session stopped before the handler completed"),
+						this.executor));
+			return stream.rest().thenCompose((last) -> sendPart(last, context));
+		}
+		if (!(result instanceof PendingReplies pending)) {
+			return null;
+		}
+		List<Reply> replies = pending.replies();
+		CompletableFuture<Void> sent = CompletableFuture.completedFuture(null);
+		for (int from = 0; from < replies.size(); from += CHUNK_SIZE) {
+			List<Reply> chunk = replies.subList(from, Math.min(from + CHUNK_SIZE, replies.size()));
+			// Sending on the lane keeps the replies in the order of their requests.
+			Executor thread = (from == 0 && PreparedPublish.mayWait(pending.template())) ? Runnable::run
+					: this.executor;
+			sent = sent.thenComposeAsync((previous) -> CompletableFuture.allOf(chunk.stream()
+				.map((reply) -> new Send(pending.template(), reply, context).start())
+				.toArray(CompletableFuture[]::new)), thread);
+		}
+		return sent;
+	}
+
+	private CompletableFuture<Void> sendPart(@Nullable Object part, AttemptContext context) {
+		return Objects.requireNonNullElseGet(send(part, context), () -> CompletableFuture.completedFuture(null));
+	}
+
+	@Override
+	public void awaitBacklog(CompletableFuture<?> call) throws Exception {
+		while (!backlog().isDone() && !call.isDone()) {
+			this.life.await(CompletableFuture.anyOf(backlog(), call).exceptionally((failure) -> null));
+		}
+	}
+
+	private CompletableFuture<Void> backlog() {
+		return Objects.requireNonNull(this.backlog.get());
+	}
+
+	/** One reply always fits, so a route never waits for the replies of another. */
+	private boolean hasRoom() {
+		return this.heldBytes.get() == 0 || this.memory.hasRoomForReplies();
+	}
+
+	private void charge(long bytes) {
+		this.memory.chargeReplies(bytes);
+		this.heldBytes.addAndGet(bytes);
+		if (bytes < 0) {
+			this.released.complete(null);
+		}
+	}
+
+	private void signalWhenRoom(CompletableFuture<Void> room) {
+		CompletableFuture<Void> next = new CompletableFuture<>();
+		this.released = next;
+		if (hasRoom()) {
+			room.complete(null);
+		}
+		else {
+			next.thenRun(() -> signalWhenRoom(room));
+		}
+	}
+
+	private final class Send {
+
+		private final CompletableFuture<Void> done = new CompletableFuture<>();
+
+		private final MqttTemplate template;
+
+		private final Reply reply;
+
+		private final AttemptContext context;
+
+		private @Nullable PreparedPublish prepared;
+
+		private int attempts;
+
+		Send(MqttTemplate template, Reply reply, AttemptContext context) {
+			this.template = template;
+			this.reply = reply;
+			this.context = context;
+		}
+
+		CompletableFuture<Void> start() {
+			if (backlog().isDone() && hasRoom()) {
+				attempt();
+				return this.done;
+			}
+			CompletableFuture<Void> room = new CompletableFuture<>();
+			CompletableFuture<Void> started = room.thenRunAsync(this::attempt, ReplySender.this.executor);
+			guard(started);
+			ReplySender.this.backlog.getAndSet(started.exceptionally((failure) -> null))
+				.thenRun(() -> signalWhenRoom(room));
+			return this.done;
+		}
+
+		private void attempt() {
+			this.attempts++;
+			guard(this.context.call(this::publish).handle((result, failure) -> {
+				if (failure == null) {
+					this.done.complete(null);
+				}
+				else {
+					failed(Futures.unwrap(failure));
+				}
+				return null;
+			}));
+		}
+
+		private CompletableFuture<?> publish() {
+			try {
+				if (this.prepared == null) {
+					this.prepared = new PreparedPublish(this.template, this.reply.topic(), this.reply.payload(),
+							this.reply.options());
+					long bytes = this.prepared.message().memorySize();
+					charge(bytes);
+					this.done.whenComplete((result, failure) -> charge(-bytes));
+				}
+				return this.prepared.send();
+			}
+			catch (Throwable ex) {
+				return CompletableFuture.failedFuture(ex);
+			}
+		}
+
+		private void failed(Throwable failure) {
+			HandlerLife life = ReplySender.this.life;
+			if (life.isStopped() && !isAtMostOnce()) {
+				// The request is unacknowledged, so the broker still has it.
+				this.done.completeExceptionally(failure);
+			}
+			else if (life.isStopping() || this.attempts > maxRetries(failure)) {
+				keep(deadLetter(failure), failure, new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(30)));
+			}
+			else {
+				Duration wait = ReplySender.this.retry.delayAfter(this.attempts);
+				if (this.attempts == 1) {
+					log(Level.WARN, failure, "is retried in " + wait.toMillis() + " ms", "was retried");
+				}
+				guard(life.delayUntilStopping(wait).thenRunAsync(() -> retry(failure), ReplySender.this.executor));
+			}
+		}
+
+		private void retry(Throwable failure) {
+			if (ReplySender.this.life.isStopping()) {
+				failed(failure);
+			}
+			else {
+				attempt();
+			}
+		}
+
+		/**
+		 * No Receive Maximum limits the number of such requests, so their replies cannot
+		 * wait.
+		 */
+		private boolean isAtMostOnce() {
+			return this.reply.request().qos() == 0;
+		}
+
+		private int maxRetries(Throwable failure) {
+			int configured = isAtMostOnce() ? 0 : ReplySender.this.retry.maxRetries();
+			if (this.prepared == null || !(failure instanceof MqttPublishException ex)) {
+				return Math.min(configured, MAX_REFUSAL_RETRIES);
+			}
+			return switch (ex.getKind()) {
+				case UNCERTAIN, EXPIRED -> 0;
+				// The first copy may still arrive, and QoS 2 allows no second one.
+				case TIMEOUT -> (ex.isOutcomeUnknown() && this.prepared.message().qos() == 2) ? 0 : configured;
+				case BUFFER_FULL, OUTBOX_FULL, NOT_STORED -> configured;
+				default -> Math.min(configured, MAX_REFUSAL_RETRIES);
+			};
+		}
+
+		private DeadLetter deadLetter(Throwable failure) {
+			MqttDelivery request = this.reply.request();
+			boolean uncertain = failure instanceof MqttPublishException ex && ex.isOutcomeUnknown();
+			DeadLetterCode code = uncertain ? DeadLetterCode.PUBLISH_UNCERTAIN : DeadLetterCode.PUBLISH_REFUSED;
+			OutboundPublish message;
+			if (this.prepared != null) {
+				message = this.prepared.message();
+			}
+			else {
+				code = DeadLetterCode.CONVERSION_FAILED;
+				// The topic may be what is invalid, and the store has to accept it.
+				String topic = StringUtils.truncate(this.reply.topic(), 1000).replace('\0', '?');
+				message = new OutboundPublish(topic, describe(this.reply.payload()), request.qos(), false, false, null,
+						null, null, request.correlationData(), UserProperties.empty());
+			}
+			return DeadLetter
+				.of(StoredDelivery.unsent(request.session(), message, request.receivedAt()), code,
+						ReplySender.this.clock.now())
+				.outbound()
+				.route(ReplySender.this.route.id())
+				.exception(failure)
+				.attempts(this.attempts)
+				.build();
+		}
+
+		private static byte[] describe(Object payload) {
+			try {
+				return (payload instanceof byte[] bytes) ? bytes : payload.toString().getBytes(StandardCharsets.UTF_8);
+			}
+			catch (RuntimeException | StackOverflowError ex) {
+				// Cycles and lazy associations break toString() as they broke the
+				// converter.
+				return payload.getClass().getName().getBytes(StandardCharsets.UTF_8);
+			}
+		}
+
+		private void keep(DeadLetter letter, Throwable failure, Backoff backoff) {
+			DeadLetterWriter writes = ReplySender.this.writes;
+			if (writes == null) {
+				giveUp(letter, failure, "is dropped. Set dead-letter.store to keep it", "was dropped");
+				return;
+			}
+			// Retried here: the writer would leave the request to the broker, which
+			// repeats the handler.
+			CompletableFuture<DeadLetterMetadata> written = isAtMostOnce()
+					? writes.writeOnce(() -> letter, this.context)
+					: writes.write(() -> letter, () -> false, this.context);
+			guard(written.handle((metadata, unwritten) -> {
+				if (unwritten == null) {
+					giveUp(letter, failure, "is kept as dead letter " + letter.id(), "became a dead letter");
+				}
+				else if (isAtMostOnce()) {
+					giveUp(letter, failure, "is dropped, because its dead letter could not be written", "was dropped");
+				}
+				else if (ReplySender.this.life.isStopped()) {
+					this.done.completeExceptionally(failure);
+				}
+				else {
+					guard(new CompletableFuture<Boolean>()
+						.completeOnTimeout(true, backoff.next().toMillis(), TimeUnit.MILLISECONDS)
+						.thenRunAsync(() -> keep(letter, failure, backoff), ReplySender.this.executor));
+				}
+				return null;
+			}));
+		}
+
+		private void giveUp(DeadLetter letter, Throwable failure, String outcome, String summary) {
+			log(Level.ERROR, failure, outcome, summary);
+			if (this.reply.topic().equals(this.reply.request().responseTopic())) {
+				ReplySender.this.errorReplies.givenUp(this.reply.request(), letter.metadata().code(),
+						this.context::run);
+			}
+			this.done.complete(null);
+		}
+
+		/** A step fails when the executor has been shut down. */
+		private void guard(CompletableFuture<?> step) {
+			step.whenComplete((result, failure) -> {
+				if (failure != null) {
+					this.done.completeExceptionally(failure);
+				}
+			});
+		}
+
+		private void log(Level level, Throwable failure, String outcome, String summary) {
+			this.context.run(() -> ReplySender.this.log.log(level, ReplySender.this.route, this.reply.request(),
+					new HandlingFailure(DeadLetterCode.PUBLISH_REFUSED, "failed to send a reply", failure, null),
+					"was handled; its reply " + outcome, "had a reply that " + summary));
+		}
+
+	}
+
+}

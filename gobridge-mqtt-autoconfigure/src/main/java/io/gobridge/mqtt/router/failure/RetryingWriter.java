@@ -1,0 +1,228 @@
+package io.gobridge.mqtt.router.failure;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import io.gobridge.mqtt.deadletter.DeadLetter;
+import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
+import io.gobridge.mqtt.deadletter.WriteFailure;
+import io.gobridge.mqtt.router.AttemptContext;
+import io.gobridge.mqtt.router.support.InboundMemory;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.runtime.Backoff;
+import io.gobridge.mqtt.session.Degradation;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the records of messages that may be acknowledged only once they are stored.
+ * <p>
+ * A store that fails may work again, so a write is retried at growing intervals as long
+ * as the broker waits for the acknowledgement. Otherwise only the end of the connection
+ * would bring the message again.
+ * <p>
+ * The session is degraded from the first failure until the store takes a record or
+ * answers a probe: there may be no other record for a long time.
+ */
+public abstract class RetryingWriter {
+
+	private static final Duration FIRST_DELAY = Duration.ofSeconds(1);
+
+	private static final Duration LAST_DELAY = Duration.ofSeconds(30);
+
+	private static final Duration LAST_PROBE_DELAY = Duration.ofMinutes(1);
+
+	/** QoS 0 has no window to bound it. */
+	private static final int QOS0_AT_A_TIME = 256;
+
+	final RouterContext context;
+
+	private final Semaphore qos0 = new Semaphore(QOS0_AT_A_TIME);
+
+	private final StoreWriteQueue queue;
+
+	private final long bufferLimit;
+
+	private final AtomicBoolean probing = new AtomicBoolean();
+
+	/** The store has failed in a way that may pass, and no write has succeeded since. */
+	private volatile boolean failing;
+
+	RetryingWriter(RouterContext context) {
+		this.context = context;
+		this.bufferLimit = context.settings().memory().bufferLimit();
+		this.queue = new StoreWriteQueue(this.bufferLimit / 2);
+	}
+
+	/** Makes one attempt, which ends in one of the outcomes of {@link Write}. */
+	abstract void attempt(Write write);
+
+	/** Completes if the store works. */
+	abstract CompletableFuture<?> probe();
+
+	/** Begins a life of the session: the timers of the previous one are gone. */
+	public void start() {
+		this.probing.set(false);
+	}
+
+	/**
+	 * Writes a record until it is written.
+	 * @param letter creates the record, once
+	 * @param owed whether it is worth trying further
+	 * @param context the context of the handler that had the message, if any
+	 * @return completes when the record is durable, on any thread; fails when it was
+	 * given up
+	 */
+	public CompletableFuture<DeadLetterMetadata> write(Supplier<DeadLetter> letter, BooleanSupplier owed,
+			@Nullable AttemptContext context) {
+		try {
+			Write write = new Write(letter.get(), owed, context);
+			attempt(write);
+			return write.written;
+		}
+		catch (RuntimeException ex) {
+			return CompletableFuture.failedFuture(ex);
+		}
+	}
+
+	/**
+	 * Writes a record of a QoS 0 message: once, and not too many at a time.
+	 */
+	CompletableFuture<DeadLetterMetadata> writeOnce(Supplier<DeadLetter> letter, @Nullable AttemptContext context) {
+		DeadLetter record;
+		try {
+			record = letter.get();
+		}
+		catch (RuntimeException ex) {
+			return CompletableFuture.failedFuture(ex);
+		}
+		// A large record counts as several, which bounds the bytes too.
+		int permits = (int) Math.min(QOS0_AT_A_TIME,
+				1 + InboundMemory.weight(record.delivery()) / (this.bufferLimit / QOS0_AT_A_TIME));
+		if (!this.qos0.tryAcquire(permits)) {
+			return CompletableFuture
+				.failedFuture(new IllegalStateException("Too many dead letters of QoS 0 messages at a time"));
+		}
+		CompletableFuture<DeadLetterMetadata> written = write(() -> record, () -> false, context);
+		written.whenComplete((metadata, failure) -> this.qos0.release(permits));
+		return written;
+	}
+
+	/** Called when the store has taken a record or answered a probe. */
+	void succeeded() {
+		this.failing = false;
+		this.context.ports().degradations().end(Degradation.Reason.DEAD_LETTERS, "");
+	}
+
+	/** Called when the store will never take a record, which shows that it works. */
+	void refused() {
+		this.failing = false;
+	}
+
+	void degraded(WriteFailure failure, String meanwhile) {
+		this.context.ports()
+			.degradations()
+			.begin(Degradation.Reason.DEAD_LETTERS, "", "dead letters cannot be written: " + failure.problem(),
+					meanwhile + " " + failure.remedy());
+	}
+
+	private void probeAfter(Backoff backoff) {
+		this.context.loop().schedule(() -> {
+			if (!this.failing) {
+				this.probing.set(false);
+				return;
+			}
+			probe().whenComplete((works, failure) -> {
+				if (failure != null) {
+					probeAfter(backoff);
+					return;
+				}
+				this.probing.set(false);
+				// A store that refuses a record is working, and will keep refusing.
+				if (this.failing) {
+					succeeded();
+				}
+			});
+		}, backoff.next());
+	}
+
+	/** One record, across its attempts. */
+	final class Write {
+
+		final DeadLetter record;
+
+		final BooleanSupplier owed;
+
+		private final @Nullable AttemptContext handler;
+
+		private final Backoff backoff = new Backoff(FIRST_DELAY, LAST_DELAY);
+
+		private final CompletableFuture<DeadLetterMetadata> written = new CompletableFuture<>();
+
+		private Write(DeadLetter record, BooleanSupplier owed, @Nullable AttemptContext handler) {
+			this.record = record;
+			this.owed = owed;
+			this.handler = handler;
+		}
+
+		/** Hands a form of the record to a store, in the context of its handler. */
+		void submit(Function<DeadLetter, CompletableFuture<Void>> store, DeadLetter form, Runnable onSuccess,
+				Consumer<WriteFailure> onFailure) {
+			AttemptContext handler = this.handler;
+			RetryingWriter.this.queue
+				.submit(InboundMemory.weight(form.delivery()), this.owed,
+						() -> (handler != null) ? handler.call(() -> store.apply(form)) : store.apply(form))
+				.whenComplete((done, thrown) -> {
+					if (thrown == null) {
+						onSuccess.run();
+					}
+					else {
+						onFailure.accept(WriteFailure.of(thrown));
+					}
+				});
+		}
+
+		void complete(DeadLetterMetadata metadata) {
+			this.written.complete(metadata);
+		}
+
+		/** Ends a write that no store will take, so that other messages can continue. */
+		void giveUp(WriteFailure failure) {
+			degraded(failure, "These messages are left to the broker, unacknowledged, and all others are handled.");
+			this.written.completeExceptionally(failure.cause());
+		}
+
+		/** Schedules another attempt, if the broker still waits. */
+		void retry(WriteFailure failure) {
+			degraded(failure, "Messages that cannot be handled stay unacknowledged, at QoS 0 they are dropped; "
+					+ "the write is tried again.");
+			RetryingWriter.this.failing = true;
+			if (RetryingWriter.this.probing.compareAndSet(false, true)) {
+				probeAfter(new Backoff(FIRST_DELAY, LAST_PROBE_DELAY));
+			}
+			if (this.owed.getAsBoolean()) {
+				RetryingWriter.this.context.loop().schedule(this::again, this.backoff.next());
+			}
+			else {
+				this.written.completeExceptionally(failure.cause());
+			}
+		}
+
+		private void again() {
+			if (this.owed.getAsBoolean()) {
+				attempt(this);
+			}
+			else {
+				this.written
+					.completeExceptionally(new IllegalStateException("The connection has ended: the broker keeps it"));
+			}
+		}
+
+	}
+
+}

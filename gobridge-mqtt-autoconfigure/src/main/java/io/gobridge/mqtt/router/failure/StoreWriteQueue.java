@@ -1,0 +1,121 @@
+package io.gobridge.mqtt.router.failure;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+import io.gobridge.mqtt.runtime.Futures;
+
+/**
+ * Limits the bytes handed to a store at a time. A store copies what it gets and keeps it
+ * until it is written; a write that waits here needs no copy, and can be cancelled once
+ * its message has gone back to the broker.
+ */
+final class StoreWriteQueue {
+
+	private final long limit;
+
+	private final ReentrantLock lock = new ReentrantLock();
+
+	private final Deque<Write> waiting = new ArrayDeque<>();
+
+	private long inFlight;
+
+	/** Bytes queued since the queue was last empty or searched for abandoned writes. */
+	private long unchecked;
+
+	private boolean draining;
+
+	StoreWriteQueue(long limit) {
+		this.limit = limit;
+	}
+
+	/**
+	 * Starts a write now or, in order, when there is room.
+	 * @param owed whether the broker still waits for the acknowledgement; a write for
+	 * which that ceases to hold may be failed without an attempt
+	 */
+	CompletableFuture<Void> submit(int bytes, BooleanSupplier owed, Supplier<CompletableFuture<Void>> action) {
+		Write write = new Write(bytes, owed.getAsBoolean() ? owed : () -> true, action, new CompletableFuture<>());
+		List<Write> abandoned = new ArrayList<>();
+		boolean now;
+		this.lock.lock();
+		try {
+			now = this.waiting.isEmpty() && this.inFlight < this.limit;
+			if (now) {
+				this.inFlight += bytes;
+				this.unchecked = 0;
+			}
+			else {
+				this.waiting.add(write);
+				this.unchecked += bytes;
+				if (this.unchecked >= this.limit) {
+					this.unchecked = 0;
+					this.waiting.removeIf((queued) -> !queued.needed.getAsBoolean() && abandoned.add(queued));
+				}
+			}
+		}
+		finally {
+			this.lock.unlock();
+		}
+		abandoned.forEach((queued) -> queued.result
+			.completeExceptionally(new IllegalStateException("The store did not keep up before the connection ended")));
+		if (now) {
+			start(write);
+		}
+		return write.result;
+	}
+
+	private void start(Write write) {
+		// thenCompose turns whatever the action throws, errors included, into a failure.
+		CompletableFuture.completedFuture(write.action).thenCompose(Supplier::get).whenComplete((none, failure) -> {
+			if (failure != null) {
+				write.result.completeExceptionally(Futures.unwrap(failure));
+			}
+			else {
+				write.result.complete(null);
+			}
+			finished(write);
+		});
+	}
+
+	private void finished(Write write) {
+		this.lock.lock();
+		try {
+			this.inFlight -= write.bytes;
+			// One loop instead of recursion, for stores that complete at once.
+			if (!this.draining) {
+				drain();
+			}
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	private void drain() {
+		while (!this.waiting.isEmpty() && this.inFlight < this.limit) {
+			Write next = this.waiting.remove();
+			this.inFlight += next.bytes;
+			this.draining = true;
+			this.lock.unlock();
+			try {
+				start(next);
+			}
+			finally {
+				this.lock.lock();
+				this.draining = false;
+			}
+		}
+	}
+
+	private record Write(int bytes, BooleanSupplier needed, Supplier<CompletableFuture<Void>> action,
+			CompletableFuture<Void> result) {
+	}
+
+}

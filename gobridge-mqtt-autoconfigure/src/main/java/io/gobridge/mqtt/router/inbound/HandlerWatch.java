@@ -1,0 +1,294 @@
+package io.gobridge.mqtt.router.inbound;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+import io.gobridge.mqtt.Runbook;
+import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.SettlementResult;
+import io.gobridge.mqtt.router.dispatch.RouteDispatch;
+import io.gobridge.mqtt.router.lane.LaneTask;
+import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
+import io.gobridge.mqtt.router.settlement.Settlement.Participant;
+import io.gobridge.mqtt.router.support.RouteActivity;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.router.support.RouterStatistics;
+import io.gobridge.mqtt.router.support.UnsettledDelivery;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.SessionLoop;
+import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.topic.TopicNames;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Watches what the routes have to do, and whether they make progress. Checks now and then
+ * while there is a connection; messages that pass record nothing for it.
+ */
+public final class HandlerWatch {
+
+	private final RouterSettings settings;
+
+	private final Supplier<List<RouteDispatch>> routes;
+
+	private final Supplier<@Nullable AcknowledgmentTracker> connection;
+
+	private final RouterStatistics statistics;
+
+	private final SessionLoop loop;
+
+	private final SessionClock clock;
+
+	private final Degradations troubles;
+
+	/**
+	 * Whether the next look is due; touched by the session's thread, like everything
+	 * below.
+	 */
+	private boolean looking;
+
+	/** When handlers were first seen with the delivery that they are working on. */
+	private Map<Participant, Long> begun = Map.of();
+
+	/** The connection whose window is full, and since when with the same count. */
+	private @Nullable AcknowledgmentTracker full;
+
+	private long fullSince;
+
+	private long written;
+
+	/** The connection on which something was left to the broker, and since when. */
+	private @Nullable AcknowledgmentTracker leaving;
+
+	private long leftSince;
+
+	HandlerWatch(RouterContext context, Supplier<List<RouteDispatch>> routes,
+			Supplier<@Nullable AcknowledgmentTracker> connection) {
+		this.settings = context.settings();
+		this.routes = routes;
+		this.connection = connection;
+		this.statistics = context.statistics();
+		this.loop = context.loop();
+		this.clock = context.clock();
+		this.troubles = new Degradations(this.settings.session(), this.clock);
+	}
+
+	/**
+	 * What keeps messages from being handled although the session works. It does not
+	 * change the state of the session.
+	 * @return the problems, empty if there are none
+	 */
+	public List<Degradation> troubles() {
+		return this.troubles.current();
+	}
+
+	/** The session starts, and has no thread yet. */
+	void reset() {
+		this.looking = false;
+		this.begun = Map.of();
+	}
+
+	/** There is a connection. */
+	void begin() {
+		this.loop.execute(() -> {
+			if (!this.looking) {
+				this.looking = true;
+				next();
+			}
+		});
+	}
+
+	private void next() {
+		this.loop.schedule(this::look, this.settings.stuckAfter().dividedBy(4));
+	}
+
+	@RunsOn(RunsOn.Kind.SESSION)
+	private void look() {
+		// Whatever fails here, the next connection starts over.
+		this.looking = false;
+		AcknowledgmentTracker epoch = this.connection.get();
+		this.routes.get().forEach((dispatch) -> dispatch.route().rescheduleLanes());
+		Map<String, Participant> stuck = stuck(epoch);
+		for (Degradation trouble : this.troubles.current()) {
+			if (trouble.reason() == Degradation.Reason.STUCK_HANDLER && !stuck.containsKey(trouble.subject())) {
+				this.troubles.end(trouble.reason(), trouble.subject());
+			}
+		}
+		stuck.forEach(this::stuck);
+		windowFull(epoch);
+		recoveryPending(epoch);
+		if (epoch != null || !this.troubles.current().isEmpty()) {
+			this.looking = true;
+			next();
+		}
+	}
+
+	/** The delivery of each route that a handler has been working on for too long. */
+	private Map<String, Participant> stuck(@Nullable AcknowledgmentTracker epoch) {
+		long now = this.clock.nanoTime();
+		Map<Participant, Long> next = new HashMap<>();
+		Map<String, Participant> stuck = new HashMap<>();
+		Consumer<Participant> visitor = (delivery) -> {
+			long since = this.begun.getOrDefault(delivery, now);
+			next.put(delivery, since);
+			if (now - since >= this.settings.stuckAfter().toNanos()) {
+				stuck.putIfAbsent(delivery.routeId(), delivery);
+			}
+		};
+		for (RouteDispatch dispatch : this.routes.get()) {
+			for (LaneTask task : dispatch.route().running()) {
+				if (task instanceof Participant delivery) {
+					visitor.accept(delivery);
+				}
+			}
+		}
+		forEachUnsettled(epoch, (delivery) -> {
+			if (delivery.attempts() > 0) {
+				visitor.accept(delivery);
+			}
+		});
+		this.begun = next;
+		return stuck;
+	}
+
+	private void stuck(String route, Participant delivery) {
+		String prefix = SessionSettings.prefix(this.settings.session());
+		this.troubles.begin(Degradation.Reason.STUCK_HANDLER, route,
+				"route '" + route + "' has not settled a message on "
+						+ TopicNames.printable(delivery.delivery().topic()) + " that its handler began more than "
+						+ seconds(this.settings.stuckAfter()) + " ago",
+				"A thread dump shows what the handler waits for; one that acknowledges by hand may have forgotten to. "
+						+ "Raise " + prefix + "route.stuck-after if handlers may take that long. "
+						+ Runbook.STUCK_HANDLER);
+	}
+
+	private void windowFull(@Nullable AcknowledgmentTracker epoch) {
+		long written = this.statistics.resultCount(SettlementResult.WRITTEN);
+		if (epoch == null || !(epoch.isFull() || waitsWithoutHandler())) {
+			this.full = null;
+		}
+		else if (epoch != this.full || written != this.written) {
+			this.full = epoch;
+			this.fullSince = this.clock.nanoTime();
+			this.written = written;
+		}
+		UnsettledDelivery oldest = (this.full != null) ? oldest() : null;
+		if (oldest == null || this.clock.nanoTime() - this.fullSince < this.settings.stuckAfter().toNanos()) {
+			this.troubles.end(Degradation.Reason.WINDOW_FULL, "");
+			return;
+		}
+		this.troubles.begin(Degradation.Reason.WINDOW_FULL, "",
+				((epoch != null && epoch.isFull())
+						? "the broker sends no more: " + this.settings.receiveMaximum()
+								+ " messages are unacknowledged, which is the Receive Maximum"
+						: "unacknowledged messages hold up the session") + ", and none was acknowledged for "
+						+ seconds(this.settings.stuckAfter()),
+				"The oldest came on "
+						+ TopicNames.printable(oldest.topic()) + " and waits for " + (oldest.routes().isEmpty()
+								? "a route, or for its dead letter to be written" : "the routes " + oldest.routes())
+						+ ". " + Runbook.STUCK_HANDLER);
+	}
+
+	/**
+	 * Whether the oldest message waits for something that is never reported as a stuck
+	 * handler. The broker's window or the memory limit may be reached long before the
+	 * Receive Maximum.
+	 */
+	private boolean waitsWithoutHandler() {
+		UnsettledDelivery oldest = oldest();
+		return oldest != null && (oldest.routes().isEmpty() || this.routes.get()
+			.stream()
+			.map(RouteDispatch::route)
+			.anyMatch((route) -> route.lane(0).isPaused() && oldest.routes().contains(route.id())));
+	}
+
+	/** What is left to the broker is redelivered only on a new connection. */
+	private void recoveryPending(@Nullable AcknowledgmentTracker epoch) {
+		if (epoch == null || !epoch.hasLeftAny()) {
+			this.leaving = null;
+		}
+		else if (epoch != this.leaving) {
+			this.leaving = epoch;
+			this.leftSince = this.clock.nanoTime();
+		}
+		Duration limit = this.settings.stuckAfter().plus(AcknowledgmentTracker.REDELIVERY_SPACING);
+		if (this.leaving == null || this.clock.nanoTime() - this.leftSince < limit.toNanos()) {
+			this.troubles.end(Degradation.Reason.RECOVERY_PENDING, "");
+			return;
+		}
+		this.troubles.begin(Degradation.Reason.RECOVERY_PENDING, "",
+				"messages that were left to the broker have waited for a new connection for more than "
+						+ seconds(limit),
+				"Ask for one with MqttSession.reconnect(). A handler that does not end may hold it up. "
+						+ Runbook.STUCK_HANDLER);
+	}
+
+	/**
+	 * The unacknowledged message that has waited longest.
+	 * @return the message, or {@code null} if there is none
+	 */
+	public @Nullable UnsettledDelivery oldest() {
+		AcknowledgmentTracker epoch = this.connection.get();
+		return (epoch != null) ? oldest(unsettled(epoch)) : null;
+	}
+
+	/** The same in words. */
+	@Nullable String waitsFor() {
+		UnsettledDelivery oldest = oldest();
+		return (oldest != null)
+				? "the message on " + TopicNames.printable(oldest.topic()) + " in the routes " + oldest.routes() : null;
+	}
+
+	private static @Nullable UnsettledDelivery oldest(List<UnsettledDelivery> unsettled) {
+		return unsettled.stream().min(Comparator.comparing(UnsettledDelivery::since)).orElse(null);
+	}
+
+	private static List<UnsettledDelivery> unsettled(AcknowledgmentTracker epoch) {
+		List<UnsettledDelivery> unsettled = new ArrayList<>();
+		epoch.forEachUnreleased((receipt) -> {
+			MqttDelivery delivery = receipt.delivery();
+			if (delivery != null) {
+				List<String> routes = new ArrayList<>();
+				receipt.forEachUnsettled((routed) -> routes.add(routed.routeId()));
+				unsettled.add(new UnsettledDelivery(delivery.topic(), routes, delivery.receivedAt()));
+			}
+		});
+		return unsettled;
+	}
+
+	private static void forEachUnsettled(@Nullable AcknowledgmentTracker epoch, Consumer<Participant> visitor) {
+		if (epoch != null) {
+			epoch.forEachUnreleased((receipt) -> receipt.forEachUnsettled(visitor));
+		}
+	}
+
+	private static String seconds(Duration duration) {
+		return duration.toSeconds() + " s";
+	}
+
+	/**
+	 * What each route has to do now. The cost grows with the number of routes and
+	 * unacknowledged messages.
+	 * @return the activity of each route, by route id
+	 */
+	public Map<String, RouteActivity> activities() {
+		Map<String, RouteActivity> activities = new HashMap<>();
+		for (RouteDispatch dispatch : this.routes.get()) {
+			activities.merge(dispatch.route().id(), new RouteActivity(dispatch.queued(), dispatch.active(), null),
+					RouteActivity::and);
+		}
+		forEachUnsettled(this.connection.get(), (delivery) -> activities.merge(delivery.routeId(),
+				new RouteActivity(0, 0, delivery.delivery().receivedAt()), RouteActivity::and));
+		return activities;
+	}
+
+}

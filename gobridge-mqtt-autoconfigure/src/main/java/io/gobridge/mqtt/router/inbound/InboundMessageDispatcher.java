@@ -1,0 +1,476 @@
+package io.gobridge.mqtt.router.inbound;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.deadletter.StoredDelivery;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.plan.Coverage;
+import io.gobridge.mqtt.plan.SubscriptionPlan;
+import io.gobridge.mqtt.plan.WantedSubscription;
+import io.gobridge.mqtt.route.RouteRegistration;
+import io.gobridge.mqtt.router.dispatch.BatchTiming;
+import io.gobridge.mqtt.router.dispatch.Naming;
+import io.gobridge.mqtt.router.dispatch.RouteDispatch;
+import io.gobridge.mqtt.router.dispatch.RouteTable;
+import io.gobridge.mqtt.router.failure.DeadLetterWriter;
+import io.gobridge.mqtt.router.failure.FailureLog;
+import io.gobridge.mqtt.router.lane.Route;
+import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
+import io.gobridge.mqtt.router.settlement.Receipt;
+import io.gobridge.mqtt.router.support.ReplyIntake;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.router.support.RouterSnapshot;
+import io.gobridge.mqtt.router.support.RouterStatistics;
+import io.gobridge.mqtt.router.support.RouterStatistics.Event;
+import io.gobridge.mqtt.runtime.SessionLoop;
+import io.gobridge.mqtt.topic.TopicNames;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Hands each delivery to the lanes of its routes. What the immutable {@link RouteTable}
+ * alone decides needs no lock. One lock guards the rest: the routes, the deliveries that
+ * wait for one, and the grace window. A route that is registered later gets the waiting
+ * deliveries in order, before anything newer.
+ */
+final class InboundMessageDispatcher {
+
+	private static final Logger logger = LoggerFactory.getLogger(InboundMessageDispatcher.class);
+
+	private final ReentrantLock lock = new ReentrantLock();
+
+	private final String session;
+
+	private final RouterStatistics statistics;
+
+	private final ReplyIntake replies;
+
+	private final SessionLoop loop;
+
+	private final RouteSet routes;
+
+	private final BatchTiming batches;
+
+	private final GraceWindow grace;
+
+	private final UnmatchedDeliveries unmatched;
+
+	private final NamingEvidence evidence;
+
+	private volatile @Nullable AcknowledgmentTracker connection;
+
+	private volatile Coverage coverage = Coverage.unknown();
+
+	private volatile RouteTable table = RouteTable.empty();
+
+	private volatile boolean quiesced;
+
+	/** A check of what is held is scheduled. */
+	private boolean looking;
+
+	private boolean warned;
+
+	InboundMessageDispatcher(RouterContext context, RouteSet routes, BatchTiming batches,
+			@Nullable DeadLetterWriter deadLetters, FailureLog log) {
+		this.session = context.settings().session();
+		this.statistics = context.statistics();
+		this.replies = context.ports().replies();
+		this.loop = context.loop();
+		this.routes = routes;
+		this.batches = batches;
+		this.grace = new GraceWindow(context.settings().unmatchedGrace(), context.clock(), this.loop);
+		this.unmatched = new UnmatchedDeliveries(context, this.grace,
+				(deadLetters != null)
+						? new DisplacedDeadLetters(this.session, deadLetters, context.clock(), this::givenUp) : null,
+				log);
+		this.evidence = new NamingEvidence(context.settings(), context.clock(), this::connection);
+	}
+
+	void start() {
+		locked(() -> {
+			this.routes.start();
+			this.grace.reset();
+			this.evidence.reset();
+			this.looking = false;
+			this.table = RouteTable.empty();
+			this.quiesced = false;
+			this.connection = null;
+		});
+	}
+
+	/** The current connection, if there is one. */
+	@Nullable AcknowledgmentTracker connection() {
+		return this.connection;
+	}
+
+	void routes(Collection<RouteRegistration> routes, SubscriptionPlan plan) {
+		locked(() -> {
+			boolean removed = this.routes.update(routes);
+			swap(this.routes.table(this.table, plan));
+			if (removed && this.connection != null) {
+				// Another handler may be about to take over.
+				this.grace.restart(this::graceTick);
+			}
+		});
+	}
+
+	void pause(RouteRegistration route) {
+		locked(() -> {
+			if (this.routes.pause(route)) {
+				swap(this.routes.table(this.table));
+			}
+		});
+	}
+
+	/** What waited for a route goes to it before anything newer. */
+	void resume(RouteRegistration route) {
+		locked(() -> {
+			Route resumed = this.routes.unpause(route);
+			if (resumed != null) {
+				swap(this.routes.table(this.table));
+				// What its lanes held goes first, then what waited, then what comes.
+				resumed.resumeLanes();
+			}
+		});
+	}
+
+	/** Whether a route has left the table and has nothing left to handle. */
+	boolean isDrained(RouteRegistration route) {
+		return locked(() -> this.routes.isDrained(route));
+	}
+
+	/** All routes, including those that are only draining. */
+	List<RouteDispatch> running() {
+		return locked(this.routes::all);
+	}
+
+	/** Returns the delivery itself unless the broker has rewritten its topic. */
+	@RunsOn(RunsOn.Kind.WIRE)
+	MqttDelivery restoreTopic(MqttDelivery delivery, boolean rewriting) {
+		String topic = this.coverage.restoredTopic(delivery.topic(), rewriting);
+		return (topic != null) ? StoredDelivery.of(delivery, topic) : delivery;
+	}
+
+	/** A delivery that needs an acknowledgement has arrived and been given its place. */
+	@RunsOn(RunsOn.Kind.WIRE)
+	void accepted() {
+		this.batches.accepted();
+	}
+
+	private void givenUp(PendingBuffer.Entry entry) {
+		locked(() -> this.unmatched.givenUp(entry));
+	}
+
+	@RunsOn(RunsOn.Kind.SESSION)
+	private void graceTick() {
+		locked(() -> {
+			if (this.grace.isOver(this::graceTick) && !this.quiesced) {
+				this.unmatched.graceOver();
+			}
+		});
+	}
+
+	void coverage(Coverage coverage) {
+		this.coverage = coverage;
+		locked(() -> this.unmatched.coverage(coverage));
+	}
+
+	/** Reads the state of the deliveries that no running route takes. */
+	<T> T unmatched(Function<UnmatchedDeliveries, T> query) {
+		return locked(() -> query.apply(this.unmatched));
+	}
+
+	/** Whether QoS 1 or QoS 2 deliveries wait for a route past the grace window. */
+	boolean hasBacklog() {
+		return this.unmatched.backlog() > 0;
+	}
+
+	RouterSnapshot snapshot() {
+		AcknowledgmentTracker connection = this.connection;
+		RouterSnapshot idle = locked(
+				() -> new RouterSnapshot(this.unmatched.size(), this.grace.remaining(), 0, null, 0.0));
+		return (connection != null) ? connection.snapshot(idle) : idle;
+	}
+
+	/** Takes nothing from now on. */
+	void quiesce() {
+		this.quiesced = true;
+	}
+
+	boolean isQuiesced() {
+		return this.quiesced;
+	}
+
+	RouteTable table() {
+		return this.table;
+	}
+
+	/**
+	 * While the old table is still in force, nobody else offers to the new routes, so
+	 * that what waited stays ahead of what comes.
+	 */
+	private void swap(RouteTable next) {
+		handOver(next,
+				this.unmatched.anyMatch((entry) -> next.isAnyPaused(next.takers(entry.delivery, entry.identifiers))));
+		this.table = next;
+	}
+
+	/**
+	 * What has waited for a route goes to it. What only paused routes want keeps waiting,
+	 * unless a paused one gets something that a running one gets too: its lane must not
+	 * hold that ahead of what is older.
+	 * @param toPaused whether one does
+	 */
+	private void handOver(RouteTable to, boolean toPaused) {
+		for (PendingBuffer.Entry entry : this.unmatched.takeIf((entry) -> !takers(to, entry, toPaused).isEmpty())) {
+			place(to, entry.delivery, entry.receipt, entry.identifiers, takers(to, entry, toPaused));
+		}
+	}
+
+	private static List<RouteDispatch> takers(RouteTable to, PendingBuffer.Entry entry, boolean toPaused) {
+		return toPaused ? to.wanting(entry.delivery, entry.identifiers) : to.takers(entry.delivery, entry.identifiers);
+	}
+
+	/** Hands a delivery to its routes, or lets it wait for one. */
+	void dispatch(MqttDelivery delivery, @Nullable Receipt receipt, int[] identifiers) {
+		boolean taken = this.replies.take(delivery);
+		if (this.quiesced && !taken) {
+			refuse(delivery.qos());
+			return;
+		}
+		RouteTable table = this.table;
+		List<RouteDispatch> routes = this.quiesced ? List.of() : table.certainTakers(delivery, identifiers);
+		if (routes.isEmpty() && taken) {
+			Receipt.settle(receipt);
+		}
+		else if (routes.isEmpty() || table.isAnyPaused(routes)) {
+			decide(delivery, receipt, identifiers);
+		}
+		else {
+			offer(delivery, receipt, identifiers, routes, 0);
+		}
+	}
+
+	/** Leaves a message to the broker, or drops it at QoS 0. */
+	void refuse(int qos) {
+		if (qos == 0) {
+			this.statistics.shed(RouterStatistics.Shed.CLOSING);
+		}
+		else {
+			this.statistics.add(Event.STALE_PURGED);
+		}
+	}
+
+	private void decide(MqttDelivery delivery, @Nullable Receipt receipt, int[] identifiers) {
+		// No lambda: it would cost one more object for each such message.
+		this.lock.lock();
+		try {
+			// A route may have been registered since the look-up.
+			if (this.table.isDoubtful(delivery.topic(), identifiers)
+					&& this.evidence.isProofOfAll(this.table, delivery, identifiers)) {
+				everyFilterIsNamed();
+			}
+			List<RouteDispatch> routes = this.table.takers(delivery, identifiers);
+			if (routes.isEmpty()) {
+				this.unmatched.take(new PendingBuffer.Entry(delivery, receipt, identifiers));
+				return;
+			}
+			if (this.table.isAnyPaused(routes)) {
+				handOver(this.table, true);
+			}
+			place(this.table, delivery, receipt, identifiers, routes);
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	private void place(RouteTable by, MqttDelivery delivery, @Nullable Receipt receipt, int[] identifiers,
+			List<RouteDispatch> routes) {
+		List<WantedSubscription> missed = this.evidence.missed(by, delivery, identifiers);
+		offer(delivery, receipt, identifiers, routes, missed.isEmpty() ? 0 : 1);
+		if (!missed.isEmpty()) {
+			this.evidence.hold(delivery, receipt, identifiers, routes, missed);
+			if (this.evidence.isFull()) {
+				look();
+			}
+			lookLater();
+		}
+		else if (by.isDoubtful(delivery.topic(), identifiers)) {
+			this.evidence.spread(delivery, identifiers);
+		}
+	}
+
+	private void lookLater() {
+		if (!this.looking && this.evidence.isWaiting()) {
+			this.looking = true;
+			this.loop.schedule(this::lookAgain, NamingEvidence.PATIENCE);
+		}
+	}
+
+	@RunsOn(RunsOn.Kind.SESSION)
+	private void lookAgain() {
+		locked(() -> {
+			this.looking = false;
+			if (!this.quiesced) {
+				look();
+				lookLater();
+			}
+		});
+	}
+
+	private void look() {
+		AcknowledgmentTracker connection = this.connection;
+		if (this.evidence.isProofOfGap(connection != null && !connection.isFull())) {
+			filtersAreLeftOut();
+		}
+	}
+
+	private void everyFilterIsNamed() {
+		if (this.evidence.naming() == Naming.PARTIAL) {
+			logger.info("Session '{}': the broker names every filter of a message again, so each copy goes to the "
+					+ "routes that it names", this.session);
+		}
+		this.evidence.decide(Naming.COMPLETE).forEach(NamingEvidence.Held::release);
+		this.table = this.table.withNaming(Naming.COMPLETE);
+	}
+
+	private void filtersAreLeftOut() {
+		RouteTable next = this.table.withNaming(Naming.PARTIAL);
+		List<NamingEvidence.Held> held = this.evidence.decide(Naming.PARTIAL);
+		if (!this.warned) {
+			this.warned = true;
+			NamingEvidence.Held first = held.get(0);
+			logger.warn(
+					"Session '{}': the broker sends one copy of a message that several filters match, "
+							+ "and leaves some of them out: one on {} did not name {}. From now on such messages "
+							+ "go to every route whose filter matches the topic. If the broker can be set to "
+							+ "name all filters, or to send a copy for each, do so",
+					this.session, TopicNames.printable(first.delivery.topic()),
+					first.missed.stream().map((missed) -> "'" + missed.filter() + "'").toList());
+		}
+		// Ahead of what waited, and this ahead of what comes.
+		held.forEach((message) -> deliverLate(next, message));
+		swap(next);
+	}
+
+	private void deliverLate(RouteTable next, NamingEvidence.Held message) {
+		if (message.isLeft()) {
+			return;
+		}
+		List<RouteDispatch> routes = new ArrayList<>(
+				withoutAskers(message.delivery, next.wanting(message.delivery, message.identifiers)));
+		routes.removeAll(message.given);
+		Receipt receipt = message.unsettled();
+		if (receipt != null) {
+			receipt.expectMore(routes.size());
+		}
+		int gone = RouteDispatch.offer(routes, message.delivery, receipt);
+		for (int i = 0; receipt != null && i < gone; i++) {
+			receipt.settledByRoute();
+		}
+		message.release();
+	}
+
+	private List<RouteDispatch> withoutAskers(MqttDelivery delivery, List<RouteDispatch> routes) {
+		return this.replies.isReply(delivery)
+				? routes.stream().filter((route) -> !this.replies.isWithheld(delivery, route.route().id())).toList()
+				: routes;
+	}
+
+	private void offer(MqttDelivery delivery, @Nullable Receipt receipt, int[] identifiers,
+			List<RouteDispatch> matching, int others) {
+		List<RouteDispatch> routes = withoutAskers(delivery, matching);
+		if (routes.isEmpty() && others == 0) {
+			Receipt.settle(receipt);
+			return;
+		}
+		if (receipt != null) {
+			receipt.expect(routes.size() + others);
+		}
+		int gone = RouteDispatch.offer(routes, delivery, receipt);
+		if (gone > 0) {
+			refused(delivery, receipt, identifiers, gone, routes.size());
+		}
+	}
+
+	/**
+	 * Routes have been stopped since the look-up: they were removed, or the session
+	 * stops. If others have the delivery, these count as settled; otherwise it is treated
+	 * like one that no route takes.
+	 */
+	private void refused(MqttDelivery delivery, @Nullable Receipt receipt, int[] identifiers, int gone, int all) {
+		if (gone < all) {
+			for (int i = 0; receipt != null && i < gone; i++) {
+				receipt.settledByRoute();
+			}
+		}
+		else if (this.quiesced || this.lock.isHeldByCurrentThread()) {
+			// Even if the current routes refuse it.
+			refuse(delivery.qos());
+			if (receipt != null) {
+				receipt.leave();
+			}
+		}
+		else {
+			decide(delivery, receipt, identifiers);
+		}
+	}
+
+	void connected(AcknowledgmentTracker connection) {
+		locked(() -> {
+			this.connection = connection;
+			this.evidence.connected(connection.epoch().connAck().sessionPresent());
+			this.table = this.table.withNaming(this.evidence.naming());
+			this.grace.restart(this::graceTick);
+		});
+	}
+
+	void answered(WantedSubscription subscription, boolean asAsked, boolean before) {
+		locked(() -> this.evidence.answered(subscription, asAsked, before));
+	}
+
+	/** Called when the connection stops accepting deliveries. */
+	void leaveDoubtful() {
+		locked(this.evidence::leave);
+	}
+
+	/** A connection has ended: what has not begun is given back to the broker. */
+	@RunsOn(RunsOn.Kind.SESSION)
+	void retired(AcknowledgmentTracker connection) {
+		locked(() -> {
+			if (this.connection == connection) {
+				// It may hold many deliveries, and the next connection may take long.
+				this.connection = null;
+			}
+			this.unmatched.purge();
+			this.evidence.purge();
+			this.routes.all().forEach(RouteDispatch::purge);
+		});
+	}
+
+	private void locked(Runnable action) {
+		locked(() -> {
+			action.run();
+			return true;
+		});
+	}
+
+	private <T> T locked(Supplier<T> action) {
+		this.lock.lock();
+		try {
+			return action.get();
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+}

@@ -1,0 +1,179 @@
+package io.gobridge.mqtt.router.inbound;
+
+import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.router.failure.PoisonMessages;
+import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
+import io.gobridge.mqtt.router.settlement.Receipt;
+import io.gobridge.mqtt.router.support.BrokerQuirks;
+import io.gobridge.mqtt.router.support.ReplyIntake;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.session.ConnectionEpoch;
+import io.gobridge.mqtt.session.InboundFlow;
+import io.gobridge.mqtt.session.PoisonMessage;
+import io.gobridge.mqtt.session.ReasonCodes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the packets of one connection: filters out retransmissions and messages over the
+ * memory limit, and has the rest tracked and dispatched.
+ */
+final class InboundPacketHandler implements InboundFlow.OfEpoch {
+
+	private static final int[] NO_IDENTIFIERS = {};
+
+	private final AcknowledgmentTracker tracker;
+
+	private final InboundMessageDispatcher dispatcher;
+
+	private final Surplus.OfEpoch surplus;
+
+	private final PoisonMessages poisons;
+
+	private final ReplyIntake replies;
+
+	private final boolean durable;
+
+	private final boolean rewritesDots;
+
+	InboundPacketHandler(RouterContext context, AcknowledgmentTracker tracker, InboundMessageDispatcher dispatcher,
+			Surplus surplus, PoisonMessages poisons) {
+		this.tracker = tracker;
+		this.dispatcher = dispatcher;
+		this.surplus = surplus.of(tracker);
+		this.poisons = poisons;
+		this.replies = context.ports().replies();
+		this.durable = context.settings().durable();
+		this.rewritesDots = BrokerQuirks.rewritesDots(tracker.epoch().connAck());
+	}
+
+	ConnectionEpoch epoch() {
+		return this.tracker.epoch();
+	}
+
+	/**
+	 * Takes packets even beyond our Receive Maximum: HiveMQ CE exceeds it by a few
+	 * messages under load, and several times when it resumes a session with a backlog.
+	 * Acknowledging and dropping a surplus that a route wants would lose it; if it
+	 * becomes too much, it is left to the broker.
+	 */
+	@Override
+	@RunsOn(RunsOn.Kind.WIRE)
+	public void accept(MqttDelivery received, int packetId, int[] named) {
+		MqttDelivery delivery = this.dispatcher.restoreTopic(received, this.rewritesDots);
+		// RabbitMQ sends one copy, and omits the identifier of a filter with dots.
+		int[] identifiers = (delivery == received) ? named : NO_IDENTIFIERS;
+		if (this.tracker.isQuiesced()) {
+			// The reconnect waits for handlers, which may wait for this reply.
+			this.replies.take(delivery);
+			this.dispatcher.refuse(delivery.qos());
+		}
+		else if (delivery.qos() == 0) {
+			this.dispatcher.dispatch(delivery, null, identifiers);
+		}
+		else if (admit(delivery, packetId, null)) {
+			if (delivery.qos() == 1) {
+				this.dispatcher.dispatch(delivery, this.tracker.addQos1(delivery, packetId), identifiers);
+			}
+			else {
+				this.tracker.addQos2(delivery, packetId,
+						(copy, receipt) -> this.dispatcher.dispatch(copy, receipt, identifiers));
+			}
+			this.tracker.arrived();
+			this.dispatcher.accepted();
+		}
+	}
+
+	/**
+	 * Deals with retransmissions and with messages over the memory limit.
+	 * @return whether the caller has to process the message
+	 */
+	private boolean admit(MqttDelivery delivery, int packetId, @Nullable PoisonMessage poison) {
+		if (this.tracker.isRetransmission(delivery, packetId)) {
+			return false;
+		}
+		if (this.surplus.admits(delivery)) {
+			return true;
+		}
+		// The handlers that have to make room may be waiting for this reply.
+		boolean reply = poison == null && this.replies.take(delivery);
+		if (this.durable) {
+			this.tracker.overflowed();
+			this.dispatcher.refuse(delivery.qos());
+			return false;
+		}
+		if (!reply) {
+			this.tracker.arrived();
+			this.surplus.awaitStored(this.poisons.overflow(delivery,
+					(poison != null) ? poison.payloadSize() : delivery.payload().length));
+			this.tracker.addSettled(delivery, packetId);
+		}
+		return reply;
+	}
+
+	@Override
+	@RunsOn(RunsOn.Kind.WIRE)
+	public void poison(PoisonMessage message) {
+		MqttDelivery delivery = message.delivery();
+		if (delivery.qos() > 0) {
+			this.tracker.arrived();
+		}
+		if (this.tracker.isQuiesced()) {
+			this.dispatcher.refuse(delivery.qos());
+		}
+		else if (delivery.qos() == 0 || message.packetId() == 0) {
+			this.poisons.drop(message);
+		}
+		else if (admit(delivery, message.packetId(), message)) {
+			if (delivery.qos() == 1) {
+				// No failure code: Azure Event Grid would end the connection.
+				giveUp(this.tracker.addQos1(delivery, message.packetId()), message);
+			}
+			else if (ReasonCodes.isError(message.reasonCode())) {
+				giveUp(this.tracker.addRefused(message), message);
+			}
+			else {
+				// It may come again on the next connection while its dead letter is being
+				// written.
+				this.tracker.addQos2(delivery, message.packetId(), (copy, receipt) -> giveUp(receipt, message));
+			}
+		}
+	}
+
+	private void giveUp(Receipt receipt, PoisonMessage message) {
+		if (!receipt.claim()) {
+			return;
+		}
+		this.poisons.giveUp(message, receipt::isOwed).whenComplete((done, failure) -> {
+			if (failure == null) {
+				receipt.settle();
+			}
+			else {
+				receipt.leave();
+			}
+		});
+	}
+
+	@Override
+	public void released(int packetId) {
+		this.tracker.released(packetId);
+	}
+
+	@Override
+	public void quiesce() {
+		this.tracker.quiesce();
+		this.dispatcher.leaveDoubtful();
+	}
+
+	@Override
+	public void giveBack() {
+		this.tracker.giveBack();
+	}
+
+	@Override
+	public void retired() {
+		this.dispatcher.retired(this.tracker);
+		this.tracker.retire();
+	}
+
+}

@@ -1,0 +1,325 @@
+package io.gobridge.mqtt.router.inbound;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+
+import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.plan.Demand;
+import io.gobridge.mqtt.plan.SubscriptionPlan;
+import io.gobridge.mqtt.route.RouteRegistration;
+import io.gobridge.mqtt.route.RouteRegistryListener;
+import io.gobridge.mqtt.runtime.SessionLoop;
+import io.gobridge.mqtt.session.ConnectionClosedException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the routes of a session, and the filters declared without a route, into the table
+ * of the router and the plan of its subscriptions. The table takes effect before the
+ * broker is asked to subscribe, so that no message arrives before its route.
+ */
+public final class RoutePlanner implements RouteRegistryListener {
+
+	private static final Duration DRAIN_CHECK = Duration.ofMillis(10);
+
+	private final InboundMessageDispatcher dispatcher;
+
+	private final SessionLoop loop;
+
+	private final PlanTarget target;
+
+	private final Executor callers;
+
+	private final List<Demand> declared;
+
+	private final boolean noLocal;
+
+	private final ReentrantLock lock = new ReentrantLock();
+
+	/** Guarded by the lock, like the four fields below it. */
+	private final Set<RouteRegistration> routes = new LinkedHashSet<>();
+
+	private volatile @Nullable Demand replies;
+
+	private @Nullable CompletableFuture<Void> scheduled;
+
+	/** Changes whose callers still wait. */
+	private final Set<CompletableFuture<Void>> unfinished = new HashSet<>();
+
+	private boolean started;
+
+	private volatile Consumer<CompletableFuture<?>> subscribing = (answered) -> {
+	};
+
+	/** For what is registered before the start; completes with the first plan. */
+	private final CompletableFuture<Void> first = new CompletableFuture<>();
+
+	/**
+	 * The routes of the table, including those that wait for their UNSUBACK. Touched by
+	 * the session's thread only, once the session is started.
+	 */
+	private final Set<RouteRegistration> routed = new LinkedHashSet<>();
+
+	/**
+	 * Creates a planner.
+	 * @param router gets the table
+	 * @param loop the thread of the session, which changes are carried out on
+	 * @param target gets the plan
+	 * @param callers completes what the application waits for, on threads that its
+	 * callbacks may block
+	 * @param declared filters that are wanted without a route
+	 * @param noLocal whether every route asks for No Local, except with a shared
+	 * subscription
+	 */
+	public RoutePlanner(Router router, SessionLoop loop, PlanTarget target, Executor callers, List<Demand> declared,
+			boolean noLocal) {
+		this.dispatcher = router.dispatcher();
+		this.loop = loop;
+		this.target = target;
+		this.callers = callers;
+		this.declared = List.copyOf(declared);
+		this.noLocal = noLocal;
+	}
+
+	/**
+	 * Sets a listener for routes that are added after the start.
+	 * @param listener gets the future of the broker's answer, on the registering thread
+	 */
+	public void onSubscribing(Consumer<CompletableFuture<?>> listener) {
+		this.subscribing = listener;
+	}
+
+	/**
+	 * Puts into effect what has been registered so far. Must be called before the session
+	 * is started: routing is complete before CONNECT is sent.
+	 * @throws io.gobridge.mqtt.plan.ConflictingDemandsException if two routes exclude
+	 * each other
+	 */
+	public void start() {
+		List<RouteRegistration> current;
+		this.lock.lock();
+		try {
+			this.started = true;
+			current = List.copyOf(this.routes);
+			track(this.first);
+		}
+		finally {
+			this.lock.unlock();
+		}
+		SubscriptionPlan plan = plan(current);
+		this.routed.clear();
+		this.routed.addAll(current);
+		this.dispatcher.routes(current, plan);
+		this.target.plan(plan)
+			.whenComplete((done, failure) -> answered(new LinkedHashSet<>(), plan, this.first, failure));
+	}
+
+	@Override
+	public CompletableFuture<Void> registered(RouteRegistration route) {
+		CompletableFuture<Void> answered = change(() -> this.routes.add(route));
+		if (answered != this.first) {
+			this.subscribing.accept(answered);
+		}
+		return answered;
+	}
+
+	@Override
+	public CompletableFuture<Void> unregistered(RouteRegistration route) {
+		return change(() -> this.routes.remove(route));
+	}
+
+	@Override
+	public CompletableFuture<Void> paused(RouteRegistration route) {
+		// A paused route is covered: it stays in the plan, and what comes for it waits.
+		this.dispatcher.pause(route);
+		return CompletableFuture.completedFuture(null);
+	}
+
+	@Override
+	public CompletableFuture<Void> resumed(RouteRegistration route) {
+		this.dispatcher.resume(route);
+		return CompletableFuture.completedFuture(null);
+	}
+
+	/**
+	 * Changes what is subscribed for replies, which have no route.
+	 * @param demand what is wanted from now on, or {@code null}
+	 * @return completes when the broker has answered
+	 */
+	public CompletableFuture<Void> replies(@Nullable Demand demand) {
+		return change(() -> this.replies = demand);
+	}
+
+	private CompletableFuture<Void> change(Runnable change) {
+		this.lock.lock();
+		try {
+			change.run();
+			if (!this.started) {
+				return this.first;
+			}
+			CompletableFuture<Void> future = this.scheduled;
+			if (future == null) {
+				// Changes that come before the loop gets to this one are carried out with
+				// it.
+				future = schedule();
+			}
+			return future;
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	private CompletableFuture<Void> schedule() {
+		CompletableFuture<Void> next = new CompletableFuture<>();
+		this.scheduled = next;
+		track(next);
+		this.loop.execute(() -> apply(next));
+		return next;
+	}
+
+	private void track(CompletableFuture<Void> future) {
+		this.unfinished.add(future);
+		future.whenComplete((done, failure) -> finished(future));
+	}
+
+	private void finished(CompletableFuture<Void> future) {
+		this.lock.lock();
+		try {
+			this.unfinished.remove(future);
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	/**
+	 * Routes first, subscriptions second: a new route is in the table before its filter
+	 * is subscribed, and a removed one stays in it until the broker has answered the
+	 * UNSUBSCRIBE, so that messages still on their way find it.
+	 */
+	@RunsOn(RunsOn.Kind.SESSION)
+	private void apply(CompletableFuture<Void> future) {
+		List<RouteRegistration> current;
+		this.lock.lock();
+		try {
+			this.scheduled = null;
+			current = new ArrayList<>(this.routes);
+		}
+		finally {
+			this.lock.unlock();
+		}
+		try {
+			SubscriptionPlan plan = plan(current);
+			Set<RouteRegistration> removed = new LinkedHashSet<>(this.routed);
+			current.forEach(removed::remove);
+			this.routed.addAll(current);
+			this.dispatcher.routes(this.routed, plan);
+			this.target.plan(plan).whenComplete((done, failure) -> answered(removed, plan, future, failure));
+		}
+		catch (RuntimeException ex) {
+			complete(future, ex);
+		}
+	}
+
+	private void answered(Set<RouteRegistration> removed, SubscriptionPlan plan, CompletableFuture<Void> future,
+			@Nullable Throwable failure) {
+		if (failure != null) {
+			// The session was stopped, and its loop takes no tasks any more.
+			complete(future, failure);
+			return;
+		}
+		this.loop.execute(() -> {
+			if (!removed.isEmpty()) {
+				this.routed.removeAll(removed);
+				this.dispatcher.routes(this.routed, plan);
+			}
+			drained(removed, future);
+		});
+	}
+
+	/**
+	 * Completes the change when the handlers of the removed routes have returned, so that
+	 * whoever waits for it can close what they use.
+	 */
+	private void drained(Set<RouteRegistration> removed, CompletableFuture<Void> future) {
+		removed.removeIf(this.dispatcher::isDrained);
+		if (removed.isEmpty()) {
+			complete(future, null);
+		}
+		else {
+			this.loop.schedule(() -> drained(removed, future), DRAIN_CHECK);
+		}
+	}
+
+	/**
+	 * The session has stopped: pending changes will never be carried out.
+	 */
+	public void stopped() {
+		List<CompletableFuture<Void>> unfinished;
+		this.lock.lock();
+		try {
+			unfinished = List.copyOf(this.unfinished);
+		}
+		finally {
+			this.lock.unlock();
+		}
+		ConnectionClosedException stopped = new ConnectionClosedException("The session was stopped");
+		unfinished.forEach((future) -> complete(future, stopped));
+	}
+
+	private void complete(CompletableFuture<Void> future, @Nullable Throwable failure) {
+		Runnable completion = () -> {
+			if (failure != null) {
+				future.completeExceptionally(failure);
+			}
+			else {
+				future.complete(null);
+			}
+		};
+		try {
+			this.callers.execute(completion);
+		}
+		catch (RejectedExecutionException ex) {
+			// The threads of the session have ended before it.
+			ForkJoinPool.commonPool().execute(completion);
+		}
+	}
+
+	private SubscriptionPlan plan(List<RouteRegistration> current) {
+		List<Demand> demands = new ArrayList<>(this.declared);
+		for (RouteRegistration route : current) {
+			demands.addAll(route.demands(this.noLocal));
+		}
+		Demand forReplies = this.replies;
+		if (forReplies != null) {
+			demands.add(forReplies);
+		}
+		return SubscriptionPlan.of(demands);
+	}
+
+	/**
+	 * Receives the plan.
+	 */
+	@FunctionalInterface
+	public interface PlanTarget {
+
+		/**
+		 * Takes a plan and brings the broker in line with it if there is a connection.
+		 * @param plan what is wanted from now on
+		 * @return completes when the broker has answered
+		 */
+		CompletableFuture<Void> plan(SubscriptionPlan plan);
+
+	}
+
+}

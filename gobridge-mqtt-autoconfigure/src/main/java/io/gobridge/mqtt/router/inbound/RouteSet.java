@@ -1,0 +1,209 @@
+package io.gobridge.mqtt.router.inbound;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executor;
+
+import io.gobridge.mqtt.plan.SubscriptionPlan;
+import io.gobridge.mqtt.route.MqttFailureDecision;
+import io.gobridge.mqtt.route.RouteRegistration;
+import io.gobridge.mqtt.route.RouteState;
+import io.gobridge.mqtt.router.dispatch.BatchTiming;
+import io.gobridge.mqtt.router.dispatch.RouteDispatch;
+import io.gobridge.mqtt.router.dispatch.RouteTable;
+import io.gobridge.mqtt.router.failure.DeadLetterWriter;
+import io.gobridge.mqtt.router.failure.DeliveryRecoverer;
+import io.gobridge.mqtt.router.failure.FailureDecisions;
+import io.gobridge.mqtt.router.failure.FailureLog;
+import io.gobridge.mqtt.router.failure.FailurePolicy;
+import io.gobridge.mqtt.router.failure.Redeliveries;
+import io.gobridge.mqtt.router.failure.ReplySender;
+import io.gobridge.mqtt.router.failure.StoredRetries;
+import io.gobridge.mqtt.router.lane.HandlerLife;
+import io.gobridge.mqtt.router.lane.LaneSettings;
+import io.gobridge.mqtt.router.lane.Route;
+import io.gobridge.mqtt.router.settlement.AnsweredRequests;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.session.ConnectionEpoch;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Assembles and holds the routes of a session: those that take deliveries, those of them
+ * that are paused, and those that were removed and still have something to handle. The
+ * dispatcher's lock guards the collections.
+ */
+final class RouteSet {
+
+	private final RouterContext context;
+
+	private final LaneSettings lanes;
+
+	private final @Nullable DeadLetterWriter deadLetters;
+
+	private final @Nullable StoredRetries retries;
+
+	private final Redeliveries redeliveries;
+
+	private final DeliveryRecoverer recoverer;
+
+	private final BatchTiming batches;
+
+	private final FailureLog log;
+
+	private final Map<RouteRegistration, RouteDispatch> dispatches = new LinkedHashMap<>();
+
+	private final Set<RouteDispatch> paused = new HashSet<>();
+
+	private final Map<RouteRegistration, RouteDispatch> draining = new HashMap<>();
+
+	private volatile HandlerLife life;
+
+	/** The number of the epoch with which the broker's session began. */
+	private volatile long sessionStart;
+
+	RouteSet(RouterContext context, LaneSettings lanes, @Nullable DeadLetterWriter deadLetters,
+			@Nullable StoredRetries retries, BatchTiming batches, FailureLog log) {
+		this.context = context;
+		this.lanes = lanes;
+		this.deadLetters = deadLetters;
+		this.retries = retries;
+		this.batches = batches;
+		this.log = log;
+		this.life = new HandlerLife(context.ports().ours());
+		this.redeliveries = new Redeliveries(context.settings(), context.clock(), context.ports().degradations());
+		this.recoverer = new DeliveryRecoverer(context, this.redeliveries, deadLetters, retries, log);
+	}
+
+	/** Begins a new life, without routes. */
+	void start() {
+		this.dispatches.clear();
+		this.paused.clear();
+		this.draining.clear();
+		this.life = new HandlerLife(this.context.ports().ours());
+		if (this.deadLetters != null) {
+			this.deadLetters.start();
+		}
+	}
+
+	HandlerLife life() {
+		return this.life;
+	}
+
+	/** The broker has begun a new session, and redelivers nothing from before it. */
+	void newSession(ConnectionEpoch epoch) {
+		this.sessionStart = epoch.number();
+	}
+
+	void forgetOldRedeliveries() {
+		this.redeliveries.forget();
+	}
+
+	/**
+	 * Makes these the routes.
+	 * @return whether one was removed
+	 */
+	boolean update(Collection<RouteRegistration> registrations) {
+		boolean removed = false;
+		for (Iterator<RouteDispatch> present = this.dispatches.values().iterator(); present.hasNext();) {
+			RouteDispatch dispatch = present.next();
+			Route route = dispatch.route();
+			if (!registrations.contains(route.registration())) {
+				present.remove();
+				removed = true;
+				// What it has taken is still handled, even if it was paused.
+				this.paused.remove(dispatch);
+				route.resumeLanes();
+				dispatch.finish();
+				this.draining.put(route.registration(), dispatch);
+			}
+		}
+		for (RouteRegistration registration : registrations) {
+			this.dispatches.computeIfAbsent(registration, this::add);
+		}
+		this.batches.of(all());
+		return removed;
+	}
+
+	private RouteDispatch add(RouteRegistration registration) {
+		Route route = new Route(registration, this.lanes, this.context.settings().memory());
+		FailureDecisions decisions = new FailureDecisions(route, this.context.settings(), this.log);
+		if (this.retries != null && decisions.end() == MqttFailureDecision.RETRY_LATER) {
+			this.retries.expect();
+		}
+		Executor executor = route.context().on(this.lanes.executor());
+		HandlerLife life = this.life;
+		RouteDispatch dispatch = new RouteDispatch(this.context, route, life,
+				new FailurePolicy(route, decisions, this.recoverer, executor, life, this.log),
+				new ReplySender(this.context, route, decisions.retry(), life, executor, this.deadLetters, this.log),
+				new AnsweredRequests(() -> this.sessionStart), this.batches);
+		if (registration.state() == RouteState.PAUSED) {
+			this.paused.add(dispatch);
+			route.pauseLanes();
+		}
+		return dispatch;
+	}
+
+	RouteTable table(RouteTable before, SubscriptionPlan plan) {
+		return before.next(this.dispatches.values(), plan).withPaused(this.paused);
+	}
+
+	/**
+	 * The same table for what is paused now.
+	 */
+	RouteTable table(RouteTable before) {
+		return before.withPaused(this.paused);
+	}
+
+	/**
+	 * Pauses a route.
+	 * @return whether it is one that was running
+	 */
+	boolean pause(RouteRegistration registration) {
+		RouteDispatch dispatch = this.dispatches.get(registration);
+		if (dispatch == null || !this.paused.add(dispatch)) {
+			return false;
+		}
+		dispatch.route().pauseLanes();
+		return true;
+	}
+
+	/**
+	 * Takes a route out of those that are paused; the caller has to resume its lanes.
+	 * @return the route, or {@code null} if it was not paused
+	 */
+	@Nullable Route unpause(RouteRegistration registration) {
+		RouteDispatch dispatch = this.dispatches.get(registration);
+		return (dispatch != null && this.paused.remove(dispatch)) ? dispatch.route() : null;
+	}
+
+	/**
+	 * Whether a route has left the table and handles nothing any more. Asked until it
+	 * has.
+	 */
+	boolean isDrained(RouteRegistration registration) {
+		if (this.dispatches.containsKey(registration)) {
+			return false;
+		}
+		RouteDispatch dispatch = this.draining.get(registration);
+		if (dispatch != null && !dispatch.stopIfIdle()) {
+			return false;
+		}
+		this.draining.remove(registration);
+		return true;
+	}
+
+	/** All routes, including those that are only draining. */
+	List<RouteDispatch> all() {
+		List<RouteDispatch> all = new ArrayList<>(this.draining.values());
+		all.addAll(this.dispatches.values());
+		return all;
+	}
+
+}

@@ -1,0 +1,288 @@
+package io.gobridge.mqtt.router.inbound;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.plan.Coverage;
+import io.gobridge.mqtt.plan.SubscriptionPlan;
+import io.gobridge.mqtt.plan.WantedSubscription;
+import io.gobridge.mqtt.route.RouteRegistration;
+import io.gobridge.mqtt.router.dispatch.BatchTiming;
+import io.gobridge.mqtt.router.dispatch.BrokerWindow;
+import io.gobridge.mqtt.router.dispatch.Redelivery;
+import io.gobridge.mqtt.router.dispatch.RouteDispatch;
+import io.gobridge.mqtt.router.failure.DeadLetterWriter;
+import io.gobridge.mqtt.router.failure.FailureLog;
+import io.gobridge.mqtt.router.failure.PoisonMessages;
+import io.gobridge.mqtt.router.failure.StoredRetries;
+import io.gobridge.mqtt.router.lane.LaneSettings;
+import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
+import io.gobridge.mqtt.router.settlement.Qos2Exchanges;
+import io.gobridge.mqtt.router.support.InboundActivity;
+import io.gobridge.mqtt.router.support.RetryLater;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.router.support.RouterPorts;
+import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.router.support.RouterSnapshot;
+import io.gobridge.mqtt.router.support.RouterStatistics;
+import io.gobridge.mqtt.router.support.WaitingTopic;
+import io.gobridge.mqtt.runtime.LogLimit;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.SessionLoop;
+import io.gobridge.mqtt.session.ConnectionEpoch;
+import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.InboundFlow;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Assembles the inbound side of a session, and starts and stops it. Lives as long as the
+ * session object; each connection gets its own {@link InboundPacketHandler}.
+ */
+public final class Router implements InboundFlow {
+
+	/** How many waiting topics are reported as problems. */
+	private static final int NAMED_TOPICS = 5;
+
+	private final RouterContext context;
+
+	private final Qos2Exchanges exchanges = new Qos2Exchanges();
+
+	private final @Nullable StoredRetries retries;
+
+	private final RouteSet routes;
+
+	private final InboundMessageDispatcher dispatcher;
+
+	private final Surplus surplus;
+
+	private final PoisonMessages poisons;
+
+	private final HandlerWatch watch;
+
+	/**
+	 * Creates a router without routes.
+	 * @param settings how to route and settle
+	 * @param lanes what the lanes of the routes have in common
+	 * @param loop the thread of the session
+	 * @param clock the time
+	 * @param ports what it is connected to
+	 */
+	public Router(RouterSettings settings, LaneSettings lanes, SessionLoop loop, SessionClock clock,
+			RouterPorts ports) {
+		this.context = new RouterContext(settings, ports, new RouterStatistics(), loop, clock);
+		FailureLog log = new FailureLog(settings.session(), new LogLimit(clock, loop::schedule));
+		DeadLetterStore store = ports.deadLetters();
+		DeadLetterWriter deadLetters = (store != null) ? new DeadLetterWriter(this.context, store, this::connection)
+				: null;
+		RetryLater later = ports.retryLater();
+		this.retries = (later != null)
+				? new StoredRetries(this.context, later, deadLetters, () -> dispatcher().table(), log) : null;
+		BatchTiming batches = new BatchTiming(new BrokerWindow(settings.receiveMaximum(), clock), this::unacknowledged,
+				loop);
+		this.routes = new RouteSet(this.context, lanes, deadLetters, this.retries, batches, log);
+		this.dispatcher = new InboundMessageDispatcher(this.context, this.routes, batches, deadLetters, log);
+		this.poisons = new PoisonMessages(settings.session(), deadLetters, clock, statistics(), log.limit());
+		this.surplus = new Surplus(settings, loop, clock, ports.recovery());
+		this.watch = new HandlerWatch(this.context, this.dispatcher::running, this::connection);
+	}
+
+	/**
+	 * Returns whether the reader has waited for room since the last call.
+	 * @return whether packets of the broker may be unread for that reason
+	 */
+	public boolean pollReaderPaused() {
+		return this.surplus.pollPaused();
+	}
+
+	InboundMessageDispatcher dispatcher() {
+		return this.dispatcher;
+	}
+
+	private @Nullable AcknowledgmentTracker connection() {
+		return this.dispatcher.connection();
+	}
+
+	/** Without a connection nothing more comes, as if the window were full. */
+	private int unacknowledged() {
+		AcknowledgmentTracker epoch = connection();
+		return (epoch != null) ? epoch.unreleased() : Integer.MAX_VALUE;
+	}
+
+	/**
+	 * Begins, or begins again after a stop: without routes and with what is known about
+	 * unfinished QoS 2 exchanges, as the broker may have kept the session.
+	 */
+	public void start() {
+		this.dispatcher.start();
+		this.watch.reset();
+	}
+
+	/**
+	 * Changes the routes. Deliveries that wait for one of the new routes go to it before
+	 * anything that comes from now on.
+	 * @param routes all routes of the session
+	 * @param plan the subscriptions of these routes
+	 */
+	public void routes(Collection<RouteRegistration> routes, SubscriptionPlan plan) {
+		this.dispatcher.routes(routes, plan);
+	}
+
+	/**
+	 * Changes what is wanted. Waiting deliveries that are no longer wanted are settled at
+	 * once.
+	 * @param coverage what is wanted from now on
+	 */
+	public void coverage(Coverage coverage) {
+		this.dispatcher.coverage(coverage);
+	}
+
+	/**
+	 * The broker has answered for a subscription of the plan.
+	 * @param subscription what it was asked for
+	 * @param asAsked whether it granted exactly that
+	 * @param before whether it may have had the subscription already
+	 */
+	@RunsOn(RunsOn.Kind.SESSION)
+	public void answered(WantedSubscription subscription, boolean asAsked, boolean before) {
+		this.dispatcher.answered(subscription, asAsked, before);
+	}
+
+	@Override
+	@RunsOn(RunsOn.Kind.WIRE)
+	public OfEpoch open(ConnectionEpoch epoch) {
+		if (!epoch.isResumed()) {
+			this.exchanges.clear();
+			this.routes.newSession(epoch);
+		}
+		AcknowledgmentTracker tracker = new AcknowledgmentTracker(this.context, epoch, this.exchanges,
+				this.dispatcher::isQuiesced);
+		this.dispatcher.connected(tracker);
+		this.watch.begin();
+		if (this.retries != null) {
+			this.retries.begin();
+		}
+		return new InboundPacketHandler(this.context, tracker, this.dispatcher, this.surplus, this.poisons);
+	}
+
+	@Override
+	public void quiesce() {
+		stopIntake();
+		this.dispatcher.leaveDoubtful();
+		this.routes.life().beginStop();
+		this.dispatcher.running().forEach(RouteDispatch::finish);
+	}
+
+	private void stopIntake() {
+		this.dispatcher.quiesce();
+		if (this.retries != null) {
+			this.retries.stop();
+		}
+	}
+
+	@Override
+	public boolean isIdle() {
+		AcknowledgmentTracker epoch = connection();
+		return this.dispatcher.running().stream().allMatch(RouteDispatch::isIdle) && (epoch == null || epoch.isIdle());
+	}
+
+	@Override
+	public @Nullable String waitsFor() {
+		return this.watch.waitsFor();
+	}
+
+	@Override
+	public void stop() {
+		stopIntake();
+		this.routes.life().stop();
+		this.dispatcher.running().forEach((dispatch) -> dispatch.route().stopLanes());
+	}
+
+	/** What the routes have to do. */
+	public HandlerWatch watch() {
+		return this.watch;
+	}
+
+	/** What this router has counted. */
+	public RouterStatistics statistics() {
+		return this.context.statistics();
+	}
+
+	/** A consistent view for health, meters and endpoints. */
+	public RouterSnapshot snapshot() {
+		return this.dispatcher.snapshot();
+	}
+
+	/** Samples the traffic on the connection, which takes a call every second or so. */
+	@RunsOn(RunsOn.Kind.SESSION)
+	public InboundActivity activity() {
+		AcknowledgmentTracker epoch = connection();
+		return (epoch != null) ? epoch.activity() : new InboundActivity(InboundActivity.Load.BLOCKED, 0, false, 0,
+				this.context.settings().receiveMaximum());
+	}
+
+	/**
+	 * How many messages wait in the store to be handled again.
+	 * @return the known number, including those of other instances
+	 */
+	public long storedRetries() {
+		return (this.retries != null) ? this.retries.records() : 0;
+	}
+
+	/**
+	 * What waits for a route, by topic.
+	 * @param limit how many topics at most
+	 * @return the topics, longest wait first
+	 */
+	public List<WaitingTopic> waiting(int limit) {
+		return this.dispatcher.unmatched((unmatched) -> unmatched.waiting(limit));
+	}
+
+	/**
+	 * The topics of deliveries that wait because their filters are being removed, and
+	 * that are not dead letters yet.
+	 * @return all topics, empty if nothing holds up the removal
+	 */
+	public List<String> displacedTopics() {
+		return this.dispatcher.unmatched(UnmatchedDeliveries::displacedTopics);
+	}
+
+	/**
+	 * How many deliveries of filters being removed became dead letters and were
+	 * acknowledged.
+	 * @return the count
+	 */
+	public long displacedSettled() {
+		return this.dispatcher.unmatched(UnmatchedDeliveries::displacedSettled);
+	}
+
+	/**
+	 * Hands a dead letter to the current handler of its route again, on its lane.
+	 * @param delivery the message
+	 * @param route the id of the route that could not handle it, or {@code null} if it
+	 * had none: then every running route whose filter matches the topic gets it
+	 * @return completes when all of them have succeeded; fails with a
+	 * {@code RedriveException} if there is none, it is paused or the session is stopped,
+	 * and otherwise with what the handler threw
+	 */
+	public CompletableFuture<Void> redrive(MqttDelivery delivery, @Nullable String route) {
+		return Redelivery.begin(delivery, route,
+				this.dispatcher.isQuiesced() ? List.of() : this.dispatcher.table().running(delivery.topic()));
+	}
+
+	@Override
+	public boolean needsAttention() {
+		this.routes.forgetOldRedeliveries();
+		return this.dispatcher.hasBacklog();
+	}
+
+	/** Why the session is degraded as far as its messages go. */
+	public List<Degradation> problems() {
+		return this.dispatcher.hasBacklog() ? waiting(NAMED_TOPICS).stream().map(WaitingTopic::problem).toList()
+				: List.of();
+	}
+
+}

@@ -1,0 +1,174 @@
+package io.gobridge.mqtt.router.inbound;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+import io.gobridge.mqtt.Runbook;
+import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
+import io.gobridge.mqtt.router.support.InboundMemory;
+import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.SessionLoop;
+import io.gobridge.mqtt.session.RecoveryRequests;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Bounds the bytes of unsettled QoS 1 and QoS 2 messages. The Receive Maximum does not:
+ * it counts messages, MQTT 3.1.1 has none, and Mosquitto 2.0 exceeds it by thousands when
+ * it resumes a session.
+ * <p>
+ * A durable session leaves the first message over the bound, and all behind it, to the
+ * broker, and reconnects when most of what it holds is handled. It keeps reading, because
+ * a handler may wait for a packet further down the stream.
+ * <p>
+ * A reconnect would lose the messages of an ephemeral session, and may bring all retained
+ * messages once more. For these the reader waits for room, for a limited time.
+ */
+final class Surplus {
+
+	private static final Logger logger = LoggerFactory.getLogger(Surplus.class);
+
+	/** How often to check whether most has been handled. */
+	static final Duration CHECK = Duration.ofMillis(50);
+
+	private static final long MAX_WAIT = Duration.ofSeconds(5).toNanos();
+
+	private static final long POLL = Duration.ofMillis(2).toNanos();
+
+	/**
+	 * The held bytes are added up again whenever this fraction of the bound has arrived.
+	 */
+	private static final int STEPS = 8;
+
+	private final RouterSettings settings;
+
+	private final SessionLoop loop;
+
+	private final SessionClock clock;
+
+	private final RecoveryRequests recovery;
+
+	private final AtomicBoolean paused = new AtomicBoolean();
+
+	Surplus(RouterSettings settings, SessionLoop loop, SessionClock clock, RecoveryRequests recovery) {
+		this.settings = settings;
+		this.loop = loop;
+		this.clock = clock;
+		this.recovery = recovery;
+	}
+
+	boolean pollPaused() {
+		return this.paused.getAndSet(false);
+	}
+
+	OfEpoch of(AcknowledgmentTracker owed) {
+		return new OfEpoch(owed);
+	}
+
+	/**
+	 * The surplus of one connection. Its fields belong to the wire thread.
+	 */
+	final class OfEpoch {
+
+		private final AcknowledgmentTracker owed;
+
+		/** Bytes that may arrive before the held bytes are added up again. */
+		private long credit;
+
+		private boolean exceeded;
+
+		private boolean handlersStalled;
+
+		private boolean storeStalled;
+
+		private OfEpoch(AcknowledgmentTracker owed) {
+			this.owed = owed;
+		}
+
+		/** Whether there is room for a message at QoS 1 or QoS 2. */
+		@RunsOn(RunsOn.Kind.WIRE)
+		boolean admits(MqttDelivery delivery) {
+			if (this.credit <= 0 && !findRoom(delivery)) {
+				return false;
+			}
+			this.credit -= InboundMemory.weight(delivery);
+			return true;
+		}
+
+		private boolean findRoom(MqttDelivery delivery) {
+			if (this.exceeded) {
+				return false;
+			}
+			RouterSettings settings = Surplus.this.settings;
+			boolean mayWait = !this.handlersStalled && (!settings.durable() || delivery.retained());
+			boolean room = mayWait ? await(this::renewCredit) : renewCredit();
+			this.handlersStalled = !room;
+			if (!room && settings.durable()) {
+				this.exceeded = true;
+				logger.warn(
+						"Session '{}': {} unacknowledged messages (Receive Maximum: {}) hold about {} KiB, "
+								+ "and no more is taken on this connection: the rest stays with the broker, and "
+								+ "comes on a new connection when most of what is held has been handled. {}",
+						settings.session(), this.owed.unreleased(), settings.receiveMaximum(),
+						this.owed.unsettledBytes() >> 10, Runbook.RECEIVE_MAXIMUM_EXCEEDED);
+				watch();
+			}
+			return room;
+		}
+
+		private boolean renewCredit() {
+			RouterSettings settings = Surplus.this.settings;
+			long beyondWindow = Math.min(settings.maxHeldBytes(), settings.memory().unacknowledgedLimit());
+			long limit = (settings.durable() && this.owed.unreleased() > settings.receiveMaximum()) ? beyondWindow
+					: settings.memory().unacknowledgedLimit();
+			long room = limit - this.owed.unsettledBytes();
+			this.credit = Math.min(room, Math.max(1, beyondWindow / STEPS));
+			this.owed.compactSettled(room - this.credit);
+			return room > 0;
+		}
+
+		/** Paces the reader by the dead-letter store, until that fails to answer once. */
+		@RunsOn(RunsOn.Kind.WIRE)
+		void awaitStored(CompletableFuture<?> write) {
+			this.storeStalled = this.storeStalled || !await(write::isDone);
+		}
+
+		private boolean await(BooleanSupplier condition) {
+			long start = Surplus.this.clock.nanoTime();
+			while (!condition.getAsBoolean()) {
+				if (this.owed.isEnding() || Surplus.this.clock.nanoTime() - start >= MAX_WAIT) {
+					return false;
+				}
+				Surplus.this.paused.set(true);
+				LockSupport.parkNanos(POLL);
+			}
+			return true;
+		}
+
+		private void watch() {
+			Surplus.this.loop.schedule(this::look, CHECK);
+		}
+
+		@RunsOn(RunsOn.Kind.SESSION)
+		private void look() {
+			if (this.owed.epoch().isRetired()) {
+				return;
+			}
+			if (this.owed.unreleased() > Surplus.this.settings.receiveMaximum() / 2
+					|| this.owed.unsettledBytes() > Surplus.this.settings.memory().unacknowledgedLimit() / 2) {
+				watch();
+				return;
+			}
+			// Much has been handled since the previous one.
+			Surplus.this.recovery.request(this.owed.epoch(), Duration.ZERO);
+		}
+
+	}
+
+}

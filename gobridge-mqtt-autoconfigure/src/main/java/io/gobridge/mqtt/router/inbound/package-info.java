@@ -1,0 +1,8 @@
+/**
+ * Internal. Takes the packets of a connection, finds their routes, and holds those that
+ * have none. Assembles the router.
+ */
+@NullMarked
+package io.gobridge.mqtt.router.inbound;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,122 @@
+package io.gobridge.mqtt.router.lane;
+
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+
+/**
+ * One life of the router, from a start to the next stop, as its handlers see it. A
+ * handler that ends late must still see that its own life has ended, whatever has been
+ * started since.
+ */
+public final class HandlerLife {
+
+	private final CountDownLatch stopping = new CountDownLatch(1);
+
+	private final BooleanSupplier ours;
+
+	private final Set<CompletableFuture<Boolean>> delays = ConcurrentHashMap.newKeySet();
+
+	private volatile boolean stopped;
+
+	/**
+	 * Begins one.
+	 * @param ours whether this instance may use the session
+	 */
+	public HandlerLife(BooleanSupplier ours) {
+		this.ours = ours;
+	}
+
+	/**
+	 * Whether a handler may begin. Another instance may have an exclusive session by now,
+	 * even if nobody has noticed yet.
+	 */
+	public boolean mayBegin() {
+		return this.ours.getAsBoolean();
+	}
+
+	/** Running handlers may finish; nothing is retried. */
+	public void beginStop() {
+		this.stopping.countDown();
+		this.delays.forEach((delay) -> delay.complete(true));
+	}
+
+	/** Handlers that still run are interrupted. */
+	public void stop() {
+		this.stopped = true;
+		beginStop();
+	}
+
+	public boolean isStopping() {
+		return this.stopping.getCount() == 0;
+	}
+
+	public boolean isStopped() {
+		return this.stopped;
+	}
+
+	/**
+	 * Clears an interrupt that a handler has left behind, which is not meant for what
+	 * follows. One of ours is kept: the session stops.
+	 */
+	public void clearInterrupt() {
+		if (!this.stopped) {
+			Thread.interrupted();
+		}
+	}
+
+	/**
+	 * Waits until a handler is to be tried again.
+	 * @return whether it is; not if the session stops, or another instance has it
+	 */
+	public boolean waitBeforeRetry(Duration delay) {
+		while (!this.stopped) {
+			try {
+				return !this.stopping.await(delay.toNanos(), TimeUnit.NANOSECONDS) && mayBegin();
+			}
+			catch (InterruptedException ex) {
+				// By somebody else, and not meant for this wait, which starts over.
+			}
+		}
+		return false;
+	}
+
+	/** Completes after a delay, or as soon as the session begins to stop. */
+	public CompletableFuture<?> delayUntilStopping(Duration duration) {
+		CompletableFuture<Boolean> delay = new CompletableFuture<>();
+		this.delays.add(delay);
+		delay.thenRun(() -> this.delays.remove(delay));
+		return delay.completeOnTimeout(true, isStopping() ? 0 : duration.toNanos(), TimeUnit.NANOSECONDS);
+	}
+
+	/**
+	 * Waits for a handler, at most until the session has stopped. Nobody interrupts a
+	 * thread that retries beside its lane, so it has to check for itself.
+	 */
+	public void await(CompletionStage<?> stage) throws Exception {
+		CompletableFuture<?> future = stage.toCompletableFuture();
+		while (!this.stopped) {
+			try {
+				future.get(1, TimeUnit.SECONDS);
+				return;
+			}
+			catch (TimeoutException | InterruptedException ex) {
+				// Only a stop ends the wait: the work is still running.
+			}
+			catch (ExecutionException ex) {
+				throw (ex.getCause() instanceof Exception cause) ? cause : new CompletionException(ex.getCause());
+			}
+		}
+		throw new CancellationException("The session stopped before the handler completed");
+	}
+
+}

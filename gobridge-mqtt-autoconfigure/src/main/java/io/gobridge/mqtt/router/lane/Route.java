@@ -1,0 +1,192 @@
+package io.gobridge.mqtt.router.lane;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+
+import io.gobridge.mqtt.message.DeliveryContext;
+import io.gobridge.mqtt.route.MqttRouteDefinition;
+import io.gobridge.mqtt.route.RouteOrder;
+import io.gobridge.mqtt.route.RouteRegistration;
+import io.gobridge.mqtt.router.support.InboundMemory;
+
+/**
+ * A route from one start of its session to the next stop: what was registered, and the
+ * lanes that its deliveries go through. The lanes take neither threads nor queues until
+ * the first offer.
+ */
+public final class Route {
+
+	private static final int SPREAD = 0x9E3779B9;
+
+	private final RouteRegistration registration;
+
+	private final DeliveryContext context;
+
+	private final RouteOrder order;
+
+	private final Lane[] lanes;
+
+	private final long bufferLimit;
+
+	public Route(RouteRegistration registration, LaneSettings common, InboundMemory memory) {
+		this.registration = registration;
+		this.bufferLimit = memory.bufferLimit();
+		this.order = registration.definition().order();
+		this.context = DeliveryContext.of(registration.session(), registration.id());
+		Executor inContext = this.context.on(Runnable::run);
+		int declared = registration.definition().concurrency();
+		this.lanes = new Lane[(declared > 0) ? declared : common.concurrency()];
+		for (int i = 0; i < this.lanes.length; i++) {
+			this.lanes[i] = new Lane(id() + "#" + i, common, memory.newAccount(), inContext);
+		}
+	}
+
+	public String id() {
+		return this.registration.id();
+	}
+
+	public RouteRegistration registration() {
+		return this.registration;
+	}
+
+	/** What marks all threads that work for the route. */
+	public DeliveryContext context() {
+		return this.context;
+	}
+
+	public MqttRouteDefinition definition() {
+		return this.registration.definition();
+	}
+
+	/** How many lanes there are. */
+	public int lanes() {
+		return this.lanes.length;
+	}
+
+	public Lane lane(int index) {
+		return this.lanes[index];
+	}
+
+	/**
+	 * What deliveries that this route handles in order have in common.
+	 * @param topic the topic of one of them, which is also the result unless the route
+	 * says otherwise
+	 */
+	public String orderKey(String topic) {
+		return this.order.key(topic);
+	}
+
+	/**
+	 * The lane of a topic. Always the same one for deliveries that are handled in order.
+	 */
+	public Lane lane(String topic) {
+		return this.lanes[laneIndex(topic)];
+	}
+
+	public int laneIndex(String topic) {
+		if (this.lanes.length == 1) {
+			return 0;
+		}
+		// Topics that differ only in a counter have consecutive hash codes; the
+		// multiplication spreads them, and its high bits are the good ones.
+		int hash = orderKey(topic).hashCode() * SPREAD;
+		return (int) (((hash & 0xFFFFFFFFL) * this.lanes.length) >>> 32);
+	}
+
+	/**
+	 * Discards the stale tasks of all lanes.
+	 * @return how many tasks were discarded
+	 * @see Lane#purge()
+	 */
+	public int purge() {
+		int purged = 0;
+		for (Lane lane : this.lanes) {
+			purged += lane.purge();
+		}
+		return purged;
+	}
+
+	/** See {@link Lane#trimRedeliverable}. */
+	public int trimRedeliverable() {
+		return Arrays.stream(this.lanes)
+			.mapToInt((lane) -> lane.trimRedeliverable(this.bufferLimit / this.lanes.length))
+			.sum();
+	}
+
+	/** Restarts lanes that lost their thread and failed to get another. */
+	public void rescheduleLanes() {
+		for (Lane lane : this.lanes) {
+			lane.rescheduleIfNeeded();
+		}
+	}
+
+	public void pauseLanes() {
+		for (Lane lane : this.lanes) {
+			lane.pause();
+		}
+	}
+
+	public void resumeLanes() {
+		for (Lane lane : this.lanes) {
+			lane.resume();
+		}
+	}
+
+	/** How many tasks wait in the lanes. */
+	public int queued() {
+		int queued = 0;
+		for (Lane lane : this.lanes) {
+			queued += lane.size();
+		}
+		return queued;
+	}
+
+	/** What runs in the lanes. */
+	public List<LaneTask> running() {
+		return Arrays.stream(this.lanes).map(Lane::running).filter(Objects::nonNull).toList();
+	}
+
+	/**
+	 * Whether all lanes are idle.
+	 * @see Lane#isIdle()
+	 */
+	public boolean isIdle() {
+		for (Lane lane : this.lanes) {
+			if (!lane.isIdle()) {
+				return false;
+			}
+		}
+		return true;
+	}
+
+	/**
+	 * Stops all lanes that are idle.
+	 * @return whether all of them are stopped
+	 * @see Lane#stopIfIdle()
+	 */
+	public boolean stopIfIdle() {
+		boolean stopped = true;
+		for (Lane lane : this.lanes) {
+			stopped &= lane.stopIfIdle();
+		}
+		return stopped;
+	}
+
+	/**
+	 * Stops all lanes for good.
+	 * @see Lane#stop()
+	 */
+	public void stopLanes() {
+		for (Lane lane : this.lanes) {
+			lane.stop();
+		}
+	}
+
+	@Override
+	public String toString() {
+		return this.registration.toString();
+	}
+
+}

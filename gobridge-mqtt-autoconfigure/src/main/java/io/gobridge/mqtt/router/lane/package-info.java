@@ -1,0 +1,7 @@
+/**
+ * Internal. The queues on which a route's handlers run in order.
+ */
+@NullMarked
+package io.gobridge.mqtt.router.lane;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,389 @@
+package io.gobridge.mqtt.router.settlement;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+
+import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.SettlementResult;
+import io.gobridge.mqtt.router.AckOrder;
+import io.gobridge.mqtt.router.support.InboundActivity;
+import io.gobridge.mqtt.router.support.InboundMemory;
+import io.gobridge.mqtt.router.support.RouteActivity;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.router.support.RouterPorts;
+import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.router.support.RouterSnapshot;
+import io.gobridge.mqtt.router.support.RouterStatistics;
+import io.gobridge.mqtt.router.support.RouterStatistics.Event;
+import io.gobridge.mqtt.session.ConnectionEpoch;
+import io.gobridge.mqtt.session.PoisonMessage;
+import io.gobridge.mqtt.session.ReasonCodes;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tracks and writes the acknowledgements that one connection owes the broker. Each
+ * connection gets its own, so nothing has to be cleared.
+ */
+public final class AcknowledgmentTracker {
+
+	/** Between reconnects for redelivery, so that a failing handler causes no storm. */
+	public static final Duration REDELIVERY_SPACING = Duration.ofSeconds(30);
+
+	/** The same when messages left to the broker take up half the window. */
+	public static final Duration FULL_SPACING = Duration.ofSeconds(1);
+
+	private static final Logger logger = LoggerFactory.getLogger(AcknowledgmentTracker.class);
+
+	private final ConnectionEpoch epoch;
+
+	private final RouterSettings settings;
+
+	private final RouterStatistics statistics;
+
+	private final RouterPorts ports;
+
+	private final Qos2Exchanges exchanges;
+
+	private final BooleanSupplier stopping;
+
+	private final SettlementLine qos1;
+
+	private final SettlementLine qos2;
+
+	private final LeftBehind leftBehind;
+
+	private final RetransmissionFilter retransmissions;
+
+	private final InboundActivityMonitor monitor;
+
+	/** Whether messages beyond our bounds were left to the broker. */
+	private volatile boolean overflowed;
+
+	private volatile boolean quiesced;
+
+	/**
+	 * Creates the tracker of a new connection.
+	 * @param stopping whether the whole session has stopped taking messages
+	 */
+	public AcknowledgmentTracker(RouterContext context, ConnectionEpoch epoch, Qos2Exchanges exchanges,
+			BooleanSupplier stopping) {
+		this.epoch = epoch;
+		this.settings = context.settings();
+		this.statistics = context.statistics();
+		this.ports = context.ports();
+		this.exchanges = exchanges;
+		this.stopping = stopping;
+		this.monitor = new InboundActivityMonitor(this.settings.receiveMaximum(), context.clock());
+		this.leftBehind = new LeftBehind(this.settings.receiveMaximum(), context.loop(), this.monitor, FULL_SPACING,
+				() -> this.ports.recovery().request(epoch, FULL_SPACING));
+		this.qos1 = line(1);
+		this.qos2 = line(2);
+		this.retransmissions = new RetransmissionFilter(epoch.connAck().protocol(), context.clock());
+	}
+
+	private SettlementLine line(int qos) {
+		return (this.settings.ackOrder() == AckOrder.RECEIVED) ? new ReceiptOrderLine(this, qos)
+				: new SettledOrderLine(this, qos);
+	}
+
+	public ConnectionEpoch epoch() {
+		return this.epoch;
+	}
+
+	LeftBehind leftBehind() {
+		return this.leftBehind;
+	}
+
+	/** Counts a PUBLISH at QoS 1 or 2 as traffic. */
+	@RunsOn(RunsOn.Kind.WIRE)
+	public void arrived() {
+		this.monitor.arrived();
+	}
+
+	@RunsOn(RunsOn.Kind.WIRE)
+	public boolean isRetransmission(MqttDelivery delivery, int packetId) {
+		return this.retransmissions.isRetransmission(delivery, packetId);
+	}
+
+	@RunsOn(RunsOn.Kind.WIRE)
+	public Receipt addQos1(MqttDelivery delivery, int packetId) {
+		return add(this.qos1, delivery, new Receipt(this.epoch, packetId, this.qos1, delivery));
+	}
+
+	/**
+	 * Adds a QoS 2 packet. After a reconnect the broker resends it under the same packet
+	 * identifier (MQTT 5, section 4.4). While its handler runs, or once it has run, only
+	 * the PUBREC is owed again.
+	 * @param handler gets the packet that has to be handled, if any: now, or when the
+	 * earlier copy is left to the broker
+	 */
+	@RunsOn(RunsOn.Kind.WIRE)
+	public void addQos2(MqttDelivery delivery, int packetId, BiConsumer<MqttDelivery, Receipt> handler) {
+		Qos2Exchange exchange = this.exchanges.of(packetId, delivery);
+		Receipt receipt = add(this.qos2, delivery,
+				new Qos2Receipt(this.epoch, packetId, this.qos2, delivery, exchange, handler));
+		if (exchange.take(receipt)) {
+			handler.accept(delivery, receipt);
+		}
+	}
+
+	/**
+	 * Adds a QoS 2 packet whose PUBREC carries an error. That ends the exchange, and no
+	 * PUBREL follows (MQTT 5, section 4.3.3), so nothing is remembered of it.
+	 */
+	@RunsOn(RunsOn.Kind.WIRE)
+	public Receipt addRefused(PoisonMessage message) {
+		this.exchanges.release(message.packetId());
+		return add(this.qos2, message.delivery(), new PoisonReceipt(this.epoch, message, this.qos2));
+	}
+
+	/** Adds a packet that needs no handler, and settles it. */
+	@RunsOn(RunsOn.Kind.WIRE)
+	public void addSettled(MqttDelivery delivery, int packetId) {
+		SettlementLine line = (delivery.qos() == 1) ? this.qos1 : this.qos2;
+		if (delivery.qos() == 2) {
+			this.exchanges.of(packetId, delivery).handled();
+		}
+		add(line, delivery, new Receipt(this.epoch, packetId, line, delivery)).settle();
+	}
+
+	private Receipt add(SettlementLine line, MqttDelivery delivery, Receipt receipt) {
+		this.retransmissions.accepted(delivery, receipt.packetId);
+		line.append(receipt);
+		return receipt;
+	}
+
+	/** Answers a PUBREL. */
+	@RunsOn(RunsOn.Kind.WIRE)
+	public void released(int packetId) {
+		this.monitor.arrived();
+		boolean known = this.exchanges.release(packetId);
+		this.epoch.connection().pubComp(packetId, known ? 0 : ReasonCodes.PACKET_IDENTIFIER_NOT_FOUND);
+	}
+
+	/**
+	 * Writes the acknowledgement of a settled packet, unless the connection has ended.
+	 * Never throws, or the thread that releases the line would not get to those behind
+	 * it.
+	 */
+	void acknowledge(Receipt receipt, int qos) {
+		boolean written = false;
+		if (this.epoch.isRetired()) {
+			this.retransmissions.forget(receipt.packetId);
+		}
+		else {
+			try {
+				this.retransmissions.acknowledging(receipt.packetId);
+				written = (qos == 1) ? this.epoch.connection().pubAck(receipt.packetId, receipt.reasonCode())
+						: this.epoch.connection().pubRec(receipt.packetId, receipt.reasonCode());
+			}
+			catch (Throwable ex) {
+				unwritten(ex);
+			}
+		}
+		SettlementResult result = written ? SettlementResult.WRITTEN : SettlementResult.STALE;
+		if (receipt.finish(result)) {
+			this.statistics.result(result);
+		}
+	}
+
+	/**
+	 * The broker waits for an acknowledgement that does not come: on a new connection it
+	 * delivers the message again.
+	 */
+	void unwritten(Throwable failure) {
+		try {
+			this.epoch.connection().close(Duration.ZERO, ReasonCodes.UNSPECIFIED_ERROR);
+			logger.error("Session '{}': an acknowledgement could not be written. The connection ends, and what is not "
+					+ "acknowledged is delivered again on the next one", this.settings.session(), failure);
+		}
+		catch (Throwable ex) {
+			// Out of memory, most likely. The line continues, for what it is worth.
+		}
+	}
+
+	/** Called for a packet that is never acknowledged on this connection. */
+	void passedOver(Receipt receipt) {
+		if (isEnding()) {
+			this.retransmissions.forget(receipt.packetId);
+		}
+		else {
+			this.retransmissions.compact(receipt.packetId);
+		}
+	}
+
+	/** Asks for a new connection, on which the broker redelivers what was left to it. */
+	public void requestRedelivery() {
+		this.ports.recovery().request(this.epoch, REDELIVERY_SPACING);
+	}
+
+	public boolean hasLeftAny() {
+		return this.leftBehind.isAny();
+	}
+
+	/** Called when a message beyond our bounds is left to the broker. */
+	public void overflowed() {
+		this.overflowed = true;
+	}
+
+	/** Called when the connection stops accepting deliveries. */
+	public void quiesce() {
+		this.quiesced = true;
+	}
+
+	public boolean isQuiesced() {
+		return this.quiesced;
+	}
+
+	public boolean isEnding() {
+		return this.quiesced || this.epoch.isRetired() || this.stopping.getAsBoolean();
+	}
+
+	public long unsettledBytes() {
+		return sum((receipt) -> {
+			MqttDelivery delivery = receipt.delivery;
+			return (delivery != null) ? InboundMemory.weight(delivery) : 0;
+		});
+	}
+
+	/** Keeps only fingerprints of settled messages if they occupy more than a limit. */
+	@RunsOn(RunsOn.Kind.WIRE)
+	public void compactSettled(long limit) {
+		if (this.exchanges.handledWeight()
+				+ sum((receipt) -> receipt.isDone() ? this.retransmissions.weight(receipt.packetId) : 0) > limit) {
+			this.exchanges.compactHandled();
+			forEachUnreleased((receipt) -> {
+				if (receipt.isDone()) {
+					this.retransmissions.compact(receipt.packetId);
+				}
+			});
+		}
+	}
+
+	private long sum(ToLongFunction<Receipt> bytes) {
+		long[] total = { 0 };
+		forEachUnreleased((receipt) -> total[0] += bytes.applyAsLong(receipt));
+		return total[0];
+	}
+
+	/** A handler has ended after its packet was given back. */
+	void tooLate(Receipt receipt) {
+		this.statistics.result(SettlementResult.STALE);
+		receipt.abandon();
+	}
+
+	/**
+	 * Completes a future of the application. Its callbacks may do anything, even wait for
+	 * another acknowledgement, which the calling thread may be about to write.
+	 */
+	void complete(CompletableFuture<SettlementResult> future, SettlementResult result) {
+		try {
+			this.ports.callers().execute(() -> future.complete(result));
+		}
+		catch (RejectedExecutionException ex) {
+			// The threads of the session have ended before it.
+			future.completeAsync(() -> result);
+		}
+	}
+
+	/**
+	 * How many packets have neither been acknowledged nor left to the broker.
+	 */
+	public int unreleased() {
+		return this.qos1.unreleased() + this.qos2.unreleased();
+	}
+
+	/**
+	 * Samples the traffic. A QoS 2 message occupies the broker's window until its PUBCOMP
+	 * (MQTT 5, section 4.9), and a refused one until the connection ends.
+	 */
+	public InboundActivity activity() {
+		int refused = (this.quiesced || this.overflowed) ? this.settings.receiveMaximum() : 0;
+		return this.monitor.sample(refused + this.qos1.unreleased() + this.qos1.passedOver()
+				+ Math.max(this.exchanges.onTheirWay(), this.qos2.unreleased() + this.qos2.passedOver()));
+	}
+
+	/** A packet goes back to the broker before any handler has begun with it. */
+	void purged() {
+		this.statistics.add(Event.STALE_PURGED);
+	}
+
+	/**
+	 * Visits every packet that has neither been acknowledged nor left to the broker.
+	 */
+	public void forEachUnreleased(Consumer<Receipt> visitor) {
+		this.qos1.forEachUnreleased(visitor);
+		this.qos2.forEachUnreleased(visitor);
+	}
+
+	/** Leaves all unsettled packets to the broker, before we end the connection. */
+	@RunsOn(RunsOn.Kind.SESSION)
+	public void giveBack() {
+		forEachUnreleased(Receipt::giveBack);
+	}
+
+	/** Called when the connection has ended: every open settlement is stale. */
+	@RunsOn(RunsOn.Kind.SESSION)
+	public void retire() {
+		forEachUnreleased((receipt) -> {
+			this.retransmissions.forget(receipt.packetId);
+			if (receipt.finish(SettlementResult.STALE)) {
+				this.statistics.result(SettlementResult.STALE);
+			}
+			receipt.abandon();
+		});
+		this.exchanges.compact();
+	}
+
+	/** Whether no handler has begun with a packet that is not settled yet. */
+	public boolean isIdle() {
+		return sum((receipt) -> receipt.isClaimed() ? 1 : 0) == 0;
+	}
+
+	/**
+	 * Adds what this connection has delivered.
+	 * @param idle the router without any connection
+	 */
+	public RouterSnapshot snapshot(RouterSnapshot idle) {
+		if (this.epoch.isRetired()) {
+			return idle;
+		}
+		int unsettled = unsettled();
+		return new RouterSnapshot(idle.pending(), idle.graceRemaining(), unsettled,
+				RouteActivity.older(received(this.qos1), received(this.qos2)),
+				(double) unsettled / this.settings.receiveMaximum());
+	}
+
+	private int unsettled() {
+		return unreleased() + this.qos1.passedOver() + this.qos2.passedOver();
+	}
+
+	/**
+	 * Returns a test for whether a packet that has just arrived may have filled a window
+	 * smaller than ours: nothing has followed it, and handlers hold others.
+	 */
+	public BooleanSupplier watchLastInWindow(Receipt last) {
+		BooleanSupplier silent = this.monitor.watchSilence();
+		return () -> silent.getAsBoolean() && sum((other) -> (other != last && other.isClaimed()) ? 1 : 0) > 0;
+	}
+
+	/** Whether our Receive Maximum is used up. */
+	public boolean isFull() {
+		return unsettled() >= this.settings.receiveMaximum();
+	}
+
+	private static @Nullable Instant received(SettlementLine line) {
+		MqttDelivery oldest = line.oldest();
+		return (oldest != null) ? oldest.receivedAt() : null;
+	}
+
+}

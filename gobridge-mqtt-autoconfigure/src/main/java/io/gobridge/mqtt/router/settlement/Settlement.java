@@ -1,0 +1,68 @@
+package io.gobridge.mqtt.router.settlement;
+
+import java.util.concurrent.CompletableFuture;
+
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.SettlementResult;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the routes of one message owe its source. Dispatch and failure handling know the
+ * source only through this interface. Safe for any thread.
+ */
+public interface Settlement {
+
+	/**
+	 * Adds a route's delivery of the message.
+	 * @return the one added before it, or {@code null}
+	 */
+	@Nullable Participant join(Participant participant);
+
+	/** Whether a handler may begin. If not, the source delivers the message again. */
+	boolean begin(Participant participant);
+
+	/** Whether the source has taken the message back before any handler began. */
+	boolean isStale();
+
+	/** Whether the source still waits for the outcome. */
+	boolean isOwed();
+
+	/** One route is done with the message. The last one settles it. */
+	void settledByRoute();
+
+	/** Leaves the message to the source, with all that follows it in the same order. */
+	void leave(Participant participant);
+
+	/** Asks the source to deliver again what was left to it. */
+	void requestRedelivery();
+
+	/** Identifies the round of deliveries: a message that is left returns in another. */
+	long round();
+
+	/** Has the message delivered again if an error may have cut its settlement short. */
+	void abort(Throwable failure);
+
+	/** The result, for a route that has just settled. */
+	CompletableFuture<SettlementResult> result();
+
+	/** One route's delivery of a message. */
+	interface Participant {
+
+		String routeId();
+
+		MqttDelivery delivery();
+
+		/** Equal for the deliveries that one route handles in order. */
+		Object orderKey();
+
+		/** How often its handler has been called. */
+		int attempts();
+
+		boolean isSettled();
+
+		/** The participant that joined before this one. */
+		@Nullable Participant sibling();
+
+	}
+
+}

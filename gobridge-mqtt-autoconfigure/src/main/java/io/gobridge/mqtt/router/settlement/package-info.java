@@ -1,0 +1,8 @@
+/**
+ * Internal. Decides when a message may be acknowledged, and writes the acknowledgement.
+ * Knows neither dispatch nor failure handling.
+ */
+@NullMarked
+package io.gobridge.mqtt.router.settlement;
+
+import org.jspecify.annotations.NullMarked;

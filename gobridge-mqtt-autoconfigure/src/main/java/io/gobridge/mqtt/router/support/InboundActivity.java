@@ -1,0 +1,43 @@
+package io.gobridge.mqtt.router.support;
+
+/**
+ * Snapshot of the QoS 1 and QoS 2 traffic on a connection.
+ *
+ * @param load how busy the connection is
+ * @param packets how many packets have arrived; tells whether any came between two
+ * snapshots
+ * @param burst whether enough messages have arrived at once, at some time, to have used
+ * up our Receive Maximum
+ * @param inFlight how many messages are here and occupy the broker's window
+ * @param receiveMaximum our Receive Maximum
+ */
+public record InboundActivity(Load load, long packets, boolean burst, int inFlight, int receiveMaximum) {
+
+	/**
+	 * Whether the broker has no backlog. Brokers do not disclose their window, which may
+	 * be a single message, so any traffic may be the head of a backlog.
+	 */
+	public boolean isIdle() {
+		return this.load == Load.IDLE;
+	}
+
+	/**
+	 * How busy a connection is.
+	 */
+	public enum Load {
+
+		/** Nothing has arrived or been unacknowledged for about a second. */
+		IDLE,
+
+		/** Messages arrive and are acknowledged promptly. */
+		FLOWING,
+
+		/** Messages are unacknowledged. */
+		BUSY,
+
+		/** Unacknowledged messages appear to keep the broker from sending. */
+		BLOCKED
+
+	}
+
+}

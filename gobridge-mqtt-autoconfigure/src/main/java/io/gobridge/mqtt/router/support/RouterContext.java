@@ -1,0 +1,18 @@
+package io.gobridge.mqtt.router.support;
+
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.SessionLoop;
+
+/**
+ * What all parts of one session's router share.
+ *
+ * @param settings how to route and settle
+ * @param ports what the router is connected to
+ * @param statistics its counters
+ * @param loop the thread of the session
+ * @param clock the time
+ */
+public record RouterContext(RouterSettings settings, RouterPorts ports, RouterStatistics statistics, SessionLoop loop,
+		SessionClock clock) {
+
+}

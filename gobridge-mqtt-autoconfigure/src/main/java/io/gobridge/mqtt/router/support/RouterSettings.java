@@ -1,0 +1,119 @@
+package io.gobridge.mqtt.router.support;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+
+import io.gobridge.mqtt.route.MqttRetry;
+import io.gobridge.mqtt.route.OnFailure;
+import io.gobridge.mqtt.router.AckOrder;
+import io.gobridge.mqtt.runtime.Backoff;
+import io.gobridge.mqtt.session.InvalidSettingException;
+
+/**
+ * How a session routes and settles.
+ *
+ * @param session the name of the session
+ * @param durable whether the broker keeps the session between connections
+ * @param receiveMaximum how many unacknowledged QoS 1 and QoS 2 packets are taken
+ * @param maxHeldBytes how many bytes are held in memory of what a broker sends to a
+ * durable session beyond that
+ * @param ackOrder the order in which acknowledgements are sent
+ * @param onFailure what happens to a message whose handler has failed for good, unless
+ * the route says otherwise
+ * @param unmatchedGrace how long after a connection is up routes may still appear before
+ * unwanted messages are dropped
+ * @param retry how often and how fast a failed handler is tried again
+ * @param maxRedeliveries how many times a message is left to the broker before it is
+ * given up
+ * @param stuckAfter how long a handler may run before it counts as stuck
+ * @param emptying whether what nobody wants becomes a dead letter too, because the
+ * session is to be ended
+ * @param awaitCompletion whether a lane waits for the stage that a handler returns,
+ * unless the route says otherwise
+ * @param memory the budgets shared with the other sessions
+ */
+public record RouterSettings(String session, boolean durable, int receiveMaximum, long maxHeldBytes, AckOrder ackOrder,
+		OnFailure onFailure, Duration unmatchedGrace, Retry retry, int maxRedeliveries, Duration stuckAfter,
+		boolean emptying, boolean awaitCompletion, InboundMemory memory) {
+
+	/**
+	 * Creates the settings of a session that is used.
+	 */
+	public RouterSettings(String session, boolean durable, int receiveMaximum, long maxHeldBytes, AckOrder ackOrder,
+			OnFailure onFailure, Duration unmatchedGrace, Retry retry, int maxRedeliveries, Duration stuckAfter) {
+		this(session, durable, receiveMaximum, maxHeldBytes, ackOrder, onFailure, unmatchedGrace, retry,
+				maxRedeliveries, stuckAfter, false, false, new InboundMemory());
+	}
+
+	public RouterSettings {
+		if (onFailure == OnFailure.DEFAULT) {
+			throw new InvalidSettingException("route.on-failure", "is 'default', which only a route can say",
+					"Set it to dead-letter, drop, redeliver or retry-later.");
+		}
+		InvalidSettingException.checkPositive("router.unmatched-grace", unmatchedGrace);
+		InvalidSettingException.checkPositive("route.stuck-after", stuckAfter);
+		if (maxRedeliveries < 0) {
+			throw new InvalidSettingException("route.max-redeliveries", "is " + maxRedeliveries,
+					"Set it to 0 or more.");
+		}
+	}
+
+	/**
+	 * Retry in place.
+	 *
+	 * @param maxRetries how many times after the first attempt, 0 for none
+	 * @param initialInterval the delay before the first retry
+	 * @param multiplier the factor by which the delay grows
+	 * @param maxInterval the longest delay
+	 * @param notRetryable exceptions after which a retry cannot help
+	 * @param retryable exceptions to these, after which it can
+	 */
+	public record Retry(int maxRetries, Duration initialInterval, double multiplier, Duration maxInterval,
+			List<Class<? extends Throwable>> notRetryable, List<Class<? extends Throwable>> retryable) {
+
+		/**
+		 * Creates settings that treat all exceptions of the application alike.
+		 * @param maxRetries how many times after the first attempt, 0 for none
+		 * @param initialInterval the delay before the first retry
+		 * @param multiplier the factor by which the delay grows, 1 or more
+		 * @param maxInterval the longest delay
+		 */
+		public Retry(int maxRetries, Duration initialInterval, double multiplier, Duration maxInterval) {
+			this(maxRetries, initialInterval, multiplier, maxInterval, List.of(), List.of());
+		}
+
+		public Retry {
+			if (maxRetries < 0) {
+				throw new InvalidSettingException("route.retry.max-retries", "is " + maxRetries,
+						"Set it to 0 or more.");
+			}
+			if (!(multiplier >= 1) || Double.isInfinite(multiplier)) {
+				throw new InvalidSettingException("route.retry.multiplier",
+						"is " + multiplier + ", but delays cannot shrink", "Set it to 1 or more.");
+			}
+			InvalidSettingException.checkPositive("route.retry.initial-interval", initialInterval);
+			InvalidSettingException.checkPositive("route.retry.max-interval", maxInterval);
+			notRetryable = List.copyOf(notRetryable);
+			retryable = List.copyOf(retryable);
+		}
+
+		/** The same, with whatever the route sets itself. */
+		public Retry with(MqttRetry route) {
+			return new Retry(Objects.requireNonNullElse(route.maxRetries(), this.maxRetries),
+					Objects.requireNonNullElse(route.initialInterval(), this.initialInterval),
+					Objects.requireNonNullElse(route.multiplier(), this.multiplier),
+					Objects.requireNonNullElse(route.maxInterval(), this.maxInterval),
+					Objects.requireNonNullElse(route.notRetryable(), this.notRetryable),
+					Objects.requireNonNullElse(route.retryable(), this.retryable));
+		}
+
+		/** The delay after a number of failed attempts, from 1. */
+		public Duration delayAfter(int attempts) {
+			return (attempts <= 1) ? this.initialInterval
+					: Backoff.delay(this.initialInterval, this.multiplier, attempts - 1, this.maxInterval);
+		}
+
+	}
+
+}

@@ -1,0 +1,291 @@
+package io.gobridge.mqtt.router.support;
+
+import java.util.Locale;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.LongAdder;
+
+import io.gobridge.mqtt.message.SettlementResult;
+import io.gobridge.mqtt.session.ConnectionListener.Poison;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the router has counted since the process started. Each counter counts a delivery
+ * at most once.
+ */
+public final class RouterStatistics {
+
+	/**
+	 * Stands in for the route of a dead letter that involved none.
+	 */
+	public static final String NO_ROUTE = "none";
+
+	private final LongAdder[] events = adders(Event.values().length);
+
+	private final LongAdder[] shed = adders(Shed.values().length);
+
+	private final LongAdder[] poison = adders(Poison.values().length);
+
+	private final ConcurrentMap<String, LongAdder[]> failures = new ConcurrentHashMap<>();
+
+	private final ConcurrentMap<String, LongAdder[]> deadLetters = new ConcurrentHashMap<>();
+
+	private final LongAdder[] results = adders(SettlementResult.values().length);
+
+	public RouterStatistics() {
+	}
+
+	private static LongAdder[] adders(int count) {
+		LongAdder[] adders = new LongAdder[count];
+		for (int i = 0; i < count; i++) {
+			adders[i] = new LongAdder();
+		}
+		return adders;
+	}
+
+	public void add(Event event) {
+		this.events[event.ordinal()].increment();
+	}
+
+	public void shed(Shed reason) {
+		this.shed[reason.ordinal()].increment();
+	}
+
+	public void poison(Poison kind) {
+		this.poison[kind.ordinal()].increment();
+	}
+
+	public void result(SettlementResult result) {
+		this.results[result.ordinal()].increment();
+	}
+
+	public void failed(String route, FailureOutcome outcome) {
+		this.failures.computeIfAbsent(route, (id) -> adders(FailureOutcome.values().length))[outcome.ordinal()]
+			.increment();
+	}
+
+	/**
+	 * Forgets the counts of a route that is gone.
+	 * @param route the id of the route
+	 */
+	public void forget(String route) {
+		this.failures.remove(route);
+		this.deadLetters.remove(route);
+	}
+
+	/**
+	 * Counts a write of a dead letter.
+	 * @param route the id of its route, or {@code null}
+	 * @param outcome how the write ended
+	 */
+	public void deadLetter(@Nullable String route, DeadLetterOutcome outcome) {
+		this.deadLetters.computeIfAbsent((route != null) ? route : NO_ROUTE,
+				(id) -> adders(DeadLetterOutcome.values().length))[outcome.ordinal()]
+			.increment();
+	}
+
+	/**
+	 * Writes of dead letters.
+	 * @param route the id of the route, or {@link #NO_ROUTE}
+	 * @param outcome how they ended
+	 * @return how many writes ended that way
+	 */
+	public long deadLetterCount(String route, DeadLetterOutcome outcome) {
+		LongAdder[] adders = this.deadLetters.get(route);
+		return (adders != null) ? adders[outcome.ordinal()].sum() : 0;
+	}
+
+	/**
+	 * Deliveries that a route could not handle.
+	 * @param route the id of the route
+	 * @param outcome what became of them
+	 * @return how many deliveries ended that way
+	 */
+	public long failureCount(String route, FailureOutcome outcome) {
+		LongAdder[] adders = this.failures.get(route);
+		return (adders != null) ? adders[outcome.ordinal()].sum() : 0;
+	}
+
+	/**
+	 * What has happened to deliveries, each counted once.
+	 * @param event what
+	 * @return how often
+	 */
+	public long count(Event event) {
+		return this.events[event.ordinal()].sum();
+	}
+
+	/**
+	 * QoS 0 deliveries that were dropped because there was no room for them.
+	 * @param reason why there was no room
+	 * @return how many deliveries were dropped
+	 */
+	public long shedCount(Shed reason) {
+		return this.shed[reason.ordinal()].sum();
+	}
+
+	/**
+	 * Deliveries over our caps, acknowledged and dropped.
+	 * @param kind which cap they were over
+	 * @return how many deliveries were dropped
+	 */
+	public long poisonCount(Poison kind) {
+		return this.poison[kind.ordinal()].sum();
+	}
+
+	/**
+	 * Settlements by their result.
+	 * @param result the result
+	 * @return how many settlements had this result
+	 */
+	public long resultCount(SettlementResult result) {
+		return this.results[result.ordinal()].sum();
+	}
+
+	/**
+	 * What is counted without further distinction.
+	 */
+	public enum Event {
+
+		/**
+		 * Deliveries that no running route took and that waited within the grace window.
+		 */
+		BUFFERED,
+
+		/**
+		 * QoS 1 and QoS 2 deliveries that were given back to the broker because their
+		 * connection had ended, or the session was stopping, before a handler began.
+		 */
+		STALE_PURGED,
+
+		/**
+		 * QoS 1 and QoS 2 deliveries that a broker sent beyond our Receive Maximum and
+		 * that no route wanted yet: they were acknowledged and dropped.
+		 */
+		OVERFLOW_DROPPED,
+
+		/**
+		 * Deliveries that the application wants and that wait for a route past the grace
+		 * window.
+		 */
+		COVERED_RETAINED,
+
+		/**
+		 * QoS 0 deliveries that the application wants and that were dropped past the
+		 * grace window because there was no room to keep them.
+		 */
+		COVERED_DROPPED,
+
+		/**
+		 * Deliveries that the application does not want: acknowledged and dropped past
+		 * the grace window.
+		 */
+		UNMATCHED_DROPPED,
+
+		/**
+		 * Deliveries that came after the removal of their filter was confirmed, because
+		 * the broker completes what it had begun: acknowledged and dropped.
+		 */
+		LATE,
+
+		/**
+		 * Writes that a dead-letter store failed or refused, including those that
+		 * succeeded when retried.
+		 */
+		STORE_FAILED;
+
+	}
+
+	/**
+	 * What became of a delivery that a route could not handle.
+	 */
+	public enum FailureOutcome {
+
+		/** Written to the dead-letter store, then acknowledged. */
+		DEAD_LETTERED,
+
+		/** Acknowledged and dropped. */
+		DROPPED,
+
+		/** Left to the broker, which delivers it again on a later connection. */
+		REDELIVERED,
+
+		/** Stored, acknowledged, and handled again later. */
+		RETRY_LATER;
+
+		private final String tag = name().toLowerCase(Locale.ROOT).replace('_', '-');
+
+		/**
+		 * The value of the {@code outcome} tag of the meter.
+		 * @return the outcome in kebab case
+		 */
+		public String tag() {
+			return this.tag;
+		}
+
+	}
+
+	/**
+	 * How the write of a dead letter ended.
+	 */
+	public enum DeadLetterOutcome {
+
+		/** It is durable. */
+		WRITTEN,
+
+		/** The part that the store accepts is durable: the whole was too large. */
+		SHORTENED,
+
+		/** It is durable in the embedded store, because the configured one refuses it. */
+		DIVERTED,
+
+		/**
+		 * It failed; a QoS 1 or QoS 2 message stays unacknowledged, and the write is
+		 * retried.
+		 */
+		FAILED;
+
+		private final String tag = name().toLowerCase(Locale.ROOT);
+
+		/**
+		 * The value of the {@code outcome} tag of the meter.
+		 * @return the outcome in lower case
+		 */
+		public String tag() {
+			return this.tag;
+		}
+
+	}
+
+	/**
+	 * Why a QoS 0 delivery was dropped.
+	 */
+	public enum Shed {
+
+		/** The lane of the route was full. */
+		LANE_FULL,
+
+		/** The pending buffer was full. */
+		PENDING_FULL,
+
+		/**
+		 * It waited in the pending buffer and made room for a QoS 1 or QoS 2 delivery.
+		 */
+		EVICTED,
+
+		/** The session was stopping. */
+		CLOSING;
+
+		private final String tag = name().toLowerCase(Locale.ROOT).replace('_', '-');
+
+		/**
+		 * The value of the {@code reason} tag of the meter.
+		 * @return the reason in kebab case
+		 */
+		public String tag() {
+			return this.tag;
+		}
+
+	}
+
+}

@@ -1,0 +1,8 @@
+/**
+ * Internal. What the router's packages and their callers share: settings, ports,
+ * statistics and snapshots.
+ */
+@NullMarked
+package io.gobridge.mqtt.router.support;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,229 @@
+package io.gobridge.mqtt.router.inbound;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.Executor;
+
+import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
+import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.message.AckMode;
+import io.gobridge.mqtt.message.Acknowledgment;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.plan.Coverage;
+import io.gobridge.mqtt.plan.SubscriptionPlan;
+import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
+import io.gobridge.mqtt.route.MqttRouteDefinition;
+import io.gobridge.mqtt.route.OnFailure;
+import io.gobridge.mqtt.route.RouteRegistration;
+import io.gobridge.mqtt.router.AckOrder;
+import io.gobridge.mqtt.router.ReceiveObservations;
+import io.gobridge.mqtt.router.lane.LaneSettings;
+import io.gobridge.mqtt.router.support.ErrorReplies;
+import io.gobridge.mqtt.router.support.ReplyIntake;
+import io.gobridge.mqtt.router.support.RetryLater;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.router.support.RouterPorts;
+import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.router.support.RouterStatistics;
+import io.gobridge.mqtt.session.ConnectionEpoch;
+import io.gobridge.mqtt.session.ConnectionListener.Poison;
+import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.InboundFlow;
+import io.gobridge.mqtt.session.PoisonMessage;
+import io.gobridge.mqtt.session.SteppedClock;
+import io.gobridge.mqtt.session.SteppedLoop;
+import io.gobridge.mqtt.topic.TopicFilter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A router that is stepped: lanes and timers run only when the test lets them.
+ */
+abstract class RouterFixture {
+
+	static final Duration GRACE = Duration.ofSeconds(30);
+
+	private static final Duration NEVER = Duration.ofDays(1000);
+
+	static final int[] NONE = {};
+
+	final Deque<Runnable> lanes = new ArrayDeque<>();
+
+	/** Gets the lanes that have something to run. */
+	Executor executor = this.lanes::add;
+
+	final List<RouteRegistration> routes = new ArrayList<>();
+
+	final List<String> handled = new ArrayList<>();
+
+	final List<Acknowledgment> acknowledgments = new ArrayList<>();
+
+	final RecordedConnection connection = new RecordedConnection();
+
+	final SteppedClock clock = new SteppedClock();
+
+	final SteppedLoop loop = new SteppedLoop(this.clock);
+
+	final List<String> orphans = new ArrayList<>();
+
+	@Nullable DeadLetterStore deadLetters;
+
+	@Nullable DeadLetterStore reserve;
+
+	@Nullable RetryLater retryLater;
+
+	final List<DeadLetterMetadata> deadLettered = new ArrayList<>();
+
+	final Degradations degradations = new Degradations("test", this.clock);
+
+	/** The spacing of each reconnect that was asked for. */
+	final List<Duration> recoveries = new ArrayList<>();
+
+	/** Completes the futures that the application has. */
+	Executor callers = Runnable::run;
+
+	int maxRedeliveries = 3;
+
+	/** Never, or the watch over the handlers would be seen among the timers. */
+	Duration stuckAfter = NEVER.multipliedBy(8);
+
+	Duration retryInterval = Duration.ofMillis(1);
+
+	boolean durable = true;
+
+	long maxHeldBytes = Long.MAX_VALUE;
+
+	Router router = router(AckOrder.RECEIVED, 8);
+
+	Router router(AckOrder order, int receiveMaximum) {
+		RouterContext context = context(order, receiveMaximum);
+		return new Router(context.settings(),
+				new LaneSettings((lane) -> this.executor.execute(lane), receiveMaximum, 4, 1), this.loop, this.clock,
+				context.ports());
+	}
+
+	RouterContext context(AckOrder order, int receiveMaximum) {
+		return new RouterContext(
+				new RouterSettings("test", this.durable, receiveMaximum, this.maxHeldBytes, order, OnFailure.DROP,
+						GRACE, new RouterSettings.Retry(2, this.retryInterval, 1.0, this.retryInterval),
+						this.maxRedeliveries, this.stuckAfter),
+				new RouterPorts(this::recover, (topic, identifiers) -> this.orphans.add(topic),
+						ReceiveObservations.NONE, this.deadLetters, this.reserve, this.deadLettered::add,
+						this.degradations, (task) -> this.callers.execute(task), ReplyIntake.NONE, ErrorReplies.NONE,
+						this.retryLater, () -> true),
+				new RouterStatistics(), this.loop, this.clock);
+	}
+
+	private void recover(ConnectionEpoch epoch, Duration spacing) {
+		if (!epoch.isRetired()) {
+			this.recoveries.add(spacing);
+		}
+	}
+
+	void route(MqttRouteDefinition definition) {
+		DefaultMqttRouteRegistry registry = new DefaultMqttRouteRegistry(List.of("default"), "default");
+		registry.register(definition);
+		this.routes.addAll(registry.routes("default"));
+		this.router.routes(this.routes, plan());
+	}
+
+	SubscriptionPlan plan() {
+		return SubscriptionPlan.of(this.routes.stream().flatMap((route) -> route.demands(false).stream()).toList());
+	}
+
+	/**
+	 * Says what the application wants: the filters of the routes and these.
+	 */
+	void wanted(String... filters) {
+		coverage(List.of(filters), List.of());
+	}
+
+	void coverage(List<String> held, List<String> removed) {
+		List<TopicFilter> all = new ArrayList<>(held.stream().map(TopicFilter::of).toList());
+		this.routes.forEach((route) -> all.addAll(route.definition().filters()));
+		this.router.coverage(Coverage.of(all, removed.stream().map(TopicFilter::of).toList()));
+	}
+
+	MqttRouteDefinition automatic(String id, String topic) {
+		return MqttRouteDefinition.builder(id)
+			.topic(topic)
+			.handler((delivery) -> this.handled.add(id + ":" + ((Delivered) delivery).text()))
+			.build();
+	}
+
+	MqttRouteDefinition manual(String id, String topic) {
+		return MqttRouteDefinition.builder(id)
+			.topic(topic)
+			.ackMode(AckMode.MANUAL)
+			.handler((delivery, acknowledgment) -> {
+				this.handled.add(id + ":" + ((Delivered) delivery).text());
+				this.acknowledgments.add(acknowledgment);
+			})
+			.build();
+	}
+
+	MqttRouteDefinition failing(String id, String topic, OnFailure onFailure, Throwable failure) {
+		return MqttRouteDefinition.builder(id).topic(topic).onFailure(onFailure).handler((delivery) -> {
+			this.handled.add(id);
+			sneakyThrow(failure);
+		}).build();
+	}
+
+	@SuppressWarnings("unchecked")
+	static <T extends Throwable> void sneakyThrow(Throwable failure) throws T {
+		throw (T) failure;
+	}
+
+	/** When the timers are due. */
+	List<Duration> timers() {
+		return this.loop.delays().stream().filter((delay) -> delay.compareTo(NEVER) < 0).toList();
+	}
+
+	InboundFlow.OfEpoch open(long number, boolean sessionPresent) {
+		return this.router.open(this.connection.epoch(number, sessionPresent));
+	}
+
+	void runLanes() {
+		Runnable lane;
+		while ((lane = this.lanes.poll()) != null) {
+			lane.run();
+		}
+	}
+
+	/** What the broker sends again on a later connection. */
+	static Delivered again(String topic, String text, int qos) {
+		return new Delivered(topic, text, qos, true);
+	}
+
+	static Delivered delivered(String topic, String text, int qos) {
+		return new Delivered(topic, text, qos, false);
+	}
+
+	static PoisonMessage poison(Poison kind, int qos, int packetId) {
+		return new PoisonMessage(kind, "not allowed", (kind == Poison.MALFORMED) ? 0x83 : 0,
+				delivered("po\nison", "cut", qos), 1_000_000, packetId);
+	}
+
+	static PoisonMessage again(PoisonMessage poison) {
+		MqttDelivery first = poison.delivery();
+		return new PoisonMessage(poison.kind(), poison.problem(), poison.reasonCode(),
+				again(first.topic(), "cut", first.qos()), poison.payloadSize(), poison.packetId());
+	}
+
+	static int identifier(SubscriptionPlan plan, String filter) {
+		return plan.subscriptions()
+			.stream()
+			.filter((subscription) -> subscription.filter().value().equals(filter))
+			.findFirst()
+			.orElseThrow()
+			.identifier();
+	}
+
+	void retire(InboundFlow.OfEpoch epoch) {
+		((InboundPacketHandler) epoch).epoch().retire();
+		epoch.retired();
+	}
+
+}
