@@ -13,13 +13,13 @@ import io.gobridge.mqtt.publish.RequestStatistics;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.router.support.RouterStatistics.Event;
 import io.gobridge.mqtt.runtime.SessionClock;
-import io.gobridge.mqtt.session.ConnectOutcome;
 import io.gobridge.mqtt.session.ConnectionListener.Poison;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.ReasonCodes;
 import io.gobridge.mqtt.session.Reconciler;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.event.OrphanOutcome;
+import io.gobridge.mqtt.session.lifecycle.ConnectOutcome;
 import io.micrometer.core.instrument.Tags;
 
 /**

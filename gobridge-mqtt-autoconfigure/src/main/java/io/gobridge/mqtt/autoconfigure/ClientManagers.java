@@ -2,7 +2,7 @@ package io.gobridge.mqtt.autoconfigure;
 
 import io.gobridge.mqtt.integration.MqttSessionClientManager;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
-import io.gobridge.mqtt.session.ManagedSession;
+import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 
 /**
  * Creates the client manager of each session.

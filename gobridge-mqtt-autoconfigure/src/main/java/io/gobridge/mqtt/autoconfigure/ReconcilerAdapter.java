@@ -11,9 +11,9 @@ import io.gobridge.mqtt.reconcile.SubscriptionStatus;
 import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.router.support.InboundActivity;
 import io.gobridge.mqtt.session.MigrationRequired;
-import io.gobridge.mqtt.session.SessionHandle;
 import io.gobridge.mqtt.session.event.MqttOrphanDetectedEvent;
 import io.gobridge.mqtt.session.event.MqttSubscriptionRefusedEvent;
+import io.gobridge.mqtt.session.lifecycle.SessionHandle;
 
 /**
  * Connects the reconciler to the rest of a session: passes on its notices, and tells it

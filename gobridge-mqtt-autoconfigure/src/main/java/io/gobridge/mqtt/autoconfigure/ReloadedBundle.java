@@ -4,8 +4,8 @@ import java.util.function.Supplier;
 
 import javax.net.ssl.SSLSocketFactory;
 
-import io.gobridge.mqtt.session.ManagedSession;
 import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -34,15 +34,15 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.Election;
 import io.gobridge.mqtt.session.InvalidSettingException;
-import io.gobridge.mqtt.session.ManagedSession;
 import io.gobridge.mqtt.session.OutboundFlow;
 import io.gobridge.mqtt.session.PacketIdentifiers;
 import io.gobridge.mqtt.session.ProtocolVersion;
-import io.gobridge.mqtt.session.RecoveryReconnect;
-import io.gobridge.mqtt.session.SessionHandle;
 import io.gobridge.mqtt.session.SessionHistory;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.event.MqttDeadLetteredEvent;
+import io.gobridge.mqtt.session.lifecycle.ManagedSession;
+import io.gobridge.mqtt.session.lifecycle.RecoveryReconnect;
+import io.gobridge.mqtt.session.lifecycle.SessionHandle;
 import io.gobridge.mqtt.transport.PahoBrokerConnector;
 import org.jspecify.annotations.Nullable;
 

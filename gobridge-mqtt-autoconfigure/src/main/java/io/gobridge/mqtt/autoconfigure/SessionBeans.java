@@ -7,7 +7,7 @@ import java.util.Map;
 
 import io.gobridge.mqtt.integration.MqttSessionClientManager;
 import io.gobridge.mqtt.publish.MqttTemplate;
-import io.gobridge.mqtt.session.ManagedSession;
+import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 
 import org.springframework.beans.factory.aot.BeanRegistrationAotProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;

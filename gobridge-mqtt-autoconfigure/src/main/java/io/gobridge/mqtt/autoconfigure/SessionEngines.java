@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 
 import io.gobridge.mqtt.actuate.MqttSessionParts;
 import io.gobridge.mqtt.publish.MqttTemplate;
-import io.gobridge.mqtt.session.ManagedSession;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionState;
+import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.ssl.SslBundles;

@@ -5,7 +5,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
-import io.gobridge.mqtt.session.SessionControl;
+import io.gobridge.mqtt.session.lifecycle.SessionControl;
 
 /**
  * Starts and stops one session while the application runs: one operation at a time, in

@@ -23,8 +23,8 @@ import io.gobridge.mqtt.session.ConnectionListener;
 import io.gobridge.mqtt.session.OutboundFlow;
 import io.gobridge.mqtt.session.OutboundPublish;
 import io.gobridge.mqtt.session.ProtocolVersion;
-import io.gobridge.mqtt.session.SessionHandle;
 import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.session.lifecycle.SessionHandle;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.Threads;
-import io.gobridge.mqtt.session.ManagedSession;
+import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

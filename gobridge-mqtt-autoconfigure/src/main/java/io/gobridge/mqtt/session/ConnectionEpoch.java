@@ -36,8 +36,8 @@ public final class ConnectionEpoch {
 		this(number, connAck, connection, connectedAt, Tenure.UNBOUNDED, connAck.sessionPresent());
 	}
 
-	ConnectionEpoch(long number, ConnAck connAck, BrokerConnection connection, Instant connectedAt, Tenure tenure,
-			boolean resumed) {
+	public ConnectionEpoch(long number, ConnAck connAck, BrokerConnection connection, Instant connectedAt,
+			Tenure tenure, boolean resumed) {
 		this.number = number;
 		this.connAck = connAck;
 		this.connection = connection;

@@ -59,7 +59,7 @@ public final class Degradations {
 	 * Sets who is told of each beginning and end. Called under a lock, so it must return
 	 * at once.
 	 */
-	void listener(BiConsumer<Degradation, Boolean> listener) {
+	public void listener(BiConsumer<Degradation, Boolean> listener) {
 		this.listener = listener;
 	}
 

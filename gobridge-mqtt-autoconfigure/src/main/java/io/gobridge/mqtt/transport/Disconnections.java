@@ -10,6 +10,9 @@ import io.gobridge.mqtt.session.Disconnection.Kind;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.ReasonCodes;
 import io.gobridge.mqtt.topic.TopicNames;
+import io.gobridge.mqtt.transport.codec.ConnectAnswer;
+import io.gobridge.mqtt.transport.codec.MalformedPacketException;
+import io.gobridge.mqtt.transport.codec.ServerDisconnect;
 import org.eclipse.paho.mqttv5.common.MqttException;
 import org.jspecify.annotations.Nullable;
 

@@ -13,6 +13,8 @@ import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.MqttAuthenticator;
 import io.gobridge.mqtt.session.MqttCredentials;
+import io.gobridge.mqtt.transport.codec.AuthPacket;
+import io.gobridge.mqtt.transport.codec.MalformedPacketException;
 import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
 import org.jspecify.annotations.Nullable;
 

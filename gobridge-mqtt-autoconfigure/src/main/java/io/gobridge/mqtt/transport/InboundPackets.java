@@ -3,6 +3,18 @@ package io.gobridge.mqtt.transport;
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.ConnectionListener;
+import io.gobridge.mqtt.transport.codec.AnswerDecoder;
+import io.gobridge.mqtt.transport.codec.AuthPacket;
+import io.gobridge.mqtt.transport.codec.Breaches;
+import io.gobridge.mqtt.transport.codec.ConnectAnswer;
+import io.gobridge.mqtt.transport.codec.MalformedPacketException;
+import io.gobridge.mqtt.transport.codec.OutboundBuffer;
+import io.gobridge.mqtt.transport.codec.PacketEncoder;
+import io.gobridge.mqtt.transport.codec.PacketFrames;
+import io.gobridge.mqtt.transport.codec.PacketType;
+import io.gobridge.mqtt.transport.codec.PublishDecoder;
+import io.gobridge.mqtt.transport.codec.ServerDisconnect;
+import io.gobridge.mqtt.transport.codec.SubscriptionAnswer;
 
 /**
  * Passes the packets of one connection to the decoder of their type, which passes them to

@@ -7,6 +7,8 @@ import java.net.SocketTimeoutException;
 import java.util.Arrays;
 
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.transport.codec.MalformedPacketException;
+import io.gobridge.mqtt.transport.codec.PacketFrames;
 
 /**
  * What Paho's receiver thread reads from. It sees the CONNACK and nothing else: every

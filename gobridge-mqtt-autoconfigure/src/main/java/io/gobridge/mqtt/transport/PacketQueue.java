@@ -8,6 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
+import io.gobridge.mqtt.transport.codec.OutboundBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**

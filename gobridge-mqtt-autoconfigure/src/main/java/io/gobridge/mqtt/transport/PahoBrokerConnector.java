@@ -14,6 +14,8 @@ import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.ConnectionListener;
 import io.gobridge.mqtt.session.PacketIdentifiers;
+import io.gobridge.mqtt.transport.codec.Breaches;
+import io.gobridge.mqtt.transport.socket.HostAddresses;
 
 /**
  * Dials the broker of one session with Eclipse Paho, a fresh client for every attempt.

@@ -9,6 +9,8 @@ import javax.net.SocketFactory;
 import javax.net.ssl.SSLSocket;
 
 import io.gobridge.mqtt.session.BrokerAddress;
+import io.gobridge.mqtt.transport.socket.TlsHandshake;
+import io.gobridge.mqtt.transport.socket.Transport;
 import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
 import org.eclipse.paho.mqttv5.client.internal.TCPNetworkModule;
 import org.eclipse.paho.mqttv5.common.MqttException;

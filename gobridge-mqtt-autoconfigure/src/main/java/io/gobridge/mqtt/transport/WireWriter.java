@@ -6,6 +6,8 @@ import java.time.Duration;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.runtime.WireThreads;
+import io.gobridge.mqtt.transport.codec.OutboundBuffer;
+import io.gobridge.mqtt.transport.socket.Transport;
 
 /**
  * The one thread that writes to the socket of a connection.

@@ -12,9 +12,9 @@ import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.route.MqttRoute;
-import io.gobridge.mqtt.session.ManagedSession;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
+import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 

@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
-import io.gobridge.mqtt.session.ManagedSession;
 import io.gobridge.mqtt.session.SessionState;
+import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 

@@ -32,17 +32,17 @@ import io.gobridge.mqtt.router.support.RouterPorts;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.InboundFlow;
-import io.gobridge.mqtt.session.ManagedSession;
 import io.gobridge.mqtt.session.MigrationRequired;
 import io.gobridge.mqtt.session.PoisonMessage;
 import io.gobridge.mqtt.session.Reconciler;
 import io.gobridge.mqtt.session.ReconnectSettings;
-import io.gobridge.mqtt.session.SessionHandle;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionProtocol;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SteppedLoop;
-import io.gobridge.mqtt.session.SteppedSession;
+import io.gobridge.mqtt.session.lifecycle.ManagedSession;
+import io.gobridge.mqtt.session.lifecycle.SessionHandle;
+import io.gobridge.mqtt.session.lifecycle.SteppedSession;
 import org.jspecify.annotations.Nullable;
 
 /**

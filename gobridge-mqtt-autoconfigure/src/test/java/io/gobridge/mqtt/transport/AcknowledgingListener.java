@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Settles everything at once, on the reader.
  */
-class AcknowledgingListener extends RecordingListener {
+public class AcknowledgingListener extends RecordingListener {
 
-	volatile @Nullable BrokerConnection connection;
+	public volatile @Nullable BrokerConnection connection;
 
-	BrokerConnection connection() {
+	public BrokerConnection connection() {
 		return Objects.requireNonNull(this.connection);
 	}
 

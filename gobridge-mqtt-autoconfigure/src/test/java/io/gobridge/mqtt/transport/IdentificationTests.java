@@ -18,6 +18,8 @@ import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.MqttAuthenticator;
 import io.gobridge.mqtt.session.MqttCredentials;
 import io.gobridge.mqtt.session.MqttCredentialsProvider;
+import io.gobridge.mqtt.transport.codec.AuthPacket;
+import io.gobridge.mqtt.transport.codec.MalformedPacketException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

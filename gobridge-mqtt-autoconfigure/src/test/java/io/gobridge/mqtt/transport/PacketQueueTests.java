@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 
+import io.gobridge.mqtt.transport.codec.OutboundBuffer;
+import io.gobridge.mqtt.transport.codec.PacketEncoder;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

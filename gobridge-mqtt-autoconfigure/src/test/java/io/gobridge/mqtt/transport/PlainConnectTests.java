@@ -5,6 +5,8 @@ import java.nio.charset.StandardCharsets;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.ProtocolVersion;
+import io.gobridge.mqtt.transport.codec.NettyCodec;
+import io.gobridge.mqtt.transport.codec.PlainConnect;
 import io.netty.handler.codec.mqtt.MqttConnectMessage;
 import io.netty.handler.codec.mqtt.MqttVersion;
 import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;

@@ -20,13 +20,13 @@ import static org.awaitility.Awaitility.await;
  * Keeps what a connection tells, and checks what holds for every connection: the CONNACK
  * comes first, the end comes once and last.
  */
-class RecordingListener implements ConnectionListener {
+public class RecordingListener implements ConnectionListener {
 
-	static final Duration PATIENCE = Duration.ofSeconds(20);
+	public static final Duration PATIENCE = Duration.ofSeconds(20);
 
-	final List<Received> received = new CopyOnWriteArrayList<>();
+	public final List<Received> received = new CopyOnWriteArrayList<>();
 
-	final List<Answer> answers = new CopyOnWriteArrayList<>();
+	public final List<Answer> answers = new CopyOnWriteArrayList<>();
 
 	final List<Integer> released = new CopyOnWriteArrayList<>();
 
@@ -105,23 +105,23 @@ class RecordingListener implements ConnectionListener {
 		}
 	}
 
-	ConnAck awaitConnected() {
+	public ConnAck awaitConnected() {
 		await().pollInterval(Duration.ofMillis(5)).atMost(PATIENCE).until(() -> this.ack != null || this.end != null);
 		assertThat(this.end).as("end").isNull();
 		return Objects.requireNonNull(this.ack);
 	}
 
-	Disconnection awaitClosed() {
+	public Disconnection awaitClosed() {
 		return awaitClosed(PATIENCE);
 	}
 
-	Disconnection awaitClosed(Duration bound) {
+	public Disconnection awaitClosed(Duration bound) {
 		await().pollInterval(Duration.ofMillis(5)).atMost(bound).until(() -> this.end != null);
 		assertThat(this.violations).isEmpty();
 		return Objects.requireNonNull(this.end);
 	}
 
-	void awaitReceived(int count) {
+	public void awaitReceived(int count) {
 		await().pollInterval(Duration.ofMillis(5)).atMost(PATIENCE).until(() -> this.received.size() >= count);
 	}
 
@@ -129,7 +129,7 @@ class RecordingListener implements ConnectionListener {
 		await().pollInterval(Duration.ofMillis(5)).atMost(PATIENCE).until(() -> this.answers.size() >= count);
 	}
 
-	record Received(MqttDelivery delivery, int packetId, int[] subscriptionIdentifiers) {
+	public record Received(MqttDelivery delivery, int packetId, int[] subscriptionIdentifiers) {
 	}
 
 	record Answer(PublishAnswer kind, int packetId, int reasonCode, @Nullable String reasonString) {

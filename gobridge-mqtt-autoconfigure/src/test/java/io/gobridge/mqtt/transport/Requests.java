@@ -16,22 +16,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * Connect requests and messages for tests.
  */
-final class Requests {
+public final class Requests {
 
 	static final int MAX_PAYLOAD = 256 * 1024;
 
 	private Requests() {
 	}
 
-	static Builder to(String uri) {
+	public static Builder to(String uri) {
 		return new Builder(uri);
 	}
 
-	static OutboundPublish message(String topic, byte[] payload, int qos) {
+	public static OutboundPublish message(String topic, byte[] payload, int qos) {
 		return new OutboundPublish(topic, payload, qos, false, false, null, null, null, null, UserProperties.empty());
 	}
 
-	static final class Builder {
+	public static final class Builder {
 
 		private final String uri;
 
@@ -80,7 +80,7 @@ final class Requests {
 			return this;
 		}
 
-		Builder connectTimeout(Duration timeout) {
+		public Builder connectTimeout(Duration timeout) {
 			this.connectTimeout = timeout;
 			return this;
 		}
@@ -115,7 +115,7 @@ final class Requests {
 			return this;
 		}
 
-		ConnectRequest build() {
+		public ConnectRequest build() {
 			return new ConnectRequest(this.uri, this.protocol, this.clientId, this.cleanStart, this.sessionExpiry,
 					this.keepAlive, this.connectTimeout, this.receiveMaximum, MAX_PAYLOAD, this.credentials,
 					this.authenticator, false, this.will, this.sslSocketFactory, this.verifyHostname);

@@ -15,7 +15,7 @@ import io.gobridge.mqtt.session.SubscriptionRequest;
 /**
  * A connector and the connections that a test has made with it, which end with the test.
  */
-final class WireFixture implements AutoCloseable {
+public final class WireFixture implements AutoCloseable {
 
 	final PacketIdentifiers identifiers = new PacketIdentifiers();
 
@@ -23,11 +23,11 @@ final class WireFixture implements AutoCloseable {
 
 	private final List<BrokerConnection> connections = new CopyOnWriteArrayList<>();
 
-	WireFixture(MqttConnectionOptionsCustomizer... customizers) {
+	public WireFixture(MqttConnectionOptionsCustomizer... customizers) {
 		this.connector = new PahoBrokerConnector("test", SessionClock.SYSTEM, List.of(customizers));
 	}
 
-	BrokerConnection connect(ConnectRequest request, RecordingListener listener) {
+	public BrokerConnection connect(ConnectRequest request, RecordingListener listener) {
 		BrokerConnection connection = this.connector.connect(request, this.identifiers, listener);
 		this.connections.add(connection);
 		return connection;
@@ -39,7 +39,7 @@ final class WireFixture implements AutoCloseable {
 		return connection;
 	}
 
-	static SubscriptionAck subscribe(BrokerConnection connection, String filter, int qos) throws Exception {
+	public static SubscriptionAck subscribe(BrokerConnection connection, String filter, int qos) throws Exception {
 		return connection.subscribe(List.of(new SubscriptionRequest(filter, qos, false, false, 0)), 0)
 			.get(60, TimeUnit.SECONDS);
 	}

@@ -4,6 +4,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.time.Duration;
 
+import io.gobridge.mqtt.transport.codec.PacketEncoder;
+import io.gobridge.mqtt.transport.socket.Transport;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -3,7 +3,7 @@ package io.gobridge.mqtt.test;
 import java.util.List;
 
 import io.gobridge.mqtt.route.MqttRouteRegistry;
-import io.gobridge.mqtt.session.ManagedSession;
+import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.context.ConfigurableApplicationContext;

@@ -6,8 +6,8 @@ import java.util.Map;
 import io.gobridge.mqtt.autoconfigure.MqttSessionCustomizer;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.InvalidSettingException;
-import io.gobridge.mqtt.session.ManagedSession;
 import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;

@@ -2,7 +2,7 @@ package io.gobridge.mqtt.test;
 
 import java.util.function.Supplier;
 
-import io.gobridge.mqtt.session.ManagedSession;
+import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;

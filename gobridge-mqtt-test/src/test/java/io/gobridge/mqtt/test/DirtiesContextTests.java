@@ -3,7 +3,7 @@ package io.gobridge.mqtt.test;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.gobridge.mqtt.session.ManagedSession;
+import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import org.junit.jupiter.api.RepeatedTest;
 
 import org.springframework.beans.factory.annotation.Autowired;

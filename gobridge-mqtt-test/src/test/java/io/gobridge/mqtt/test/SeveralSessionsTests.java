@@ -5,7 +5,7 @@ import java.util.List;
 import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttSessionCustomizer;
 import io.gobridge.mqtt.route.MqttRoute;
-import io.gobridge.mqtt.session.ManagedSession;
+import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import org.junit.jupiter.api.Test;
 import org.mockito.Mockito;
 

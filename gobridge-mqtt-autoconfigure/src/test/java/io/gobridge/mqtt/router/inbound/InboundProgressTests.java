@@ -13,7 +13,7 @@ import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.InboundFlow;
-import io.gobridge.mqtt.session.RecoveryReconnect;
+import io.gobridge.mqtt.session.lifecycle.RecoveryReconnect;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,0 +1,425 @@
+package io.gobridge.mqtt.session.lifecycle;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
+
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.SessionLoop;
+import io.gobridge.mqtt.session.BrokerConnector;
+import io.gobridge.mqtt.session.ConnectionClosedException;
+import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.InboundFlow;
+import io.gobridge.mqtt.session.MigrationRequired;
+import io.gobridge.mqtt.session.MqttSession;
+import io.gobridge.mqtt.session.OutboundFlow;
+import io.gobridge.mqtt.session.PacketIdentifiers;
+import io.gobridge.mqtt.session.Reconciler;
+import io.gobridge.mqtt.session.SessionHistory;
+import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.session.SessionSnapshot;
+import io.gobridge.mqtt.session.SessionState;
+import io.gobridge.mqtt.session.event.MqttSessionEvent;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The session: keeps one connection to the broker, from {@link #start()} to
+ * {@link #stop()}, whatever happens to it.
+ * <p>
+ * All methods may be called from any thread, and none but {@link #stop()} waits. Futures
+ * are completed on threads that the session keeps for its callers, so code that depends
+ * on them may block without harm to the session, and an event listener may wait for one.
+ * <p>
+ * The session thread dials as soon as it starts, whether or not a broker is there, and
+ * again after every disconnection, with growing delays; the first connection is nothing
+ * special. With several addresses, each round begins with the first and continues until
+ * one answers: this is failover, not fan-out. On every CONNACK an epoch is opened before
+ * the first message is read, and then the subscriptions are reconciled. When a connection
+ * ends its epoch is retired before the next is dialled.
+ * <p>
+ * Whatever the state of the broker, stop takes at most the drain timeout plus three
+ * seconds, four if a lock is given up, and sends DISCONNECT without UNSUBSCRIBE (MQTT 5,
+ * section 3.14): a durable session stays at the broker. It can be started again.
+ * <p>
+ * Not guaranteed: that the broker has received what was written before the end of a
+ * connection.
+ */
+public final class ManagedSession implements MqttSession {
+
+	private static final Logger logger = LoggerFactory.getLogger(MqttSession.class);
+
+	private final SessionSettings settings;
+
+	private final Degradations degradations;
+
+	private final InboundFlow inbound;
+
+	private final OutboundFlow outbound;
+
+	private final SessionClock clock;
+
+	private final SessionLoop loop;
+
+	private final SessionStatistics statistics = new SessionStatistics();
+
+	private final UserCallbacks callbacks;
+
+	private final PendingRequests requests;
+
+	private final SessionStatus status;
+
+	private final ReconcileRuns runs;
+
+	private final ConnectionCycle cycle;
+
+	private final Candidacy candidacy;
+
+	private volatile @Nullable SessionControl control;
+
+	/** Guards the life: start and stop come from any thread. */
+	private final ReentrantLock lifeLock = new ReentrantLock();
+
+	private Life life = Life.STOPPED;
+
+	private CompletableFuture<Void> quiesced = CompletableFuture.completedFuture(null);
+
+	private CompletableFuture<Void> stopped = CompletableFuture.completedFuture(null);
+
+	/** Of the newest life, from the moment it begins to stop. */
+	private @Nullable GracefulStop stop;
+
+	/**
+	 * Creates a session that is stopped.
+	 * @param handle gives its parts access to it
+	 * @param settings what to connect to and how
+	 * @param connector dials
+	 * @param identifiers the packet identifiers of this session, shared with whatever
+	 * publishes over it
+	 * @param inbound takes the messages
+	 * @param outbound publishes
+	 * @param history what is remembered across processes
+	 * @param reconciler keeps the subscriptions
+	 * @param clock the time
+	 * @param loop the session thread, owned by this session from now on
+	 * @param events takes the events, on a thread of their own
+	 * @param callers completes futures, on threads that their callbacks may block
+	 */
+	public ManagedSession(SessionHandle handle, SessionSettings settings, BrokerConnector connector,
+			PacketIdentifiers identifiers, InboundFlow inbound, OutboundFlow outbound, SessionHistory history,
+			Reconciler reconciler, SessionClock clock, SessionLoop loop, Consumer<MqttSessionEvent> events,
+			Executor callers) {
+		this(handle, settings, connector, identifiers, inbound, outbound, history, reconciler, clock, loop, events,
+				UserCallbacks.ownThread(settings.name()), callers, () -> ThreadLocalRandom.current().nextDouble());
+	}
+
+	/** For tests. */
+	ManagedSession(SessionHandle handle, SessionSettings settings, BrokerConnector connector,
+			PacketIdentifiers identifiers, InboundFlow inbound, OutboundFlow outbound, SessionHistory history,
+			Reconciler reconciler, SessionClock clock, SessionLoop loop, Consumer<MqttSessionEvent> events,
+			Executor callbackExecutor, Executor callers, DoubleSupplier random) {
+		this.settings = settings;
+		this.degradations = handle.degradations();
+		this.inbound = inbound;
+		this.outbound = outbound;
+		this.clock = clock;
+		this.loop = loop;
+		this.callbacks = new UserCallbacks(events, callbackExecutor, callers, this.statistics.eventsDropped);
+		this.requests = new PendingRequests(this.callbacks);
+		this.status = new SessionStatus(this, settings, clock, this.statistics, this.callbacks, this.requests);
+		this.runs = new ReconcileRuns(reconciler, loop, this.requests, this.status::reconciled);
+		this.cycle = new ConnectionCycle(handle, settings, connector, identifiers, inbound, outbound, history, clock,
+				loop, this.requests, this.runs, this.status, random);
+		this.candidacy = new Candidacy(handle, settings, history, loop, this.cycle, this.status);
+		handle.attach(this);
+	}
+
+	@Override
+	public String name() {
+		return this.settings.name();
+	}
+
+	/** What the session was configured with. */
+	public SessionSettings settings() {
+		return this.settings;
+	}
+
+	@Override
+	public SessionState state() {
+		return snapshot().state();
+	}
+
+	@Override
+	public SessionSnapshot snapshot() {
+		return this.status.snapshot(this.degradations.current(), this.inbound.needsAttention(), this.loop.failure());
+	}
+
+	/** A live view of the counters. */
+	public SessionStatistics statistics() {
+		return this.statistics;
+	}
+
+	/**
+	 * The first connection since {@link #start()}. Decided once; the session keeps trying
+	 * either way. {@link SessionSnapshot#lastError()} says why it takes long.
+	 * @return completes when the first reconciliation has ended (the state is
+	 * {@code ACTIVE} or {@code DEGRADED}); fails with a {@code SessionConnectException}
+	 * when the broker refuses us in a way that waiting does not cure, with a
+	 * {@code MigrationRequiredException} when an operator has to decide, and with a
+	 * {@link ConnectionClosedException} when the session is stopped
+	 */
+	public CompletableFuture<Void> firstConnection() {
+		return this.requests.firstConnection();
+	}
+
+	/**
+	 * Waits for the {@link #firstConnection()}, whatever the listeners of the application
+	 * are doing.
+	 * @param timeout how long
+	 * @throws ExecutionException if it failed, with the exceptions of that future
+	 * @throws TimeoutException if nothing is decided in time
+	 * @throws InterruptedException if the thread is interrupted
+	 */
+	public void awaitFirstConnection(Duration timeout)
+			throws ExecutionException, TimeoutException, InterruptedException {
+		this.requests.firstAnswer().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+	}
+
+	@Override
+	public CompletableFuture<Reconciler.Outcome> reconcile() {
+		CompletableFuture<Reconciler.Outcome> request = this.requests.enter();
+		this.loop.execute(() -> this.runs.request(request));
+		return request;
+	}
+
+	@Override
+	public CompletableFuture<Void> reconnect() {
+		return reconnect(settings().drainTimeout());
+	}
+
+	CompletableFuture<Void> reconnect(Duration maxDrain) {
+		CompletableFuture<Void> request = this.requests.enter();
+		this.loop.execute(() -> this.cycle.reconnect(request, maxDrain));
+		return request;
+	}
+
+	/**
+	 * Publishes an event of a part of this session, after those published so far and on
+	 * the same thread. Returns at once.
+	 * @param event the event
+	 */
+	public void publish(MqttSessionEvent event) {
+		this.callbacks.publish(event);
+	}
+
+	/**
+	 * Ends the connection, if there is one, and does not dial again until
+	 * {@link #reconnect()} is called: an operator has to decide first. Nothing that was
+	 * delivered is acknowledged from now on.
+	 * @param migration why, and what can be done
+	 */
+	public void requireMigration(MigrationRequired migration) {
+		this.loop.execute(() -> this.cycle.requireMigration(migration));
+	}
+
+	/** Leaves starting and stopping to a control that knows all parts of the session. */
+	public void controlledBy(SessionControl control) {
+		this.control = control;
+	}
+
+	@Override
+	public CompletableFuture<Void> start() {
+		SessionControl control = this.control;
+		if (control != null) {
+			return control.start();
+		}
+		begin();
+		return CompletableFuture.completedFuture(null);
+	}
+
+	@Override
+	public CompletableFuture<Void> stop() {
+		SessionControl control = this.control;
+		if (control != null) {
+			return control.stop();
+		}
+		CompletableFuture<Void> done = new CompletableFuture<>();
+		stop(() -> done.complete(null));
+		return done;
+	}
+
+	/**
+	 * Begins to connect, and returns. Does nothing if the session is running.
+	 * @throws IllegalStateException while the session is being stopped
+	 */
+	public void begin() {
+		this.lifeLock.lock();
+		try {
+			if (this.life == Life.STOPPING) {
+				throw new IllegalStateException("Session '" + name() + "' is being stopped");
+			}
+			if (this.life == Life.RUNNING) {
+				return;
+			}
+			this.life = Life.RUNNING;
+			this.quiesced = new CompletableFuture<>();
+			this.stopped = new CompletableFuture<>();
+			this.loop.open();
+			this.requests.open();
+			// Within the lock, or a stop that follows at once could reach the session
+			// thread before the start that it ends.
+			this.loop.execute(this.candidacy::start);
+		}
+		finally {
+			this.lifeLock.unlock();
+		}
+	}
+
+	/**
+	 * Whether the session has been started and not stopped since; says nothing about the
+	 * connection.
+	 * @return whether the session runs
+	 */
+	public boolean isRunning() {
+		return isIn(Life.RUNNING);
+	}
+
+	/**
+	 * Whether the session has begun to stop, and {@link #stop()} has not ended yet, or
+	 * has not even been called.
+	 * @return whether it has to be stopped before it can be started
+	 */
+	public boolean isStopping() {
+		return isIn(Life.STOPPING);
+	}
+
+	private boolean isIn(Life life) {
+		this.lifeLock.lock();
+		try {
+			return this.life == life;
+		}
+		finally {
+			this.lifeLock.unlock();
+		}
+	}
+
+	/**
+	 * Takes no more messages, without waiting: the first half of a stop. Running handlers
+	 * get the drain timeout; after that the connection stays up until {@link #stop()},
+	 * for those who publish over it.
+	 * @param callback run by any thread once there is no handler left to wait for, which
+	 * may be at once
+	 */
+	public void quiesce(Runnable callback) {
+		CompletableFuture<Void> result;
+		this.lifeLock.lock();
+		try {
+			beginStop();
+			result = this.quiesced;
+		}
+		finally {
+			this.lifeLock.unlock();
+		}
+		whenDone(result, Duration.ofSeconds(1), () -> result.complete(null), callback);
+	}
+
+	/**
+	 * Stops without waiting.
+	 * @param callback run by any thread when the session is stopped; at once if it
+	 * already is
+	 */
+	public void stop(Runnable callback) {
+		CompletableFuture<Void> result;
+		this.lifeLock.lock();
+		try {
+			GracefulStop stop = beginStop();
+			result = this.stopped;
+			if (stop != null) {
+				this.loop.execute(stop::end);
+			}
+		}
+		finally {
+			this.lifeLock.unlock();
+		}
+		whenDone(result, GracefulStop.OVERHEAD.plusSeconds(2), this::ended, callback);
+	}
+
+	private @Nullable GracefulStop beginStop() {
+		if (this.life == Life.RUNNING) {
+			this.life = Life.STOPPING;
+			CompletableFuture<Void> quiesced = this.quiesced;
+			GracefulStop stop = new GracefulStop(this.settings.drainTimeout(), this.inbound, this.outbound, this.clock,
+					this.loop, this.cycle, this.status, this.callbacks, () -> quiesced.complete(null),
+					() -> this.candidacy.end(this::ended));
+			this.stop = stop;
+			this.loop.execute(() -> this.candidacy.stop(stop));
+		}
+		return (this.life == Life.STOPPING) ? this.stop : null;
+	}
+
+	/**
+	 * Adds a last resort, in real time: the steps of a stop are bounded, but code behind
+	 * a port may block the session thread itself. Even then the application must be able
+	 * to shut down.
+	 */
+	private void whenDone(CompletableFuture<Void> result, Duration overhead, Runnable abandon, Runnable callback) {
+		long bound = this.settings.drainTimeout().plus(overhead).toMillis();
+		result.copy().orTimeout(bound, TimeUnit.MILLISECONDS).whenComplete((none, failure) -> {
+			if (failure instanceof TimeoutException) {
+				logger.error("Session '{}' did not stop within {} ms. The application no longer waits for it", name(),
+						bound);
+				abandon.run();
+			}
+		});
+		result.whenComplete((none, failure) -> callback.run());
+	}
+
+	private void ended() {
+		CompletableFuture<Void> quiesced;
+		CompletableFuture<Void> result;
+		List<CompletableFuture<?>> unanswered;
+		this.lifeLock.lock();
+		try {
+			if (this.life != Life.STOPPING) {
+				return;
+			}
+			this.loop.close();
+			unanswered = this.requests.close(stoppedException());
+			this.life = Life.STOPPED;
+			quiesced = this.quiesced;
+			result = this.stopped;
+		}
+		finally {
+			this.lifeLock.unlock();
+		}
+		quiesced.complete(null);
+		result.complete(null);
+		// Not on the thread for callers: a listener that never returns may hold it.
+		unanswered.forEach((request) -> request.completeExceptionally(stoppedException()));
+	}
+
+	private ConnectionClosedException stoppedException() {
+		return new ConnectionClosedException("Session '" + name() + "' was stopped");
+	}
+
+	@Override
+	public String toString() {
+		return "ManagedSession[" + name() + ", " + state() + "]";
+	}
+
+	private enum Life {
+
+		STOPPED, RUNNING, STOPPING
+
+	}
+
+}

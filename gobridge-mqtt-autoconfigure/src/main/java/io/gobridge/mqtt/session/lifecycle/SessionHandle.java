@@ -1,0 +1,176 @@
+package io.gobridge.mqtt.session.lifecycle;
+
+import java.time.Duration;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.Tenure;
+import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.Election;
+import io.gobridge.mqtt.session.MigrationRequired;
+import io.gobridge.mqtt.session.MqttSession;
+import io.gobridge.mqtt.session.ProtocolVersion;
+import io.gobridge.mqtt.session.event.MqttSessionDegradedEvent;
+import io.gobridge.mqtt.session.event.MqttSessionEvent;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the parts of a session may ask of it. The handle comes first, the parts are
+ * created with it, and the session is created from the parts. Nothing is asked before the
+ * session has been started.
+ */
+public final class SessionHandle {
+
+	private final Degradations degradations;
+
+	private final @Nullable Election election;
+
+	private volatile Tenure tenure;
+
+	private volatile @Nullable ManagedSession session;
+
+	private volatile ProtocolVersion protocol = ProtocolVersion.MQTT_5;
+
+	private volatile Supplier<@Nullable String> needOfMqtt5 = () -> null;
+
+	/**
+	 * Creates the handle of a session that is yet to be created.
+	 * @param session the name of the session
+	 * @param clock the time
+	 */
+	public SessionHandle(String session, SessionClock clock) {
+		this(session, clock, null);
+	}
+
+	/**
+	 * Creates the handle of a session that is yet to be created.
+	 * @param session the name of the session
+	 * @param clock the time
+	 * @param election decides who uses an exclusive session, {@code null} for others
+	 */
+	public SessionHandle(String session, SessionClock clock, @Nullable Election election) {
+		this.degradations = new Degradations(session, clock);
+		this.election = election;
+		this.tenure = (election != null) ? new Tenure(clock::nanoTime, Duration.ZERO, clock.nanoTime())
+				: Tenure.UNBOUNDED;
+	}
+
+	void attach(ManagedSession session) {
+		this.session = session;
+		this.degradations.listener((degradation, over) -> session
+			.publish(new MqttSessionDegradedEvent(session, session.name(), degradation, over)));
+	}
+
+	@Nullable Election election() {
+		return this.election;
+	}
+
+	Tenure tenure() {
+		return this.tenure;
+	}
+
+	void tenure(Tenure tenure) {
+		this.tenure = tenure;
+	}
+
+	/**
+	 * Whether this instance may use the session at this moment. Only one instance may use
+	 * an exclusive session: no other begins a handler, connects or changes what is
+	 * recorded about the session. Any thread.
+	 * @return whether the session is ours
+	 */
+	public boolean isOurs() {
+		return this.tenure.isValid();
+	}
+
+	/**
+	 * What the session speaks, or tries next if that is not decided yet. Any thread.
+	 * @return the version of MQTT
+	 */
+	public ProtocolVersion protocol() {
+		return this.protocol;
+	}
+
+	void protocol(ProtocolVersion protocol) {
+		this.protocol = protocol;
+	}
+
+	/**
+	 * Says what keeps the session from speaking MQTT 3.1.1, if it may choose.
+	 * @param need says what is configured that only MQTT 5 can do, and why, without a
+	 * full stop, or returns {@code null}; called by the session's thread
+	 */
+	public void needOfMqtt5(Supplier<@Nullable String> need) {
+		this.needOfMqtt5 = need;
+	}
+
+	@Nullable String needOfMqtt5() {
+		return this.needOfMqtt5.get();
+	}
+
+	/**
+	 * Where a part reports what keeps it from doing all that it should.
+	 * @return the problems of the session
+	 */
+	public Degradations degradations() {
+		return this.degradations;
+	}
+
+	/**
+	 * Asks for a reconciliation, after the one that is running, if any. Without a
+	 * connection nothing happens: the next one reconciles anyway.
+	 */
+	public void reconcile() {
+		session().reconcile();
+	}
+
+	/**
+	 * Whether the session has begun to stop.
+	 * @return whether it takes no more messages
+	 */
+	public boolean isStopping() {
+		return session().isStopping();
+	}
+
+	/**
+	 * Asks for a new connection.
+	 */
+	public void reconnect() {
+		session().reconnect();
+	}
+
+	/**
+	 * Asks for a new connection that running handlers may be waiting for, so they get
+	 * only a short time to finish.
+	 */
+	public void reconnectPromptly() {
+		session().reconnect(Duration.ofSeconds(3));
+	}
+
+	/**
+	 * Ends the connection until an operator has decided.
+	 * @param migration why, and what can be done
+	 */
+	public void requireMigration(MigrationRequired migration) {
+		session().requireMigration(migration);
+	}
+
+	/**
+	 * Publishes an event of the session. Returns at once.
+	 * @param event creates the event from the session and its name
+	 */
+	public void publish(BiFunction<MqttSession, String, MqttSessionEvent> event) {
+		ManagedSession session = session();
+		session.publish(event.apply(session, session.name()));
+	}
+
+	private ManagedSession session() {
+		ManagedSession session = this.session;
+		if (session == null) {
+			throw new IllegalStateException("The session has not been created yet");
+		}
+		return session;
+	}
+
+}

@@ -1,0 +1,165 @@
+package io.gobridge.mqtt.session.lifecycle;
+
+import java.time.Duration;
+import java.util.List;
+
+import io.gobridge.mqtt.Runbook;
+import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.session.ConnAck;
+import io.gobridge.mqtt.session.ConnectRequest;
+import io.gobridge.mqtt.session.ConnectionEpoch;
+import io.gobridge.mqtt.session.Disconnection;
+import io.gobridge.mqtt.session.MigrationRequired;
+import io.gobridge.mqtt.session.MqttSession;
+import io.gobridge.mqtt.session.OnLoss;
+import io.gobridge.mqtt.session.ReasonCodes;
+import io.gobridge.mqtt.session.Reconciler;
+import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.session.SessionState;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Writes the log lines for a session's state changes, each with its remedy.
+ */
+@RunsOn(RunsOn.Kind.SESSION)
+final class SessionLog {
+
+	private static final Logger logger = LoggerFactory.getLogger(MqttSession.class);
+
+	private final SessionSettings settings;
+
+	private final String name;
+
+	private final String prefix;
+
+	private @Nullable Long warnedExpiry;
+
+	/** The failure of the previous attempt, so that its remedy is logged only once. */
+	private @Nullable String previousError;
+
+	SessionLog(SessionSettings settings) {
+		this.settings = settings;
+		this.name = settings.name();
+		this.prefix = SessionSettings.prefix(this.name);
+	}
+
+	void starting(boolean connectedBefore) {
+		if (this.settings.mode().isDurable() && this.settings.cleanStart() && !connectedBefore) {
+			logger.warn(
+					"Session '{}' starts clean, as {}session.clean-start is set: the broker discards the session of "
+							+ "client id '{}' and the messages in it. Remove the key to keep them at the next start",
+					this.name, this.prefix, this.settings.clientId());
+		}
+		ConnectRequest.Will will = this.settings.will();
+		Long delay = (will != null) ? will.delay() : null;
+		if (delay != null && delay > this.settings.expirySeconds()) {
+			logger.warn(
+					"Session '{}': the will is published after {} s, when the session expires, and not after {} s as "
+							+ "{}session.will.delay says. Set a longer session.expiry to keep the delay",
+					this.name, this.settings.expirySeconds(), delay, this.prefix);
+		}
+	}
+
+	void dialling(String address) {
+		logger.debug("Session '{}' dials {}", this.name, address);
+	}
+
+	void connected(String broker, String clientId, ConnectionEpoch epoch) {
+		ConnAck ack = epoch.connAck();
+		this.previousError = null;
+		logger.info("Session '{}' is connected to {} as '{}' ({}, session present: {}, {}, packets of up to {} bytes)",
+				this.name, broker, clientId, ack.protocol(), ack.sessionPresent(), epoch,
+				this.settings.maxPacketSize());
+		Long granted = ack.sessionExpiry();
+		long asked = this.settings.expirySeconds();
+		if (granted != null && granted < asked && !granted.equals(this.warnedExpiry)) {
+			this.warnedExpiry = granted;
+			logger.warn(
+					"The broker keeps session '{}' for {} s without a connection, not for {} s as {}session.expiry "
+							+ "says. After that the session and its messages are gone; raise the limit of the broker",
+					this.name, granted, asked, this.prefix);
+		}
+	}
+
+	void sessionLost(String broker, boolean duringDowntime, boolean expired) {
+		logger.warn(
+				"Session '{}' was lost{}: {} has not kept it (Session Present = 0), and the messages that waited in it "
+						+ "are gone.{}{} {}",
+				this.name, duringDowntime ? " while the application was down" : "", broker,
+				(this.settings.onLoss() == OnLoss.CONTINUE) ? " All filters are subscribed again." : "",
+				Remedies.ofLostSession(this.settings, expired), Runbook.SESSION_LOST);
+	}
+
+	/** Another client uses the same client id, or seems to. */
+	void contested(String broker, String error, int times, Duration delay) {
+		logger.atLevel((times >= ReconnectPolicy.SUSPICIOUS) ? Level.ERROR : Level.WARN)
+			.log("Session '{}' lost its connection to {}: {}", this.name, broker,
+					LogText.sentences(error, (times > 1) ? "This is number " + times + " in a row" : null,
+							"Retrying in " + LogText.duration(delay),
+							"Give each client its own " + this.prefix + "client-id", Runbook.TAKEOVER));
+	}
+
+	void disconnected(String broker, Disconnection reason, Duration delay) {
+		if (reason.kind() == Disconnection.Kind.CLOSED) {
+			logger.info("Session '{}' has closed its connection to {}. Connecting again in {}", this.name, broker,
+					LogText.duration(delay));
+		}
+		else {
+			logger.warn("Session '{}' lost its connection to {}: {}", this.name, broker,
+					LogText.sentences(reason.message(), "Retrying in " + LogText.duration(delay),
+							Remedies.of(reason, this.settings, true), Remedies.runbook(reason)));
+		}
+		warnIfMoved(reason);
+	}
+
+	void attemptFailed(String broker, Disconnection reason, @Nullable String remedy, Duration delay) {
+		boolean repeated = reason.message().equals(this.previousError);
+		logger.warn("Session '{}' could not connect to {}: {}", this.name, broker,
+				LogText.sentences(reason.message(), "Retrying in " + LogText.duration(delay), repeated ? null : remedy,
+						repeated ? null : Remedies.runbook(reason)));
+		this.previousError = reason.message();
+		if (reason.cause() != null) {
+			logger.debug("Cause of the failed attempt", reason.cause());
+		}
+		warnIfMoved(reason);
+	}
+
+	private void warnIfMoved(Disconnection reason) {
+		if (reason.reasonCode() == ReasonCodes.USE_ANOTHER_SERVER || reason.reasonCode() == ReasonCodes.SERVER_MOVED) {
+			logger.warn(
+					"The broker of session '{}' wants its clients to use another server. {}url stays in use until you "
+							+ "change it",
+					this.name, this.prefix);
+		}
+	}
+
+	void migrationRequired(MigrationRequired migration) {
+		List<String> filters = migration.filters();
+		logger.error("Session '{}' is suspended until somebody decides, and acknowledges nothing: {}", this.name,
+				LogText.sentences(migration.reason(), filters.isEmpty() ? null : "Filters: " + filters,
+						"What you can do: " + String.join("; or ", migration.waysOut()), Runbook.MIGRATION_REQUIRED));
+	}
+
+	void decided() {
+		logger.info("Session '{}' continues: somebody has decided about its migration", this.name);
+	}
+
+	void reconciled(SessionState state, Reconciler.Outcome outcome) {
+		logger.atLevel(outcome.isComplete() ? Level.INFO : Level.WARN)
+			.log("Session '{}' is {} (reconciliation: {}){}", this.name, state, outcome,
+					outcome.isComplete() ? "" : ". Its health shows what is missing, which is requested again");
+	}
+
+	void standingBy() {
+		logger.info("Session '{}' stands by, and connects when this instance becomes the leader", this.name);
+	}
+
+	void stopped() {
+		logger.info("Session '{}' is stopped", this.name);
+	}
+
+}

@@ -1,0 +1,354 @@
+package io.gobridge.mqtt.session.lifecycle;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.session.BrokerAddress;
+import io.gobridge.mqtt.session.ConnAck;
+import io.gobridge.mqtt.session.ConnectionEpoch;
+import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.Disconnection;
+import io.gobridge.mqtt.session.InvalidSettingException;
+import io.gobridge.mqtt.session.MigrationRequired;
+import io.gobridge.mqtt.session.MigrationRequiredException;
+import io.gobridge.mqtt.session.MqttSession;
+import io.gobridge.mqtt.session.OnLoss;
+import io.gobridge.mqtt.session.ReasonCodes;
+import io.gobridge.mqtt.session.Reconciler;
+import io.gobridge.mqtt.session.SessionConnectException;
+import io.gobridge.mqtt.session.SessionError;
+import io.gobridge.mqtt.session.SessionHistory;
+import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.session.SessionSnapshot;
+import io.gobridge.mqtt.session.SessionState;
+import io.gobridge.mqtt.session.event.MqttMigrationDecidedEvent;
+import io.gobridge.mqtt.session.event.MqttMigrationRequiredEvent;
+import io.gobridge.mqtt.session.event.MqttReconciledEvent;
+import io.gobridge.mqtt.session.event.MqttSessionConnectedEvent;
+import io.gobridge.mqtt.session.event.MqttSessionDisconnectedEvent;
+import io.gobridge.mqtt.session.event.MqttSessionLostEvent;
+import io.gobridge.mqtt.session.event.MqttSessionStandbyEvent;
+import io.gobridge.mqtt.session.event.MqttSessionTakenOverEvent;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies a session's state changes: updates the snapshot and the statistics, then logs
+ * and publishes the event. Only the snapshot may be read by other threads.
+ */
+@RunsOn(RunsOn.Kind.SESSION)
+final class SessionStatus {
+
+	private static final int MAX_ERRORS = 10;
+
+	private final MqttSession session;
+
+	private final SessionSettings settings;
+
+	private final String name;
+
+	private final SessionClock clock;
+
+	private final SessionStatistics statistics;
+
+	private final UserCallbacks callbacks;
+
+	private final PendingRequests requests;
+
+	private final SessionLog log;
+
+	private final SessionStateMachine machine = new SessionStateMachine();
+
+	private Instant since;
+
+	private String broker;
+
+	/** Of the newest connection, which is the current one if {@link #epoch} is set. */
+	private long epochNumber;
+
+	private @Nullable ConnectionEpoch epoch;
+
+	/** Per process: there was a connection, so the broker should have our session. */
+	private boolean connectedBefore;
+
+	private @Nullable String lastError;
+
+	private List<SessionError> errors = List.of();
+
+	/** The error is a lost session, which only a reconciliation clears. */
+	private boolean lost;
+
+	private @Nullable MigrationRequired migration;
+
+	private volatile SessionSnapshot snapshot;
+
+	SessionStatus(MqttSession session, SessionSettings settings, SessionClock clock, SessionStatistics statistics,
+			UserCallbacks callbacks, PendingRequests requests) {
+		this.session = session;
+		this.settings = settings;
+		this.name = settings.name();
+		this.clock = clock;
+		this.statistics = statistics;
+		this.callbacks = callbacks;
+		this.requests = requests;
+		this.log = new SessionLog(settings);
+		this.since = clock.now();
+		this.broker = BrokerAddress.shown(settings.addresses().get(0));
+		this.snapshot = newSnapshot();
+	}
+
+	/**
+	 * Returns the snapshot, with what the session's parts report. Any thread.
+	 * @param attention whether what takes the messages needs attention
+	 * @param failure the error that aborted a task of the session thread, if any
+	 */
+	SessionSnapshot snapshot(List<Degradation> degradations, boolean attention, @Nullable Error failure) {
+		SessionSnapshot base = this.snapshot;
+		if (degradations.isEmpty() && !attention && failure == null) {
+			return base;
+		}
+		SessionState state = (base.state() == SessionState.ACTIVE) ? SessionState.DEGRADED : base.state();
+		String error = base.lastError();
+		if (failure != null && state != SessionState.STOPPED) {
+			state = SessionState.FAILED;
+			error = "A task of the session thread was aborted by " + failure.getClass().getName()
+					+ ". Restart the session or the application";
+		}
+		return new SessionSnapshot(base.name(), state, base.mode(), base.clientId(), base.broker(), base.since(),
+				base.epoch(), base.connectedAt(), base.connAck(), base.reconnects(), base.sessionsLost(),
+				base.takeovers(), error, base.errors(), base.migration(), degradations);
+	}
+
+	void starting() {
+		this.log.starting(this.connectedBefore);
+		if (this.machine.state() != SessionState.STOPPED && this.machine.state() != SessionState.STANDBY) {
+			// The previous stop was abandoned halfway.
+			disconnectTo(SessionState.STOPPED);
+		}
+		moveTo(SessionState.CONNECTING);
+	}
+
+	/** Shows the address that is dialled next, perhaps after a while. */
+	void next(String address) {
+		this.broker = BrokerAddress.shown(address);
+		this.snapshot = newSnapshot();
+	}
+
+	void dialling(String address) {
+		next(address);
+		this.log.dialling(address);
+	}
+
+	/**
+	 * Records a new connection.
+	 * @return why it must not be used, or {@code null}
+	 */
+	@Nullable MigrationRequired connected(Attempt attempt, ConnectionEpoch epoch, SessionHistory history) {
+		ConnAck ack = epoch.connAck();
+		boolean duringDowntime = !this.connectedBefore;
+		boolean resumable = this.settings.mode().isDurable() && !attempt.cleanStart()
+				&& (this.connectedBefore || history.expectsSession());
+		boolean expired = history.isExpired(epoch.connectedAt());
+		if (this.connectedBefore) {
+			this.statistics.reconnects.increment();
+		}
+		this.connectedBefore = true;
+		this.statistics.connect(ConnectOutcome.SUCCESS, ReasonCodes.SUCCESS);
+		this.epoch = epoch;
+		this.epochNumber = epoch.number();
+		this.lastError = null;
+		this.lost = false;
+		moveTo(SessionState.RECONCILING);
+		this.log.connected(attempt.address(), this.snapshot.clientId(), epoch);
+		this.callbacks.publish(new MqttSessionConnectedEvent(this.session, this.name, attempt.address(), epoch.number(),
+				ack.sessionPresent()));
+		if (resumable && !ack.sessionPresent()) {
+			this.statistics.sessionsLost.increment();
+			recordError("the broker had not kept the session (Session Present = 0)");
+			this.lost = true;
+			this.snapshot = newSnapshot();
+			this.log.sessionLost(attempt.address(), duringDowntime, expired);
+			this.callbacks.publish(new MqttSessionLostEvent(this.session, this.name, duringDowntime, expired));
+		}
+		Long granted = ack.sessionExpiry();
+		history.connected(epoch.connectedAt(), ack.protocol(),
+				(granted != null) ? granted : this.settings.expirySeconds());
+		return (this.lost && this.settings.onLoss() == OnLoss.STOP) ? stopOnLoss(SessionSettings.prefix(this.name))
+				: null;
+	}
+
+	private static MigrationRequired stopOnLoss(String prefix) {
+		return new MigrationRequired(
+				"the broker has lost the session and the messages in it, and " + prefix + "session.on-loss is stop",
+				List.of(),
+				List.of("find out what was missed, and then call MqttSession.reconnect() or restart the application",
+						"set " + prefix + "session.on-loss=continue, and such a session connects again by itself"));
+	}
+
+	void disconnected(Disconnection reason, ReconnectPolicy policy, Duration delay) {
+		boolean takenOver = ReconnectPolicy.isTakeover(reason);
+		boolean suspicious = !takenOver && policy.shortLived() >= ReconnectPolicy.SUSPICIOUS;
+		String error = reason.message();
+		if (takenOver) {
+			error = "another client uses client id '" + this.settings.clientId() + "'. " + error;
+		}
+		else if (suspicious) {
+			error = "each connection ends soon after it was made, so client id '" + this.settings.clientId()
+					+ "' may be in use by another client. " + error;
+		}
+		countRejected(reason);
+		recordError(error);
+		disconnectTo(SessionState.RECONNECTING);
+		if (takenOver || suspicious) {
+			this.log.contested(this.broker, error, takenOver ? policy.takeovers() : policy.shortLived(), delay);
+		}
+		else {
+			this.log.disconnected(this.broker, reason, delay);
+		}
+		this.callbacks.publish(new MqttSessionDisconnectedEvent(this.session, this.name, reason));
+		if (takenOver) {
+			this.statistics.takeovers.increment();
+			this.callbacks.publish(new MqttSessionTakenOverEvent(this.session, this.name, policy.takeovers()));
+		}
+	}
+
+	void attemptFailed(Attempt attempt, Disconnection reason, Duration delay) {
+		countRejected(reason);
+		if (reason.kind() != Disconnection.Kind.CLOSED) {
+			this.statistics.connect(ConnectOutcome.of(reason), reason.reasonCode());
+		}
+		recordError(reason.message());
+		this.snapshot = newSnapshot();
+		String remedy = Remedies.of(reason, this.settings, false);
+		this.log.attemptFailed(attempt.address(), reason, remedy, delay);
+		// If another address is tried at once, that one may work.
+		if (isHopeless(reason) && !delay.isZero()) {
+			this.requests.failFirstConnection(new SessionConnectException(
+					"Session '" + this.name + "' could not connect to " + attempt.address() + ": " + reason.message(),
+					reason, remedy));
+		}
+	}
+
+	/** Whether waiting alone is unlikely to help. */
+	private static boolean isHopeless(Disconnection reason) {
+		return switch (reason.kind()) {
+			case REFUSED -> ReconnectPolicy.isPermanent(reason.reasonCode());
+			case TLS_FAILED -> true;
+			default -> reason.cause() instanceof InvalidSettingException;
+		};
+	}
+
+	private void countRejected(Disconnection reason) {
+		if (reason.kind() == Disconnection.Kind.PROTOCOL_ERROR) {
+			this.statistics.rejected.increment();
+		}
+	}
+
+	/** Suspends the session until somebody has decided. */
+	void migrationRequired(MigrationRequired migration) {
+		this.migration = migration;
+		recordError(migration.reason());
+		moveTo(SessionState.MIGRATION_REQUIRED);
+		this.log.migrationRequired(migration);
+		this.callbacks.publish(new MqttMigrationRequiredEvent(this.session, this.name, migration));
+		this.requests.failFirstConnection(new MigrationRequiredException(this.name, migration));
+	}
+
+	void decided() {
+		moveTo(SessionState.CONNECTING);
+		this.log.decided();
+		this.callbacks.publish(new MqttMigrationDecidedEvent(this.session, this.name));
+	}
+
+	void recovering() {
+		this.statistics.recoveries.increment();
+	}
+
+	void reconciled(Reconciler.Outcome outcome) {
+		boolean idle = outcome == Reconciler.Outcome.IDLE;
+		if (!idle) {
+			this.statistics.reconciled(outcome);
+		}
+		if (outcome.isComplete() && this.lost) {
+			this.lost = false;
+			this.lastError = null;
+		}
+		SessionState before = this.machine.state();
+		SessionState next = outcome.isComplete() ? SessionState.ACTIVE : SessionState.DEGRADED;
+		moveTo(next);
+		if (before != next) {
+			this.log.reconciled(next, outcome);
+		}
+		if (!idle) {
+			this.callbacks.publish(new MqttReconciledEvent(this.session, this.name, outcome));
+		}
+		this.requests.completeFirstConnection();
+	}
+
+	/** Another instance may use the session from now on. */
+	void standingBy() {
+		if (this.machine.state() != SessionState.STANDBY) {
+			disconnectTo(SessionState.STANDBY);
+			this.log.standingBy();
+			this.callbacks.publish(new MqttSessionStandbyEvent(this.session, this.name));
+		}
+	}
+
+	/** A connection has ended because the session stops, or another instance uses it. */
+	void closed(Disconnection reason) {
+		disconnectTo(this.machine.state());
+		this.callbacks.publish(new MqttSessionDisconnectedEvent(this.session, this.name, reason));
+	}
+
+	void stopped() {
+		disconnectTo(SessionState.STOPPED);
+		this.log.stopped();
+	}
+
+	private void disconnectTo(SessionState state) {
+		this.epoch = null;
+		moveTo(state);
+	}
+
+	/** Enters a state unless it is the current one, and replaces the snapshot. */
+	private void moveTo(SessionState state) {
+		if (this.machine.state() != state) {
+			this.machine.moveTo(state);
+			if (state != SessionState.MIGRATION_REQUIRED) {
+				this.migration = null;
+			}
+			this.since = this.clock.now();
+		}
+		this.snapshot = newSnapshot();
+	}
+
+	private void recordError(String error) {
+		Instant now = this.clock.now();
+		List<SessionError> errors = new ArrayList<>(this.errors);
+		if (!errors.isEmpty() && errors.get(0).message().equals(error)) {
+			SessionError previous = errors.get(0);
+			errors.set(0, new SessionError(error, previous.times() + 1, previous.since(), now));
+		}
+		else {
+			errors.add(0, new SessionError(error, 1, now, now));
+		}
+		this.errors = List.copyOf(errors.subList(0, Math.min(MAX_ERRORS, errors.size())));
+		this.lastError = error;
+		this.lost = false;
+	}
+
+	private SessionSnapshot newSnapshot() {
+		ConnectionEpoch epoch = this.epoch;
+		ConnAck ack = (epoch != null) ? epoch.connAck() : null;
+		String assigned = (ack != null) ? ack.assignedClientId() : null;
+		return new SessionSnapshot(this.settings.name(), this.machine.state(), this.settings.mode(),
+				(assigned != null) ? assigned : this.settings.clientId(), this.broker, this.since, this.epochNumber,
+				(epoch != null) ? epoch.connectedAt() : null, ack, this.statistics.reconnects(),
+				this.statistics.sessionsLost(), this.statistics.takeovers(), this.lastError, this.errors,
+				this.migration, List.of());
+	}
+
+}

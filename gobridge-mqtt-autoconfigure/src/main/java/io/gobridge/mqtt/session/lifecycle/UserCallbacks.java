@@ -1,0 +1,129 @@
+package io.gobridge.mqtt.session.lifecycle;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+
+import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.session.event.MqttSessionEvent;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps user code off the threads of the session and the wire: event listeners run on one
+ * thread per session, in order, and callbacks of futures that we complete run on others,
+ * so that a listener may wait for one. Events are bounded, and the oldest is dropped
+ * first; completions are not, as each answers one call.
+ */
+final class UserCallbacks {
+
+	private static final Logger logger = LoggerFactory.getLogger(UserCallbacks.class);
+
+	static final int MAX_EVENTS = 256;
+
+	private static final Duration IDLE = Duration.ofSeconds(1);
+
+	private final Consumer<MqttSessionEvent> sink;
+
+	private final Executor executor;
+
+	private final Executor callers;
+
+	private final LongAdder dropped;
+
+	private final ReentrantLock lock = new ReentrantLock();
+
+	private final Queue<MqttSessionEvent> events = new ArrayDeque<>();
+
+	UserCallbacks(Consumer<MqttSessionEvent> sink, Executor executor, Executor callers, LongAdder dropped) {
+		this.sink = sink;
+		this.executor = executor;
+		this.callers = callers;
+		this.dropped = dropped;
+	}
+
+	/**
+	 * An executor with one daemon thread that ends when there has been nothing to do, so
+	 * that there is nothing to close and a session can be started again.
+	 * @param name the name of the session
+	 * @return the executor
+	 */
+	static Executor ownThread(String name) {
+		return Threads.pool(1, IDLE, (work) -> Threads.daemon("gobridge-mqtt-" + name + "-events", null, work));
+	}
+
+	void publish(MqttSessionEvent event) {
+		boolean replaced = false;
+		this.lock.lock();
+		try {
+			if (this.events.size() >= MAX_EVENTS) {
+				this.events.remove();
+				replaced = true;
+			}
+			this.events.add(event);
+		}
+		finally {
+			this.lock.unlock();
+		}
+		if (replaced) {
+			// The task that was to deliver the dropped event delivers another one.
+			this.dropped.increment();
+		}
+		else {
+			this.executor.execute(this::deliver);
+		}
+	}
+
+	private void deliver() {
+		MqttSessionEvent event = poll();
+		if (event == null) {
+			return;
+		}
+		try {
+			this.sink.accept(event);
+		}
+		catch (Throwable ex) {
+			logger.error("A listener of {} failed", event, ex);
+		}
+	}
+
+	private @Nullable MqttSessionEvent poll() {
+		this.lock.lock();
+		try {
+			return this.events.poll();
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	/**
+	 * Completes a future of the application.
+	 * @param completion completes it
+	 */
+	void complete(Runnable completion) {
+		try {
+			this.callers.execute(completion);
+		}
+		catch (RejectedExecutionException ex) {
+			// The threads of the session have ended before it.
+			ForkJoinPool.commonPool().execute(completion);
+		}
+	}
+
+	/**
+	 * Runs something after all events published so far.
+	 * @param task the task
+	 */
+	void execute(Runnable task) {
+		this.executor.execute(task);
+	}
+
+}

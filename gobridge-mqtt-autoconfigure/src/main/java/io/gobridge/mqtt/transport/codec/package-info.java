@@ -1,0 +1,7 @@
+/**
+ * Internal. Encodes and decodes the packets of MQTT 5 and 3.1.1.
+ */
+@NullMarked
+package io.gobridge.mqtt.transport.codec;
+
+import org.jspecify.annotations.NullMarked;

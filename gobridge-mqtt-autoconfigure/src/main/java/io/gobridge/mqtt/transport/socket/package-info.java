@@ -1,0 +1,7 @@
+/**
+ * Internal. The byte stream below MQTT: TCP, TLS and WebSocket.
+ */
+@NullMarked
+package io.gobridge.mqtt.transport.socket;
+
+import org.jspecify.annotations.NullMarked;
