@@ -3,8 +3,8 @@ package io.gobridge.mqtt.benchmarks;
 import java.util.concurrent.TimeUnit;
 
 import io.gobridge.mqtt.benchmarks.GoBridgeContender.JsonRoute.Reading;
-import io.gobridge.mqtt.route.JsonPayloadFormat;
 import io.gobridge.mqtt.route.PayloadFormat;
+import io.gobridge.mqtt.route.json.JsonPayloadFormat;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;

@@ -2,7 +2,7 @@ package io.gobridge.mqtt.autoconfigure;
 
 import java.util.List;
 
-import io.gobridge.mqtt.route.JsonPayloadFormat;
+import io.gobridge.mqtt.route.json.JsonPayloadFormat;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

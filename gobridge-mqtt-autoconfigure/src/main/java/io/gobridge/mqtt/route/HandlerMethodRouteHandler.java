@@ -8,6 +8,9 @@ import java.util.concurrent.CompletionStage;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.method.InvalidHandlerException;
+import io.gobridge.mqtt.route.method.MethodTarget;
+import io.gobridge.mqtt.route.method.Settled;
 import io.gobridge.mqtt.transaction.DeclaredTransaction;
 import org.jspecify.annotations.Nullable;
 

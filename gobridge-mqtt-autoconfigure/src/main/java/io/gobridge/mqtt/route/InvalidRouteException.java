@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.route;
 
+import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
+import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.MethodParameter;

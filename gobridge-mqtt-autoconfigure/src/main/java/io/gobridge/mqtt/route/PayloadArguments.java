@@ -8,6 +8,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.method.BatchParameter;
+import io.gobridge.mqtt.route.method.InvalidHandlerException;
+import io.gobridge.mqtt.route.method.PayloadValidation;
+import io.gobridge.mqtt.route.method.ValidationRequest;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.GenericTypeResolver;
@@ -18,8 +23,6 @@ import org.springframework.messaging.Message;
 import org.springframework.messaging.handler.annotation.Payload;
 import org.springframework.messaging.support.GenericMessage;
 import org.springframework.validation.Validator;
-
-import io.gobridge.mqtt.message.MqttDelivery;
 
 /**
  * Creates arguments from the payload. A parameter of type {@code byte[]} or

@@ -10,6 +10,8 @@ import java.util.concurrent.CompletionStage;
 
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.method.InvalidHandlerException;
+import io.gobridge.mqtt.route.method.Settled;
 import io.gobridge.mqtt.topic.TopicTemplate;
 import org.jspecify.annotations.Nullable;
 

@@ -4,14 +4,14 @@ import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Map;
 
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.method.Settled;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.core.convert.support.DefaultConversionService;
 import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.util.ConcurrentReferenceHashMap;
-
-import io.gobridge.mqtt.message.MqttDelivery;
 
 /**
  * Reads the payloads of messages that have no route, by the same rules as for handlers.

@@ -13,6 +13,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.method.InvalidHandlerException;
+import io.gobridge.mqtt.route.method.MethodTarget;
+import io.gobridge.mqtt.route.method.SuspendingFunction;
+import io.gobridge.mqtt.route.result.ReplySink;
+import io.gobridge.mqtt.route.result.ReturnValues;
+import io.gobridge.mqtt.route.result.StreamedReplies;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,8 +27,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.handler.annotation.SendTo;
-
-import io.gobridge.mqtt.message.MqttDelivery;
 
 /**
  * Turns the return value of a handler method into replies, once the work that it stands

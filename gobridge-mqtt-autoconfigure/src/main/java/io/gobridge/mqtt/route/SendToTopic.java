@@ -9,13 +9,13 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.method.InvalidHandlerException;
+import io.gobridge.mqtt.topic.TopicNames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.util.Assert;
-
-import io.gobridge.mqtt.message.MqttDelivery;
-import io.gobridge.mqtt.topic.TopicNames;
 
 /**
  * A {@code @SendTo} destination, which may contain topic variables of the route.

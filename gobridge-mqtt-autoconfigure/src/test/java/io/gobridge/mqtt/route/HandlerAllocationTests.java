@@ -7,6 +7,8 @@ import java.util.List;
 
 import com.sun.management.ThreadMXBean;
 import io.gobridge.mqtt.message.AckMode;
+import io.gobridge.mqtt.route.json.JsonPayloadFormat;
+import io.gobridge.mqtt.route.method.MethodTarget;
 import io.gobridge.mqtt.topic.TopicTemplate;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;

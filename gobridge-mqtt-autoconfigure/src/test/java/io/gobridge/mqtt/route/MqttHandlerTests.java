@@ -3,6 +3,7 @@ package io.gobridge.mqtt.route;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.gobridge.mqtt.route.json.JsonPayloadFormat;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

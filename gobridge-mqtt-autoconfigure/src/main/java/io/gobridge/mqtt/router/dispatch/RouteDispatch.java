@@ -14,7 +14,7 @@ import io.gobridge.mqtt.publish.DurablePublishFuture;
 import io.gobridge.mqtt.publish.IgnoredPublishes;
 import io.gobridge.mqtt.route.BatchRouteHandler;
 import io.gobridge.mqtt.route.MqttRouteHandler;
-import io.gobridge.mqtt.route.ReturnValues;
+import io.gobridge.mqtt.route.result.ReturnValues;
 import io.gobridge.mqtt.router.ReceiveObservations;
 import io.gobridge.mqtt.router.lane.HandlerLife;
 import io.gobridge.mqtt.router.lane.Lane;

@@ -20,7 +20,7 @@ import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.publish.PreparedPublish;
 import io.gobridge.mqtt.route.Reply;
-import io.gobridge.mqtt.route.StreamedReplies;
+import io.gobridge.mqtt.route.result.StreamedReplies;
 import io.gobridge.mqtt.router.AttemptContext;
 import io.gobridge.mqtt.router.dispatch.ReplyHandling;
 import io.gobridge.mqtt.router.lane.HandlerLife;

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.route;
+package io.gobridge.mqtt.route.json;
 
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
@@ -19,6 +19,7 @@ import java.util.concurrent.Future;
 
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.ObjectIdGenerators;
+import io.gobridge.mqtt.route.PayloadFormat;
 import io.gobridge.mqtt.route.PayloadFormat.Decoder;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

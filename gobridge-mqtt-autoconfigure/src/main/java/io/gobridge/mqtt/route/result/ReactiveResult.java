@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.route;
+package io.gobridge.mqtt.route.result;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.route;
+package io.gobridge.mqtt.route.result;
 
 import java.lang.reflect.Method;
 import java.util.concurrent.CompletableFuture;

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.route;
+package io.gobridge.mqtt.route.method;
 
 import java.lang.reflect.Method;
 import java.util.concurrent.CompletableFuture;
@@ -15,12 +15,12 @@ import org.springframework.util.ClassUtils;
  * and continues wherever it is resumed; its final result is treated like the return value
  * of any method. Only used if there is such a function.
  */
-final class SuspendingFunction {
+public final class SuspendingFunction {
 
 	private SuspendingFunction() {
 	}
 
-	static void requireLibraries() {
+	public static void requireLibraries() {
 		for (String required : new String[] { "kotlinx.coroutines.reactor.MonoKt", "kotlin.reflect.full.KClasses" }) {
 			if (!ClassUtils.isPresent(required, SuspendingFunction.class.getClassLoader())) {
 				throw new InvalidHandlerException("it is a suspending function, but " + required + " is missing",
@@ -29,12 +29,12 @@ final class SuspendingFunction {
 		}
 	}
 
-	static Publisher<?> call(Method method, Object bean, @Nullable Object[] arguments) {
+	public static Publisher<?> call(Method method, Object bean, @Nullable Object[] arguments) {
 		return CoroutinesUtils.invokeSuspendingFunction(method, bean, arguments);
 	}
 
 	/** Runs a call. A Flow is passed on as it is. */
-	static CompletableFuture<?> start(Object call) {
+	public static CompletableFuture<?> start(Object call) {
 		return (call instanceof Mono<?> mono) ? mono.contextCapture().toFuture()
 				: CompletableFuture.completedFuture(call);
 	}

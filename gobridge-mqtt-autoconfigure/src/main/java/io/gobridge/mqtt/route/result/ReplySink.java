@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.route;
+package io.gobridge.mqtt.route.result;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param sizer estimates the bytes of an element
  * @param publisher publishes elements for the given deliveries
  */
-record ReplySink(List<MqttDelivery> requests, ToLongFunction<@Nullable Object> sizer,
+public record ReplySink(List<MqttDelivery> requests, ToLongFunction<@Nullable Object> sizer,
 		BiFunction<List<MqttDelivery>, List<?>, CompletableFuture<?>> publisher) {
 
 	CompletableFuture<?> publish(List<?> elements) {

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.route;
+package io.gobridge.mqtt.route.json;
 
 import java.io.ByteArrayInputStream;
 import java.io.OutputStream;

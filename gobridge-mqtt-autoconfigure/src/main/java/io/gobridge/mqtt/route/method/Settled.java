@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.route;
+package io.gobridge.mqtt.route.method;
 
 import java.util.concurrent.CompletableFuture;
 
@@ -8,7 +8,7 @@ import io.gobridge.mqtt.message.SettlementResult;
 /**
  * The acknowledgment of a message that is only read here, and settled elsewhere.
  */
-enum Settled implements Acknowledgment {
+public enum Settled implements Acknowledgment {
 
 	INSTANCE;
 

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.route;
+package io.gobridge.mqtt.route.method;
 
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Type;
@@ -13,7 +13,7 @@ import io.gobridge.mqtt.message.Acknowledgment;
  * A list parameter of a batch handler, presented as a parameter of its element type. So
  * an element can have any type that a parameter of a single-message handler can have.
  */
-final class BatchParameter extends MethodParameter {
+public final class BatchParameter extends MethodParameter {
 
 	private final MethodParameter list;
 
@@ -38,7 +38,7 @@ final class BatchParameter extends MethodParameter {
 	 * @throws InvalidHandlerException if it is not a list, or its elements are not
 	 * available in a batch
 	 */
-	static BatchParameter of(MethodParameter parameter) {
+	public static BatchParameter of(MethodParameter parameter) {
 		Class<?> type = parameter.getParameterType();
 		if (!Iterable.class.isAssignableFrom(type) || !type.isAssignableFrom(List.class)) {
 			throw new InvalidHandlerException("a batch route passes lists, with one element per message",

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.route;
+package io.gobridge.mqtt.route.method;
 
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -33,21 +33,21 @@ import org.springframework.util.ClassUtils;
  * @param type the class of the bean without proxies
  * @param description describes bean and method
  */
-record MethodTarget(Object bean, Method declared, Method invocable, Class<?> type, String description) {
+public record MethodTarget(Object bean, Method declared, Method invocable, Class<?> type, String description) {
 
 	/** By name: except for the first, their libraries may be missing. */
 	private static final List<String> ASYNCHRONOUS = List.of("org.springframework.scheduling.annotation.Async",
 			"jakarta.ejb.Asynchronous", "jakarta.enterprise.concurrent.Asynchronous");
 
-	boolean isSuspending() {
+	public boolean isSuspending() {
 		return KotlinDetector.isSuspendingFunction(this.declared);
 	}
 
-	Class<?> returnType() {
+	public Class<?> returnType() {
 		return annotated().getReturnType().getParameterType();
 	}
 
-	MethodParameter[] parameters() {
+	public MethodParameter[] parameters() {
 		MethodParameter[] parameters = annotated().getMethodParameters();
 		if (isSuspending()) {
 			// The last parameter is the continuation.
@@ -79,7 +79,7 @@ record MethodTarget(Object bean, Method declared, Method invocable, Class<?> typ
 	 * @throws InvalidHandlerException if there is none, or a call would return before the
 	 * method has run
 	 */
-	static Method findInvocable(Method method, Object bean, Class<?> type) {
+	public static Method findInvocable(Method method, Object bean, Class<?> type) {
 		if (Modifier.isPrivate(method.getModifiers())) {
 			throw new InvalidHandlerException("the method is private", "Give it any other visibility.");
 		}

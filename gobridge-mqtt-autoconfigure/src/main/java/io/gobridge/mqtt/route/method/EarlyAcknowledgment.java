@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.route;
+package io.gobridge.mqtt.route.method;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -14,7 +14,7 @@ import io.gobridge.mqtt.message.SettlementResult;
  * before it has finished, for example to reject a message. Later it has no effect, as the
  * message has been acknowledged by then. This is logged once per route.
  */
-record EarlyAcknowledgment(Acknowledgment acknowledgment, String route,
+public record EarlyAcknowledgment(Acknowledgment acknowledgment, String route,
 		AtomicBoolean warned) implements Acknowledgment {
 
 	private static final Logger logger = LoggerFactory.getLogger(EarlyAcknowledgment.class);

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.route;
+package io.gobridge.mqtt.route.method;
 
 import org.jspecify.annotations.Nullable;
 
@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * A method, or one of its parameters, cannot be used in a handler. Whoever knows the
  * route reports it to the application.
  */
-final class InvalidHandlerException extends RuntimeException {
+public final class InvalidHandlerException extends RuntimeException {
 
 	private static final long serialVersionUID = 1L;
 
@@ -14,26 +14,26 @@ final class InvalidHandlerException extends RuntimeException {
 
 	private final String remedy;
 
-	InvalidHandlerException(String reason, String remedy) {
+	public InvalidHandlerException(String reason, String remedy) {
 		this(reason, remedy, null);
 	}
 
-	InvalidHandlerException(String reason, String remedy, @Nullable Throwable cause) {
+	public InvalidHandlerException(String reason, String remedy, @Nullable Throwable cause) {
 		super(reason + ". " + remedy, cause);
 		this.reason = reason;
 		this.remedy = remedy;
 	}
 
 	/** Returns the same failure, naming the parameter. */
-	InvalidHandlerException at(String parameter) {
+	public InvalidHandlerException at(String parameter) {
 		return new InvalidHandlerException(parameter + ": " + this.reason, this.remedy, getCause());
 	}
 
-	String reason() {
+	public String reason() {
 		return this.reason;
 	}
 
-	String remedy() {
+	public String remedy() {
 		return this.remedy;
 	}
 

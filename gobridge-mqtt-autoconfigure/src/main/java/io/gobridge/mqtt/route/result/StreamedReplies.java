@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.route;
+package io.gobridge.mqtt.route.result;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The result of a handler whose replies have to be sent while it produces more. Internal.
  *
  * @param sender the router completes it with the function that sends a result of
- * {@link ReplyPublisher#replyAll}
+ * {@code ReplyPublisher.replyAll}
  * @param rest completes with the last such result, if any, when the handler has succeeded
  */
 public record StreamedReplies(CompletableFuture<Function<@Nullable Object, CompletableFuture<Void>>> sender,

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.route;
+package io.gobridge.mqtt.route.result;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -94,7 +94,7 @@ public final class ReturnValues {
 	 * With a sink, each element of a reactive stream is either in the result or
 	 * published.
 	 */
-	static CompletableFuture<@Nullable Object> resolve(@Nullable Object returned, @Nullable ReplySink sink) {
+	public static CompletableFuture<@Nullable Object> resolve(@Nullable Object returned, @Nullable ReplySink sink) {
 		try {
 			if (returned instanceof CompletionStage<?> stage) {
 				return follow(stage, sink);
@@ -111,7 +111,7 @@ public final class ReturnValues {
 	 * Removes the wrappers that need no waiting, and throws the failure of a Kotlin
 	 * Result.
 	 */
-	static @Nullable Object unwrap(@Nullable Object returned) {
+	public static @Nullable Object unwrap(@Nullable Object returned) {
 		Object value = KOTLIN_PRESENT ? KotlinReturnValues.unwrap(returned) : returned;
 		if (value instanceof Stream<?> stream) {
 			try (stream) {
@@ -124,7 +124,7 @@ public final class ReturnValues {
 	/**
 	 * Returns whether a value is or contains work that may be unfinished or have failed.
 	 */
-	static boolean isWork(Object value) {
+	public static boolean isWork(Object value) {
 		return isWork(value, MAX_CONTAINER_DEPTH);
 	}
 
@@ -240,7 +240,7 @@ public final class ReturnValues {
 	}
 
 	/** The results of our own futures confirm work; they are never a reply. */
-	static boolean isReceipt(@Nullable Object value) {
+	public static boolean isReceipt(@Nullable Object value) {
 		return value instanceof PublishResult || value instanceof SettlementResult;
 	}
 
@@ -282,7 +282,7 @@ public final class ReturnValues {
 	}
 
 	/** The separate results of a reactive stream or of a container of work. */
-	record Elements(List<?> values) {
+	public record Elements(List<?> values) {
 	}
 
 }

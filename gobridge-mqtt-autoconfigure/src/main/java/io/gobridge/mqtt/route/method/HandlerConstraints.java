@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.route;
+package io.gobridge.mqtt.route.method;
 
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
@@ -26,7 +26,7 @@ import org.springframework.validation.annotation.Validated;
  * proxy of the bean does so too: a violation is a fault of the message, which no retry
  * cures. Only loaded if Bean Validation is on the classpath.
  */
-final class HandlerConstraints {
+public final class HandlerConstraints {
 
 	private final Validator validator;
 
@@ -50,7 +50,7 @@ final class HandlerConstraints {
 	 * @return the constraints, or {@code null} if there are none
 	 * @throws InvalidHandlerException if the constraints cannot be applied
 	 */
-	static @Nullable HandlerConstraints of(Validator validator, MethodTarget target) {
+	public static @Nullable HandlerConstraints of(Validator validator, MethodTarget target) {
 		Method method = target.declared();
 		try {
 			MethodDescriptor descriptor = validator.getConstraintsForClass(target.type())
@@ -88,7 +88,7 @@ final class HandlerConstraints {
 	 * @param validator the validator of the application
 	 * @return the validator, or {@code null} if there is none
 	 */
-	static @Nullable Validator unwrap(org.springframework.validation.@Nullable Validator validator) {
+	public static @Nullable Validator unwrap(org.springframework.validation.@Nullable Validator validator) {
 		try {
 			return (validator instanceof SmartValidator smart) ? smart.unwrap(Validator.class) : null;
 		}
@@ -129,7 +129,7 @@ final class HandlerConstraints {
 	}
 
 	/** Returns the descriptions of the violations. */
-	List<String> validate(@Nullable Object[] values) {
+	public List<String> validate(@Nullable Object[] values) {
 		Set<ConstraintViolation<Object>> violations = violations(values);
 		return violations.isEmpty() ? List.of()
 				: violations.stream().map(HandlerConstraints::describe).sorted().toList();

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.route;
+package io.gobridge.mqtt.route.method;
 
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedArrayType;
@@ -22,13 +22,13 @@ import org.springframework.validation.annotation.ValidationAnnotationUtils;
  * constraint on the parameter, or an annotation on its elements
  * @param plain whether it is {@code @Valid}, which Bean Validation handles itself
  */
-record ValidationRequest(Object @Nullable [] hints, boolean constrained, boolean plain) {
+public record ValidationRequest(Object @Nullable [] hints, boolean constrained, boolean plain) {
 
 	private static final String VALID = "jakarta.validation.Valid";
 
 	private static final String CONSTRAINT = "jakarta.validation.Constraint";
 
-	static ValidationRequest of(MethodParameter parameter) {
+	public static ValidationRequest of(MethodParameter parameter) {
 		Object[] hints = null;
 		boolean plain = false;
 		boolean constrained = false;

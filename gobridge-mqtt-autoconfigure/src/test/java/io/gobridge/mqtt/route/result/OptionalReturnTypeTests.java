@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.route;
+package io.gobridge.mqtt.route.result;
 
 import java.io.File;
 import java.lang.reflect.Method;

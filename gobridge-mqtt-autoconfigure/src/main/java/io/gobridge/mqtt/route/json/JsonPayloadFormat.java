@@ -1,10 +1,11 @@
-package io.gobridge.mqtt.route;
+package io.gobridge.mqtt.route.json;
 
 import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
+import io.gobridge.mqtt.route.PayloadFormat;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.TokenStreamLocation;

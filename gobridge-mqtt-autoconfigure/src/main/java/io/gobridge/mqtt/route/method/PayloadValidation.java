@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.route;
+package io.gobridge.mqtt.route.method;
 
 import java.lang.reflect.Array;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import org.springframework.validation.Validator;
  * Validates the payloads of one parameter, or their elements if they are containers,
  * which a {@link Validator} does not look into.
  */
-record PayloadValidation(Validator validator, Object[] hints, String name) {
+public record PayloadValidation(Validator validator, Object[] hints, String name) {
 
 	/**
 	 * Whether a validator supports a type.
@@ -28,7 +28,7 @@ record PayloadValidation(Validator validator, Object[] hints, String name) {
 	 * @param type the type of the payload
 	 * @return whether it validates payloads of the type, or their elements
 	 */
-	static boolean supports(@Nullable Validator validator, ResolvableType type) {
+	public static boolean supports(@Nullable Validator validator, ResolvableType type) {
 		Class<?> validated = element(type).resolve();
 		// If the type is not known here, the payload decides.
 		return validator != null && (validated == null || validated == Object.class || validator.supports(validated));
@@ -45,7 +45,7 @@ record PayloadValidation(Validator validator, Object[] hints, String name) {
 	}
 
 	/** Returns the descriptions of the violations. */
-	List<String> validate(Object value) {
+	public List<String> validate(Object value) {
 		List<String> violations = new ArrayList<>();
 		collect(value, "", violations);
 		return violations;

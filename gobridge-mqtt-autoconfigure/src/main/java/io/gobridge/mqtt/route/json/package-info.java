@@ -1,0 +1,7 @@
+/**
+ * Internal. Reads JSON payloads with Jackson.
+ */
+@NullMarked
+package io.gobridge.mqtt.route.json;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,7 @@
+/**
+ * Internal. Turns a handler's return value into a future.
+ */
+@NullMarked
+package io.gobridge.mqtt.route.result;
+
+import org.jspecify.annotations.NullMarked;
