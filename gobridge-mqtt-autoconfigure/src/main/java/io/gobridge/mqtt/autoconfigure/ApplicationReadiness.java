@@ -1,5 +1,9 @@
 package io.gobridge.mqtt.autoconfigure;
 
+import io.gobridge.mqtt.engine.JvmKeepAlive;
+import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.engine.SessionEngines;
+
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.event.ContextRefreshedEvent;

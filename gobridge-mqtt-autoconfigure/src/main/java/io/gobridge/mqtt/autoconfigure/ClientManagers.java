@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.autoconfigure;
 
+import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
+import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.integration.MqttSessionClientManager;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;

@@ -5,6 +5,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 
+import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
+import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
+import io.gobridge.mqtt.autoconfigure.properties.SessionBeanNames;
+import io.gobridge.mqtt.autoconfigure.properties.SessionInheritance;
+import io.gobridge.mqtt.engine.EngineSettings;
+import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.router.lane.LaneThreads;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.session.MqttAuthenticator;

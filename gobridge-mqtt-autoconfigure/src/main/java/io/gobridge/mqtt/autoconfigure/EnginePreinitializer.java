@@ -4,6 +4,12 @@ import java.util.List;
 import java.util.Map;
 
 import io.gobridge.mqtt.actuate.MqttMeters;
+import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
+import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
+import io.gobridge.mqtt.autoconfigure.stores.SessionStores;
+import io.gobridge.mqtt.engine.EnginePorts;
+import io.gobridge.mqtt.engine.EngineSettings;
+import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.HandlerMethodSettings;
 import io.gobridge.mqtt.route.MqttRoute;

@@ -2,6 +2,8 @@ package io.gobridge.mqtt.autoconfigure;
 
 import java.util.List;
 
+import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
+import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.route.json.JsonPayloadFormat;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
+import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
+import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.integration.LockElection;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.SessionSettings;

@@ -2,8 +2,11 @@ package io.gobridge.mqtt.autoconfigure;
 
 import java.time.Duration;
 
+import io.gobridge.mqtt.actuate.EndpointArgumentValidator;
 import io.gobridge.mqtt.actuate.MqttDeadLettersEndpoint;
+import io.gobridge.mqtt.autoconfigure.properties.MqttDeadLettersEndpointProperties;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.engine.SessionEngines;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;

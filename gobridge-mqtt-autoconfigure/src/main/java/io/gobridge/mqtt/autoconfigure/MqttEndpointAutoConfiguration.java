@@ -1,7 +1,10 @@
 package io.gobridge.mqtt.autoconfigure;
 
+import io.gobridge.mqtt.actuate.BaselineBody;
+import io.gobridge.mqtt.actuate.EndpointArgumentValidator;
 import io.gobridge.mqtt.actuate.MqttEndpoint;
 import io.gobridge.mqtt.actuate.ReconcileJournal;
+import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.retire.Retirements;
 import io.gobridge.mqtt.runtime.SessionClock;
 

@@ -6,6 +6,8 @@ import java.util.Map;
 
 import io.gobridge.mqtt.actuate.MqttSessionHealthIndicator;
 import io.gobridge.mqtt.actuate.MqttSessionParts;
+import io.gobridge.mqtt.actuate.OrderedStatusAggregator;
+import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.runtime.SessionClock;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;

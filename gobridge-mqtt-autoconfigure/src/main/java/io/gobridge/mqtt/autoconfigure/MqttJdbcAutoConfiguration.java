@@ -5,6 +5,14 @@ import java.util.List;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
+import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
+import io.gobridge.mqtt.autoconfigure.stores.JdbcStores;
+import io.gobridge.mqtt.autoconfigure.stores.MqttSchemaInitializer;
+import io.gobridge.mqtt.autoconfigure.stores.OnDatabaseStoreCondition;
+import io.gobridge.mqtt.engine.DeadLetterStorage;
+import io.gobridge.mqtt.engine.LedgerStorage;
+import io.gobridge.mqtt.engine.OutboxStorage;
 import io.gobridge.mqtt.store.JdbcSchemaHints;
 
 import org.springframework.beans.factory.ObjectProvider;

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.autoconfigure;
 
 import io.gobridge.mqtt.actuate.MqttMeters;
 import io.gobridge.mqtt.actuate.TimerDescriptions;
+import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.micrometer.core.instrument.MeterRegistry;
 

@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.autoconfigure;
 
+import io.gobridge.mqtt.engine.DeliveryContextAccessor;
+import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.publish.MqttPublishObservationConvention;
 import io.gobridge.mqtt.publish.PublishObservations;
 import io.gobridge.mqtt.router.MqttReceiveObservationConvention;

@@ -10,6 +10,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
+import io.gobridge.mqtt.autoconfigure.diagnostics.EditDistance;
+import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
+import io.gobridge.mqtt.autoconfigure.properties.RouteOverride;
+import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.route.MqttFailureHandler;
 import io.gobridge.mqtt.route.MqttRetry;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;

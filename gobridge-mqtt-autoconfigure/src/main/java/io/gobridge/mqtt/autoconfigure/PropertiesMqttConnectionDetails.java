@@ -2,6 +2,8 @@ package io.gobridge.mqtt.autoconfigure;
 
 import java.util.List;
 
+import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
+import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ObjectProvider;

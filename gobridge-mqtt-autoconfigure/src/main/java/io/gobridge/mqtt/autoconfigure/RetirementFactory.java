@@ -9,6 +9,18 @@ import java.util.function.Supplier;
 
 import javax.net.ssl.SSLSocketFactory;
 
+import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
+import io.gobridge.mqtt.autoconfigure.properties.RetiredProperties;
+import io.gobridge.mqtt.autoconfigure.stores.SessionStores;
+import io.gobridge.mqtt.engine.BundleSocketFactory;
+import io.gobridge.mqtt.engine.DeadLetterStorage;
+import io.gobridge.mqtt.engine.EmptyingEngine;
+import io.gobridge.mqtt.engine.EmptyingSettings;
+import io.gobridge.mqtt.engine.EngineSettings;
+import io.gobridge.mqtt.engine.MqttConfigurationException;
+import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.engine.SessionStore;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.retire.RetiredSession;
 import io.gobridge.mqtt.retire.Retirement;

@@ -7,6 +7,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
+import io.gobridge.mqtt.autoconfigure.properties.RetryLaterProperties;
+import io.gobridge.mqtt.autoconfigure.properties.RetryProperties;
+import io.gobridge.mqtt.autoconfigure.properties.RouteOverride;
 import io.gobridge.mqtt.route.MqttRetry;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.session.InvalidSettingException;

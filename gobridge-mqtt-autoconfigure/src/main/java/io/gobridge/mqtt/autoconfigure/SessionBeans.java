@@ -5,6 +5,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
+import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
+import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
+import io.gobridge.mqtt.autoconfigure.properties.SessionBeanNames;
 import io.gobridge.mqtt.integration.MqttSessionClientManager;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;

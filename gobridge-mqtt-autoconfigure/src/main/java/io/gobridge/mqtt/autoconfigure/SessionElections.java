@@ -1,5 +1,8 @@
 package io.gobridge.mqtt.autoconfigure;
 
+import io.gobridge.mqtt.engine.EngineSettings;
+import io.gobridge.mqtt.engine.ExclusiveSettings;
+import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.session.Election;
 import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 
+import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.SessionSettings;
 

@@ -3,6 +3,9 @@ package io.gobridge.mqtt.autoconfigure;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
+import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.engine.SessionEngines;
+
 import org.springframework.context.SmartLifecycle;
 
 /**

@@ -4,6 +4,15 @@ import java.util.List;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
+import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
+import io.gobridge.mqtt.autoconfigure.stores.DatabaseStores;
+import io.gobridge.mqtt.autoconfigure.stores.SessionStores;
+import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.engine.inventory.JdbcRecordStore;
+import io.gobridge.mqtt.engine.inventory.StoreImporter;
+import io.gobridge.mqtt.engine.inventory.StoreInventory;
+import io.gobridge.mqtt.engine.inventory.UnclaimedRecordsReporter;
 import io.gobridge.mqtt.retire.Retirements;
 
 import org.springframework.beans.factory.ObjectProvider;

@@ -12,6 +12,8 @@ import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.publish.PublishOptions;
 import io.gobridge.mqtt.publish.PublishOutcome;
 import io.gobridge.mqtt.route.MqttRoute;

@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.autoconfigure;
 
+import io.gobridge.mqtt.engine.SessionEngines;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.SpringBootConfiguration;

@@ -7,6 +7,14 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.UnaryOperator;
 
+import io.gobridge.mqtt.engine.DeadLetterStorage;
+import io.gobridge.mqtt.engine.EnginePorts;
+import io.gobridge.mqtt.engine.EngineSettings;
+import io.gobridge.mqtt.engine.LedgerStorage;
+import io.gobridge.mqtt.engine.OutboxChoice;
+import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.engine.SessionStore;
+import io.gobridge.mqtt.engine.StoreSettings;
 import io.gobridge.mqtt.plan.Demand;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.publish.PublishSettings;

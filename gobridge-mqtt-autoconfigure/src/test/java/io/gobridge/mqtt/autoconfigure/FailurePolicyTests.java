@@ -12,12 +12,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
+import io.gobridge.mqtt.autoconfigure.stores.SessionStores;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.ledger.LastSeen;
 import io.gobridge.mqtt.ledger.LedgerEntry;
 import io.gobridge.mqtt.ledger.LedgerHistory;
@@ -52,7 +55,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Timeout(300)
 @EnabledIfMosquitto
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class FailurePolicyTests {
+public class FailurePolicyTests {
 
 	@TempDir
 	@SuppressWarnings("NullAway.Init")
@@ -166,11 +169,11 @@ class FailurePolicyTests {
 	}
 
 	/** Blocks, as a driver does. */
-	static class OwnLedger implements SubscriptionLedger {
+	public static class OwnLedger implements SubscriptionLedger {
 
-		final Map<LedgerIdentity, Set<TopicFilter>> histories = new ConcurrentHashMap<>();
+		public final Map<LedgerIdentity, Set<TopicFilter>> histories = new ConcurrentHashMap<>();
 
-		final Set<String> threads = ConcurrentHashMap.newKeySet();
+		public final Set<String> threads = ConcurrentHashMap.newKeySet();
 
 		@Override
 		public CompletableFuture<Optional<LedgerHistory>> read(LedgerIdentity identity) {

@@ -9,7 +9,17 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
+import io.gobridge.mqtt.autoconfigure.stores.DatabaseStores;
+import io.gobridge.mqtt.autoconfigure.stores.SessionStores;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.engine.DeadLetterStorage;
+import io.gobridge.mqtt.engine.EnginePorts;
+import io.gobridge.mqtt.engine.EngineSettings;
+import io.gobridge.mqtt.engine.LedgerStorage;
+import io.gobridge.mqtt.engine.OutboxChoice;
+import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.engine.SessionStore;
+import io.gobridge.mqtt.engine.StoreSettings;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.publish.PublishSettings;
 import io.gobridge.mqtt.publish.ReplyTopic;

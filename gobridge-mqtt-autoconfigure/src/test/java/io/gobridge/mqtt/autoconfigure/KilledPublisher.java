@@ -13,6 +13,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
+import io.gobridge.mqtt.autoconfigure.stores.JdbcStores;
+import io.gobridge.mqtt.engine.OutboxChoice;
+import io.gobridge.mqtt.engine.OutboxStorage;
 import io.gobridge.mqtt.publish.DurablePublish;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.publish.PublishOptions;

@@ -10,6 +10,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.autoconfigure.stores.JdbcStores;
+import io.gobridge.mqtt.autoconfigure.stores.MqttSchemaInitializer;
+import io.gobridge.mqtt.autoconfigure.stores.SessionStores;
+import io.gobridge.mqtt.deadletter.DormantDeadLetterStore;
 import io.gobridge.mqtt.deadletter.JdbcDeadLetterStore;
 import io.gobridge.mqtt.ledger.JdbcSubscriptionLedger;
 import io.gobridge.mqtt.ledger.LedgerEntry;

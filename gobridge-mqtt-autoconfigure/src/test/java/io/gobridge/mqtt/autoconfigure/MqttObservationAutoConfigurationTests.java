@@ -3,6 +3,7 @@ package io.gobridge.mqtt.autoconfigure;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.gobridge.mqtt.engine.DeliveryContextAccessor;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.publish.MqttPublishContext;
 import io.gobridge.mqtt.publish.MqttPublishObservationConvention;

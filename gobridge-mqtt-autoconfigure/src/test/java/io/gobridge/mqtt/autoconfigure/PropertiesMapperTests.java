@@ -6,6 +6,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
+import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
+import io.gobridge.mqtt.engine.DeadLetterStorage;
+import io.gobridge.mqtt.engine.EngineSettings;
+import io.gobridge.mqtt.engine.LedgerStorage;
+import io.gobridge.mqtt.engine.MqttConfigurationException;
+import io.gobridge.mqtt.engine.StoreSettings;
 import io.gobridge.mqtt.publish.OverflowPolicy;
 import io.gobridge.mqtt.reconcile.UnknownHistory;
 import io.gobridge.mqtt.route.OnFailure;

@@ -4,7 +4,10 @@ import java.util.Map;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.autoconfigure.stores.MqttSchemaInitializer;
 import io.gobridge.mqtt.deadletter.JdbcDeadLetterStore;
+import io.gobridge.mqtt.engine.inventory.JdbcRecordStore;
+import io.gobridge.mqtt.engine.inventory.RecordStore;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.JdbcStore;

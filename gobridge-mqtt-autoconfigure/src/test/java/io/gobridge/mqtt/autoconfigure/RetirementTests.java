@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.actuate.MqttEndpoint;
+import io.gobridge.mqtt.autoconfigure.stores.JdbcStores;
 import io.gobridge.mqtt.broker.KeptSession;
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.Packets;
@@ -24,6 +25,7 @@ import io.gobridge.mqtt.broker.Responder;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.retire.Claim;
 import io.gobridge.mqtt.retire.RetirementState;
 import io.gobridge.mqtt.retire.RetirementStatus;

@@ -34,6 +34,7 @@ import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.deadletter.RedriveResult;
+import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.publish.DurablePublish;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.publish.PublishOptions;

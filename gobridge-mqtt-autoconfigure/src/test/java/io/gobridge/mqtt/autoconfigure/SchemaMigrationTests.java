@@ -30,6 +30,7 @@ import java.util.concurrent.Future;
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.gobridge.mqtt.autoconfigure.stores.MqttSchemaInitializer;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.JdbcSchemaHints;
 import io.gobridge.mqtt.store.TestDatabase;

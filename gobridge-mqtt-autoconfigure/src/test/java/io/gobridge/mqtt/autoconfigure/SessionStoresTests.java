@@ -5,9 +5,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
+import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
+import io.gobridge.mqtt.autoconfigure.stores.SessionStores;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.deadletter.DormantDeadLetterStore;
 import io.gobridge.mqtt.deadletter.EmbeddedDeadLetterStore;
 import io.gobridge.mqtt.deadletter.TopicDeadLetterStore;
+import io.gobridge.mqtt.engine.DeadLetterStorage;
+import io.gobridge.mqtt.engine.EngineSettings;
+import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionMode;

@@ -11,6 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.autoconfigure.stores.DatabaseStores;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
@@ -22,6 +23,12 @@ import io.gobridge.mqtt.deadletter.JdbcDeadLetterStore;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.deadletter.RedriveResult;
 import io.gobridge.mqtt.deadletter.TestDeadLetters;
+import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.engine.inventory.AbandonedSessionDetector;
+import io.gobridge.mqtt.engine.inventory.RecordGroup;
+import io.gobridge.mqtt.engine.inventory.RecordStore;
+import io.gobridge.mqtt.engine.inventory.StoreInventory;
 import io.gobridge.mqtt.ledger.EmbeddedSubscriptionLedger;
 import io.gobridge.mqtt.ledger.JdbcSubscriptionLedger;
 import io.gobridge.mqtt.ledger.LastSeen;

@@ -46,7 +46,7 @@ class PropertySnippetsTests {
 	private static final Pattern MENTIONED = Pattern.compile("`(gobridge\\.mqtt\\.[a-z0-9.-]*[a-z0-9])[^a-z0-9.{-]");
 
 	private static final Class<?> PROPERTIES = ClassUtils
-		.resolveClassName("io.gobridge.mqtt.autoconfigure.MqttProperties", null);
+		.resolveClassName("io.gobridge.mqtt.autoconfigure.properties.MqttProperties", null);
 
 	/** All keys on the class path with their types, those of Spring Boot too. */
 	private static final Map<String, String> keys = new HashMap<>();

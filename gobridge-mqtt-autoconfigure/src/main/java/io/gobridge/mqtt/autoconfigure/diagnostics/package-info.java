@@ -1,0 +1,7 @@
+/**
+ * Internal. Explains failed starts and suspicious properties.
+ */
+@NullMarked
+package io.gobridge.mqtt.autoconfigure.diagnostics;
+
+import org.jspecify.annotations.NullMarked;

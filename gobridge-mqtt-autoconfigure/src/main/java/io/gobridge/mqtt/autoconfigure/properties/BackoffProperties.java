@@ -1,0 +1,66 @@
+package io.gobridge.mqtt.autoconfigure.properties;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+
+import org.springframework.boot.convert.DurationUnit;
+
+/**
+ * Retries with growing delays. Descriptions and defaults are in
+ * {@code additional-spring-configuration-metadata.json}, once for each use.
+ * <p>
+ * For durations of this size, some people think in milliseconds and others in seconds. So
+ * a number without a unit is refused: no number can have the default unit
+ * {@code FOREVER}.
+ */
+public abstract class BackoffProperties {
+
+	private int maxRetries;
+
+	@DurationUnit(ChronoUnit.FOREVER)
+	private Duration initialInterval;
+
+	private double multiplier = 2;
+
+	@DurationUnit(ChronoUnit.FOREVER)
+	private Duration maxInterval;
+
+	BackoffProperties(int maxRetries, Duration initialInterval, Duration maxInterval) {
+		this.maxRetries = maxRetries;
+		this.initialInterval = initialInterval;
+		this.maxInterval = maxInterval;
+	}
+
+	public int getMaxRetries() {
+		return this.maxRetries;
+	}
+
+	public void setMaxRetries(int maxRetries) {
+		this.maxRetries = maxRetries;
+	}
+
+	public Duration getInitialInterval() {
+		return this.initialInterval;
+	}
+
+	public void setInitialInterval(Duration initialInterval) {
+		this.initialInterval = initialInterval;
+	}
+
+	public double getMultiplier() {
+		return this.multiplier;
+	}
+
+	public void setMultiplier(double multiplier) {
+		this.multiplier = multiplier;
+	}
+
+	public Duration getMaxInterval() {
+		return this.maxInterval;
+	}
+
+	public void setMaxInterval(Duration maxInterval) {
+		this.maxInterval = maxInterval;
+	}
+
+}

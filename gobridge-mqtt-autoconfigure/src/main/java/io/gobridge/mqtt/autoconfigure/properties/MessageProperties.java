@@ -1,0 +1,51 @@
+package io.gobridge.mqtt.autoconfigure.properties;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message that is published on the session's behalf. Its keys are described in
+ * {@code additional-spring-configuration-metadata.json}, once for each use.
+ */
+public abstract class MessageProperties {
+
+	private @Nullable String topic;
+
+	private @Nullable String payload;
+
+	private int qos = 0;
+
+	private boolean retain;
+
+	public @Nullable String getTopic() {
+		return this.topic;
+	}
+
+	public void setTopic(@Nullable String topic) {
+		this.topic = topic;
+	}
+
+	public @Nullable String getPayload() {
+		return this.payload;
+	}
+
+	public void setPayload(@Nullable String payload) {
+		this.payload = payload;
+	}
+
+	public int getQos() {
+		return this.qos;
+	}
+
+	public void setQos(int qos) {
+		this.qos = qos;
+	}
+
+	public boolean isRetain() {
+		return this.retain;
+	}
+
+	public void setRetain(boolean retain) {
+		this.retain = retain;
+	}
+
+}

@@ -1,0 +1,108 @@
+package io.gobridge.mqtt.autoconfigure.properties;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+import io.gobridge.mqtt.engine.KeepJvmAlive;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.NestedConfigurationProperty;
+
+/**
+ * The properties. One connection is configured directly under the prefix and is the
+ * session {@code default}; further ones under {@code sessions}. If there are
+ * {@code sessions} but no {@code url} directly under the prefix, there is no session
+ * {@code default}.
+ */
+@ConfigurationProperties(prefix = "gobridge.mqtt", ignoreUnknownFields = false)
+public final class MqttProperties extends ConnectionProperties {
+
+	/**
+	 * Whether to enable MQTT sessions, routes and templates.
+	 */
+	private boolean enabled = true;
+
+	/**
+	 * Whether the application keeps running after its main method has returned, even
+	 * without a web server.
+	 */
+	private KeepJvmAlive keepJvmAlive = KeepJvmAlive.AUTO;
+
+	/**
+	 * Name of the JsonMapper bean that converts JSON payloads, if there are several and
+	 * none is primary.
+	 */
+	private @Nullable String jsonMapper;
+
+	/**
+	 * Further connections by name, with the same keys. They inherit everything but
+	 * identity, addresses, credentials, will and subscriptions. Without a url directly
+	 * under the prefix, they are the only ones.
+	 */
+	private final Map<String, ConnectionProperties> sessions = new LinkedHashMap<>();
+
+	/**
+	 * Settings of single routes by their id. They override what the route declares. Put
+	 * an id with a dot in brackets.
+	 */
+	private final Map<String, RouteOverride> routes = new LinkedHashMap<>();
+
+	/**
+	 * Sessions that are no longer needed, to be ended at their broker. What waits in them
+	 * becomes dead letters.
+	 */
+	private final List<RetiredProperties> retired = new ArrayList<>();
+
+	@NestedConfigurationProperty
+	private final LifecycleProperties lifecycle = new LifecycleProperties();
+
+	public boolean isEnabled() {
+		return this.enabled;
+	}
+
+	public void setEnabled(boolean enabled) {
+		this.enabled = enabled;
+	}
+
+	public KeepJvmAlive getKeepJvmAlive() {
+		return this.keepJvmAlive;
+	}
+
+	public void setKeepJvmAlive(KeepJvmAlive keepJvmAlive) {
+		this.keepJvmAlive = keepJvmAlive;
+	}
+
+	public @Nullable String getJsonMapper() {
+		return this.jsonMapper;
+	}
+
+	public void setJsonMapper(@Nullable String jsonMapper) {
+		this.jsonMapper = jsonMapper;
+	}
+
+	public LifecycleProperties getLifecycle() {
+		return this.lifecycle;
+	}
+
+	public List<RetiredProperties> getRetired() {
+		return this.retired;
+	}
+
+	public Map<String, RouteOverride> getRoutes() {
+		return this.routes;
+	}
+
+	public Map<String, ConnectionProperties> getSessions() {
+		return this.sessions;
+	}
+
+	/** The properties of a configured session. */
+	public ConnectionProperties connection(String session) {
+		return MqttSessionNames.DEFAULT.equals(session) ? this : Objects.requireNonNull(this.sessions.get(session));
+	}
+
+}

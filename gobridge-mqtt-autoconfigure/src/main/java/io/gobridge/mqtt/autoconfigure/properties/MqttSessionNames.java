@@ -1,0 +1,60 @@
+package io.gobridge.mqtt.autoconfigure.properties;
+
+import java.util.List;
+import java.util.Map;
+
+import io.gobridge.mqtt.engine.MqttConfigurationException;
+
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
+
+/**
+ * The configured sessions, as far as they are known before there are beans.
+ *
+ * @param names the names, with {@code default} first if there is such a session
+ * @param connectionDetails the names of the beans that tell where each session connects
+ */
+public record MqttSessionNames(List<String> names, Map<String, String> connectionDetails) {
+
+	/** The session configured directly under the prefix. */
+	public static final String DEFAULT = "default";
+
+	/**
+	 * Reads the names of the sessions that have one.
+	 */
+	public static List<String> named(Environment environment) {
+		List<String> names = List.copyOf(Binder.get(environment)
+			.bind("gobridge.mqtt.sessions", Bindable.mapOf(String.class, Object.class))
+			.orElse(Map.of())
+			.keySet());
+		if (names.contains(DEFAULT)) {
+			throw new MqttConfigurationException("gobridge.mqtt.sessions.default",
+					"names the session whose keys are directly under gobridge.mqtt",
+					"Move its keys to gobridge.mqtt, or give it another name.");
+		}
+		return names;
+	}
+
+	/**
+	 * Whether there is a session {@code default} beside the named ones.
+	 */
+	public static boolean hasDefault(Environment environment) {
+		return Binder.get(environment).bind("gobridge.mqtt.url", Bindable.listOf(String.class)).isBound();
+	}
+
+	/**
+	 * The session for everything that does not name one.
+	 * @return the session {@code default}, or the only one; also {@code default} if there
+	 * are only several others, so that the missing session is reported
+	 */
+	public String primary() {
+		return (this.names.size() == 1) ? this.names.get(0) : DEFAULT;
+	}
+
+	/** The name of a session's bean: {@code mqttTemplate}, {@code plantMqttTemplate}. */
+	public static String beanName(String session, String kind) {
+		return (DEFAULT.equals(session) ? "mqtt" : session + "Mqtt") + kind;
+	}
+
+}

@@ -1,0 +1,130 @@
+package io.gobridge.mqtt.autoconfigure.properties;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+
+import org.springframework.boot.context.properties.NestedConfigurationProperty;
+import org.springframework.boot.convert.DurationUnit;
+
+import io.gobridge.mqtt.route.OnFailure;
+
+/**
+ * What routes do if they do not say otherwise.
+ */
+public final class RouteProperties {
+
+	/**
+	 * Maximum number of messages that a route handles at the same time. Messages of one
+	 * topic stay in order.
+	 */
+	private int concurrency = 1;
+
+	/**
+	 * Whether the next message of a lane waits until a returned future, a suspending
+	 * function and any reply have completed. Otherwise order is kept only until the
+	 * handler returns or suspends.
+	 */
+	private boolean awaitCompletion;
+
+	/**
+	 * What to do with a message after its last retry.
+	 */
+	private OnFailure onFailure = OnFailure.DEAD_LETTER;
+
+	/**
+	 * How many times a message that is left to the broker may come back before it becomes
+	 * a dead letter.
+	 */
+	private int maxRedeliveries = 3;
+
+	/**
+	 * Time after which a handler counts as stuck: the log warns once, and the session is
+	 * DEGRADED. The same happens if nothing is acknowledged for this long although the
+	 * broker may send no more. Seconds if no unit is given.
+	 */
+	@DurationUnit(ChronoUnit.SECONDS)
+	private Duration stuckAfter = Duration.ofMinutes(1);
+
+	/**
+	 * Maximum number of QoS 0 messages that wait in each lane of a route. Further ones
+	 * are dropped.
+	 */
+	private int queueCapacity = 1024;
+
+	/**
+	 * Whether to answer a request that was given up with an empty message whose user
+	 * property 'gobridge-error' says why.
+	 */
+	private boolean errorReplies;
+
+	@NestedConfigurationProperty
+	private final RetryProperties retry = new RetryProperties();
+
+	@NestedConfigurationProperty
+	private final RetryLaterProperties retryLater = new RetryLaterProperties();
+
+	public int getConcurrency() {
+		return this.concurrency;
+	}
+
+	public void setConcurrency(int concurrency) {
+		this.concurrency = concurrency;
+	}
+
+	public boolean isAwaitCompletion() {
+		return this.awaitCompletion;
+	}
+
+	public void setAwaitCompletion(boolean awaitCompletion) {
+		this.awaitCompletion = awaitCompletion;
+	}
+
+	public OnFailure getOnFailure() {
+		return this.onFailure;
+	}
+
+	public void setOnFailure(OnFailure onFailure) {
+		this.onFailure = onFailure;
+	}
+
+	public int getMaxRedeliveries() {
+		return this.maxRedeliveries;
+	}
+
+	public void setMaxRedeliveries(int maxRedeliveries) {
+		this.maxRedeliveries = maxRedeliveries;
+	}
+
+	public Duration getStuckAfter() {
+		return this.stuckAfter;
+	}
+
+	public void setStuckAfter(Duration stuckAfter) {
+		this.stuckAfter = stuckAfter;
+	}
+
+	public int getQueueCapacity() {
+		return this.queueCapacity;
+	}
+
+	public void setQueueCapacity(int queueCapacity) {
+		this.queueCapacity = queueCapacity;
+	}
+
+	public boolean isErrorReplies() {
+		return this.errorReplies;
+	}
+
+	public void setErrorReplies(boolean errorReplies) {
+		this.errorReplies = errorReplies;
+	}
+
+	public RetryProperties getRetry() {
+		return this.retry;
+	}
+
+	public RetryLaterProperties getRetryLater() {
+		return this.retryLater;
+	}
+
+}

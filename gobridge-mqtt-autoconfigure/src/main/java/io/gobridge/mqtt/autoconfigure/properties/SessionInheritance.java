@@ -1,0 +1,107 @@
+package io.gobridge.mqtt.autoconfigure.properties;
+
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
+import org.springframework.boot.context.properties.bind.AbstractBindHandler;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
+import org.springframework.core.env.Environment;
+
+/**
+ * Gives a named session the settings directly under {@code gobridge.mqtt}, before its own
+ * keys are bound: all except those for its identity, its broker, and what it left behind
+ * there. Settings of the session itself override inherited ones; lists are replaced as a
+ * whole.
+ */
+public final class SessionInheritance implements ConfigurationPropertiesBindHandlerAdvisor {
+
+	private static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of("gobridge.mqtt");
+
+	private static final ConfigurationPropertyName SESSIONS = ROOT.append("sessions");
+
+	private static final Set<ConfigurationPropertyName> OWN = Stream
+		.of("url", "client-id", "client-id-suffix", "assert-stable-identity", "username", "password",
+				"allow-plaintext-credentials", "ssl", "session.will", "session.birth", "session.clean-start",
+				"subscriptions", "ledger.baseline", "ledger.unknown-history", "publish.reply-topic",
+				"publish.outbox.name", "store.import-from", "exclusive", "retired", "routes")
+		.map(ROOT::append)
+		.collect(Collectors.toUnmodifiableSet());
+
+	@Override
+	public BindHandler apply(BindHandler bindHandler) {
+		return new AbstractBindHandler(bindHandler) {
+
+			@Override
+			public <T> @Nullable Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target,
+					BindContext context) {
+				Bindable<T> session = SESSIONS.isParentOf(name) ? inheriting(target, context) : target;
+				return super.onStart(name, session, context);
+			}
+
+		};
+	}
+
+	private static <T> Bindable<T> inheriting(Bindable<T> target, BindContext context) {
+		Class<?> type = target.getType().resolve();
+		if (type != ConnectionProperties.class) {
+			return target;
+		}
+		ConnectionProperties inherited = context.getBinder()
+			.bindOrCreate(ROOT, Bindable.of(ConnectionProperties.class), new InheritedKeys());
+		inherited.getSession().inherited();
+		@SuppressWarnings("unchecked")
+		T existing = (T) inherited;
+		return target.withExistingValue(existing);
+	}
+
+	/**
+	 * The key where a setting of a session was written.
+	 * @param key the key of the session
+	 * @return the key directly under {@code gobridge.mqtt} if the session has inherited
+	 * it, else the key itself
+	 */
+	public static String written(String key, Environment environment) {
+		ConfigurationPropertyName name = ConfigurationPropertyName.ofIfValid(key);
+		int prefix = SESSIONS.getNumberOfElements() + 1;
+		if (name == null || !SESSIONS.isAncestorOf(name) || name.getNumberOfElements() <= prefix) {
+			return key;
+		}
+		ConfigurationPropertyName common = ROOT.append(name.subName(prefix));
+		boolean inherited = OWN.stream().noneMatch((own) -> own.equals(common) || own.isAncestorOf(common));
+		return (inherited && !isSet(name, environment) && isSet(common, environment)) ? common.toString() : key;
+	}
+
+	private static boolean isSet(ConfigurationPropertyName name, Environment environment) {
+		for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+			if (source.getConfigurationProperty(name) != null
+					|| source.containsDescendantOf(name) == ConfigurationPropertyState.PRESENT) {
+				return true;
+			}
+		}
+		return false;
+	}
+
+	/**
+	 * Leaves out keys that are not inherited.
+	 */
+	private static final class InheritedKeys implements BindHandler {
+
+		@Override
+		public <T> @Nullable Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target,
+				BindContext context) {
+			return OWN.contains(name) ? null : target;
+		}
+
+	}
+
+}

@@ -1,0 +1,216 @@
+package io.gobridge.mqtt.autoconfigure.properties;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+
+import io.gobridge.mqtt.router.AckOrder;
+import io.gobridge.mqtt.session.OnLoss;
+import io.gobridge.mqtt.session.SessionMode;
+
+import org.springframework.boot.context.properties.NestedConfigurationProperty;
+import org.springframework.boot.convert.DurationUnit;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * The session as the broker sees it.
+ */
+public final class SessionProperties {
+
+	/**
+	 * How long the broker keeps the session, and who may use it.
+	 */
+	private SessionMode mode = SessionMode.PERSISTENT;
+
+	/**
+	 * Version of MQTT: '5', '3.1.1' or 'auto'.
+	 */
+	private String protocol = "5";
+
+	/**
+	 * How long the broker keeps a durable session while the application is away. At least
+	 * 1s. Seconds if no unit is given.
+	 */
+	@DurationUnit(ChronoUnit.SECONDS)
+	private Duration expiry = Duration.ofHours(24);
+
+	private boolean ownExpiry;
+
+	/**
+	 * Whether the first connection of the process discards the session at the broker,
+	 * with the messages that wait in it. Only for the mode 'persistent'.
+	 */
+	private boolean cleanStart;
+
+	/**
+	 * Keep-alive interval; 0 for none. Seconds if no unit is given.
+	 */
+	@DurationUnit(ChronoUnit.SECONDS)
+	private Duration keepAlive = Duration.ofSeconds(30);
+
+	/**
+	 * Timeout of a connection attempt, TLS and CONNACK included. Seconds if no unit is
+	 * given.
+	 */
+	@DurationUnit(ChronoUnit.SECONDS)
+	private Duration connectTimeout = Duration.ofSeconds(30);
+
+	/**
+	 * Whether the application fails to start if the first connection is not up within the
+	 * connect timeout.
+	 */
+	private boolean failFast;
+
+	/**
+	 * Maximum number of unacknowledged QoS 1 and 2 messages that the broker may send.
+	 */
+	private int receiveMaximum = 192;
+
+	/**
+	 * Maximum size of a payload that is handed to a handler. Larger messages become dead
+	 * letters, cut to this size.
+	 */
+	private DataSize maxPayloadSize = DataSize.ofKilobytes(256);
+
+	/**
+	 * Order in which messages are acknowledged.
+	 */
+	private AckOrder ackOrder = AckOrder.RECEIVED;
+
+	/**
+	 * Whether to leave out messages that this session has published itself. Does not
+	 * apply to shared subscriptions.
+	 */
+	private boolean noLocal;
+
+	/**
+	 * What to do if the broker has lost the session.
+	 */
+	private OnLoss onLoss = OnLoss.CONTINUE;
+
+	@NestedConfigurationProperty
+	private final WillProperties will = new WillProperties();
+
+	@NestedConfigurationProperty
+	private final BirthProperties birth = new BirthProperties();
+
+	public SessionMode getMode() {
+		return this.mode;
+	}
+
+	public void setMode(SessionMode mode) {
+		this.mode = mode;
+	}
+
+	public String getProtocol() {
+		return this.protocol;
+	}
+
+	public void setProtocol(String protocol) {
+		this.protocol = protocol;
+	}
+
+	public Duration getExpiry() {
+		return this.expiry;
+	}
+
+	public void setExpiry(Duration expiry) {
+		this.expiry = expiry;
+		this.ownExpiry = true;
+	}
+
+	/**
+	 * Whether somebody has chosen it for this session.
+	 */
+	boolean hasOwnExpiry() {
+		return this.ownExpiry;
+	}
+
+	/**
+	 * From now on the keys of one session are bound. An expiry that was chosen for
+	 * sessions of MQTT 5 is not held against one that is set to speak MQTT 3.1.1.
+	 */
+	void inherited() {
+		this.ownExpiry &= !this.protocol.equals("5");
+	}
+
+	public boolean isCleanStart() {
+		return this.cleanStart;
+	}
+
+	public void setCleanStart(boolean cleanStart) {
+		this.cleanStart = cleanStart;
+	}
+
+	public Duration getKeepAlive() {
+		return this.keepAlive;
+	}
+
+	public void setKeepAlive(Duration keepAlive) {
+		this.keepAlive = keepAlive;
+	}
+
+	public Duration getConnectTimeout() {
+		return this.connectTimeout;
+	}
+
+	public void setConnectTimeout(Duration connectTimeout) {
+		this.connectTimeout = connectTimeout;
+	}
+
+	public boolean isFailFast() {
+		return this.failFast;
+	}
+
+	public void setFailFast(boolean failFast) {
+		this.failFast = failFast;
+	}
+
+	public int getReceiveMaximum() {
+		return this.receiveMaximum;
+	}
+
+	public void setReceiveMaximum(int receiveMaximum) {
+		this.receiveMaximum = receiveMaximum;
+	}
+
+	public DataSize getMaxPayloadSize() {
+		return this.maxPayloadSize;
+	}
+
+	public void setMaxPayloadSize(DataSize maxPayloadSize) {
+		this.maxPayloadSize = maxPayloadSize;
+	}
+
+	public AckOrder getAckOrder() {
+		return this.ackOrder;
+	}
+
+	public void setAckOrder(AckOrder ackOrder) {
+		this.ackOrder = ackOrder;
+	}
+
+	public boolean isNoLocal() {
+		return this.noLocal;
+	}
+
+	public void setNoLocal(boolean noLocal) {
+		this.noLocal = noLocal;
+	}
+
+	public OnLoss getOnLoss() {
+		return this.onLoss;
+	}
+
+	public void setOnLoss(OnLoss onLoss) {
+		this.onLoss = onLoss;
+	}
+
+	public WillProperties getWill() {
+		return this.will;
+	}
+
+	public BirthProperties getBirth() {
+		return this.birth;
+	}
+
+}

@@ -1,0 +1,41 @@
+package io.gobridge.mqtt.autoconfigure.stores;
+
+import java.util.function.Supplier;
+
+import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.deadletter.RetryStore;
+import io.gobridge.mqtt.engine.OutboxChoice;
+import io.gobridge.mqtt.ledger.SubscriptionLedger;
+import io.gobridge.mqtt.outbox.Outbox;
+import io.gobridge.mqtt.retire.Claim;
+
+/**
+ * The stores in the application's database. Separate from its implementation, so that
+ * nothing else needs the JDBC classes.
+ */
+public interface DatabaseStores {
+
+	SubscriptionLedger ledger();
+
+	DeadLetterStore deadLetters();
+
+	/**
+	 * Keeps messages to be handled again later.
+	 * @param owner who owns the messages
+	 */
+	RetryStore retries(String owner);
+
+	/**
+	 * Creates an outbox.
+	 * @param keys the prefix of the session's property keys
+	 */
+	Outbox outbox(OutboxChoice choice, String keys);
+
+	/**
+	 * For something that one instance has at a time.
+	 * @param name what it is, up to 200 characters
+	 * @return asks for it, and waits for the answer
+	 */
+	Supplier<Claim> claims(String name);
+
+}

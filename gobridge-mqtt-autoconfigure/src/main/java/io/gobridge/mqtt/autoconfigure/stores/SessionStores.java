@@ -1,0 +1,316 @@
+package io.gobridge.mqtt.autoconfigure.stores;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+
+import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.deadletter.DormantDeadLetterStore;
+import io.gobridge.mqtt.deadletter.EmbeddedDeadLetterStore;
+import io.gobridge.mqtt.deadletter.EmbeddedRetryStore;
+import io.gobridge.mqtt.deadletter.RetryStore;
+import io.gobridge.mqtt.deadletter.TopicDeadLetterStore;
+import io.gobridge.mqtt.engine.DeadLetterStorage;
+import io.gobridge.mqtt.engine.EmbeddedStores;
+import io.gobridge.mqtt.engine.EngineSettings;
+import io.gobridge.mqtt.engine.LedgerStorage;
+import io.gobridge.mqtt.engine.MqttConfigurationException;
+import io.gobridge.mqtt.engine.OutboxChoice;
+import io.gobridge.mqtt.engine.RetryChoice;
+import io.gobridge.mqtt.engine.SessionStore;
+import io.gobridge.mqtt.engine.StoreSettings;
+import io.gobridge.mqtt.engine.inventory.StoreAssignment;
+import io.gobridge.mqtt.ledger.EmbeddedSubscriptionLedger;
+import io.gobridge.mqtt.ledger.LedgerIdentity;
+import io.gobridge.mqtt.ledger.SubscriptionLedger;
+import io.gobridge.mqtt.outbox.EmbeddedOutbox;
+import io.gobridge.mqtt.outbox.Outbox;
+import io.gobridge.mqtt.retire.Claim;
+import io.gobridge.mqtt.router.support.RetryLater;
+import io.gobridge.mqtt.session.BrokerAddress;
+import io.gobridge.mqtt.session.SessionMode;
+import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.store.StoreThreads;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the stores in which the sessions of one application context keep things across
+ * restarts, and releases them when the context is closed. Safe for any thread.
+ */
+public final class SessionStores implements AutoCloseable {
+
+	private final Supplier<@Nullable DatabaseStores> database;
+
+	private final @Nullable ApplicationStores application;
+
+	private final ReentrantLock lock = new ReentrantLock();
+
+	private final List<EmbeddedStores.Use> uses = new ArrayList<>();
+
+	/** By location, so that a store shared by several sessions is listed once. */
+	private final Map<String, DeadLetterStore> deadLetters = new LinkedHashMap<>();
+
+	private final List<StoreAssignment> assignments = new CopyOnWriteArrayList<>();
+
+	private final StoreThreads threads = new StoreThreads("gobridge-mqtt-dead-letters-");
+
+	/**
+	 * Creates it without opening anything.
+	 * @param application has the beans that replace our stores
+	 */
+	public SessionStores(Supplier<@Nullable DatabaseStores> database, @Nullable ApplicationStores application) {
+		this.database = database;
+		this.application = application;
+	}
+
+	/**
+	 * Creates the stores of a session. Opens nothing.
+	 * @throws MqttConfigurationException if a store has to be in a database and there is
+	 * none
+	 */
+	public SessionStore of(EngineSettings settings) {
+		this.lock.lock();
+		try {
+			StoreAssignment assignment = new Selection(settings).assign();
+			this.assignments.add(assignment);
+			return assignment.store();
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	/** The stores of the sessions created so far. */
+	public List<StoreAssignment> assignments() {
+		return List.copyOf(this.assignments);
+	}
+
+	/**
+	 * Asks for the right to end a session, which others can only have if they share the
+	 * ledger.
+	 */
+	public Supplier<Claim> claims(EngineSettings settings) {
+		SessionSettings session = settings.session();
+		return (settings.stores().ledger() == LedgerStorage.JDBC)
+				? database(session, "ledger.store").claims("retired/" + identity(session).key()) : () -> Claim.ALONE;
+	}
+
+	/**
+	 * The stores that can be read, each once.
+	 */
+	public List<DeadLetterStore> deadLetters() {
+		this.lock.lock();
+		try {
+			return List.copyOf(this.deadLetters.values());
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	/**
+	 * The threads that read them.
+	 */
+	public Executor threads() {
+		return this.threads;
+	}
+
+	@Override
+	public void close() {
+		this.threads.close();
+		if (this.application != null) {
+			this.application.close();
+		}
+		this.lock.lock();
+		try {
+			this.uses.forEach(EmbeddedStores.Use::close);
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	private static LedgerIdentity identity(SessionSettings session) {
+		try {
+			return LedgerIdentity.of(session.addresses().get(0), session.clientId());
+		}
+		catch (IllegalArgumentException ex) {
+			throw new MqttConfigurationException(SessionSettings.prefix(session.name()) + "url",
+					"is " + session.addresses().stream().map(BrokerAddress::shown).toList() + ": " + ex.getMessage(),
+					"Set the address of the broker, for example mqtt://localhost:1883.");
+		}
+	}
+
+	private DatabaseStores database(SessionSettings session, String key) {
+		DatabaseStores stores = this.database.get();
+		if (stores == null) {
+			throw new MqttConfigurationException(SessionSettings.prefix(session.name()) + key,
+					"is 'jdbc', but there is no DataSource to be used",
+					"Add spring-boot-starter-jdbc and configure spring.datasource.url; if there are several "
+							+ "DataSources, mark one as @Primary. Or set it to embedded.");
+		}
+		return stores;
+	}
+
+	/** Selects the stores of one session. Used with the lock held. */
+	private final class Selection {
+
+		private final EngineSettings settings;
+
+		private final SessionSettings session;
+
+		private final StoreSettings stores;
+
+		private final String prefix;
+
+		private final boolean durable;
+
+		private final @Nullable DeadLetterStore deadLetterBean;
+
+		private final @Nullable SubscriptionLedger ledgerBean;
+
+		private final EmbeddedStores.Use directory;
+
+		Selection(EngineSettings settings) {
+			this.settings = settings;
+			this.session = settings.session();
+			this.stores = settings.stores();
+			this.prefix = SessionSettings.prefix(this.session.name());
+			this.durable = this.session.mode().isDurable();
+			ApplicationStores beans = SessionStores.this.application;
+			String configured = SessionSettings.configured(this.session.name());
+			// A bean replaces neither a topic nor none, which were configured on purpose.
+			this.deadLetterBean = (beans != null && this.stores.deadLetters().isStore()) ? beans.deadLetters(configured)
+					: null;
+			this.ledgerBean = (beans != null && this.durable) ? beans.ledger(configured) : null;
+			this.directory = EmbeddedStores.use(this.stores.path(), this.prefix);
+			SessionStores.this.uses.add(this.directory);
+		}
+
+		StoreAssignment assign() {
+			SubscriptionLedger ledger = ledger();
+			LedgerIdentity identity = this.durable ? identity(this.session) : null;
+			LedgerIdentity earlier = this.durable
+					? LedgerIdentity.earlier(this.session.addresses().get(0), this.session.clientId()) : null;
+			boolean openAtStart = needsEmbedded() || (this.durable && this.settings.outbox().isEmbedded());
+			SessionStore store = new SessionStore(ledger, identity, earlier, deadLetters(), reserve(),
+					openAtStart ? this.directory.store() : null, outbox(), retries());
+			if (this.stores.deadLetters() == DeadLetterStorage.NONE) {
+				// Dead letters that were stored earlier stay listed.
+				embeddedDeadLetters();
+			}
+			return new StoreAssignment(this.settings, store, this.deadLetterBean, this.ledgerBean != null,
+					this.directory);
+		}
+
+		/** Whether a durable session has its ledger or its dead letters there. */
+		private boolean needsEmbedded() {
+			return this.durable
+					&& ((this.deadLetterBean == null && this.stores.deadLetters() == DeadLetterStorage.EMBEDDED)
+							|| (this.ledgerBean == null && this.stores.ledger() == LedgerStorage.EMBEDDED));
+		}
+
+		private @Nullable SubscriptionLedger ledger() {
+			if (this.ledgerBean != null || !this.durable) {
+				return this.ledgerBean;
+			}
+			if (this.stores.ledger() == LedgerStorage.JDBC) {
+				return database(this.session, "ledger.store").ledger();
+			}
+			refuseIfExclusive("ledger.store", "jdbc");
+			return new EmbeddedSubscriptionLedger(this.directory.store());
+		}
+
+		private SessionStore.DeadLetterSource deadLetters() {
+			DeadLetterStore bean = this.deadLetterBean;
+			if (bean != null) {
+				if (!SessionStores.this.deadLetters.containsValue(bean)) {
+					SessionStores.this.deadLetters.put("own:" + this.session.name(), bean);
+				}
+				return (operations) -> bean;
+			}
+			return switch (this.stores.deadLetters()) {
+				case EMBEDDED -> {
+					refuseIfExclusive("dead-letter.store", "jdbc, topic or none");
+					DeadLetterStore store = embeddedDeadLetters();
+					yield (operations) -> store;
+				}
+				case JDBC -> {
+					DeadLetterStore store = database(this.session, "dead-letter.store").deadLetters();
+					SessionStores.this.deadLetters.putIfAbsent("jdbc", store);
+					yield (operations) -> store;
+				}
+				case TOPIC ->
+					(operations) -> new TopicDeadLetterStore(this.stores.deadLetterTopic(), operations, this.prefix);
+				case NONE -> (operations) -> null;
+			};
+		}
+
+		/**
+		 * Takes dead letters that another store will never accept. Creates nothing before
+		 * the first of them.
+		 */
+		private @Nullable DeadLetterStore reserve() {
+			boolean reserved = this.deadLetterBean != null || this.stores.deadLetters() == DeadLetterStorage.TOPIC
+					|| this.stores.deadLetters() == DeadLetterStorage.JDBC;
+			return reserved ? embeddedDeadLetters() : null;
+		}
+
+		private DeadLetterStore embeddedDeadLetters() {
+			DeadLetterStore store = new EmbeddedDeadLetterStore(this.directory.store(), this.stores.maxDeadLetters(),
+					this.prefix);
+			if (!needsEmbedded()) {
+				store = new DormantDeadLetterStore(store, this.directory.path());
+			}
+			SessionStores.this.deadLetters.putIfAbsent("embedded:" + this.directory.path(), store);
+			return store;
+		}
+
+		private @Nullable Outbox outbox() {
+			OutboxChoice choice = this.settings.outbox();
+			return switch (choice.store()) {
+				case NONE -> null;
+				case EMBEDDED -> {
+					refuseIfExclusive("publish.outbox.store", "jdbc or none");
+					yield new EmbeddedOutbox(this.directory.store(), choice.name(), choice.maxRecords(), this.prefix,
+							this.directory.outbox(choice.name()));
+				}
+				case JDBC -> database(this.session, "publish.outbox.store").outbox(choice, this.prefix);
+			};
+		}
+
+		/**
+		 * Messages to be handled again wait in the store of the dead letters.
+		 */
+		private @Nullable RetryLater retries() {
+			RetryChoice choice = this.settings.retries();
+			boolean embedded = this.stores.deadLetters() == DeadLetterStorage.EMBEDDED;
+			if (choice == null || (embedded && this.session.mode() == SessionMode.EXCLUSIVE)) {
+				return null;
+			}
+			// It opens nothing until there is something to store.
+			RetryStore store = embedded ? new EmbeddedRetryStore(this.directory.store(), choice.owner())
+					: database(this.session, "dead-letter.store").retries(choice.owner());
+			return new RetryLater(store, choice.delays(), choice.maxRecords());
+		}
+
+		/**
+		 * The next leader would not find what this one has stored.
+		 */
+		private void refuseIfExclusive(String key, String others) {
+			if (this.session.mode() == SessionMode.EXCLUSIVE) {
+				throw new MqttConfigurationException(this.prefix + key,
+						"is 'embedded', a file of this instance, but the instances that take turns with an exclusive "
+								+ "session have to share it",
+						"Set it to " + others + ".");
+			}
+		}
+
+	}
+
+}

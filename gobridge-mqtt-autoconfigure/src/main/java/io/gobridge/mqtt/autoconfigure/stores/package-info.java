@@ -1,0 +1,8 @@
+/**
+ * Internal. Chooses each session's stores from its properties and the application's
+ * beans.
+ */
+@NullMarked
+package io.gobridge.mqtt.autoconfigure.stores;
+
+import org.jspecify.annotations.NullMarked;

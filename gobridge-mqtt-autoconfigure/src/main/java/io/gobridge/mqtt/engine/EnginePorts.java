@@ -1,0 +1,42 @@
+package io.gobridge.mqtt.engine;
+
+import java.util.List;
+import java.util.function.Consumer;
+
+import io.gobridge.mqtt.publish.PublishObservations;
+import io.gobridge.mqtt.publish.ReplyConverter;
+import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
+import io.gobridge.mqtt.router.ReceiveObservations;
+import io.gobridge.mqtt.session.BrokerConnector;
+import io.gobridge.mqtt.session.event.MqttSessionEvent;
+import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.messaging.converter.MessageConverter;
+import org.springframework.messaging.converter.StringMessageConverter;
+
+/**
+ * What the application supplies to the engine of a session.
+ *
+ * @param registry the routes of all sessions
+ * @param converter writes the payloads of publishes
+ * @param replyConverter reads the replies to requests
+ * @param customizers customize the options of each connection
+ * @param receiveObservations observes handlers
+ * @param publishObservations observes publishes
+ * @param events receives the session's events
+ * @param connector replaces the network connector, or {@code null}
+ */
+public record EnginePorts(DefaultMqttRouteRegistry registry, MessageConverter converter, ReplyConverter replyConverter,
+		List<MqttConnectionOptionsCustomizer> customizers, ReceiveObservations receiveObservations,
+		PublishObservations publishObservations, Consumer<MqttSessionEvent> events,
+		@Nullable BrokerConnector connector) {
+
+	/** For an engine without converters, customizers and observations. */
+	public EnginePorts(DefaultMqttRouteRegistry registry, ReplyConverter replyConverter,
+			Consumer<MqttSessionEvent> events, @Nullable BrokerConnector connector) {
+		this(registry, new StringMessageConverter(), replyConverter, List.of(), ReceiveObservations.NONE,
+				PublishObservations.NONE, events, connector);
+	}
+
+}

@@ -1,0 +1,37 @@
+package io.gobridge.mqtt.engine;
+
+import java.util.List;
+
+import io.gobridge.mqtt.plan.Demand;
+import io.gobridge.mqtt.publish.PublishSettings;
+import io.gobridge.mqtt.publish.ReplyTopic;
+import io.gobridge.mqtt.reconcile.ReconcileSettings;
+import io.gobridge.mqtt.router.lane.LaneSettings;
+import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.session.InvalidSettingException;
+import io.gobridge.mqtt.session.SessionSettings;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Everything needed to create the parts of one session.
+ *
+ * @param session what to connect to and how
+ * @param router how to route and settle
+ * @param reconcile how to subscribe
+ * @param publish how to publish
+ * @param replyTopic where replies to requests arrive
+ * @param errorReplies whether a request that was given up is answered with an error
+ * @param lanes the settings that the lanes of all routes share
+ * @param declared filters that are wanted without a route
+ * @param noLocal whether all subscriptions except shared ones use No Local
+ * @param stores what to keep across restarts, and where
+ * @param outbox where durable messages are kept
+ * @param retries how messages are handled again later, or {@code null} if they are not
+ * @param needOfMqtt5 what MQTT 3.1.1 cannot keep of it, or {@code null}
+ * @param exclusive how instances take turns, or {@code null} if they do not
+ */
+public record EngineSettings(SessionSettings session, RouterSettings router, ReconcileSettings reconcile,
+		PublishSettings publish, ReplyTopic replyTopic, boolean errorReplies, LaneSettings lanes, List<Demand> declared,
+		boolean noLocal, StoreSettings stores, OutboxChoice outbox, @Nullable RetryChoice retries,
+		@Nullable InvalidSettingException needOfMqtt5, @Nullable ExclusiveSettings exclusive) {
+}

@@ -1,0 +1,223 @@
+package io.gobridge.mqtt.engine;
+
+import java.util.Objects;
+
+import io.gobridge.mqtt.actuate.DeadLetterLevel;
+import io.gobridge.mqtt.actuate.MqttSessionParts;
+import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
+import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.ledger.ExclusiveLedger;
+import io.gobridge.mqtt.ledger.LedgerIdentity;
+import io.gobridge.mqtt.ledger.SubscriptionLedger;
+import io.gobridge.mqtt.outbox.DurableOutbox;
+import io.gobridge.mqtt.outbox.Outbox;
+import io.gobridge.mqtt.outbox.OutboxSettings;
+import io.gobridge.mqtt.outbox.UnsentMessages;
+import io.gobridge.mqtt.publish.DurablePublishing;
+import io.gobridge.mqtt.publish.MqttTemplate;
+import io.gobridge.mqtt.publish.OutboundMessages;
+import io.gobridge.mqtt.publish.PublishSettings;
+import io.gobridge.mqtt.publish.RequestFlow;
+import io.gobridge.mqtt.reconcile.FilterReconciler;
+import io.gobridge.mqtt.reconcile.ReconcilePorts;
+import io.gobridge.mqtt.reconcile.RecordedHistory;
+import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
+import io.gobridge.mqtt.route.InvalidRouteException;
+import io.gobridge.mqtt.route.RouteLimit;
+import io.gobridge.mqtt.route.RouteRegistration;
+import io.gobridge.mqtt.router.ReceiveObservations;
+import io.gobridge.mqtt.router.inbound.Router;
+import io.gobridge.mqtt.router.support.ErrorReplies;
+import io.gobridge.mqtt.router.support.RouterPorts;
+import io.gobridge.mqtt.runtime.CallerThreads;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.SessionLoop;
+import io.gobridge.mqtt.session.Election;
+import io.gobridge.mqtt.session.InvalidSettingException;
+import io.gobridge.mqtt.session.OutboundFlow;
+import io.gobridge.mqtt.session.PacketIdentifiers;
+import io.gobridge.mqtt.session.ProtocolVersion;
+import io.gobridge.mqtt.session.SessionHistory;
+import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.session.event.MqttDeadLetteredEvent;
+import io.gobridge.mqtt.session.lifecycle.ManagedSession;
+import io.gobridge.mqtt.session.lifecycle.RecoveryReconnect;
+import io.gobridge.mqtt.session.lifecycle.SessionHandle;
+import io.gobridge.mqtt.transport.PahoBrokerConnector;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the components of one session and connects them. Opens and starts nothing.
+ * <p>
+ * The components refer to each other, so those created first reach the later ones through
+ * methods of this class.
+ */
+final class SessionAssembly {
+
+	private static final SessionClock CLOCK = SessionClock.SYSTEM;
+
+	final EngineSettings settings;
+
+	final SessionStore store;
+
+	final DefaultMqttRouteRegistry registry;
+
+	final SessionLoop loop;
+
+	final CallerThreads callers;
+
+	final RecoveryReconnect recovery;
+
+	final OutboundMessages messages;
+
+	final @Nullable DurableOutbox outbox;
+
+	final RequestReplies replies;
+
+	final MqttTemplate template;
+
+	final @Nullable DeadLetterStore deadLetters;
+
+	final Router router;
+
+	/** An ephemeral session has no history. */
+	final @Nullable RecordedHistory history;
+
+	final FilterReconciler reconciler;
+
+	final PahoBrokerConnector connector;
+
+	final ManagedSession session;
+
+	final MqttSessionParts parts;
+
+	private final SessionHandle handle;
+
+	SessionAssembly(EngineSettings settings, SessionStore store, @Nullable Election election, EnginePorts ports) {
+		String name = settings.session().name();
+		PacketIdentifiers identifiers = new PacketIdentifiers();
+		this.settings = settings;
+		this.store = store;
+		this.registry = ports.registry();
+		this.registry.configure(name, settings.declared(), settings.noLocal());
+		this.loop = SessionLoop.singleThread(name);
+		this.callers = new CallerThreads(name);
+		this.handle = new SessionHandle(name, CLOCK, election);
+		this.recovery = new RecoveryReconnect(this.loop, CLOCK, this.handle::reconnect);
+
+		this.messages = new OutboundMessages(name, settings.publish(), identifiers, this.loop, CLOCK, this.callers);
+		this.messages.recoverWith(this.handle.degradations(), this.handle::reconnectPromptly,
+				() -> router().pollReaderPaused());
+		this.outbox = createOutbox(name);
+		OutboundFlow flow = (this.outbox != null) ? this.outbox : this.messages;
+		this.replies = new RequestReplies((subscription) -> new RequestFlow(this.messages, flow, settings.publish(),
+				settings.replyTopic(), subscription, ports.replyConverter(), this.loop, CLOCK, this.callers),
+				this.loop);
+		this.replies.requests().detectBlockedRequests(this::hasInboundBacklog);
+		this.template = new MqttTemplate(this.messages, this.replies.requests(), ports.converter(),
+				ports.publishObservations(), (this.outbox != null) ? this.outbox : DurablePublishing.none(name));
+
+		this.deadLetters = store.deadLetters().create(this.template);
+		this.router = createRouter(ports.receiveObservations());
+		this.history = createHistory(election != null);
+		ReconcilerAdapter adapter = new ReconcilerAdapter(this.handle, this.router, this.replies,
+				this.deadLetters != null);
+		this.reconciler = new FilterReconciler(new ReconcilePorts(settings.reconcile(), this.loop, CLOCK,
+				this.router::coverage, this.history, adapter, adapter));
+
+		this.connector = new PahoBrokerConnector(name, CLOCK, ports.customizers());
+		this.session = new ManagedSession(this.handle, settings.session(),
+				Objects.requireNonNullElse(ports.connector(), this.connector), identifiers, this.router,
+				this.replies.requests(), (this.history != null) ? this.history : SessionHistory.NONE,
+				this.messages.sendingAfter(this.reconciler), CLOCK, this.loop, ports.events(), this.callers);
+		limitRoutes(name);
+		this.parts = new MqttSessionParts(this.session, this.router, this.reconciler, this.template.statistics(),
+				this.template.requestStatistics(), this.registry, this.history, this.outbox, (this.deadLetters != null)
+						? new DeadLetterLevel(this.deadLetters, this.session::isRunning, this.callers, CLOCK) : null);
+	}
+
+	private @Nullable DurableOutbox createOutbox(String name) {
+		Outbox stored = this.store.outbox();
+		if (stored == null) {
+			return null;
+		}
+		// What it gives up becomes a dead letter, which may be published to a topic.
+		UnsentMessages unsent = new UnsentDeadLetters(name, () -> this.deadLetters, this.store.reserve(),
+				this::deadLettered, CLOCK, (outcome) -> this.router.statistics().deadLetter(null, outcome));
+		PublishSettings publish = this.settings.publish();
+		OutboxSettings outboxSettings = new OutboxSettings(this.settings.outbox().byDefault(), publish.timeout(),
+				publish.bufferMemory(), this.settings.session().hasRenewableCredentials());
+		return new DurableOutbox(name, stored, outboxSettings, this.messages, unsent, this.loop, CLOCK, this.handle,
+				this.callers);
+	}
+
+	private Router createRouter(ReceiveObservations observations) {
+		ErrorReplies errorReplies = this.settings.errorReplies()
+				? new TemplateErrorReplies(this.template, this.settings.lanes().executor()) : ErrorReplies.NONE;
+		RouterPorts ports = new RouterPorts(this.recovery,
+				(topic, identifiers) -> this.reconciler.orphans().orphaned(topic, identifiers), observations,
+				this.deadLetters, this.store.reserve(), this::deadLettered, this.handle.degradations(), this.callers,
+				this.replies, errorReplies, this.store.retries(), this.handle::isOurs);
+		return new Router(this.settings.router(), this.settings.lanes(), this.loop, CLOCK, ports);
+	}
+
+	private @Nullable RecordedHistory createHistory(boolean exclusive) {
+		SubscriptionLedger ledger = this.store.ledger();
+		LedgerIdentity identity = this.store.identity();
+		if (ledger == null || identity == null) {
+			return null;
+		}
+		StoreSettings stores = this.settings.stores();
+		return new RecordedHistory(this.settings.reconcile(),
+				exclusive ? new ExclusiveLedger(ledger, this.handle::isOurs) : ledger, identity, this.store.earlier(),
+				stores.baseline(), stores.unknownHistory(), this.loop);
+	}
+
+	/**
+	 * Refuses routes that the stores or the protocol cannot serve, and tells the session
+	 * what keeps it from choosing MQTT 3.1.1.
+	 */
+	private void limitRoutes(String name) {
+		String prefix = SessionSettings.prefix(name);
+		if (this.store.retries() == null) {
+			this.registry.limit(name,
+					RouteLimit.withoutRetryLater(name, "Set " + prefix + "dead-letter.store to embedded or jdbc."));
+		}
+		String key = prefix + "session.protocol";
+		this.registry.limit(name,
+				RouteLimit.ofMqtt311(() -> this.handle.protocol() == ProtocolVersion.MQTT_3_1_1, key));
+		RouteLimit mqtt311 = RouteLimit.ofMqtt311(() -> true, key);
+		InvalidSettingException configured = this.settings.needOfMqtt5();
+		this.handle.needOfMqtt5(() -> (configured != null) ? prefix + configured.key() + " " + configured.reason()
+				: firstRefusal(name, mqtt311));
+	}
+
+	private @Nullable String firstRefusal(String name, RouteLimit limit) {
+		for (RouteRegistration route : this.registry.routes(name)) {
+			InvalidRouteException refusal = limit.refusal(route.definition());
+			if (refusal != null) {
+				return "MQTT route " + refusal.route() + ": " + refusal.reason();
+			}
+		}
+		return null;
+	}
+
+	private void deadLettered(DeadLetterMetadata deadLetter) {
+		this.handle.publish((source, name) -> new MqttDeadLetteredEvent(source, name, deadLetter.id(),
+				deadLetter.route(), deadLetter.topic(), deadLetter.code().name()));
+		String filter = deadLetter.removedFilter();
+		if (filter != null) {
+			this.reconciler.deadLettered(filter);
+		}
+	}
+
+	/** The broker's window may be far smaller than our Receive Maximum. */
+	private boolean hasInboundBacklog() {
+		return this.router.snapshot().unsettled() >= Math.min(2, this.settings.router().receiveMaximum());
+	}
+
+	private Router router() {
+		return this.router;
+	}
+
+}

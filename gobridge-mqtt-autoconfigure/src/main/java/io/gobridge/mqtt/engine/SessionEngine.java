@@ -1,0 +1,264 @@
+package io.gobridge.mqtt.engine;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+
+import io.gobridge.mqtt.actuate.MqttSessionParts;
+import io.gobridge.mqtt.deadletter.DeadLetterDirection;
+import io.gobridge.mqtt.deadletter.Redrive;
+import io.gobridge.mqtt.plan.SubscriptionPlan;
+import io.gobridge.mqtt.publish.MqttTemplate;
+import io.gobridge.mqtt.reconcile.FilterReconciler;
+import io.gobridge.mqtt.route.OnFailure;
+import io.gobridge.mqtt.router.inbound.RoutePlanner;
+import io.gobridge.mqtt.router.inbound.Router;
+import io.gobridge.mqtt.session.ConnectRequest;
+import io.gobridge.mqtt.session.Election;
+import io.gobridge.mqtt.session.ProtocolVersion;
+import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.session.lifecycle.ManagedSession;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts and stops the components of one session, which {@link SessionAssembly} creates.
+ * Lives as long as the context; can be restarted after a stop, as happens when a context
+ * is paused.
+ */
+public final class SessionEngine implements AutoCloseable {
+
+	private static final Logger logger = LoggerFactory.getLogger(SessionEngine.class);
+
+	private final String name;
+
+	private final SessionAssembly assembly;
+
+	/** Of the latest start; used by one thread at a time, to start or stop. */
+	private volatile @Nullable RoutePlanner planner;
+
+	private volatile boolean applicationReady;
+
+	/**
+	 * Assembles an engine.
+	 * @param election decides who uses an exclusive session; {@code null} for others
+	 */
+	public SessionEngine(EngineSettings settings, SessionStore store, @Nullable Election election, EnginePorts ports) {
+		this.name = settings.session().name();
+		this.assembly = new SessionAssembly(settings, store, election, ports);
+		this.assembly.session.controlledBy(new SessionSwitch(this, this.assembly.callers));
+	}
+
+	RequestReplies replies() {
+		return this.assembly.replies;
+	}
+
+	public EngineSettings settings() {
+		return this.assembly.settings;
+	}
+
+	/**
+	 * The parts that health, meters and the endpoint observe.
+	 */
+	public MqttSessionParts parts() {
+		return this.assembly.parts;
+	}
+
+	/**
+	 * The application is ready: routes registered at run time are registered by now, or
+	 * will be soon. A session that is not started yet is told when it starts.
+	 */
+	public void applicationReady() {
+		this.applicationReady = true;
+		if (this.planner != null) {
+			reconciler().applicationReady();
+		}
+	}
+
+	/**
+	 * Whether it was started and messages may arrive, including those for paused routes.
+	 */
+	public boolean isConsuming() {
+		return this.planner != null
+				&& (!settings().declared().isEmpty() || !this.assembly.registry.routes(this.name).isEmpty());
+	}
+
+	public ManagedSession session() {
+		return this.assembly.session;
+	}
+
+	public MqttTemplate template() {
+		return this.assembly.template;
+	}
+
+	public Router router() {
+		return this.assembly.router;
+	}
+
+	public FilterReconciler reconciler() {
+		return this.assembly.reconciler;
+	}
+
+	/**
+	 * Gives dead letters to their routes again, or publishes them again.
+	 */
+	public Redrive redrive() {
+		return (deadLetter) -> (deadLetter.metadata().direction() == DeadLetterDirection.OUT)
+				? UnsentDeadLetters.publish(deadLetter.delivery(), template())
+				: router().redrive(deadLetter.delivery(), deadLetter.metadata().route());
+	}
+
+	/**
+	 * Refuses publishes until it is started, since it is unknown when that will be.
+	 */
+	public void refusePublishing() {
+		this.assembly.messages.stop();
+	}
+
+	/**
+	 * Accepts publishes, which wait until there is a connection.
+	 */
+	public void openPublishing() {
+		// Their timeouts run on it.
+		this.assembly.loop.open();
+		if (this.assembly.outbox != null) {
+			this.assembly.outbox.start();
+		}
+		else {
+			this.assembly.messages.start();
+		}
+	}
+
+	/**
+	 * Opens the store, activates the routes, then dials.
+	 * @throws io.gobridge.mqtt.store.StoreException if a durable session cannot open its
+	 * embedded store
+	 * @throws io.gobridge.mqtt.transport.CustomizerFailedException if a customizer of the
+	 * connection options throws
+	 * @throws io.gobridge.mqtt.plan.ConflictingDemandsException if two routes exclude
+	 * each other; nothing is dialled then
+	 */
+	public void start() {
+		SessionSettings dialled = settings().session();
+		this.assembly.connector.tryCustomizers(
+				() -> ConnectRequest.of(dialled, dialled.addresses().get(0), ProtocolVersion.MQTT_5, false));
+		if (session().isStopping()) {
+			// Only its handlers were stopped.
+			await(stop());
+		}
+		this.assembly.store.open();
+		warnIfDeadLettersAreDropped();
+		if (this.assembly.history != null) {
+			this.assembly.history.renew();
+		}
+		this.assembly.recovery.started();
+		openPublishing();
+		try {
+			plan(this::apply);
+			if (this.applicationReady) {
+				reconciler().applicationReady();
+			}
+			session().begin();
+		}
+		catch (RuntimeException ex) {
+			this.assembly.registry.detach(this.name);
+			throw ex;
+		}
+	}
+
+	private void warnIfDeadLettersAreDropped() {
+		if (this.assembly.deadLetters != null) {
+			return;
+		}
+		if (settings().router().onFailure() == OnFailure.DEAD_LETTER || this.assembly.registry.routes(this.name)
+			.stream()
+			.anyMatch((route) -> route.definition().onFailure() == OnFailure.DEAD_LETTER)) {
+			logger.warn("Session '{}': {}dead-letter.store is none, so a message that no handler could handle is "
+					+ "acknowledged and dropped, with an error in the log and outcome=dropped in the counter "
+					+ "gobridge.mqtt.route.failures", this.name, SessionSettings.prefix(this.name));
+		}
+	}
+
+	private CompletableFuture<Void> apply(SubscriptionPlan plan) {
+		CompletableFuture<Void> applied = reconciler().plan(plan);
+		// Without a connection this fails, and the next one reconciles.
+		session().reconcile();
+		return applied;
+	}
+
+	/**
+	 * Runs the part of a start that needs no thread, file or connection, on an engine
+	 * that is not started.
+	 */
+	public void rehearse() {
+		plan(this.assembly.reconciler::plan);
+	}
+
+	private void plan(RoutePlanner.PlanTarget target) {
+		router().start();
+		// New for every start: omits routes that were unregistered since the last one.
+		RoutePlanner planner = new RoutePlanner(this.assembly.router, this.assembly.loop, target, this.assembly.callers,
+				settings().declared(), settings().noLocal());
+		planner.onSubscribing(this.assembly.messages::sendAfter);
+		this.planner = planner;
+		this.assembly.replies.subscribeThrough(planner);
+		this.assembly.registry.attach(this.name, planner);
+		planner.start();
+	}
+
+	/**
+	 * Accepts no more messages and lets the handlers finish, within the drain timeout.
+	 * The connection stays up for publishing.
+	 * @return completes when there is no handler left to wait for
+	 */
+	CompletableFuture<Void> quiesce() {
+		CompletableFuture<Void> handled = new CompletableFuture<>();
+		this.assembly.registry.detach(this.name);
+		session().quiesce(() -> handled.complete(null));
+		return handled;
+	}
+
+	/**
+	 * Stops within what the handlers have left of the drain timeout, plus a few seconds.
+	 * @return completes when the session has stopped
+	 */
+	public CompletableFuture<Void> stop() {
+		CompletableFuture<Void> stopped = new CompletableFuture<>();
+		this.assembly.registry.detach(this.name);
+		session().stop(() -> {
+			// Also for a session that was never started.
+			this.assembly.replies.requests().stop();
+			reconciler().stopped();
+			RoutePlanner planner = this.planner;
+			if (planner != null) {
+				planner.stopped();
+			}
+			stopped.complete(null);
+		});
+		return stopped;
+	}
+
+	/** Waits for a stop, which has its own time limit, or for an interrupt. */
+	public static void await(CompletableFuture<Void> stop) {
+		CountDownLatch stopped = new CountDownLatch(1);
+		stop.thenRun(stopped::countDown);
+		try {
+			stopped.await();
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+	/**
+	 * Ends the threads that outlive a stop. Call it on an engine that is stopped or was
+	 * never started.
+	 */
+	@Override
+	public void close() {
+		this.assembly.connector.close();
+		this.assembly.loop.close();
+		this.assembly.callers.close();
+	}
+
+}

@@ -1,0 +1,186 @@
+package io.gobridge.mqtt.engine;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+import io.gobridge.mqtt.actuate.MqttSessionParts;
+import io.gobridge.mqtt.publish.MqttTemplate;
+import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.session.SessionState;
+import io.gobridge.mqtt.session.lifecycle.ManagedSession;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.ssl.SslBundles;
+
+/**
+ * The engines of all sessions by the names of the sessions.
+ */
+public final class SessionEngines implements AutoCloseable {
+
+	private final Map<String, SessionEngine> engines;
+
+	private final List<SessionEngine> automatic;
+
+	/**
+	 * Creates them.
+	 * @param engines the engines by the names of their sessions
+	 * @param automatic the names of those that start with the context
+	 */
+	public SessionEngines(Map<String, SessionEngine> engines, Set<String> automatic) {
+		this.engines = Collections.unmodifiableMap(new LinkedHashMap<>(engines));
+		this.automatic = automatic.stream().map(this::get).toList();
+		RequestReplies.link(engines.values().stream().map(SessionEngine::replies).toList());
+	}
+
+	/**
+	 * Whether any of them starts with the context.
+	 */
+	public boolean isAutoStartup() {
+		return !this.automatic.isEmpty();
+	}
+
+	/**
+	 * Whether nothing starts with the context, but a session was started by hand since
+	 * and is still running.
+	 */
+	public boolean isStartedByHand() {
+		return !isAutoStartup() && all().stream()
+			.map(SessionEngine::session)
+			.anyMatch((session) -> session.isRunning() || session.isStopping());
+	}
+
+	/**
+	 * The sessions to start with the context. If none starts by itself, the context was
+	 * started by hand, and that means all of them.
+	 */
+	private Collection<SessionEngine> toStart() {
+		return isAutoStartup() ? this.automatic : all();
+	}
+
+	/**
+	 * The states of all sessions.
+	 */
+	public Stream<SessionState> states() {
+		return all().stream().map((engine) -> engine.session().state());
+	}
+
+	/**
+	 * Makes sessions reconnect when their SSL bundle is reloaded.
+	 */
+	public SessionEngines following(ObjectProvider<SslBundles> bundles) {
+		for (SessionEngine engine : all()) {
+			ManagedSession session = engine.session();
+			if (session.settings().sslSocketFactory() instanceof ReloadedBundle bundle) {
+				bundles.ifAvailable((available) -> bundle.follow(available, session));
+			}
+		}
+		return this;
+	}
+
+	public SessionEngine get(String session) {
+		SessionEngine engine = this.engines.get(session);
+		if (engine == null) {
+			throw new IllegalArgumentException("There is no session '" + session + "'");
+		}
+		return engine;
+	}
+
+	public ManagedSession session(String name) {
+		return get(name).session();
+	}
+
+	public MqttTemplate template(String name) {
+		return get(name).template();
+	}
+
+	public Collection<SessionEngine> all() {
+		return this.engines.values();
+	}
+
+	public void openPublishing() {
+		toStart().forEach(SessionEngine::openPublishing);
+	}
+
+	/**
+	 * Starts the sessions, and stops them again if one fails. Waits for a broker only if
+	 * its session has to fail fast.
+	 */
+	public void start() {
+		List<SessionEngine> started = new ArrayList<>();
+		try {
+			for (SessionEngine engine : toStart()) {
+				engine.start();
+				started.add(engine);
+			}
+			started.forEach((engine) -> awaitFirstConnection(engine.session()));
+		}
+		catch (RuntimeException ex) {
+			SessionEngine.await(inParallel(started, SessionEngine::stop));
+			throw ex;
+		}
+	}
+
+	private static void awaitFirstConnection(ManagedSession session) {
+		SessionSettings settings = session.settings();
+		if (!settings.failFast()) {
+			return;
+		}
+		Duration timeout = settings.connectTimeout();
+		try {
+			session.awaitFirstConnection(timeout);
+		}
+		catch (ExecutionException ex) {
+			throw new SessionStartException(session.snapshot(), ex.getCause());
+		}
+		catch (TimeoutException ex) {
+			throw new SessionStartException(session.snapshot(), timeout);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			throw new SessionStartException(session.snapshot(), ex);
+		}
+	}
+
+	/** Lets the handlers of all sessions finish, each within its drain timeout. */
+	public CompletableFuture<Void> quiesce() {
+		return inParallel(all(), SessionEngine::quiesce);
+	}
+
+	public CompletableFuture<Void> stop() {
+		return inParallel(all(), SessionEngine::stop);
+	}
+
+	private static CompletableFuture<Void> inParallel(Collection<SessionEngine> engines,
+			Function<SessionEngine, CompletableFuture<Void>> action) {
+		return CompletableFuture.allOf(engines.stream().map(action).toArray(CompletableFuture[]::new));
+	}
+
+	/**
+	 * The parts that health, meters and the endpoint observe.
+	 */
+	public List<MqttSessionParts> parts() {
+		return all().stream().map(SessionEngine::parts).toList();
+	}
+
+	/**
+	 * First stops what is still running: a context that is refreshed again destroys its
+	 * beans without stopping them.
+	 */
+	@Override
+	public void close() {
+		SessionEngine.await(stop());
+		all().forEach(SessionEngine::close);
+	}
+
+}

@@ -1,0 +1,32 @@
+package io.gobridge.mqtt.engine;
+
+import java.nio.file.Path;
+import java.util.List;
+
+import io.gobridge.mqtt.reconcile.UnknownHistory;
+import io.gobridge.mqtt.session.InvalidSettingException;
+import io.gobridge.mqtt.topic.TopicFilter;
+
+/**
+ * What a session keeps across restarts, and where.
+ *
+ * @param path the directory of the embedded store
+ * @param ledger where the history of subscriptions is kept; only for durable sessions
+ * @param baseline filters that an older installation left at the broker
+ * @param unknownHistory what to do if it is unknown what the broker holds
+ * @param deadLetters where dead letters are kept
+ * @param deadLetterTopic the topic that they are published to
+ * @param maxDeadLetters how many the embedded store keeps
+ */
+public record StoreSettings(Path path, LedgerStorage ledger, List<TopicFilter> baseline, UnknownHistory unknownHistory,
+		DeadLetterStorage deadLetters, String deadLetterTopic, int maxDeadLetters) {
+
+	public StoreSettings {
+		if (maxDeadLetters < 1) {
+			throw new InvalidSettingException("dead-letter.max-records", "is " + maxDeadLetters,
+					"Set it to 1 or more, or dead-letter.store=none to keep no dead letters.");
+		}
+		baseline = List.copyOf(baseline);
+	}
+
+}

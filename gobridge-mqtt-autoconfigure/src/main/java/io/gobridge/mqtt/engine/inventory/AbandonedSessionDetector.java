@@ -1,0 +1,159 @@
+package io.gobridge.mqtt.engine.inventory;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.gobridge.mqtt.ledger.LastSeen;
+import io.gobridge.mqtt.ledger.LedgerHistory;
+import io.gobridge.mqtt.ledger.LedgerIdentity;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the broker sessions that this application has abandoned in a shared ledger.
+ * <p>
+ * At the start, a former client id looks like that of another instance. It counts as
+ * abandoned once it has missed two renewals of its {@link LastSeen} while ours was
+ * renewed, which rules out restarts, outages and clock skew. Used by one thread.
+ */
+public final class AbandonedSessionDetector {
+
+	private static final Logger logger = LoggerFactory.getLogger(AbandonedSessionDetector.class);
+
+	private static final int MISSED_RENEWALS = 2;
+
+	private final StoreInventory inventory;
+
+	private final RecordStore store;
+
+	private final Map<LedgerIdentity, StoreAssignment> ledgers;
+
+	private @Nullable List<Candidate> candidates;
+
+	public AbandonedSessionDetector(StoreInventory inventory, RecordStore store) {
+		this.inventory = inventory;
+		this.store = store;
+		this.ledgers = inventory.ledgersIn(store);
+	}
+
+	/**
+	 * Checks the sessions that are due.
+	 * @return whether none is left to watch
+	 */
+	public boolean check(Instant now) {
+		if (this.ledgers.isEmpty()) {
+			return true;
+		}
+		if (this.candidates == null) {
+			this.candidates = register(now);
+		}
+		if (this.candidates.stream().anyMatch((candidate) -> candidate.isDue(now))) {
+			List<LedgerHistory> own = ownHistories();
+			this.candidates.removeIf((candidate) -> candidate.isDue(now) && candidate.resolve(own, now));
+		}
+		return this.candidates.isEmpty();
+	}
+
+	private List<Candidate> register(Instant now) {
+		// First, since it runs a migration that an unavailable database has postponed.
+		List<LedgerHistory> own = ownHistories();
+		String application = this.inventory.application();
+		List<Candidate> found = new ArrayList<>();
+		this.store.clientIds(application).forEach((identity, clientId) -> {
+			Candidate candidate = new Candidate(identity, clientId);
+			if (!this.inventory.isConfigured(identity) && !candidate.resolve(own, now)) {
+				found.add(candidate);
+			}
+		});
+		this.ledgers.forEach((identity, assignment) -> {
+			String clientId = assignment.settings().session().clientId();
+			if (this.store.recordOwner(identity, application, clientId) && !found.isEmpty() && !application.isEmpty()) {
+				logger.info(
+						"Session '{}': client id '{}' is new. This application also has broker sessions as {}. "
+								+ "If it replaces one, set gobridge.mqtt.retired[0].client-id to that one",
+						assignment.session(), clientId, found.stream().map((other) -> other.clientId).toList());
+			}
+		});
+		return found;
+	}
+
+	private List<LedgerHistory> ownHistories() {
+		return this.ledgers.keySet().stream().map(this::read).flatMap(Optional::stream).toList();
+	}
+
+	private Optional<LedgerHistory> read(LedgerIdentity identity) {
+		return Objects.requireNonNull(this.ledgers.values().iterator().next().store().ledger()).read(identity).join();
+	}
+
+	/** Applications without a name can only be told apart by their filters. */
+	private boolean isSameApplication(LedgerHistory history, List<LedgerHistory> own) {
+		return !this.inventory.application().isEmpty()
+				|| own.stream().anyMatch((ours) -> ours.filters().containsAll(history.filters()));
+	}
+
+	private final class Candidate {
+
+		private final LedgerIdentity identity;
+
+		private final String clientId;
+
+		private Instant due = Instant.MIN;
+
+		private @Nullable LastSeen seen;
+
+		private Set<LastSeen> ownSeen = Set.of();
+
+		private int missed;
+
+		Candidate(LedgerIdentity identity, String clientId) {
+			this.identity = identity;
+			this.clientId = clientId;
+		}
+
+		boolean isDue(Instant now) {
+			return !now.isBefore(this.due);
+		}
+
+		/** Returns whether the session has ended or has been reported. */
+		boolean resolve(List<LedgerHistory> own, Instant now) {
+			LedgerHistory history = read(this.identity).orElse(null);
+			LastSeen current = (history != null) ? history.lastSeen() : null;
+			if (history == null || current == null || current.isExpired(now) || history.entries().isEmpty()) {
+				return true;
+			}
+			Set<LastSeen> ownCurrent = own.stream()
+				.flatMap((ours) -> Stream.ofNullable(ours.lastSeen()))
+				.collect(Collectors.toSet());
+			if (!current.equals(this.seen)) {
+				this.missed = 0;
+			}
+			// Each of ours, because only one of several brokers may be down.
+			else if (!ownCurrent.isEmpty() && Collections.disjoint(ownCurrent, this.ownSeen)) {
+				this.missed++;
+			}
+			this.seen = current;
+			this.ownSeen = ownCurrent;
+			this.due = now.plus(current.renewalInterval());
+			if (this.missed == MISSED_RENEWALS && isSameApplication(history, own)) {
+				logger
+					.warn("The database records {} subscription(s) of this application for client id '{}', which no instance "
+							+ "has used since {}. The broker may still queue messages for them. To keep those as dead letters, "
+							+ "set gobridge.mqtt.retired[0].client-id to it, and its url if the broker changed. "
+							+ "Ignore this if its instance will return, or if only the address of the same broker changed",
+							history.entries().size(), this.clientId, current.at());
+			}
+			return this.missed >= MISSED_RENEWALS;
+		}
+
+	}
+
+}

@@ -1,0 +1,196 @@
+package io.gobridge.mqtt.engine.inventory;
+
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import javax.sql.DataSource;
+
+import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.deadletter.JdbcDeadLetterStore;
+import io.gobridge.mqtt.deadletter.JdbcRetryStore;
+import io.gobridge.mqtt.deadletter.RetryStore;
+import io.gobridge.mqtt.deadletter.WriteFailure;
+import io.gobridge.mqtt.ledger.JdbcSubscriptionLedger;
+import io.gobridge.mqtt.ledger.LedgerHistory;
+import io.gobridge.mqtt.ledger.LedgerIdentity;
+import io.gobridge.mqtt.outbox.JdbcOutbox;
+import io.gobridge.mqtt.outbox.Outbox;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.store.JdbcStore;
+import io.gobridge.mqtt.store.StoreException;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.jdbc.BadSqlGrammarException;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/**
+ * The records in the application's database, which need not have our tables.
+ */
+public final class JdbcRecordStore implements RecordStore {
+
+	private final DataSource dataSource;
+
+	private final JdbcStore store;
+
+	public JdbcRecordStore(DataSource dataSource) {
+		this.dataSource = dataSource;
+		this.store = new JdbcStore(dataSource, Runnable::run);
+	}
+
+	@Override
+	public List<RecordGroup> groups() {
+		List<RecordGroup> groups = new ArrayList<>();
+		ifTableExists("GOBRIDGE_DEAD_LETTER", () -> {
+			String columns = hasApplicationColumn() ? "SESSION_NAME, APPLICATION_NAME" : "SESSION_NAME";
+			groups.addAll(count(RecordGroup.Type.DEAD_LETTERS, columns, "GOBRIDGE_DEAD_LETTER"));
+		});
+		ifTableExists("GOBRIDGE_RETRY",
+				() -> groups.addAll(count(RecordGroup.Type.RETRIES, "OWNER", "GOBRIDGE_RETRY")));
+		ifTableExists("GOBRIDGE_OUTBOX",
+				() -> groups.addAll(count(RecordGroup.Type.OUTBOX, "OUTBOX", "GOBRIDGE_OUTBOX WHERE STATE = 0")));
+		return groups;
+	}
+
+	private List<RecordGroup> count(RecordGroup.Type type, String columns, String from) {
+		return this.store
+			.call((template) -> template.query("SELECT COUNT(*), " + columns + " FROM " + from + " GROUP BY " + columns,
+					(row, number) -> new RecordGroup(type, row.getString(2),
+							(row.getMetaData().getColumnCount() > 2) ? row.getString(3) : null, row.getLong(1))));
+	}
+
+	private boolean hasApplicationColumn() {
+		return this.store.<Boolean>call(JdbcDeadLetterStore::hasApplicationColumn);
+	}
+
+	@Override
+	public Map<LedgerIdentity, LedgerHistory> histories(Collection<LedgerIdentity> identities) {
+		Map<LedgerIdentity, LedgerHistory> histories = new HashMap<>();
+		for (LedgerIdentity identity : identities) {
+			ifTableExists("GOBRIDGE_LEDGER",
+					() -> new JdbcSubscriptionLedger(this.store).read(identity)
+						.join()
+						.ifPresent((history) -> histories.put(identity, history)));
+		}
+		return histories;
+	}
+
+	@Override
+	public boolean recordOwner(LedgerIdentity identity, String application, String clientId) {
+		AtomicBoolean added = new AtomicBoolean();
+		ifTableExists("GOBRIDGE_LEDGER_OWNER", () -> added.set(this.store.<Boolean>call((template) -> {
+			int replaced = template.update("DELETE FROM GOBRIDGE_LEDGER_OWNER WHERE SESSION_KEY = ?", identity.key());
+			template.update(
+					"INSERT INTO GOBRIDGE_LEDGER_OWNER (SESSION_KEY, APPLICATION_NAME, CLIENT_ID) VALUES (?, ?, ?)",
+					identity.key(), application, clientId);
+			return replaced == 0;
+		})));
+		return added.get();
+	}
+
+	@Override
+	public Map<LedgerIdentity, String> clientIds(String application) {
+		Map<LedgerIdentity, String> clientIds = new HashMap<>();
+		ifTableExists("GOBRIDGE_LEDGER_OWNER", () -> this.store
+			.call((template) -> template.query(
+					"SELECT SESSION_KEY, CLIENT_ID FROM GOBRIDGE_LEDGER_OWNER WHERE APPLICATION_NAME = ?",
+					(row, number) -> Map.entry(new LedgerIdentity(row.getString(1)), row.getString(2)), application))
+			.forEach((entry) -> clientIds.put(entry.getKey(), entry.getValue())));
+		return clientIds;
+	}
+
+	private void ifTableExists(String table, Runnable query) {
+		try {
+			if (isListed(table)) {
+				query.run();
+			}
+		}
+		catch (StoreException | CompletionException ex) {
+			// The table may be in a schema that this connection does not use.
+			if (!(WriteFailure.of(ex).cause().getCause() instanceof BadSqlGrammarException)) {
+				throw ex;
+			}
+		}
+	}
+
+	/** Asks the metadata, because drivers and servers log a query that fails. */
+	private boolean isListed(String table) {
+		try (Connection connection = this.dataSource.getConnection()) {
+			DatabaseMetaData metaData = connection.getMetaData();
+			String name = metaData.storesLowerCaseIdentifiers() ? table.toLowerCase(Locale.ROOT) : table;
+			try (ResultSet tables = metaData.getTables(connection.getCatalog(), null, name, null)) {
+				return tables.next();
+			}
+		}
+		catch (SQLException ex) {
+			throw new StoreException(StoreException.Kind.UNAVAILABLE, "in the database",
+					"cannot be read (SQLState " + ex.getSQLState() + ")", "Check that the database can be reached.",
+					ex);
+		}
+	}
+
+	@Override
+	public void deleteHistory(LedgerIdentity identity) {
+		new JdbcSubscriptionLedger(this.store).delete(identity).join();
+	}
+
+	@Override
+	public DeadLetterStore deadLetters(@Nullable String application) {
+		return new JdbcDeadLetterStore(this.store, SessionClock.SYSTEM::nanoTime, application, application == null);
+	}
+
+	@Override
+	public RetryStore retries(String owner) {
+		return new JdbcRetryStore(this.store, owner);
+	}
+
+	@Override
+	public Outbox outbox(String name) {
+		return new JdbcOutbox(this.store, name, Integer.MAX_VALUE, "", SessionClock.SYSTEM);
+	}
+
+	@Override
+	public Set<String> outboxIds(String name) {
+		return this.store.call((template) -> new HashSet<>(template
+			.query("SELECT MESSAGE FROM GOBRIDGE_OUTBOX WHERE OUTBOX = ?", (row, number) -> row.getString(1), name)));
+	}
+
+	@Override
+	public boolean rename(RecordGroup group, String key, String application) {
+		this.store.call((template) -> switch (group.type()) {
+			case RETRIES ->
+				template.update("UPDATE GOBRIDGE_RETRY SET OWNER = ?, DUE_AT = 0 WHERE OWNER = ?", key, group.key());
+			case OUTBOX -> template.update("UPDATE GOBRIDGE_OUTBOX SET OUTBOX = ? WHERE OUTBOX = ?", key, group.key());
+			case DEAD_LETTERS -> renameDeadLetters(template, group, key, application);
+		});
+		return true;
+	}
+
+	private static int renameDeadLetters(JdbcTemplate template, RecordGroup group, String session, String application) {
+		String update = "UPDATE GOBRIDGE_DEAD_LETTER SET SESSION_NAME = ?";
+		if (!JdbcDeadLetterStore.hasApplicationColumn(template)) {
+			return template.update(update + " WHERE SESSION_NAME = ?", session, group.key());
+		}
+		update += ", APPLICATION_NAME = ? WHERE SESSION_NAME = ? AND APPLICATION_NAME ";
+		return (group.application() != null)
+				? template.update(update + "= ?", session, application, group.key(), group.application())
+				: template.update(update + "IS NULL", session, application, group.key());
+	}
+
+	@Override
+	public String toString() {
+		return "database";
+	}
+
+}

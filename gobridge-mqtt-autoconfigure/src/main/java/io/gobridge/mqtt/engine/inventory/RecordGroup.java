@@ -1,0 +1,58 @@
+package io.gobridge.mqtt.engine.inventory;
+
+import java.util.Objects;
+
+import io.gobridge.mqtt.session.SessionSettings;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The messages of one kind that a store holds for one owner.
+ *
+ * @param type the kind of messages
+ * @param key the owner of retries, the name of an outbox, or the session of dead letters
+ * @param application the application of dead letters, empty if it has no name;
+ * {@code null} if none was recorded
+ * @param count the number of messages
+ */
+public record RecordGroup(Type type, String key, @Nullable String application, long count) {
+
+	/** The name in warnings and in {@code store.import-from}. */
+	String name() {
+		if (this.type != Type.DEAD_LETTERS) {
+			return this.key;
+		}
+		String owner = Objects.requireNonNullElse(this.application, "unowned");
+		return owner.isEmpty() ? session() : owner + "/" + session();
+	}
+
+	/** The configured session of dead letters, which may be from a retired one. */
+	String session() {
+		return SessionSettings.configured(this.key);
+	}
+
+	public enum Type {
+
+		DEAD_LETTERS("dead letters", "dead-letter.store"), RETRIES("retries", "dead-letter.store"),
+		OUTBOX("outbox messages", "publish.outbox.store");
+
+		private final String label;
+
+		private final String property;
+
+		Type(String label, String property) {
+			this.label = label;
+			this.property = property;
+		}
+
+		String label() {
+			return this.label;
+		}
+
+		/** The property that chooses the store. */
+		String property() {
+			return this.property;
+		}
+
+	}
+
+}

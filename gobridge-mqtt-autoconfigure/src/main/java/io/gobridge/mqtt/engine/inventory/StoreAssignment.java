@@ -1,0 +1,27 @@
+package io.gobridge.mqtt.engine.inventory;
+
+import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.engine.EmbeddedStores;
+import io.gobridge.mqtt.engine.EngineSettings;
+import io.gobridge.mqtt.engine.SessionStore;
+import io.gobridge.mqtt.session.SessionSettings;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which stores one session uses.
+ *
+ * @param settings its settings
+ * @param store the stores that it uses
+ * @param deadLetterBean the application's own dead-letter store, or {@code null}
+ * @param hasLedgerBean whether its ledger is the application's own
+ * @param directory its embedded store, used or not
+ */
+public record StoreAssignment(EngineSettings settings, SessionStore store, @Nullable DeadLetterStore deadLetterBean,
+		boolean hasLedgerBean, EmbeddedStores.Use directory) {
+
+	/** The configured session, also for a retired one that belongs to it. */
+	String session() {
+		return SessionSettings.configured(this.settings.session().name());
+	}
+
+}

@@ -1,0 +1,192 @@
+package io.gobridge.mqtt.engine.inventory;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+
+import io.gobridge.mqtt.deadletter.DeadLetter;
+import io.gobridge.mqtt.deadletter.DeadLetterFilter;
+import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
+import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.deadletter.RetryStore;
+import io.gobridge.mqtt.deadletter.StoredRetry;
+import io.gobridge.mqtt.deadletter.WriteFailure;
+import io.gobridge.mqtt.engine.MqttConfigurationException;
+import io.gobridge.mqtt.ledger.LedgerHistory;
+import io.gobridge.mqtt.ledger.LedgerIdentity;
+import io.gobridge.mqtt.ledger.SubscriptionLedger;
+import io.gobridge.mqtt.outbox.Outbox;
+import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.store.StoreException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves the unclaimed records that {@code store.import-from} names to one session, before
+ * it starts. A record is deleted only after its copy is durable, and copying it again has
+ * no effect, so the next start completes an import that was interrupted.
+ */
+public final class StoreImporter {
+
+	private static final Logger logger = LoggerFactory.getLogger(StoreImporter.class);
+
+	private static final int PAGE = 100;
+
+	private final StoreInventory inventory;
+
+	private final String session;
+
+	public StoreImporter(StoreInventory inventory, String session) {
+		this.inventory = inventory;
+		this.session = session;
+	}
+
+	public void importFrom(List<String> names) {
+		try {
+			for (RecordStore source : this.inventory.stores()) {
+				this.inventory.unclaimedHistories(source).forEach((history) -> moveHistory(source, history));
+				for (RecordGroup group : this.inventory.unclaimed(source)) {
+					if (names.contains(group.name()) && this.inventory.accepts(this.session, group.type())) {
+						logger.info("Session '{}': importing {} {} of '{}' from the {}", this.session, group.count(),
+								group.type().label(), group.name(), source);
+						move(source, group);
+					}
+				}
+			}
+			logger.info("Session '{}': import from {} finished", this.session, names);
+		}
+		catch (StoreException | CompletionException ex) {
+			WriteFailure failure = WriteFailure.of(ex);
+			MqttConfigurationException failed = new MqttConfigurationException(
+					SessionSettings.prefix(this.session) + "store.import-from",
+					"is " + names + ", but the import failed: " + failure.problem(),
+					failure.remedy() + " No record is lost: start again to complete the import.");
+			// As a cause, it would be analyzed as a store that cannot be opened.
+			failed.addSuppressed(failure.cause());
+			throw failed;
+		}
+	}
+
+	private void move(RecordStore source, RecordGroup group) {
+		RecordStore target = this.inventory.storeOf(this.session, group.type());
+		String key = this.inventory.keyOf(this.session, group);
+		String application = this.inventory.application();
+		if (source == target && source.rename(group, key, application)) {
+			return;
+		}
+		if (target == null || group.type() == RecordGroup.Type.DEAD_LETTERS) {
+			DeadLetterStore letters = (target != null) ? target.deadLetters(application)
+					: Objects.requireNonNull(this.inventory.deadLetterBean(this.session));
+			moveDeadLetters(source.deadLetters(group.application()), group.key(), letters, key, source == target);
+		}
+		else if (group.type() == RecordGroup.Type.RETRIES) {
+			moveRetries(source.retries(group.key()), target.retries(key));
+		}
+		else {
+			moveOutbox(source.outbox(group.key()), target.outbox(key), target.outboxIds(key));
+		}
+	}
+
+	private void moveDeadLetters(DeadLetterStore source, String from, DeadLetterStore target, String to,
+			boolean inPlace) {
+		DeadLetterFilter filter = DeadLetterFilter.ALL.withSession(from);
+		List<DeadLetterMetadata> page = source.list(filter, null, PAGE);
+		while (!page.isEmpty()) {
+			List<String> copied = new ArrayList<>();
+			for (DeadLetterMetadata metadata : page) {
+				DeadLetter letter = metadata.session().equals(from) ? source.find(metadata.id()).orElse(null) : null;
+				if (letter != null && copy(letter.reassign(to, metadata.route()), target)) {
+					copied.add(letter.id());
+				}
+			}
+			if (!inPlace) {
+				source.delete(copied);
+			}
+			page = source.list(filter, page.get(page.size() - 1).id(), PAGE);
+		}
+	}
+
+	private boolean copy(DeadLetter letter, DeadLetterStore target) {
+		try {
+			target.write(letter).join();
+			return true;
+		}
+		catch (CompletionException ex) {
+			WriteFailure failure = WriteFailure.of(ex);
+			if (!failure.permanent()) {
+				throw ex;
+			}
+			// The embedded store is also the reserve for what the target refuses.
+			logger.warn("Session '{}': {} is not imported. {}. {}", this.session, letter, failure.problem(),
+					failure.remedy());
+			return false;
+		}
+	}
+
+	private static void moveRetries(RetryStore source, RetryStore target) {
+		Instant anyDueTime = Instant.ofEpochMilli(Long.MAX_VALUE);
+		List<StoredRetry> page;
+		do {
+			page = source.take(anyDueTime, Instant.EPOCH, anyDueTime, PAGE).join().messages();
+			writeAll(page, (retry) -> target.add(retry.message(), Instant.EPOCH));
+			writeAll(page, (retry) -> source.remove(retry.id()));
+		}
+		while (!page.isEmpty());
+	}
+
+	private static void moveOutbox(Outbox source, Outbox target, Set<String> copied) {
+		List<Outbox.Entry> page = source.read(Set.of(), PAGE).join();
+		while (!page.isEmpty()) {
+			writeAll(page.stream()
+				.map(Outbox.Entry::record)
+				.filter((message) -> !copied.contains(message.id()))
+				.toList(), target::store);
+			source.remove(page.stream().map(Outbox.Entry::position).toList()).join();
+			page = source.read(Set.of(), PAGE).join();
+		}
+	}
+
+	/** Lets the writes share a commit, and stops at the first known failure. */
+	private static <T> void writeAll(List<T> page, Function<T, CompletableFuture<Void>> write) {
+		List<CompletableFuture<Void>> writes = new ArrayList<>();
+		for (T item : page) {
+			CompletableFuture<Void> written = write.apply(item);
+			writes.add(written);
+			if (written.isCompletedExceptionally()) {
+				break;
+			}
+		}
+		writes.forEach(CompletableFuture::join);
+	}
+
+	private void moveHistory(RecordStore source, StoreInventory.History history) {
+		if (history.owner() == null || !history.owner().session().equals(this.session)) {
+			return;
+		}
+		SubscriptionLedger target = history.currentLedger();
+		LedgerIdentity identity = history.identity();
+		LedgerHistory content = history.content();
+		LedgerHistory existing = target.read(identity).join().orElse(null);
+		// The same entries, never seen connected, are an interrupted import.
+		if (existing == null || existing.lastSeen() == null && existing.entries().equals(content.entries())) {
+			logger.info("Session '{}': importing {} subscription(s) from the {}", this.session,
+					content.entries().size(), source);
+			target.remember(identity, content.entries()).join();
+			if (content.protocolLevel() != LedgerHistory.MQTT_5) {
+				target.speaks(identity, content.protocolLevel()).join();
+			}
+			if (content.lastSeen() != null) {
+				target.seen(identity, content.lastSeen()).join();
+			}
+		}
+		if (existing == null || history.missingFrom(existing).isEmpty()) {
+			source.deleteHistory(identity);
+		}
+	}
+
+}

@@ -1,0 +1,192 @@
+package io.gobridge.mqtt.engine.inventory;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+
+import io.gobridge.mqtt.deadletter.WriteFailure;
+import io.gobridge.mqtt.ledger.LastSeen;
+import io.gobridge.mqtt.ledger.LedgerEntry;
+import io.gobridge.mqtt.ledger.LedgerHistory;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.session.event.MqttSessionConnectedEvent;
+import io.gobridge.mqtt.store.StoreException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.context.ApplicationListener;
+
+/**
+ * Warns once about unclaimed records. Has its own thread, so that an unavailable database
+ * does not delay the start.
+ */
+public final class UnclaimedRecordsReporter implements ApplicationListener<MqttSessionConnectedEvent>, AutoCloseable {
+
+	private static final Logger logger = LoggerFactory.getLogger(UnclaimedRecordsReporter.class);
+
+	private static final int RETRY_SECONDS = 10;
+
+	private static final int CLOSE_MILLIS = 1000;
+
+	private final StoreInventory inventory;
+
+	private final boolean usesDatabase;
+
+	private final AtomicBoolean started = new AtomicBoolean();
+
+	private final CountDownLatch closed = new CountDownLatch(1);
+
+	private final Thread thread = Threads.daemon("gobridge-mqtt-inventory", null, this::report);
+
+	public UnclaimedRecordsReporter(StoreInventory inventory, boolean usesDatabase) {
+		this.inventory = inventory;
+		this.usesDatabase = usesDatabase;
+	}
+
+	/** For sessions that do not start with the context. */
+	@Override
+	public void onApplicationEvent(MqttSessionConnectedEvent event) {
+		start();
+	}
+
+	public void start() {
+		if (this.started.compareAndSet(false, true)) {
+			this.thread.start();
+		}
+	}
+
+	private void report() {
+		List<BooleanSupplier> checks = new ArrayList<>();
+		for (RecordStore store : this.inventory.stores()) {
+			checks.add(once(() -> this.inventory.unclaimed(store)
+				.stream()
+				.collect(Collectors.groupingBy(RecordGroup::name, TreeMap::new, Collectors.toList()))
+				.forEach((name, groups) -> reportMessages(store, name, groups))));
+			checks.add(once(() -> reportHistories(store)));
+			if (this.inventory.isShared(store)) {
+				AbandonedSessionDetector detector = new AbandonedSessionDetector(this.inventory, store);
+				checks.add(() -> detector.check(SessionClock.SYSTEM.now()));
+			}
+		}
+		try {
+			do {
+				checks.removeIf((check) -> this.closed.getCount() == 0 || finishes(check));
+			}
+			while (!checks.isEmpty() && !this.closed.await(RETRY_SECONDS, TimeUnit.SECONDS));
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+	private static BooleanSupplier once(Runnable check) {
+		return () -> {
+			check.run();
+			return true;
+		};
+	}
+
+	private boolean finishes(BooleanSupplier check) {
+		try {
+			return check.getAsBoolean();
+		}
+		catch (RuntimeException ex) {
+			// A session that needs the store reports its failure.
+			logger.debug("Failed to check a store for unclaimed records", ex);
+			return !(this.usesDatabase && WriteFailure.of(ex).cause() instanceof StoreException failure
+					&& failure.getKind() == StoreException.Kind.UNAVAILABLE);
+		}
+	}
+
+	private void reportMessages(RecordStore store, String name, List<RecordGroup> groups) {
+		List<String> sessions = this.inventory.sessions();
+		String session = sessions.stream()
+			.filter((candidate) -> ("/" + name).endsWith("/" + candidate))
+			.findFirst()
+			.orElse(sessions.get(0));
+		String prefix = SessionSettings.prefix(session);
+		StringJoiner counts = new StringJoiner(", ");
+		StringBuilder remedy = new StringBuilder();
+		groups.stream()
+			.collect(Collectors.groupingBy(RecordGroup::type, TreeMap::new, Collectors.summingLong(RecordGroup::count)))
+			.forEach((type, count) -> {
+				counts.add(type.label() + ": " + count);
+				if (!this.inventory.accepts(session, type)) {
+					remedy.append("set ").append(prefix).append(type.property()).append(" to embedded or jdbc, ");
+				}
+			});
+		logger.warn("The {} holds records of '{}' that no session is configured for ({}). "
+				+ "To move them to session '{}', {}add '{}' to {}store.import-from and restart. "
+				+ "If the client id changed too, as its default does with the name, set {}client-id to the old one: "
+				+ "the broker keeps messages for it{}", store, name, counts, session, remedy, name, prefix, prefix,
+				this.inventory.isShared(store)
+						? ". Ignore this if they belong to another application that shares the database" : "");
+	}
+
+	private void reportHistories(RecordStore store) {
+		long abandoned = 0;
+		for (StoreInventory.History history : this.inventory.unclaimedHistories(store)) {
+			LastSeen seen = history.content().lastSeen();
+			if (seen != null && seen.isExpired(SessionClock.SYSTEM.now())) {
+				continue;
+			}
+			if (history.owner() != null) {
+				reportHistory(this.inventory.application(), store, history.owner().session(), history);
+			}
+			else {
+				// Entries without an identifier were never subscribed by us.
+				abandoned += history.content()
+					.entries()
+					.stream()
+					.filter((entry) -> entry.identifier() != LedgerEntry.NO_IDENTIFIER)
+					.count();
+			}
+		}
+		if (abandoned > 0) {
+			logger
+				.warn("The {} records {} subscription(s) for a client id or broker address that no durable session uses. "
+						+ "The broker may still queue messages for them. To keep those as dead letters, set "
+						+ "gobridge.mqtt.retired[0].client-id to the old client id, and its url if the broker changed. "
+						+ "Ignore this if only the address of the same broker changed", store, abandoned);
+		}
+	}
+
+	private void reportHistory(String application, RecordStore store, String session, StoreInventory.History history) {
+		String prefix = SessionSettings.prefix(session);
+		LedgerHistory current = history.currentLedger().read(history.identity()).join().orElse(null);
+		if (current == null) {
+			logger.warn(
+					"The {} holds a ledger with {} subscription(s) of session '{}', which now uses another store. "
+							+ "To move it, add '{}' to {}store.import-from and restart",
+					store, history.content().entries().size(), session,
+					application.isEmpty() ? session : application + "/" + session, prefix);
+		}
+		else if (!history.missingFrom(current).isEmpty()) {
+			logger.warn(
+					"The {} holds a second ledger of session '{}', which is never imported over the current one. "
+							+ "If the broker still has its subscriptions {}, add them to {}ledger.baseline",
+					store, session, history.missingFrom(current), prefix);
+		}
+	}
+
+	/** Does not interrupt: that would close the file of an embedded database. */
+	@Override
+	public void close() {
+		this.closed.countDown();
+		try {
+			this.thread.join(CLOSE_MILLIS);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+}

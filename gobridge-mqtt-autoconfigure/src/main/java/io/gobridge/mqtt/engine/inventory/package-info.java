@@ -1,0 +1,8 @@
+/**
+ * Internal. Finds and imports stored records that no session claims, such as after a
+ * rename.
+ */
+@NullMarked
+package io.gobridge.mqtt.engine.inventory;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,7 @@
+/**
+ * Internal. Assembles the parts of a session, and starts and stops them.
+ */
+@NullMarked
+package io.gobridge.mqtt.engine;
+
+import org.jspecify.annotations.NullMarked;

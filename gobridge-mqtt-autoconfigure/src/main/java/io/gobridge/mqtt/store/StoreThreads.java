@@ -1,0 +1,55 @@
+package io.gobridge.mqtt.store;
+
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.gobridge.mqtt.runtime.Threads;
+
+/**
+ * Threads that wait for a store, so that the engine's threads do not. They end when idle.
+ */
+public final class StoreThreads implements Executor, AutoCloseable {
+
+	private static final int THREADS = 4;
+
+	private static final int SECONDS = 10;
+
+	private final ThreadPoolExecutor executor;
+
+	/**
+	 * Creates the pool; threads are started on demand.
+	 * @param name the prefix of their names
+	 */
+	public StoreThreads(String name) {
+		AtomicInteger number = new AtomicInteger();
+		// Not the class loader of the web application that happens to need it first.
+		this.executor = Threads.pool(THREADS, Duration.ofSeconds(SECONDS),
+				(task) -> Threads.daemon(name + number.incrementAndGet(), StoreThreads.class.getClassLoader(), task));
+	}
+
+	@Override
+	public void execute(Runnable task) {
+		this.executor.execute(task);
+	}
+
+	/**
+	 * Gives submitted tasks some time to finish.
+	 */
+	@Override
+	public void close() {
+		this.executor.shutdown();
+		try {
+			if (!this.executor.awaitTermination(SECONDS, TimeUnit.SECONDS)) {
+				this.executor.shutdownNow();
+			}
+		}
+		catch (InterruptedException ex) {
+			this.executor.shutdownNow();
+			Thread.currentThread().interrupt();
+		}
+	}
+
+}
