@@ -435,8 +435,8 @@
 						<artifactId>maven-javadoc-plugin</artifactId>
 						<version>3.12.0</version>
 						<configuration>
-							<!-- Packages without anything of the public API. -->
-							<excludePackageNames>io.gobridge.mqtt.actuate:io.gobridge.mqtt.docker.*:io.gobridge.mqtt.outbox:io.gobridge.mqtt.plan:io.gobridge.mqtt.reconcile:io.gobridge.mqtt.store:io.gobridge.mqtt.testcontainers</excludePackageNames>
+							<!-- The packages whose package-info says "Internal"; PublicApiTests compares. -->
+							<excludePackageNames>io.gobridge.mqtt.actuate:io.gobridge.mqtt.autoconfigure.diagnostics:io.gobridge.mqtt.autoconfigure.properties:io.gobridge.mqtt.autoconfigure.stores:io.gobridge.mqtt.docker.compose:io.gobridge.mqtt.engine:io.gobridge.mqtt.engine.inventory:io.gobridge.mqtt.outbox:io.gobridge.mqtt.reconcile:io.gobridge.mqtt.retire:io.gobridge.mqtt.route.json:io.gobridge.mqtt.route.method:io.gobridge.mqtt.route.result:io.gobridge.mqtt.router.dispatch:io.gobridge.mqtt.router.failure:io.gobridge.mqtt.router.inbound:io.gobridge.mqtt.router.lane:io.gobridge.mqtt.router.settlement:io.gobridge.mqtt.router.support:io.gobridge.mqtt.runtime:io.gobridge.mqtt.session.lifecycle:io.gobridge.mqtt.testcontainers:io.gobridge.mqtt.transaction:io.gobridge.mqtt.transport.codec:io.gobridge.mqtt.transport.socket</excludePackageNames>
 							<doclint>all,-missing</doclint>
 							<notimestamp>true</notimestamp>
 							<quiet>true</quiet>

@@ -7,7 +7,8 @@
  * {@code route}, {@code router} and {@code publish} carry messages in and out;
  * {@code plan} says what is to be subscribed and {@code reconcile} drives the broker to
  * it; {@code ledger} and {@code deadletter} keep in a {@code store} what must survive a
- * restart; {@code actuate} shows; and {@code autoconfigure} puts them together.
+ * restart; {@code actuate} shows; {@code engine} puts them together; and
+ * {@code autoconfigure} binds its properties.
  */
 @NullMarked
 package io.gobridge.mqtt;

@@ -1,5 +1,6 @@
 /**
- * Health, meters and endpoints: read-only views over snapshots.
+ * Internal, apart from the types of its beans. Health, meters and endpoints: read-only
+ * views over snapshots.
  */
 @NullMarked
 package io.gobridge.mqtt.actuate;

@@ -1,5 +1,6 @@
 /**
- * Brings the subscriptions at the broker in line with the plan.
+ * Internal, apart from the property type {@code UnknownHistory}. Brings the subscriptions
+ * at the broker in line with the plan.
  */
 @NullMarked
 package io.gobridge.mqtt.reconcile;

@@ -1,6 +1,5 @@
 /**
- * Routes: {@code @MqttRoute} and programmatic definitions, the lanes they run on, and how
- * a handler is invoked.
+ * Routes: {@code @MqttRoute} and programmatic definitions, and how a handler is invoked.
  */
 @NullMarked
 package io.gobridge.mqtt.route;

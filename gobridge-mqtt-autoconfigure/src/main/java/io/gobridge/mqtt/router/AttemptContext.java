@@ -26,6 +26,7 @@ public record AttemptContext(DeliveryContext delivery, @Nullable Observation obs
 		return new AttemptContext(this.delivery, this.observation, MDC.getCopyOfContextMap());
 	}
 
+	/** Calls a task in this context, and restores that of the thread afterwards. */
 	public <T extends @Nullable Object> T call(Supplier<T> task) {
 		@Nullable Map<String, String> before = MDC.getCopyOfContextMap();
 		Observation.Scope scope = (this.observation != null) ? ObservedReceive.open(this.observation) : null;
@@ -45,6 +46,7 @@ public record AttemptContext(DeliveryContext delivery, @Nullable Observation obs
 		}
 	}
 
+	/** Runs a task as {@link #call} does. */
 	public void run(Runnable task) {
 		call(() -> {
 			task.run();

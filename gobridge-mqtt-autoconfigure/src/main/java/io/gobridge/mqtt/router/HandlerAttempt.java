@@ -12,8 +12,10 @@ import org.jspecify.annotations.Nullable;
  */
 public interface HandlerAttempt {
 
+	/** The id of the route. */
 	String routeId();
 
+	/** The message, or the first one of a batch. */
 	MqttDelivery delivery();
 
 	/** What the thread of the handler is marked with. */

@@ -1,5 +1,6 @@
 /**
- * From a delivery to its settlement: match, dispatch, settle.
+ * The observation of handlers, and the order of acknowledgements. The sub-packages take a
+ * delivery from its packet to its settlement.
  */
 @NullMarked
 package io.gobridge.mqtt.router;

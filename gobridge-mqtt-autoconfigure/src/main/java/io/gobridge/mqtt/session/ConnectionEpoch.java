@@ -36,6 +36,7 @@ public final class ConnectionEpoch {
 		this(number, connAck, connection, connectedAt, Tenure.UNBOUNDED, connAck.sessionPresent());
 	}
 
+	/** Opens an epoch that also ends with a tenure; see {@link #isResumed()}. */
 	public ConnectionEpoch(long number, ConnAck connAck, BrokerConnection connection, Instant connectedAt,
 			Tenure tenure, boolean resumed) {
 		this.number = number;

@@ -18,48 +18,59 @@ public final class FieldReader {
 
 	private final ByteBuffer buffer;
 
+	/** Starts at the first field of a record. */
 	public FieldReader(byte[] record) {
 		this.buffer = ByteBuffer.wrap(record);
 	}
 
+	/** Reads one signed byte. */
 	public byte readByte() {
 		return require(1).get();
 	}
 
+	/** Reads one byte; anything but 0 is true. */
 	public boolean readBoolean() {
 		return readByte() != 0;
 	}
 
+	/** Reads four bytes. */
 	public int readInt() {
 		return require(Integer.BYTES).getInt();
 	}
 
+	/** Reads eight bytes. */
 	public long readLong() {
 		return require(Long.BYTES).getLong();
 	}
 
+	/** Reads UTF-8 text that must be present. */
 	public String readText() {
 		return new String(readBytes(), StandardCharsets.UTF_8);
 	}
 
+	/** Reads UTF-8 text that may be absent. */
 	public @Nullable String readOptionalText() {
 		byte[] bytes = readOptionalBytes();
 		return (bytes != null) ? new String(bytes, StandardCharsets.UTF_8) : null;
 	}
 
+	/** Reads bytes that must be present. */
 	public byte[] readBytes() {
 		return read(readInt());
 	}
 
+	/** Reads bytes that may be absent. */
 	public byte @Nullable [] readOptionalBytes() {
 		int length = readInt();
 		return (length >= 0) ? read(length) : null;
 	}
 
+	/** Reads the last field of a record, which has no length. */
 	public byte[] readRest() {
 		return read(this.buffer.remaining());
 	}
 
+	/** Reads a count, then each name and value. */
 	public UserProperties readUserProperties() {
 		List<UserProperties.Entry> entries = new ArrayList<>();
 		for (int count = readInt(); count > 0; count--) {

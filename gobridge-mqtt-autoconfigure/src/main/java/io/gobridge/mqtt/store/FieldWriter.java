@@ -20,29 +20,35 @@ public final class FieldWriter {
 		this.buffer = ByteBuffer.allocate(expectedSize);
 	}
 
+	/** Writes the lowest eight bits. */
 	public FieldWriter writeByte(int value) {
 		room(1).put((byte) value);
 		return this;
 	}
 
+	/** Writes one byte, 0 or 1. */
 	public FieldWriter writeBoolean(boolean value) {
 		return writeByte(value ? 1 : 0);
 	}
 
+	/** Writes four bytes. */
 	public FieldWriter writeInt(int value) {
 		room(Integer.BYTES).putInt(value);
 		return this;
 	}
 
+	/** Writes eight bytes. */
 	public FieldWriter writeLong(long value) {
 		room(Long.BYTES).putLong(value);
 		return this;
 	}
 
+	/** Writes the length and the text in UTF-8. */
 	public FieldWriter writeText(@Nullable String text) {
 		return writeBytes((text != null) ? text.getBytes(StandardCharsets.UTF_8) : null);
 	}
 
+	/** Writes the length and the bytes. */
 	public FieldWriter writeBytes(byte @Nullable [] bytes) {
 		return (bytes != null) ? writeInt(bytes.length).writeRest(bytes) : writeInt(-1);
 	}
@@ -53,6 +59,7 @@ public final class FieldWriter {
 		return this;
 	}
 
+	/** Writes the count, then each name and value. */
 	public FieldWriter writeUserProperties(UserProperties properties) {
 		writeInt(properties.size());
 		for (UserProperties.Entry entry : properties) {
@@ -61,6 +68,7 @@ public final class FieldWriter {
 		return this;
 	}
 
+	/** Returns the record; the writer must not be used afterwards. */
 	public byte[] toByteArray() {
 		byte[] bytes = this.buffer.array();
 		return this.buffer.hasRemaining() ? Arrays.copyOf(bytes, this.buffer.position()) : bytes;

@@ -1,6 +1,6 @@
 /**
  * The two places for what must survive a restart: the embedded store and the
- * application's {@code DataSource}.
+ * application's {@code DataSource}. Only {@code StoreException} is API.
  */
 @NullMarked
 package io.gobridge.mqtt.store;

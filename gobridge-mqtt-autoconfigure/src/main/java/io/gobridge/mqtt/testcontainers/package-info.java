@@ -1,5 +1,5 @@
 /**
- * Connection details from brokers in Testcontainers.
+ * Internal. Connection details from brokers in Testcontainers.
  */
 @NullMarked
 package io.gobridge.mqtt.testcontainers;

@@ -1,5 +1,5 @@
 /**
- * Tracks the application's Spring transactions. Internal.
+ * Internal. Tracks the application's Spring transactions.
  */
 @NullMarked
 package io.gobridge.mqtt.transaction;

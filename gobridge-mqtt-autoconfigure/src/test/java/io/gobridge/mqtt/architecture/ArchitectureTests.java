@@ -5,17 +5,33 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.router.settlement.Receipt;
+import io.gobridge.mqtt.runtime.Backoff;
+import io.gobridge.mqtt.runtime.SessionLoop;
+import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.session.ConnectionEpoch;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.simple.JdbcClient;
+
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -31,6 +47,9 @@ class ArchitectureTests {
 	/** A row of the table of packages. */
 	private static final Pattern ROOM = Pattern.compile("^\\| `([a-z.]+)` \\| [^|]+ \\| ?(.*?) ?\\|$",
 			Pattern.MULTILINE);
+
+	/** An item of the list of package families. */
+	private static final Pattern FAMILY = Pattern.compile("^- ((?:`[a-z.]+`, )+`[a-z.]+`)$", Pattern.MULTILINE);
 
 	private static JavaClasses engine;
 
@@ -63,6 +82,9 @@ class ArchitectureTests {
 				.stream()
 				.map((edge) -> edge.getKey() + " -> " + String.join(", ", edge.getValue()))
 				.toList());
+		assertThat(
+				FAMILY.matcher(page).results().map((family) -> List.of(family.group(1).replace("`", "").split(", "))))
+			.containsExactlyElementsOf(PackageRules.FAMILIES);
 		Set<String> types = engine.stream().map(JavaClass::getSimpleName).collect(Collectors.toSet());
 		types.addAll(List.of("ArchitectureTests", "MigrationMatrixTests"));
 		assertThat(Pattern.compile("`@?([A-Z][a-z]\\w+)`").matcher(page).results().map((name) -> name.group(1)))
@@ -73,6 +95,74 @@ class ArchitectureTests {
 	@Test
 	void packagesAreFreeOfCycles() {
 		PackageRules.noCycles(BASE).check(engine);
+	}
+
+	@Test
+	void packagesOfAFamilyUseOnlyThoseBeforeThem() {
+		for (List<String> family : PackageRules.FAMILIES) {
+			for (int i = 1; i < family.size(); i++) {
+				PackageRules.usesNone(BASE, family.get(i - 1), family.subList(i, family.size())).check(engine);
+			}
+		}
+	}
+
+	@Test
+	void everyPackageHasARule() {
+		assertThat(engine.stream().map(JavaClass::getPackageName).distinct()).filteredOn((name) -> !name.equals(BASE))
+			.map((name) -> name.substring(BASE.length() + 1))
+			.isSubsetOf(Stream
+				.concat(PackageRules.EDGES.keySet().stream(), PackageRules.FAMILIES.stream().flatMap(List::stream))
+				.toList());
+	}
+
+	@Test
+	void settlementKnowsNothingOfHandlers() {
+		PackageRules
+			.usesNone(BASE, "router.settlement", List.of("router.lane", "router.dispatch", "router.failure", "route.."))
+			.check(engine);
+	}
+
+	/** Another source of deliveries needs only to implement the interface. */
+	@Test
+	void routesSettleThroughTheInterface() {
+		noClasses().that()
+			.resideInAnyPackage(BASE + ".router.lane", BASE + ".router.dispatch", BASE + ".router.failure")
+			.should()
+			.dependOnClassesThat(assignableTo(Receipt.class).or(type(ConnectionEpoch.class)))
+			.check(engine);
+	}
+
+	@Test
+	void autoConfigurationHasNoThreadsQueriesOrFileAccess() {
+		noClasses().that()
+			.resideInAPackage(BASE + ".autoconfigure..")
+			.should()
+			.dependOnClassesThat(belongToAnyOf(Threads.class, SessionLoop.class, Files.class, JdbcTemplate.class)
+				.or(assignableTo(ExecutorService.class)))
+			.orShould()
+			.callMethodWhere(target(owner(type(JdbcClient.class))))
+			.check(engine);
+	}
+
+	@Test
+	void threadsAndGrowingDelaysAreMadeInOnePlace() {
+		noClasses().that()
+			.doNotBelongToAnyOf(Threads.class)
+			.should()
+			.callConstructorWhere(target(owner(assignableTo(Thread.class))))
+			.check(engine);
+		noClasses().that()
+			.doNotBelongToAnyOf(Backoff.class)
+			.should()
+			.callMethod(Math.class, "pow", double.class, double.class)
+			.check(engine);
+	}
+
+	@Test
+	void aCycleWithASubPackageIsFound() {
+		JavaClasses nested = new ClassFileImporter().importPackages(FIXTURE + ".nested");
+		assertThatThrownBy(() -> PackageRules.noCycles(FIXTURE).check(nested)).isInstanceOf(AssertionError.class)
+			.hasMessageContaining("Cycle");
 	}
 
 	@Test

@@ -9,6 +9,8 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 
+import org.springframework.util.ClassUtils;
+
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
@@ -22,30 +24,42 @@ final class PackageRules {
 
 	static final Map<String, List<String>> EDGES = edges();
 
+	/** Within a family, a package may use only those before it. */
+	static final List<List<String>> FAMILIES = List.of(List.of("session", "session.event", "session.lifecycle"),
+			List.of("transport.codec", "transport.socket", "transport"),
+			List.of("route.method", "route.result", "route", "route.json"),
+			List.of("router", "router.support", "router.lane", "router.settlement", "router.dispatch", "router.failure",
+					"router.inbound"),
+			List.of("engine", "engine.inventory"),
+			List.of("autoconfigure.properties", "autoconfigure.stores", "autoconfigure.diagnostics", "autoconfigure"));
+
 	private PackageRules() {
 	}
 
 	private static Map<String, List<String>> edges() {
 		Map<String, List<String>> edges = new LinkedHashMap<>();
+		edges.put("runtime", List.of());
 		edges.put("topic", List.of());
-		edges.put("message", List.of("topic"));
+		edges.put("message", List.of());
 		edges.put("plan", List.of("topic"));
 		edges.put("transaction", List.of());
-		edges.put("store", List.of("transaction"));
+		edges.put("store", List.of("transaction", "message"));
 		edges.put("ledger", List.of("store", "topic"));
 		edges.put("session", List.of("message", "topic"));
 		edges.put("transport", List.of("session", "message", "topic"));
 		edges.put("publish", List.of("session", "message", "topic"));
 		edges.put("route", List.of("transaction", "plan", "publish", "message", "topic"));
 		edges.put("outbox", List.of("transaction", "store", "publish", "session", "message", "topic"));
-		edges.put("deadletter", List.of("store", "publish", "message"));
+		edges.put("deadletter", List.of("store", "publish", "session", "message"));
 		edges.put("router",
 				List.of("transaction", "route", "plan", "session", "deadletter", "publish", "message", "topic"));
-		edges.put("reconcile", List.of("plan", "ledger", "session", "router", "deadletter", "topic"));
+		edges.put("reconcile", List.of("plan", "ledger", "session", "router", "topic"));
 		edges.put("integration", List.of("route", "publish", "session", "message", "topic"));
 		edges.put("retire", List.of("ledger", "store", "session", "message", "topic"));
 		edges.put("actuate", List.of("retire", "reconcile", "router", "deadletter", "outbox", "route", "publish",
-				"session", "ledger", "store", "plan", "message", "topic"));
+				"session", "store", "message", "topic"));
+		edges.put("engine", List.of("actuate", "retire", "reconcile", "router", "deadletter", "outbox", "route",
+				"publish", "transport", "session", "ledger", "store", "plan", "message", "topic"));
 		edges.put("docker.compose", List.of("autoconfigure"));
 		edges.put("testcontainers", List.of("autoconfigure"));
 		return edges;
@@ -74,8 +88,20 @@ final class PackageRules {
 			.allowEmptyShould(true);
 	}
 
+	/** Every package is a slice of its own, at any depth and including the base. */
 	static ArchRule noCycles(String base) {
-		return SlicesRuleDefinition.slices().matching(base + ".(*)..").should().beFreeOfCycles();
+		return SlicesRuleDefinition.slices()
+			.matching(ClassUtils.getPackageName(base) + ".(**)")
+			.should()
+			.beFreeOfCycles();
+	}
+
+	static ArchRule usesNone(String base, String from, List<String> forbidden) {
+		return noClasses().that()
+			.resideInAPackage(base + "." + from)
+			.should()
+			.dependOnClassesThat(
+					resideInAnyPackage(forbidden.stream().map((name) -> base + "." + name).toArray(String[]::new)));
 	}
 
 	/**

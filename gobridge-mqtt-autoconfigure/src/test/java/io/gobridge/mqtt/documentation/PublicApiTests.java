@@ -1,6 +1,9 @@
 package io.gobridge.mqtt.documentation;
 
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -9,8 +12,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.documentation.PublicSources.Declaration;
 import org.junit.jupiter.api.BeforeAll;
@@ -38,6 +43,12 @@ class PublicApiTests {
 			MqttReceiveObservationConvention MqttPublishObservationConvention
 			DeadLetterStore MqttDeadLetters SubscriptionLedger
 			Mqtt MqttRouteMessageProducer MqttTemplateMessageHandler MqttSessionClientManager
+			MqttReceiveObservation MqttPublishObservation
+			ConflictingDemandsException ConnectionClosedException CustomizerFailedException DuplicateRouteException
+			InvalidOutboundMessageException InvalidRouteException InvalidSettingException InvalidTopicFilterException
+			InvalidTopicNameException InvalidTopicTemplateException MigrationRequiredException MqttConversionException
+			PayloadValidationException RedriveException SessionConnectException StoreException UnknownHistoryException
+			UnknownRouteException UnknownSessionException
 			EmbeddedMqttBroker MqttTestBroker EmbeddedHiveMq MqttTest AutoConfigureMqttRouteTester MqttRouteTester
 			""";
 
@@ -61,17 +72,49 @@ class PublicApiTests {
 
 	private static List<Declaration> declarations = List.of();
 
+	private static Set<String> internalPackages = Set.of();
+
 	@BeforeAll
 	static void readSources() throws IOException {
 		declarations = PublicSources.read();
+		internalPackages = declarations.stream()
+			.map(Declaration::packageName)
+			.distinct()
+			.filter(PublicApiTests::isInternal)
+			.collect(Collectors.toSet());
+	}
+
+	private static boolean isInternal(String name) {
+		Path info = Path.of("src/main/java", name.replace('.', '/'), "package-info.java");
+		return Files.exists(info) && Snippet.read(info).startsWith("/**\n * Internal");
 	}
 
 	@Test
 	void whatIsPublicIsExplained() {
 		assertThat(declarations).hasSizeGreaterThan(1000)
-			.filteredOn((declaration) -> !declaration.isExplained())
+			.filteredOn((declaration) -> !declaration.isExplained()
+					&& !internalPackages.contains(declaration.packageName()))
 			.extracting((declaration) -> declaration.type() + ": " + declaration.signature())
 			.isEmpty();
+	}
+
+	@Test
+	void exactlyThePackagesWithoutApiSayThatTheyAreInternal() {
+		Set<String> api = reachable();
+		assertThat(declarations.stream().collect(Collectors.groupingBy(Declaration::packageName)))
+			.allSatisfy((name, members) -> assertThat(isInternal(name)).as("%s says that it is internal", name)
+				.isEqualTo(members.stream().noneMatch((member) -> api.contains(member.type()))));
+	}
+
+	@Test
+	void internalPackagesAreLeftOutOfTheJavadoc() throws IOException {
+		Matcher excluded = Pattern.compile("<excludePackageNames>(.*)</").matcher(Snippet.read(Path.of("../pom.xml")));
+		assertThat(excluded.find()).isTrue();
+		Path root = Path.of("src/main/java");
+		try (Stream<Path> folders = Files.walk(root)) {
+			assertThat(folders.map((folder) -> root.relativize(folder).toString().replace(File.separatorChar, '.'))
+				.filter(PublicApiTests::isInternal)).containsExactlyInAnyOrder(excluded.group(1).split(":"));
+		}
 	}
 
 	@Test

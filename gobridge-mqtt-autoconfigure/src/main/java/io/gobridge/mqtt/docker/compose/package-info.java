@@ -1,5 +1,5 @@
 /**
- * Connection details from brokers in Docker Compose.
+ * Internal. Connection details from brokers in Docker Compose.
  */
 @NullMarked
 package io.gobridge.mqtt.docker.compose;
