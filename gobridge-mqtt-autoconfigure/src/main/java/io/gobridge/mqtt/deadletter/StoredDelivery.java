@@ -10,7 +10,7 @@ import io.gobridge.mqtt.session.OutboundPublish;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of a message, as in a dead letter. Internal.
+ * The message of a dead letter. Internal.
  */
 public record StoredDelivery(String topic, byte[] payload, int qos, boolean retained, boolean duplicate,
 		@Nullable String contentType, @Nullable String responseTopic, byte @Nullable [] correlationData,
@@ -22,15 +22,10 @@ public record StoredDelivery(String topic, byte[] payload, int qos, boolean reta
 	 * more memory.
 	 */
 	static StoredDelivery of(MqttDelivery delivery) {
-		return of(delivery, delivery.topic());
-	}
-
-	/** Copies a delivery under another topic. */
-	public static StoredDelivery of(MqttDelivery delivery, String topic) {
-		return new StoredDelivery(topic, delivery.payload(), delivery.qos(), delivery.retained(), delivery.duplicate(),
-				delivery.contentType(), delivery.responseTopic(), delivery.correlationData(), delivery.messageExpiry(),
-				delivery.payloadIsUtf8(), delivery.userProperties(), List.copyOf(delivery.subscriptionIdentifiers()),
-				delivery.session(), delivery.receivedAt());
+		return new StoredDelivery(delivery.topic(), delivery.payload(), delivery.qos(), delivery.retained(),
+				delivery.duplicate(), delivery.contentType(), delivery.responseTopic(), delivery.correlationData(),
+				delivery.messageExpiry(), delivery.payloadIsUtf8(), delivery.userProperties(),
+				List.copyOf(delivery.subscriptionIdentifiers()), delivery.session(), delivery.receivedAt());
 	}
 
 	/** Gives an outbound message the form of an inbound one, for its dead letter. */

@@ -8,7 +8,7 @@ import io.gobridge.mqtt.router.HandlerAttempt;
 import io.gobridge.mqtt.router.lane.Route;
 
 /** A handler attempt, with what dispatch needs to send its replies. */
-interface HandlerCall extends HandlerAttempt {
+public interface HandlerCall extends HandlerAttempt {
 
 	Route route();
 

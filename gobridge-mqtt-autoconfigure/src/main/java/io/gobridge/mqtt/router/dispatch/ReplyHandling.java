@@ -2,7 +2,6 @@ package io.gobridge.mqtt.router.dispatch;
 
 import java.util.concurrent.CompletableFuture;
 
-import io.gobridge.mqtt.router.AttemptContext;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the replies that the handler of one route returns. */
@@ -13,7 +12,7 @@ public interface ReplyHandling {
 	 * @return completes when the requests may be acknowledged, and fails only once the
 	 * session has stopped or if a stream of replies fails; {@code null} for no replies
 	 */
-	@Nullable CompletableFuture<Void> send(@Nullable Object result, AttemptContext context);
+	@Nullable CompletableFuture<Void> send(@Nullable Object result, HandlerCall call);
 
 	/**
 	 * Keeps a lane from producing more replies while earlier ones wait for memory. The

@@ -257,7 +257,7 @@ public final class RouteDispatch {
 
 	private @Nullable CompletionStage<?> complete(HandlerCall attempt, CompletionStage<?> returned) throws Exception {
 		CompletableFuture<?> stage = ReturnValues.resolve(returned).thenCompose((result) -> {
-			CompletableFuture<Void> sent = (result != null) ? this.replies.send(result, attempt.context()) : null;
+			CompletableFuture<Void> sent = this.replies.send(result, attempt);
 			if (sent == null) {
 				return CompletableFuture.completedFuture(null);
 			}

@@ -22,6 +22,7 @@ import io.gobridge.mqtt.publish.PreparedPublish;
 import io.gobridge.mqtt.route.Reply;
 import io.gobridge.mqtt.route.result.StreamedReplies;
 import io.gobridge.mqtt.router.AttemptContext;
+import io.gobridge.mqtt.router.dispatch.HandlerCall;
 import io.gobridge.mqtt.router.dispatch.ReplyHandling;
 import io.gobridge.mqtt.router.lane.HandlerLife;
 import io.gobridge.mqtt.router.lane.Route;
@@ -94,7 +95,12 @@ public final class ReplySender implements ReplyHandling {
 	}
 
 	@Override
-	public @Nullable CompletableFuture<Void> send(@Nullable Object result, AttemptContext context) {
+	public @Nullable CompletableFuture<Void> send(@Nullable Object result, HandlerCall call) {
+		return (result instanceof PendingReplies || result instanceof StreamedReplies)
+				? sendPart(result, call.context()) : null;
+	}
+
+	private CompletableFuture<Void> sendPart(@Nullable Object result, AttemptContext context) {
 		if (result instanceof StreamedReplies stream) {
 			// The handler's code produces the next part, so it needs a handler thread.
 			stream.sender()
@@ -104,7 +110,7 @@ public final class ReplySender implements ReplyHandling {
 			return stream.rest().thenCompose((last) -> sendPart(last, context));
 		}
 		if (!(result instanceof PendingReplies pending)) {
-			return null;
+			return CompletableFuture.completedFuture(null);
 		}
 		List<Reply> replies = pending.replies();
 		CompletableFuture<Void> sent = CompletableFuture.completedFuture(null);
@@ -118,10 +124,6 @@ public final class ReplySender implements ReplyHandling {
 				.toArray(CompletableFuture[]::new)), thread);
 		}
 		return sent;
-	}
-
-	private CompletableFuture<Void> sendPart(@Nullable Object part, AttemptContext context) {
-		return Objects.requireNonNullElseGet(send(part, context), () -> CompletableFuture.completedFuture(null));
 	}
 
 	@Override

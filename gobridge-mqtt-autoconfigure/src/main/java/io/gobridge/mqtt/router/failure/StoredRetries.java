@@ -173,6 +173,10 @@ public final class StoredRetries {
 		return this.store.add(message, this.clock.now().plus(delay)).thenRun(() -> {
 			this.records.incrementAndGet();
 			this.loop.execute(() -> lookIn(delay));
+		}).whenComplete((none, failure) -> {
+			if (failure != null) {
+				this.statistics.add(Event.STORE_FAILED);
+			}
 		});
 	}
 
@@ -423,7 +427,6 @@ public final class StoredRetries {
 				succeeded();
 				write.complete(write.record.metadata());
 			}, (failure) -> {
-				this.context.statistics().add(Event.STORE_FAILED);
 				if (failure.permanent()) {
 					refused();
 					write.giveUp(failure);

@@ -28,7 +28,7 @@ final class DisplacedDeadLetters {
 
 	private final Consumer<PendingBuffer.Entry> written;
 
-	/** Called under the lock of the router. */
+	/** Called under the lock of the dispatcher. */
 	private final LogLimit.OncePerSubject warned = new LogLimit.OncePerSubject();
 
 	/**

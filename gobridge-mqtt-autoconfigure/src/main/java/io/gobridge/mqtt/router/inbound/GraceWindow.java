@@ -8,8 +8,8 @@ import io.gobridge.mqtt.runtime.SessionLoop;
 /**
  * The time in which routes may still appear. At most one timer is set, however often the
  * window is restarted: a tick that finds time left was set before the last restart, and
- * sets itself again for the rest. Guarded by the lock of the router, which the tick takes
- * too.
+ * sets itself again for the rest. Guarded by the lock of the dispatcher, which the tick
+ * takes too.
  */
 final class GraceWindow {
 

@@ -8,7 +8,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.gobridge.mqtt.RunsOn;
-import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.plan.Coverage;
 import io.gobridge.mqtt.plan.SubscriptionPlan;
@@ -155,7 +154,7 @@ final class InboundMessageDispatcher {
 	@RunsOn(RunsOn.Kind.WIRE)
 	MqttDelivery restoreTopic(MqttDelivery delivery, boolean rewriting) {
 		String topic = this.coverage.restoredTopic(delivery.topic(), rewriting);
-		return (topic != null) ? StoredDelivery.of(delivery, topic) : delivery;
+		return (topic != null) ? new RestoredTopicDelivery(topic, delivery) : delivery;
 	}
 
 	/** A delivery that needs an acknowledgement has arrived and been given its place. */

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Finds out what the broker's subscription identifiers tell about a message that several
  * filters match. A message that does not name all of them is held: it is not acknowledged
  * until either a copy that names another one has come, or the broker has been silent for
- * a while although it could have sent one. Guarded by the lock of the router.
+ * a while although it could have sent one. Guarded by the lock of the dispatcher.
  */
 final class NamingEvidence {
 

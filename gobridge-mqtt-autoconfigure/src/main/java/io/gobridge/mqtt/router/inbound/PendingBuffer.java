@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Deliveries that wait for a route, in order of arrival. Guarded by the lock of the
- * router.
+ * dispatcher.
  */
 final class PendingBuffer {
 

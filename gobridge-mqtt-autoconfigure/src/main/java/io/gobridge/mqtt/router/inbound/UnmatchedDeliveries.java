@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Deliveries that no running route takes. What the application wants waits,
  * unacknowledged, however long its route takes to appear. What it does not want waits as
  * long as the grace window is open, and is then acknowledged, dropped and counted: it
- * would hold up everything behind it forever. Guarded by the lock of the router.
+ * would hold up everything behind it forever. Guarded by the lock of the dispatcher.
  */
 final class UnmatchedDeliveries {
 

@@ -10,7 +10,7 @@ public interface OrphanListener {
 
 	/**
 	 * A delivery that the application does not want was acknowledged and dropped. Called
-	 * under the lock of the router: must return at once.
+	 * under the lock of the dispatcher: must return at once.
 	 * @param topic the topic name
 	 * @param subscriptionIdentifiers the subscription identifiers of the delivery
 	 */

@@ -35,7 +35,7 @@ public interface ReplyIntake {
 
 	/**
 	 * Neither a waiting caller nor a route wants a message. Called under the lock of the
-	 * router: must return at once.
+	 * dispatcher: must return at once.
 	 * @param delivery the message
 	 * @return whether it came on a reply topic, so that nothing else needs to be done
 	 */

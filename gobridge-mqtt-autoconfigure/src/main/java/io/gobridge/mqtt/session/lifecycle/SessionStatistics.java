@@ -72,7 +72,7 @@ public final class SessionStatistics {
 		return this.takeovers.sum();
 	}
 
-	/** Connections that were ended by { */
+	/** Connections that were ended by {@code MqttSession.reconnect()}. */
 	public long recoveries() {
 		return this.recoveries.sum();
 	}
