@@ -48,7 +48,7 @@ public enum Difference {
 
 	EXCEEDS_RECEIVE_MAXIMUM("MQTT-3.3.4-9", "sends more unacknowledged messages than it may",
 			"what is beyond the Receive Maximum is held, up to a bound",
-			"router.RouterTests#aResumedSessionIsAdmittedBeyondTheReceiveMaximum"),
+			"router.inbound.RouterTests#aResumedSessionIsAdmittedBeyondTheReceiveMaximum"),
 
 	ALL_IDENTIFIERS_ON_EACH_COPY("MQTT-3.3.4-5", "sends a copy for each filter, and names all filters in each",
 			"every copy is handled by the routes of all of them: avoid overlapping filters",
