@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.expression.Expression;
 import org.springframework.integration.IntegrationPatternType;
+import org.springframework.integration.channel.AbstractSubscribableChannel;
 import org.springframework.integration.core.MessagingTemplate;
 import org.springframework.integration.handler.AbstractMessageHandler;
 import org.springframework.messaging.Message;
@@ -247,13 +248,7 @@ public class MqttTemplateMessageHandler extends AbstractMessageHandler {
 		MqttOperations operations = Objects.requireNonNull(this.operations, "not initialized");
 		CompletableFuture<PublishResult> result = operations.publish(topic, message.getPayload(), options);
 		if (this.async) {
-			CompletableFuture<PublishResult> reported = result
-				.whenComplete((value, failure) -> completed(message, topic, value, failure));
-			if (this.failureChannel != null || this.failureChannelName != null) {
-				// The flow deals with it, so a route does not fail for a message that was
-				// not stored.
-				reported.exceptionally((failure) -> null);
-			}
+			result.whenComplete((value, failure) -> completed(message, topic, result, value, failure));
 			return;
 		}
 		succeeded(message, await(message, topic, result));
@@ -278,14 +273,15 @@ public class MqttTemplateMessageHandler extends AbstractMessageHandler {
 				cause);
 	}
 
-	private void completed(Message<?> message, String topic, @Nullable PublishResult result,
-			@Nullable Throwable failure) {
+	private void completed(Message<?> message, String topic, CompletableFuture<?> future,
+			@Nullable PublishResult result, @Nullable Throwable failure) {
 		try {
 			if (result != null) {
 				succeeded(message, result);
 			}
-			else if (failure != null) {
-				failed(message, topic, failure);
+			else if (failure != null && report(message, topic, failure)) {
+				// Marks the failure as seen, so that it does not fail a route's message.
+				future.exceptionally((seen) -> null);
 			}
 		}
 		catch (RuntimeException ex) {
@@ -303,15 +299,18 @@ public class MqttTemplateMessageHandler extends AbstractMessageHandler {
 		}
 	}
 
-	private void failed(Message<?> message, String topic, Throwable failure) {
+	/** Returns whether the failure channel has taken the failure. */
+	private boolean report(Message<?> message, String topic, Throwable failure) {
 		MessageChannel channel = channel(this.failureChannel, this.failureChannelName);
 		if (channel == null) {
 			this.logger.error(failure, () -> "The publish to '" + topic + "' failed in " + this
 					+ ", and the message is gone; set a failure channel to handle such messages");
 			FlowErrorInterceptor.ROUTES.failed(message, failure);
-			return;
+			return false;
 		}
 		this.messagingTemplate.send(channel, new ErrorMessage(failure(message, topic, failure), message));
+		// A broadcast to nobody succeeds.
+		return !(channel instanceof AbstractSubscribableChannel subscribable && subscribable.getSubscriberCount() == 0);
 	}
 
 	private @Nullable MessageChannel channel(@Nullable MessageChannel channel, @Nullable String name) {

@@ -56,6 +56,8 @@ final class SessionToken implements IMqttToken {
 		}
 		else {
 			listener.onFailure(this, SessionClientException.of(failure));
+			// Marks the failure as seen, so that it does not fail a route's message.
+			this.future.exceptionally((seen) -> null);
 		}
 	}
 

@@ -129,7 +129,7 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 		storing.whenComplete((none, thrown) -> {
 			if (thrown != null) {
 				MqttPublishException failure = notStored(topic, thrown);
-				if (failure.getKind() != Kind.ROLLED_BACK) {
+				if (failure.getKind() != Kind.ROLLED_BACK || failure.isOutcomeUnknown()) {
 					this.counts.storeFailed();
 					this.counts.notStored(failure);
 				}

@@ -58,26 +58,30 @@ public final class DurableResult {
 	 * The message is stored.
 	 */
 	public void stored() {
-		inContext(() -> {
-			this.outcome.stored.complete(null);
-			this.stored.complete(null);
-		});
+		if (!this.outcome.stored.isDone()) {
+			inContext(() -> {
+				this.outcome.stored.complete(null);
+				this.stored.complete(null);
+			});
+		}
 	}
 
 	/**
-	 * The broker has it.
+	 * The broker has it, so it was stored, whatever the store reports later.
 	 * @param result what the broker said
 	 */
 	public void succeed(PublishResult result) {
+		stored();
 		end(PublishOutcome.of(result), result, null, () -> this.published.complete(result));
 	}
 
 	/**
-	 * The broker does not have it, or has not answered. It may be stored all the same.
+	 * It was stored, but the broker does not have it, or has not answered.
 	 * @param failure why
 	 */
 	public void fail(MqttPublishException failure) {
-		end(PublishOutcome.of(failure.getKind()), null, failure, () -> this.published.completeExceptionally(failure));
+		stored();
+		end(failure);
 	}
 
 	/**
@@ -88,8 +92,12 @@ public final class DurableResult {
 	public void refuse(MqttPublishException failure) {
 		this.outcome.failing(failure);
 		inContext(() -> this.stored.completeExceptionally(failure));
-		fail(failure);
+		end(failure);
 		this.outcome.stored.completeExceptionally(failure);
+	}
+
+	private void end(MqttPublishException failure) {
+		end(PublishOutcome.of(failure.getKind()), null, failure, () -> this.published.completeExceptionally(failure));
 	}
 
 	private void end(PublishOutcome outcome, @Nullable PublishResult result, @Nullable MqttPublishException failure,

@@ -48,14 +48,14 @@ public final class IgnoredPublishes {
 	}
 
 	/**
-	 * Completes when each publish is stored, rolled back, or has failed in a way that the
-	 * handler has seen. Otherwise fails with a {@link NotStoredException}.
+	 * Completes when each publish is stored, known to be rolled back, or has failed in a
+	 * way that the handler has seen. Otherwise fails with a {@link NotStoredException}.
 	 */
 	public static CompletableFuture<Void> stored(List<DurablePublishFuture> publishes) {
 		return CompletableFuture
 			.allOf(publishes.stream().map((publish) -> publish.outcome.stored.exceptionally((failure) -> {
 				if (publish.outcome.isFailureSeen() || (failure instanceof MqttPublishException ex
-						&& ex.getKind() == MqttPublishException.Kind.ROLLED_BACK)) {
+						&& ex.getKind() == MqttPublishException.Kind.ROLLED_BACK && !ex.isOutcomeUnknown())) {
 					return null;
 				}
 				throw new NotStoredException(failure);

@@ -77,7 +77,16 @@ class TrackedFuture<T> extends CompletableFuture<T> {
 
 	@Override
 	public <U> CompletableFuture<U> handle(BiFunction<? super T, Throwable, ? extends U> fn) {
-		return super.handle(tracked(fn));
+		if (!fn.getClass().getName().startsWith("reactor.")) {
+			return super.handle(tracked(fn));
+		}
+		// Reactor subscribes with handle(), also for a subscriber that drops errors.
+		return super.handle((result, failure) -> {
+			if (failure != null && StreamResult.isFedBy(fn)) {
+				this.outcome.received(failure);
+			}
+			return fn.apply(result, failure);
+		});
 	}
 
 	@Override
@@ -123,10 +132,7 @@ class TrackedFuture<T> extends CompletableFuture<T> {
 
 	/** Tracks this future and not the function, which an executor may call much later. */
 	private <F> F tracked(F recovery) {
-		// Reactor subscribes with handle(), also for a subscriber that drops errors.
-		if (!recovery.getClass().getName().startsWith("reactor.")) {
-			super.whenComplete((result, failure) -> this.outcome.received(failure));
-		}
+		super.whenComplete((result, failure) -> this.outcome.received(failure));
 		return recovery;
 	}
 

@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.outbox.OutboxStatistics.Outcome;
+import io.gobridge.mqtt.publish.DurableFixture;
 import io.gobridge.mqtt.publish.DurablePublish;
 import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
@@ -566,6 +567,31 @@ class DurableOutboxTests {
 		assertThat(failure).hasMessageContaining("next start");
 		assertThat(stored()).containsExactly("b");
 		assertThat(this.outbox.releases).isOne();
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void unknownOutcomeOfACommitIsLoggedAndFailsTheHandlersMessage(CapturedOutput output) {
+		this.outbox.storing = CompletableFuture.failedFuture(new OutboxRolledBackException(true));
+		CompletableFuture<Void> settled = DurableFixture.handle(() -> publish("a"));
+		assertThat(output).contains("it is unknown how the transaction");
+		assertThat(this.durable.storeFailures()).isOne();
+		DurableFixture.assertNotStored(settled);
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 0, 0x99 })
+	void messageThatTheSenderHasFinishedWithIsStoredAlthoughItsCommitFails(int reasonCode) {
+		CompletableFuture<Void> commit = new CompletableFuture<>();
+		this.outbox.storing = commit;
+		List<DurablePublish> publishes = new ArrayList<>();
+		CompletableFuture<Void> settled = DurableFixture.handle(() -> publishes.add(publish("a")));
+		connect();
+		answer(PublishAnswer.PUBACK, "a", reasonCode);
+		assertThat(publishes.get(0).published()).isDone();
+		commit.completeExceptionally(new OutboxRolledBackException(true));
+		assertThat(publishes.get(0).stored()).isCompleted();
+		assertThat(settled).isCompleted();
 	}
 
 	@Test

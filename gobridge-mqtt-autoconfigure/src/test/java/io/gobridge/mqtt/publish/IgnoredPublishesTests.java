@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.publish;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -8,22 +7,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-import io.gobridge.mqtt.publish.IgnoredPublishes.NotStoredException;
-import io.gobridge.mqtt.publish.MqttPublishException.Kind;
-import io.gobridge.mqtt.session.OutboundPublish;
-import io.micrometer.observation.ObservationRegistry;
-import org.jspecify.annotations.Nullable;
+import io.gobridge.mqtt.route.method.SuspendingFunction;
+import io.gobridge.mqtt.route.result.ReturnValues;
+import kotlinx.coroutines.Dispatchers;
+import kotlinx.coroutines.future.FutureKt;
+import kotlinx.coroutines.reactor.MonoKt;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.util.retry.Retry;
 
-import org.springframework.messaging.converter.SimpleMessageConverter;
-
+import static io.gobridge.mqtt.publish.DurableFixture.assertNotStored;
+import static io.gobridge.mqtt.publish.DurableFixture.handle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -32,21 +35,12 @@ import static org.assertj.core.api.Assertions.catchThrowable;
  * acknowledged.
  */
 @Timeout(30)
-class IgnoredPublishesTests implements DurablePublishing {
+class IgnoredPublishesTests {
 
 	private static final List<Function<DurablePublish, CompletableFuture<?>>> FUTURES = List.of(DurablePublish::stored,
 			DurablePublish::published);
 
-	private final List<DurableResult> results = new ArrayList<>();
-
-	private final MqttTemplate template;
-
-	IgnoredPublishesTests() {
-		ObservationRegistry registry = ObservationRegistry.create();
-		registry.observationConfig().observationHandler((context) -> true);
-		this.template = new MqttTemplate(new PublishFixture().messages, null, new SimpleMessageConverter(),
-				PublishObservations.observing(registry, null), this);
-	}
+	private final DurableFixture outbox = new DurableFixture();
 
 	static Stream<Named<Consumer<CompletableFuture<?>>>> blind() {
 		return Stream.of(use("nothing", CompletableFuture::isDone),
@@ -94,6 +88,32 @@ class IgnoredPublishesTests implements DurablePublishing {
 				use("derived", (future) -> catchThrowable(future.thenApply(String::valueOf).copy()::join)));
 	}
 
+	static Stream<Named<Function<Mono<?>, Object>>> recoveringStreams() {
+		return Stream.of(returning("onErrorResume", (publish) -> publish.onErrorResume((failure) -> Mono.empty())),
+				returning("flatMap", (publish) -> Flux.just(1, 2).take(1).flatMap((n) -> publish).onErrorComplete()),
+				returning("when", (publish) -> Mono.when(publish, Mono.never()).onErrorComplete()),
+				returning("suspending", (publish) -> SuspendingFunction.start(MonoKt.mono(Dispatchers.getUnconfined(),
+						(scope, continuation) -> MonoKt.awaitSingleOrNull(publish.onErrorComplete(), continuation)))));
+	}
+
+	static Stream<Named<Function<Supplier<CompletableFuture<?>>, Mono<?>>>> blindStreams() {
+		return Stream.of(stream("doOnNext", (publish) -> Mono.just(1).doOnNext((n) -> publish.get())),
+				stream("thenAccept", (publish) -> Mono.fromRunnable(() -> publish.get().thenAccept(Objects::hashCode))),
+				stream("subscribe",
+						(publish) -> Mono.fromRunnable(() -> Mono.fromFuture(publish).onErrorComplete().subscribe())),
+				stream("subscribe in context", (publish) -> Mono.deferContextual((context) -> Mono
+					.just(Mono.fromFuture(publish).onErrorComplete().contextWrite(context).subscribe()))));
+	}
+
+	private static Named<Function<Mono<?>, Object>> returning(String name, Function<Mono<?>, Object> handler) {
+		return Named.of(name, handler);
+	}
+
+	private static Named<Function<Supplier<CompletableFuture<?>>, Mono<?>>> stream(String name,
+			Function<Supplier<CompletableFuture<?>>, Mono<?>> handler) {
+		return Named.of(name, handler);
+	}
+
 	private static Named<Consumer<CompletableFuture<?>>> use(String name, Consumer<CompletableFuture<?>> use) {
 		return Named.of(name, use);
 	}
@@ -121,7 +141,7 @@ class IgnoredPublishesTests implements DurablePublishing {
 		for (var future : FUTURES) {
 			CompletableFuture<Void> settled = handle(() -> use.accept(future.apply(publish())));
 			assertThat(settled).isNotDone();
-			this.results.remove(0).stored();
+			this.outbox.store();
 			assertThat(settled).isCompleted();
 		}
 	}
@@ -157,19 +177,77 @@ class IgnoredPublishesTests implements DurablePublishing {
 		assertThat(order).containsExactly("handler", "engine");
 	}
 
-	private static CompletableFuture<Void> handle(Runnable handler) {
-		IgnoredPublishes ignored = IgnoredPublishes.start();
-		handler.run();
-		return IgnoredPublishes.stored(Objects.requireNonNull(ignored.stop()));
+	@ParameterizedTest
+	@MethodSource("recoveringStreams")
+	void failureThatTheReturnedStreamRecoversFromIsTheHandlersBusiness(Function<Mono<?>, Object> handler) {
+		for (var future : FUTURES) {
+			assertThat(handleReturning(() -> handler.apply(Mono.fromFuture(() -> future.apply(refused())))))
+				.isCompleted();
+			CompletableFuture<Void> settled = handleReturning(
+					() -> handler.apply(Mono.fromFuture(() -> future.apply(publish()))));
+			refuse();
+			assertThat(settled).isCompleted();
+		}
 	}
 
-	private static void assertNotStored(CompletableFuture<Void> settled) {
-		assertThat(settled).isCompletedExceptionally();
-		assertThat(catchThrowable(settled::join)).hasCauseInstanceOf(NotStoredException.class);
+	@Test
+	void returnedStreamCanRetry() {
+		Mono<Void> publish = Mono.fromFuture(() -> publish().stored());
+		for (Mono<Void> retrying : List.of(publish.retry(3), publish.retryWhen(Retry.max(3)))) {
+			CompletableFuture<Void> settled = handleReturning(() -> retrying);
+			refuse();
+			assertThat(settled).isNotDone();
+			this.outbox.store();
+			assertThat(settled).isCompleted();
+		}
+	}
+
+	@Test
+	void coroutineThatAwaitsTheFutureSeesTheFailure() {
+		CompletableFuture<Void> settled = handleReturning(() -> MonoKt
+			.mono(Dispatchers.getUnconfined(),
+					(scope, continuation) -> FutureKt.await(publish().stored(), continuation))
+			.onErrorComplete());
+		refuse();
+		assertThat(settled).isCompleted();
+	}
+
+	@ParameterizedTest
+	@MethodSource("blindStreams")
+	void failureThatTheReturnedStreamCannotSeeFailsTheMessage(
+			Function<Supplier<CompletableFuture<?>>, Mono<?>> handler) {
+		CompletableFuture<Void> rest = new CompletableFuture<>();
+		CompletableFuture<Void> settled = handleReturning(
+				() -> handler.apply(() -> publish().stored()).then(Mono.fromFuture(rest)));
+		refuse();
+		rest.complete(null);
+		assertNotStored(settled);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "false, false", "false, true", "true, false", "true, true" })
+	void failureAfterTheReturnedStreamHasGivenUpFailsTheMessage(boolean suppressCancel, boolean fallback) {
+		CompletableFuture<Integer> timer = new CompletableFuture<>();
+		CompletableFuture<Void> rest = new CompletableFuture<>();
+		Mono<Void> publish = Mono.fromFuture(() -> publish().stored(), suppressCancel);
+		CompletableFuture<Void> settled = handleReturning(
+				() -> fallback ? publish.timeout(Mono.fromFuture(timer), Mono.empty())
+						: publish.timeout(Mono.fromFuture(timer)).onErrorResume((failure) -> Mono.fromFuture(rest)));
+		timer.complete(1);
+		refuse();
+		rest.complete(null);
+		assertNotStored(settled);
+	}
+
+	private static CompletableFuture<Void> handleReturning(Supplier<Object> handler) {
+		IgnoredPublishes ignored = IgnoredPublishes.start();
+		CompletableFuture<?> returned = ReturnValues.resolve(handler.get());
+		List<DurablePublishFuture> publishes = Objects.requireNonNull(ignored.stop());
+		return returned.thenCompose((done) -> IgnoredPublishes.stored(publishes));
 	}
 
 	private DurablePublish publish() {
-		return this.template.publishDurably("a", "x");
+		return this.outbox.template.publishDurably("a", "x");
 	}
 
 	private DurablePublish refused() {
@@ -179,21 +257,7 @@ class IgnoredPublishesTests implements DurablePublishing {
 	}
 
 	private void refuse() {
-		this.results.remove(0).refuse(MqttPublishException.of(Kind.NOT_STORED, "a", "was not stored", false, null));
-	}
-
-	@Override
-	public boolean byDefault() {
-		return false;
-	}
-
-	@Override
-	public void publish(OutboundPublish publish, @Nullable Duration timeout, DurableResult result) {
-		this.results.add(result);
-	}
-
-	@Override
-	public void refused(MqttPublishException refusal) {
+		this.outbox.refuse();
 	}
 
 }

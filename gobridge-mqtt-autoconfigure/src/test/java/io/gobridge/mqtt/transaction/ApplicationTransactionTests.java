@@ -411,6 +411,15 @@ class ApplicationTransactionTests {
 	}
 
 	@Test
+	void ignoredPublishWhoseOwnCommitFailsKeepsTheBatch() {
+		TransactionalRoutes.batch = (numbers) -> unmanaged()
+			.executeWithoutResult((status) -> in(Phase.AFTER_COMMIT, this::publishAndSwallowError));
+		send("plain", 10);
+		assertRolledBack();
+		assertThat(deadLetters().count()).isEqualTo(10);
+	}
+
+	@Test
 	void ignoredRefusalKeepsABatchWithoutRepeatingIt() {
 		TransactionalRoutes.batch = (numbers) -> {
 			commit(() -> insert(1));

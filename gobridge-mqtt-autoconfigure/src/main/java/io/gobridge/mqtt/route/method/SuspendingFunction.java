@@ -3,6 +3,7 @@ package io.gobridge.mqtt.route.method;
 import java.lang.reflect.Method;
 import java.util.concurrent.CompletableFuture;
 
+import io.gobridge.mqtt.publish.StreamResult;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Mono;
@@ -35,7 +36,7 @@ public final class SuspendingFunction {
 
 	/** Runs a call. A Flow is passed on as it is. */
 	public static CompletableFuture<?> start(Object call) {
-		return (call instanceof Mono<?> mono) ? mono.contextCapture().toFuture()
+		return (call instanceof Mono<?> mono) ? mono.contextCapture().subscribeWith(new StreamResult())
 				: CompletableFuture.completedFuture(call);
 	}
 

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+import io.gobridge.mqtt.publish.StreamResult;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -56,7 +57,7 @@ final class ReactiveResult {
 
 	private static CompletableFuture<?> run(Flux<?> stream) {
 		// Carries the observation of the handler; Reactor would clear it otherwise.
-		return stream.then().contextCapture().toFuture();
+		return stream.then().contextCapture().subscribeWith(new StreamResult());
 	}
 
 	private CompletableFuture<Boolean> next(Object element) {
