@@ -33,6 +33,11 @@ final class StoreOutcome {
 		}
 	}
 
+	/** Takes back {@link #received}: the failure did not reach the caller after all. */
+	void missed() {
+		this.seen = false;
+	}
+
 	boolean isFailureSeen() {
 		return this.seen;
 	}

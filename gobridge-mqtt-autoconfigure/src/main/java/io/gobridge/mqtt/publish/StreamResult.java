@@ -1,12 +1,16 @@
 package io.gobridge.mqtt.publish;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
 import reactor.core.Disposable;
 import reactor.core.Scannable;
+import reactor.core.publisher.Operators;
 import reactor.util.context.Context;
 
 /**
@@ -15,21 +19,41 @@ import reactor.util.context.Context;
  */
 public final class StreamResult extends CompletableFuture<@Nullable Object> implements CoreSubscriber<Object> {
 
-	private final Context context = Context.of(StreamResult.class, this);
+	/**
+	 * Reactor's key for a subscriber's own hook, which it does not publish as a constant.
+	 */
+	private static final String ON_ERROR_DROPPED = "reactor.onErrorDropped.local";
 
-	/** Whether a callback of Reactor passes errors on to a returned stream. */
-	static boolean isFedBy(Object callback) {
-		Scannable source = Scannable.from(callback);
-		return source.scanUnsafe(Scannable.Attr.ACTUAL) instanceof CoreSubscriber<?> actual
-				&& actual.currentContext().getOrDefault(StreamResult.class, null) instanceof StreamResult result
-				&& !result.isDone() && source.actuals().noneMatch(StreamResult::isDeadEnd);
-	}
+	private final Context context = Context.of(StreamResult.class, this, ON_ERROR_DROPPED,
+			(Consumer<Throwable>) this::dropped);
+
+	private final AtomicInteger dropped = new AtomicInteger();
 
 	/**
-	 * An operator that has given up, or a separate subscriber that copied the context.
+	 * Returns the running stream that a callback of Reactor passes errors on to, if any.
 	 */
-	private static boolean isDeadEnd(Scannable step) {
-		return step instanceof Disposable || Boolean.TRUE.equals(step.scan(Scannable.Attr.CANCELLED));
+	static @Nullable StreamResult fedBy(Object callback) {
+		Object step = Scannable.from(callback).scanUnsafe(Scannable.Attr.ACTUAL);
+		StreamResult result = (step instanceof CoreSubscriber<?> actual)
+				? actual.currentContext().getOrDefault(StreamResult.class, null) : null;
+		for (; step != null && step != result; step = Scannable.from(step).scanUnsafe(Scannable.Attr.ACTUAL)) {
+			// A separate subscriber that copied the context, or an operator that gave up.
+			if (step instanceof Disposable || step instanceof Future
+					|| Boolean.TRUE.equals(Scannable.from(step).scan(Scannable.Attr.CANCELLED))) {
+				return null;
+			}
+		}
+		return (result != null && !result.isDone()) ? result : null;
+	}
+
+	private void dropped(Throwable failure) {
+		this.dropped.incrementAndGet();
+		Operators.onErrorDropped(failure, Context.empty());
+	}
+
+	/** How many errors Reactor has dropped because their subscriber had cancelled. */
+	int droppedErrors() {
+		return this.dropped.get();
 	}
 
 	@Override

@@ -82,10 +82,18 @@ class TrackedFuture<T> extends CompletableFuture<T> {
 		}
 		// Reactor subscribes with handle(), also for a subscriber that drops errors.
 		return super.handle((result, failure) -> {
-			if (failure != null && StreamResult.isFedBy(fn)) {
-				this.outcome.received(failure);
+			StreamResult stream = (failure != null) ? StreamResult.fedBy(fn) : null;
+			if (stream == null || failure == null || this.outcome.isFailureSeen()) {
+				return fn.apply(result, failure);
 			}
-			return fn.apply(result, failure);
+			// First, because the callback may complete the handler.
+			this.outcome.received(failure);
+			int dropped = stream.droppedErrors();
+			U value = fn.apply(result, failure);
+			if (stream.droppedErrors() != dropped) {
+				this.outcome.missed();
+			}
+			return value;
 		});
 	}
 

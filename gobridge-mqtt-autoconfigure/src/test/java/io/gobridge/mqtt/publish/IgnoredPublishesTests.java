@@ -101,8 +101,11 @@ class IgnoredPublishesTests {
 				stream("thenAccept", (publish) -> Mono.fromRunnable(() -> publish.get().thenAccept(Objects::hashCode))),
 				stream("subscribe",
 						(publish) -> Mono.fromRunnable(() -> Mono.fromFuture(publish).onErrorComplete().subscribe())),
-				stream("subscribe in context", (publish) -> Mono.deferContextual((context) -> Mono
-					.just(Mono.fromFuture(publish).onErrorComplete().contextWrite(context).subscribe()))));
+				stream("subscribe in context",
+						(publish) -> Mono.deferContextual((context) -> Mono
+							.just(Mono.fromFuture(publish).onErrorComplete().contextWrite(context).subscribe()))),
+				stream("toFuture in context", (publish) -> Mono.deferContextual((context) -> Mono
+					.fromRunnable(() -> Mono.fromFuture(publish).contextWrite(context).toFuture()))));
 	}
 
 	private static Named<Function<Mono<?>, Object>> returning(String name, Function<Mono<?>, Object> handler) {
@@ -233,6 +236,18 @@ class IgnoredPublishesTests {
 		CompletableFuture<Void> settled = handleReturning(
 				() -> fallback ? publish.timeout(Mono.fromFuture(timer), Mono.empty())
 						: publish.timeout(Mono.fromFuture(timer)).onErrorResume((failure) -> Mono.fromFuture(rest)));
+		timer.complete(1);
+		refuse();
+		rest.complete(null);
+		assertNotStored(settled);
+	}
+
+	@Test
+	void failureThatReactorDropsDuringAFallbackFailsTheMessage() {
+		CompletableFuture<Integer> timer = new CompletableFuture<>();
+		CompletableFuture<Void> rest = new CompletableFuture<>();
+		CompletableFuture<Void> settled = handleReturning(() -> Mono.fromFuture(() -> publish().stored(), true)
+			.timeout(Mono.fromFuture(timer), Mono.fromFuture(rest)));
 		timer.complete(1);
 		refuse();
 		rest.complete(null);
