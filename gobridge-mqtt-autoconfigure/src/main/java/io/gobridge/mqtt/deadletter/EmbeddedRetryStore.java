@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.deadletter;
 
-import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,6 +9,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.store.EmbeddedStore;
+import io.gobridge.mqtt.store.FieldReader;
+import io.gobridge.mqtt.store.FieldWriter;
 import io.gobridge.mqtt.store.StoreTransaction;
 
 /**
@@ -135,16 +136,15 @@ public final class EmbeddedRetryStore implements RetryStore {
 	private record Entry(long due, int retries, int taken) {
 
 		byte[] encode() {
-			return ByteBuffer.allocate(Long.BYTES + 2 * Integer.BYTES)
-				.putLong(this.due)
-				.putInt(this.retries)
-				.putInt(this.taken)
-				.array();
+			return new FieldWriter(Long.BYTES + 2 * Integer.BYTES).writeLong(this.due)
+				.writeInt(this.retries)
+				.writeInt(this.taken)
+				.toByteArray();
 		}
 
 		static Entry decode(byte[] bytes) {
-			ByteBuffer buffer = ByteBuffer.wrap(bytes);
-			return new Entry(buffer.getLong(), buffer.getInt(), buffer.getInt());
+			FieldReader input = new FieldReader(bytes);
+			return new Entry(input.readLong(), input.readInt(), input.readInt());
 		}
 
 	}

@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.ledger;
 
-import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,6 +10,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.store.EmbeddedStore;
+import io.gobridge.mqtt.store.FieldReader;
+import io.gobridge.mqtt.store.FieldWriter;
 import io.gobridge.mqtt.store.StoreTransaction;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
@@ -59,19 +60,19 @@ public final class EmbeddedSubscriptionLedger implements SubscriptionLedger {
 	 */
 	private static byte[] value(@Nullable LastSeen lastSeen, int protocolLevel) {
 		boolean other = protocolLevel != LedgerHistory.MQTT_5;
-		ByteBuffer buffer = ByteBuffer.allocate(((lastSeen != null) ? SEEN_LENGTH : 0) + (other ? 1 : 0));
+		FieldWriter output = new FieldWriter(((lastSeen != null) ? SEEN_LENGTH : 0) + (other ? 1 : 0));
 		if (lastSeen != null) {
-			buffer.putLong(lastSeen.at().toEpochMilli()).putLong(lastSeen.expirySeconds());
+			output.writeLong(lastSeen.at().toEpochMilli()).writeLong(lastSeen.expirySeconds());
 		}
-		return other ? buffer.put((byte) protocolLevel).array() : buffer.array();
+		return (other ? output.writeByte(protocolLevel) : output).toByteArray();
 	}
 
 	private LedgerHistory history(byte[] value, List<LedgerEntry> entries) {
-		ByteBuffer buffer = ByteBuffer.wrap(value);
+		FieldReader input = new FieldReader(value);
 		LastSeen lastSeen = (value.length >= SEEN_LENGTH)
-				? new LastSeen(Instant.ofEpochMilli(buffer.getLong()), buffer.getLong()) : null;
-		int protocolLevel = buffer.hasRemaining() ? buffer.get() : LedgerHistory.MQTT_5;
-		if (buffer.hasRemaining()) {
+				? new LastSeen(Instant.ofEpochMilli(input.readLong()), input.readLong()) : null;
+		int protocolLevel = input.hasRemaining() ? input.readByte() : LedgerHistory.MQTT_5;
+		if (input.hasRemaining()) {
 			throw StoredEntry.laterVersion(this.store.directory().toString());
 		}
 		return new LedgerHistory(entries, lastSeen,
@@ -139,10 +140,9 @@ public final class EmbeddedSubscriptionLedger implements SubscriptionLedger {
 		LedgerEntry next = known.updatedBy(entry);
 		if (old == null || !next.equals(known)) {
 			transaction.put(TABLE, key,
-					ByteBuffer.allocate(ENTRY_LENGTH)
-						.putInt(next.identifier())
-						.put((byte) FilterOrigin.codeOf(next.origin()))
-						.array());
+					new FieldWriter(ENTRY_LENGTH).writeInt(next.identifier())
+						.writeByte(FilterOrigin.codeOf(next.origin()))
+						.toByteArray());
 		}
 	}
 
@@ -184,8 +184,8 @@ public final class EmbeddedSubscriptionLedger implements SubscriptionLedger {
 		if (value.length > ENTRY_LENGTH) {
 			throw StoredEntry.laterVersion(location);
 		}
-		ByteBuffer buffer = ByteBuffer.wrap(value);
-		return new StoredEntry(filter, buffer.getInt(), buffer.hasRemaining() ? buffer.get() : 0).toEntry(location);
+		FieldReader input = new FieldReader(value);
+		return new StoredEntry(filter, input.readInt(), input.hasRemaining() ? input.readByte() : 0).toEntry(location);
 	}
 
 }

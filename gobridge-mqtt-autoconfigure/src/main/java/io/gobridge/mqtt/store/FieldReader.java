@@ -79,6 +79,11 @@ public final class FieldReader {
 		return UserProperties.of(entries);
 	}
 
+	/** Whether another field follows, as in a record that later versions extended. */
+	public boolean hasRemaining() {
+		return this.buffer.hasRemaining();
+	}
+
 	private byte[] read(int length) {
 		// Checked first, since a damaged length could exhaust the heap.
 		require(length);
