@@ -1,6 +1,5 @@
 /**
- * Internal, apart from the types of its beans. Health, meters and endpoints: read-only
- * views over snapshots.
+ * Internal, apart from the types of its beans. Health, meters and endpoints.
  */
 @NullMarked
 package io.gobridge.mqtt.actuate;

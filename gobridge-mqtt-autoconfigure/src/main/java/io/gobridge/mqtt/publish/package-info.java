@@ -1,5 +1,6 @@
 /**
- * Publishing: {@code MqttTemplate}, its results and its in-flight window.
+ * Publishing: {@code MqttTemplate}, its results, its in-flight window, and requests and
+ * replies.
  */
 @NullMarked
 package io.gobridge.mqtt.publish;

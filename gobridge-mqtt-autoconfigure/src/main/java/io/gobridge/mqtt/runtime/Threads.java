@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 import org.jspecify.annotations.Nullable;
 
-/** Creates the engine's platform threads and pools. */
+/** Creates the engine's platform threads, and the common kinds of pool. */
 public final class Threads {
 
 	private Threads() {

@@ -1,5 +1,6 @@
 /**
- * Internal. Tracks the application's Spring transactions.
+ * Internal. Tracks the application's Spring transactions, and classifies database
+ * failures.
  */
 @NullMarked
 package io.gobridge.mqtt.transaction;

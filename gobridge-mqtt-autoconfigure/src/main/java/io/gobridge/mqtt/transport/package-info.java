@@ -1,6 +1,6 @@
 /**
- * The wire: Eclipse Paho behind the ports of {@code session}. The only package that knows
- * Paho.
+ * The connection to the broker, behind the ports of {@code session}. Eclipse Paho
+ * supplies option types, the MQTT 5 CONNECT, and the threads that connect and read.
  */
 @NullMarked
 package io.gobridge.mqtt.transport;

@@ -1,6 +1,6 @@
 /**
  * Internal. Chooses each session's stores from its properties and the application's
- * beans.
+ * beans, and has the tables created at startup.
  */
 @NullMarked
 package io.gobridge.mqtt.autoconfigure.stores;
