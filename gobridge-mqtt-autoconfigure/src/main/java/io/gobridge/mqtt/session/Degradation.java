@@ -59,7 +59,25 @@ public record Degradation(Reason reason, String subject, String problem, String 
 		RECOVERY_PENDING,
 
 		/** The broker leaves durable messages unanswered, or refuses them for now. */
-		PUBLISH_STALLED;
+		PUBLISH_STALLED,
+
+		/** A route waits for a dependency that is unavailable. */
+		OUTAGE,
+
+		/** The window stays full, so the broker queues messages and may drop them. */
+		BROKER_QUEUEING,
+
+		/** The inbox has reached 80 % of its maximum size. */
+		INBOX_FILLING,
+
+		/** The inbox is full or cannot be written, so messages stay unacknowledged. */
+		INBOX_BLOCKED,
+
+		/** A file of the inbox is damaged or missing. */
+		INBOX_DAMAGED,
+
+		/** An inbox holds a backlog that no route reads. */
+		INBOX_STRANDED;
 
 		/**
 		 * The value of the {@code reason} tag of the meter.

@@ -150,7 +150,7 @@ public final class RoutedDelivery
 	 * Whether its handler may begin, or continue with what it has begun together with
 	 * others.
 	 */
-	boolean begins() {
+	public boolean begins() {
 		if (this.dispatch.life().mayBegin() && (this.settlement == null || this.settlement.begin(this))) {
 			return true;
 		}

@@ -109,13 +109,14 @@ public final class DeliveryRecoverer {
 	 */
 	private CompletableFuture<SettlementResult> redeliver(RoutedDelivery delivery, HandlingFailure failure) {
 		Settlement settlement = delivery.settlement();
-		if (settlement == null || !this.context.settings().durable()) {
+		if (settlement == null || !settlement.canRedeliver()) {
 			return drop(delivery, failure);
 		}
 		if (!this.redeliveries.mayLeave(delivery, settlement.round())) {
 			return deadLetter(delivery, failure);
 		}
-		this.log.log(Level.WARN, delivery, failure, "is left to the broker", "were left to the broker");
+		this.log.log(Level.WARN, delivery, failure, "is left to " + settlement.source(),
+				"were left to " + settlement.source());
 		this.context.statistics().failed(delivery.routeId(), FailureOutcome.REDELIVERED);
 		CompletableFuture<SettlementResult> result = delivery.leaveAndTell();
 		delivery.route().registration().countRedelivered();

@@ -119,6 +119,7 @@ final class RouteSet {
 				removed = true;
 				// What it has taken is still handled, even if it was paused.
 				this.paused.remove(dispatch);
+				route.remove();
 				route.resumeLanes();
 				dispatch.finish();
 				this.draining.put(route.registration(), dispatch);

@@ -30,6 +30,8 @@ public final class Route {
 
 	private final long bufferLimit;
 
+	private volatile boolean removed;
+
 	public Route(RouteRegistration registration, LaneSettings common, InboundMemory memory) {
 		this.registration = registration;
 		this.bufferLimit = memory.bufferLimit();
@@ -58,6 +60,15 @@ public final class Route {
 
 	public MqttRouteDefinition definition() {
 		return this.registration.definition();
+	}
+
+	/** The route was unregistered, and only finishes what it has taken. */
+	public void remove() {
+		this.removed = true;
+	}
+
+	public boolean isRemoved() {
+		return this.removed;
 	}
 
 	/** How many lanes there are. */

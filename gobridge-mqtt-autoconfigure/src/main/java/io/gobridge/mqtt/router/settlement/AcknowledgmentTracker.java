@@ -99,6 +99,10 @@ public final class AcknowledgmentTracker {
 		return this.epoch;
 	}
 
+	boolean isDurable() {
+		return this.settings.durable();
+	}
+
 	LeftBehind leftBehind() {
 		return this.leftBehind;
 	}

@@ -125,6 +125,16 @@ public class Receipt implements Settlement {
 	}
 
 	@Override
+	public final String source() {
+		return "the broker";
+	}
+
+	@Override
+	public final boolean canRedeliver() {
+		return this.line.connection.isDurable();
+	}
+
+	@Override
 	public final boolean isOwed() {
 		return !this.epoch.isRetired();
 	}

@@ -24,6 +24,12 @@ public interface Settlement {
 	/** Whether the source has taken the message back before any handler began. */
 	boolean isStale();
 
+	/** Names the source in log lines: "the broker" or "the inbox". */
+	String source();
+
+	/** Whether the source delivers a message again that was left to it. */
+	boolean canRedeliver();
+
 	/** Whether the source still waits for the outcome. */
 	boolean isOwed();
 
