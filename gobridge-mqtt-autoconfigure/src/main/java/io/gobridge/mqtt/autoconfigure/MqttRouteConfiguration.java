@@ -102,6 +102,7 @@ final class MqttRouteConfiguration implements RouteConfiguration {
 		map.from(route::awaitCompletion).to(builder::awaitCompletion);
 		map.from(route::ackMode).to(builder::ackMode);
 		map.from(route::onFailure).to(builder::onFailure);
+		map.from(route::onOutage).to(builder::onOutage);
 		map.from(route::failureHandler).as((name) -> failureHandler(configured, name)).to(builder::failureHandler);
 		map.from(route::autoStartup).to(builder::autoStartup);
 		map.from(route::batchSize).to(builder::batchSize);

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 
@@ -15,6 +16,7 @@ import io.gobridge.mqtt.autoconfigure.properties.ClientIdentifier;
 import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
 import io.gobridge.mqtt.autoconfigure.properties.DeadLetterProperties;
 import io.gobridge.mqtt.autoconfigure.properties.ExclusiveProperties;
+import io.gobridge.mqtt.autoconfigure.properties.InboxProperties;
 import io.gobridge.mqtt.autoconfigure.properties.LedgerProperties;
 import io.gobridge.mqtt.autoconfigure.properties.NeedsOfMqtt5;
 import io.gobridge.mqtt.autoconfigure.properties.OutboxProperties;
@@ -40,6 +42,7 @@ import io.gobridge.mqtt.publish.PublishSettings;
 import io.gobridge.mqtt.publish.ReplyTopic;
 import io.gobridge.mqtt.reconcile.ReconcileSettings;
 import io.gobridge.mqtt.route.OnFailure;
+import io.gobridge.mqtt.route.OnOutage;
 import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterSettings;
@@ -226,7 +229,23 @@ final class PropertiesMapper {
 		return new RouterSettings(this.session, durable, settings.receiveMaximum(), maxHeldBytes(settings),
 				this.properties.getSession().getAckOrder(), route.getOnFailure(),
 				this.properties.getRouter().getUnmatchedGrace(), RetryMapper.map(route.getRetry()),
-				route.getMaxRedeliveries(), route.getStuckAfter(), false, route.isAwaitCompletion(), this.memory);
+				route.getMaxRedeliveries(), route.getStuckAfter(), false, route.isAwaitCompletion(), this.memory,
+				inbox(settings),
+				new RouterSettings.Outages(Objects.requireNonNullElse(route.getOnOutage(), OnOutage.DEFAULT),
+						RetryMapper.exceptions("route.outage-exceptions", route.getOutageExceptions()),
+						route.getOutageTimeout()));
+	}
+
+	private RouterSettings.Inbox inbox(SessionSettings settings) {
+		InboxProperties inbox = this.properties.getInbox();
+		if (inbox.isEnabled() && settings.mode() == SessionMode.EXCLUSIVE) {
+			throw new InvalidSettingException("inbox.enabled",
+					"is true, but the session is exclusive: the inbox is on this instance's disk, so the next leader "
+							+ "could not reach its backlog",
+					"Set it to false for this session. Or use session.mode=persistent with shared subscriptions, and "
+							+ "give each instance its own volume.");
+		}
+		return new RouterSettings.Inbox(inbox.isEnabled(), inbox.getMaxSize().toBytes());
 	}
 
 	/**

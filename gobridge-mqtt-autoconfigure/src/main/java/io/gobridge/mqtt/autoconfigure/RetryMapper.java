@@ -93,7 +93,7 @@ final class RetryMapper {
 	 * Finds the classes of exceptions.
 	 * @param key the key that has their names
 	 */
-	private static List<Class<? extends Throwable>> exceptions(String key, List<String> names) {
+	static List<Class<? extends Throwable>> exceptions(String key, List<String> names) {
 		List<Class<? extends Throwable>> classes = new ArrayList<>();
 		for (String name : names) {
 			Class<?> found;

@@ -146,6 +146,12 @@ public @interface MqttRoute {
 	OnFailure onFailure() default OnFailure.DEFAULT;
 
 	/**
+	 * Whether the route waits when the method fails because a dependency is unavailable.
+	 * @return the policy
+	 */
+	OnOutage onOutage() default OnOutage.DEFAULT;
+
+	/**
 	 * What is handled in order if {@link #concurrency()} is more than 1: a variable that
 	 * all topics of the route have, for example {@code {site}}. Messages with the same
 	 * value are then handled one after the other, whatever their topics.

@@ -195,6 +195,14 @@ public final class MqttRouteDefinition {
 	}
 
 	/**
+	 * Whether the route waits when its handler fails because a dependency is unavailable.
+	 * @return the policy; {@link OnOutage#DEFAULT} for the policy of the session
+	 */
+	public OnOutage onOutage() {
+		return this.origin.onOutage;
+	}
+
+	/**
 	 * What decides about deliveries that could not be handled.
 	 * @return the handler of this route, or {@code null} for that of the application
 	 */

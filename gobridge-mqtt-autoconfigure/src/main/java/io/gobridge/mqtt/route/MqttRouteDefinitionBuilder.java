@@ -52,6 +52,8 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 
 	OnFailure onFailure = OnFailure.DEFAULT;
 
+	OnOutage onOutage = OnOutage.DEFAULT;
+
 	boolean autoStartup = true;
 
 	@Nullable MqttBatch batch;
@@ -202,6 +204,17 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	 */
 	public MqttRouteDefinitionBuilder onFailure(OnFailure onFailure) {
 		this.onFailure = onFailure;
+		return this;
+	}
+
+	/**
+	 * Sets whether the route waits when its handler fails because a dependency is
+	 * unavailable.
+	 * @param onOutage the policy
+	 * @return this
+	 */
+	public MqttRouteDefinitionBuilder onOutage(OnOutage onOutage) {
+		this.onOutage = onOutage;
 		return this;
 	}
 

@@ -52,6 +52,7 @@ final class RouteAttributes {
 			.retainHandling(annotation.retainHandling())
 			.ackMode(annotation.ackMode())
 			.onFailure(annotation.onFailure())
+			.onOutage(annotation.onOutage())
 			.autoStartup(bool("autoStartup", annotation.autoStartup()))
 			.orderBy(text("orderBy", annotation.orderBy()));
 		String concurrency = text("concurrency", annotation.concurrency());

@@ -83,6 +83,9 @@ public class ConnectionProperties {
 	private final StoreProperties store = new StoreProperties();
 
 	@NestedConfigurationProperty
+	private final InboxProperties inbox = new InboxProperties();
+
+	@NestedConfigurationProperty
 	private final LedgerProperties ledger = new LedgerProperties();
 
 	@NestedConfigurationProperty
@@ -197,6 +200,10 @@ public class ConnectionProperties {
 
 	public StoreProperties getStore() {
 		return this.store;
+	}
+
+	public InboxProperties getInbox() {
+		return this.inbox;
 	}
 
 	public LedgerProperties getLedger() {

@@ -10,6 +10,7 @@ import org.springframework.boot.convert.DurationUnit;
 
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.route.OnFailure;
+import io.gobridge.mqtt.route.OnOutage;
 import io.gobridge.mqtt.topic.RetainHandling;
 
 /**
@@ -27,6 +28,7 @@ import io.gobridge.mqtt.topic.RetainHandling;
  * @param awaitCompletion whether the lane waits for returned futures and replies
  * @param ackMode who settles messages
  * @param onFailure what becomes of messages that could not be handled
+ * @param onOutage whether to wait for a dependency that is unavailable
  * @param failureHandler the name of the bean that decides about them
  * @param autoStartup whether messages are handled from the start
  * @param batchSize how many messages are handled together at most
@@ -36,8 +38,8 @@ import io.gobridge.mqtt.topic.RetainHandling;
 public record RouteOverride(@Nullable String session, @Nullable Integer qos, @Nullable String group,
 		@Nullable Boolean noLocal, @Nullable Boolean retainAsPublished, @Nullable RetainHandling retainHandling,
 		@Nullable Integer concurrency, @Nullable String orderBy, @Nullable Boolean awaitCompletion,
-		@Nullable AckMode ackMode, @Nullable OnFailure onFailure, @Nullable String failureHandler,
-		@Nullable Boolean autoStartup, @Nullable Integer batchSize,
+		@Nullable AckMode ackMode, @Nullable OnFailure onFailure, @Nullable OnOutage onOutage,
+		@Nullable String failureHandler, @Nullable Boolean autoStartup, @Nullable Integer batchSize,
 		@DurationUnit(ChronoUnit.FOREVER) @Nullable Duration batchTimeout, @Nullable Retry retry) {
 
 	/**

@@ -2,11 +2,16 @@ package io.gobridge.mqtt.autoconfigure.properties;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.convert.DurationUnit;
 
 import io.gobridge.mqtt.route.OnFailure;
+import io.gobridge.mqtt.route.OnOutage;
 
 /**
  * What routes do if they do not say otherwise.
@@ -30,6 +35,25 @@ public final class RouteProperties {
 	 * What to do with a message after its last retry.
 	 */
 	private OnFailure onFailure = OnFailure.DEAD_LETTER;
+
+	/**
+	 * What to do when a handler fails because a dependency is unavailable. If not set,
+	 * 'wait' with an inbox where on-failure is 'dead-letter', otherwise 'fail'.
+	 */
+	private @Nullable OnOutage onOutage;
+
+	/**
+	 * Full names of further exceptions that mean that a dependency is unavailable.
+	 * Subclasses and causes count too.
+	 */
+	private List<String> outageExceptions = new ArrayList<>();
+
+	/**
+	 * How long one message waits for an outage to end, from its first failed attempt.
+	 * Then retries and on-failure apply to it. Seconds if no unit is given.
+	 */
+	@DurationUnit(ChronoUnit.SECONDS)
+	private Duration outageTimeout = Duration.ofHours(1);
 
 	/**
 	 * How many times a message that is left to the broker may come back before it becomes
@@ -85,6 +109,30 @@ public final class RouteProperties {
 
 	public void setOnFailure(OnFailure onFailure) {
 		this.onFailure = onFailure;
+	}
+
+	public @Nullable OnOutage getOnOutage() {
+		return this.onOutage;
+	}
+
+	public void setOnOutage(@Nullable OnOutage onOutage) {
+		this.onOutage = onOutage;
+	}
+
+	public List<String> getOutageExceptions() {
+		return this.outageExceptions;
+	}
+
+	public void setOutageExceptions(List<String> outageExceptions) {
+		this.outageExceptions = outageExceptions;
+	}
+
+	public Duration getOutageTimeout() {
+		return this.outageTimeout;
+	}
+
+	public void setOutageTimeout(Duration outageTimeout) {
+		this.outageTimeout = outageTimeout;
 	}
 
 	public int getMaxRedeliveries() {

@@ -6,6 +6,7 @@ import java.util.Objects;
 
 import io.gobridge.mqtt.route.MqttRetry;
 import io.gobridge.mqtt.route.OnFailure;
+import io.gobridge.mqtt.route.OnOutage;
 import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.session.InvalidSettingException;
@@ -32,10 +33,12 @@ import io.gobridge.mqtt.session.InvalidSettingException;
  * @param awaitCompletion whether a lane waits for the stage that a handler returns,
  * unless the route says otherwise
  * @param memory the budgets shared with the other sessions
+ * @param inbox whether messages wait on local disk, and how many bytes of them
+ * @param outages how routes treat a dependency that is unavailable
  */
 public record RouterSettings(String session, boolean durable, int receiveMaximum, long maxHeldBytes, AckOrder ackOrder,
 		OnFailure onFailure, Duration unmatchedGrace, Retry retry, int maxRedeliveries, Duration stuckAfter,
-		boolean emptying, boolean awaitCompletion, InboundMemory memory) {
+		boolean emptying, boolean awaitCompletion, InboundMemory memory, Inbox inbox, Outages outages) {
 
 	/**
 	 * Creates the settings of a session that is used.
@@ -44,6 +47,16 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 			OnFailure onFailure, Duration unmatchedGrace, Retry retry, int maxRedeliveries, Duration stuckAfter) {
 		this(session, durable, receiveMaximum, maxHeldBytes, ackOrder, onFailure, unmatchedGrace, retry,
 				maxRedeliveries, stuckAfter, false, false, new InboundMemory());
+	}
+
+	/**
+	 * Creates the settings of a session without an inbox.
+	 */
+	public RouterSettings(String session, boolean durable, int receiveMaximum, long maxHeldBytes, AckOrder ackOrder,
+			OnFailure onFailure, Duration unmatchedGrace, Retry retry, int maxRedeliveries, Duration stuckAfter,
+			boolean emptying, boolean awaitCompletion, InboundMemory memory) {
+		this(session, durable, receiveMaximum, maxHeldBytes, ackOrder, onFailure, unmatchedGrace, retry,
+				maxRedeliveries, stuckAfter, emptying, awaitCompletion, memory, Inbox.OFF, Outages.DEFAULT);
 	}
 
 	public RouterSettings {
@@ -57,6 +70,46 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 			throw new InvalidSettingException("route.max-redeliveries", "is " + maxRedeliveries,
 					"Set it to 0 or more.");
 		}
+	}
+
+	/**
+	 * The inbox.
+	 *
+	 * @param enabled whether new messages are written to it
+	 * @param maxSize how many bytes of disk it may use
+	 */
+	public record Inbox(boolean enabled, long maxSize) {
+
+		private static final long LEAST_SIZE = 1L << 20;
+
+		/** No inbox, with the default size. */
+		public static final Inbox OFF = new Inbox(false, 1L << 30);
+
+		public Inbox {
+			if (maxSize < LEAST_SIZE) {
+				throw new InvalidSettingException("inbox.max-size", "is " + maxSize + " bytes",
+						"Set it to 1MB or more, with a unit, for example 1GB.");
+			}
+		}
+
+	}
+
+	/**
+	 * How routes treat a dependency that is unavailable.
+	 *
+	 * @param onOutage whether they wait, unless the route says otherwise
+	 * @param exceptions what means an outage, besides the built-in failures
+	 * @param timeout how long one message waits, from its first failed attempt
+	 */
+	public record Outages(OnOutage onOutage, List<Class<? extends Throwable>> exceptions, Duration timeout) {
+
+		public static final Outages DEFAULT = new Outages(OnOutage.DEFAULT, List.of(), Duration.ofHours(1));
+
+		public Outages {
+			InvalidSettingException.checkPositive("route.outage-timeout", timeout);
+			exceptions = List.copyOf(exceptions);
+		}
+
 	}
 
 	/**

@@ -129,6 +129,11 @@ class ConfigurationMetadataTests {
 		table.put("route.retry-later.max-interval", "1h");
 		table.put("route.retry-later.max-records", "10000");
 		table.put("route.on-failure", "dead-letter");
+		table.put("route.on-outage", NONE);
+		table.put("route.outage-exceptions", NONE);
+		table.put("route.outage-timeout", "1h");
+		table.put("inbox.enabled", "false");
+		table.put("inbox.max-size", "1GB");
 		table.put("route.max-redeliveries", "3");
 		table.put("route.stuck-after", "1m");
 		table.put("route.queue-capacity", "1024");
