@@ -31,6 +31,11 @@ tests:
       # Had a backlog in the outbox for three minutes.
       - series: gobridge_mqtt_outbox_oldest_age_seconds{instance="healthy"}
         values: 0x27 60 120 180 0x9
+      # Has just begun to wait for its database, and had a full window a while ago.
+      - series: gobridge_mqtt_session_degradations{instance="healthy", reason="outage"}
+        values: 0x29 1 0x9
+      - series: gobridge_mqtt_session_degradations{instance="healthy", reason="broker-queueing"}
+        values: 0x19 1 0x19
       # Was refused, and is connected again.
       - series: gobridge_mqtt_session_connects_total{instance="healthy", outcome="refused", reason_code="0x87"}
         values: 0x25 3x15
@@ -70,6 +75,10 @@ tests:
 
       - series: gobridge_mqtt_session_degradations{instance="stuck", reason="stuck-handler"}
         values: 1x40
+      - series: gobridge_mqtt_session_degradations{instance="outage", reason="outage"}
+        values: 1x40
+      - series: gobridge_mqtt_session_degradations{instance="queueing", reason="broker-queueing"}
+        values: 0x27 1 0x11
       - series: gobridge_mqtt_dead_letters_total{instance="dead-letters", route="r", outcome="written"}
         values: 0x25 1x15
       - series: gobridge_mqtt_dead_letters_stored_messages{instance="nearly-full"}
@@ -114,6 +123,8 @@ tests:
           - { labels: '{instance="taken-over", alertname="MqttSessionTakenOver"}', value: 1 }
           - { labels: '{instance="cut", alertname="MqttSessionTakenOver"}', value: 1 }
           - { labels: '{instance="stuck", alertname="MqttMessagesNotHandled"}', value: 1 }
+          - { labels: '{instance="outage", alertname="MqttRouteOutage"}', value: 1 }
+          - { labels: '{instance="queueing", alertname="MqttBrokerQueueing"}', value: 1 }
           - { labels: '{instance="dead-letters", alertname="MqttDeadLettersGrowing"}', value: 1 }
           - { labels: '{instance="nearly-full", alertname="MqttStoreNearlyFull"}', value: 1 }
           - { labels: '{instance="backlog", alertname="MqttOutboxBacklog"}', value: 1 }

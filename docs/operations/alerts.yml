@@ -102,6 +102,24 @@ groups:
           summary: "Session {{ $labels.session }} of {{ $labels.instance }} does not handle all messages: {{ $labels.reason }}"
           runbook_url: docs/operations/runbooks.md#stuck-handler
 
+      - alert: MqttRouteOutage
+        expr: gobridge_mqtt_session_degradations{reason="outage"} > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "A route of session {{ $labels.session }} of {{ $labels.instance }} waits for an unavailable dependency"
+          runbook_url: docs/operations/runbooks.md#outage
+
+      # A queue of 1,000 overflows within seconds, so one sample is enough.
+      - alert: MqttBrokerQueueing
+        expr: max_over_time(gobridge_mqtt_session_degradations{reason="broker-queueing"}[5m]) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "The broker queues messages for session {{ $labels.session }} of {{ $labels.instance }} and may drop them"
+          runbook_url: docs/operations/runbooks.md#broker-queueing
+
       - alert: MqttDeadLettersGrowing
         expr: |
           sum without (outcome) (

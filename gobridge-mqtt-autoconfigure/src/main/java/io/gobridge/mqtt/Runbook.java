@@ -29,6 +29,12 @@ public enum Runbook {
 	/** A handler does not end. */
 	STUCK_HANDLER,
 
+	/** A route waits for a dependency that is unavailable. */
+	OUTAGE,
+
+	/** The window stays full, so the broker queues messages and may drop them. */
+	BROKER_QUEUEING,
+
 	/** Messages fail for good. */
 	DEAD_LETTERS_GROWING,
 

@@ -97,7 +97,7 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 		this.outbox = outbox;
 		this.settings = settings;
 		this.messages = messages;
-		this.callers = new WaitingCallers(loop, clock, completions);
+		this.callers = new WaitingCallers(loop, clock, completions, messages::wasOfflineSince);
 		this.loop = loop;
 		this.clock = clock;
 		this.handle = handle;

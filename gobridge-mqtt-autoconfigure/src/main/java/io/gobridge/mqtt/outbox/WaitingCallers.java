@@ -10,11 +10,13 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 import io.gobridge.mqtt.publish.DurableResult;
 import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
+import io.gobridge.mqtt.publish.OfflineFailures;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.runtime.TimeoutSweep;
@@ -41,7 +43,10 @@ final class WaitingCallers {
 
 	private final TimeoutSweep sweep;
 
-	WaitingCallers(SessionLoop loop, SessionClock clock, Executor executor) {
+	private final LongPredicate offlineSince;
+
+	WaitingCallers(SessionLoop loop, SessionClock clock, Executor executor, LongPredicate offlineSince) {
+		this.offlineSince = offlineSince;
 		this.sweep = new TimeoutSweep(loop, clock, this::expire);
 		this.clock = clock;
 		this.executor = executor;
@@ -50,7 +55,7 @@ final class WaitingCallers {
 	/** Unless it is timed at once, {@link #enableTimeout} must follow. */
 	Caller add(String id, OutboundPublish publish, DurableResult result, Duration timeout, boolean timed) {
 		long bound = ((timeout.compareTo(LONGEST) < 0) ? timeout : LONGEST).toNanos();
-		Caller caller = new Caller(id, publish.topic(), publish.qos(), result, this.clock.nanoTime() + bound);
+		Caller caller = new Caller(id, publish.topic(), publish.qos(), result, this.clock.nanoTime(), bound);
 		this.lock.lock();
 		try {
 			this.callers.put(id, caller);
@@ -133,8 +138,9 @@ final class WaitingCallers {
 		List<Caller> late = take((caller) -> caller.timed && caller.deadline - now <= 0);
 		late.forEach((caller) -> run(() -> {
 			if (caller.stored) {
-				caller.result.fail(timeout(caller,
-						"is stored, but the broker did not confirm it before the timeout; it continues to be sent"));
+				caller.result.fail(OfflineFailures.mark(timeout(caller,
+						"is stored, but the broker did not confirm it before the timeout; it continues to be sent"),
+						this.offlineSince.test(caller.since)));
 			}
 			else {
 				// Waiting within the transaction would keep it open forever.
@@ -198,18 +204,21 @@ final class WaitingCallers {
 
 		final DurableResult result;
 
+		private final long since;
+
 		private final long deadline;
 
 		private boolean timed;
 
 		private volatile boolean stored;
 
-		Caller(String id, String topic, int qos, DurableResult result, long deadline) {
+		Caller(String id, String topic, int qos, DurableResult result, long since, long timeout) {
 			this.id = id;
 			this.topic = topic;
 			this.qos = qos;
 			this.result = result;
-			this.deadline = deadline;
+			this.since = since;
+			this.deadline = since + timeout;
 		}
 
 	}

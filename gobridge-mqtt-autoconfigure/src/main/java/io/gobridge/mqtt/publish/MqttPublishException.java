@@ -23,6 +23,9 @@ public final class MqttPublishException extends RuntimeException {
 
 	private final boolean outcomeUnknown;
 
+	/** Set before it is thrown; see {@link OfflineFailures}. */
+	boolean offline;
+
 	MqttPublishException(Kind kind, String topic, String message, boolean outcomeUnknown, @Nullable Throwable cause) {
 		super(message, cause);
 		this.kind = kind;

@@ -26,6 +26,9 @@ public final class MqttRequestException extends RuntimeException {
 
 	private final boolean outcomeUnknown;
 
+	/** Set before it is thrown; see {@link OfflineFailures}. */
+	boolean offline;
+
 	private MqttRequestException(Kind kind, String topic, String why, int reasonCode, @Nullable String error,
 			boolean outcomeUnknown, @Nullable Throwable cause) {
 		super("A request to '" + PublishSyntax.quoted(topic) + "' failed: " + why, cause);

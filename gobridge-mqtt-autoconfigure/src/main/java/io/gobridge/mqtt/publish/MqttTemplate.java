@@ -2,15 +2,15 @@ package io.gobridge.mqtt.publish;
 
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
+import io.gobridge.mqtt.publish.MqttPublishException.Kind;
+import io.gobridge.mqtt.session.OutboundPublish;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.messaging.converter.MessageConverter;
-
-import io.gobridge.mqtt.publish.MqttPublishException.Kind;
-import io.gobridge.mqtt.session.OutboundPublish;
 
 /**
  * Publishes over one session; each session has one template. Converts and checks on the
@@ -60,9 +60,14 @@ public final class MqttTemplate implements MqttOperations {
 		if (isDurable(options)) {
 			return publishDurably(topic, payload, options).published();
 		}
+		return send(topic, payload, options, null);
+	}
+
+	CompletableFuture<PublishResult> send(String topic, @Nullable Object payload, PublishOptions options,
+			@Nullable Predicate<MqttPublishException> waitsOffline) {
 		PublishWatch watch = this.observations.begin(this.messages.session(), topic, options);
 		return watched(watch, () -> this.messages.send(this.assembly.assemble(topic, payload, options),
-				options.timeout(), watch, null));
+				options.timeout(), watch, null, waitsOffline));
 	}
 
 	private CompletableFuture<PublishResult> watched(@Nullable PublishWatch watch,

@@ -40,6 +40,8 @@ final class OpenRequests {
 	 */
 	private static final int SMALL_REPLY = 1024;
 
+	private final OutboundMessages messages;
+
 	private final String session;
 
 	private final PublishSettings settings;
@@ -66,9 +68,10 @@ final class OpenRequests {
 
 	private volatile boolean stopped;
 
-	OpenRequests(String session, PublishSettings settings, ReplyConverter converter, SessionLoop loop,
+	OpenRequests(OutboundMessages messages, PublishSettings settings, ReplyConverter converter, SessionLoop loop,
 			SessionClock clock, Executor completions) {
-		this.session = session;
+		this.messages = messages;
+		this.session = messages.session();
 		this.settings = settings;
 		this.converter = converter;
 		this.clock = clock;
@@ -220,9 +223,16 @@ final class OpenRequests {
 	private void sweep() {
 		long now = this.clock.nanoTime();
 		waiting().filter((request) -> request.deadline - now <= 0)
-			.forEach((request) -> fail(request,
-					MqttRequestException.of(Kind.TIMEOUT, request.topic, request.withoutReply(this.session), true)));
+			.forEach((request) -> fail(request, timeout(request)));
 		locked(() -> this.timeouts.next(waiting().mapToLong((request) -> request.deadline)));
+	}
+
+	private MqttRequestException timeout(PendingRequest<?> request) {
+		MqttRequestException failure = MqttRequestException.of(Kind.TIMEOUT, request.topic,
+				request.withoutReply(this.session), true);
+		PendingPublish message = request.message;
+		failure.offline = message != null && this.messages.wasOfflineSince(message.accepted);
+		return failure;
 	}
 
 	/** The published requests. Before that, a request times out with its message. */

@@ -95,6 +95,9 @@ public final class OutboundMessages implements OutboundFlow {
 
 	private Life life = Life.OPEN;
 
+	/** When the current connection began. */
+	private long connectedAt;
+
 	/**
 	 * Creates the outbound messages of one session.
 	 * @param session the name of the session
@@ -186,8 +189,15 @@ public final class OutboundMessages implements OutboundFlow {
 	 */
 	CompletableFuture<PublishResult> send(OutboundPublish publish, @Nullable Duration timeout,
 			@Nullable PublishWatch watch, @Nullable PendingRequest<?> request) {
+		return send(publish, timeout, watch, request, null);
+	}
+
+	CompletableFuture<PublishResult> send(OutboundPublish publish, @Nullable Duration timeout,
+			@Nullable PublishWatch watch, @Nullable PendingRequest<?> request,
+			@Nullable Predicate<MqttPublishException> waitsOffline) {
 		PendingPublish pending = new PendingPublish(publish, this.clock.nanoTime(), this.settings.nanos(timeout), watch,
 				request);
+		pending.waitsOffline = waitsOffline;
 		MqttPublishException refusal;
 		Condition room;
 		this.lock.lock();
@@ -338,7 +348,7 @@ public final class OutboundMessages implements OutboundFlow {
 		}
 		if (!this.queue.offer(pending)) {
 			if (this.settings.onOverflow() != OverflowPolicy.WAIT || !mayWait()) {
-				return PublishResults.failure(pending, Kind.BUFFER_FULL,
+				return failure(pending, Kind.BUFFER_FULL,
 						"the publish buffer is full"
 								+ ((this.settings.onOverflow() == OverflowPolicy.WAIT)
 										? ", and this thread must not wait" : "")
@@ -392,6 +402,7 @@ public final class OutboundMessages implements OutboundFlow {
 				this.subscriptions.opened(epoch);
 			}
 			if (this.life != Life.STOPPED) {
+				this.connectedAt = this.clock.nanoTime();
 				this.line.open(epoch);
 				if (this.watchdog != null) {
 					watch(epoch, this.watchdog);
@@ -480,12 +491,13 @@ public final class OutboundMessages implements OutboundFlow {
 	private void sweep() {
 		locked(() -> {
 			long now = this.clock.nanoTime();
+			all().forEach((pending) -> keepWaiting(pending, now));
 			this.queue.expire(now, (pending) -> late(pending, now, Kind.TIMEOUT, "it was not sent before the timeout"),
 					(pending) -> late(pending, now, Kind.BUFFER_FULL, NO_ROOM));
 			this.inFlight.stream()
 				.filter((pending) -> pending.isTimedOut(now))
-				.forEach((pending) -> this.results.fail(pending, Kind.TIMEOUT,
-						"the broker did not answer before the timeout"));
+				.forEach((pending) -> this.results.fail(pending,
+						failure(pending, Kind.TIMEOUT, "the broker did not answer before the timeout")));
 			this.line.drain();
 			this.timeouts.next(LongStream.concat(
 					this.inFlight.stream().filter((pending) -> !pending.ended).mapToLong((pending) -> pending.deadline),
@@ -493,13 +505,35 @@ public final class OutboundMessages implements OutboundFlow {
 		});
 	}
 
+	/** Sending it again instead would lose its place in the order, and may double it. */
+	private void keepWaiting(PendingPublish pending, long now) {
+		Predicate<MqttPublishException> waits = pending.waitsOffline;
+		if (waits != null && !pending.isOver() && pending.isTimedOut(now) && isOfflineSince(pending.timedFrom)
+				&& waits.test(failure(pending, Kind.TIMEOUT, "there is no connection"))) {
+			pending.restartTimeout(now);
+		}
+	}
+
 	private void late(PendingPublish pending, long now, Kind kind, String why) {
-		if (pending.isExpired(now)) {
-			this.results.expired(pending);
-		}
-		else {
-			this.results.fail(pending, kind, why);
-		}
+		this.results.fail(pending, pending.isExpired(now) ? failure(pending, Kind.EXPIRED, PublishResults.EXPIRED)
+				: failure(pending, kind, why));
+	}
+
+	private MqttPublishException failure(PendingPublish pending, Kind kind, String why) {
+		return OfflineFailures.mark(PublishResults.failure(pending, kind, why), isOfflineSince(pending.timedFrom));
+	}
+
+	/**
+	 * Returns whether the session lacks a connection, or has lacked one since some time.
+	 * @param since a reading of the session's clock
+	 * @return whether a wait that began then may be due to that
+	 */
+	public boolean wasOfflineSince(long since) {
+		return read(() -> isOfflineSince(since));
+	}
+
+	private boolean isOfflineSince(long since) {
+		return this.line.connected() == null || this.connectedAt - since > 0;
 	}
 
 	private Stream<PendingPublish> all() {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
+import java.util.function.Predicate;
 
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.session.ConnAck;
@@ -37,7 +38,13 @@ final class PendingPublish {
 	final long accepted;
 
 	/** When its future fails if there is no answer. */
-	final long deadline;
+	long deadline;
+
+	/** Decides whether it outlasts a timeout that is due to a missing connection. */
+	@Nullable Predicate<MqttPublishException> waitsOffline;
+
+	/** When its current timeout began. */
+	long timedFrom;
 
 	/** When the message expires (Message Expiry Interval). */
 	private final long expiry;
@@ -107,6 +114,7 @@ final class PendingPublish {
 			watch.follow(this.future);
 		}
 		this.accepted = now;
+		this.timedFrom = now;
 		this.deadline = now + timeout;
 		Long expiry = publish.messageExpiry();
 		this.expiry = (expiry != null) ? now + TimeUnit.SECONDS.toNanos(expiry) : 0;
@@ -229,6 +237,11 @@ final class PendingPublish {
 
 	boolean mayBeSent() {
 		return this.kept == null || this.kept.mayBeSent();
+	}
+
+	void restartTimeout(long now) {
+		this.deadline += now - this.timedFrom;
+		this.timedFrom = now;
 	}
 
 	boolean isTimedOut(long now) {

@@ -1,8 +1,10 @@
 package io.gobridge.mqtt.publish;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 import io.gobridge.mqtt.session.OutboundPublish;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A message that is converted once and can be sent repeatedly. Internal.
@@ -51,13 +53,15 @@ public final class PreparedPublish {
 
 	/**
 	 * Sends the message.
+	 * @param waitsOffline asked at each timeout that is due to a missing connection
+	 * whether the message keeps waiting; must not block. With {@code null} it fails
 	 * @return completes when the broker has it or, if it is durable, the outbox, which
 	 * has its own retries and dead letters
 	 */
-	public CompletableFuture<?> send() {
+	public CompletableFuture<?> send(@Nullable Predicate<MqttPublishException> waitsOffline) {
 		return this.template.isDurable(this.options)
 				? this.template.store(this.message.topic(), this.message.payload(), this.options).futures().stored()
-				: this.template.publish(this.message.topic(), this.message.payload(), this.options);
+				: this.template.send(this.message.topic(), this.message.payload(), this.options, waitsOffline);
 	}
 
 }

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class PublishResults {
 
+	static final String EXPIRED = "its message expiry passed before it could be sent";
+
 	private final Map<PublishOutcome, LongAdder> counts = new EnumMap<>(PublishOutcome.class);
 
 	private final Executor executor;
@@ -64,7 +66,7 @@ final class PublishResults {
 	}
 
 	void expired(PendingPublish pending) {
-		fail(pending, Kind.EXPIRED, "its message expiry passed before it could be sent");
+		fail(pending, Kind.EXPIRED, EXPIRED);
 	}
 
 	/**

@@ -106,7 +106,7 @@ public final class RequestFlow implements OutboundFlow {
 			Executor completions) {
 		this.messages = messages;
 		this.next = next;
-		this.open = new OpenRequests(messages.session(), settings, converter, loop, clock, completions);
+		this.open = new OpenRequests(messages, settings, converter, loop, clock, completions);
 		this.replyTopic = replyTopic;
 		this.subscription = subscription;
 		this.loop = loop;

@@ -10,6 +10,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
+import org.jspecify.annotations.Nullable;
+
 import org.springframework.transaction.TransactionSystemException;
 
 /**
@@ -102,6 +104,15 @@ public final class DatabaseFailures {
 		return false;
 	}
 
+	/**
+	 * Returns the SQL state of an exception, without looking at its causes.
+	 * @param failure any exception
+	 * @return the state, or {@code null} if it has none
+	 */
+	public static @Nullable String sqlState(Throwable failure) {
+		return (failure instanceof SQLException sql) ? sql.getSQLState() : null;
+	}
+
 	/** SQL state class 40: the database has rolled back, as after a deadlock. */
 	static boolean isRollback(Throwable failure) {
 		return causes(failure).stream()
@@ -122,7 +133,12 @@ public final class DatabaseFailures {
 				|| (state.equals("70100") && failure.getErrorCode() == MARIADB_CONNECTION_KILLED);
 	}
 
-	private static List<Throwable> causes(Throwable failure) {
+	/**
+	 * Lists a failure and all that led to it, including what a failed rollback replaced.
+	 * @param failure any exception
+	 * @return the exceptions, outermost first
+	 */
+	public static List<Throwable> causes(Throwable failure) {
 		List<Throwable> causes = new ArrayList<>(List.of(failure));
 		for (int i = 0; i < causes.size() && i < MAX_CAUSES; i++) {
 			Throwable cause = causes.get(i);

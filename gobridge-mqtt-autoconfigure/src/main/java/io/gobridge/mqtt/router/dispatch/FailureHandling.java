@@ -19,15 +19,26 @@ public interface FailureHandling {
 	/**
 	 * The stage that a handler returned has failed. Its lane has moved on, so the retries
 	 * run beside it.
+	 * @param place what {@link #nextPlace()} returned when the handler returned
 	 * @param ended runs after the last retry
 	 */
-	void failedLater(RoutedDelivery delivery, Throwable failure, Runnable ended);
+	void failedLater(RoutedDelivery delivery, long place, Throwable failure, Runnable ended);
+
+	/** Numbers the stages of a route, which resumes in this order after an outage. */
+	long nextPlace();
 
 	/**
 	 * The session stops before the next attempt. The broker keeps what has not been
 	 * acknowledged; a QoS 0 message exists nowhere else.
 	 */
 	void leave(RoutedDelivery delivery, Throwable failure);
+
+	/**
+	 * Leaves a message without calling the handler if the route has ended in an outage.
+	 * Otherwise each message would delay the end with an attempt that fails.
+	 * @return whether it did
+	 */
+	boolean turnsAway(RoutedDelivery delivery);
 
 	/** The handler has rejected the message. */
 	CompletableFuture<SettlementResult> rejected(RoutedDelivery delivery, String reason);
@@ -38,7 +49,8 @@ public interface FailureHandling {
 	/**
 	 * Decides about a stored retry that has failed again, on a thread that may block.
 	 * @param message the message before this attempt
-	 * @param then gets the decision, or {@code null} if the session stops
+	 * @param then gets the decision: {@link MqttFailureDecision#DEFAULT} if the message
+	 * waits out an outage, {@code null} if the session stops
 	 */
 	void decideLater(DeadLetter message, Throwable failure, Consumer<@Nullable MqttFailureDecision> then);
 

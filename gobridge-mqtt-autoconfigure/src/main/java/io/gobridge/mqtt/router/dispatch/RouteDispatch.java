@@ -294,10 +294,11 @@ public final class RouteDispatch {
 	}
 
 	void follow(RoutedDelivery delivery, CompletionStage<?> stage) {
+		long place = this.failures.nextPlace();
 		this.asynchronous.incrementAndGet();
 		stage.whenComplete((value, failure) -> {
 			if (failure != null) {
-				this.failures.failedLater(delivery, Futures.unwrap(failure), this.asynchronous::decrementAndGet);
+				this.failures.failedLater(delivery, place, Futures.unwrap(failure), this.asynchronous::decrementAndGet);
 				return;
 			}
 			try {

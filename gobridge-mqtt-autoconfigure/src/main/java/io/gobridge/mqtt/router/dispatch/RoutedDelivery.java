@@ -70,6 +70,9 @@ public final class RoutedDelivery
 	/** Attempts run one after the other, each seen by the next. */
 	private int attempts;
 
+	/** How many of the attempts were probes during an outage, which are no retries. */
+	private int probes;
+
 	/** Bytes charged to the lane at QoS 0, until the handler is done. */
 	private int charge;
 
@@ -135,7 +138,8 @@ public final class RoutedDelivery
 	@RunsOn(RunsOn.Kind.HANDLER)
 	public void run() {
 		try {
-			if (!this.dispatch.resumes(this) && !this.dispatch.collects(this) && begins()) {
+			if (!this.dispatch.resumes(this) && !this.dispatch.failures().turnsAway(this)
+					&& !this.dispatch.collects(this) && begins()) {
 				this.dispatch.invoke(this);
 			}
 		}
@@ -195,6 +199,14 @@ public final class RoutedDelivery
 
 	void countAttempt() {
 		this.attempts++;
+	}
+
+	public void countProbe() {
+		this.probes++;
+	}
+
+	public int probes() {
+		return this.probes;
 	}
 
 	/**

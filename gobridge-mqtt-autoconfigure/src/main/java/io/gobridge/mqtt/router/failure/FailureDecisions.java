@@ -41,15 +41,17 @@ public final class FailureDecisions {
 	/**
 	 * Decides about one failure.
 	 * @param attempt the number of the attempt, from 1
-	 * @return anything but {@link MqttFailureDecision#DEFAULT}
+	 * @param counted the same without the probes of an outage
+	 * @param excused whether the failure is an outage that the route waits out
+	 * @return {@link MqttFailureDecision#DEFAULT} only if the route is to wait
 	 */
 	@RunsOn(RunsOn.Kind.HANDLER)
-	MqttFailureDecision decide(MqttDelivery delivery, Throwable failure, int attempt) {
+	MqttFailureDecision decide(MqttDelivery delivery, Throwable failure, int attempt, int counted, boolean excused) {
 		MqttFailureDecision decision = ask(delivery, failure, attempt);
 		if (decision == MqttFailureDecision.DEFAULT) {
-			return bySettings(failure, attempt);
+			return excused ? decision : bySettings(failure, counted);
 		}
-		if (decision == MqttFailureDecision.RETRY && attempt > this.retry.maxRetries()) {
+		if (decision == MqttFailureDecision.RETRY && counted > this.retry.maxRetries()) {
 			MqttFailureDecision end = end();
 			this.log.retriesUsedUp(this.route, this.retry.maxRetries(), end);
 			return end;

@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.router.failure;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 
@@ -112,6 +113,18 @@ public final class FailureLog {
 				() -> logger.warn("Route '{}': the MqttFailureHandler wants another retry after all {} of them, and "
 						+ "gets {} instead. Raise gobridge.mqtt.route.retry.max-retries, or that of the "
 						+ "route under gobridge.mqtt.routes", route.id(), retries, end.name()));
+	}
+
+	/**
+	 * Logs that a message has waited for an outage to end for as long as it may.
+	 */
+	void outageTimedOut(Route route, MqttDelivery delivery, Duration timeout) {
+		this.limit.logFirst(List.of(route.id(), "outage"),
+				() -> logger.warn(
+						"Session '{}', route '{}': the message on {} has waited {} s for an outage to end, so retries "
+								+ "and on-failure apply to it now. Raise {}route.outage-timeout to wait longer",
+						this.session, route.id(), TopicNames.printable(delivery.topic()), timeout.toSeconds(),
+						SessionSettings.prefix(this.session)));
 	}
 
 	/**

@@ -57,6 +57,8 @@ public final class ReplySender implements ReplyHandling {
 
 	private final RouterSettings.Retry retry;
 
+	private final Outages outages;
+
 	private final HandlerLife life;
 
 	private final Executor executor;
@@ -81,11 +83,12 @@ public final class ReplySender implements ReplyHandling {
 	/** Wakes the first reply of the backlog. */
 	private volatile CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
 
-	public ReplySender(RouterContext context, Route route, RouterSettings.Retry retry, HandlerLife life,
-			Executor executor, @Nullable DeadLetterWriter writes, FailureLog log) {
+	public ReplySender(RouterContext context, Route route, RouterSettings.Retry retry, Outages outages,
+			HandlerLife life, Executor executor, @Nullable DeadLetterWriter writes, FailureLog log) {
 		this.memory = context.settings().memory();
 		this.route = route;
 		this.retry = retry;
+		this.outages = outages;
 		this.life = life;
 		this.executor = executor;
 		this.writes = writes;
@@ -175,6 +178,12 @@ public final class ReplySender implements ReplyHandling {
 
 		private int attempts;
 
+		/** How many of the attempts failed in an outage, and count as no retry. */
+		private int excused;
+
+		/** Exists from the first failure on; the steps of a reply never overlap. */
+		private Outages.@Nullable Wait wait;
+
 		Send(MqttTemplate template, Reply reply, AttemptContext context) {
 			this.template = template;
 			this.reply = reply;
@@ -216,7 +225,7 @@ public final class ReplySender implements ReplyHandling {
 					charge(bytes);
 					this.done.whenComplete((result, failure) -> charge(-bytes));
 				}
-				return this.prepared.send();
+				return this.prepared.send(waitsOutOutages() ? this::waitsFor : null);
 			}
 			catch (Throwable ex) {
 				return CompletableFuture.failedFuture(ex);
@@ -229,16 +238,55 @@ public final class ReplySender implements ReplyHandling {
 				// The request is unacknowledged, so the broker still has it.
 				this.done.completeExceptionally(failure);
 			}
-			else if (life.isStopping() || this.attempts > maxRetries(failure)) {
+			else if (waitsFor(failure)) {
+				this.excused++;
+				guard(life.delayUntilStopping(outage().nextDelay())
+					.thenRunAsync(() -> retry(failure), ReplySender.this.executor));
+			}
+			else if (isExcused(failure)) {
+				// The wait cannot continue, and the request goes back to its source.
+				this.done.completeExceptionally(failure);
+			}
+			else if (life.isStopping() || this.attempts - this.excused > maxRetries(failure)) {
 				keep(deadLetter(failure), failure, new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(30)));
 			}
 			else {
-				Duration wait = ReplySender.this.retry.delayAfter(this.attempts);
-				if (this.attempts == 1) {
+				Duration wait = ReplySender.this.retry.delayAfter(this.attempts - this.excused);
+				if (this.attempts - this.excused == 1) {
 					log(Level.WARN, failure, "is retried in " + wait.toMillis() + " ms", "was retried");
 				}
 				guard(life.delayUntilStopping(wait).thenRunAsync(() -> retry(failure), ReplySender.this.executor));
 			}
+		}
+
+		private boolean waitsOutOutages() {
+			return ReplySender.this.outages.waits() && !isAtMostOnce();
+		}
+
+		/** An expired reply is meant to be late for good. */
+		private boolean isExcused(Throwable failure) {
+			return waitsOutOutages() && !(failure instanceof MqttPublishException ex
+					&& ex.getKind() == MqttPublishException.Kind.EXPIRED) && outage().excuses(failure);
+		}
+
+		/** Returns whether the reply waits for an outage to end, and reports it if so. */
+		private boolean waitsFor(Throwable failure) {
+			if (!isExcused(failure) || outage().mustLeave()) {
+				return false;
+			}
+			outage().report(failure);
+			return true;
+		}
+
+		private Outages.Wait outage() {
+			Outages.Wait known = this.wait;
+			if (known != null) {
+				return known;
+			}
+			Outages.Wait begun = ReplySender.this.outages.failed(this.reply.request());
+			this.wait = begun;
+			this.done.whenComplete((result, failure) -> begun.end());
+			return begun;
 		}
 
 		private void retry(Throwable failure) {

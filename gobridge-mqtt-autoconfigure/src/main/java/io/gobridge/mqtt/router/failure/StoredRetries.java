@@ -292,6 +292,11 @@ public final class StoredRetries {
 				if (decision == null) {
 					release(message, Duration.ZERO);
 				}
+				else if (decision == MqttFailureDecision.DEFAULT) {
+					this.log.log(Level.WARN, route.route(), message.message().delivery(), HandlingFailure.of(failure),
+							"waits in the store for the outage to end", "waited for an outage to end");
+					release(message, Outages.LONGEST_DELAY);
+				}
 				else {
 					failed(message, route.route(), HandlingFailure.of(failure), decision);
 				}

@@ -23,6 +23,7 @@ import io.gobridge.mqtt.router.failure.DeliveryRecoverer;
 import io.gobridge.mqtt.router.failure.FailureDecisions;
 import io.gobridge.mqtt.router.failure.FailureLog;
 import io.gobridge.mqtt.router.failure.FailurePolicy;
+import io.gobridge.mqtt.router.failure.Outages;
 import io.gobridge.mqtt.router.failure.Redeliveries;
 import io.gobridge.mqtt.router.failure.ReplySender;
 import io.gobridge.mqtt.router.failure.StoredRetries;
@@ -140,9 +141,11 @@ final class RouteSet {
 		}
 		Executor executor = route.context().on(this.lanes.executor());
 		HandlerLife life = this.life;
+		Outages outages = new Outages(this.context, route, decisions.end(), life, this.log);
 		RouteDispatch dispatch = new RouteDispatch(this.context, route, life,
-				new FailurePolicy(route, decisions, this.recoverer, executor, life, this.log),
-				new ReplySender(this.context, route, decisions.retry(), life, executor, this.deadLetters, this.log),
+				new FailurePolicy(route, decisions, outages, this.recoverer, executor, life, this.log),
+				new ReplySender(this.context, route, decisions.retry(), outages, life, executor, this.deadLetters,
+						this.log),
 				new AnsweredRequests(() -> this.sessionStart), this.batches);
 		if (registration.state() == RouteState.PAUSED) {
 			this.paused.add(dispatch);

@@ -34,6 +34,9 @@ public final class Lane {
 
 	private static final int STOPPED = 4;
 
+	/** The bits from this one up count the holds. */
+	private static final int HOLD = 8;
+
 	private final String name;
 
 	private final Executor executor;
@@ -284,6 +287,20 @@ public final class Lane {
 	 */
 	void resume() {
 		this.control.getAndUpdate((value) -> value & ~PAUSED);
+		rescheduleIfNeeded();
+	}
+
+	/**
+	 * Begins no further task until each hold is released. Unlike with a pause, the tasks
+	 * that wait still count as work to do.
+	 */
+	public void hold() {
+		this.control.addAndGet(HOLD);
+	}
+
+	/** Releases one {@link #hold()}. */
+	public void release() {
+		this.control.addAndGet(-HOLD);
 		rescheduleIfNeeded();
 	}
 

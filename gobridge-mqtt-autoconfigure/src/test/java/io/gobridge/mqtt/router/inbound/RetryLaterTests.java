@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.router.inbound;
 
+import java.net.ConnectException;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -7,6 +8,7 @@ import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.route.MqttConversionException;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.OnFailure;
+import io.gobridge.mqtt.route.OnOutage;
 import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.router.support.RetryLater;
 import io.gobridge.mqtt.router.support.RouterSettings;
@@ -61,6 +63,27 @@ class RetryLaterTests extends RouterFixture {
 		runLanes();
 		this.loop.advance(Duration.ZERO);
 		return epoch;
+	}
+
+	@Test
+	void usesUpNoRetryDuringAnOutageThatTheRouteWaitsOut() {
+		// The test's deliveries say that they arrived at the epoch.
+		this.clock.setWrong(Duration.between(this.clock.now(), Instant.EPOCH));
+		route(MqttRouteDefinition.builder("r")
+			.topic("a/#")
+			.onFailure(OnFailure.RETRY_LATER)
+			.onOutage(OnOutage.WAIT)
+			.handler((delivery) -> {
+				this.handled.add("r");
+				throw (this.handled.size() <= 3) ? new IllegalStateException("a bug") : new ConnectException();
+			})
+			.build());
+		receive("a/1");
+		advance(Duration.ofMinutes(10));
+		assertThat(this.handled).hasSizeGreaterThan(50);
+		assertThat(this.letters.records).isEmpty();
+		advance(Duration.ofHours(1));
+		assertThat(this.letters.records).hasSize(1);
 	}
 
 	@Test

@@ -1,0 +1,195 @@
+package io.gobridge.mqtt.router.failure;
+
+import java.time.Duration;
+import java.util.concurrent.locks.ReentrantLock;
+
+import io.gobridge.mqtt.Runbook;
+import io.gobridge.mqtt.deadletter.DeadLetter;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.MqttFailureDecision;
+import io.gobridge.mqtt.route.OnOutage;
+import io.gobridge.mqtt.router.lane.HandlerLife;
+import io.gobridge.mqtt.router.lane.Route;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.runtime.Backoff;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.Degradations;
+
+/**
+ * Whether one route waits for a dependency that is unavailable, and for how long. The
+ * session is degraded while any of the route's messages or replies waits.
+ */
+public final class Outages {
+
+	static final Duration FIRST_DELAY = Duration.ofMillis(100);
+
+	/** Also how long a route may take to notice that its dependency is back. */
+	static final Duration LONGEST_DELAY = Duration.ofSeconds(5);
+
+	private final Route route;
+
+	private final RouterSettings settings;
+
+	private final boolean waits;
+
+	private final OutageFailures failures;
+
+	private final HandlerLife life;
+
+	private final SessionClock clock;
+
+	private final Degradations degradations;
+
+	private final FailureLog log;
+
+	/** Keeps the end of one wait from hiding the beginning of another. */
+	private final ReentrantLock lock = new ReentrantLock();
+
+	private int waiting;
+
+	/**
+	 * Creates it for one route.
+	 * @param end what follows the route's last retry
+	 */
+	public Outages(RouterContext context, Route route, MqttFailureDecision end, HandlerLife life, FailureLog log) {
+		this.route = route;
+		this.settings = context.settings();
+		OnOutage declared = route.definition().onOutage();
+		OnOutage chosen = (declared != OnOutage.DEFAULT) ? declared : this.settings.outages().onOutage();
+		this.waits = (chosen != OnOutage.DEFAULT) ? chosen == OnOutage.WAIT
+				: this.settings.inbox().enabled() && end == MqttFailureDecision.DEAD_LETTER;
+		this.failures = new OutageFailures(this.settings.outages().exceptions());
+		this.life = life;
+		this.clock = context.clock();
+		this.degradations = context.ports().degradations();
+		this.log = log;
+	}
+
+	/** Whether the route waits out outages at all. */
+	boolean waits() {
+		return this.waits;
+	}
+
+	/** Whether a failure is an outage, on a route that waits them out. */
+	boolean isOutage(Throwable failure) {
+		return this.waits && this.failures.contains(failure);
+	}
+
+	/**
+	 * Whether a stored retry waits for the end of an outage. Its record does not say when
+	 * it first failed, so its arrival counts.
+	 */
+	boolean excuses(DeadLetter stored, Throwable failure) {
+		return isOutage(failure) && Duration.between(stored.metadata().receivedAt(), this.clock.now())
+			.compareTo(this.settings.outages().timeout()) < 0;
+	}
+
+	/** Starts the timeout of a message, or of its reply, that has failed just now. */
+	Wait failed(MqttDelivery message) {
+		return new Wait(message);
+	}
+
+	private void report(Throwable failure) {
+		this.degradations.begin(Degradation.Reason.OUTAGE, this.route.id(),
+				"route '" + this.route.id() + "' waits for a dependency that is unavailable: "
+						+ OutageFailures.describe(failure),
+				"Restore the dependency; the route resumes by itself. Its messages wait "
+						+ (this.settings.inbox().enabled() ? "in the inbox. "
+								: "at the broker, up to its queue limit. ")
+						+ Runbook.OUTAGE);
+	}
+
+	/**
+	 * The wait of one message or reply. From its first report to its end it keeps the
+	 * lane from beginning later messages.
+	 */
+	final class Wait {
+
+		private final MqttDelivery message;
+
+		private final long since = Outages.this.clock.nanoTime();
+
+		private final Backoff delays = new Backoff(FIRST_DELAY, LONGEST_DELAY);
+
+		/** Guarded by the lock. */
+		private boolean reported;
+
+		private volatile boolean timedOut;
+
+		private Wait(MqttDelivery message) {
+			this.message = message;
+		}
+
+		/** Whether a failure is waited out, rather than left to the failure policy. */
+		boolean excuses(Throwable failure) {
+			if (this.timedOut || !isOutage(failure)) {
+				return false;
+			}
+			Duration timeout = Outages.this.settings.outages().timeout();
+			if (Duration.ofNanos(Outages.this.clock.nanoTime() - this.since).compareTo(timeout) >= 0) {
+				this.timedOut = true;
+				Outages.this.log.outageTimedOut(Outages.this.route, this.message, timeout);
+				return false;
+			}
+			// A removed route has to finish, and only an inbox keeps the message for its
+			// return.
+			return !Outages.this.route.isRemoved() || mustLeave();
+		}
+
+		/** Whether the message goes back to its source instead of waiting here. */
+		boolean mustLeave() {
+			return Outages.this.life.isStopping() || (Outages.this.route.isRemoved()
+					&& Outages.this.settings.inbox().enabled() && this.message.qos() > 0);
+		}
+
+		Duration nextDelay() {
+			return this.delays.next();
+		}
+
+		/**
+		 * Degrades the session, or updates the cause.
+		 * @return whether the wait begins with this
+		 */
+		boolean report(Throwable failure) {
+			Outages.this.lock.lock();
+			try {
+				boolean begins = !this.reported;
+				if (begins) {
+					this.reported = true;
+					Outages.this.waiting++;
+					Outages.this.route.lane(this.message.topic()).hold();
+				}
+				Outages.this.report(failure);
+				return begins;
+			}
+			finally {
+				Outages.this.lock.unlock();
+			}
+		}
+
+		/** Does nothing unless it was reported. */
+		void end() {
+			if (!Outages.this.waits) {
+				return;
+			}
+			Outages.this.lock.lock();
+			try {
+				if (!this.reported) {
+					return;
+				}
+				this.reported = false;
+				if (--Outages.this.waiting == 0) {
+					Outages.this.degradations.end(Degradation.Reason.OUTAGE, Outages.this.route.id());
+				}
+			}
+			finally {
+				Outages.this.lock.unlock();
+			}
+			Outages.this.route.lane(this.message.topic()).release();
+		}
+
+	}
+
+}
