@@ -62,6 +62,10 @@ public final class MqttSessionHealthIndicator implements HealthIndicator {
 		if (!degradations.isEmpty()) {
 			health.withDetail("reasons", degradations.stream().map(Degradation::text).toList());
 		}
+		Degradation queueing = this.parts.router().watch().brokerQueue().warning();
+		if (queueing != null) {
+			health.withDetail("brokerQueueing", queueing.text());
+		}
 		MigrationRequired migration = snapshot.migration();
 		if (migration != null) {
 			health.withDetail("migration", Map.of("reason", migration.reason(), "filters", migration.filters()));

@@ -4,6 +4,7 @@ import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.outbox.OutboxStatistics;
@@ -87,10 +88,11 @@ final class SessionMeters {
 				(any) -> any.session().snapshot().isLeader() ? 1 : 0);
 		for (Degradation.Reason reason : Degradation.Reason.values()) {
 			this.meters.gauge("session.degradations", "degradations",
-					"How many things of this kind make the health of the session DEGRADED",
+					"How many things of this kind make the health of the session DEGRADED; broker-queueing is only a warning, and leaves it UP",
 					Tags.of("reason", reason.tag()),
-					(any) -> any.degradations()
-						.stream()
+					(any) -> Stream
+						.concat(any.degradations().stream(),
+								Stream.ofNullable(any.router().watch().brokerQueue().warning()))
 						.filter((degradation) -> degradation.reason() == reason)
 						.count());
 		}

@@ -119,6 +119,7 @@ final class SessionAssembly {
 
 		this.deadLetters = store.deadLetters().create(this.template);
 		this.router = createRouter(ports.receiveObservations());
+		this.router.watch().brokerQueue().enable();
 		this.history = createHistory(election != null);
 		ReconcilerAdapter adapter = new ReconcilerAdapter(this.handle, this.router, this.replies,
 				this.deadLetters != null);

@@ -50,6 +50,11 @@ public final class HandlerWatch {
 
 	private final Degradations troubles;
 
+	private final BrokerQueueWatch brokerQueue;
+
+	/** Those that change the state of the session. */
+	private final Degradations degradations;
+
 	/**
 	 * Whether the next look is due; touched by the session's thread, like everything
 	 * below.
@@ -79,7 +84,14 @@ public final class HandlerWatch {
 		this.statistics = context.statistics();
 		this.loop = context.loop();
 		this.clock = context.clock();
+		this.degradations = context.ports().degradations();
 		this.troubles = new Degradations(this.settings.session(), this.clock);
+		this.brokerQueue = new BrokerQueueWatch(context, routes, this::oldest);
+	}
+
+	/** Warns of a window that stays full. */
+	public BrokerQueueWatch brokerQueue() {
+		return this.brokerQueue;
 	}
 
 	/**
@@ -99,6 +111,10 @@ public final class HandlerWatch {
 
 	/** There is a connection. */
 	void begin() {
+		AcknowledgmentTracker epoch = this.connection.get();
+		if (epoch != null) {
+			this.brokerQueue.begin(epoch);
+		}
 		this.loop.execute(() -> {
 			if (!this.looking) {
 				this.looking = true;
@@ -138,6 +154,9 @@ public final class HandlerWatch {
 		Map<Participant, Long> next = new HashMap<>();
 		Map<String, Participant> stuck = new HashMap<>();
 		Consumer<Participant> visitor = (delivery) -> {
+			if (waitsOutOutage(delivery.routeId())) {
+				return;
+			}
 			long since = this.begun.getOrDefault(delivery, now);
 			next.put(delivery, since);
 			if (now - since >= this.settings.stuckAfter().toNanos()) {
@@ -158,6 +177,12 @@ public final class HandlerWatch {
 		});
 		this.begun = next;
 		return stuck;
+	}
+
+	private boolean waitsOutOutage(String route) {
+		return this.degradations.current()
+			.stream()
+			.anyMatch((problem) -> problem.reason() == Degradation.Reason.OUTAGE && problem.subject().equals(route));
 	}
 
 	private void stuck(String route, Participant delivery) {

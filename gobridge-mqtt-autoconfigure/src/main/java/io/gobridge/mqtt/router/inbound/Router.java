@@ -198,6 +198,7 @@ public final class Router implements InboundFlow {
 	public void stop() {
 		stopIntake();
 		this.routes.life().stop();
+		this.watch.brokerQueue().stop();
 		this.dispatcher.running().forEach((dispatch) -> dispatch.route().stopLanes());
 	}
 

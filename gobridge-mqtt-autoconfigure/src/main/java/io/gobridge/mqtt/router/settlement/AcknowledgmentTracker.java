@@ -367,7 +367,8 @@ public final class AcknowledgmentTracker {
 				(double) unsettled / this.settings.receiveMaximum());
 	}
 
-	private int unsettled() {
+	/** How many packets are unacknowledged, including those left to the broker. */
+	public int unsettled() {
 		return unreleased() + this.qos1.passedOver() + this.qos2.passedOver();
 	}
 
