@@ -3,6 +3,8 @@ package io.gobridge.mqtt.actuate;
 import java.util.ArrayList;
 import java.util.List;
 
+import org.jspecify.annotations.Nullable;
+
 import io.gobridge.mqtt.outbox.OutboxStatistics;
 import io.gobridge.mqtt.publish.PublishStatistics;
 import io.gobridge.mqtt.publish.RequestStatistics;
@@ -17,7 +19,6 @@ import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.SessionSnapshot;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The observable parts of one session. Everything is read from snapshots and counters:
@@ -75,6 +76,12 @@ public record MqttSessionParts(ManagedSession session, Router router, FilterReco
 			return 0;
 		}
 		return subscriptions().stream().filter((status) -> status.grantedQos() != null).count();
+	}
+
+	/** How many deliveries a route has settled as duplicates; 0 once it is gone. */
+	long duplicates(String route) {
+		RouteRegistration registration = this.registry.find(route);
+		return (registration != null) ? registration.duplicates() : 0;
 	}
 
 }

@@ -1,10 +1,11 @@
 package io.gobridge.mqtt.actuate;
 
+import io.micrometer.core.instrument.Tags;
+
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.route.RouteState;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.runtime.SessionClock;
-import io.micrometer.core.instrument.Tags;
 
 /**
  * The meters of one route.
@@ -26,8 +27,12 @@ final class RouteMeters {
 		}
 		if (!route.equals(RouterStatistics.NO_ROUTE)) {
 			deadLetters(route);
+			this.meters.counter("route.duplicates", "messages",
+					"Messages that a route settled without a call, because it had handled them before",
+					Tags.of("route", route), (any) -> any.duplicates(route));
 		}
 		Tags tags = Tags.of("route", route);
+
 		this.meters.gauge("route.queued", "messages", "Messages that a route has taken and not begun with", tags,
 				(any) -> activity.of(route).queued());
 		this.meters.gauge("route.active", "handlers", "Handlers of a route that run", tags,

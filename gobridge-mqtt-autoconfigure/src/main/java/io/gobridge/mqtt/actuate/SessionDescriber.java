@@ -5,6 +5,8 @@ import java.time.Instant;
 import java.util.Locale;
 import java.util.stream.Stream;
 
+import org.jspecify.annotations.Nullable;
+
 import io.gobridge.mqtt.outbox.OutboxStatistics;
 import io.gobridge.mqtt.reconcile.Orphan;
 import io.gobridge.mqtt.reconcile.ReconcileSnapshot;
@@ -24,7 +26,6 @@ import io.gobridge.mqtt.session.Reconciler;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionSnapshot;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Describes a session from its snapshots.
@@ -50,7 +51,8 @@ final class SessionDescriber {
 				parts.degradations().stream().map(SessionDescriber::describe).toList(),
 				snapshot.mode().name().toLowerCase(Locale.ROOT), snapshot.clientId(), snapshot.broker(),
 				connection(snapshot, parts.session().settings()), reconcile(parts, snapshot), routing(parts),
-				settlement(parts), parts.routes().stream().map(SessionDescriber::describe).toList(), outbox(parts));
+				settlement(parts), parts.routes().stream().map((route) -> describe(route, parts)).toList(),
+				outbox(parts));
 	}
 
 	private SessionDescription.@Nullable Outbox outbox(MqttSessionParts parts) {
@@ -68,9 +70,9 @@ final class SessionDescriber {
 				status.problem());
 	}
 
-	static SessionDescription.RouteDescription describe(MqttRouteSnapshot route) {
+	static SessionDescription.RouteDescription describe(MqttRouteSnapshot route, MqttSessionParts parts) {
 		return new SessionDescription.RouteDescription(route.id(), route.topics(), route.state().name(),
-				route.handled(), route.failed(), route.deadLettered());
+				route.handled(), route.failed(), route.deadLettered(), parts.duplicates(route.id()));
 	}
 
 	private static SessionDescription.DegradedDescription describe(Degradation degradation) {

@@ -4,9 +4,10 @@ import java.time.Instant;
 import java.util.List;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import org.jspecify.annotations.Nullable;
+
 import io.gobridge.mqtt.router.support.UnsettledDelivery;
 import io.gobridge.mqtt.session.SessionError;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What the endpoint says about a session. Every field is written, even if it is
@@ -87,8 +88,8 @@ record SessionDescription(String state, @Nullable Boolean leader, List<DegradedD
 			long held) {
 	}
 
-	record RouteDescription(String id, List<String> topics, String state, long handled, long failed,
-			long deadLettered) {
+	record RouteDescription(String id, List<String> topics, String state, long handled, long failed, long deadLettered,
+			long duplicates) {
 	}
 
 }

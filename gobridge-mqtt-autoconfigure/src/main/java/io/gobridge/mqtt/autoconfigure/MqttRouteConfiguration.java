@@ -10,15 +10,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-import io.gobridge.mqtt.autoconfigure.diagnostics.EditDistance;
-import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
-import io.gobridge.mqtt.autoconfigure.properties.RouteOverride;
-import io.gobridge.mqtt.engine.MqttConfigurationException;
-import io.gobridge.mqtt.route.MqttFailureHandler;
-import io.gobridge.mqtt.route.MqttRetry;
-import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
-import io.gobridge.mqtt.route.RouteConfiguration;
-import io.gobridge.mqtt.session.InvalidSettingException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +19,17 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.PropertyMapper;
 import org.springframework.util.function.SingletonSupplier;
+
+import io.gobridge.mqtt.autoconfigure.diagnostics.EditDistance;
+import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
+import io.gobridge.mqtt.autoconfigure.properties.RouteOverride;
+import io.gobridge.mqtt.engine.MqttConfigurationException;
+import io.gobridge.mqtt.route.MessageKeys;
+import io.gobridge.mqtt.route.MqttFailureHandler;
+import io.gobridge.mqtt.route.MqttRetry;
+import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
+import io.gobridge.mqtt.route.RouteConfiguration;
+import io.gobridge.mqtt.session.InvalidSettingException;
 
 /**
  * The application's configuration of routes: the keys under {@code gobridge.mqtt.routes}
@@ -83,6 +85,12 @@ final class MqttRouteConfiguration implements RouteConfiguration {
 	}
 
 	@Override
+	public MessageKeys.Factory messageKeys() {
+		return this.beanFactory.getBeanProvider(MessageKeys.Factory.class)
+			.getIfAvailable(RouteConfiguration.super::messageKeys);
+	}
+
+	@Override
 	public @Nullable String configure(String id, MqttRouteDefinitionBuilder builder) {
 		String configured = find(id);
 		if (configured == null) {
@@ -103,6 +111,7 @@ final class MqttRouteConfiguration implements RouteConfiguration {
 		map.from(route::ackMode).to(builder::ackMode);
 		map.from(route::onFailure).to(builder::onFailure);
 		map.from(route::onOutage).to(builder::onOutage);
+		map.from(route::deduplicateBy).to(builder::deduplicateBy);
 		map.from(route::failureHandler).as((name) -> failureHandler(configured, name)).to(builder::failureHandler);
 		map.from(route::autoStartup).to(builder::autoStartup);
 		map.from(route::batchSize).to(builder::batchSize);

@@ -11,6 +11,12 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.ssl.NoSuchSslBundleException;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.util.unit.DataSize;
+
 import io.gobridge.mqtt.autoconfigure.properties.BirthProperties;
 import io.gobridge.mqtt.autoconfigure.properties.ClientIdentifier;
 import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
@@ -58,11 +64,6 @@ import io.gobridge.mqtt.session.SessionProtocol;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.topic.RetainHandling;
 import io.gobridge.mqtt.topic.TopicFilter;
-import org.jspecify.annotations.Nullable;
-
-import org.springframework.boot.ssl.NoSuchSslBundleException;
-import org.springframework.boot.ssl.SslBundle;
-import org.springframework.util.unit.DataSize;
 
 /**
  * Creates the settings of one session from its properties and checks them. Does not
@@ -226,6 +227,7 @@ final class PropertiesMapper {
 
 	private RouterSettings router(SessionSettings settings, boolean durable) {
 		RouteProperties route = this.properties.getRoute();
+		InvalidSettingException.checkPositive("route.deduplication-retention", route.getDeduplicationRetention());
 		return new RouterSettings(this.session, durable, settings.receiveMaximum(), maxHeldBytes(settings),
 				this.properties.getSession().getAckOrder(), route.getOnFailure(),
 				this.properties.getRouter().getUnmatchedGrace(), RetryMapper.map(route.getRetry()),

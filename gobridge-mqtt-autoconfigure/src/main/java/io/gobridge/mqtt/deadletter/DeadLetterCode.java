@@ -36,7 +36,16 @@ public enum DeadLetterCode {
 	PUBLISH_UNCERTAIN,
 
 	/** A code from a later version. */
-	UNKNOWN;
+	UNKNOWN,
+
+	/** The route de-duplicates, and the message has no key. */
+	KEY_MISSING,
+
+	/**
+	 * The route de-duplicates, and knows the key with another payload. A redrive handles
+	 * the message once.
+	 */
+	KEY_REUSED;
 
 	static DeadLetterCode ofStored(String name) {
 		for (DeadLetterCode code : values()) {

@@ -9,17 +9,18 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 
-import io.gobridge.mqtt.message.Acknowledgment;
-import io.gobridge.mqtt.message.MqttDelivery;
-import io.gobridge.mqtt.route.method.MethodTarget;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
+import io.gobridge.mqtt.message.Acknowledgment;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.method.MethodTarget;
+
 /**
  * Passes each delivery to the {@link MqttHandler} method for its type.
  */
-final class ChoosingRouteHandler implements MqttRouteHandler {
+final class ChoosingRouteHandler implements MqttRouteHandler, StagedHandler {
 
 	/** Used by CloudEvents and by Spring's converters, respectively. */
 	private static final List<String> TYPE_PROPERTIES = List.of("type", "__TypeId__");
@@ -31,6 +32,8 @@ final class ChoosingRouteHandler implements MqttRouteHandler {
 	private static final List<Kind> BYTES_FIRST = List.of(Kind.BYTES, Kind.CONVERTED, Kind.TEXT);
 
 	private final String description;
+
+	private final List<HandlerMethod> methods;
 
 	private final Map<String, Choice> byName = new HashMap<>();
 
@@ -47,6 +50,7 @@ final class ChoosingRouteHandler implements MqttRouteHandler {
 	 */
 	ChoosingRouteHandler(List<Choice> choices, String description) {
 		this.description = description;
+		this.methods = choices.stream().map((choice) -> choice.handler.method()).toList();
 		for (Choice choice : choices) {
 			if (choice.isDefault) {
 				require(this.byDefault == null, choice, this.byDefault, "are the default");
@@ -73,6 +77,16 @@ final class ChoosingRouteHandler implements MqttRouteHandler {
 	@Override
 	public @Nullable CompletionStage<?> handle(MqttDelivery delivery, Acknowledgment acknowledgment) throws Exception {
 		return choose(delivery).handler.handle(delivery, acknowledgment);
+	}
+
+	@Override
+	public List<HandlerMethod> methods() {
+		return this.methods;
+	}
+
+	@Override
+	public Input prepare(MqttDelivery delivery, Acknowledgment acknowledgment) throws Exception {
+		return choose(delivery).handler.prepare(delivery, acknowledgment);
 	}
 
 	private Choice choose(MqttDelivery delivery) {
@@ -128,7 +142,8 @@ final class ChoosingRouteHandler implements MqttRouteHandler {
 	 * @param names the types of its messages
 	 * @param isDefault whether it receives the messages that match no other
 	 */
-	record Choice(MqttRouteHandler handler, @Nullable Class<?> payload, List<String> names, boolean isDefault) {
+	record Choice(HandlerMethodRouteHandler handler, @Nullable Class<?> payload, List<String> names,
+			boolean isDefault) {
 
 		static Choice of(MethodTarget target, MqttRouteDefinitionBuilder route, HandlerMethodSettings settings) {
 			MqttHandler annotation = Objects

@@ -108,19 +108,26 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 		if (!this.sessions.contains(session)) {
 			throw new UnknownSessionException(definition.description(), session, this.sessions);
 		}
-		CompletableFuture<Void> registered = register(definition, session, declared);
+		// Outside the lock, since it creates beans and reaches the database.
+		Deduplicator deduplicator = Deduplicator.of(definition, session, this.configuration, this.settings);
+		if (deduplicator == null && definition.handler() instanceof StagedHandler handler) {
+			handler.methods().forEach(HandlerMethod::warnIfFailureCommits);
+		}
+		CompletableFuture<Void> registered = register(definition, session, declared, deduplicator);
 		changed(session, definition.id());
 		return registered;
 	}
 
-	private CompletableFuture<Void> register(MqttRouteDefinition definition, String session, boolean declared) {
+	private CompletableFuture<Void> register(MqttRouteDefinition definition, String session, boolean declared,
+			@Nullable Deduplicator deduplicator) {
 		return locked(() -> {
 			RouteRegistration existing = this.routes.get(definition.id());
 			if (existing != null) {
 				throw new DuplicateRouteException(definition.id(), existing.definition().description(),
 						definition.description());
 			}
-			RouteRegistration route = new RouteRegistration(definition, session, declared, this.configuration);
+			RouteRegistration route = new RouteRegistration(definition, session, declared, this.configuration,
+					deduplicator);
 			RouteRegistryListener listener = this.listeners.get(session);
 			if (listener == null) {
 				add(route);

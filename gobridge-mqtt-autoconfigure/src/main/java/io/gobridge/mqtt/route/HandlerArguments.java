@@ -3,14 +3,6 @@ package io.gobridge.mqtt.route;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import io.gobridge.mqtt.message.AckMode;
-import io.gobridge.mqtt.message.Acknowledgment;
-import io.gobridge.mqtt.message.MqttDelivery;
-import io.gobridge.mqtt.message.UserProperties;
-import io.gobridge.mqtt.route.method.BatchParameter;
-import io.gobridge.mqtt.route.method.EarlyAcknowledgment;
-import io.gobridge.mqtt.route.method.InvalidHandlerException;
-import io.gobridge.mqtt.route.method.ValidationRequest;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.MethodParameter;
@@ -21,6 +13,15 @@ import org.springframework.messaging.handler.annotation.Payload;
 import org.springframework.messaging.handler.annotation.support.HeaderMethodArgumentResolver;
 import org.springframework.messaging.handler.annotation.support.HeadersMethodArgumentResolver;
 import org.springframework.messaging.handler.invocation.HandlerMethodArgumentResolver;
+
+import io.gobridge.mqtt.message.AckMode;
+import io.gobridge.mqtt.message.Acknowledgment;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.UserProperties;
+import io.gobridge.mqtt.route.method.BatchParameter;
+import io.gobridge.mqtt.route.method.EarlyAcknowledgment;
+import io.gobridge.mqtt.route.method.InvalidHandlerException;
+import io.gobridge.mqtt.route.method.ValidationRequest;
 
 /**
  * Chooses how each parameter of a handler method gets its value. Everything that can be
@@ -39,6 +40,8 @@ final class HandlerArguments {
 	private final boolean beanValidation;
 
 	private @Nullable Class<?> payloadType;
+
+	private int payloadIndex = -1;
 
 	private @Nullable String userProperty;
 
@@ -83,6 +86,7 @@ final class HandlerArguments {
 								"Use the annotations of the other kinds of parameters.");
 					}
 					payload = parameter;
+					this.payloadIndex = i;
 					this.payloadType = ResolvableType.forMethodParameter(parameter.nestedIfOptional())
 						.resolve(Object.class);
 					argument = this.payloads.payload(parameter);
@@ -103,6 +107,11 @@ final class HandlerArguments {
 	 */
 	@Nullable Class<?> payloadType() {
 		return this.payloadType;
+	}
+
+	/** The index of that parameter, or -1. */
+	int payloadIndex() {
+		return this.payloadIndex;
 	}
 
 	/**
@@ -189,6 +198,7 @@ final class HandlerArguments {
 			return null;
 		}
 		if (this.payloadType == null) {
+			this.payloadIndex = parameter.getParameterIndex();
 			this.payloadType = ResolvableType.forMethodParameter(parameter)
 				.as(Message.class)
 				.getGeneric(0)

@@ -6,6 +6,19 @@ import java.lang.reflect.UndeclaredThrowableException;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+
+import jakarta.validation.Validator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.MethodParameter;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.messaging.Message;
+import org.springframework.util.ClassUtils;
+import org.springframework.validation.annotation.Validated;
 
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
@@ -15,16 +28,6 @@ import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.MethodTarget;
 import io.gobridge.mqtt.route.method.SuspendingFunction;
 import io.gobridge.mqtt.transaction.DeclaredTransaction;
-import jakarta.validation.Validator;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
-import org.springframework.core.KotlinDetector;
-import org.springframework.core.MethodParameter;
-import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.util.ClassUtils;
-import org.springframework.validation.annotation.Validated;
 
 /**
  * A method of a bean and the sources of its arguments. A call needs no lookups, and
@@ -36,6 +39,8 @@ final class HandlerMethod {
 
 	private static final boolean VALIDATION_PRESENT = ClassUtils.isPresent("jakarta.validation.Validator",
 			HandlerMethod.class.getClassLoader());
+
+	private final MethodTarget target;
 
 	private final Object bean;
 
@@ -51,12 +56,15 @@ final class HandlerMethod {
 
 	private final @Nullable Class<?> payloadType;
 
+	private final int payloadIndex;
+
 	private final @Nullable String userProperty;
 
 	private final @Nullable DeclaredTransaction transaction;
 
 	private HandlerMethod(MethodTarget target, HandlerArgument[] arguments, @Nullable HandlerConstraints constraints,
 			boolean batch, HandlerArguments chosen) {
+		this.target = target;
 		this.bean = target.bean();
 		this.method = target.invocable();
 		this.arguments = arguments;
@@ -64,14 +72,18 @@ final class HandlerMethod {
 		this.batch = batch;
 		this.suspending = target.isSuspending();
 		this.payloadType = chosen.payloadType();
+		this.payloadIndex = chosen.payloadIndex();
 		this.userProperty = chosen.userProperty();
 		this.transaction = DeclaredTransaction.of(target.bean(), target.declared(), target.type());
-		if (this.transaction != null) {
-			warnIfFailureCommits(target, this.transaction);
-		}
 	}
 
-	private static void warnIfFailureCommits(MethodTarget target, DeclaredTransaction transaction) {
+	/** Not for a route that de-duplicates, where every exception rolls back. */
+	void warnIfFailureCommits() {
+		MethodTarget target = this.target;
+		DeclaredTransaction transaction = this.transaction;
+		if (transaction == null) {
+			return;
+		}
 		// Kotlin throws checked exceptions without declaring them.
 		List<Class<?>> thrown = KotlinDetector.isKotlinType(target.type()) ? List.of(Exception.class)
 				: List.of(target.declared().getExceptionTypes());
@@ -123,6 +135,21 @@ final class HandlerMethod {
 							+ " be acknowledged",
 					"Add a parameter of type Acknowledgment, or remove ackMode.");
 		}
+	}
+
+	MethodTarget target() {
+		return this.target;
+	}
+
+	/**
+	 * The payload among the arguments of a call, or its bytes if no parameter takes it.
+	 */
+	@Nullable Object payload(MqttDelivery delivery, @Nullable Object[] values) {
+		Object value = (this.payloadIndex >= 0) ? values[this.payloadIndex] : delivery.payload();
+		if (value instanceof Optional<?> optional) {
+			return optional.orElse(null);
+		}
+		return (value instanceof Message<?> message) ? message.getPayload() : value;
 	}
 
 	@Nullable DeclaredTransaction transaction() {

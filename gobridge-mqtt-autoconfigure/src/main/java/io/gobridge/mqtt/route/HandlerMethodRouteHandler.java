@@ -5,6 +5,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
+import org.jspecify.annotations.Nullable;
+
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
@@ -12,13 +14,12 @@ import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.MethodTarget;
 import io.gobridge.mqtt.route.method.Settled;
 import io.gobridge.mqtt.transaction.DeclaredTransaction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Invokes a method of a bean with each delivery.
  */
 record HandlerMethodRouteHandler(HandlerMethod method, ReturnValueHandler result,
-		String description) implements MqttRouteHandler {
+		String description) implements MqttRouteHandler, StagedHandler {
 
 	/**
 	 * Creates the handler for a method.
@@ -40,7 +41,27 @@ record HandlerMethodRouteHandler(HandlerMethod method, ReturnValueHandler result
 
 	@Override
 	public @Nullable CompletionStage<?> handle(MqttDelivery delivery, Acknowledgment acknowledgment) throws Exception {
-		Object value = this.method.invoke(this.method.read(delivery, acknowledgment));
+		return call(delivery, this.method.read(delivery, acknowledgment));
+	}
+
+	@Override
+	public List<HandlerMethod> methods() {
+		return List.of(this.method);
+	}
+
+	@Override
+	public @Nullable Class<?> payloadType() {
+		return this.method.payloadType();
+	}
+
+	@Override
+	public Input prepare(MqttDelivery delivery, Acknowledgment acknowledgment) throws Exception {
+		@Nullable Object[] values = this.method.read(delivery, acknowledgment);
+		return Input.of(this.method, this.method.payload(delivery, values), () -> call(delivery, values));
+	}
+
+	private @Nullable CompletionStage<?> call(MqttDelivery delivery, @Nullable Object[] values) throws Exception {
+		Object value = this.method.invoke(values);
 		return (value != null) ? this.result.handle(List.of(delivery), value) : null;
 	}
 
@@ -51,10 +72,26 @@ record HandlerMethodRouteHandler(HandlerMethod method, ReturnValueHandler result
 
 	/** Invokes the method with one list for each parameter. */
 	private record Batch(HandlerMethod method, ReturnValueHandler result,
-			String description) implements BatchRouteHandler {
+			String description) implements BatchRouteHandler, StagedHandler {
 
 		@Override
-		public Object read(MqttDelivery delivery) throws Exception {
+		public List<HandlerMethod> methods() {
+			return List.of(this.method);
+		}
+
+		@Override
+		public @Nullable Class<?> payloadType() {
+			return this.method.payloadType();
+		}
+
+		@Override
+		public Input prepare(MqttDelivery delivery, Acknowledgment acknowledgment) throws Exception {
+			Row row = read(delivery);
+			return new Input(this.method, this.method.payload(delivery, row.values), row);
+		}
+
+		@Override
+		public Row read(MqttDelivery delivery) throws Exception {
 			return new Row(delivery, this.method.read(delivery, Settled.INSTANCE));
 		}
 

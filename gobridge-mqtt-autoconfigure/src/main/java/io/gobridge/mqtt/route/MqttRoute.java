@@ -152,6 +152,20 @@ public @interface MqttRoute {
 	OnOutage onOutage() default OnOutage.DEFAULT;
 
 	/**
+	 * Handles each message once: a SpEL expression over {@code payload} (converted),
+	 * {@code variables} and {@code userProperties} that identifies a message on its
+	 * topic, for example {@code payload.id}. The method runs in a JDBC or JPA transaction
+	 * that also records this key, and any exception rolls both back. A known key with the
+	 * same payload is settled without a call; with another payload, or without a key, the
+	 * message becomes a dead letter.
+	 * <p>
+	 * The route needs an {@link #id()}, and the method must finish its work before it
+	 * returns.
+	 * @return the expression, empty for no de-duplication
+	 */
+	String deduplicateBy() default "";
+
+	/**
 	 * What is handled in order if {@link #concurrency()} is more than 1: a variable that
 	 * all topics of the route have, for example {@code {site}}. Messages with the same
 	 * value are then handled one after the other, whatever their topics.

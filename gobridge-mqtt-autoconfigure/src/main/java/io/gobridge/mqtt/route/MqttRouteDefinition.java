@@ -203,6 +203,19 @@ public final class MqttRouteDefinition {
 	}
 
 	/**
+	 * What identifies a message, so that it is handled once.
+	 * @return the expression, or {@code null} if the route does not de-duplicate
+	 * @see MqttRoute#deduplicateBy()
+	 */
+	public @Nullable String deduplicateBy() {
+		return this.origin.deduplicateBy;
+	}
+
+	boolean hasExplicitId() {
+		return this.origin.explicitId;
+	}
+
+	/**
 	 * What decides about deliveries that could not be handled.
 	 * @return the handler of this route, or {@code null} for that of the application
 	 */

@@ -4,16 +4,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.gobridge.mqtt.message.AckMode;
-import io.gobridge.mqtt.topic.RetainHandling;
-import io.gobridge.mqtt.topic.TopicFilter;
-import io.gobridge.mqtt.topic.TopicTemplate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.util.Assert;
+
+import io.gobridge.mqtt.message.AckMode;
+import io.gobridge.mqtt.topic.RetainHandling;
+import io.gobridge.mqtt.topic.TopicFilter;
+import io.gobridge.mqtt.topic.TopicTemplate;
 
 /**
  * Builds an {@link MqttRouteDefinition}. Only a topic and a handler are required. Not
@@ -53,6 +54,10 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	OnFailure onFailure = OnFailure.DEFAULT;
 
 	OnOutage onOutage = OnOutage.DEFAULT;
+
+	@Nullable String deduplicateBy;
+
+	boolean explicitId = true;
 
 	boolean autoStartup = true;
 
@@ -219,6 +224,19 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	}
 
 	/**
+	 * Sets what identifies a message, so that it is handled once. Registration fails for
+	 * an {@link #asyncHandler} and for {@link AckMode#MANUAL}.
+	 * @param expression for example {@code payload.id}; empty or {@code null} for no
+	 * de-duplication
+	 * @return this
+	 * @see MqttRoute#deduplicateBy()
+	 */
+	public MqttRouteDefinitionBuilder deduplicateBy(@Nullable String expression) {
+		this.deduplicateBy = (expression == null || expression.isEmpty()) ? null : expression;
+		return this;
+	}
+
+	/**
 	 * Sets what decides about deliveries that could not be handled, by default the
 	 * {@link MqttFailureHandler} bean of the application.
 	 * @param failureHandler the failure handler, or {@code null} for the default
@@ -307,10 +325,7 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	 * @return this
 	 */
 	public MqttRouteDefinitionBuilder handler(MqttRouteDefinition.DeliveryHandler handler) {
-		asyncHandler((delivery, acknowledgment) -> {
-			handler.handle(delivery);
-			return null;
-		});
+		asyncHandler(new StagedHandler.Unconverted((delivery, acknowledgment) -> handler.handle(delivery)));
 		this.settles = false;
 		return this;
 	}
@@ -321,10 +336,7 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	 * @return this
 	 */
 	public MqttRouteDefinitionBuilder handler(MqttRouteDefinition.AcknowledgingHandler handler) {
-		return asyncHandler((delivery, acknowledgment) -> {
-			handler.handle(delivery, acknowledgment);
-			return null;
-		});
+		return asyncHandler(new StagedHandler.Unconverted(handler));
 	}
 
 	/**

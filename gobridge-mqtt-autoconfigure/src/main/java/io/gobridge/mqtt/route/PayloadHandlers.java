@@ -8,15 +8,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.core.ResolvableType;
+import org.springframework.core.convert.ConversionException;
+import org.springframework.core.convert.ConversionService;
+
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.Settled;
 import io.gobridge.mqtt.topic.TopicTemplate;
-import org.jspecify.annotations.Nullable;
-
-import org.springframework.core.convert.ConversionException;
-import org.springframework.core.convert.ConversionService;
 
 /**
  * Adapts the payload handlers of programmatic routes. Payloads are converted as for a
@@ -27,6 +29,8 @@ import org.springframework.core.convert.ConversionService;
 final class PayloadHandlers<T> {
 
 	private final HandlerArgument payload;
+
+	private final Class<?> type;
 
 	private final RouteTemplates templates;
 
@@ -40,6 +44,7 @@ final class PayloadHandlers<T> {
 		catch (InvalidHandlerException ex) {
 			throw InvalidRouteException.of(definition.description(), ex.at("the payload"));
 		}
+		this.type = ResolvableType.forType(type).toClass();
 		this.templates = new RouteTemplates(definition.templates());
 		this.conversionService = settings.conversionService();
 	}
@@ -49,13 +54,7 @@ final class PayloadHandlers<T> {
 	 * @param hint additional information for converters, or {@code null}
 	 */
 	static <T> HandlerSource single(Type type, @Nullable Object hint, MqttRouteDefinition.PayloadHandler<T> handler) {
-		return (settings, definition) -> {
-			PayloadHandlers<T> reader = new PayloadHandlers<>(type, hint, settings, definition);
-			return (delivery, acknowledgment) -> {
-				handler.handle(reader.payload(delivery, acknowledgment), reader.new Context(delivery, acknowledgment));
-				return null;
-			};
-		};
+		return (settings, definition) -> new Single<>(new PayloadHandlers<>(type, hint, settings, definition), handler);
 	}
 
 	static <T> HandlerSource batch(Class<T> type, MqttRouteDefinition.BatchHandler<T> handler) {
@@ -67,11 +66,50 @@ final class PayloadHandlers<T> {
 		return (T) Objects.requireNonNull(this.payload.resolve(new HandlerInvocation(delivery, acknowledgment)));
 	}
 
-	private record Batch<T>(PayloadHandlers<T> reader,
-			MqttRouteDefinition.BatchHandler<T> handler) implements BatchRouteHandler {
+	private record Single<T>(PayloadHandlers<T> reader,
+			MqttRouteDefinition.PayloadHandler<T> handler) implements MqttRouteHandler, StagedHandler {
 
 		@Override
-		public Object read(MqttDelivery delivery) throws Exception {
+		public @Nullable CompletionStage<?> handle(MqttDelivery delivery, Acknowledgment acknowledgment)
+				throws Exception {
+			return call(this.reader.payload(delivery, acknowledgment), delivery, acknowledgment);
+		}
+
+		@Override
+		public Class<?> payloadType() {
+			return this.reader.type;
+		}
+
+		@Override
+		public Input prepare(MqttDelivery delivery, Acknowledgment acknowledgment) throws Exception {
+			T payload = this.reader.payload(delivery, acknowledgment);
+			return Input.of(null, payload, () -> call(payload, delivery, acknowledgment));
+		}
+
+		private @Nullable CompletionStage<?> call(T payload, MqttDelivery delivery, Acknowledgment acknowledgment)
+				throws Exception {
+			this.handler.handle(payload, this.reader.new Context(delivery, acknowledgment));
+			return null;
+		}
+
+	}
+
+	private record Batch<T>(PayloadHandlers<T> reader,
+			MqttRouteDefinition.BatchHandler<T> handler) implements BatchRouteHandler, StagedHandler {
+
+		@Override
+		public Class<?> payloadType() {
+			return this.reader.type;
+		}
+
+		@Override
+		public Input prepare(MqttDelivery delivery, Acknowledgment acknowledgment) throws Exception {
+			Element<T> element = read(delivery);
+			return new Input(null, element.payload, element);
+		}
+
+		@Override
+		public Element<T> read(MqttDelivery delivery) throws Exception {
 			return new Element<>(this.reader.payload(delivery, Settled.INSTANCE),
 					this.reader.new Context(delivery, Settled.INSTANCE));
 		}

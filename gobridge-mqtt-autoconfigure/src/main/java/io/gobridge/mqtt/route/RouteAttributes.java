@@ -53,8 +53,10 @@ final class RouteAttributes {
 			.ackMode(annotation.ackMode())
 			.onFailure(annotation.onFailure())
 			.onOutage(annotation.onOutage())
+			.deduplicateBy(text("deduplicateBy", annotation.deduplicateBy()))
 			.autoStartup(bool("autoStartup", annotation.autoStartup()))
 			.orderBy(text("orderBy", annotation.orderBy()));
+		builder.explicitId = !id.isEmpty();
 		String concurrency = text("concurrency", annotation.concurrency());
 		if (!concurrency.isEmpty()) {
 			builder.concurrency(number("concurrency", concurrency));

@@ -2,6 +2,8 @@ package io.gobridge.mqtt.route;
 
 import org.jspecify.annotations.Nullable;
 
+import io.gobridge.mqtt.route.method.InvalidHandlerException;
+
 /**
  * Port for the configuration of routes by the application, wherever they are declared.
  */
@@ -28,6 +30,16 @@ public interface RouteConfiguration {
 	 */
 	default @Nullable MqttFailureHandler failureHandler() {
 		return null;
+	}
+
+	/**
+	 * Where routes that de-duplicate keep their keys. Called only for such a route.
+	 * @return the factory of the stores
+	 * @throws InvalidHandlerException if there is none
+	 */
+	default MessageKeys.Factory messageKeys() {
+		throw new InvalidHandlerException("deduplicateBy needs a database, but Spring JDBC is not available",
+				"Add spring-boot-starter-jdbc or spring-boot-starter-data-jpa with a DataSource, or remove deduplicateBy.");
 	}
 
 }

@@ -24,7 +24,11 @@ public final class RouteRegistration {
 
 	private final RouteConfiguration configuration;
 
+	private final @Nullable Deduplicator deduplicator;
+
 	private final LongAdder handled = new LongAdder();
+
+	private final LongAdder duplicates = new LongAdder();
 
 	private final LongAdder failed = new LongAdder();
 
@@ -39,7 +43,8 @@ public final class RouteRegistration {
 	private volatile RouteState state;
 
 	RouteRegistration(MqttRouteDefinition definition, String session, boolean declared,
-			RouteConfiguration configuration) {
+			RouteConfiguration configuration, @Nullable Deduplicator deduplicator) {
+		this.deduplicator = deduplicator;
 		this.definition = definition;
 		this.session = session;
 		this.declared = declared;
@@ -69,6 +74,14 @@ public final class RouteRegistration {
 	 */
 	public MqttRouteDefinition definition() {
 		return this.definition;
+	}
+
+	/**
+	 * What calls the handler of a route that de-duplicates.
+	 * @return {@code null} for any other route
+	 */
+	public @Nullable Deduplicator deduplicator() {
+		return this.deduplicator;
 	}
 
 	/**
@@ -116,6 +129,21 @@ public final class RouteRegistration {
 	 */
 	public void countHandled() {
 		this.handled.increment();
+	}
+
+	/**
+	 * Counts a delivery that was settled without a call, because its key was known.
+	 */
+	public void countDuplicate() {
+		this.duplicates.increment();
+	}
+
+	/**
+	 * The deliveries that were settled as duplicates.
+	 * @return their number in this process
+	 */
+	public long duplicates() {
+		return this.duplicates.sum();
 	}
 
 	/**

@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.locks.LockSupport;
 
-import io.gobridge.mqtt.runtime.Backoff;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.core.io.ClassPathResource;
+import org.springframework.core.io.Resource;
 import org.springframework.util.StringUtils;
+
+import io.gobridge.mqtt.runtime.Backoff;
 
 /**
  * Applies the numbered migrations that a database lacks.
@@ -116,7 +118,7 @@ public final class JdbcSchemaMigrator {
 				statement.setQueryTimeout(OPTIONAL_MIGRATION_TIMEOUT_SECONDS);
 			}
 			try {
-				apply(statement, version);
+				apply(statement, script(version), "migration " + version);
 			}
 			catch (SQLException ex) {
 				if (!optional) {
@@ -146,11 +148,12 @@ public final class JdbcSchemaMigrator {
 	}
 
 	/**
-	 * IF NOT EXISTS is not atomic, and each database reports a collision differently. A
+	 * Runs a script that can be run again, perhaps by several instances at once. IF NOT
+	 * EXISTS is not atomic, and each database reports a collision differently. A
 	 * collision does not recur, so only a statement that keeps failing is an error.
 	 */
-	private void apply(Statement statement, int version) throws SQLException {
-		List<String> statements = statements(version);
+	public static void apply(Statement statement, Resource script, String name) throws SQLException {
+		List<String> statements = statements(script);
 		int[] failures = new int[statements.size()];
 		int next = 0;
 		while (next < statements.size()) {
@@ -160,10 +163,10 @@ public final class JdbcSchemaMigrator {
 			}
 			catch (SQLException ex) {
 				if (++failures[next] == ATTEMPTS_PER_STATEMENT || statement.isClosed()) {
-					throw new SQLException("migration " + version + " failed: " + ex.getMessage(), ex.getSQLState(),
-							ex.getErrorCode(), ex);
+					throw new SQLException(name + " failed: " + ex.getMessage(), ex.getSQLState(), ex.getErrorCode(),
+							ex);
 				}
-				logger.debug("Repeating migration {}: {}", version, ex.getMessage());
+				logger.debug("Repeating {}: {}", name, ex.getMessage());
 				LockSupport.parkNanos(Backoff.delay(FIRST_DELAY, 2, failures[next] - 1, MAX_DELAY).toNanos());
 				// From the top, because MySQL tests for a column in an earlier statement.
 				next = 0;
@@ -171,9 +174,9 @@ public final class JdbcSchemaMigrator {
 		}
 	}
 
-	private List<String> statements(int version) {
+	private static List<String> statements(Resource script) {
 		try {
-			String sql = script(version).getContentAsString(StandardCharsets.UTF_8).replaceAll("(?m)^--.*", "");
+			String sql = script.getContentAsString(StandardCharsets.UTF_8).replaceAll("(?m)^--.*", "");
 			return List.of(StringUtils.tokenizeToStringArray(sql, ";"));
 		}
 		catch (IOException ex) {

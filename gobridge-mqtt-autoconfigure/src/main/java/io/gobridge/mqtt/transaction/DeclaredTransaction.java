@@ -6,16 +6,10 @@ import java.util.function.Predicate;
 
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.aop.Advisor;
-import org.springframework.aop.PointcutAdvisor;
-import org.springframework.aop.framework.Advised;
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.interceptor.RollbackRuleAttribute;
 import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttribute;
-import org.springframework.transaction.interceptor.TransactionAttributeSource;
-import org.springframework.transaction.interceptor.TransactionInterceptor;
 
 /**
  * The read-write transaction that a proxy puts around a method, however it is declared.
@@ -71,18 +65,9 @@ public final class DeclaredTransaction {
 	private static final class Interceptors {
 
 		static @Nullable DeclaredTransaction find(Object bean, Method method, Class<?> type) {
-			for (Object proxy = bean; proxy instanceof Advised advised; proxy = AopProxyUtils
-				.getSingletonTarget(proxy)) {
-				for (Advisor advisor : advised.getAdvisors()) {
-					TransactionAttributeSource source = (advisor
-						.getAdvice() instanceof TransactionInterceptor interceptor)
-								? interceptor.getTransactionAttributeSource() : null;
-					TransactionAttribute attribute = (source != null) ? source.getTransactionAttribute(method, type)
-							: null;
-					if (attribute != null && writes(attribute) && (!(advisor instanceof PointcutAdvisor selective)
-							|| selective.getPointcut().getMethodMatcher().matches(method, type))) {
-						return new DeclaredTransaction(attribute::rollbackOn, rules(attribute));
-					}
+			for (TransactionAdvice advice : TransactionAdvice.of(bean, method, type)) {
+				if (writes(advice.attribute())) {
+					return new DeclaredTransaction(advice.attribute()::rollbackOn, rules(advice.attribute()));
 				}
 			}
 			return null;

@@ -49,6 +49,7 @@ final class PackageRules {
 		edges.put("transport", List.of("session", "message", "topic"));
 		edges.put("publish", List.of("session", "message", "topic"));
 		edges.put("route", List.of("transaction", "plan", "publish", "message", "topic"));
+		edges.put("deduplication", List.of("route", "store", "transaction"));
 		edges.put("outbox", List.of("transaction", "store", "publish", "session", "message", "topic"));
 		edges.put("deadletter", List.of("store", "publish", "session", "message"));
 		edges.put("router",

@@ -17,9 +17,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.gobridge.mqtt.documentation.PublicSources.Declaration;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+
+import io.gobridge.mqtt.documentation.PublicSources.Declaration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -48,7 +49,7 @@ class PublicApiTests {
 			InvalidOutboundMessageException InvalidRouteException InvalidSettingException InvalidTopicFilterException
 			InvalidTopicNameException InvalidTopicTemplateException MigrationRequiredException MqttConversionException
 			PayloadValidationException RedriveException SessionConnectException StoreException UnknownHistoryException
-			UnknownRouteException UnknownSessionException
+			MqttDeduplicationException UnknownRouteException UnknownSessionException
 			EmbeddedMqttBroker MqttTestBroker EmbeddedHiveMq MqttTest AutoConfigureMqttRouteTester MqttRouteTester
 			""";
 

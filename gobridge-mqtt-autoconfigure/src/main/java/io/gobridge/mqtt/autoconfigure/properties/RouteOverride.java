@@ -29,6 +29,8 @@ import io.gobridge.mqtt.topic.RetainHandling;
  * @param ackMode who settles messages
  * @param onFailure what becomes of messages that could not be handled
  * @param onOutage whether to wait for a dependency that is unavailable
+ * @param deduplicateBy the expression that identifies a message, empty for no
+ * de-duplication
  * @param failureHandler the name of the bean that decides about them
  * @param autoStartup whether messages are handled from the start
  * @param batchSize how many messages are handled together at most
@@ -39,8 +41,9 @@ public record RouteOverride(@Nullable String session, @Nullable Integer qos, @Nu
 		@Nullable Boolean noLocal, @Nullable Boolean retainAsPublished, @Nullable RetainHandling retainHandling,
 		@Nullable Integer concurrency, @Nullable String orderBy, @Nullable Boolean awaitCompletion,
 		@Nullable AckMode ackMode, @Nullable OnFailure onFailure, @Nullable OnOutage onOutage,
-		@Nullable String failureHandler, @Nullable Boolean autoStartup, @Nullable Integer batchSize,
-		@DurationUnit(ChronoUnit.FOREVER) @Nullable Duration batchTimeout, @Nullable Retry retry) {
+		@Nullable String deduplicateBy, @Nullable String failureHandler, @Nullable Boolean autoStartup,
+		@Nullable Integer batchSize, @DurationUnit(ChronoUnit.FOREVER) @Nullable Duration batchTimeout,
+		@Nullable Retry retry) {
 
 	/**
 	 * The same keys as those of {@code route.retry}.

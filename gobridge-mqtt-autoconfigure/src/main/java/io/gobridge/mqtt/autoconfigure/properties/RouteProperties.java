@@ -56,6 +56,13 @@ public final class RouteProperties {
 	private Duration outageTimeout = Duration.ofHours(1);
 
 	/**
+	 * How long a route that de-duplicates keeps the key of a message. A change applies to
+	 * new keys. Seconds if no unit is given.
+	 */
+	@DurationUnit(ChronoUnit.SECONDS)
+	private Duration deduplicationRetention = Duration.ofDays(7);
+
+	/**
 	 * How many times a message that is left to the broker may come back before it becomes
 	 * a dead letter.
 	 */
@@ -133,6 +140,14 @@ public final class RouteProperties {
 
 	public void setOutageTimeout(Duration outageTimeout) {
 		this.outageTimeout = outageTimeout;
+	}
+
+	public Duration getDeduplicationRetention() {
+		return this.deduplicationRetention;
+	}
+
+	public void setDeduplicationRetention(Duration deduplicationRetention) {
+		this.deduplicationRetention = deduplicationRetention;
 	}
 
 	public int getMaxRedeliveries() {

@@ -61,6 +61,10 @@ final class KotlinReturnValues {
 		private Jobs() {
 		}
 
+		static boolean isJobType(Class<?> type) {
+			return Job.class.isAssignableFrom(type);
+		}
+
 		static boolean isJob(Object value) {
 			return value instanceof Job;
 		}

@@ -21,19 +21,21 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.core.ReactiveAdapter;
+import org.springframework.core.ReactiveAdapterRegistry;
+import org.springframework.core.ResolvableType;
+import org.springframework.messaging.Message;
+import org.springframework.messaging.MessageHeaders;
+import org.springframework.messaging.support.GenericMessage;
+import org.springframework.util.ClassUtils;
+
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.publish.DurablePublish;
 import io.gobridge.mqtt.publish.DurablePublishFuture;
 import io.gobridge.mqtt.publish.PublishResult;
 import io.gobridge.mqtt.runtime.Backoff;
-import org.jspecify.annotations.Nullable;
-
-import org.springframework.core.ReactiveAdapter;
-import org.springframework.core.ReactiveAdapterRegistry;
-import org.springframework.messaging.Message;
-import org.springframework.messaging.MessageHeaders;
-import org.springframework.messaging.support.GenericMessage;
-import org.springframework.util.ClassUtils;
 
 /**
  * Finds unfinished and failed work in the return value of a handler, and waits for it.
@@ -126,6 +128,24 @@ public final class ReturnValues {
 	 */
 	public static boolean isWork(Object value) {
 		return isWork(value, MAX_CONTAINER_DEPTH);
+	}
+
+	/**
+	 * Returns whether a declared type is or contains work that continues after the call.
+	 */
+	public static boolean mayBeUnfinished(ResolvableType type) {
+		return mayBeUnfinished(type, MAX_CONTAINER_DEPTH);
+	}
+
+	private static boolean mayBeUnfinished(ResolvableType type, int depth) {
+		Class<?> raw = type.toClass();
+		if (Stream.of(CompletionStage.class, Future.class, Thread.class, DurablePublish.class)
+			.anyMatch((work) -> work.isAssignableFrom(raw))
+				|| (COROUTINES_PRESENT && KotlinReturnValues.Jobs.isJobType(raw)) || REACTIVE.get(raw)) {
+			return true;
+		}
+		return depth > 0 && (type.isArray() ? Stream.of(type.getComponentType()) : Stream.of(type.getGenerics()))
+			.anyMatch((content) -> mayBeUnfinished(content, depth - 1));
 	}
 
 	private static boolean isWork(@Nullable Object value, int depth) {

@@ -2,14 +2,18 @@ package io.gobridge.mqtt.router.dispatch;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+
+import io.micrometer.observation.Observation;
+import org.jspecify.annotations.Nullable;
 
 import io.gobridge.mqtt.message.DeliveryContext;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.BatchRouteHandler;
+import io.gobridge.mqtt.route.Deduplicator;
+import io.gobridge.mqtt.route.MessageKeys;
 import io.gobridge.mqtt.router.AttemptContext;
 import io.gobridge.mqtt.router.lane.Route;
-import io.micrometer.observation.Observation;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One call of the handler of a batch route. Observed as one, in the trace of its first
@@ -19,9 +23,15 @@ final class BatchAttempt implements HandlerCall {
 
 	private final List<BatchCalls.Element> elements;
 
+	private final @Nullable Deduplicator deduplicator;
+
 	private final BatchRouteHandler handler;
 
-	BatchAttempt(List<BatchCalls.Element> elements, BatchRouteHandler handler) {
+	/** One for each element once their keys have committed, otherwise none. */
+	private List<MessageKeys.Verdict> verdicts = List.of();
+
+	BatchAttempt(List<BatchCalls.Element> elements, BatchRouteHandler handler, @Nullable Deduplicator deduplicator) {
+		this.deduplicator = deduplicator;
 		this.elements = elements;
 		this.handler = handler;
 	}
@@ -63,7 +73,24 @@ final class BatchAttempt implements HandlerCall {
 	@Override
 	public @Nullable CompletionStage<?> attempt() throws Exception {
 		this.elements.forEach((element) -> element.delivery().countAttempt());
-		return this.handler.handle(this.elements.stream().map(BatchCalls.Element::value).toList());
+		if (this.deduplicator == null) {
+			return this.handler.handle(this.elements.stream().map(BatchCalls.Element::value).toList());
+		}
+		Deduplicator.Committed committed = this.deduplicator
+			.handle(this.elements.stream().map((element) -> (Deduplicator.Keyed) element.value()).toList(), false);
+		this.verdicts = committed.verdicts();
+		return committed.replies();
+	}
+
+	/** The elements with a verdict. All count as new unless their keys have committed. */
+	List<BatchCalls.Element> elements(MessageKeys.Verdict verdict) {
+		if (this.verdicts.isEmpty()) {
+			return (verdict == MessageKeys.Verdict.NEW) ? this.elements : List.of();
+		}
+		return IntStream.range(0, this.elements.size())
+			.filter((i) -> this.verdicts.get(i) == verdict)
+			.mapToObj(this.elements::get)
+			.toList();
 	}
 
 	@Override
@@ -73,7 +100,7 @@ final class BatchAttempt implements HandlerCall {
 
 	@Override
 	public List<RoutedDelivery> received() {
-		return this.elements.stream().map(BatchCalls.Element::delivery).toList();
+		return elements(MessageKeys.Verdict.NEW).stream().map(BatchCalls.Element::delivery).toList();
 	}
 
 }

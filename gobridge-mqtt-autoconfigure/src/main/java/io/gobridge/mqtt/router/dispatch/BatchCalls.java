@@ -7,15 +7,18 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 
+import org.jspecify.annotations.Nullable;
+
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.publish.IgnoredPublishes;
 import io.gobridge.mqtt.route.BatchRouteHandler;
+import io.gobridge.mqtt.route.Deduplicator;
+import io.gobridge.mqtt.route.MessageKeys;
 import io.gobridge.mqtt.route.MqttBatch;
 import io.gobridge.mqtt.route.MqttBatchException;
 import io.gobridge.mqtt.router.lane.HandlerLife;
 import io.gobridge.mqtt.transaction.DeclaredTransaction;
 import io.gobridge.mqtt.transaction.RollbackWatch;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Calls the handler of a batch route, and finds out which message of a batch has failed.
@@ -31,6 +34,8 @@ final class BatchCalls {
 
 	private final BatchRouteHandler handler;
 
+	private final @Nullable Deduplicator deduplicator;
+
 	private final MqttBatch batch;
 
 	private final HandlerLife life;
@@ -38,6 +43,7 @@ final class BatchCalls {
 	BatchCalls(RouteDispatch dispatch, BatchRouteHandler handler, HandlerLife life) {
 		this.dispatch = dispatch;
 		this.handler = handler;
+		this.deduplicator = dispatch.deduplicator();
 		this.batch = Objects.requireNonNull(dispatch.route().definition().batch());
 		this.life = life;
 	}
@@ -51,13 +57,16 @@ final class BatchCalls {
 		Deque<Element> left = read(batch);
 		int together = left.size();
 		while (!left.isEmpty()) {
-			List<Element> part = take(left, together);
-			if (part.isEmpty()) {
+			List<Element> taken = take(left, together);
+			if (taken.isEmpty()) {
 				continue;
 			}
 			RollbackWatch watch = new RollbackWatch();
-			Throwable failure = call(part, watch);
-			if (failure == null) {
+			BatchAttempt attempt = new BatchAttempt(taken, this.handler, this.deduplicator);
+			Throwable failure = call(attempt, taken.size(), watch);
+			List<Element> part = attempt.elements(MessageKeys.Verdict.NEW);
+			settleKnownKeys(attempt);
+			if (failure == null || part.isEmpty()) {
 				part.forEach((element) -> element.delivery.succeeded());
 				together = Math.min(2 * together, this.batch.size());
 			}
@@ -79,7 +88,9 @@ final class BatchCalls {
 		for (RoutedDelivery delivery : batch) {
 			if (delivery.begins()) {
 				try {
-					elements.add(new Element(delivery, this.handler.read(delivery.delivery())));
+					elements.add(new Element(delivery,
+							(this.deduplicator != null) ? this.deduplicator.read(delivery.delivery(), delivery)
+									: this.handler.read(delivery.delivery())));
 				}
 				catch (Throwable ex) {
 					this.dispatch.failures().failed(delivery, ex);
@@ -104,14 +115,26 @@ final class BatchCalls {
 		return taken;
 	}
 
-	private @Nullable Throwable call(List<Element> part, RollbackWatch watch) {
-		watch.start();
+	private void settleKnownKeys(BatchAttempt attempt) {
+		if (this.deduplicator != null) {
+			attempt.elements(MessageKeys.Verdict.DUPLICATE).forEach((element) -> element.delivery.duplicate());
+			for (Element element : attempt.elements(MessageKeys.Verdict.REUSED)) {
+				this.dispatch.failures().failed(element.delivery, this.deduplicator.keyReused());
+			}
+		}
+	}
+
+	private @Nullable Throwable call(BatchAttempt attempt, int size, RollbackWatch watch) {
+		// With de-duplication the transaction is ours, and its outcome is known.
+		if (this.deduplicator == null) {
+			watch.start();
+		}
 		try {
-			CompletionStage<?> stage = this.dispatch.attempt(new BatchAttempt(part, this.handler));
+			CompletionStage<?> stage = this.dispatch.attempt(attempt);
 			if (stage != null) {
 				this.life.await(stage);
 			}
-			return watch.wasAborted(part.size()) ? new IllegalStateException(
+			return watch.wasAborted(size) ? new IllegalStateException(
 					"The database rolled back the batch after an SQL error that the handler caught") : null;
 		}
 		catch (Throwable ex) {
@@ -158,7 +181,8 @@ final class BatchCalls {
 
 	private boolean isRolledBack(MqttBatchException failure, RollbackWatch watch) {
 		DeclaredTransaction declared = this.handler.transaction();
-		return watch.mayHaveUndone(failure.index()) || (declared != null && declared.isUndoneBy(failure));
+		return this.deduplicator != null || watch.mayHaveUndone(failure.index())
+				|| (declared != null && declared.isUndoneBy(failure));
 	}
 
 	/**

@@ -5,9 +5,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import io.micrometer.observation.Observation;
+import org.jspecify.annotations.Nullable;
+
 import io.gobridge.mqtt.deadletter.RedriveException;
 import io.gobridge.mqtt.deadletter.RedriveException.Reason;
-import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.router.AttemptContext;
@@ -15,21 +17,24 @@ import io.gobridge.mqtt.router.lane.LaneTask;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.settlement.DeferredAcknowledgment;
 import io.gobridge.mqtt.runtime.Futures;
-import io.micrometer.observation.Observation;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A dead letter on its way through a route again. The broker knows nothing of it:
  * settling it means saying whether it was handled. Whether it is retried is not decided
  * here.
  */
-public final class Redelivery implements LaneTask, HandlerCall, Acknowledgment, DeferredAcknowledgment.Target {
+public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowledgment.Target {
 
 	private final RouteDispatch dispatch;
 
 	private final MqttDelivery delivery;
 
 	private final int attempts;
+
+	/**
+	 * Only an operator, and no stored retry, decides that a reused key is a new message.
+	 */
+	private final boolean byOperator;
 
 	private final AtomicBoolean settled = new AtomicBoolean();
 
@@ -42,10 +47,11 @@ public final class Redelivery implements LaneTask, HandlerCall, Acknowledgment, 
 
 	private volatile @Nullable Observation observation;
 
-	private Redelivery(RouteDispatch dispatch, MqttDelivery delivery, int attempts) {
+	private Redelivery(RouteDispatch dispatch, MqttDelivery delivery, int attempts, boolean byOperator) {
 		this.dispatch = dispatch;
 		this.delivery = delivery;
 		this.attempts = attempts;
+		this.byOperator = byOperator;
 	}
 
 	/**
@@ -66,8 +72,9 @@ public final class Redelivery implements LaneTask, HandlerCall, Acknowledgment, 
 									+ delivery.topic() + "'"
 							: "No running route wants topic '" + delivery.topic() + "'"));
 		}
-		return CompletableFuture
-			.allOf(routes.stream().map((taker) -> begin(delivery, 0, taker)).toArray(CompletableFuture[]::new));
+		return CompletableFuture.allOf(routes.stream()
+			.map((taker) -> new Redelivery(taker, delivery, 0, true).offer())
+			.toArray(CompletableFuture[]::new));
 	}
 
 	/**
@@ -76,7 +83,7 @@ public final class Redelivery implements LaneTask, HandlerCall, Acknowledgment, 
 	 * @return completes when it was handled
 	 */
 	public static CompletableFuture<Void> begin(MqttDelivery delivery, int attempts, RouteDispatch taker) {
-		return new Redelivery(taker, delivery, attempts).offer();
+		return new Redelivery(taker, delivery, attempts, false).offer();
 	}
 
 	private CompletableFuture<Void> offer() {
@@ -111,7 +118,15 @@ public final class Redelivery implements LaneTask, HandlerCall, Acknowledgment, 
 
 	@Override
 	public @Nullable CompletionStage<?> attempt() throws Exception {
-		return this.dispatch.handler().handle(this.delivery, this);
+		return this.dispatch.call(this, this.byOperator);
+	}
+
+	@Override
+	public void duplicate() {
+		if (this.settled.compareAndSet(false, true)) {
+			route().registration().countDuplicate();
+			this.handled.complete(null);
+		}
 	}
 
 	@Override

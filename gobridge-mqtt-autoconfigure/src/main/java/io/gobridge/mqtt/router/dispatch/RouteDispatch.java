@@ -7,12 +7,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import org.jspecify.annotations.Nullable;
+
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.publish.DurablePublishFuture;
 import io.gobridge.mqtt.publish.IgnoredPublishes;
 import io.gobridge.mqtt.route.BatchRouteHandler;
+import io.gobridge.mqtt.route.Deduplicator;
 import io.gobridge.mqtt.route.MqttRouteHandler;
 import io.gobridge.mqtt.route.result.ReturnValues;
 import io.gobridge.mqtt.router.ReceiveObservations;
@@ -24,7 +27,6 @@ import io.gobridge.mqtt.router.settlement.Settlement;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.runtime.Futures;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What all deliveries of one route share: how its handler is invoked and what follows.
@@ -34,6 +36,8 @@ public final class RouteDispatch {
 	private final Route route;
 
 	private final MqttRouteHandler handler;
+
+	private final @Nullable Deduplicator deduplicator;
 
 	private final FailureHandling failures;
 
@@ -61,6 +65,7 @@ public final class RouteDispatch {
 			ReplyHandling replies, AnsweredRequests answered, BatchTiming timing) {
 		this.route = route;
 		this.handler = route.definition().handler();
+		this.deduplicator = route.registration().deduplicator();
 		this.manual = route.definition().ackMode() == AckMode.MANUAL;
 		this.failures = failures;
 		this.statistics = context.statistics();
@@ -91,8 +96,17 @@ public final class RouteDispatch {
 		return this.route;
 	}
 
-	MqttRouteHandler handler() {
-		return this.handler;
+	@Nullable Deduplicator deduplicator() {
+		return this.deduplicator;
+	}
+
+	/**
+	 * Calls the handler with one message, unless it is a duplicate.
+	 * @param redriven whether an operator has redriven it
+	 */
+	@Nullable CompletionStage<?> call(SingleCall call, boolean redriven) throws Exception {
+		return (this.deduplicator == null) ? this.handler.handle(call.delivery(), call)
+				: this.deduplicator.handle(call.delivery(), call, redriven, call::duplicate);
 	}
 
 	public FailureHandling failures() {

@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
+import io.micrometer.observation.Observation;
+import org.jspecify.annotations.Nullable;
+
 import io.gobridge.mqtt.RunsOn;
-import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.router.AttemptContext;
@@ -17,14 +19,12 @@ import io.gobridge.mqtt.router.settlement.DeferredAcknowledgment;
 import io.gobridge.mqtt.router.settlement.Settlement;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterStatistics;
-import io.micrometer.observation.Observation;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One delivery on its way through one route: runs the handler and settles once.
  */
 public final class RoutedDelivery
-		implements LaneTask, HandlerCall, Acknowledgment, DeferredAcknowledgment.Target, Settlement.Participant {
+		implements LaneTask, SingleCall, DeferredAcknowledgment.Target, Settlement.Participant {
 
 	private static final VarHandle SETTLED;
 
@@ -171,7 +171,7 @@ public final class RoutedDelivery
 		}
 		@Nullable CompletionStage<?> stage = null;
 		try {
-			stage = this.dispatch.handler().handle(this.delivery, this);
+			stage = this.dispatch.call(this, false);
 			if (stage == null && needsRetry() && this.dispatch.isManual()) {
 				throw new DeferredAcknowledgment.RolledBackException();
 			}
@@ -270,6 +270,14 @@ public final class RoutedDelivery
 	void succeeded() {
 		if (SETTLED.compareAndSet(this, false, true)) {
 			this.dispatch.route().registration().countHandled();
+			release();
+		}
+	}
+
+	@Override
+	public void duplicate() {
+		if (SETTLED.compareAndSet(this, false, true)) {
+			route().registration().countDuplicate();
 			release();
 		}
 	}

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.router.failure;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.MqttDeduplicationException;
 import io.gobridge.mqtt.route.MqttFailure;
 import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.route.MqttFailureHandler;
@@ -78,6 +79,9 @@ public final class FailureDecisions {
 	}
 
 	private MqttFailureDecision bySettings(Throwable failure, int attempt) {
+		if (failure instanceof MqttDeduplicationException) {
+			return MqttFailureDecision.DEAD_LETTER;
+		}
 		boolean retryable = this.retryable.contains(failure);
 		if (retryable && attempt <= this.retry.maxRetries()) {
 			return MqttFailureDecision.RETRY;

@@ -1,9 +1,11 @@
 package io.gobridge.mqtt.router.failure;
 
+import org.jspecify.annotations.Nullable;
+
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.route.MqttConversionException;
+import io.gobridge.mqtt.route.MqttDeduplicationException;
 import io.gobridge.mqtt.route.PayloadValidationException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Why a route has given a delivery up.
@@ -19,6 +21,11 @@ record HandlingFailure(DeadLetterCode code, String what, @Nullable Throwable cau
 		if (failure instanceof MqttConversionException) {
 			return new HandlingFailure(DeadLetterCode.CONVERSION_FAILED,
 					"the message could not be converted: " + failure.getMessage(), failure, null);
+		}
+		if (failure instanceof MqttDeduplicationException key) {
+			return key.isKeyReused() ? new HandlingFailure(DeadLetterCode.KEY_REUSED,
+					"its key was used for another payload", failure, null)
+					: new HandlingFailure(DeadLetterCode.KEY_MISSING, "it has no key", failure, null);
 		}
 		if (failure instanceof PayloadValidationException) {
 			return new HandlingFailure(DeadLetterCode.VALIDATION_FAILED, "the message is not valid", failure, null);

@@ -1,0 +1,58 @@
+package io.gobridge.mqtt.autoconfigure;
+
+import java.sql.Connection;
+import java.util.List;
+import java.util.function.Predicate;
+
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.jdbc.EmbeddedDatabaseConnection;
+import org.springframework.boot.sql.init.DatabaseInitializationMode;
+import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.ImportRuntimeHints;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.util.ClassUtils;
+
+import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
+import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
+import io.gobridge.mqtt.deduplication.JdbcDeduplication;
+import io.gobridge.mqtt.runtime.SessionClock;
+
+/**
+ * The message keys of routes that de-duplicate. Created with the first such route, so
+ * that other applications need neither the table nor a database.
+ */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnClass({ SingleConnectionDataSource.class, PlatformTransactionManager.class })
+@ImportRuntimeHints(JdbcDeduplication.Hints.class)
+final class DeduplicationConfiguration {
+
+	@Bean
+	@Lazy
+	@DependsOnDatabaseInitialization
+	JdbcDeduplication mqttDeduplication(ConfigurableListableBeanFactory beanFactory, Environment environment,
+			MqttProperties properties, MqttSessionNames mqttSessionNames) {
+		// The sessions share the table: it is created if any of them wants that.
+		List<DatabaseInitializationMode> modes = mqttSessionNames.names()
+			.stream()
+			.map((session) -> properties.connection(session).getJdbc().getInitializeSchema())
+			.toList();
+		Predicate<Connection> creates = (connection) -> modes.contains(DatabaseInitializationMode.ALWAYS)
+				|| (modes.contains(DatabaseInitializationMode.EMBEDDED) && isEmbedded(connection));
+		return new JdbcDeduplication(beanFactory, environment.getProperty("spring.application.name", ""),
+				(session) -> properties.connection(session).getRoute().getDeduplicationRetention(), creates,
+				SessionClock.SYSTEM);
+	}
+
+	private static boolean isEmbedded(Connection connection) {
+		return ClassUtils.isPresent("org.springframework.boot.jdbc.EmbeddedDatabaseConnection",
+				DeduplicationConfiguration.class.getClassLoader())
+				&& EmbeddedDatabaseConnection.isEmbedded(new SingleConnectionDataSource(connection, true));
+	}
+
+}

@@ -1,0 +1,153 @@
+package io.gobridge.mqtt.deduplication;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.dao.ConcurrencyFailureException;
+import org.springframework.jdbc.BadSqlGrammarException;
+
+import io.gobridge.mqtt.route.MessageKeys;
+import io.gobridge.mqtt.transaction.ApplicationTransaction;
+
+/**
+ * Records keys in the handler's transaction. The primary key decides between instances:
+ * rows are read only after an insert has skipped some.
+ * <p>
+ * A redriven message whose key is known with another payload gets a second row, whose key
+ * is the digest of both.
+ */
+final class JdbcMessageKeys implements MessageKeys {
+
+	/** For conflicts before the handler is called, which cost the message no retry. */
+	private static final int ATTEMPTS = 8;
+
+	private final KeyTable table;
+
+	private final HandlerTransaction transaction;
+
+	private final byte[] application;
+
+	private final LongSupplier expiry;
+
+	/**
+	 * Creates a store.
+	 * @param expiry when a key that is written now expires, in epoch milliseconds
+	 */
+	JdbcMessageKeys(KeyTable table, HandlerTransaction transaction, String application, LongSupplier expiry) {
+		this.table = table;
+		this.transaction = transaction;
+		this.application = application.getBytes(StandardCharsets.UTF_8);
+		this.expiry = expiry;
+	}
+
+	@Override
+	public <T> T transact(List<Key> keys, boolean redriven, Work<T> work) throws Exception {
+		this.table.schema().prepare();
+		List<Key> rows = keys.stream()
+			.map((key) -> new Key(Key.digest(this.application, key.value()), key.payload()))
+			.toList();
+		for (int attempt = 1;; attempt++) {
+			Claim claim = new Claim(rows, redriven);
+			try {
+				return this.transaction.execute(() -> work.run(claim.make()));
+			}
+			catch (ConcurrencyFailureException ex) {
+				if (claim.made || attempt == ATTEMPTS) {
+					throw ex;
+				}
+			}
+			catch (BadSqlGrammarException ex) {
+				throw claim.made ? ex : this.table.schema().refused(ex);
+			}
+		}
+	}
+
+	/** The keys of one transaction. */
+	private final class Claim {
+
+		private final KeyTable table = JdbcMessageKeys.this.table;
+
+		private final long id = ThreadLocalRandom.current().nextLong();
+
+		private final long expiresAt = JdbcMessageKeys.this.expiry.getAsLong();
+
+		private final List<Key> keys;
+
+		private final boolean redriven;
+
+		/** One of the rows that this transaction has written. */
+		private byte @Nullable [] written;
+
+		private boolean made;
+
+		Claim(List<Key> keys, boolean redriven) {
+			this.keys = keys;
+			this.redriven = redriven;
+		}
+
+		List<Verdict> make() {
+			ApplicationTransaction transaction = this.table.transaction();
+			Map<byte[], Key> first = new TreeMap<>(Arrays::compareUnsigned);
+			this.keys.forEach((key) -> first.putIfAbsent(key.value(), key));
+			List<Verdict> verdicts;
+			if (this.table.insert(List.copyOf(first.values()), this.id, this.expiresAt) == this.keys.size()) {
+				this.written = this.keys.get(0).value();
+				verdicts = Collections.nCopies(this.keys.size(), Verdict.NEW);
+			}
+			else {
+				Map<ByteBuffer, KeyTable.Row> rows = this.table
+					.find(this.keys.stream().flatMap((key) -> Stream.of(key.value(), withPayload(key))).toList());
+				verdicts = this.keys.stream().map((key) -> judge(key, first.get(key.value()) == key, rows)).toList();
+			}
+			byte[] written = this.written;
+			if (written != null) {
+				// Runs after the application's before-commit callbacks, which may catch
+				// errors too.
+				transaction.<Runnable>check(this, () -> () -> this.table.requireIntact(written, this.id));
+			}
+			this.made = true;
+			return verdicts;
+		}
+
+		private Verdict judge(Key key, boolean first, Map<ByteBuffer, KeyTable.Row> rows) {
+			KeyTable.Row row = rows.get(ByteBuffer.wrap(key.value()));
+			if (row == null) {
+				throw new ConcurrencyFailureException("A known key was deleted before it could be read");
+			}
+			if (first && row.claim() == this.id) {
+				this.written = key.value();
+				return Verdict.NEW;
+			}
+			byte[] second = withPayload(key);
+			if (Arrays.equals(row.payload(), key.payload()) || rows.containsKey(ByteBuffer.wrap(second))) {
+				return Verdict.DUPLICATE;
+			}
+			if (!this.redriven) {
+				return Verdict.REUSED;
+			}
+			// The second row is only found through the first.
+			this.table.keep(key.value(), this.expiresAt);
+			if (this.table.insert(List.of(new Key(second, key.payload())), this.id, this.expiresAt) == 0) {
+				return Verdict.DUPLICATE;
+			}
+			this.written = second;
+			return Verdict.NEW;
+		}
+
+		private static byte[] withPayload(Key key) {
+			return Key.digest(key.value(), key.payload());
+		}
+
+	}
+
+}

@@ -1,0 +1,146 @@
+package io.gobridge.mqtt.deduplication;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Locale;
+import java.util.function.Predicate;
+
+import javax.sql.DataSource;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.jdbc.CannotGetJdbcConnectionException;
+import org.springframework.transaction.CannotCreateTransactionException;
+
+import io.gobridge.mqtt.store.JdbcSchemaMigrator;
+import io.gobridge.mqtt.transaction.DatabaseFailures;
+
+/**
+ * Makes sure that the table of keys exists in one database. Its script is apart from the
+ * migrations of the stores, so that only applications that de-duplicate need it.
+ */
+final class KeySchema {
+
+	static final String SCRIPTS = "io/gobridge/mqtt/store/jdbc/deduplication/";
+
+	private static final String PROBE = "SELECT KEY_DIGEST, PAYLOAD_DIGEST, CLAIM, EXPIRES_AT FROM GOBRIDGE_MESSAGE_KEY WHERE 1 = 0";
+
+	private static final int VALIDATION_TIMEOUT_SECONDS = 5;
+
+	private static final Logger logger = LoggerFactory.getLogger(KeySchema.class);
+
+	private final DataSource dataSource;
+
+	private final Predicate<Connection> creates;
+
+	private volatile String platform = "<platform>";
+
+	private volatile boolean ready;
+
+	KeySchema(DataSource dataSource, Predicate<Connection> creates) {
+		this.dataSource = dataSource;
+		this.creates = creates;
+	}
+
+	/** The id of the database in Spring Boot's terms, once it has been prepared. */
+	String platform() {
+		return this.platform;
+	}
+
+	/**
+	 * Finds or creates the table, unless that has succeeded before.
+	 * @throws CannotGetJdbcConnectionException if the database is unavailable
+	 * @throws UnusableException if the database answers but lacks the table
+	 */
+	void prepare() {
+		if (this.ready) {
+			return;
+		}
+		// Not the thread's connection: a route may be registered in a transaction.
+		try (Connection connection = this.dataSource.getConnection()) {
+			prepare(connection);
+			this.ready = true;
+		}
+		catch (SQLException ex) {
+			throw new CannotGetJdbcConnectionException("The database of the de-duplication keys cannot be reached", ex);
+		}
+	}
+
+	/**
+	 * The database has refused a statement: the next transaction checks the table again.
+	 */
+	UnusableException refused(Throwable cause) {
+		this.ready = false;
+		return new UnusableException(this.platform, cause);
+	}
+
+	private void prepare(Connection connection) throws SQLException {
+		this.platform = connection.getMetaData().getDatabaseProductName().toLowerCase(Locale.ROOT);
+		// PostgreSQL would abort a transaction after the failed probe.
+		boolean autoCommit = connection.getAutoCommit();
+		connection.setAutoCommit(true);
+		try (Statement statement = connection.createStatement()) {
+			probeOrCreate(connection, statement);
+		}
+		catch (SQLException ex) {
+			if (DatabaseFailures.isUnavailable(ex) || !connection.isValid(VALIDATION_TIMEOUT_SECONDS)) {
+				throw ex;
+			}
+			throw refused(ex);
+		}
+		finally {
+			if (!autoCommit && !connection.isClosed()) {
+				connection.setAutoCommit(false);
+			}
+		}
+	}
+
+	private void probeOrCreate(Connection connection, Statement statement) throws SQLException {
+		try {
+			statement.execute(PROBE);
+		}
+		catch (SQLException ex) {
+			ClassPathResource script = new ClassPathResource(
+					SCRIPTS + this.platform + "/R__gobridge_deduplication_001.sql", KeySchema.class.getClassLoader());
+			if (DatabaseFailures.isUnavailable(ex) || !script.exists() || !this.creates.test(connection)) {
+				throw ex;
+			}
+			logger.info("Creating the table GOBRIDGE_MESSAGE_KEY for routes that de-duplicate");
+			JdbcSchemaMigrator.apply(statement, script, "its creation");
+			statement.execute(PROBE);
+		}
+	}
+
+	/**
+	 * The table is missing, or the user may not use it. No message is at fault, so this
+	 * is of a type that counts as an outage.
+	 */
+	static final class UnusableException extends CannotCreateTransactionException {
+
+		static final String PROBLEM = "deduplicateBy needs the table GOBRIDGE_MESSAGE_KEY, which is missing or cannot be used";
+
+		private static final long serialVersionUID = 1L;
+
+		private final String platform;
+
+		UnusableException(String platform, Throwable cause) {
+			super(PROBLEM + ". " + remedy(platform), cause);
+			this.platform = platform;
+		}
+
+		String remedy() {
+			return remedy(this.platform);
+		}
+
+		private static String remedy(String platform) {
+			return "Set gobridge.mqtt.jdbc.initialize-schema=always, or run the script in " + SCRIPTS + platform
+					+ " (there are scripts for PostgreSQL, MySQL, MariaDB and H2). "
+					+ "The database user must be allowed to select, insert, update and delete its rows.";
+		}
+
+	}
+
+}

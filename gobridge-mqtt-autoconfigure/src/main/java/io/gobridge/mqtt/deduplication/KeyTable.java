@@ -1,0 +1,207 @@
+package io.gobridge.mqtt.deduplication;
+
+import java.nio.ByteBuffer;
+import java.sql.Connection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.dao.DataAccessException;
+import org.springframework.dao.DuplicateKeyException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.RowCallbackHandler;
+import org.springframework.transaction.CannotCreateTransactionException;
+
+import io.gobridge.mqtt.route.MessageKeys;
+import io.gobridge.mqtt.store.JdbcStore;
+import io.gobridge.mqtt.store.JdbcTransactions;
+import io.gobridge.mqtt.transaction.ApplicationTransaction;
+import io.gobridge.mqtt.transaction.DatabaseFailures;
+
+/**
+ * The statements on the table of keys. They take part in the calling thread's
+ * transaction.
+ * <p>
+ * An insert skips the keys that exist, because a failed statement would abort a
+ * PostgreSQL transaction. Each row carries the random claim of the transaction that wrote
+ * it, by which that transaction recognizes its own rows.
+ */
+final class KeyTable {
+
+	/** Keeps a statement far below every limit on parameters and packets. */
+	private static final int PART = 500;
+
+	private static final String INTO = " INTO GOBRIDGE_MESSAGE_KEY (KEY_DIGEST, PAYLOAD_DIGEST, CLAIM, EXPIRES_AT) ";
+
+	private static final String ROW = "(?, ?, ?, ?)";
+
+	private static final String SKIP_KNOWN = " ON CONFLICT (KEY_DIGEST) DO NOTHING";
+
+	private final JdbcTemplate jdbc;
+
+	private final JdbcTransactions transactions;
+
+	private final KeySchema schema;
+
+	private final JdbcStore store;
+
+	KeyTable(DataSource dataSource, Predicate<Connection> creates) {
+		this.jdbc = new JdbcTemplate(dataSource, true);
+		this.store = new JdbcStore(dataSource, Runnable::run);
+		this.transactions = this.store.transactions();
+		this.schema = new KeySchema(dataSource, creates);
+	}
+
+	KeySchema schema() {
+		return this.schema;
+	}
+
+	/**
+	 * Inserts the keys that are not known. Waits for transactions that have inserted one
+	 * of them and are still open.
+	 * @param keys distinct, and sorted so that two batches cannot deadlock
+	 * @return how many were inserted
+	 */
+	int insert(List<MessageKeys.Key> keys, long claim, long expiresAt) {
+		return switch (this.schema.platform()) {
+			case "postgresql" -> (keys.size() == 1)
+					? this.jdbc.update("INSERT" + INTO + "VALUES " + ROW + SKIP_KNOWN, values(keys, claim, expiresAt))
+					: insertArrays(keys, claim, expiresAt);
+			case "mariadb",
+					"mysql" ->
+				parts(keys).mapToInt((part) -> this.jdbc.update(
+						"INSERT IGNORE" + INTO + "VALUES " + ROW + (", " + ROW).repeat(part.size() - 1),
+						values(part, claim, expiresAt)))
+					.sum();
+			default -> keys.stream().mapToInt((key) -> insertOne(key, claim, expiresAt)).sum();
+		};
+	}
+
+	/** One prepared statement for every size of batch. */
+	private int insertArrays(List<MessageKeys.Key> keys, long claim, long expiresAt) {
+		return this.jdbc.update("INSERT" + INTO + "SELECT K, P, ?, ? FROM UNNEST(?, ?) AS BATCH (K, P)" + SKIP_KNOWN,
+				(statement) -> {
+					Connection connection = statement.getConnection();
+					statement.setLong(1, claim);
+					statement.setLong(2, expiresAt);
+					statement.setArray(3, connection.createArrayOf("bytea",
+							keys.stream().map(MessageKeys.Key::value).toArray(byte[][]::new)));
+					statement.setArray(4, connection.createArrayOf("bytea",
+							keys.stream().map(MessageKeys.Key::payload).toArray(byte[][]::new)));
+				});
+	}
+
+	private int insertOne(MessageKeys.Key key, long claim, long expiresAt) {
+		try {
+			return this.jdbc.update("INSERT" + INTO + "VALUES " + ROW, values(List.of(key), claim, expiresAt));
+		}
+		catch (DuplicateKeyException ex) {
+			return 0;
+		}
+	}
+
+	private static Object[] values(List<MessageKeys.Key> keys, long claim, long expiresAt) {
+		return keys.stream()
+			.flatMap((key) -> Stream.<Object>of(key.value(), key.payload(), claim, expiresAt))
+			.toArray();
+	}
+
+	/** Reads the rows of those keys that exist. */
+	Map<ByteBuffer, Row> find(List<byte[]> keys) {
+		Map<ByteBuffer, Row> found = new HashMap<>();
+		RowCallbackHandler collect = (row) -> found.put(ByteBuffer.wrap(row.getBytes(1)),
+				new Row(row.getBytes(2), row.getLong(3)));
+		parts(keys).forEach((part) -> this.jdbc.query(
+				"SELECT KEY_DIGEST, PAYLOAD_DIGEST, CLAIM FROM GOBRIDGE_MESSAGE_KEY WHERE " + anyOf(part), collect,
+				part.toArray()));
+		return found;
+	}
+
+	/** Keeps a key at least until a time. */
+	void keep(byte[] key, long expiresAt) {
+		this.jdbc.update("UPDATE GOBRIDGE_MESSAGE_KEY SET EXPIRES_AT = ? WHERE KEY_DIGEST = ? AND EXPIRES_AT < ?",
+				expiresAt, key, expiresAt);
+	}
+
+	/**
+	 * Returns the transaction that the statements are part of.
+	 * @throws CannotCreateTransactionException if they would commit on their own
+	 */
+	ApplicationTransaction transaction() {
+		ApplicationTransaction transaction = this.transactions.current();
+		if (transaction == null) {
+			throw new CannotCreateTransactionException(
+					"deduplicateBy cannot write its key in the handler's transaction. "
+							+ "Use a transaction manager that exposes its JDBC connection, such as JpaTransactionManager with Hibernate's JpaDialect",
+					new IllegalStateException("No JDBC connection is bound to the transaction"));
+		}
+		return transaction;
+	}
+
+	/**
+	 * Fails unless a commit would still store a key. After an error that the handler has
+	 * caught, PostgreSQL ignores the commit; after a deadlock, the others have rolled
+	 * back and begun anew.
+	 */
+	void requireIntact(byte[] key, long claim) {
+		try {
+			if (this.schema.platform().equals("postgresql")) {
+				// Reading the table would make serializable transactions conflict.
+				this.jdbc.execute("SELECT 1");
+				return;
+			}
+			Row row = find(List.of(key)).get(ByteBuffer.wrap(key));
+			if (row == null || row.claim() != claim) {
+				throw rolledBack(null);
+			}
+		}
+		catch (DataAccessException ex) {
+			throw DatabaseFailures.isUnavailable(ex) ? ex : rolledBack(ex);
+		}
+	}
+
+	/** No TransactionException, after which Spring would not roll back. */
+	private static RuntimeException rolledBack(@Nullable Throwable cause) {
+		return new IllegalStateException(
+				"The database has rolled back the transaction after an SQL error that the handler caught. "
+						+ "Let SQL errors propagate, or confine them to a savepoint",
+				cause);
+	}
+
+	/**
+	 * Deletes some expired keys, in a short transaction of its own.
+	 * @return whether there may be more
+	 */
+	boolean deleteExpired(long now) {
+		return this.store.call((template) -> {
+			List<byte[]> expired = template
+				.query("SELECT KEY_DIGEST FROM GOBRIDGE_MESSAGE_KEY WHERE EXPIRES_AT <= ? ORDER BY EXPIRES_AT LIMIT "
+						+ PART, (row, number) -> row.getBytes(1), now);
+			if (!expired.isEmpty()) {
+				template.update("DELETE FROM GOBRIDGE_MESSAGE_KEY WHERE " + anyOf(expired) + " AND EXPIRES_AT <= ?",
+						Stream.concat(expired.stream(), Stream.of(now)).toArray());
+			}
+			return expired.size() == PART;
+		});
+	}
+
+	private static String anyOf(List<byte[]> keys) {
+		return "KEY_DIGEST IN (?" + ", ?".repeat(keys.size() - 1) + ")";
+	}
+
+	private static <T> Stream<List<T>> parts(List<T> all) {
+		return IntStream.iterate(0, (from) -> from < all.size(), (from) -> from + PART)
+			.mapToObj((from) -> all.subList(from, Math.min(from + PART, all.size())));
+	}
+
+	record Row(byte[] payload, long claim) {
+	}
+
+}

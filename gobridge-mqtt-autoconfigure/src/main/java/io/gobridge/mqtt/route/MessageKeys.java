@@ -1,0 +1,106 @@
+package io.gobridge.mqtt.route;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.List;
+
+import org.jspecify.annotations.Nullable;
+
+import io.gobridge.mqtt.route.method.InvalidHandlerException;
+import io.gobridge.mqtt.route.method.MethodTarget;
+
+/**
+ * Port for the keys of the messages that one handler has handled. Thread-safe.
+ */
+public interface MessageKeys {
+
+	/**
+	 * Records keys and runs work in one transaction. Returns only if it has committed.
+	 * @param <T> the type of the result
+	 * @param keys at least one, in the order of receipt; of equal keys the first counts
+	 * @param redriven whether a known key with another payload is new, once
+	 * @param work called at most once; any exception rolls back
+	 * @return the result of the work
+	 * @throws Exception if the work or the database failed
+	 */
+	<T> T transact(List<Key> keys, boolean redriven, Work<T> work) throws Exception;
+
+	/**
+	 * What identifies a message. Nobody changes the arrays.
+	 *
+	 * @param value the SHA-256 digest of route id, topic and the expression's value
+	 * @param payload the SHA-256 digest of the payload
+	 */
+	record Key(byte[] value, byte[] payload) {
+
+		/**
+		 * Digests fields, each after its length so that their borders count. This is a
+		 * stored format: a change forgets all keys.
+		 * @param fields the fields
+		 * @return 32 bytes
+		 */
+		public static byte[] digest(byte[]... fields) {
+			try {
+				MessageDigest digest = MessageDigest.getInstance("SHA-256");
+				for (byte[] field : fields) {
+					digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(field.length).array());
+					digest.update(field);
+				}
+				return digest.digest();
+			}
+			catch (NoSuchAlgorithmException ex) {
+				throw new IllegalStateException(ex);
+			}
+		}
+
+	}
+
+	/** What is known of a key. */
+	enum Verdict {
+
+		/** This transaction has recorded it. */
+		NEW,
+
+		/** It is known with the same payload. */
+		DUPLICATE,
+
+		/** It is known with another payload. */
+		REUSED
+
+	}
+
+	/**
+	 * What commits together with the keys.
+	 *
+	 * @param <T> the type of the result
+	 */
+	@FunctionalInterface
+	interface Work<T> {
+
+		/**
+		 * Does the work.
+		 * @param verdicts one for each key
+		 * @return the result
+		 * @throws Exception to roll back
+		 */
+		T run(List<Verdict> verdicts) throws Exception;
+
+	}
+
+	/** Finds the store of a handler when its route is registered. */
+	@FunctionalInterface
+	interface Factory {
+
+		/**
+		 * Finds a store.
+		 * @param session the name of the route's session
+		 * @param method the handler method, or {@code null} for a lambda
+		 * @return the store
+		 * @throws InvalidHandlerException if keys cannot commit with the handler's work
+		 */
+		MessageKeys open(String session, @Nullable MethodTarget method);
+
+	}
+
+}

@@ -1,0 +1,41 @@
+package io.gobridge.mqtt.route;
+
+/**
+ * A route that de-duplicates cannot tell whether it has handled a message. The handler
+ * was not called. The message is not retried, and becomes a dead letter whatever
+ * {@code on-failure} says, unless an {@link MqttFailureHandler} decides otherwise.
+ *
+ * @see MqttRoute#deduplicateBy()
+ */
+public final class MqttDeduplicationException extends RuntimeException {
+
+	private static final long serialVersionUID = 1L;
+
+	private final boolean keyReused;
+
+	private MqttDeduplicationException(String message, boolean keyReused) {
+		super(message);
+		this.keyReused = keyReused;
+	}
+
+	static MqttDeduplicationException missing(String expression, String problem) {
+		return new MqttDeduplicationException(
+				"The message has no key: '" + expression + "' " + problem + ". Correct the publisher, or deduplicateBy",
+				false);
+	}
+
+	static MqttDeduplicationException reused(String expression) {
+		return new MqttDeduplicationException("A message on this topic with the same '" + expression
+				+ "' but another payload was handled before. If this one is new too, redrive it", true);
+	}
+
+	/**
+	 * Tells the two causes apart.
+	 * @return {@code true} if the key is known with another payload, {@code false} if the
+	 * message has none
+	 */
+	public boolean isKeyReused() {
+		return this.keyReused;
+	}
+
+}

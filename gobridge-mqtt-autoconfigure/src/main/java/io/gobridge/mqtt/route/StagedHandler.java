@@ -1,0 +1,71 @@
+package io.gobridge.mqtt.route;
+
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+import org.jspecify.annotations.Nullable;
+
+import io.gobridge.mqtt.message.Acknowledgment;
+import io.gobridge.mqtt.message.MqttDelivery;
+
+/**
+ * A handler that converts a message before it is called, and is not meant to continue
+ * after the call. De-duplication reads the key between the two steps.
+ */
+interface StagedHandler {
+
+	/** The methods that it may call; none for a lambda. */
+	default List<HandlerMethod> methods() {
+		return List.of();
+	}
+
+	/** The class of every converted payload, or {@code null} if it is unknown. */
+	default @Nullable Class<?> payloadType() {
+		return null;
+	}
+
+	/** Converts and validates a message. */
+	Input prepare(MqttDelivery delivery, Acknowledgment acknowledgment) throws Exception;
+
+	/**
+	 * A message that is ready for its handler.
+	 *
+	 * @param method the method that gets it, or {@code null} for a lambda
+	 * @param payload the payload as the handler gets it; the bytes if it takes none
+	 * @param element what {@link BatchRouteHandler#read} returns, otherwise a
+	 * {@link Call}
+	 */
+	record Input(@Nullable HandlerMethod method, @Nullable Object payload, Object element) {
+
+		static Input of(@Nullable HandlerMethod method, @Nullable Object payload, Call call) {
+			return new Input(method, payload, call);
+		}
+
+	}
+
+	/** Calls the handler of a single message. */
+	@FunctionalInterface
+	interface Call {
+
+		@Nullable CompletionStage<?> call() throws Exception;
+
+	}
+
+	/** A lambda that takes the delivery as it is. */
+	record Unconverted(MqttRouteDefinition.AcknowledgingHandler handler) implements MqttRouteHandler, StagedHandler {
+
+		@Override
+		public @Nullable CompletionStage<?> handle(MqttDelivery delivery, Acknowledgment acknowledgment)
+				throws Exception {
+			this.handler.handle(delivery, acknowledgment);
+			return null;
+		}
+
+		@Override
+		public Input prepare(MqttDelivery delivery, Acknowledgment acknowledgment) {
+			return Input.of(null, delivery.payload(), () -> handle(delivery, acknowledgment));
+		}
+
+	}
+
+}

@@ -1,0 +1,48 @@
+package io.gobridge.mqtt.transaction;
+
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+
+import org.springframework.aop.Advisor;
+import org.springframework.aop.PointcutAdvisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.transaction.interceptor.TransactionAttribute;
+import org.springframework.transaction.interceptor.TransactionAttributeSource;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
+
+/**
+ * What a proxy declares about the transaction of a method. Needs {@code spring-tx}.
+ *
+ * @param interceptor applies it
+ * @param attribute the declaration
+ */
+public record TransactionAdvice(TransactionInterceptor interceptor, TransactionAttribute attribute) {
+
+	/**
+	 * Asks the interceptors of a bean.
+	 * @param bean the bean, or its proxy
+	 * @param method the method
+	 * @param type the class of the bean without proxies
+	 * @return the advice that applies, outermost first
+	 */
+	public static List<TransactionAdvice> of(Object bean, Method method, Class<?> type) {
+		List<TransactionAdvice> found = new ArrayList<>();
+		for (Object proxy = bean; proxy instanceof Advised advised; proxy = AopProxyUtils.getSingletonTarget(proxy)) {
+			for (Advisor advisor : advised.getAdvisors()) {
+				if (advisor.getAdvice() instanceof TransactionInterceptor interceptor) {
+					TransactionAttributeSource source = interceptor.getTransactionAttributeSource();
+					TransactionAttribute attribute = (source != null) ? source.getTransactionAttribute(method, type)
+							: null;
+					if (attribute != null && (!(advisor instanceof PointcutAdvisor selective)
+							|| selective.getPointcut().getMethodMatcher().matches(method, type))) {
+						found.add(new TransactionAdvice(interceptor, attribute));
+					}
+				}
+			}
+		}
+		return found;
+	}
+
+}

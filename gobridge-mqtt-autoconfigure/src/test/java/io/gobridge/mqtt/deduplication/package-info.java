@@ -1,0 +1,7 @@
+/**
+ * Tests of de-duplication.
+ */
+@NullMarked
+package io.gobridge.mqtt.deduplication;
+
+import org.jspecify.annotations.NullMarked;
