@@ -36,20 +36,34 @@ public final class ContainerLayer {
 	 * @param store the directory of the store, absolute and without links
 	 */
 	public static void warnIfItHolds(Path store) {
-		if (!looked.add(store) || store.startsWith(System.getProperty("java.io.tmpdir"))) {
-			return;
+		if (isNewOnLayer(store)) {
+			logger.warn("The store {} is on the disk of this container and goes with it: the next container will not "
+					+ "know what this one has subscribed, nor have its dead letters. Mount a volume there, or keep "
+					+ "them in a database (gobridge.mqtt.ledger.store=jdbc, gobridge.mqtt.dead-letter.store=jdbc). "
+					+ "See {}", store, Runbook.MIGRATION_REQUIRED);
 		}
+	}
+
+	/**
+	 * The same for an inbox.
+	 * @param inbox its directory, which exists
+	 */
+	public static void warnIfItHoldsInbox(Path inbox) {
+		if (isNewOnLayer(inbox)) {
+			logger.warn("The inbox {} is on the disk of this container and goes with it, including messages that "
+					+ "were acknowledged and not yet handled. Mount a volume at store.path", inbox);
+		}
+	}
+
+	private static boolean isNewOnLayer(Path directory) {
 		try {
-			if (holds(store, Files.readAllLines(MOUNTS))) {
-				logger
-					.warn("The store {} is on the disk of this container and goes with it: the next container will not "
-							+ "know what this one has subscribed, nor have its dead letters. Mount a volume there, or keep "
-							+ "them in a database (gobridge.mqtt.ledger.store=jdbc, gobridge.mqtt.dead-letter.store=jdbc). "
-							+ "See {}", store, Runbook.MIGRATION_REQUIRED);
-			}
+			Path real = directory.toRealPath();
+			return looked.add(real) && !real.startsWith(System.getProperty("java.io.tmpdir"))
+					&& holds(real, Files.readAllLines(MOUNTS));
 		}
 		catch (IOException ex) {
 			logger.debug("No mounts to look at", ex);
+			return false;
 		}
 	}
 

@@ -4,16 +4,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.OpenOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,9 +26,6 @@ final class StoreFile {
 	private static final String NEW_NAME = "gobridge.store.new";
 
 	private static final Logger logger = LoggerFactory.getLogger(StoreFile.class);
-
-	private static final Set<OpenOption> CREATE = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.READ,
-			StandardOpenOption.WRITE);
 
 	private static final int COPY_BATCH = 4 << 20;
 
@@ -57,7 +49,7 @@ final class StoreFile {
 	private boolean markedOpen;
 
 	private StoreFile(StoreFailures failures, FileChannel channel) throws IOException {
-		StorePreamble.Identity identity = StorePreamble.read(channel, NAME, failures);
+		StorePreamble.Identity identity = StorePreamble.read(channel, StorePreamble.STORE, NAME, failures);
 		this.failures = failures;
 		this.channel = channel;
 		this.salt = identity.salt();
@@ -91,7 +83,7 @@ final class StoreFile {
 			try (FileChannel channel = create(leftover)) {
 				channel.force(true);
 			}
-			replace(directory, leftover, file);
+			StoreIo.replace(leftover, file);
 		}
 		return read(file, failures);
 	}
@@ -108,31 +100,7 @@ final class StoreFile {
 	}
 
 	private static FileChannel create(Path file) throws IOException {
-		FileChannel channel = FileChannel.open(file, CREATE, onlyForTheOwner(file));
-		try {
-			StorePreamble.create(channel);
-			return channel;
-		}
-		catch (IOException | RuntimeException ex) {
-			channel.close();
-			throw ex;
-		}
-	}
-
-	/**
-	 * Payloads are nobody else's business: only the owner may read the file.
-	 */
-	private static FileAttribute<?>[] onlyForTheOwner(Path file) {
-		boolean posix = file.getFileSystem().supportedFileAttributeViews().contains("posix");
-		return posix
-				? new FileAttribute<?>[] {
-						PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")) }
-				: new FileAttribute<?>[0];
-	}
-
-	private static void replace(Path directory, Path from, Path to) throws IOException {
-		Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-		StoreIo.forceDirectory(directory);
+		return FrameFile.create(file, StorePreamble.STORE).channel();
 	}
 
 	StoreIndex index() {
@@ -224,7 +192,7 @@ final class StoreFile {
 		}
 		// Closed first, since some operating systems do not replace an open file.
 		this.channel.close();
-		replace(directory, target, directory.resolve(NAME));
+		StoreIo.replace(target, directory.resolve(NAME));
 		return read(directory.resolve(NAME), this.failures);
 	}
 

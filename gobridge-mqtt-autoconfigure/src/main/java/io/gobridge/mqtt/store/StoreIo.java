@@ -6,7 +6,10 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 
 /**
  * Reading and writing completely, and making names durable.
@@ -64,6 +67,23 @@ final class StoreIo {
 		catch (IOException ex) {
 			// It does no harm: the next one overwrites it.
 		}
+	}
+
+	/**
+	 * Payloads are nobody else's business: only the owner may read the file.
+	 */
+	static FileAttribute<?>[] onlyForTheOwner(Path file) {
+		boolean posix = file.getFileSystem().supportedFileAttributeViews().contains("posix");
+		return posix
+				? new FileAttribute<?>[] {
+						PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")) }
+				: new FileAttribute<?>[0];
+	}
+
+	/** Renames a file atomically and durably. */
+	static void replace(Path from, Path to) throws IOException {
+		Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+		forceDirectory(to.resolveSibling(".").normalize());
 	}
 
 }

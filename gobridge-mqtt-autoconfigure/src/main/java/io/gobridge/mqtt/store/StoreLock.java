@@ -37,10 +37,7 @@ final class StoreLock {
 	}
 
 	static StoreLock acquire(Path directory, StoreFailures failures) throws IOException {
-		if (!Files.isDirectory(directory)) {
-			Files.createDirectories(directory);
-			StoreIo.forceDirectory(directory.resolve(".."));
-		}
+		create(directory.toAbsolutePath());
 		Path real = directory.toRealPath();
 		if (!HELD.add(real)) {
 			throw failures.inUse("another context of this process");
@@ -51,6 +48,16 @@ final class StoreLock {
 		catch (IOException | RuntimeException ex) {
 			HELD.remove(real);
 			throw ex;
+		}
+	}
+
+	/** Each new level has to be durable, or the files below it are lost with it. */
+	private static void create(Path directory) throws IOException {
+		Path parent = directory.getParent();
+		if (parent != null && !Files.isDirectory(directory)) {
+			create(parent);
+			Files.createDirectories(directory);
+			StoreIo.forceDirectory(parent);
 		}
 	}
 

@@ -15,9 +15,7 @@ final class StorePreamble {
 
 	static final int LENGTH = 64;
 
-	private static final long MAGIC = 0x474F425249444745L;
-
-	private static final int FORMAT = 1;
+	static final FrameFile.Format STORE = new FrameFile.Format(0x474F425249444745L, 1);
 
 	private static final int IDENTITY = 20;
 
@@ -30,28 +28,32 @@ final class StorePreamble {
 
 	/**
 	 * Starts a new file.
+	 * @return its salt
 	 */
-	static void create(FileChannel channel) throws IOException {
+	static long create(FileChannel channel, FrameFile.Format format) throws IOException {
+		long salt = new SecureRandom().nextLong();
 		ByteBuffer bytes = ByteBuffer.allocate(LENGTH);
-		bytes.putLong(MAGIC).putInt(FORMAT).putLong(new SecureRandom().nextLong());
+		bytes.putLong(format.magic()).putInt(format.version()).putLong(salt);
 		bytes.putInt(checksum(bytes, 0, IDENTITY)).position(0);
 		StoreIo.write(channel, bytes, 0);
+		return salt;
 	}
 
 	/**
 	 * Reads the identity of the file.
 	 * @throws StoreException if it is not a store of this format
 	 */
-	static Identity read(FileChannel channel, String name, StoreFailures failures) throws IOException {
+	static Identity read(FileChannel channel, FrameFile.Format expected, String name, StoreFailures failures)
+			throws IOException {
 		ByteBuffer bytes = ByteBuffer.allocate(LENGTH);
 		if (channel.size() >= LENGTH) {
 			StoreIo.read(channel, bytes, 0);
 		}
-		if (bytes.getLong(0) != MAGIC || bytes.getInt(IDENTITY) != checksum(bytes, 0, IDENTITY)) {
+		if (bytes.getLong(0) != expected.magic() || bytes.getInt(IDENTITY) != checksum(bytes, 0, IDENTITY)) {
 			throw failures.corrupt(name + " does not begin like a store");
 		}
 		int format = bytes.getInt(8);
-		if (format != FORMAT) {
+		if (format != expected.version()) {
 			throw failures.unknownFormat(format);
 		}
 		boolean closed = bytes.getInt(CLOSED_AT + CLOSED_LENGTH) == checksum(bytes, CLOSED_AT, CLOSED_LENGTH);
