@@ -41,6 +41,15 @@ public enum Runbook {
 	/** A store has no room for another record. */
 	STORE_FULL,
 
+	/** The inbox is nearly full, full, or cannot be written. */
+	INBOX_FULL,
+
+	/** A file of the inbox is damaged or missing. */
+	INBOX_DAMAGED,
+
+	/** An inbox holds messages that no route reads. */
+	INBOX_STRANDED,
+
 	/** A file of the embedded store cannot be read. */
 	STORE_DAMAGED,
 

@@ -35,6 +35,9 @@ public enum DeadLetterCode {
 	/** Sending a durable message ended one connection after another. */
 	PUBLISH_UNCERTAIN,
 
+	/** It was in the inbox for a route that no longer exists; an operator gave it up. */
+	ROUTE_MISSING,
+
 	/** A code from a later version. */
 	UNKNOWN,
 

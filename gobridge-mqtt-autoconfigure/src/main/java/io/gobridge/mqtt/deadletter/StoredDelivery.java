@@ -10,7 +10,7 @@ import io.gobridge.mqtt.session.OutboundPublish;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The message of a dead letter. Internal.
+ * The message of a dead letter or of a record in the inbox. Internal.
  */
 public record StoredDelivery(String topic, byte[] payload, int qos, boolean retained, boolean duplicate,
 		@Nullable String contentType, @Nullable String responseTopic, byte @Nullable [] correlationData,
@@ -21,7 +21,7 @@ public record StoredDelivery(String topic, byte[] payload, int qos, boolean reta
 	 * Copies the content of a delivery instead of keeping the delivery, which may retain
 	 * more memory.
 	 */
-	static StoredDelivery of(MqttDelivery delivery) {
+	public static StoredDelivery of(MqttDelivery delivery) {
 		return new StoredDelivery(delivery.topic(), delivery.payload(), delivery.qos(), delivery.retained(),
 				delivery.duplicate(), delivery.contentType(), delivery.responseTopic(), delivery.correlationData(),
 				delivery.messageExpiry(), delivery.payloadIsUtf8(), delivery.userProperties(),
@@ -35,6 +35,13 @@ public record StoredDelivery(String topic, byte[] payload, int qos, boolean reta
 				publish.contentType(), publish.responseTopic(), publish.correlationData(),
 				(expiry != null) ? Duration.ofSeconds(expiry) : null, publish.payloadIsUtf8(), publish.userProperties(),
 				List.of(), session, createdAt);
+	}
+
+	/** The same message, delivered again. */
+	public StoredDelivery asDuplicate() {
+		return new StoredDelivery(this.topic, this.payload, this.qos, this.retained, true, this.contentType,
+				this.responseTopic, this.correlationData, this.messageExpiry, this.payloadIsUtf8, this.userProperties,
+				this.subscriptionIdentifiers, this.session, this.receivedAt);
 	}
 
 	StoredDelivery withPayload(byte[] payload) {

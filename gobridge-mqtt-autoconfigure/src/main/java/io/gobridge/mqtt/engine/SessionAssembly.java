@@ -1,6 +1,8 @@
 package io.gobridge.mqtt.engine;
 
+import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.ExecutorService;
 
 import io.gobridge.mqtt.actuate.DeadLetterLevel;
 import io.gobridge.mqtt.actuate.MqttSessionParts;
@@ -32,6 +34,7 @@ import io.gobridge.mqtt.router.support.RouterPorts;
 import io.gobridge.mqtt.runtime.CallerThreads;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
+import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.Election;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.OutboundFlow;
@@ -65,6 +68,8 @@ final class SessionAssembly {
 	final SessionLoop loop;
 
 	final CallerThreads callers;
+
+	final ExecutorService inboxThread;
 
 	final RecoveryReconnect recovery;
 
@@ -102,6 +107,8 @@ final class SessionAssembly {
 		this.registry.configure(name, settings.declared(), settings.noLocal());
 		this.loop = SessionLoop.singleThread(name);
 		this.callers = new CallerThreads(name);
+		this.inboxThread = Threads.pool(1, Duration.ofSeconds(10),
+				(task) -> Threads.daemon("gobridge-mqtt-" + name + "-inbox", null, task));
 		this.handle = new SessionHandle(name, CLOCK, election);
 		this.recovery = new RecoveryReconnect(this.loop, CLOCK, this.handle::reconnect);
 
@@ -214,7 +221,8 @@ final class SessionAssembly {
 
 	/** The broker's window may be far smaller than our Receive Maximum. */
 	private boolean hasInboundBacklog() {
-		return this.router.snapshot().unsettled() >= Math.min(2, this.settings.router().receiveMaximum());
+		return !this.settings.router().inbox().enabled()
+				&& this.router.snapshot().unsettled() >= Math.min(2, this.settings.router().receiveMaximum());
 	}
 
 	private Router router() {

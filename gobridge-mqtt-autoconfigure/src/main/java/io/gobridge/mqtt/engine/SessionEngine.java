@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.engine;
 
+import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 
@@ -17,6 +18,7 @@ import io.gobridge.mqtt.session.Election;
 import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
+import io.gobridge.mqtt.store.ContainerLayer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -132,7 +134,7 @@ public final class SessionEngine implements AutoCloseable {
 	/**
 	 * Opens the store, activates the routes, then dials.
 	 * @throws io.gobridge.mqtt.store.StoreException if a durable session cannot open its
-	 * embedded store
+	 * embedded store, or a session its inbox
 	 * @throws io.gobridge.mqtt.transport.CustomizerFailedException if a customizer of the
 	 * connection options throws
 	 * @throws io.gobridge.mqtt.plan.ConflictingDemandsException if two routes exclude
@@ -154,6 +156,7 @@ public final class SessionEngine implements AutoCloseable {
 		this.assembly.recovery.started();
 		openPublishing();
 		try {
+			startRouter();
 			plan(this::apply);
 			if (this.applicationReady) {
 				reconciler().applicationReady();
@@ -162,7 +165,22 @@ public final class SessionEngine implements AutoCloseable {
 		}
 		catch (RuntimeException ex) {
 			this.assembly.registry.detach(this.name);
+			await(router().closeInbox());
 			throw ex;
+		}
+	}
+
+	private void startRouter() {
+		// A session that is being retired may have the name of one that runs.
+		if (settings().router().emptying()) {
+			router().start();
+			return;
+		}
+		await(router().closeInbox());
+		Path inbox = settings().stores().inbox(this.name);
+		router().start(inbox, this.assembly.inboxThread);
+		if (settings().router().inbox().enabled()) {
+			ContainerLayer.warnIfItHoldsInbox(inbox);
 		}
 	}
 
@@ -191,11 +209,11 @@ public final class SessionEngine implements AutoCloseable {
 	 * that is not started.
 	 */
 	public void rehearse() {
+		router().start();
 		plan(this.assembly.reconciler::plan);
 	}
 
 	private void plan(RoutePlanner.PlanTarget target) {
-		router().start();
 		// New for every start: omits routes that were unregistered since the last one.
 		RoutePlanner planner = new RoutePlanner(this.assembly.router, this.assembly.loop, target, this.assembly.callers,
 				settings().declared(), settings().noLocal());
@@ -233,7 +251,7 @@ public final class SessionEngine implements AutoCloseable {
 			if (planner != null) {
 				planner.stopped();
 			}
-			stopped.complete(null);
+			router().closeInbox().whenComplete((closed, failure) -> stopped.complete(null));
 		});
 		return stopped;
 	}
@@ -259,6 +277,7 @@ public final class SessionEngine implements AutoCloseable {
 		this.assembly.connector.close();
 		this.assembly.loop.close();
 		this.assembly.callers.close();
+		this.assembly.inboxThread.shutdown();
 	}
 
 }

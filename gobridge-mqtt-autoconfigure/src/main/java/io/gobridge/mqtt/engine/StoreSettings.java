@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.engine;
 
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -27,6 +29,14 @@ public record StoreSettings(Path path, LedgerStorage ledger, List<TopicFilter> b
 					"Set it to 1 or more, or dead-letter.store=none to keep no dead letters.");
 		}
 		baseline = List.copyOf(baseline);
+	}
+
+	/**
+	 * The directory of a session's inbox. It does not depend on the client identifier.
+	 */
+	public Path inbox(String session) {
+		return this.path.resolve("inbox")
+			.resolve(URLEncoder.encode(session, StandardCharsets.UTF_8).replace(".", "%2E").replace("*", "%2A"));
 	}
 
 }

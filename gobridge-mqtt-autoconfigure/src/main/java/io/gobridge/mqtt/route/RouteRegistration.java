@@ -40,6 +40,8 @@ public final class RouteRegistration {
 
 	private final LongAdder storedForLater = new LongAdder();
 
+	private final LongAdder expired = new LongAdder();
+
 	private volatile RouteState state;
 
 	RouteRegistration(MqttRouteDefinition definition, String session, boolean declared,
@@ -179,6 +181,29 @@ public final class RouteRegistration {
 	 */
 	public void countStoredForLater() {
 		this.storedForLater.increment();
+	}
+
+	/**
+	 * Counts a message that expired in the inbox.
+	 */
+	public void countExpired() {
+		this.expired.increment();
+	}
+
+	/**
+	 * How many messages expired in the inbox.
+	 * @return the count
+	 */
+	public long expired() {
+		return this.expired.sum();
+	}
+
+	/**
+	 * Whether the route exists from the start, and was not registered at run time.
+	 * @return whether it is declared
+	 */
+	public boolean isDeclared() {
+		return this.declared;
 	}
 
 	/**

@@ -29,7 +29,7 @@ final class PackageRules {
 			List.of("transport.codec", "transport.socket", "transport"),
 			List.of("route.method", "route.result", "route", "route.json"),
 			List.of("router", "router.support", "router.lane", "router.settlement", "router.dispatch", "router.failure",
-					"router.inbound"),
+					"router.inbox", "router.inbound"),
 			List.of("engine", "engine.inventory"),
 			List.of("autoconfigure.properties", "autoconfigure.stores", "autoconfigure.diagnostics", "autoconfigure"));
 
@@ -52,8 +52,9 @@ final class PackageRules {
 		edges.put("deduplication", List.of("route", "store", "transaction"));
 		edges.put("outbox", List.of("transaction", "store", "publish", "session", "message", "topic"));
 		edges.put("deadletter", List.of("store", "publish", "session", "message"));
-		edges.put("router",
-				List.of("transaction", "route", "plan", "session", "deadletter", "publish", "message", "topic"));
+		edges.put("inbox", List.of("store", "deadletter", "session", "message"));
+		edges.put("router", List.of("transaction", "route", "plan", "session", "inbox", "deadletter", "publish",
+				"message", "topic"));
 		edges.put("reconcile", List.of("plan", "ledger", "session", "router", "topic"));
 		edges.put("integration", List.of("route", "publish", "session", "message", "topic"));
 		edges.put("retire", List.of("ledger", "store", "session", "message", "topic"));

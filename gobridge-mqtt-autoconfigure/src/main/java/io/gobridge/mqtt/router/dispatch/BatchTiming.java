@@ -47,7 +47,7 @@ public final class BatchTiming {
 		}
 	}
 
-	boolean isFull() {
+	public boolean isFull() {
 		return this.window.isFull(this.unacknowledged.getAsInt());
 	}
 

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.router.lane.Lane;
@@ -40,6 +41,9 @@ final class LaneBatch implements LaneTask {
 	/** Whether this is in the lane, as a task. */
 	private final AtomicBoolean asked = new AtomicBoolean();
 
+	/** Whether the source delivers no more before something is settled. */
+	private volatile BooleanSupplier full;
+
 	/** The oldest has waited long enough. */
 	private volatile boolean due;
 
@@ -50,6 +54,11 @@ final class LaneBatch implements LaneTask {
 		this.lane = lane;
 		this.calls = calls;
 		this.timing = timing;
+		this.full = timing::isFull;
+	}
+
+	void endWhen(BooleanSupplier full) {
+		this.full = full;
 	}
 
 	@RunsOn(RunsOn.Kind.HANDLER)
@@ -57,7 +66,7 @@ final class LaneBatch implements LaneTask {
 		// The thread that found the window full may have asked ahead of the last
 		// messages, and a broker that exceeds our Receive Maximum sends no other that
 		// would ask again.
-		if (isFullWith(delivery) || (this.lane.size() == 0 && this.timing.isFull())) {
+		if (isFullWith(delivery) || (this.lane.size() == 0 && this.full.getAsBoolean())) {
 			handOver();
 		}
 		else if (this.finishing) {
@@ -141,7 +150,7 @@ final class LaneBatch implements LaneTask {
 		// In this order: a thread that finds this in the lane has made its change before
 		// it is read here.
 		this.asked.set(false);
-		if (this.due || this.finishing || this.timing.isFull()) {
+		if (this.due || this.finishing || this.full.getAsBoolean()) {
 			handOver();
 		}
 	}

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 import org.jspecify.annotations.Nullable;
 
@@ -127,6 +128,18 @@ public final class RouteDispatch {
 		}
 		this.batches.get(this.route.laneIndex(delivery.delivery().topic())).add(delivery);
 		return true;
+	}
+
+	/** Replaces the broker's window as the reason why a batch cannot grow. */
+	public void batchesEndWhen(BooleanSupplier full) {
+		this.batches.forEach((batch) -> batch.endWhen(full));
+	}
+
+	/** Has each batch check whether it can still grow. */
+	public void endBatches() {
+		for (int i = 0; i < this.batches.size(); i++) {
+			this.batches.get(i).ask();
+		}
 	}
 
 	/**

@@ -26,6 +26,8 @@ final class GraceWindow {
 
 	private boolean armed;
 
+	private boolean ended;
+
 	GraceWindow(Duration length, SessionClock clock, SessionLoop loop) {
 		this.length = length;
 		this.clock = clock;
@@ -38,6 +40,7 @@ final class GraceWindow {
 	void reset() {
 		this.open = false;
 		this.armed = false;
+		this.ended = false;
 	}
 
 	/**
@@ -48,6 +51,7 @@ final class GraceWindow {
 	void restart(Runnable tick) {
 		this.end = this.clock.nanoTime() + this.length.toNanos();
 		this.open = true;
+		this.ended = false;
 		arm(this.length, tick);
 	}
 
@@ -70,7 +74,13 @@ final class GraceWindow {
 		}
 		boolean over = this.open;
 		this.open = false;
+		this.ended |= over;
 		return over;
+	}
+
+	/** Whether it has run out; not before the first connection, which opens it. */
+	boolean hasEnded() {
+		return this.ended;
 	}
 
 	/**

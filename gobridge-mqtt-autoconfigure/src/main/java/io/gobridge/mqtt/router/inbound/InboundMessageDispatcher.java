@@ -19,7 +19,7 @@ import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.router.dispatch.RouteTable;
 import io.gobridge.mqtt.router.failure.DeadLetterWriter;
 import io.gobridge.mqtt.router.failure.FailureLog;
-import io.gobridge.mqtt.router.lane.Route;
+import io.gobridge.mqtt.router.inbox.InboxRouting;
 import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
 import io.gobridge.mqtt.router.settlement.Receipt;
 import io.gobridge.mqtt.router.support.ReplyIntake;
@@ -92,9 +92,10 @@ final class InboundMessageDispatcher {
 		this.evidence = new NamingEvidence(context.settings(), context.clock(), this::connection);
 	}
 
-	void start() {
+	void start(@Nullable InboxRouting inbox) {
 		locked(() -> {
-			this.routes.start();
+			this.routes.start(inbox);
+			this.unmatched.waitIn((inbox != null && inbox.isEnabled()) ? inbox : null);
 			this.grace.reset();
 			this.evidence.reset();
 			this.looking = false;
@@ -117,6 +118,7 @@ final class InboundMessageDispatcher {
 				// Another handler may be about to take over.
 				this.grace.restart(this::graceTick);
 			}
+			sortInbox();
 		});
 	}
 
@@ -131,11 +133,11 @@ final class InboundMessageDispatcher {
 	/** What waited for a route goes to it before anything newer. */
 	void resume(RouteRegistration route) {
 		locked(() -> {
-			Route resumed = this.routes.unpause(route);
+			RouteDispatch resumed = this.routes.unpause(route);
 			if (resumed != null) {
 				swap(this.routes.table(this.table));
 				// What its lanes held goes first, then what waited, then what comes.
-				resumed.resumeLanes();
+				this.routes.resume(resumed);
 			}
 		});
 	}
@@ -172,13 +174,26 @@ final class InboundMessageDispatcher {
 		locked(() -> {
 			if (this.grace.isOver(this::graceTick) && !this.quiesced) {
 				this.unmatched.graceOver();
+				sortInbox();
 			}
 		});
 	}
 
 	void coverage(Coverage coverage) {
 		this.coverage = coverage;
-		locked(() -> this.unmatched.coverage(coverage));
+		locked(() -> {
+			this.unmatched.coverage(coverage);
+			sortInbox();
+		});
+	}
+
+	/** Under the lock, so that it follows every message that found no route. */
+	private void sortInbox() {
+		InboxRouting inbox = this.routes.inbox();
+		if (inbox != null && this.table != RouteTable.empty()) {
+			inbox.sort(this.table, this.coverage, this.grace.hasEnded(),
+					(orphan) -> locked(() -> this.unmatched.droppedFromInbox(orphan)));
+		}
 	}
 
 	/** Reads the state of the deliveries that no running route takes. */
@@ -188,13 +203,14 @@ final class InboundMessageDispatcher {
 
 	/** Whether QoS 1 or QoS 2 deliveries wait for a route past the grace window. */
 	boolean hasBacklog() {
-		return this.unmatched.backlog() > 0;
+		InboxRouting inbox = this.routes.inbox();
+		return this.unmatched.backlog() > 0 || (inbox != null && inbox.hasWaiting());
 	}
 
 	RouterSnapshot snapshot() {
 		AcknowledgmentTracker connection = this.connection;
-		RouterSnapshot idle = locked(
-				() -> new RouterSnapshot(this.unmatched.size(), this.grace.remaining(), 0, null, 0.0));
+		RouterSnapshot idle = locked(() -> new RouterSnapshot(this.unmatched.size() + this.unmatched.sizeInInbox(),
+				this.grace.remaining(), 0, null, 0.0));
 		return (connection != null) ? connection.snapshot(idle) : idle;
 	}
 
@@ -276,7 +292,10 @@ final class InboundMessageDispatcher {
 					&& this.evidence.isProofOfAll(this.table, delivery, identifiers)) {
 				everyFilterIsNamed();
 			}
-			List<RouteDispatch> routes = this.table.takers(delivery, identifiers);
+			// The inbox holds the backlog of a paused route like that of any other.
+			boolean stored = receipt != null && this.routes.inbox() != null;
+			List<RouteDispatch> routes = stored ? this.table.wanting(delivery, identifiers)
+					: this.table.takers(delivery, identifiers);
 			if (routes.isEmpty()) {
 				this.unmatched.take(new PendingBuffer.Entry(delivery, receipt, identifiers));
 				return;
@@ -371,7 +390,7 @@ final class InboundMessageDispatcher {
 		if (receipt != null) {
 			receipt.expectMore(routes.size());
 		}
-		int gone = RouteDispatch.offer(routes, message.delivery, receipt);
+		int gone = deliver(routes, message.delivery, receipt, message.identifiers);
 		for (int i = 0; receipt != null && i < gone; i++) {
 			receipt.settledByRoute();
 		}
@@ -394,10 +413,18 @@ final class InboundMessageDispatcher {
 		if (receipt != null) {
 			receipt.expect(routes.size() + others);
 		}
-		int gone = RouteDispatch.offer(routes, delivery, receipt);
+		int gone = deliver(routes, delivery, receipt, identifiers);
 		if (gone > 0) {
 			refused(delivery, receipt, identifiers, gone, routes.size());
 		}
+	}
+
+	/** Returns how many routes have been stopped and have not taken the delivery. */
+	private int deliver(List<RouteDispatch> routes, MqttDelivery delivery, @Nullable Receipt receipt,
+			int[] identifiers) {
+		InboxRouting inbox = this.routes.inbox();
+		return (inbox != null && receipt != null) ? inbox.offer(routes, delivery, receipt, identifiers)
+				: RouteDispatch.offer(routes, delivery, receipt);
 	}
 
 	/**
@@ -429,6 +456,7 @@ final class InboundMessageDispatcher {
 			this.evidence.connected(connection.epoch().connAck().sessionPresent());
 			this.table = this.table.withNaming(this.evidence.naming());
 			this.grace.restart(this::graceTick);
+			sortInbox();
 		});
 	}
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 
 import io.gobridge.mqtt.plan.SubscriptionPlan;
 import io.gobridge.mqtt.route.MqttFailureDecision;
@@ -27,6 +28,7 @@ import io.gobridge.mqtt.router.failure.Outages;
 import io.gobridge.mqtt.router.failure.Redeliveries;
 import io.gobridge.mqtt.router.failure.ReplySender;
 import io.gobridge.mqtt.router.failure.StoredRetries;
+import io.gobridge.mqtt.router.inbox.InboxRouting;
 import io.gobridge.mqtt.router.lane.HandlerLife;
 import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.lane.Route;
@@ -66,6 +68,8 @@ final class RouteSet {
 
 	private volatile HandlerLife life;
 
+	private volatile @Nullable InboxRouting inbox;
+
 	/** The number of the epoch with which the broker's session began. */
 	private volatile long sessionStart;
 
@@ -83,7 +87,8 @@ final class RouteSet {
 	}
 
 	/** Begins a new life, without routes. */
-	void start() {
+	void start(@Nullable InboxRouting inbox) {
+		this.inbox = inbox;
 		this.dispatches.clear();
 		this.paused.clear();
 		this.draining.clear();
@@ -91,6 +96,11 @@ final class RouteSet {
 		if (this.deadLetters != null) {
 			this.deadLetters.start();
 		}
+	}
+
+	/** The inbox of this life, if there is one. */
+	@Nullable InboxRouting inbox() {
+		return this.inbox;
 	}
 
 	HandlerLife life() {
@@ -121,6 +131,7 @@ final class RouteSet {
 				// What it has taken is still handled, even if it was paused.
 				this.paused.remove(dispatch);
 				route.remove();
+				withInbox(InboxRouting::finish, dispatch);
 				route.resumeLanes();
 				dispatch.finish();
 				this.draining.put(route.registration(), dispatch);
@@ -151,7 +162,15 @@ final class RouteSet {
 			this.paused.add(dispatch);
 			route.pauseLanes();
 		}
+		withInbox(InboxRouting::add, dispatch);
 		return dispatch;
+	}
+
+	private void withInbox(BiConsumer<InboxRouting, RouteDispatch> action, RouteDispatch dispatch) {
+		InboxRouting inbox = this.inbox;
+		if (inbox != null) {
+			action.accept(inbox, dispatch);
+		}
 	}
 
 	RouteTable table(RouteTable before, SubscriptionPlan plan) {
@@ -179,12 +198,17 @@ final class RouteSet {
 	}
 
 	/**
-	 * Takes a route out of those that are paused; the caller has to resume its lanes.
+	 * Takes a route out of those that are paused; the caller has to {@link #resume} it.
 	 * @return the route, or {@code null} if it was not paused
 	 */
-	@Nullable Route unpause(RouteRegistration registration) {
+	@Nullable RouteDispatch unpause(RouteRegistration registration) {
 		RouteDispatch dispatch = this.dispatches.get(registration);
-		return (dispatch != null && this.paused.remove(dispatch)) ? dispatch.route() : null;
+		return (dispatch != null && this.paused.remove(dispatch)) ? dispatch : null;
+	}
+
+	void resume(RouteDispatch dispatch) {
+		dispatch.route().resumeLanes();
+		withInbox(InboxRouting::resume, dispatch);
 	}
 
 	/**
@@ -196,10 +220,15 @@ final class RouteSet {
 			return false;
 		}
 		RouteDispatch dispatch = this.draining.get(registration);
-		if (dispatch != null && !dispatch.stopIfIdle()) {
+		if (dispatch == null) {
+			return true;
+		}
+		InboxRouting inbox = this.inbox;
+		if ((inbox != null && !inbox.isFinished(dispatch)) || !dispatch.stopIfIdle()) {
 			return false;
 		}
 		this.draining.remove(registration);
+		withInbox(InboxRouting::remove, dispatch);
 		return true;
 	}
 

@@ -1,11 +1,15 @@
 package io.gobridge.mqtt.router.inbound;
 
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.plan.Coverage;
 import io.gobridge.mqtt.plan.SubscriptionPlan;
@@ -19,10 +23,12 @@ import io.gobridge.mqtt.router.failure.DeadLetterWriter;
 import io.gobridge.mqtt.router.failure.FailureLog;
 import io.gobridge.mqtt.router.failure.PoisonMessages;
 import io.gobridge.mqtt.router.failure.StoredRetries;
+import io.gobridge.mqtt.router.inbox.InboxRouting;
 import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
 import io.gobridge.mqtt.router.settlement.Qos2Exchanges;
 import io.gobridge.mqtt.router.support.InboundActivity;
+import io.gobridge.mqtt.router.support.InboxSnapshot;
 import io.gobridge.mqtt.router.support.RetryLater;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterPorts;
@@ -63,6 +69,8 @@ public final class Router implements InboundFlow {
 
 	private final HandlerWatch watch;
 
+	private final BiFunction<Path, Executor, InboxRouting> inboxes;
+
 	/**
 	 * Creates a router without routes.
 	 * @param settings how to route and settle
@@ -86,6 +94,8 @@ public final class Router implements InboundFlow {
 		this.routes = new RouteSet(this.context, lanes, deadLetters, this.retries, batches, log);
 		this.dispatcher = new InboundMessageDispatcher(this.context, this.routes, batches, deadLetters, log);
 		this.poisons = new PoisonMessages(settings.session(), deadLetters, clock, statistics(), log.limit());
+		this.inboxes = (directory, executor) -> new InboxRouting(this.context, directory, executor, deadLetters,
+				batches, log.limit());
 		this.surplus = new Surplus(settings, loop, clock, ports.recovery());
 		this.watch = new HandlerWatch(this.context, this.dispatcher::running, this::connection);
 	}
@@ -117,8 +127,45 @@ public final class Router implements InboundFlow {
 	 * unfinished QoS 2 exchanges, as the broker may have kept the session.
 	 */
 	public void start() {
-		this.dispatcher.start();
+		this.dispatcher.start(null);
 		this.watch.reset();
+	}
+
+	/**
+	 * The same with an inbox, if it is enabled or still has a backlog.
+	 * @param directory the directory of the inbox
+	 * @param executor works on its files
+	 * @throws io.gobridge.mqtt.store.StoreException if it is in use or cannot be read
+	 */
+	public void start(Path directory, Executor executor) {
+		boolean needed = this.context.settings().inbox().enabled() || Inbox.hasSegments(directory);
+		this.dispatcher.start(needed ? this.inboxes.apply(directory, executor) : null);
+		this.watch.reset();
+	}
+
+	/** The state of the inbox, or {@code null} without one. */
+	public @Nullable InboxSnapshot inbox() {
+		InboxRouting inbox = this.routes.inbox();
+		return (inbox != null) ? inbox.snapshot() : null;
+	}
+
+	/**
+	 * Turns the backlog of a missing route into dead letters.
+	 * @return completes with their number, on the session's thread
+	 * @throws IllegalStateException if that is not possible; the message says why
+	 */
+	public CompletableFuture<Long> deadLetterBacklog(String route) {
+		InboxRouting inbox = this.routes.inbox();
+		if (inbox == null) {
+			throw new IllegalStateException("The session has no inbox");
+		}
+		return inbox.deadLetter(route);
+	}
+
+	/** Completes when the progress is stored and the files are released. */
+	public CompletableFuture<Void> closeInbox() {
+		InboxRouting inbox = this.routes.inbox();
+		return (inbox != null) ? inbox.close() : CompletableFuture.completedFuture(null);
 	}
 
 	/**
@@ -178,6 +225,10 @@ public final class Router implements InboundFlow {
 
 	private void stopIntake() {
 		this.dispatcher.quiesce();
+		InboxRouting inbox = this.routes.inbox();
+		if (inbox != null) {
+			inbox.quiesce();
+		}
 		if (this.retries != null) {
 			this.retries.stop();
 		}
@@ -186,7 +237,16 @@ public final class Router implements InboundFlow {
 	@Override
 	public boolean isIdle() {
 		AcknowledgmentTracker epoch = connection();
-		return this.dispatcher.running().stream().allMatch(RouteDispatch::isIdle) && (epoch == null || epoch.isIdle());
+		InboxRouting inbox = this.routes.inbox();
+		if (epoch != null && !(epoch.isIdle() && (inbox == null || inbox.isStored()))) {
+			return false;
+		}
+		if (inbox != null && !this.dispatcher.isQuiesced()) {
+			// What comes from the inbox is settled there, whatever the connection.
+			return true;
+		}
+		return this.dispatcher.running().stream().allMatch(RouteDispatch::isIdle)
+				&& (inbox == null || inbox.isSettled());
 	}
 
 	@Override
@@ -200,6 +260,7 @@ public final class Router implements InboundFlow {
 		this.routes.life().stop();
 		this.watch.brokerQueue().stop();
 		this.dispatcher.running().forEach((dispatch) -> dispatch.route().stopLanes());
+		closeInbox();
 	}
 
 	/** What the routes have to do. */

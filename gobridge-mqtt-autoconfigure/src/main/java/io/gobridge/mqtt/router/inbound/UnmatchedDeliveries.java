@@ -7,10 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.plan.Coverage;
 import io.gobridge.mqtt.router.failure.FailureLog;
+import io.gobridge.mqtt.router.inbox.InboxRouting;
 import io.gobridge.mqtt.router.settlement.Receipt;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterPorts;
@@ -50,6 +52,8 @@ final class UnmatchedDeliveries {
 
 	private long displacedSettled;
 
+	private @Nullable InboxRouting inbox;
+
 	UnmatchedDeliveries(RouterContext context, GraceWindow grace, @Nullable DisplacedDeadLetters displaced,
 			FailureLog log) {
 		this.settings = context.settings();
@@ -62,12 +66,19 @@ final class UnmatchedDeliveries {
 		this.lines = new UnmatchedLog(this.settings);
 	}
 
+	/** Sets where QoS 1 and QoS 2 deliveries wait instead of in memory. */
+	void waitIn(@Nullable InboxRouting inbox) {
+		this.inbox = inbox;
+	}
+
 	/**
 	 * A delivery that no running route takes has come.
 	 */
 	void take(PendingBuffer.Entry entry) {
 		if (this.coverage.covers(entry.topic())) {
-			hold(entry, PACKET_IDENTIFIERS);
+			if (!holdInInbox(entry, true)) {
+				hold(entry, PACKET_IDENTIFIERS);
+			}
 		}
 		else if (this.ports.replies().ignore(entry.delivery)) {
 			Receipt.settle(entry.receipt);
@@ -77,11 +88,38 @@ final class UnmatchedDeliveries {
 			giveUp(entry, displacedBy(entry));
 		}
 		else if (this.grace.isOpen() && !this.coverage.isRemoved(entry.topic()) && displacedBy(entry) == null) {
-			hold(entry, uncoveredLimit(entry));
+			if (!holdInInbox(entry, false)) {
+				hold(entry, uncoveredLimit(entry));
+			}
 		}
 		else {
 			drop(entry);
 		}
+	}
+
+	private boolean holdInInbox(PendingBuffer.Entry entry, boolean covered) {
+		if (this.inbox == null || entry.receipt == null) {
+			return false;
+		}
+		List<String> filters = covered ? this.coverage.coveredBy(entry.topic()) : null;
+		this.inbox.hold(entry.delivery, entry.receipt, entry.identifiers, filters);
+		if (this.grace.isOpen()) {
+			this.statistics.add(Event.BUFFERED);
+		}
+		else if (filters != null) {
+			this.lines.waitsInInbox(filters, entry.topic());
+		}
+		return true;
+	}
+
+	/** Counts and reports an orphan that was acknowledged when it entered the inbox. */
+	void droppedFromInbox(MqttDelivery orphan) {
+		drop(new PendingBuffer.Entry(orphan, null,
+				orphan.subscriptionIdentifiers().stream().mapToInt(Integer::intValue).toArray()));
+	}
+
+	int sizeInInbox() {
+		return (this.inbox != null) ? (int) this.inbox.waitingCount() : 0;
 	}
 
 	private boolean isDisplaced(PendingBuffer.Entry entry) {
@@ -374,7 +412,10 @@ final class UnmatchedDeliveries {
 				topics.put(entry.topic(), first(entry.delivery));
 			}
 		});
-		return List.copyOf(topics.values());
+		InboxRouting inbox = this.inbox;
+		return Stream.concat(topics.values().stream(), (inbox != null) ? inbox.waiting().stream() : Stream.empty())
+			.limit(limit)
+			.toList();
 	}
 
 	private WaitingTopic first(MqttDelivery delivery) {

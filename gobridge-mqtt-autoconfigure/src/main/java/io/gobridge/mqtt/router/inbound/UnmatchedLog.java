@@ -65,6 +65,15 @@ final class UnmatchedLog {
 	}
 
 	/** Nothing wants the messages. */
+	void waitsInInbox(Collection<String> filters, String topic) {
+		if (this.retained.isFirst(TopicNames.printable(filters.toString()))) {
+			logger.warn(
+					"Session '{}': messages of {} wait in the inbox for a route, the first of them on {}. "
+							+ "Register the route. {}",
+					this.settings.session(), filters, TopicNames.printable(topic), Runbook.INBOX_STRANDED);
+		}
+	}
+
 	void unwanted(String topic) {
 		if (this.orphaned.isFirst(TopicNames.printable(topic))) {
 			logger.warn(

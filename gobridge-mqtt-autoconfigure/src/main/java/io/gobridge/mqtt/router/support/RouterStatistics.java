@@ -47,6 +47,10 @@ public final class RouterStatistics {
 		this.events[event.ordinal()].increment();
 	}
 
+	public void add(Event event, long count) {
+		this.events[event.ordinal()].add(count);
+	}
+
 	public void shed(Shed reason) {
 		this.shed[reason.ordinal()].increment();
 	}

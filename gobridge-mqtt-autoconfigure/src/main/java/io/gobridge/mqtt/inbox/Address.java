@@ -1,0 +1,143 @@
+package io.gobridge.mqtt.inbox;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+
+import io.gobridge.mqtt.store.FieldReader;
+import io.gobridge.mqtt.store.FieldWriter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Whom a record of the inbox is for. Compared by identity: each registration of a route
+ * has its own.
+ */
+public final class Address {
+
+	/** How many messages wait to be appended. */
+	final AtomicInteger uncommitted = new AtomicInteger();
+
+	private final Kind kind;
+
+	private final String route;
+
+	private final List<String> filters;
+
+	private final boolean declared;
+
+	private volatile Set<String> peers = Set.of();
+
+	private byte @Nullable [] encoded;
+
+	private Address(Kind kind, String route, List<String> filters, boolean declared) {
+		this.kind = kind;
+		this.route = route;
+		this.filters = List.copyOf(filters);
+		this.declared = declared;
+	}
+
+	/**
+	 * The address of a route.
+	 * @param declared whether it exists from the start, and is not registered at run time
+	 */
+	public static Address ofRoute(String route, List<String> filters, boolean declared) {
+		return new Address(Kind.ROUTE, route, filters, declared);
+	}
+
+	/** An address of messages without a route. */
+	public static Address of(Kind kind, List<String> filters) {
+		return new Address(kind, "", filters, false);
+	}
+
+	public Kind kind() {
+		return this.kind;
+	}
+
+	/** The id of the route, or empty. */
+	public String route() {
+		return this.route;
+	}
+
+	/** The filters of the route, those that cover the message, or the removed one. */
+	public List<String> filters() {
+		return this.filters;
+	}
+
+	public boolean isDeclared() {
+		return this.declared;
+	}
+
+	/** Whether another route had one of the filters too, and so got its own copies. */
+	public boolean hasPeer(String route) {
+		return this.peers.contains(route);
+	}
+
+	public synchronized void addPeers(Collection<String> routes) {
+		if (!this.peers.containsAll(routes)) {
+			Set<String> all = new TreeSet<>(this.peers);
+			all.addAll(routes);
+			this.peers = all;
+			this.encoded = null;
+		}
+	}
+
+	Set<String> peers() {
+		return this.peers;
+	}
+
+	/** Equal for addresses whose readers take each other's records. */
+	String recipient() {
+		return this.kind.ordinal() + this.route;
+	}
+
+	synchronized byte[] encode() {
+		byte[] known = this.encoded;
+		if (known == null) {
+			FieldWriter fields = new FieldWriter(64).writeByte(this.kind.ordinal())
+				.writeText(this.route)
+				.writeBoolean(this.declared);
+			for (Collection<String> texts : List.of(this.filters, this.peers)) {
+				fields.writeInt(texts.size());
+				texts.forEach(fields::writeText);
+			}
+			known = fields.toByteArray();
+			this.encoded = known;
+		}
+		return known;
+	}
+
+	static Address decode(byte[] encoded) {
+		FieldReader fields = new FieldReader(encoded);
+		Kind kind = Kind.values()[fields.readByte()];
+		String route = fields.readText();
+		boolean declared = fields.readBoolean();
+		Address address = new Address(kind, route, texts(fields), declared);
+		address.addPeers(texts(fields));
+		return address;
+	}
+
+	private static List<String> texts(FieldReader fields) {
+		return Stream.generate(fields::readText).limit(fields.readInt()).toList();
+	}
+
+	/** The kinds of address. Their positions are stored. */
+	public enum Kind {
+
+		/** A route, which may be missing now. */
+		ROUTE,
+
+		/** Wanted, but no route took it. */
+		COVERED,
+
+		/** Not wanted when it arrived, during the grace window. */
+		UNMATCHED,
+
+		/** To become a dead letter, because its filter was removed. */
+		GIVEN_UP
+
+	}
+
+}

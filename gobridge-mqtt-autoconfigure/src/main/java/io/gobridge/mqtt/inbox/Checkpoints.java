@@ -1,0 +1,97 @@
+package io.gobridge.mqtt.inbox;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import io.gobridge.mqtt.store.FrameFile;
+import io.gobridge.mqtt.store.StoreDirectory;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores the progress of the queues and a summary of each segment, so that a start reads
+ * no segment that is unchanged. Two files are overwritten in turn: one is always whole,
+ * and a full disk has room for them.
+ */
+final class Checkpoints {
+
+	private static final Logger logger = LoggerFactory.getLogger(Checkpoints.class);
+
+	private static final FrameFile.Format FORMAT = new FrameFile.Format(0x474F425245414453L, 1);
+
+	private final StoreDirectory directory;
+
+	/** Of each file; {@code null} if it has to be created. */
+	private final @Nullable Long[] salts = new Long[2];
+
+	private long generation;
+
+	Checkpoints(StoreDirectory directory) {
+		this.directory = directory;
+	}
+
+	private Path file(int index) {
+		return this.directory.path().resolve("progress-" + index);
+	}
+
+	boolean exist() {
+		return Files.exists(file(0)) || Files.exists(file(1));
+	}
+
+	/** Returns the newest that is whole, or {@code null}. */
+	byte @Nullable [] read() throws IOException {
+		byte[] newest = null;
+		for (int index = 0; index < 2; index++) {
+			if (!Files.exists(file(index))) {
+				continue;
+			}
+			FrameFile.Frame frame = read(index);
+			if (frame == null) {
+				logger.warn("{} is incomplete or damaged, so the inbox may repeat its last second of work",
+						file(index));
+			}
+			else if (frame.sequence() > this.generation) {
+				this.generation = frame.sequence();
+				newest = frame.list();
+			}
+		}
+		return newest;
+	}
+
+	private FrameFile.@Nullable Frame read(int index) throws IOException {
+		Long salt = this.directory.salt(file(index), FORMAT);
+		this.salts[index] = salt;
+		if (salt == null) {
+			return null;
+		}
+		try (FrameFile file = FrameFile.open(file(index), salt)) {
+			// A process that was killed may not have synced it.
+			file.force();
+			return file.read(FrameFile.START, file.size());
+		}
+	}
+
+	void write(byte[] checkpoint) throws IOException {
+		int index = (int) ((this.generation + 1) % 2);
+		Long salt = this.salts[index];
+		boolean create = salt == null || !Files.exists(file(index));
+		Path temporary = this.directory.path().resolve("progress" + InboxLog.TEMPORARY);
+		if (create) {
+			Files.deleteIfExists(temporary);
+		}
+		try (FrameFile file = (salt == null || create) ? FrameFile.create(temporary, FORMAT)
+				: FrameFile.open(file(index), salt)) {
+			file.write(FrameFile.START, this.generation + 1, checkpoint, List.of());
+			file.force();
+			salt = file.salt();
+		}
+		if (create) {
+			this.directory.replace(temporary, file(index));
+			this.salts[index] = salt;
+		}
+		this.generation++;
+	}
+
+}

@@ -1,0 +1,402 @@
+package io.gobridge.mqtt.inbox;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.runtime.SessionLoop;
+import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.store.StoreDirectory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The inbox of a session, from its start to its stop. Safe for any thread, and nothing
+ * but {@link #open} waits: all work on the files is done by one task at a time on the
+ * given executor, in small steps between the commits.
+ */
+public final class Inbox {
+
+	/** A crash repeats what was finished in this time. */
+	static final Duration CHECKPOINT_INTERVAL = Duration.ofMillis(500);
+
+	private static final String WRITTEN = "written";
+
+	private static final String READ = "read";
+
+	private static final String MAINTAINED = "checkpointed";
+
+	private static final String REWRITTEN = "compacted";
+
+	private final InboxSettings settings;
+
+	private final InboxLog log;
+
+	private final InboxHealth health;
+
+	private final Readers readers;
+
+	private final Appender appender;
+
+	private final Executor executor;
+
+	private final SessionLoop loop;
+
+	private final Runnable changed;
+
+	/** Appends, and commands that must keep their place among them. */
+	private final Queue<Object> tasks = new ConcurrentLinkedQueue<>();
+
+	private final Queue<InboxEntry> settled = new ConcurrentLinkedQueue<>();
+
+	private final AtomicInteger uncommitted = new AtomicInteger();
+
+	private final AtomicLong freeMemory;
+
+	/** How often there was new work since the running task last looked. */
+	private final AtomicInteger signals = new AtomicInteger();
+
+	private final AtomicBoolean timerSet = new AtomicBoolean();
+
+	private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+	private volatile boolean due;
+
+	/** The kinds of work that have failed, and wait for the timer. */
+	private final Set<String> failed = new HashSet<>();
+
+	private @Nullable Sorter sorter;
+
+	private @Nullable Sweep sweep;
+
+	private List<Segment> sparse = List.of();
+
+	private Inbox(InboxSettings settings, InboxLog log, InboxHealth health, Executor executor, SessionLoop loop,
+			Runnable changed) {
+		this.settings = settings;
+		this.log = log;
+		this.health = health;
+		this.readers = new Readers(log, settings.session());
+		this.appender = new Appender(log, this.readers, settings.maxSize());
+		this.executor = executor;
+		this.loop = loop;
+		this.changed = changed;
+		this.freeMemory = new AtomicLong(settings.memory());
+	}
+
+	/**
+	 * Opens or creates an inbox.
+	 * @param executor its threads must not be interrupted, which closes files
+	 * @param changed called twice a second while there is a backlog, and after a sweep
+	 * @throws io.gobridge.mqtt.store.StoreException if it is in use or cannot be read
+	 */
+	public static Inbox open(InboxSettings settings, Executor executor, SessionLoop loop, Degradations degradations,
+			Runnable changed) {
+		StoreDirectory directory = StoreDirectory.lock(settings.directory(),
+				SessionSettings.prefix(settings.session()));
+		InboxLog log = new InboxLog(directory, settings.maxSize());
+		InboxHealth health = new InboxHealth(settings, directory, degradations);
+		try {
+			new InboxRecovery(log, health).run();
+		}
+		catch (IOException ex) {
+			log.close();
+			throw directory.explain("opened", ex);
+		}
+		catch (RuntimeException ex) {
+			log.close();
+			throw ex;
+		}
+		Inbox inbox = new Inbox(settings, log, health, executor, loop, changed);
+		inbox.attempt(MAINTAINED, inbox::checkpoint);
+		inbox.setTimer();
+		return inbox;
+	}
+
+	/** Whether a directory has segments, which after an orderly stop means a backlog. */
+	public static boolean hasSegments(Path directory) {
+		try {
+			return Files.isDirectory(directory) && !InboxRecovery.segmentsIn(directory).isEmpty();
+		}
+		catch (IOException ex) {
+			// Unreadable is not empty.
+			return true;
+		}
+	}
+
+	/** Stores a message for some addresses. */
+	public void append(MqttDelivery message, int[] identifiers, List<Address> addresses, Intake intake) {
+		submit(new Appender.Append(message, identifiers, addresses, intake, this.uncommitted));
+	}
+
+	/**
+	 * Opens a reader, which begins after the next {@link #sort}.
+	 * @param available called on the thread of the inbox when it may have entries
+	 */
+	public InboxReader reader(Address address, Runnable available) {
+		InboxReader reader = new InboxReader(this, address, this.settings.window(), this.freeMemory, available);
+		run(() -> this.readers.add(reader));
+		return reader;
+	}
+
+	/** Decides anew about the records that no reader takes. */
+	public void sort(Sorter sorter) {
+		run(() -> {
+			this.sorter = sorter;
+			this.appender.sort(sorter);
+			beginSweep(sorter);
+		});
+	}
+
+	private void beginSweep(Sorter sorter) {
+		Set<InboxQueue> sources = new HashSet<>(this.readers.beginSorting());
+		sources.removeIf((queue) -> !sorter.concerns(queue.address));
+		this.sweep = new Sweep(sorter, this.log, this.health, this.settings.session(), sources);
+		this.log.touch();
+	}
+
+	void closed(InboxReader reader) {
+		run(() -> {
+			applySettlements();
+			this.readers.remove(reader);
+			if (this.sorter != null) {
+				beginSweep(this.sorter);
+			}
+		});
+	}
+
+	void settled(InboxEntry entry) {
+		this.settled.add(entry);
+		setTimer();
+	}
+
+	/** Whether no message waits to be stored. */
+	public boolean isIdle() {
+		return this.uncommitted.get() == 0;
+	}
+
+	/** The size of its segments. */
+	public long bytes() {
+		return this.log.bytes();
+	}
+
+	/** The backlogs, oldest queue first. Settlements show within half a second. */
+	public List<Backlog> backlogs() {
+		List<Backlog> backlogs = new ArrayList<>();
+		for (InboxQueue queue : this.log.queues.values()) {
+			long messages = queue.backlog;
+			if (messages > 0) {
+				backlogs.add(
+						new Backlog(queue.address, messages, Instant.ofEpochMilli(queue.oldest), queue.reader != null));
+			}
+		}
+		return backlogs;
+	}
+
+	/** Stores the progress and releases the directory. May be called again. */
+	public CompletableFuture<Void> close() {
+		if (!this.closed.isDone()) {
+			run(this::closeNow);
+		}
+		return this.closed;
+	}
+
+	private void closeNow() {
+		if (this.closed.isDone()) {
+			return;
+		}
+		try {
+			applySettlements();
+			this.failed.clear();
+			attempt(MAINTAINED, () -> {
+				// Both files, so that either is enough.
+				for (int i = 0; i < 2; i++) {
+					this.log.touch();
+					this.log.checkpoint(true);
+				}
+				return false;
+			});
+		}
+		finally {
+			this.log.close();
+			this.health.closed();
+			this.closed.complete(null);
+		}
+	}
+
+	private void run(Runnable command) {
+		submit(command);
+	}
+
+	private void submit(Object task) {
+		this.tasks.add(task);
+		signal();
+	}
+
+	void signal() {
+		if (this.signals.getAndIncrement() == 0) {
+			try {
+				this.executor.execute(this::work);
+			}
+			catch (RuntimeException | Error ex) {
+				// Out of threads: the timer tries again.
+				this.signals.set(0);
+				setTimer();
+			}
+		}
+	}
+
+	private void setTimer() {
+		if (!this.timerSet.get() && !this.closed.isDone() && this.timerSet.compareAndSet(false, true)) {
+			this.loop.schedule(() -> {
+				this.timerSet.set(false);
+				this.due = true;
+				signal();
+			}, CHECKPOINT_INTERVAL);
+		}
+	}
+
+	private void work() {
+		int seen = this.signals.get();
+		try {
+			while (step() || !this.signals.compareAndSet(seen, 0)) {
+				seen = this.signals.get();
+			}
+		}
+		catch (RuntimeException | Error ex) {
+			this.signals.set(0);
+			setTimer();
+			throw ex;
+		}
+	}
+
+	/** Returns whether more can be done at once. */
+	private boolean step() {
+		for (Object task = this.tasks.poll(); task != null; task = this.tasks.poll()) {
+			if (task instanceof Appender.Append append) {
+				this.appender.add(append);
+			}
+			else if (!this.closed.isDone()) {
+				((Runnable) task).run();
+			}
+		}
+		if (this.closed.isDone()) {
+			this.appender.close();
+			return false;
+		}
+		applySettlements();
+		if (this.due) {
+			this.due = false;
+			maintain();
+		}
+		boolean more = attempt(READ, this.readers::fill);
+		if (!this.appender.isEmpty() || this.appender.isFull()) {
+			more |= attempt(WRITTEN, this.appender::commit) && !this.appender.isEmpty();
+			this.health.full(this.appender.isFull());
+			setTimer();
+		}
+		// A commit or a rewrite may have left a reader behind that has room.
+		return attempt(REWRITTEN, this::rewrite) | attempt(READ, this.readers::fill) | more;
+	}
+
+	private void applySettlements() {
+		for (InboxEntry entry = this.settled.poll(); entry != null; entry = this.settled.poll()) {
+			this.log.finish(entry);
+		}
+	}
+
+	private void maintain() {
+		this.failed.clear();
+		this.appender.purge();
+		if (this.appender.isFull()) {
+			// Its finished part can only be reclaimed once it is sealed.
+			this.log.seal();
+		}
+		attempt(MAINTAINED, this::checkpoint);
+		this.sparse = SegmentRewrite.sparse(this.log);
+		this.log.segments.values().forEach((segment) -> segment.advancing = false);
+		if (this.sweep == null) {
+			this.readers.forgetFinishedQueues();
+			this.changed.run();
+		}
+		if (this.health.isTroubled() || !this.appender.isEmpty()
+				|| !this.log.queues.values().stream().allMatch((queue) -> queue.backlog == 0)) {
+			setTimer();
+		}
+	}
+
+	private boolean checkpoint() throws IOException {
+		try {
+			this.log.checkpoint(false);
+		}
+		finally {
+			this.health.checkSize(this.log.bytes());
+		}
+		this.health.checkDamage();
+		return false;
+	}
+
+	/** Rewrites at most one segment: for a repair, a sweep, or to reclaim space. */
+	private boolean rewrite() throws IOException {
+		Segment damaged = this.log.damaged();
+		Sweep sweep = this.sweep;
+		List<Segment> sparse = this.sparse;
+		if (damaged == null && sweep == null && sparse.isEmpty()) {
+			return false;
+		}
+		this.sparse = List.of();
+		setTimer();
+		if (damaged != null) {
+			new SegmentRewrite(this.log, this.health).run(List.of(damaged));
+		}
+		else if (sweep == null) {
+			new SegmentRewrite(this.log, this.health).run(sparse);
+		}
+		else if (!sweep.advance()) {
+			this.sweep = null;
+			this.readers.endSorting(sweep.sorter);
+			this.changed.run();
+		}
+		this.readers.rewritten();
+		return true;
+	}
+
+	/** A kind of work that fails is reported and waits; the other kinds continue. */
+	private boolean attempt(String action, Work work) {
+		if (this.failed.contains(action)) {
+			return false;
+		}
+		try {
+			boolean more = work.run();
+			this.health.succeeded(action);
+			return more;
+		}
+		catch (IOException | RuntimeException | OutOfMemoryError ex) {
+			this.failed.add(action);
+			this.health.failed(action, ex);
+			setTimer();
+			return false;
+		}
+	}
+
+	private interface Work {
+
+		boolean run() throws IOException;
+
+	}
+
+}

@@ -1,0 +1,155 @@
+package io.gobridge.mqtt.inbox;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import io.gobridge.mqtt.Runbook;
+import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.Degradation.Reason;
+import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.store.StoreDirectory;
+import io.gobridge.mqtt.store.StoreException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports what keeps an inbox from working. Damage leaves a file behind, and is reported
+ * as long as that file exists, across restarts too.
+ */
+final class InboxHealth {
+
+	private static final Logger logger = LoggerFactory.getLogger(Inbox.class);
+
+	private static final String DAMAGED = ".damaged";
+
+	private static final double FILLING = 0.8;
+
+	private final InboxSettings settings;
+
+	private final StoreDirectory directory;
+
+	private final Degradations degradations;
+
+	private final String maxSizeKey;
+
+	private final Set<String> failures = new HashSet<>();
+
+	private boolean mayBeDamaged = true;
+
+	InboxHealth(InboxSettings settings, StoreDirectory directory, Degradations degradations) {
+		this.settings = settings;
+		this.directory = directory;
+		this.degradations = degradations;
+		this.maxSizeKey = SessionSettings.prefix(settings.session()) + "inbox.max-size";
+	}
+
+	/** Keeps a copy of a file that is about to be replaced by its readable part. */
+	void damaged(Path file, String consequence) throws IOException {
+		Path copy = evidence(file);
+		logger.error(
+				"Session '{}': the inbox file {} is damaged: {}. It is kept as {}, and the other messages "
+						+ "are handled. {}",
+				this.settings.session(), file, consequence, copy.getFileName(), Runbook.INBOX_DAMAGED);
+		Files.copy(file, copy);
+		checkDamage();
+	}
+
+	void missing(Path file, String consequence) throws IOException {
+		logger.error("Session '{}': the inbox file {} is missing or unreadable: {}. {}", this.settings.session(), file,
+				consequence, Runbook.INBOX_DAMAGED);
+		Files.createFile(evidence(file));
+		checkDamage();
+	}
+
+	private Path evidence(Path file) {
+		this.mayBeDamaged = true;
+		Path evidence = file.resolveSibling(file.getFileName() + DAMAGED);
+		for (int number = 2; Files.exists(evidence); number++) {
+			evidence = file.resolveSibling(file.getFileName() + "." + number + DAMAGED);
+		}
+		return evidence;
+	}
+
+	void checkDamage() throws IOException {
+		if (!this.mayBeDamaged) {
+			return;
+		}
+		List<String> names;
+		try (Stream<Path> files = Files.list(this.directory.path())) {
+			names = files.map((file) -> String.valueOf(file.getFileName()))
+				.filter((name) -> name.endsWith(DAMAGED))
+				.sorted()
+				.limit(5)
+				.toList();
+		}
+		this.mayBeDamaged = !names.isEmpty();
+		report(this.mayBeDamaged, Reason.INBOX_DAMAGED, "",
+				() -> "the inbox " + this.directory.path() + " was damaged, and acknowledged messages may be lost: "
+						+ names,
+				"Check the disk. Move these files out of the directory to end this report. " + Runbook.INBOX_DAMAGED);
+	}
+
+	void checkSize(long bytes) {
+		report(bytes >= FILLING * this.settings.maxSize(), Reason.INBOX_FILLING, "",
+				() -> "the inbox holds " + 100 * bytes / this.settings.maxSize() + " % of its maximum size",
+				"Find the route with the backlog, or raise " + this.maxSizeKey + ". " + Runbook.INBOX_FULL);
+	}
+
+	void full(boolean full) {
+		report(full, Reason.INBOX_BLOCKED, "full",
+				() -> "the inbox is full, so no message is acknowledged and the broker may drop what exceeds its queue",
+				"It continues when the routes have made room. Find the route with the backlog, or raise "
+						+ this.maxSizeKey + ". " + Runbook.INBOX_FULL);
+	}
+
+	/**
+	 * A kind of work has failed, and is retried.
+	 * @param action completes "could not be"
+	 */
+	void failed(String action, Throwable failure) {
+		if (this.failures.add(action)) {
+			logger.error("Session '{}': the inbox could not be {}", this.settings.session(), action, failure);
+		}
+		StoreException explained = this.directory.explain(action,
+				(failure instanceof IOException io) ? io : new IOException(failure.getClass().getName()));
+		this.degradations.begin(Reason.INBOX_BLOCKED, action,
+				"the inbox fails, and acknowledges only what it can store. " + explained.getProblem(),
+				explained.getRemedy() + " " + Runbook.INBOX_FULL);
+	}
+
+	void succeeded(String action) {
+		if (!this.failures.isEmpty() && this.failures.remove(action)) {
+			this.degradations.end(Reason.INBOX_BLOCKED, action);
+		}
+	}
+
+	/** Whether something has to be looked at again. */
+	boolean isTroubled() {
+		return this.mayBeDamaged || !this.failures.isEmpty();
+	}
+
+	/** The next start finds out anew what still applies. */
+	void closed() {
+		for (Degradation known : this.degradations.current()) {
+			if (Set.of(Reason.INBOX_BLOCKED, Reason.INBOX_DAMAGED, Reason.INBOX_FILLING).contains(known.reason())) {
+				this.degradations.end(known.reason(), known.subject());
+			}
+		}
+	}
+
+	private void report(boolean applies, Reason reason, String subject, Supplier<String> problem, String remedy) {
+		if (applies) {
+			this.degradations.begin(reason, subject, problem.get(), remedy);
+		}
+		else {
+			this.degradations.end(reason, subject);
+		}
+	}
+
+}

@@ -1,0 +1,153 @@
+package io.gobridge.mqtt.inbox;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hands out the records of one recipient in order of arrival. It reads ahead by a bounded
+ * number of messages and bytes; the rest of the backlog is only on disk.
+ */
+public final class InboxReader {
+
+	final Address address;
+
+	/** Only for the thread of the inbox, like the three fields below. */
+	final List<InboxQueue> queues = new ArrayList<>();
+
+	/** No unread record is before this offset in this segment. */
+	@Nullable Segment segment;
+
+	long offset;
+
+	/** Whether a sorter has seen it. */
+	boolean sorted;
+
+	/** Whether it waits for older records that may yet become its own. */
+	volatile boolean held = true;
+
+	/** Whether records are on disk that it has not read. */
+	volatile boolean behind;
+
+	private final Inbox inbox;
+
+	private final Runnable available;
+
+	private final int capacity;
+
+	/** The bytes that all readers together may still take. */
+	private final AtomicLong free;
+
+	private final Queue<InboxEntry> ready = new ConcurrentLinkedQueue<>();
+
+	private final AtomicInteger readyCount = new AtomicInteger();
+
+	/** Of the entries that are ready or unsettled. */
+	private final AtomicLong bytes = new AtomicLong();
+
+	InboxReader(Inbox inbox, Address address, int window, AtomicLong free, Runnable available) {
+		this.inbox = inbox;
+		this.address = address;
+		this.capacity = Math.max(64, 3 * window);
+		this.free = free;
+		this.available = available;
+	}
+
+	/** Takes the next entry, if one is ready. */
+	public @Nullable InboxEntry poll() {
+		InboxEntry entry = this.ready.poll();
+		if (entry != null && this.readyCount.decrementAndGet() == this.capacity / 2 && this.behind) {
+			this.inbox.signal();
+		}
+		return entry;
+	}
+
+	/** Finishes an entry. That reaches the disk with the next checkpoint. */
+	public void settle(InboxEntry entry) {
+		release(entry);
+		this.inbox.settled(entry);
+		if (this.behind && wantsMore()) {
+			this.inbox.signal();
+		}
+	}
+
+	/** Lets go of an entry that stays in the inbox for the next reader. */
+	public void release(InboxEntry entry) {
+		if (entry.release()) {
+			this.bytes.addAndGet(-entry.weight);
+			this.free.addAndGet(entry.weight);
+		}
+	}
+
+	/**
+	 * Whether it has handed out everything that was appended for it, or is about to be.
+	 */
+	public boolean isExhausted() {
+		// In the order in which a message passes these stages.
+		return !this.held && this.address.uncommitted.get() == 0 && !this.behind && this.ready.isEmpty();
+	}
+
+	public boolean isHeld() {
+		return this.held;
+	}
+
+	/** Whether it reads no more before something is settled, for lack of memory. */
+	public boolean isStarved() {
+		return this.behind && this.ready.isEmpty() && !hasMemory();
+	}
+
+	/** Leaves what is unsettled to the next reader of the same recipient. */
+	public void close() {
+		this.inbox.closed(this);
+	}
+
+	boolean wantsMore() {
+		return this.readyCount.get() <= this.capacity / 2 && hasMemory();
+	}
+
+	boolean hasRoom() {
+		return this.readyCount.get() < this.capacity && hasMemory();
+	}
+
+	/** It may take as much as it leaves to the others, and always one message. */
+	private boolean hasMemory() {
+		long held = this.bytes.get();
+		return held == 0 || held < this.free.get();
+	}
+
+	boolean hasUnread() {
+		for (InboxQueue queue : this.queues) {
+			if (queue.hasUnread()) {
+				return true;
+			}
+		}
+		return false;
+	}
+
+	void add(InboxEntry entry) {
+		entry.queue.handOut(entry);
+		this.bytes.addAndGet(entry.weight);
+		this.free.addAndGet(-entry.weight);
+		this.readyCount.incrementAndGet();
+		this.ready.add(entry);
+	}
+
+	/** Tells its consumer to look. */
+	void announce() {
+		this.behind = hasUnread();
+		this.available.run();
+	}
+
+	void detach() {
+		for (InboxEntry entry = this.ready.poll(); entry != null; entry = this.ready.poll()) {
+			release(entry);
+		}
+		this.queues.forEach(InboxQueue::detach);
+	}
+
+}

@@ -1,0 +1,79 @@
+package io.gobridge.mqtt.inbox;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import io.gobridge.mqtt.deadletter.StoredDelivery;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.UserProperties;
+import io.gobridge.mqtt.store.FieldReader;
+import io.gobridge.mqtt.store.FieldWriter;
+
+/** The stored form of a message, in format 1 of the inbox. */
+final class MessageCodec {
+
+	private static final int QOS_2 = 1;
+
+	private static final int RETAINED = 2;
+
+	private static final int DUPLICATE = 4;
+
+	private static final int UTF_8 = 8;
+
+	private static final int PROPERTIES = 16;
+
+	private MessageCodec() {
+	}
+
+	static byte[] encode(MqttDelivery message, int[] identifiers) {
+		Duration expiry = message.messageExpiry();
+		boolean properties = expiry != null || message.contentType() != null || message.responseTopic() != null
+				|| message.correlationData() != null || !message.userProperties().isEmpty();
+		int flags = ((message.qos() == 2) ? QOS_2 : 0) | (message.retained() ? RETAINED : 0)
+				| (message.duplicate() ? DUPLICATE : 0) | (message.payloadIsUtf8() ? UTF_8 : 0)
+				| (properties ? PROPERTIES : 0);
+		byte[] topic = message.topic().getBytes(StandardCharsets.UTF_8);
+		byte[] payload = message.payload();
+		FieldWriter fields = new FieldWriter(
+				9 + topic.length + 4 * identifiers.length + payload.length + (properties ? 256 : 0))
+			.writeByte(flags)
+			.writeBytes(topic)
+			.writeInt(identifiers.length);
+		for (int identifier : identifiers) {
+			fields.writeInt(identifier);
+		}
+		if (properties) {
+			fields.writeText(message.contentType())
+				.writeText(message.responseTopic())
+				.writeBytes(message.correlationData())
+				.writeLong((expiry != null) ? expiry.toMillis() : -1)
+				.writeUserProperties(message.userProperties());
+		}
+		return fields.writeRest(payload).toByteArray();
+	}
+
+	/**
+	 * Reads a message.
+	 * @param repeated whether a handler may have had it before
+	 */
+	static MqttDelivery decode(byte[] value, String session, long receivedAt, boolean repeated) {
+		FieldReader fields = new FieldReader(value);
+		int flags = fields.readByte();
+		String topic = fields.readText();
+		Integer[] identifiers = new Integer[fields.readInt()];
+		Arrays.setAll(identifiers, (index) -> fields.readInt());
+		boolean properties = (flags & PROPERTIES) != 0;
+		String contentType = properties ? fields.readOptionalText() : null;
+		String responseTopic = properties ? fields.readOptionalText() : null;
+		byte[] correlationData = properties ? fields.readOptionalBytes() : null;
+		long expiry = properties ? fields.readLong() : -1;
+		UserProperties userProperties = properties ? fields.readUserProperties() : UserProperties.empty();
+		return new StoredDelivery(topic, fields.readRest(), ((flags & QOS_2) != 0) ? 2 : 1, (flags & RETAINED) != 0,
+				repeated || (flags & DUPLICATE) != 0, contentType, responseTopic, correlationData,
+				(expiry >= 0) ? Duration.ofMillis(expiry) : null, (flags & UTF_8) != 0, userProperties,
+				List.of(identifiers), session, Instant.ofEpochMilli(receivedAt));
+	}
+
+}

@@ -1,0 +1,192 @@
+package io.gobridge.mqtt.inbox;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import io.gobridge.mqtt.store.FieldReader;
+import io.gobridge.mqtt.store.FieldWriter;
+import io.gobridge.mqtt.store.FrameFile;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One file of the log, and how much of it each queue has not finished. Records are in the
+ * order of their sequence numbers; each frame carries that of its first.
+ */
+final class Segment {
+
+	static final FrameFile.Format FORMAT = new FrameFile.Format(0x474F42494E424F58L, 1);
+
+	static final String SUFFIX = ".inbox";
+
+	final Path path;
+
+	/** No record has a lower sequence number; the name of the file. */
+	final long first;
+
+	final long salt;
+
+	final Map<InboxQueue, Share> shares = new LinkedHashMap<>();
+
+	/** How much of the file is on the disk. */
+	long length = FrameFile.START;
+
+	/** The sequence number of the last record. */
+	long last;
+
+	/** The bytes of all records, finished or not. */
+	long recordBytes;
+
+	/** Whether a record was finished since the last look for sparse segments. */
+	boolean advancing;
+
+	/** Whether it has to be rewritten without what is unreadable. */
+	boolean damaged;
+
+	private @Nullable FrameFile file;
+
+	Segment(Path directory, long first, long salt) {
+		this.path = path(directory, first);
+		this.first = first;
+		this.salt = salt;
+	}
+
+	static Path path(Path directory, long first) {
+		return directory.resolve(String.format(Locale.ROOT, "%019d%s", first, SUFFIX));
+	}
+
+	/** Opens the file, unless it is open. */
+	FrameFile file() throws IOException {
+		FrameFile open = this.file;
+		if (open == null) {
+			open = FrameFile.open(this.path, this.salt);
+			this.file = open;
+		}
+		return open;
+	}
+
+	void closeFile() {
+		FrameFile open = this.file;
+		this.file = null;
+		try {
+			if (open != null) {
+				open.close();
+			}
+		}
+		catch (IOException ex) {
+			// Everything that counts was synced.
+		}
+	}
+
+	/** Counts a record for the queues that it names. */
+	void add(InboxRecord record) {
+		this.last = record.sequence();
+		this.recordBytes += record.size();
+		for (InboxQueue queue : record.queues()) {
+			Share share = this.shares.computeIfAbsent(queue, (absent) -> new Share());
+			if (share.count++ == 0) {
+				share.oldest = record.receivedAt();
+			}
+			share.bytes += record.size();
+			share.last = record.sequence();
+		}
+	}
+
+	void finished(InboxEntry entry) {
+		Share share = Objects.requireNonNull(this.shares.get(entry.queue));
+		share.bytes -= entry.size;
+		share.oldest = Math.max(share.oldest, entry.receivedAt);
+		if (--share.count == 0) {
+			this.shares.remove(entry.queue);
+		}
+		this.advancing = true;
+	}
+
+	long unfinishedBytes() {
+		long bytes = 0;
+		for (Share share : this.shares.values()) {
+			bytes += share.bytes;
+		}
+		return bytes;
+	}
+
+	byte @Nullable [] value(InboxRecord record) throws IOException {
+		return file().value(record.at(), record.length(), record.checksum(), this.length);
+	}
+
+	/**
+	 * Visits the records of all intact frames.
+	 * @return whether there was nothing else
+	 */
+	boolean scan(InboxRecord.QueueLookup queues, Visitor visitor) throws IOException {
+		long limit = Math.min(this.length, file().size());
+		boolean intact = limit == this.length;
+		for (long at = FrameFile.START; at >= 0 && at < limit;) {
+			FrameFile.Frame frame = file().read(at, limit);
+			if (frame == null) {
+				intact = false;
+				at = file().find(at + 1, limit, -1);
+				continue;
+			}
+			for (InboxRecord record : InboxRecord.decode(frame, queues)) {
+				visitor.visit(record);
+			}
+			at = frame.end();
+		}
+		return intact;
+	}
+
+	void write(FieldWriter fields) {
+		fields.writeLong(this.first)
+			.writeLong(this.salt)
+			.writeLong(this.length)
+			.writeLong(this.last)
+			.writeLong(this.recordBytes)
+			.writeInt(this.shares.size());
+		this.shares.forEach((queue, share) -> fields.writeLong(queue.number)
+			.writeLong(share.count)
+			.writeLong(share.bytes)
+			.writeLong(share.last)
+			.writeLong(share.oldest));
+	}
+
+	static Segment read(FieldReader fields, Path directory, Map<Long, InboxQueue> queues) {
+		Segment segment = new Segment(directory, fields.readLong(), fields.readLong());
+		segment.length = fields.readLong();
+		segment.last = fields.readLong();
+		segment.recordBytes = fields.readLong();
+		for (int count = fields.readInt(); count > 0; count--) {
+			Share share = new Share();
+			segment.shares.put(Objects.requireNonNull(queues.get(fields.readLong())), share);
+			share.count = fields.readLong();
+			share.bytes = fields.readLong();
+			share.last = fields.readLong();
+			share.oldest = fields.readLong();
+		}
+		return segment;
+	}
+
+	/** The unfinished records of one queue. */
+	static final class Share {
+
+		long count;
+
+		long bytes;
+
+		/** None has a higher sequence number. */
+		long last;
+
+		/** When the first was received, approximately. */
+		long oldest;
+
+	}
+
+	interface Visitor {
+
+		void visit(InboxRecord record) throws IOException;
+
+	}
+
+}

@@ -1,0 +1,28 @@
+package io.gobridge.mqtt.inbox;
+
+import java.util.List;
+import io.gobridge.mqtt.message.MqttDelivery;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what becomes of records that no reader takes, after the routes or the coverage
+ * have changed. Called on the thread of the inbox, possibly more than once for a record.
+ */
+public interface Sorter {
+
+	/** Whether the records of an address are worth looking at. */
+	boolean concerns(Address address);
+
+	/**
+	 * Decides about one record.
+	 * @return its addresses from now on, none to drop it, or {@code null} to leave it
+	 */
+	@Nullable List<Address> sort(Address address, MqttDelivery message);
+
+	/** Called when a record is dropped. */
+	void dropped(MqttDelivery message);
+
+	/** Whether a route has to wait, because it may yet inherit an address's records. */
+	boolean mayInherit(Address route, Address address);
+
+}

@@ -1,0 +1,114 @@
+package io.gobridge.mqtt.router.inbox;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+import io.gobridge.mqtt.Runbook;
+import io.gobridge.mqtt.inbox.Address;
+import io.gobridge.mqtt.inbox.Backlog;
+import io.gobridge.mqtt.router.support.RouteBacklog;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.router.support.RouterStatistics;
+import io.gobridge.mqtt.session.Degradation.Reason;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports the backlogs that no route reads, and estimates when the others will be gone.
+ */
+final class BacklogWatch {
+
+	/** Half of the time over which the speed of a route is averaged. */
+	private static final long SAMPLING = Duration.ofMillis(2500).toNanos();
+
+	private final RouterContext context;
+
+	private final Map<String, Trend> trends = new ConcurrentHashMap<>();
+
+	/** Guarded by this, like the count. */
+	private Set<String> stranded = Set.of();
+
+	/** How many of the covered messages were counted as retained. */
+	private long retained;
+
+	BacklogWatch(RouterContext context) {
+		this.context = context;
+	}
+
+	synchronized void look(List<Backlog> backlogs, boolean graceOver) {
+		long now = this.context.clock().nanoTime();
+		Map<String, RouteBacklog> routes = byRoute(backlogs);
+		this.trends.keySet().retainAll(routes.keySet());
+		Set<String> stranded = new HashSet<>();
+		routes.forEach((id, route) -> {
+			Sample sample = new Sample(now, route.messages());
+			this.trends.merge(id, new Trend(sample, sample),
+					(known, first) -> (now - known.newer.at >= SAMPLING) ? new Trend(known.newer, sample) : known);
+			if (route.missing()) {
+				stranded.add(id);
+				reportMissing(id, route.messages());
+			}
+		});
+		this.stranded.stream()
+			.filter((id) -> !stranded.contains(id))
+			.forEach((id) -> this.context.ports().degradations().end(Reason.INBOX_STRANDED, id));
+		this.stranded = stranded;
+		long covered = count(backlogs, Address.Kind.COVERED);
+		if (graceOver && covered > this.retained) {
+			this.context.statistics().add(RouterStatistics.Event.COVERED_RETAINED, covered - this.retained);
+		}
+		this.retained = graceOver ? covered : Math.min(covered, this.retained);
+	}
+
+	private void reportMissing(String id, long messages) {
+		this.context.ports()
+			.degradations()
+			.begin(Reason.INBOX_STRANDED, id,
+					"the inbox holds " + messages + " messages for route '" + id + "', which does not exist",
+					"Bring the route back, add exactly one new route with its filter, or turn the messages into "
+							+ "dead letters with the mqtt endpoint. " + Runbook.INBOX_STRANDED);
+	}
+
+	static long count(List<Backlog> backlogs, Address.Kind... kinds) {
+		return backlogs.stream()
+			.filter((backlog) -> List.of(kinds).contains(backlog.address().kind()))
+			.mapToLong(Backlog::messages)
+			.sum();
+	}
+
+	/** The routes that have a backlog, by id. */
+	Map<String, RouteBacklog> byRoute(List<Backlog> backlogs) {
+		Map<String, List<Backlog>> queues = backlogs.stream()
+			.filter((backlog) -> backlog.address().kind() == Address.Kind.ROUTE)
+			.collect(Collectors.groupingBy((backlog) -> backlog.address().route()));
+		Map<String, RouteBacklog> routes = new TreeMap<>();
+		queues.forEach((id, own) -> {
+			long messages = own.stream().mapToLong(Backlog::messages).sum();
+			routes.put(id, new RouteBacklog(messages, Collections.min(own.stream().map(Backlog::oldest).toList()),
+					catchUp(id, messages), own.stream().noneMatch(Backlog::read)));
+		});
+		return routes;
+	}
+
+	private @Nullable Duration catchUp(String route, long messages) {
+		Trend trend = this.trends.get(route);
+		if (trend == null || trend.older.messages <= messages) {
+			return null;
+		}
+		double elapsed = this.context.clock().nanoTime() - trend.older.at;
+		return Duration.ofNanos((long) (elapsed * messages / (trend.older.messages - messages)));
+	}
+
+	private record Sample(long at, long messages) {
+	}
+
+	private record Trend(Sample older, Sample newer) {
+	}
+
+}

@@ -1,0 +1,112 @@
+package io.gobridge.mqtt.router.inbox;
+
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.deadletter.DeadLetter;
+import io.gobridge.mqtt.deadletter.DeadLetterCode;
+import io.gobridge.mqtt.inbox.Address;
+import io.gobridge.mqtt.inbox.Inbox;
+import io.gobridge.mqtt.inbox.InboxEntry;
+import io.gobridge.mqtt.inbox.InboxReader;
+import io.gobridge.mqtt.router.failure.DeadLetterWriter;
+import io.gobridge.mqtt.router.support.RouterContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns a backlog into dead letters: that of removed filters, or that of a missing route
+ * when an operator asks for it.
+ */
+final class DeadLetterFeed {
+
+	private static final int AT_A_TIME = 64;
+
+	private final DeadLetterWriter writer;
+
+	private final RouterContext context;
+
+	private final BooleanSupplier open;
+
+	private final InboxReader reader;
+
+	/** Completes with the number of dead letters once nothing is left. */
+	private final CompletableFuture<Long> done = new CompletableFuture<>();
+
+	/** Only for the session's thread, like the count. */
+	private int writing;
+
+	private long written;
+
+	private volatile boolean idle = true;
+
+	private volatile boolean stopping;
+
+	DeadLetterFeed(RouterContext context, Inbox inbox, Address address, DeadLetterWriter writer, BooleanSupplier open) {
+		this.context = context;
+		this.writer = writer;
+		this.open = open;
+		this.reader = inbox.reader(address, () -> context.loop().execute(this::pump));
+	}
+
+	@RunsOn(RunsOn.Kind.SESSION)
+	private void pump() {
+		while (!this.stopping && this.writing < AT_A_TIME) {
+			InboxEntry entry = this.reader.poll();
+			if (entry == null) {
+				break;
+			}
+			this.writing++;
+			this.writer.write(() -> letter(entry), this.open, null)
+				.whenComplete((metadata, failure) -> this.context.loop().execute(() -> written(entry, failure)));
+		}
+		this.idle = this.writing == 0;
+		if (this.idle && (this.stopping || this.reader.isExhausted())) {
+			this.done.complete(this.written);
+		}
+	}
+
+	private void written(InboxEntry entry, @Nullable Throwable failure) {
+		this.writing--;
+		if (failure == null) {
+			this.written++;
+			this.reader.settle(entry);
+		}
+		else {
+			// It stays in the inbox; the writer has reported why.
+			this.reader.release(entry);
+			this.done.completeExceptionally(failure);
+		}
+		pump();
+	}
+
+	private DeadLetter letter(InboxEntry entry) {
+		Address address = entry.address();
+		Instant now = this.context.clock().now();
+		return (address.kind() == Address.Kind.ROUTE)
+				? DeadLetter.of(entry.delivery(), DeadLetterCode.ROUTE_MISSING, now).route(address.route()).build()
+				: DeadLetter.of(entry.delivery(), DeadLetterCode.SUBSCRIPTION_REMOVED, now)
+					.removedFilter(address.filters().isEmpty() ? null : address.filters().get(0))
+					.build();
+	}
+
+	CompletableFuture<Long> done() {
+		return this.done;
+	}
+
+	boolean isIdle() {
+		return this.idle;
+	}
+
+	void stop() {
+		this.stopping = true;
+		this.context.loop().execute(this::pump);
+	}
+
+	void close() {
+		this.stopping = true;
+		this.reader.close();
+	}
+
+}

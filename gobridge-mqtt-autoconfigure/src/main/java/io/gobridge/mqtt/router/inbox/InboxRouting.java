@@ -1,0 +1,330 @@
+package io.gobridge.mqtt.router.inbox;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.inbox.Address;
+import io.gobridge.mqtt.inbox.Backlog;
+import io.gobridge.mqtt.inbox.Inbox;
+import io.gobridge.mqtt.inbox.InboxSettings;
+import io.gobridge.mqtt.inbox.Intake;
+import io.gobridge.mqtt.inbox.Sorter;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.plan.Coverage;
+import io.gobridge.mqtt.router.dispatch.BatchTiming;
+import io.gobridge.mqtt.router.dispatch.RouteDispatch;
+import io.gobridge.mqtt.router.dispatch.RouteTable;
+import io.gobridge.mqtt.router.failure.DeadLetterWriter;
+import io.gobridge.mqtt.router.settlement.Receipt;
+import io.gobridge.mqtt.router.settlement.Settlement;
+import io.gobridge.mqtt.router.support.InboxSnapshot;
+import io.gobridge.mqtt.router.support.RouteBacklog;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.router.support.WaitingTopic;
+import io.gobridge.mqtt.runtime.LogLimit;
+import io.gobridge.mqtt.session.SessionSettings;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects the routes of a session to its inbox, from a start to the next stop. Changes
+ * are made under the lock of the dispatcher.
+ * <p>
+ * An inbox that was switched off is opened too while it has a backlog. Each route then
+ * uses it until it has caught up, so that order holds and the broker drops nothing.
+ */
+public final class InboxRouting {
+
+	private final RouterContext context;
+
+	private final Inbox inbox;
+
+	private final @Nullable DeadLetterWriter deadLetters;
+
+	private final BatchTiming batches;
+
+	private final LogLimit limit;
+
+	private final boolean enabled;
+
+	private final Map<RouteDispatch, RouteFeed> feeds = new ConcurrentHashMap<>();
+
+	private final Set<DeadLetterFeed> deadLetterFeeds = ConcurrentHashMap.newKeySet();
+
+	private final WaitingAddresses waiting = new WaitingAddresses();
+
+	private final BacklogWatch watch;
+
+	private volatile @Nullable Supplier<Sorter> sorter;
+
+	private volatile boolean graceOver;
+
+	private volatile boolean stopping;
+
+	private volatile boolean open = true;
+
+	/**
+	 * Opens the inbox.
+	 * @throws io.gobridge.mqtt.store.StoreException if it is in use or cannot be read
+	 */
+	public InboxRouting(RouterContext context, Path directory, Executor executor,
+			@Nullable DeadLetterWriter deadLetters, BatchTiming batches, LogLimit limit) {
+		RouterSettings settings = context.settings();
+		this.context = context;
+		this.deadLetters = deadLetters;
+		this.batches = batches;
+		this.limit = limit;
+		this.enabled = settings.inbox().enabled();
+		this.watch = new BacklogWatch(context);
+		this.inbox = Inbox.open(
+				new InboxSettings(settings.session(), directory, settings.inbox().maxSize(), settings.receiveMaximum(),
+						settings.memory().unacknowledgedLimit() / 2),
+				executor, context.loop(), context.ports().degradations(), this::changed);
+		if (deadLetters != null) {
+			this.deadLetterFeeds.add(new DeadLetterFeed(context, this.inbox,
+					Address.of(Address.Kind.GIVEN_UP, List.of()), deadLetters, this::isOpen));
+		}
+	}
+
+	private void changed() {
+		if (this.open && this.sorter != null) {
+			this.watch.look(this.inbox.backlogs(), this.graceOver);
+		}
+	}
+
+	private boolean isOpen() {
+		return this.open;
+	}
+
+	/** Whether messages without a route wait in the inbox. */
+	public boolean isEnabled() {
+		return this.enabled;
+	}
+
+	/** A route has been added. It begins to read after the next {@link #sort}. */
+	public void add(RouteDispatch route) {
+		RouteFeed feed = new RouteFeed(this.context, this.inbox, route, this.limit, this::isOpen);
+		for (RouteFeed other : this.feeds.values()) {
+			if (!other.dispatch.route().isRemoved()
+					&& !Collections.disjoint(feed.address.filters(), other.address.filters())) {
+				other.address.addPeers(List.of(feed.address.route()));
+				feed.address.addPeers(List.of(other.address.route()));
+			}
+		}
+		this.feeds.put(route, feed);
+		if (this.stopping) {
+			feed.stop();
+		}
+	}
+
+	/** A route was resumed. */
+	public void resume(RouteDispatch route) {
+		feed(route).pump();
+	}
+
+	/** A route was removed; called while its lanes are still paused, if they were. */
+	public void finish(RouteDispatch route) {
+		feed(route).finish();
+	}
+
+	/** Whether a removed route gets nothing more. */
+	public boolean isFinished(RouteDispatch route) {
+		return feed(route).isFinished();
+	}
+
+	/** A removed route has ended. What it has not read stays in the inbox. */
+	public void remove(RouteDispatch route) {
+		feed(route).close();
+		this.feeds.remove(route);
+	}
+
+	private RouteFeed feed(RouteDispatch route) {
+		return Objects.requireNonNull(this.feeds.get(route));
+	}
+
+	/**
+	 * The routes, the coverage or the grace window have changed.
+	 * @param orphans gets the messages that are dropped, on the thread of the inbox
+	 */
+	public void sort(RouteTable table, Coverage coverage, boolean graceOver, Consumer<MqttDelivery> orphans) {
+		this.graceOver = graceOver;
+		Map<RouteDispatch, RouteFeed> feeds = new HashMap<>(this.feeds);
+		Supplier<Sorter> sorter = () -> new BacklogSorter(table, feeds, coverage, graceOver, this.waiting,
+				this.deadLetters != null, orphans);
+		this.sorter = sorter;
+		this.inbox.sort(sorter.get());
+	}
+
+	/**
+	 * Stores a message for its routes, and settles it for them once it is synced.
+	 * @return how many routes have ended and have not taken it
+	 */
+	@RunsOn({ RunsOn.Kind.WIRE, RunsOn.Kind.SESSION })
+	public int offer(List<RouteDispatch> routes, MqttDelivery delivery, Receipt receipt, int[] identifiers) {
+		List<Address> addresses = List.of();
+		int gone = 0;
+		for (int i = 0; i < routes.size(); i++) {
+			RouteFeed feed = this.feeds.get(routes.get(i));
+			if (feed == null || (!this.enabled && feed.isBypassed(this.batches))) {
+				gone += RouteDispatch.offer(List.of(routes.get(i)), delivery, receipt);
+			}
+			else if (addresses.isEmpty()) {
+				addresses = feed.addresses;
+			}
+			else {
+				addresses = new ArrayList<>(addresses);
+				addresses.add(feed.address);
+			}
+		}
+		if (!addresses.isEmpty()) {
+			this.inbox.append(delivery, identifiers, addresses, new BrokerIntake(receipt, addresses.size()));
+		}
+		return gone;
+	}
+
+	/**
+	 * Stores a message that no route takes yet.
+	 * @param coveredBy the filters that want it, or {@code null} if it is not covered
+	 */
+	public void hold(MqttDelivery delivery, Receipt receipt, int[] identifiers, @Nullable List<String> coveredBy) {
+		receipt.expect(1);
+		this.inbox.append(delivery, identifiers, (coveredBy != null) ? this.waiting.of(Address.Kind.COVERED, coveredBy)
+				: this.waiting.of(Address.Kind.UNMATCHED, List.of()), new BrokerIntake(receipt, 1));
+	}
+
+	/** How many messages wait for a route. */
+	public long waitingCount() {
+		return BacklogWatch.count(this.inbox.backlogs(), Address.Kind.COVERED, Address.Kind.UNMATCHED);
+	}
+
+	/**
+	 * The wanted messages that wait for a route, by the first filter that covers them.
+	 */
+	public List<WaitingTopic> waiting() {
+		Map<List<String>, WaitingTopic> waiting = new LinkedHashMap<>();
+		for (Backlog backlog : this.inbox.backlogs()) {
+			List<String> filters = backlog.address().filters();
+			if (backlog.address().kind() == Address.Kind.COVERED) {
+				waiting.merge(filters,
+						new WaitingTopic(filters.isEmpty() ? "#" : filters.get(0), (int) backlog.messages(),
+								backlog.oldest(), filters),
+						(one, other) -> new WaitingTopic(one.topic(), one.deliveries() + other.deliveries(),
+								Collections.min(List.of(one.since(), other.since())), filters));
+			}
+		}
+		return List.copyOf(waiting.values());
+	}
+
+	/** Whether wanted messages wait for a route past the grace window. */
+	public boolean hasWaiting() {
+		return this.graceOver && this.open && !waiting().isEmpty();
+	}
+
+	public InboxSnapshot snapshot() {
+		List<Backlog> backlogs = this.inbox.backlogs();
+		return new InboxSnapshot(this.inbox.bytes(), this.context.settings().inbox().maxSize(),
+				BacklogWatch.count(backlogs, Address.Kind.COVERED, Address.Kind.UNMATCHED, Address.Kind.GIVEN_UP),
+				this.watch.byRoute(backlogs));
+	}
+
+	/**
+	 * Turns the backlog of a missing route into dead letters.
+	 * @return completes with their number, on the session's thread
+	 * @throws IllegalStateException if that is not possible; the message says why
+	 */
+	public CompletableFuture<Long> deadLetter(String route) {
+		Supplier<Sorter> sorter = this.sorter;
+		RouteBacklog backlog = snapshot().routes().get(route);
+		if (this.stopping || sorter == null) {
+			throw new IllegalStateException("The session is stopped. Start it first");
+		}
+		if (backlog == null || !backlog.missing()) {
+			throw new IllegalStateException((backlog == null) ? "The inbox has no backlog for this route"
+					: "The backlog is being read. Only that of a route that does not exist becomes dead letters");
+		}
+		if (this.deadLetters == null) {
+			throw new IllegalStateException("There is no store for dead letters. Set "
+					+ SessionSettings.prefix(this.context.settings().session()) + "dead-letter.store");
+		}
+		DeadLetterFeed feed = new DeadLetterFeed(this.context, this.inbox, Address.ofRoute(route, List.of(), false),
+				this.deadLetters, this::isOpen);
+		this.deadLetterFeeds.add(feed);
+		this.inbox.sort(sorter.get());
+		return feed.done().whenComplete((count, failure) -> {
+			feed.close();
+			this.deadLetterFeeds.remove(feed);
+		});
+	}
+
+	/** The deliveries that a handler has begun with and not settled. */
+	public List<Settlement.Participant> claimed() {
+		return this.feeds.values().stream().flatMap((feed) -> feed.claimed().stream()).toList();
+	}
+
+	/** No further handler begins. */
+	public void quiesce() {
+		this.stopping = true;
+		this.feeds.values().forEach(RouteFeed::stop);
+		this.deadLetterFeeds.forEach(DeadLetterFeed::stop);
+	}
+
+	/** Whether no message is on its way to the disk. */
+	public boolean isStored() {
+		return this.inbox.isIdle();
+	}
+
+	/** Whether nothing that has begun is unsettled. */
+	public boolean isSettled() {
+		return claimed().isEmpty() && this.deadLetterFeeds.stream().allMatch(DeadLetterFeed::isIdle);
+	}
+
+	/** Stores the progress and closes the files. May be called again. */
+	public CompletableFuture<Void> close() {
+		this.open = false;
+		quiesce();
+		this.deadLetterFeeds
+			.forEach((feed) -> feed.done().completeExceptionally(new IllegalStateException("The session was stopped")));
+		return this.inbox.close().thenRun(() -> this.watch.look(List.of(), false));
+	}
+
+	/** What the broker is owed for a message, on behalf of some of its routes. */
+	private record BrokerIntake(Receipt receipt, int routes) implements Intake {
+
+		@Override
+		public boolean isStale() {
+			return this.receipt.isStale();
+		}
+
+		@Override
+		public boolean claim() {
+			return !this.receipt.isStale() && this.receipt.claim();
+		}
+
+		@Override
+		public void stored() {
+			for (int i = 0; i < this.routes; i++) {
+				this.receipt.settledByRoute();
+			}
+		}
+
+		@Override
+		public void refused() {
+			this.receipt.leave();
+		}
+
+	}
+
+}

@@ -1,0 +1,352 @@
+package io.gobridge.mqtt.router.inbox;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+
+import io.gobridge.mqtt.deadletter.StoredDelivery;
+import io.gobridge.mqtt.inbox.Address;
+import io.gobridge.mqtt.inbox.Inbox;
+import io.gobridge.mqtt.inbox.InboxEntry;
+import io.gobridge.mqtt.inbox.InboxReader;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.RouteRegistration;
+import io.gobridge.mqtt.router.dispatch.BatchTiming;
+import io.gobridge.mqtt.router.dispatch.RouteDispatch;
+import io.gobridge.mqtt.router.inbox.InboxReceipt.State;
+import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
+import io.gobridge.mqtt.router.settlement.Settlement.Participant;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.runtime.Backoff;
+import io.gobridge.mqtt.runtime.LogLimit;
+import io.gobridge.mqtt.topic.TopicFilter;
+import io.gobridge.mqtt.topic.TopicNames;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Feeds one route from the inbox as a broker would: in order, within a window of
+ * unsettled deliveries, and again in a later round if the route leaves one.
+ */
+final class RouteFeed {
+
+	private static final Logger logger = LoggerFactory.getLogger(RouteFeed.class);
+
+	private static final Duration FIRST_ROUND = Duration.ofSeconds(1);
+
+	final RouteDispatch dispatch;
+
+	final Address address;
+
+	/** For appending, without a new list for each message. */
+	final List<Address> addresses;
+
+	private final RouterContext context;
+
+	private final LogLimit limit;
+
+	private final BooleanSupplier open;
+
+	private final int window;
+
+	private final List<RouteDispatch> route;
+
+	private final ReentrantLock lock = new ReentrantLock();
+
+	private final InboxReader reader;
+
+	/** In order of arrival. Guarded by the lock, like the fields below. */
+	private final Map<InboxEntry, InboxReceipt> unsettled = new LinkedHashMap<>();
+
+	/** The order keys of the messages that were left in this round. */
+	private final Set<Object> heldBack = new HashSet<>();
+
+	private final Backoff rounds = new Backoff(FIRST_ROUND, AcknowledgmentTracker.REDELIVERY_SPACING);
+
+	/** How many more messages a route that was removed still gets. */
+	private long allowance = Long.MAX_VALUE;
+
+	private volatile int unsettledCount;
+
+	private volatile long round;
+
+	private volatile boolean stopping;
+
+	/** Whether the inbox is switched off, and this route has read all of its backlog. */
+	private volatile boolean bypassed;
+
+	RouteFeed(RouterContext context, Inbox inbox, RouteDispatch dispatch, LogLimit limit, BooleanSupplier open) {
+		RouteRegistration registration = dispatch.route().registration();
+		this.context = context;
+		this.dispatch = dispatch;
+		this.route = List.of(dispatch);
+		this.limit = limit;
+		this.open = open;
+		this.window = context.settings().receiveMaximum();
+		this.address = Address.ofRoute(registration.id(),
+				registration.definition().filters().stream().map(TopicFilter::value).toList(),
+				registration.isDeclared());
+		this.addresses = List.of(this.address);
+		dispatch.batchesEndWhen(this::isFull);
+		// The reader calls nobody before the next sort, which follows this constructor.
+		this.reader = inbox.reader(this.address, this::pump);
+	}
+
+	/** Whether nothing more comes before something is settled. */
+	private boolean isFull() {
+		return this.unsettledCount >= this.window || this.reader.isStarved();
+	}
+
+	/** Hands the route what is ready and fits its window. */
+	void pump() {
+		this.lock.lock();
+		try {
+			boolean paused = this.dispatch.route().lane(0).isPaused();
+			while (!paused && !this.stopping && this.allowance > 0 && this.unsettled.size() < this.window) {
+				InboxEntry entry = this.reader.poll();
+				if (entry == null) {
+					break;
+				}
+				this.allowance--;
+				offer(entry, entry.delivery());
+			}
+			this.unsettledCount = this.unsettled.size();
+			if (isFull()) {
+				this.dispatch.endBatches();
+			}
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	private void offer(InboxEntry entry, MqttDelivery delivery) {
+		InboxReceipt receipt = new InboxReceipt(this, entry, delivery);
+		this.unsettled.put(entry, receipt);
+		if (RouteDispatch.offer(this.route, delivery, receipt) > 0) {
+			this.stopping = true;
+		}
+	}
+
+	boolean begin(InboxReceipt receipt, Participant participant) {
+		this.lock.lock();
+		try {
+			if (receipt.isStale() || receipt.state == State.LEFT || receipt.state == State.SETTLED) {
+				return false;
+			}
+			if (receipt.overtakes || (!this.heldBack.isEmpty() && this.heldBack.contains(participant.orderKey()))) {
+				leave(receipt);
+				return false;
+			}
+			receipt.state = State.CLAIMED;
+		}
+		finally {
+			this.lock.unlock();
+		}
+		return !expires(receipt);
+	}
+
+	private boolean expires(InboxReceipt receipt) {
+		Duration expiry = receipt.delivery.messageExpiry();
+		// A broker rounds down, so a message sent with no time left had under a second.
+		if (expiry == null || this.context.clock()
+			.now()
+			.isBefore(receipt.delivery.receivedAt().plus(expiry.isZero() ? Duration.ofSeconds(1) : expiry))) {
+			return false;
+		}
+		String id = this.address.route();
+		this.dispatch.route().registration().countExpired();
+		this.limit.log("expired in " + id,
+				(first) -> logger.warn("Route '{}': a message on {} has expired in the inbox, and is not handled", id,
+						TopicNames.printable(receipt.delivery.topic())),
+				(rest) -> logger.warn("Route '{}': {} more messages have expired in the inbox", id, rest));
+		settle(receipt);
+		return true;
+	}
+
+	void settle(InboxReceipt receipt) {
+		this.lock.lock();
+		try {
+			if ((receipt.state == State.WAITING || receipt.state == State.CLAIMED) && isOpen()) {
+				receipt.state = State.SETTLED;
+				this.unsettled.remove(receipt.entry);
+				this.reader.settle(receipt.entry);
+				pump();
+			}
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	void leave(InboxReceipt receipt) {
+		this.lock.lock();
+		try {
+			Participant participant = receipt.participant;
+			if (participant == null || (receipt.state != State.WAITING && receipt.state != State.CLAIMED)) {
+				return;
+			}
+			receipt.state = State.LEFT;
+			if (this.dispatch.route().isRemoved()) {
+				this.stopping = true;
+			}
+			if (this.heldBack.isEmpty()) {
+				this.context.loop().schedule(this::nextRound, this.rounds.next());
+			}
+			if (this.heldBack.add(participant.orderKey())) {
+				holdBackClaimed(receipt, participant.orderKey());
+			}
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	/** The rest of a batch may be looked at only after the next round has begun. */
+	private void holdBackClaimed(InboxReceipt left, Object key) {
+		boolean behind = false;
+		for (InboxReceipt other : this.unsettled.values()) {
+			Participant participant = other.participant;
+			other.overtakes |= behind && participant != null && key.equals(participant.orderKey());
+			behind |= other == left;
+		}
+	}
+
+	/** Delivers again, in order, everything that no handler is working on. */
+	private void nextRound() {
+		long begun;
+		this.lock.lock();
+		try {
+			this.heldBack.clear();
+			begun = this.round + 1;
+			this.round = begun;
+			for (InboxReceipt receipt : List.copyOf(this.unsettled.values())) {
+				if (!this.stopping && receipt.state != State.CLAIMED) {
+					boolean left = receipt.state == State.LEFT;
+					receipt.state = State.REPLACED;
+					offer(receipt.entry, left ? StoredDelivery.of(receipt.delivery).asDuplicate() : receipt.delivery);
+				}
+			}
+		}
+		finally {
+			this.lock.unlock();
+		}
+		this.dispatch.purge();
+		pump();
+		this.context.loop().schedule(() -> calmDown(begun), AcknowledgmentTracker.REDELIVERY_SPACING);
+	}
+
+	private void calmDown(long round) {
+		this.lock.lock();
+		try {
+			if (this.round == round && this.heldBack.isEmpty()) {
+				this.rounds.reset();
+			}
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	long round() {
+		return this.round;
+	}
+
+	/**
+	 * The route was removed. Unless it was paused, it gets one more window, so that a
+	 * route that keeps up leaves no backlog.
+	 */
+	void finish() {
+		this.lock.lock();
+		try {
+			this.allowance = this.dispatch.route().lane(0).isPaused() ? 0 : this.window;
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	/** Whether a removed route gets nothing more. */
+	boolean isFinished() {
+		this.lock.lock();
+		try {
+			// Without a call that could settle one, a full window stays full.
+			return this.stopping || this.allowance == 0 || this.reader.isHeld() || this.reader.isExhausted()
+					|| (isFull() && this.dispatch.isIdle());
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	/** Whether live messages can go straight to the route without overtaking any. */
+	boolean isBypassed(BatchTiming timing) {
+		if (!this.bypassed) {
+			this.lock.lock();
+			try {
+				if (this.reader.isExhausted() && this.heldBack.isEmpty()) {
+					this.bypassed = true;
+					this.dispatch.batchesEndWhen(timing::isFull);
+				}
+			}
+			finally {
+				this.lock.unlock();
+			}
+		}
+		return this.bypassed;
+	}
+
+	/** No further handler begins; the backlog stays in the inbox. */
+	void stop() {
+		this.lock.lock();
+		try {
+			this.stopping = true;
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	boolean isStopping() {
+		return this.stopping;
+	}
+
+	boolean isOpen() {
+		return this.open.getAsBoolean();
+	}
+
+	/** Ends a removed route's feed. A settlement that comes later still counts. */
+	void close() {
+		this.lock.lock();
+		try {
+			this.stopping = true;
+			this.unsettled.keySet().forEach(this.reader::release);
+		}
+		finally {
+			this.lock.unlock();
+		}
+		this.reader.close();
+	}
+
+	/** The deliveries that a handler has begun with and not settled. */
+	List<Participant> claimed() {
+		this.lock.lock();
+		try {
+			return this.unsettled.values()
+				.stream()
+				.filter((receipt) -> receipt.state == State.CLAIMED)
+				.map((receipt) -> Objects.requireNonNull(receipt.participant))
+				.toList();
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+}

@@ -1,0 +1,8 @@
+/**
+ * Internal. The inbox as a second source of deliveries: what goes into it, and how each
+ * route is fed from it.
+ */
+@NullMarked
+package io.gobridge.mqtt.router.inbox;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,14 @@
+package io.gobridge.mqtt.router.support;
+
+import java.util.Map;
+
+/**
+ * The state of a session's inbox. Settlements show within half a second.
+ *
+ * @param bytes its size on disk
+ * @param maxBytes the size at which it takes no more messages
+ * @param unrouted how many messages wait for a route, or to become dead letters
+ * @param routes the routes that have a backlog, by id
+ */
+public record InboxSnapshot(long bytes, long maxBytes, long unrouted, Map<String, RouteBacklog> routes) {
+}
