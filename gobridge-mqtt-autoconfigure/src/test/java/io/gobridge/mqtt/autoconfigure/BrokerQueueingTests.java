@@ -122,6 +122,10 @@ class BrokerQueueingTests {
 			case SLOW -> route.handler((delivery) -> LockSupport.parkNanos(Duration.ofMillis(50).toNanos()));
 			case PAUSED -> route.autoStartup(false).handler((delivery) -> {
 			});
+			case BATCH -> route.batchTimeout(Duration.ofMinutes(1))
+				.batchSize(1000)
+				.batchHandler(String.class, (values, contexts) -> {
+				});
 			case QUICK -> route.handler((delivery) -> LockSupport.parkNanos(Duration.ofMillis(5).toNanos()));
 		}).build();
 	}
@@ -140,7 +144,7 @@ class BrokerQueueingTests {
 
 	private enum Load {
 
-		OUTAGE(10, true), SLOW(10, true), PAUSED(10, true), QUICK(50, false);
+		OUTAGE(10, true), SLOW(10, true), PAUSED(10, true), QUICK(50, false), BATCH(50, false);
 
 		/** Milliseconds between two messages. */
 		final int interval;

@@ -10,7 +10,8 @@ public interface ReplyHandling {
 	/**
 	 * Sends the replies in a handler's result.
 	 * @return completes when the requests may be acknowledged, and fails only once the
-	 * session has stopped or if a stream of replies fails; {@code null} for no replies
+	 * session has stopped, if the route ends in an outage, or if a stream of replies
+	 * fails; {@code null} for no replies
 	 */
 	@Nullable CompletableFuture<Void> send(@Nullable Object result, HandlerCall call);
 

@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.router.failure;
 
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -22,20 +21,16 @@ final class ProbeInterrupt implements AutoCloseable {
 
 	private final HandlerLife life;
 
-	private final CompletableFuture<?> stopping;
+	private final Runnable withdraw;
 
 	private boolean closed;
 
 	/** Watches the calling thread until it closes this. */
 	ProbeInterrupt(HandlerLife life) {
 		this.life = life;
-		this.stopping = life.delayUntilStopping(Duration.ofDays(365));
-		this.stopping.thenRun(() -> {
-			if (life.isStopping()) {
-				CompletableFuture.delayedExecutor(GRACE_SECONDS, TimeUnit.SECONDS, Runnable::run)
-					.execute(this::interrupt);
-			}
-		});
+		this.withdraw = life
+			.whenStopping(() -> CompletableFuture.delayedExecutor(GRACE_SECONDS, TimeUnit.SECONDS, Runnable::run)
+				.execute(this::interrupt));
 	}
 
 	private void interrupt() {
@@ -59,7 +54,7 @@ final class ProbeInterrupt implements AutoCloseable {
 		finally {
 			this.lock.unlock();
 		}
-		this.stopping.complete(null);
+		this.withdraw.run();
 		this.life.clearInterrupt();
 	}
 

@@ -274,19 +274,24 @@ public final class ReplySender implements ReplyHandling {
 			if (!isExcused(failure) || outage().mustLeave()) {
 				return false;
 			}
-			outage().report(failure);
+			Outages.Wait wait = outage();
+			if (wait.report(failure)) {
+				// A session that stops does not reconnect, so the reply would only delay
+				// it.
+				Runnable withdraw = ReplySender.this.life.whenStopping(() -> this.done.completeExceptionally(failure));
+				this.done.whenComplete((result, ended) -> {
+					withdraw.run();
+					wait.end();
+				});
+			}
 			return true;
 		}
 
 		private Outages.Wait outage() {
-			Outages.Wait known = this.wait;
-			if (known != null) {
-				return known;
+			if (this.wait == null) {
+				this.wait = ReplySender.this.outages.failed(this.reply.request());
 			}
-			Outages.Wait begun = ReplySender.this.outages.failed(this.reply.request());
-			this.wait = begun;
-			this.done.whenComplete((result, failure) -> begun.end());
-			return begun;
+			return this.wait;
 		}
 
 		private void retry(Throwable failure) {

@@ -99,6 +99,25 @@ public final class HandlerLife {
 	}
 
 	/**
+	 * Runs a task as soon as the session begins to stop.
+	 * @return withdraws the task
+	 */
+	public Runnable whenStopping(Runnable task) {
+		CompletableFuture<Boolean> stop = new CompletableFuture<>();
+		stop.thenAccept((stops) -> {
+			this.delays.remove(stop);
+			if (stops) {
+				task.run();
+			}
+		});
+		this.delays.add(stop);
+		if (isStopping()) {
+			stop.complete(true);
+		}
+		return () -> stop.complete(false);
+	}
+
+	/**
 	 * Waits for a handler, at most until the session has stopped. Nobody interrupts a
 	 * thread that retries beside its lane, so it has to check for itself.
 	 */
