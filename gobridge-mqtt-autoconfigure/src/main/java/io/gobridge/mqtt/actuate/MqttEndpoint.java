@@ -7,6 +7,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
+import io.gobridge.mqtt.retire.Retirements;
+import io.gobridge.mqtt.route.MqttRouteRegistry;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.session.SessionState;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
@@ -15,11 +19,6 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
-
-import io.gobridge.mqtt.retire.Retirements;
-import io.gobridge.mqtt.route.MqttRouteRegistry;
-import io.gobridge.mqtt.runtime.SessionClock;
-import io.gobridge.mqtt.session.SessionState;
 
 /**
  * The endpoint {@code mqtt}: the state of the sessions, and the few things that an

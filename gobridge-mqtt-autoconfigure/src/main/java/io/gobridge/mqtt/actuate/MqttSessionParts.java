@@ -3,8 +3,6 @@ package io.gobridge.mqtt.actuate;
 import java.util.ArrayList;
 import java.util.List;
 
-import org.jspecify.annotations.Nullable;
-
 import io.gobridge.mqtt.outbox.OutboxStatistics;
 import io.gobridge.mqtt.publish.PublishStatistics;
 import io.gobridge.mqtt.publish.RequestStatistics;
@@ -19,6 +17,7 @@ import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.SessionSnapshot;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The observable parts of one session. Everything is read from snapshots and counters:

@@ -5,8 +5,6 @@ import java.time.Instant;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-import org.jspecify.annotations.Nullable;
-
 import io.gobridge.mqtt.outbox.OutboxStatistics;
 import io.gobridge.mqtt.reconcile.Orphan;
 import io.gobridge.mqtt.reconcile.ReconcileSnapshot;
@@ -26,6 +24,7 @@ import io.gobridge.mqtt.session.Reconciler;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionSnapshot;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes a session from its snapshots.

@@ -4,10 +4,9 @@ import java.time.Instant;
 import java.util.List;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import org.jspecify.annotations.Nullable;
-
 import io.gobridge.mqtt.router.support.UnsettledDelivery;
 import io.gobridge.mqtt.session.SessionError;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the endpoint says about a session. Every field is written, even if it is

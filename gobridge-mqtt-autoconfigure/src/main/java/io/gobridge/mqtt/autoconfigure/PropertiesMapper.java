@@ -11,12 +11,6 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 
-import org.jspecify.annotations.Nullable;
-
-import org.springframework.boot.ssl.NoSuchSslBundleException;
-import org.springframework.boot.ssl.SslBundle;
-import org.springframework.util.unit.DataSize;
-
 import io.gobridge.mqtt.autoconfigure.properties.BirthProperties;
 import io.gobridge.mqtt.autoconfigure.properties.ClientIdentifier;
 import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
@@ -64,6 +58,11 @@ import io.gobridge.mqtt.session.SessionProtocol;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.topic.RetainHandling;
 import io.gobridge.mqtt.topic.TopicFilter;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.ssl.NoSuchSslBundleException;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.util.unit.DataSize;
 
 /**
  * Creates the settings of one session from its properties and checks them. Does not

@@ -3,6 +3,14 @@ package io.gobridge.mqtt.route;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import io.gobridge.mqtt.message.AckMode;
+import io.gobridge.mqtt.message.Acknowledgment;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.UserProperties;
+import io.gobridge.mqtt.route.method.BatchParameter;
+import io.gobridge.mqtt.route.method.EarlyAcknowledgment;
+import io.gobridge.mqtt.route.method.InvalidHandlerException;
+import io.gobridge.mqtt.route.method.ValidationRequest;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.MethodParameter;
@@ -13,15 +21,6 @@ import org.springframework.messaging.handler.annotation.Payload;
 import org.springframework.messaging.handler.annotation.support.HeaderMethodArgumentResolver;
 import org.springframework.messaging.handler.annotation.support.HeadersMethodArgumentResolver;
 import org.springframework.messaging.handler.invocation.HandlerMethodArgumentResolver;
-
-import io.gobridge.mqtt.message.AckMode;
-import io.gobridge.mqtt.message.Acknowledgment;
-import io.gobridge.mqtt.message.MqttDelivery;
-import io.gobridge.mqtt.message.UserProperties;
-import io.gobridge.mqtt.route.method.BatchParameter;
-import io.gobridge.mqtt.route.method.EarlyAcknowledgment;
-import io.gobridge.mqtt.route.method.InvalidHandlerException;
-import io.gobridge.mqtt.route.method.ValidationRequest;
 
 /**
  * Chooses how each parameter of a handler method gets its value. Everything that can be

@@ -8,6 +8,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
+import io.gobridge.mqtt.message.AckMode;
+import io.gobridge.mqtt.message.Acknowledgment;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.method.HandlerConstraints;
+import io.gobridge.mqtt.route.method.InvalidHandlerException;
+import io.gobridge.mqtt.route.method.MethodTarget;
+import io.gobridge.mqtt.route.method.SuspendingFunction;
+import io.gobridge.mqtt.transaction.DeclaredTransaction;
 import jakarta.validation.Validator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,15 +27,6 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.messaging.Message;
 import org.springframework.util.ClassUtils;
 import org.springframework.validation.annotation.Validated;
-
-import io.gobridge.mqtt.message.AckMode;
-import io.gobridge.mqtt.message.Acknowledgment;
-import io.gobridge.mqtt.message.MqttDelivery;
-import io.gobridge.mqtt.route.method.HandlerConstraints;
-import io.gobridge.mqtt.route.method.InvalidHandlerException;
-import io.gobridge.mqtt.route.method.MethodTarget;
-import io.gobridge.mqtt.route.method.SuspendingFunction;
-import io.gobridge.mqtt.transaction.DeclaredTransaction;
 
 /**
  * A method of a bean and the sources of its arguments. A call needs no lookups, and

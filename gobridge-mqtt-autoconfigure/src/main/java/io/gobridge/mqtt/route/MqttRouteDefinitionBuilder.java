@@ -4,17 +4,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.gobridge.mqtt.message.AckMode;
+import io.gobridge.mqtt.topic.RetainHandling;
+import io.gobridge.mqtt.topic.TopicFilter;
+import io.gobridge.mqtt.topic.TopicTemplate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.util.Assert;
-
-import io.gobridge.mqtt.message.AckMode;
-import io.gobridge.mqtt.topic.RetainHandling;
-import io.gobridge.mqtt.topic.TopicFilter;
-import io.gobridge.mqtt.topic.TopicTemplate;
 
 /**
  * Builds an {@link MqttRouteDefinition}. Only a topic and a handler are required. Not

@@ -12,14 +12,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.locks.LockSupport;
 
+import io.gobridge.mqtt.runtime.Backoff;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.core.io.Resource;
 import org.springframework.util.StringUtils;
-
-import io.gobridge.mqtt.runtime.Backoff;
 
 /**
  * Applies the numbered migrations that a database lacks.

@@ -17,10 +17,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.documentation.PublicSources.Declaration;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-
-import io.gobridge.mqtt.documentation.PublicSources.Declaration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

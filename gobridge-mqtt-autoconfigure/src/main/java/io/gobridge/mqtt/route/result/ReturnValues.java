@@ -21,6 +21,11 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.message.SettlementResult;
+import io.gobridge.mqtt.publish.DurablePublish;
+import io.gobridge.mqtt.publish.DurablePublishFuture;
+import io.gobridge.mqtt.publish.PublishResult;
+import io.gobridge.mqtt.runtime.Backoff;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.ReactiveAdapter;
@@ -30,12 +35,6 @@ import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageHeaders;
 import org.springframework.messaging.support.GenericMessage;
 import org.springframework.util.ClassUtils;
-
-import io.gobridge.mqtt.message.SettlementResult;
-import io.gobridge.mqtt.publish.DurablePublish;
-import io.gobridge.mqtt.publish.DurablePublishFuture;
-import io.gobridge.mqtt.publish.PublishResult;
-import io.gobridge.mqtt.runtime.Backoff;
 
 /**
  * Finds unfinished and failed work in the return value of a handler, and waits for it.

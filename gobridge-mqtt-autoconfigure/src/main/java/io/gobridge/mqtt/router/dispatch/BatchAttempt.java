@@ -4,9 +4,6 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
-import io.micrometer.observation.Observation;
-import org.jspecify.annotations.Nullable;
-
 import io.gobridge.mqtt.message.DeliveryContext;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.BatchRouteHandler;
@@ -14,6 +11,8 @@ import io.gobridge.mqtt.route.Deduplicator;
 import io.gobridge.mqtt.route.MessageKeys;
 import io.gobridge.mqtt.router.AttemptContext;
 import io.gobridge.mqtt.router.lane.Route;
+import io.micrometer.observation.Observation;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One call of the handler of a batch route. Observed as one, in the trace of its first

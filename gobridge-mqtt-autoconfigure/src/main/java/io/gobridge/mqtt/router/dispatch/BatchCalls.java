@@ -7,8 +7,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 
-import org.jspecify.annotations.Nullable;
-
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.publish.IgnoredPublishes;
 import io.gobridge.mqtt.route.BatchRouteHandler;
@@ -19,6 +17,7 @@ import io.gobridge.mqtt.route.MqttBatchException;
 import io.gobridge.mqtt.router.lane.HandlerLife;
 import io.gobridge.mqtt.transaction.DeclaredTransaction;
 import io.gobridge.mqtt.transaction.RollbackWatch;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Calls the handler of a batch route, and finds out which message of a batch has failed.

@@ -1,11 +1,10 @@
 package io.gobridge.mqtt.router.failure;
 
-import org.jspecify.annotations.Nullable;
-
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.route.MqttConversionException;
 import io.gobridge.mqtt.route.MqttDeduplicationException;
 import io.gobridge.mqtt.route.PayloadValidationException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Why a route has given a delivery up.
