@@ -36,6 +36,13 @@ tests:
         values: 0x29 1 0x9
       - series: gobridge_mqtt_session_degradations{instance="healthy", reason="broker-queueing"}
         values: 0x19 1 0x19
+      # Is catching up after a short outage, and has just been deployed without one of its routes.
+      - series: gobridge_mqtt_inbox_oldest_age_seconds{instance="healthy", route="readings"}
+        values: 0x22 60+60x6 100 0x9
+      - series: gobridge_mqtt_inbox_expired_messages_total{instance="healthy", route="readings"}
+        values: 2x40
+      - series: gobridge_mqtt_session_degradations{instance="healthy", reason="inbox-stranded"}
+        values: 0x27 1x3 0x8
       # Was refused, and is connected again.
       - series: gobridge_mqtt_session_connects_total{instance="healthy", outcome="refused", reason_code="0x87"}
         values: 0x25 3x15
@@ -100,6 +107,19 @@ tests:
       - series: gobridge_mqtt_session_leader{instance="down"}
         values: 1x20
 
+      - series: gobridge_mqtt_inbox_oldest_age_seconds{instance="behind", route="readings"}
+        values: 0+60x40
+      - series: gobridge_mqtt_session_degradations{instance="filling", reason="inbox-filling"}
+        values: 0x25 1x15
+      - series: gobridge_mqtt_session_degradations{instance="blocked", reason="inbox-blocked"}
+        values: 0x27 1 0x12
+      - series: gobridge_mqtt_session_degradations{instance="inbox-damaged", reason="inbox-damaged"}
+        values: 0x29 1x10
+      - series: gobridge_mqtt_session_degradations{instance="stranded", reason="inbox-stranded"}
+        values: 1x40
+      - series: gobridge_mqtt_inbox_expired_messages_total{instance="expiring", route="readings"}
+        values: 0x25 1x15
+
       - series: gobridge_mqtt_session_state{instance="migration", state="migration-required"}
         values: 1x40
       - series: gobridge_mqtt_ingress_poison_dropped_messages_total{instance="poison", class="payload"}
@@ -125,6 +145,12 @@ tests:
           - { labels: '{instance="stuck", alertname="MqttMessagesNotHandled"}', value: 1 }
           - { labels: '{instance="outage", alertname="MqttRouteOutage"}', value: 1 }
           - { labels: '{instance="queueing", alertname="MqttBrokerQueueing"}', value: 1 }
+          - { labels: '{instance="behind", alertname="MqttInboxBacklog"}', value: 1 }
+          - { labels: '{instance="filling", alertname="MqttInboxNearlyFull"}', value: 1 }
+          - { labels: '{instance="blocked", alertname="MqttInboxBlocked"}', value: 1 }
+          - { labels: '{instance="inbox-damaged", alertname="MqttInboxDamaged"}', value: 1 }
+          - { labels: '{instance="stranded", alertname="MqttInboxStranded"}', value: 1 }
+          - { labels: '{instance="expiring", alertname="MqttInboxExpired"}', value: 1 }
           - { labels: '{instance="dead-letters", alertname="MqttDeadLettersGrowing"}', value: 1 }
           - { labels: '{instance="nearly-full", alertname="MqttStoreNearlyFull"}', value: 1 }
           - { labels: '{instance="backlog", alertname="MqttOutboxBacklog"}', value: 1 }

@@ -1,4 +1,4 @@
-# Alerts for Prometheus, one or two for each runbook. Include the file under `rule_files`.
+# Alerts for Prometheus, at least one for each runbook. Include the file under `rule_files`.
 #
 # Every alert keeps the labels of the instance and `session`. Severities: `critical` where messages are lost or nothing is
 # handled, `warning` where somebody has to look within the day. Counters are compared over windows that are longer than the
@@ -119,6 +119,58 @@ groups:
         annotations:
           summary: "The broker queues messages for session {{ $labels.session }} of {{ $labels.instance }} and may drop them"
           runbook_url: docs/operations/runbooks.md#broker-queueing
+
+      - alert: MqttInboxBacklog
+        expr: gobridge_mqtt_inbox_oldest_age_seconds > 300
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A message for route {{ $labels.route }} of {{ $labels.instance }} has waited {{ $value | humanizeDuration }} in the inbox"
+          runbook_url: docs/operations/runbooks.md#inbox-full
+
+      - alert: MqttInboxNearlyFull
+        expr: gobridge_mqtt_session_degradations{reason="inbox-filling"} > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The inbox of session {{ $labels.session }} of {{ $labels.instance }} is at least 80 % full"
+          runbook_url: docs/operations/runbooks.md#inbox-full
+
+      # A full inbox takes messages again whenever a route makes a little room, so one sample is enough.
+      - alert: MqttInboxBlocked
+        expr: max_over_time(gobridge_mqtt_session_degradations{reason="inbox-blocked"}[5m]) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "The inbox of session {{ $labels.session }} of {{ $labels.instance }} is full or cannot be written, and the broker may drop messages"
+          runbook_url: docs/operations/runbooks.md#inbox-full
+
+      - alert: MqttInboxDamaged
+        expr: gobridge_mqtt_session_degradations{reason="inbox-damaged"} > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "The inbox of session {{ $labels.session }} of {{ $labels.instance }} is damaged, and messages may be lost"
+          runbook_url: docs/operations/runbooks.md#inbox-damaged
+
+      - alert: MqttInboxStranded
+        expr: gobridge_mqtt_session_degradations{reason="inbox-stranded"} > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "An inbox holds messages for session {{ $labels.session }} of {{ $labels.instance }} that no route reads"
+          runbook_url: docs/operations/runbooks.md#inbox-stranded
+
+      - alert: MqttInboxExpired
+        expr: increase(gobridge_mqtt_inbox_expired_messages_total[15m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Messages for route {{ $labels.route }} of {{ $labels.instance }} expire in the inbox"
+          runbook_url: docs/operations/runbooks.md#inbox-full
 
       - alert: MqttDeadLettersGrowing
         expr: |

@@ -143,18 +143,26 @@ public final class MqttEndpoint {
 	}
 
 	/**
-	 * Pauses or resumes a route.
+	 * Pauses or resumes a route, or turns the backlog of one that no longer exists into
+	 * dead letters.
 	 * @param session the name of the session
 	 * @param kind {@code routes}
 	 * @param id the id of the route
-	 * @param action {@code pause} or {@code resume}
-	 * @return 200 with the route, 404 if there is no such session, route or action
+	 * @param action {@code pause}, {@code resume} or {@code dead-letter}
+	 * @return 200 with the route; for {@code dead-letter} 202, or 409 if it is not
+	 * possible; 404 if there is no such session, route, backlog or action
 	 */
 	@WriteOperation
 	public WebEndpointResponse<Object> actOnRoute(@Selector String session, @Selector String kind, @Selector String id,
 			@Selector String action) {
 		MqttSessionParts parts = this.sessions.get(session);
-		if (parts == null || !"routes".equals(kind) || !hasRoute(parts, id)) {
+		if (parts == null || !"routes".equals(kind)) {
+			return Responses.notFound();
+		}
+		if ("dead-letter".equals(action)) {
+			return new DeadLetterBacklogOperation(parts, id).run(hasRoute(parts, id));
+		}
+		if (!hasRoute(parts, id)) {
 			return Responses.notFound();
 		}
 		MqttRouteRegistry registry = parts.registry();

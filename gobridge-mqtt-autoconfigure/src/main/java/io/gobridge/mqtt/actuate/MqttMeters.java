@@ -51,7 +51,9 @@ public final class MqttMeters implements MeterBinder, ApplicationListener<MqttRe
 		MetersByRoute meters = new MetersByRoute(registry,
 				this.sessions.stream().map(MqttSessionParts::name).collect(Collectors.toUnmodifiableSet()));
 		for (MqttSessionParts parts : this.sessions) {
-			new SessionMeters(new MeterBinding(registry, parts), this.clock).bind();
+			MeterBinding binding = new MeterBinding(registry, parts);
+			new SessionMeters(binding, this.clock).bind();
+			new InboxMeters(binding, activity(parts), this.clock).bindSession();
 		}
 		this.registries.add(meters);
 		for (MqttSessionParts parts : this.sessions) {
@@ -92,11 +94,17 @@ public final class MqttMeters implements MeterBinder, ApplicationListener<MqttRe
 
 	private void add(RouteKey route) {
 		if (this.routes.add(route)) {
-			RecentActivity activity = this.activities.computeIfAbsent(route.parts().name(),
-					(name) -> new RecentActivity(route.parts().router().watch(), this.clock));
-			new RouteMeters(new MeterBinding(route.meters().registry(), route.parts())).bind(route.id(), activity,
-					this.clock);
+			RecentActivity activity = activity(route.parts());
+			MeterBinding binding = new MeterBinding(route.meters().registry(), route.parts());
+			new RouteMeters(binding).bind(route.id(), activity, this.clock);
+			if (route.parts().router().isInboxEnabled()) {
+				new InboxMeters(binding, activity, this.clock).bindRoute(route.id());
+			}
 		}
+	}
+
+	private RecentActivity activity(MqttSessionParts parts) {
+		return this.activities.computeIfAbsent(parts.name(), (name) -> new RecentActivity(parts.router(), this.clock));
 	}
 
 	@Override

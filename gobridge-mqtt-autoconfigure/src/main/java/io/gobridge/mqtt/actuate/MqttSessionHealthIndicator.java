@@ -66,6 +66,10 @@ public final class MqttSessionHealthIndicator implements HealthIndicator {
 		if (queueing != null) {
 			health.withDetail("brokerQueueing", queueing.text());
 		}
+		Map<String, Object> inbox = new InboxDescriber(this.parts, this.clock.now()).summarize();
+		if (inbox != null) {
+			health.withDetail("inbox", inbox);
+		}
 		MigrationRequired migration = snapshot.migration();
 		if (migration != null) {
 			health.withDetail("migration", Map.of("reason", migration.reason(), "filters", migration.filters()));

@@ -51,7 +51,7 @@ final class SessionDescriber {
 				snapshot.mode().name().toLowerCase(Locale.ROOT), snapshot.clientId(), snapshot.broker(),
 				connection(snapshot, parts.session().settings()), reconcile(parts, snapshot), routing(parts),
 				settlement(parts), parts.routes().stream().map((route) -> describe(route, parts)).toList(),
-				outbox(parts));
+				outbox(parts), new InboxDescriber(parts, this.clock.now()).describe());
 	}
 
 	private SessionDescription.@Nullable Outbox outbox(MqttSessionParts parts) {

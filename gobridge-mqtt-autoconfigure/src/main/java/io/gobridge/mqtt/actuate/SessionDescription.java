@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 @JsonInclude(JsonInclude.Include.ALWAYS)
 record SessionDescription(String state, @Nullable Boolean leader, List<DegradedDescription> degraded, String mode,
 		String clientId, String broker, Connection connection, Reconcile reconcile, Routing router,
-		Settlement settlement, List<RouteDescription> routes, @Nullable Outbox outbox) {
+		Settlement settlement, List<RouteDescription> routes, @Nullable Outbox outbox, @Nullable Inbox inbox) {
 
 	/** Why the session is degraded, one of possibly several reasons. */
 	record DegradedDescription(String reason, String problem, String remedy, Instant since) {
@@ -80,6 +80,15 @@ record SessionDescription(String state, @Nullable Boolean leader, List<DegradedD
 	@JsonInclude(JsonInclude.Include.ALWAYS)
 	record Settlement(int unsettled, String oldestUnsettled, @Nullable UnsettledDelivery oldest,
 			double windowUtilization, long recoveries) {
+	}
+
+	@JsonInclude(JsonInclude.Include.ALWAYS)
+	record Inbox(long bytes, long maxBytes, long unrouted, List<InboxRoute> routes) {
+	}
+
+	/** One route's backlog, with no {@code catchUp} unless it shrinks or is empty. */
+	@JsonInclude(JsonInclude.Include.ALWAYS)
+	record InboxRoute(String id, long backlog, String oldest, @Nullable String catchUp, long expired, boolean missing) {
 	}
 
 	/** Durable messages: how many there are, and what became of those sent here. */

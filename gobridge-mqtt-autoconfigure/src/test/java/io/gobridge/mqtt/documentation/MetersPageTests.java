@@ -73,17 +73,18 @@ class MetersPageTests {
 
 	@Test
 	void metersPageIsUpToDate() {
-		this.contextRunner.run((context) -> {
-			context.getBean(MqttRouteRegistry.class)
-				.register(MqttRouteDefinition.builder("any").topic("any").handler((delivery) -> {
-				}).build());
-			MeterRegistry registry = new SimpleMeterRegistry();
-			registry.config().meterFilter(context.getBean(TimerDescriptions.class));
-			context.getBean(MqttMeters.class).bindTo(registry);
-			String page = HEAD + "## Counters\n\n" + rows(registry, Meter.Type.COUNTER) + "\n## Gauges\n\n"
-					+ rows(registry, Meter.Type.GAUGE) + TIMERS + timers(registry);
-			new GeneratedPage("docs/appendix/meters.md").isUpToDate(page);
-		});
+		this.contextRunner.withPropertyValues("gobridge.mqtt.inbox.enabled=true", "gobridge.mqtt.auto-startup=false")
+			.run((context) -> {
+				context.getBean(MqttRouteRegistry.class)
+					.register(MqttRouteDefinition.builder("any").topic("any").handler((delivery) -> {
+					}).build());
+				MeterRegistry registry = new SimpleMeterRegistry();
+				registry.config().meterFilter(context.getBean(TimerDescriptions.class));
+				context.getBean(MqttMeters.class).bindTo(registry);
+				String page = HEAD + "## Counters\n\n" + rows(registry, Meter.Type.COUNTER) + "\n## Gauges\n\n"
+						+ rows(registry, Meter.Type.GAUGE) + TIMERS + timers(registry);
+				new GeneratedPage("docs/appendix/meters.md").isUpToDate(page);
+			});
 	}
 
 	private static String timers(MeterRegistry registry) {

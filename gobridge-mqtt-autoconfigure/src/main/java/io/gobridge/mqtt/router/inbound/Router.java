@@ -143,6 +143,10 @@ public final class Router implements InboundFlow {
 		this.watch.reset();
 	}
 
+	public boolean isInboxEnabled() {
+		return this.context.settings().inbox().enabled();
+	}
+
 	/** The state of the inbox, or {@code null} without one. */
 	public @Nullable InboxSnapshot inbox() {
 		InboxRouting inbox = this.routes.inbox();

@@ -1,0 +1,96 @@
+package io.gobridge.mqtt.actuate;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+import io.gobridge.mqtt.actuate.SessionDescription.InboxRoute;
+import io.gobridge.mqtt.route.RouteRegistration;
+import io.gobridge.mqtt.router.support.InboxSnapshot;
+import io.gobridge.mqtt.router.support.RouteBacklog;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Describes the inbox of a session for the endpoint and for health.
+ */
+record InboxDescriber(MqttSessionParts parts, Instant now) {
+
+	/** Health is polled often, and a session may have thousands of routes. */
+	private static final int ROUTES_IN_HEALTH = 20;
+
+	private static final String NO_TIME = Duration.ZERO.toString();
+
+	/** Every route, and every backlog without one; {@code null} without an inbox. */
+	SessionDescription.@Nullable Inbox describe() {
+		InboxSnapshot inbox = this.parts.router().inbox();
+		if (inbox == null) {
+			return null;
+		}
+		Map<String, InboxRoute> routes = new TreeMap<>();
+		for (RouteRegistration route : this.parts.registry().routes(this.parts.name())) {
+			String id = route.id();
+			routes.put(id, new InboxRoute(id, 0, NO_TIME, NO_TIME, route.expired(), false));
+		}
+		inbox.routes()
+			.forEach((id, backlog) -> routes.compute(id, (any, known) -> new InboxRoute(id, backlog.messages(),
+					oldest(backlog), catchUp(backlog), (known != null) ? known.expired() : 0, backlog.missing())));
+		return new SessionDescription.Inbox(inbox.bytes(), inbox.maxBytes(), inbox.unrouted(),
+				List.copyOf(routes.values()));
+	}
+
+	/** The totals and the most urgent backlogs; {@code null} without an inbox. */
+	@Nullable Map<String, Object> summarize() {
+		InboxSnapshot inbox = this.parts.router().inbox();
+		if (inbox == null) {
+			return null;
+		}
+		Comparator<RouteBacklog> urgency = Comparator.comparing((RouteBacklog backlog) -> !backlog.missing())
+			.thenComparing(RouteBacklog::oldest);
+		Map<String, Object> summary = new LinkedHashMap<>();
+		summary.put("bytes", inbox.bytes());
+		summary.put("maxBytes", inbox.maxBytes());
+		summary.put("unrouted", inbox.unrouted());
+		summary.put("backlog", inbox.routes().values().stream().mapToLong(RouteBacklog::messages).sum());
+		summary.put("routes",
+				inbox.routes()
+					.entrySet()
+					.stream()
+					.sorted(Map.Entry.comparingByValue(urgency))
+					.limit(ROUTES_IN_HEALTH)
+					.map((route) -> summarize(route.getKey(), route.getValue()))
+					.toList());
+		return summary;
+	}
+
+	private Map<String, Object> summarize(String id, RouteBacklog backlog) {
+		Map<String, Object> route = new LinkedHashMap<>();
+		route.put("id", id);
+		route.put("backlog", backlog.messages());
+		route.put("oldest", oldest(backlog));
+		String catchUp = catchUp(backlog);
+		if (catchUp != null) {
+			route.put("catchUp", catchUp);
+		}
+		route.put("missing", backlog.missing());
+		return route;
+	}
+
+	private String oldest(RouteBacklog backlog) {
+		return text(SessionDescriber.age(backlog.oldest(), this.now));
+	}
+
+	private static @Nullable String catchUp(RouteBacklog backlog) {
+		Duration catchUp = backlog.catchUp();
+		return (catchUp != null) ? text(catchUp) : null;
+	}
+
+	private static String text(Duration duration) {
+		return duration.truncatedTo(ChronoUnit.MILLIS).toString();
+	}
+
+}
