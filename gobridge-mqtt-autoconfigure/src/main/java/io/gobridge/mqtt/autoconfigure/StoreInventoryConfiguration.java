@@ -12,6 +12,7 @@ import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.engine.inventory.JdbcRecordStore;
 import io.gobridge.mqtt.engine.inventory.StoreImporter;
 import io.gobridge.mqtt.engine.inventory.StoreInventory;
+import io.gobridge.mqtt.engine.inventory.UnclaimedInboxes;
 import io.gobridge.mqtt.engine.inventory.UnclaimedRecordsReporter;
 import io.gobridge.mqtt.retire.Retirements;
 
@@ -58,6 +59,8 @@ final class StoreInventoryConfiguration {
 			UnclaimedRecordsReporter mqttUnclaimedRecordsReporter, SessionEngines mqttSessionEngines,
 			MqttSessionNames mqttSessionNames, MqttProperties properties) {
 		return () -> {
+			new UnclaimedInboxes(mqttSessionEngines.all(),
+					(session) -> properties.connection(session).getStore().getImportFrom()).importOrReport();
 			boolean imported = false;
 			for (String session : mqttSessionNames.names()) {
 				List<String> names = properties.connection(session).getStore().getImportFrom();

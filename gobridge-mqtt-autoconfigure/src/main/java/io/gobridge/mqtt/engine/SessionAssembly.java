@@ -96,7 +96,7 @@ final class SessionAssembly {
 
 	final MqttSessionParts parts;
 
-	private final SessionHandle handle;
+	final SessionHandle handle;
 
 	SessionAssembly(EngineSettings settings, SessionStore store, @Nullable Election election, EnginePorts ports) {
 		String name = settings.session().name();

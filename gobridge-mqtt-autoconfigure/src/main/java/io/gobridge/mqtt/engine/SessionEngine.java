@@ -14,6 +14,7 @@ import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.inbound.RoutePlanner;
 import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.session.ConnectRequest;
+import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.Election;
 import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.session.SessionSettings;
@@ -87,6 +88,10 @@ public final class SessionEngine implements AutoCloseable {
 
 	public ManagedSession session() {
 		return this.assembly.session;
+	}
+
+	public Degradations degradations() {
+		return this.assembly.handle.degradations();
 	}
 
 	public MqttTemplate template() {

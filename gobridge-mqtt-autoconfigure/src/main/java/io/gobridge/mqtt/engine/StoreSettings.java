@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.engine;
 
+import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -37,6 +38,11 @@ public record StoreSettings(Path path, LedgerStorage ledger, List<TopicFilter> b
 	public Path inbox(String session) {
 		return this.path.resolve("inbox")
 			.resolve(URLEncoder.encode(session, StandardCharsets.UTF_8).replace(".", "%2E").replace("*", "%2A"));
+	}
+
+	/** The reverse of {@link #inbox}. */
+	public static String sessionOf(Path inbox) {
+		return URLDecoder.decode(String.valueOf(inbox.getFileName()), StandardCharsets.UTF_8);
 	}
 
 }

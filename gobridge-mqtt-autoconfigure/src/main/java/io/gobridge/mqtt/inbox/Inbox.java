@@ -108,19 +108,8 @@ public final class Inbox {
 			Runnable changed) {
 		StoreDirectory directory = StoreDirectory.lock(settings.directory(),
 				SessionSettings.prefix(settings.session()));
-		InboxLog log = new InboxLog(directory, settings.maxSize());
 		InboxHealth health = new InboxHealth(settings, directory, degradations);
-		try {
-			new InboxRecovery(log, health).run();
-		}
-		catch (IOException ex) {
-			log.close();
-			throw directory.explain("opened", ex);
-		}
-		catch (RuntimeException ex) {
-			log.close();
-			throw ex;
-		}
+		InboxLog log = InboxRecovery.open(directory, settings.maxSize(), health);
 		Inbox inbox = new Inbox(settings, log, health, executor, loop, changed);
 		inbox.attempt(MAINTAINED, inbox::checkpoint);
 		inbox.setTimer();

@@ -80,19 +80,25 @@ final class InboxHealth {
 		if (!this.mayBeDamaged) {
 			return;
 		}
-		List<String> names;
-		try (Stream<Path> files = Files.list(this.directory.path())) {
-			names = files.map((file) -> String.valueOf(file.getFileName()))
-				.filter((name) -> name.endsWith(DAMAGED))
-				.sorted()
-				.limit(5)
-				.toList();
-		}
+		List<String> names = evidence().stream().limit(5).map((file) -> String.valueOf(file.getFileName())).toList();
 		this.mayBeDamaged = !names.isEmpty();
 		report(this.mayBeDamaged, Reason.INBOX_DAMAGED, "",
 				() -> "the inbox " + this.directory.path() + " was damaged, and acknowledged messages may be lost: "
 						+ names,
 				"Check the disk. Move these files out of the directory to end this report. " + Runbook.INBOX_DAMAGED);
+	}
+
+	/** The report follows the messages to another inbox. */
+	void moveEvidenceTo(Path inbox) throws IOException {
+		for (Path file : evidence()) {
+			Files.move(file, evidence(inbox.resolve("imported-" + this.directory.path().getFileName())));
+		}
+	}
+
+	private List<Path> evidence() throws IOException {
+		try (Stream<Path> files = Files.list(this.directory.path())) {
+			return files.filter((file) -> file.toString().endsWith(DAMAGED)).sorted().toList();
+		}
 	}
 
 	void checkSize(long bytes) {

@@ -11,7 +11,9 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
 import io.gobridge.mqtt.store.FrameFile;
+import io.gobridge.mqtt.store.StoreDirectory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,9 +39,26 @@ final class InboxRecovery implements InboxRecord.QueueLookup {
 
 	private long knownQueues;
 
-	InboxRecovery(InboxLog log, InboxHealth health) {
+	private InboxRecovery(InboxLog log, InboxHealth health) {
 		this.log = log;
 		this.health = health;
+	}
+
+	/** Opens the log of a directory, which is released if that fails. */
+	static InboxLog open(StoreDirectory directory, long maxSize, InboxHealth health) {
+		InboxLog log = new InboxLog(directory, maxSize);
+		try {
+			new InboxRecovery(log, health).run();
+			return log;
+		}
+		catch (IOException ex) {
+			log.close();
+			throw directory.explain("opened", ex);
+		}
+		catch (RuntimeException ex) {
+			log.close();
+			throw ex;
+		}
 	}
 
 	/** The sequence numbers that name the segments of a directory. */
@@ -52,7 +71,7 @@ final class InboxRecovery implements InboxRecord.QueueLookup {
 		}
 	}
 
-	void run() throws IOException {
+	private void run() throws IOException {
 		Path directory = this.log.directory.path();
 		NavigableSet<Long> files = segmentsIn(directory);
 		byte[] checkpoint = this.log.checkpoints.read();

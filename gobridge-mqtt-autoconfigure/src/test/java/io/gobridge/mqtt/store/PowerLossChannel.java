@@ -47,6 +47,12 @@ final class PowerLossChannel extends FileChannel {
 
 	@Override
 	public int write(ByteBuffer source, long position) throws IOException {
+		long room = (this.delegate.size() + 4095) / 4096 * 4096 - position;
+		if (this.disk.isFull() && source.remaining() > room) {
+			// As on a real disk, the last block is filled first.
+			this.delegate.write(source.slice().limit((int) Math.max(room, 0)), position);
+			throw new IOException("No space left on device");
+		}
 		int written = this.delegate.write(source, position);
 		this.disk.written();
 		return written;

@@ -21,9 +21,12 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.FileAttributeView;
 import java.nio.file.spi.FileSystemProvider;
 import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
@@ -34,11 +37,13 @@ import org.jspecify.annotations.Nullable;
  * directory was. It is told before and after everything that changes one of the two, so
  * that a test can pull the plug at each of these moments.
  */
-final class PowerLossDisk extends FileSystemProvider {
+public final class PowerLossDisk extends FileSystemProvider {
 
 	private final Path root;
 
 	private final Runnable moment;
+
+	private volatile boolean full;
 
 	private final FileSystem fileSystem;
 
@@ -52,7 +57,7 @@ final class PowerLossDisk extends FileSystemProvider {
 	 * @param root an empty directory
 	 * @param moment called on the thread that uses the disk
 	 */
-	PowerLossDisk(Path root, Runnable moment) {
+	public PowerLossDisk(Path root, Runnable moment) {
 		this.root = root;
 		this.moment = moment;
 		this.fileSystem = new PowerLossFileSystem(this, root.getFileSystem());
@@ -61,7 +66,7 @@ final class PowerLossDisk extends FileSystemProvider {
 	/**
 	 * The directory, for whoever is to use the disk.
 	 */
-	Path directory() {
+	public Path directory() {
 		return wrap(this.root);
 	}
 
@@ -69,7 +74,7 @@ final class PowerLossDisk extends FileSystemProvider {
 	 * What a loss of power leaves.
 	 * @return the content of each file by its name
 	 */
-	Map<String, byte[]> remains() {
+	public Map<String, byte[]> remains() {
 		Map<String, byte[]> remains = new TreeMap<>();
 		this.names.forEach((name, file) -> remains.put(name, this.contents.getOrDefault(file, new byte[0])));
 		return remains;
@@ -151,14 +156,33 @@ final class PowerLossDisk extends FileSystemProvider {
 
 	@Override
 	public void move(Path source, Path target, CopyOption... options) throws IOException {
+		pin(unwrap(target));
 		provider().move(unwrap(source), unwrap(target), options);
 		this.moment.run();
 	}
 
 	@Override
 	public void delete(Path path) throws IOException {
+		pin(unwrap(path));
 		provider().delete(unwrap(path));
 		this.moment.run();
+	}
+
+	/** Keeps a file's key from being given to another file. */
+	private void pin(Path file) throws IOException {
+		if (Files.isRegularFile(file)) {
+			Path pinned = Files.createDirectories(this.root.resolveSibling(this.root.getFileName() + "-deleted"));
+			Files.createLink(pinned.resolve(UUID.randomUUID().toString()), file);
+		}
+	}
+
+	/** From now on no file can grow, or again. */
+	public void setFull(boolean full) {
+		this.full = full;
+	}
+
+	boolean isFull() {
+		return this.full;
 	}
 
 	@Override
@@ -209,13 +233,28 @@ final class PowerLossDisk extends FileSystemProvider {
 	}
 
 	@Override
-	public DirectoryStream<Path> newDirectoryStream(Path directory, DirectoryStream.Filter<? super Path> filter) {
-		throw new UnsupportedOperationException();
+	public DirectoryStream<Path> newDirectoryStream(Path directory, DirectoryStream.Filter<? super Path> filter) throws IOException {
+		List<Path> files;
+		try (Stream<Path> real = Files.list(unwrap(directory))) {
+			files = real.map(this::wrap).toList();
+		}
+		return new DirectoryStream<>() {
+
+			@Override
+			public Iterator<Path> iterator() {
+				return files.iterator();
+			}
+
+			@Override
+			public void close() {
+			}
+
+		};
 	}
 
 	@Override
-	public void copy(Path source, Path target, CopyOption... options) {
-		throw new UnsupportedOperationException();
+	public void copy(Path source, Path target, CopyOption... options) throws IOException {
+		provider().copy(unwrap(source), unwrap(target), options);
 	}
 
 	@Override

@@ -14,6 +14,7 @@ import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
+import io.gobridge.mqtt.router.inbox.InboxRouting;
 import io.gobridge.mqtt.router.lane.LaneTask;
 import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
 import io.gobridge.mqtt.router.settlement.Settlement.Participant;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Watches what the routes have to do, and whether they make progress. Checks now and then
- * while there is a connection; messages that pass record nothing for it.
+ * while there is a connection or an inbox; messages that pass record nothing for it.
  */
 public final class HandlerWatch {
 
@@ -41,6 +42,8 @@ public final class HandlerWatch {
 	private final Supplier<List<RouteDispatch>> routes;
 
 	private final Supplier<@Nullable AcknowledgmentTracker> connection;
+
+	private final Supplier<@Nullable InboxRouting> inbox;
 
 	private final RouterStatistics statistics;
 
@@ -77,7 +80,8 @@ public final class HandlerWatch {
 	private long leftSince;
 
 	HandlerWatch(RouterContext context, Supplier<List<RouteDispatch>> routes,
-			Supplier<@Nullable AcknowledgmentTracker> connection) {
+			Supplier<@Nullable AcknowledgmentTracker> connection, Supplier<@Nullable InboxRouting> inbox) {
+		this.inbox = inbox;
 		this.settings = context.settings();
 		this.routes = routes;
 		this.connection = connection;
@@ -109,7 +113,7 @@ public final class HandlerWatch {
 		this.begun = Map.of();
 	}
 
-	/** There is a connection. */
+	/** There is a connection, or an inbox. */
 	void begin() {
 		AcknowledgmentTracker epoch = this.connection.get();
 		if (epoch != null) {
@@ -142,7 +146,7 @@ public final class HandlerWatch {
 		stuck.forEach(this::stuck);
 		windowFull(epoch);
 		recoveryPending(epoch);
-		if (epoch != null || !this.troubles.current().isEmpty()) {
+		if (epoch != null || this.inbox.get() != null || !this.troubles.current().isEmpty()) {
 			this.looking = true;
 			next();
 		}
@@ -170,11 +174,16 @@ public final class HandlerWatch {
 				}
 			}
 		}
-		forEachUnsettled(epoch, (delivery) -> {
+		Consumer<Participant> ifBegun = (delivery) -> {
 			if (delivery.attempts() > 0) {
 				visitor.accept(delivery);
 			}
-		});
+		};
+		forEachUnsettled(epoch, ifBegun);
+		InboxRouting inbox = this.inbox.get();
+		if (inbox != null) {
+			inbox.claimed().forEach(ifBegun);
+		}
 		this.begun = next;
 		return stuck;
 	}
@@ -313,6 +322,13 @@ public final class HandlerWatch {
 		}
 		forEachUnsettled(this.connection.get(), (delivery) -> activities.merge(delivery.routeId(),
 				new RouteActivity(0, 0, delivery.delivery().receivedAt()), RouteActivity::and));
+		InboxRouting inbox = this.inbox.get();
+		if (inbox != null) {
+			inbox.snapshot()
+				.routes()
+				.forEach((id, backlog) -> activities.computeIfPresent(id,
+						(same, activity) -> activity.and(new RouteActivity(0, 0, backlog.oldest()))));
+		}
 		return activities;
 	}
 

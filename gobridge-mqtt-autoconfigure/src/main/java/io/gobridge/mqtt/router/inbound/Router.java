@@ -97,7 +97,7 @@ public final class Router implements InboundFlow {
 		this.inboxes = (directory, executor) -> new InboxRouting(this.context, directory, executor, deadLetters,
 				batches, log.limit());
 		this.surplus = new Surplus(settings, loop, clock, ports.recovery());
-		this.watch = new HandlerWatch(this.context, this.dispatcher::running, this::connection);
+		this.watch = new HandlerWatch(this.context, this.dispatcher::running, this::connection, this.routes::inbox);
 	}
 
 	/**
@@ -141,6 +141,9 @@ public final class Router implements InboundFlow {
 		boolean needed = this.context.settings().inbox().enabled() || Inbox.hasSegments(directory);
 		this.dispatcher.start(needed ? this.inboxes.apply(directory, executor) : null);
 		this.watch.reset();
+		if (needed) {
+			this.watch.begin();
+		}
 	}
 
 	public boolean isInboxEnabled() {

@@ -1,0 +1,137 @@
+package io.gobridge.mqtt.engine.inventory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+import io.gobridge.mqtt.Runbook;
+import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.engine.StoreSettings;
+import io.gobridge.mqtt.inbox.ClosedInbox;
+import io.gobridge.mqtt.inbox.Inbox;
+import io.gobridge.mqtt.inbox.InboxSettings;
+import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.store.StoreException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the inboxes of sessions that are no longer configured, before the sessions start.
+ * One that {@code store.import-from} names is moved to that session; any other degrades a
+ * session until the next start.
+ */
+public final class UnclaimedInboxes {
+
+	private static final Logger logger = LoggerFactory.getLogger(UnclaimedInboxes.class);
+
+	private final Collection<SessionEngine> engines;
+
+	private final Function<String, List<String>> importFrom;
+
+	/**
+	 * Creates it.
+	 * @param importFrom the value of {@code store.import-from}, by session
+	 */
+	public UnclaimedInboxes(Collection<SessionEngine> engines, Function<String, List<String>> importFrom) {
+		this.engines = engines;
+		this.importFrom = importFrom;
+	}
+
+	public void importOrReport() {
+		Set<Path> seen = new HashSet<>();
+		this.engines.forEach((engine) -> seen.add(canonical(inboxOf(engine))));
+		for (SessionEngine engine : this.engines) {
+			for (Path inbox : neighbours(inboxOf(engine))) {
+				if (seen.add(canonical(inbox)) && Inbox.hasSegments(inbox)) {
+					importOrReport(inbox, engine);
+				}
+			}
+		}
+	}
+
+	private void importOrReport(Path inbox, SessionEngine neighbour) {
+		String name = StoreSettings.sessionOf(inbox);
+		SessionEngine importer = this.engines.stream()
+			.filter((engine) -> this.importFrom.apply(nameOf(engine))
+				.stream()
+				.anyMatch((from) -> from.equals(name) || from.endsWith("/" + name)))
+			.findFirst()
+			.orElse(null);
+		try (ClosedInbox source = open(inbox, neighbour)) {
+			long backlog = source.backlog();
+			if (importer != null) {
+				try (ClosedInbox target = open(inboxOf(importer), importer)) {
+					source.moveTo(target);
+				}
+				logger.info("Session '{}': imported {} messages from the inbox of '{}'", nameOf(importer), backlog,
+						name);
+			}
+			else if (backlog > 0) {
+				report(neighbour, inbox, "holds " + backlog + " messages");
+			}
+		}
+		catch (StoreException ex) {
+			if (importer != null) {
+				throw ex;
+			}
+			// One that is in use belongs to another application in the same directory.
+			if (ex.getKind() != StoreException.Kind.IN_USE) {
+				report(neighbour, inbox, "cannot be read (" + ex.getProblem() + ")");
+			}
+		}
+	}
+
+	private static void report(SessionEngine engine, Path inbox, String state) {
+		String name = StoreSettings.sessionOf(inbox);
+		engine.degradations()
+			.begin(Degradation.Reason.INBOX_STRANDED, inbox.toString(),
+					"the inbox " + inbox + " " + state + ", but there is no session '" + name + "' to read it",
+					"To move its messages to session '" + nameOf(engine) + "', add '" + name + "' to "
+							+ SessionSettings.prefix(nameOf(engine)) + "store.import-from and restart. "
+							+ Runbook.INBOX_STRANDED);
+	}
+
+	private static ClosedInbox open(Path inbox, SessionEngine engine) {
+		return new ClosedInbox(
+				new InboxSettings(nameOf(engine), inbox, engine.settings().router().inbox().maxSize(), 0, 0));
+	}
+
+	private static List<Path> neighbours(Path inbox) {
+		Path parent = inbox.getParent();
+		if (parent == null || !Files.isDirectory(parent)) {
+			return List.of();
+		}
+		try (Stream<Path> files = Files.list(parent)) {
+			return files.sorted().toList();
+		}
+		catch (IOException ex) {
+			logger.warn("{} cannot be searched for inboxes of earlier sessions: {}", parent, ex.toString());
+			return List.of();
+		}
+	}
+
+	private static Path canonical(Path directory) {
+		try {
+			return directory.toRealPath();
+		}
+		catch (IOException ex) {
+			return directory;
+		}
+	}
+
+	private static Path inboxOf(SessionEngine engine) {
+		return engine.settings().stores().inbox(nameOf(engine));
+	}
+
+	private static String nameOf(SessionEngine engine) {
+		return engine.settings().session().name();
+	}
+
+}

@@ -1,0 +1,164 @@
+package io.gobridge.mqtt.inbox;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+import io.gobridge.mqtt.deadletter.StoredDelivery;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.UserProperties;
+import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.SteppedClock;
+import io.gobridge.mqtt.session.SteppedLoop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * An inbox whose thread and timers run only when the test says so. Messages are numbers,
+ * and the topic names the route that takes them if they were stored without one.
+ */
+final class SteppedInbox {
+
+	static final int WINDOW = 8;
+
+	final SteppedClock clock = new SteppedClock();
+
+	final Degradations degradations = new Degradations("test", this.clock);
+
+	/** The numbers that may be acknowledged. */
+	final List<Integer> stored = new ArrayList<>();
+
+	final Inbox inbox;
+
+	private final SteppedLoop loop = new SteppedLoop(this.clock);
+
+	private final Address unrouted = Address.of(Address.Kind.COVERED, List.of("#"));
+
+	private final Map<String, InboxReader> readers = new LinkedHashMap<>();
+
+	SteppedInbox(Path directory, long maxSize, String... routes) {
+		this.inbox = Inbox.open(new InboxSettings("test", directory, maxSize, WINDOW, 1 << 20), this.loop, this.loop,
+				this.degradations, () -> {
+				});
+		register(routes);
+	}
+
+	void register(String... routes) {
+		for (String route : routes) {
+			this.readers.put(route, this.inbox.reader(Address.ofRoute(route, List.of(route), true), () -> {
+			}));
+		}
+		this.inbox.sort(new ByTopic(Map.copyOf(this.readers)));
+	}
+
+	boolean has(String route) {
+		return this.readers.containsKey(route);
+	}
+
+	InboxReader reader(String route) {
+		return this.readers.get(route);
+	}
+
+	/** Appends a message for some routes, or without one if the first does not exist. */
+	void append(int number, int size, String... routes) {
+		byte[] payload = ("<" + number + ">" + "x".repeat(size)).getBytes(StandardCharsets.UTF_8);
+		append(number, new StoredDelivery(routes[0], payload, 1, false, false, null, null, null, null, false,
+				UserProperties.empty(), List.of(), "test", this.clock.now()), routes);
+	}
+
+	void append(int number, MqttDelivery message, String... routes) {
+		List<Address> addresses = has(routes[0]) ? Stream.of(routes).map((route) -> reader(route).address).toList()
+				: List.of(this.unrouted);
+		int[] identifiers = message.subscriptionIdentifiers().stream().mapToInt(Integer::intValue).toArray();
+		this.inbox.append(message, identifiers, addresses, new Intake() {
+
+			@Override
+			public boolean isStale() {
+				return false;
+			}
+
+			@Override
+			public boolean claim() {
+				return true;
+			}
+
+			@Override
+			public void stored() {
+				SteppedInbox.this.stored.add(number);
+			}
+
+			@Override
+			public void refused() {
+			}
+
+		});
+	}
+
+	static int number(InboxEntry entry) {
+		String text = new String(entry.delivery().payload(), StandardCharsets.UTF_8);
+		return Integer.parseInt(text.substring(1, text.indexOf('>')));
+	}
+
+	void run() {
+		this.loop.runReady();
+	}
+
+	void advance(Duration duration) {
+		this.loop.advance(duration);
+	}
+
+	/** Reads and settles all that a route can get without time passing. */
+	List<Integer> drain(String route) {
+		List<Integer> numbers = new ArrayList<>();
+		run();
+		for (InboxEntry entry = reader(route).poll(); entry != null; entry = reader(route).poll()) {
+			numbers.add(number(entry));
+			reader(route).settle(entry);
+			run();
+		}
+		return numbers;
+	}
+
+	List<Degradation.Reason> problems() {
+		return this.degradations.current().stream().map(Degradation::reason).toList();
+	}
+
+	void close() {
+		CompletableFuture<Void> closed = this.inbox.close();
+		run();
+		assertThat(closed).isCompleted();
+	}
+
+	private record ByTopic(Map<String, InboxReader> readers) implements Sorter {
+
+		@Override
+		public boolean concerns(Address address) {
+			return address.kind() == Address.Kind.COVERED;
+		}
+
+		@Override
+		public List<Address> sort(Address address, MqttDelivery message) {
+			InboxReader reader = this.readers.get(message.topic());
+			return (reader != null) ? List.of(reader.address) : null;
+		}
+
+		@Override
+		public void dropped(MqttDelivery message) {
+			throw new AssertionError("Nothing is dropped");
+		}
+
+		@Override
+		public boolean mayInherit(Address route, Address address) {
+			return false;
+		}
+
+	}
+
+}
