@@ -97,6 +97,20 @@ class PropertiesMapperTests {
 		assertThat(auto.needOfMqtt5()).isNotNull().hasMessageContaining(value);
 	}
 
+	@ParameterizedTest
+	@CsvSource(delimiter = '|', textBlock = """
+			inbox.max-size=100                       | inbox.max-size          | 100 bytes
+			session.mode=exclusive                   | inbox.enabled           | the next leader
+			route.outage-timeout=0                   | route.outage-timeout    | is
+			route.outage-exceptions=java.lang.String | route.outage-exceptions | not an exception
+			""")
+	void refusesUnusableSettingsOfInboxAndOutages(String property, String key, String reason) {
+		MqttConfigurationException refused = catchThrowableOfType(MqttConfigurationException.class,
+				() -> map("default", "app", "inbox.enabled=true", property));
+		assertThat(refused.key()).isEqualTo("gobridge.mqtt." + key);
+		assertThat(refused.reason()).contains(reason);
+	}
+
 	@Test
 	void anEphemeralSessionOfMqtt311HasNoExpiryToKeep() {
 		assertThat(map("default", "app", "session.protocol=3.1.1", "session.mode=ephemeral", "session.expiry=24h",

@@ -109,7 +109,6 @@ public final class FailurePolicy implements FailureHandling {
 		Throwable last = failure;
 		// Each late rollback enters here anew, and must not restart the count.
 		int first = (failure instanceof DeferredAcknowledgment.RolledBackException) ? delivery.attempts() : 1;
-
 		for (int attempt = first;; attempt++) {
 			int counted = attempt - delivery.probes();
 			boolean overdue = old && attempt == first;

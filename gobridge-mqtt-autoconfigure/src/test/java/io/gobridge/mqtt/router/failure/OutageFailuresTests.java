@@ -16,6 +16,7 @@ import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import io.gobridge.mqtt.store.MariaDb;
 import io.gobridge.mqtt.store.PostgreSql;
 import io.gobridge.mqtt.store.TestDatabase;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.http.client.JdkClientHttpRequestFactory;
@@ -120,6 +121,7 @@ class OutageFailuresTests {
 
 	@Test
 	@EnabledIfMariaDb
+	@Tag("thorough")
 	void tellsAnOutageOfMariaDbFromAStatementTimeout() {
 		try (MariaDb database = MariaDb.start(); HikariDataSource pool = pool(database.dataSource())) {
 			inEachTransaction(pool, (transaction) -> {
