@@ -47,6 +47,11 @@ public final class Address {
 		return new Address(Kind.ROUTE, route, filters, declared);
 	}
 
+	/** The address of a reader that takes what no route with this id takes. */
+	public static Address givingUp(String route) {
+		return new Address(Kind.GIVEN_UP, route, List.of(), false);
+	}
+
 	/** An address of messages without a route. */
 	public static Address of(Kind kind, List<String> filters) {
 		return new Address(kind, "", filters, false);
@@ -80,6 +85,15 @@ public final class Address {
 			Set<String> all = new TreeSet<>(this.peers);
 			all.addAll(routes);
 			this.peers = all;
+			this.encoded = null;
+		}
+	}
+
+	/** Forgets earlier peers, which is safe while it has no backlog. */
+	public synchronized void retainPeers(Collection<String> routes) {
+		Set<String> kept = new TreeSet<>(this.peers);
+		if (kept.retainAll(routes)) {
+			this.peers = kept;
 			this.encoded = null;
 		}
 	}

@@ -36,11 +36,13 @@ public final class Inbox {
 
 	private static final String WRITTEN = "written";
 
-	private static final String READ = "read";
-
 	private static final String MAINTAINED = "checkpointed";
 
-	private static final String REWRITTEN = "compacted";
+	private static final String REPAIRED = "repaired";
+
+	private static final String SORTED = "sorted";
+
+	private static final String COMPACTED = "compacted";
 
 	private final InboxSettings settings;
 
@@ -76,6 +78,8 @@ public final class Inbox {
 
 	private volatile boolean due;
 
+	private volatile boolean blocked;
+
 	/** The kinds of work that have failed, and wait for the timer. */
 	private final Set<String> failed = new HashSet<>();
 
@@ -90,7 +94,7 @@ public final class Inbox {
 		this.settings = settings;
 		this.log = log;
 		this.health = health;
-		this.readers = new Readers(log, settings.session());
+		this.readers = new Readers(log, health, settings.session());
 		this.appender = new Appender(log, this.readers, settings.maxSize());
 		this.executor = executor;
 		this.loop = loop;
@@ -133,7 +137,7 @@ public final class Inbox {
 	}
 
 	/**
-	 * Opens a reader, which begins after the next {@link #sort}.
+	 * Opens a reader, which begins after a {@link #sort} that knows its address.
 	 * @param available called on the thread of the inbox when it may have entries
 	 */
 	public InboxReader reader(Address address, Runnable available) {
@@ -152,9 +156,10 @@ public final class Inbox {
 	}
 
 	private void beginSweep(Sorter sorter) {
-		Set<InboxQueue> sources = new HashSet<>(this.readers.beginSorting());
+		Set<InboxQueue> sources = new HashSet<>(this.readers.assignAll());
 		sources.removeIf((queue) -> !sorter.concerns(queue.address));
 		this.sweep = new Sweep(sorter, this.log, this.health, this.settings.session(), sources);
+		this.readers.release(sorter, sources::contains);
 		this.log.touch();
 	}
 
@@ -176,6 +181,11 @@ public final class Inbox {
 	/** Whether no message waits to be stored. */
 	public boolean isIdle() {
 		return this.uncommitted.get() == 0;
+	}
+
+	/** Whether messages wait because it is full or cannot be written. */
+	public boolean isBlocked() {
+		return this.blocked;
 	}
 
 	/** The size of its segments. */
@@ -292,14 +302,15 @@ public final class Inbox {
 			this.due = false;
 			maintain();
 		}
-		boolean more = attempt(READ, this.readers::fill);
-		if (!this.appender.isEmpty() || this.appender.isFull()) {
+		boolean more = this.readers.fill();
+		if (!this.appender.isEmpty() || this.appender.isFull() || this.blocked) {
 			more |= attempt(WRITTEN, this.appender::commit) && !this.appender.isEmpty();
+			this.blocked = !this.appender.isEmpty() && (this.appender.isFull() || this.failed.contains(WRITTEN));
 			this.health.full(this.appender.isFull());
 			setTimer();
 		}
 		// A commit or a rewrite may have left a reader behind that has room.
-		return attempt(REWRITTEN, this::rewrite) | attempt(READ, this.readers::fill) | more;
+		return rewrite() | this.readers.fill() | more;
 	}
 
 	private void applySettlements() {
@@ -310,6 +321,7 @@ public final class Inbox {
 
 	private void maintain() {
 		this.failed.clear();
+		this.readers.retryFailed();
 		this.appender.purge();
 		if (this.appender.isFull()) {
 			// Its finished part can only be reclaimed once it is sealed.
@@ -317,6 +329,13 @@ public final class Inbox {
 		}
 		attempt(MAINTAINED, this::checkpoint);
 		this.sparse = SegmentRewrite.sparse(this.log);
+		// Such work may have become unnecessary since it failed.
+		if (this.sparse.isEmpty()) {
+			this.health.succeeded(COMPACTED);
+		}
+		if (this.log.damaged() == null) {
+			this.health.succeeded(REPAIRED);
+		}
 		this.log.segments.values().forEach((segment) -> segment.advancing = false);
 		if (this.sweep == null) {
 			this.readers.forgetFinishedQueues();
@@ -340,27 +359,41 @@ public final class Inbox {
 	}
 
 	/** Rewrites at most one segment: for a repair, a sweep, or to reclaim space. */
-	private boolean rewrite() throws IOException {
+	private boolean rewrite() {
 		Segment damaged = this.log.damaged();
 		Sweep sweep = this.sweep;
 		List<Segment> sparse = this.sparse;
 		if (damaged == null && sweep == null && sparse.isEmpty()) {
 			return false;
 		}
+		// Any rewrite outdates the choice.
 		this.sparse = List.of();
 		setTimer();
-		if (damaged != null) {
-			new SegmentRewrite(this.log, this.health).run(List.of(damaged));
-		}
-		else if (sweep == null) {
-			new SegmentRewrite(this.log, this.health).run(sparse);
-		}
-		else if (!sweep.advance()) {
-			this.sweep = null;
-			this.readers.endSorting(sweep.sorter);
-			this.changed.run();
+		boolean rewritten = (damaged != null && attempt(REPAIRED, () -> rewrite(List.of(damaged))))
+				|| (sweep != null && attempt(SORTED, () -> advance(sweep)))
+				|| (!sparse.isEmpty() && attempt(COMPACTED, () -> rewrite(sparse)));
+		if (sweep != null && this.failed.contains(SORTED)) {
+			// Any route might want an unmatched message. Holding all of them back would
+			// keep a full disk full.
+			this.readers.release(sweep.sorter,
+					(queue) -> sweep.includes(queue) && queue.address.kind() != Address.Kind.UNMATCHED);
 		}
 		this.readers.rewritten();
+		return rewritten;
+	}
+
+	private boolean rewrite(List<Segment> segments) throws IOException {
+		new SegmentRewrite(this.log, this.health).run(segments);
+		return true;
+	}
+
+	private boolean advance(Sweep sweep) throws IOException {
+		if (!sweep.advance()) {
+			this.sweep = null;
+			this.readers.assignAll();
+			this.readers.release(sweep.sorter, (queue) -> false);
+			this.changed.run();
+		}
 		return true;
 	}
 

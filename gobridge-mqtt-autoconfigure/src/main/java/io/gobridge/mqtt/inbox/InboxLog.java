@@ -251,13 +251,29 @@ final class InboxLog implements InboxRecord.QueueLookup {
 				this.dirty = false;
 			}
 		}
-		finally {
-			// Even after a failure: this may be the only way to make room on the disk.
-			while (!this.obsolete.isEmpty()) {
-				Files.deleteIfExists(this.obsolete.get(0));
-				this.obsolete.remove(0);
+		catch (IOException ex) {
+			emptyObsolete();
+			throw ex;
+		}
+		while (!this.obsolete.isEmpty()) {
+			Files.deleteIfExists(this.obsolete.get(0));
+			Files.deleteIfExists(finishedMarker(this.obsolete.remove(0)));
+		}
+	}
+
+	/** Makes room on the disk while the last checkpoint still lists these segments. */
+	private void emptyObsolete() throws IOException {
+		for (Path file : this.obsolete) {
+			if (Files.exists(file)) {
+				this.directory.replace(file, finishedMarker(file));
+				Files.write(finishedMarker(file), new byte[0]);
 			}
 		}
+	}
+
+	/** Exists in place of a segment that was given up without a checkpoint. */
+	static Path finishedMarker(Path segment) {
+		return segment.resolveSibling(segment.getFileName() + ".finished");
 	}
 
 	/**

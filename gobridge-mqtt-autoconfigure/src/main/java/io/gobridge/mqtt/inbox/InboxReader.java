@@ -25,8 +25,8 @@ public final class InboxReader {
 
 	long offset;
 
-	/** Whether a sorter has seen it. */
-	boolean sorted;
+	/** Whether reading has failed, and waits for the timer. */
+	boolean failed;
 
 	/** Whether it waits for older records that may yet become its own. */
 	volatile boolean held = true;
@@ -84,12 +84,15 @@ public final class InboxReader {
 		}
 	}
 
-	/**
-	 * Whether it has handed out everything that was appended for it, or is about to be.
-	 */
+	/** Whether it has handed out everything that is on the disk for it. */
 	public boolean isExhausted() {
 		// In the order in which a message passes these stages.
-		return !this.held && this.address.uncommitted.get() == 0 && !this.behind && this.ready.isEmpty();
+		return !this.held && !this.behind && this.ready.isEmpty();
+	}
+
+	/** Whether a message for it waits to be stored. Ask before {@link #isExhausted()}. */
+	public boolean isExpecting() {
+		return this.address.uncommitted.get() > 0;
 	}
 
 	public boolean isHeld() {

@@ -87,8 +87,9 @@ final class InboxRecovery implements InboxRecord.QueueLookup {
 		long last = 0;
 		for (long first : all) {
 			Segment known = listed.get(first);
-			if (first <= last) {
-				// The segment before it is the result of merging both.
+			if (first <= last || (!files.contains(first)
+					&& Files.exists(InboxLog.finishedMarker(Segment.path(directory, first))))) {
+				// Finished, or merged into the segment before it.
 				this.log.discard(Segment.path(directory, first));
 				continue;
 			}

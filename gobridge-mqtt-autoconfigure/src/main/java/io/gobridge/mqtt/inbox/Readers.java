@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.store.FrameFile;
@@ -25,6 +26,8 @@ final class Readers {
 
 	private final InboxLog log;
 
+	private final InboxHealth health;
+
 	private final String session;
 
 	/** A handler of an earlier run may have had the records before this one. */
@@ -33,8 +36,9 @@ final class Readers {
 	/** By recipient, oldest first: a route may be registered again while it finishes. */
 	private final Map<String, List<InboxReader>> open = new LinkedHashMap<>();
 
-	Readers(InboxLog log, String session) {
+	Readers(InboxLog log, InboxHealth health, String session) {
 		this.log = log;
+		this.health = health;
 		this.session = session;
 		this.firstSequence = log.nextSequence;
 	}
@@ -47,16 +51,13 @@ final class Readers {
 		this.open.computeIfPresent(reader.address.recipient(),
 				(recipient, readers) -> (readers.remove(reader) && readers.isEmpty()) ? null : readers);
 		reader.detach();
+		this.health.succeeded(action(reader));
 	}
 
 	/** Gives a queue to its reader, if that is open. */
 	void assign(InboxQueue queue) {
-		List<InboxReader> readers = this.open.get(queue.address.recipient());
-		if (queue.reader == null && readers != null) {
-			InboxReader reader = readers.stream()
-				.filter((candidate) -> candidate.address == queue.address)
-				.findFirst()
-				.orElse(readers.get(readers.size() - 1));
+		InboxReader reader = (queue.reader == null) ? readerOf(queue.address) : null;
+		if (reader != null) {
 			queue.reader = reader;
 			reader.queues.add(queue);
 			reader.segment = null;
@@ -64,22 +65,36 @@ final class Readers {
 		}
 	}
 
-	/**
-	 * Prepares a sweep.
-	 * @return the queues with a backlog that no reader takes
-	 */
-	List<InboxQueue> beginSorting() {
-		this.open.values().forEach((readers) -> readers.forEach((reader) -> reader.sorted = true));
-		return unassigned();
+	/** A route that has lost a filter gets its earlier records only through a sweep. */
+	private @Nullable InboxReader readerOf(Address address) {
+		InboxReader found = null;
+		for (InboxReader reader : this.open.getOrDefault(address.recipient(), List.of())) {
+			if (reader.address == address) {
+				return reader;
+			}
+			if (address.kind() != Address.Kind.ROUTE || reader.address.filters().containsAll(address.filters())) {
+				found = reader;
+			}
+		}
+		List<InboxReader> givingUp = (found == null && address.kind() == Address.Kind.ROUTE)
+				? this.open.get(Address.givingUp(address.route()).recipient()) : null;
+		return (givingUp != null) ? givingUp.get(0) : found;
 	}
 
-	/** Lets each reader begin that cannot get any older records. */
-	void endSorting(Sorter sorter) {
-		List<InboxQueue> unassigned = unassigned();
+	/**
+	 * Lets each reader begin that cannot get any older records.
+	 * @param unsorted whether a sweep has yet to get through a queue
+	 */
+	void release(Sorter sorter, Predicate<InboxQueue> unsorted) {
+		List<InboxQueue> undecided = this.log.queues.values()
+			.stream()
+			.filter((queue) -> queue.backlog > 0
+					&& (queue.reader != null || unsorted.test(queue) || !sorter.concerns(queue.address)))
+			.toList();
 		for (List<InboxReader> readers : this.open.values()) {
 			InboxReader reader = readers.get(0);
-			if (reader.held && reader.sorted
-					&& unassigned.stream().noneMatch((queue) -> sorter.mayInherit(reader.address, queue.address))) {
+			if (reader.held && sorter.knows(reader.address) && undecided.stream()
+				.noneMatch((queue) -> queue.reader != reader && sorter.mayGive(queue.address, reader.address))) {
 				reader.behind = reader.hasUnread();
 				reader.held = false;
 				reader.announce();
@@ -87,7 +102,8 @@ final class Readers {
 		}
 	}
 
-	private List<InboxQueue> unassigned() {
+	/** Assigns all queues, and returns those with a backlog that no reader takes. */
+	List<InboxQueue> assignAll() {
 		List<InboxQueue> unassigned = new ArrayList<>();
 		for (InboxQueue queue : this.log.queues.values()) {
 			assign(queue);
@@ -115,21 +131,33 @@ final class Readers {
 		}
 	}
 
-	/** Returns whether a reader could get more at once. */
-	boolean fill() throws IOException {
+	/** Returns whether a reader could get more at once. One that fails delays no other. */
+	boolean fill() {
 		boolean more = false;
 		for (List<InboxReader> readers : this.open.values()) {
 			InboxReader reader = readers.get(0);
-			if (reader.behind && !reader.held && reader.wantsMore()) {
+			if (reader.behind && !reader.held && !reader.failed && reader.wantsMore()) {
 				try {
 					more |= fill(reader);
+					this.health.succeeded(action(reader));
 				}
-				finally {
-					reader.announce();
+				catch (IOException | RuntimeException | OutOfMemoryError ex) {
+					reader.failed = true;
+					this.health.failed(action(reader), new IOException(
+							((reader.segment != null) ? reader.segment.path.getFileName() + ": " : "") + ex, ex));
 				}
+				reader.announce();
 			}
 		}
 		return more;
+	}
+
+	private static String action(InboxReader reader) {
+		return "read for '" + reader.address.route() + "'";
+	}
+
+	void retryFailed() {
+		this.open.values().forEach((readers) -> readers.get(0).failed = false);
 	}
 
 	private boolean fill(InboxReader reader) throws IOException {

@@ -45,6 +45,9 @@ final class Segment {
 	/** Whether it has to be rewritten without what is unreadable. */
 	boolean damaged;
 
+	/** Whether that was reported, by a rewrite that may have failed later. */
+	boolean reported;
+
 	private @Nullable FrameFile file;
 
 	Segment(Path directory, long first, long salt) {

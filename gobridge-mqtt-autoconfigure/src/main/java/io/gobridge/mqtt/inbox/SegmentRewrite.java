@@ -104,15 +104,19 @@ final class SegmentRewrite {
 	private void copy(Segment source, Segment target, FrameFile file) throws IOException {
 		long unfinished = source.shares.values().stream().mapToLong((share) -> share.count).sum();
 		if (!Files.exists(source.path)) {
-			this.health.missing(source.path, unfinished + " unhandled messages were in it");
+			if (!source.reported) {
+this.health.missing(source.path, unfinished + " unhandled messages were in it");
+source.reported = true;
+}
 			return;
 		}
 		long[] readable = { 0 };
 		this.unreadable = source.damaged;
 		boolean intact = source.scan(this.log, (record) -> readable[0] += copy(record, source, target, file));
-		if (this.unreadable || !intact) {
+		if ((this.unreadable || !intact) && !source.reported) {
 			this.health.damaged(source.path, (unfinished > readable[0])
 					? (unfinished - readable[0]) + " unhandled messages are unreadable" : "a part is unreadable");
+			source.reported = true;
 		}
 	}
 

@@ -22,7 +22,10 @@ public interface Sorter {
 	/** Called when a record is dropped. */
 	void dropped(MqttDelivery message);
 
-	/** Whether a route has to wait, because it may yet inherit an address's records. */
-	boolean mayInherit(Address route, Address address);
+	/** Whether an address belongs to the routes that it decides for. */
+	boolean knows(Address route);
+
+	/** Whether records of an address may go to a route, now or later. */
+	boolean mayGive(Address address, Address route);
 
 }

@@ -43,6 +43,10 @@ final class Sweep {
 		this.end = sources.isEmpty() ? 0 : log.nextSequence;
 	}
 
+	boolean includes(InboxQueue queue) {
+		return this.sources.contains(queue);
+	}
+
 	/** Sorts the next segment, and returns whether there was one. */
 	boolean advance() throws IOException {
 		for (Segment segment : this.log.segments.subMap(this.position, Math.max(this.position, this.end)).values()) {

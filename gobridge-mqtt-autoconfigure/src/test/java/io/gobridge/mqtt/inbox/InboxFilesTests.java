@@ -152,6 +152,26 @@ class InboxFilesTests {
 		inbox.close();
 	}
 
+	@Test
+	void routesDrainOnAFullDiskAlthoughWaitingMessagesCannotBeMoved() {
+		SteppedInbox before = open("route");
+		before.append(0, 10_000, "late");
+		append(before, 1, 100);
+		before.close();
+		PowerLossDisk disk = new PowerLossDisk(this.directory, () -> {
+		});
+		disk.setFull(true);
+
+		SteppedInbox inbox = new SteppedInbox(disk.directory(), MAX_SIZE, "route", "late");
+		assertThat(inbox.drain("route")).isEqualTo(numbers(1, 100));
+		assertThat(inbox.problems()).containsExactly(Reason.INBOX_BLOCKED);
+		disk.setFull(false);
+		inbox.advance(TICK);
+		assertThat(inbox.drain("late")).containsExactly(0);
+		assertThat(inbox.problems()).isEmpty();
+		inbox.close();
+	}
+
 	@ParameterizedTest
 	@ValueSource(ints = { 1, 500, 1050, 1110 })
 	void tornTailIsCutWithoutAReport(int missing) throws IOException {

@@ -155,8 +155,13 @@ final class SteppedInbox {
 		}
 
 		@Override
-		public boolean mayInherit(Address route, Address address) {
-			return false;
+		public boolean knows(Address route) {
+			return this.readers.containsKey(route.route());
+		}
+
+		@Override
+		public boolean mayGive(Address address, Address route) {
+			return concerns(address) && route.route().equals("late");
 		}
 
 	}

@@ -95,7 +95,7 @@ final class InboundMessageDispatcher {
 	void start(@Nullable InboxRouting inbox) {
 		locked(() -> {
 			this.routes.start(inbox);
-			this.unmatched.waitIn((inbox != null && inbox.isEnabled()) ? inbox : null);
+			this.unmatched.waitIn(inbox);
 			this.grace.reset();
 			this.evidence.reset();
 			this.looking = false;
@@ -455,9 +455,12 @@ final class InboundMessageDispatcher {
 			this.connection = connection;
 			this.evidence.connected(connection.epoch().connAck().sessionPresent());
 			this.table = this.table.withNaming(this.evidence.naming());
+			boolean ended = this.grace.hasEnded();
 			this.grace.restart(this::graceTick);
-			sortInbox();
-		});
+			if (ended) {
+sortInbox();
+}
+});
 	}
 
 	void answered(WantedSubscription subscription, boolean asAsked, boolean before) {

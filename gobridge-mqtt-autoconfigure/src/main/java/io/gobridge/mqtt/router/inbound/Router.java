@@ -245,7 +245,8 @@ public final class Router implements InboundFlow {
 	public boolean isIdle() {
 		AcknowledgmentTracker epoch = connection();
 		InboxRouting inbox = this.routes.inbox();
-		if (epoch != null && !(epoch.isIdle() && (inbox == null || inbox.isStored()))) {
+		boolean futile = inbox != null && inbox.isBlocked();
+		if (epoch != null && !futile && !(epoch.isIdle() && (inbox == null || inbox.isStored()))) {
 			return false;
 		}
 		if (inbox != null && !this.dispatcher.isQuiesced()) {

@@ -98,7 +98,7 @@ final class UnmatchedDeliveries {
 	}
 
 	private boolean holdInInbox(PendingBuffer.Entry entry, boolean covered) {
-		if (this.inbox == null || entry.receipt == null) {
+		if (this.inbox == null || !this.inbox.isEnabled() || entry.receipt == null) {
 			return false;
 		}
 		List<String> filters = covered ? this.coverage.coveredBy(entry.topic()) : null;

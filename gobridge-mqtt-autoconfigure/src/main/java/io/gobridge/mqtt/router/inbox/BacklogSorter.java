@@ -1,10 +1,14 @@
 package io.gobridge.mqtt.router.inbox;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.inbox.Address;
 import io.gobridge.mqtt.inbox.Address.Kind;
@@ -18,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides, for one state of the routes and the coverage, what becomes of the messages in
- * the inbox that no route reads. The same rules apply to a message that arrives.
+ * the inbox that no route reads. Used by the thread of the inbox.
  */
 final class BacklogSorter implements Sorter {
 
@@ -36,11 +40,20 @@ final class BacklogSorter implements Sorter {
 
 	private final Consumer<MqttDelivery> orphans;
 
-	/** The routes that are new to each filter of a missing route. */
-	private final Map<Address, Map<TopicFilter, List<Address>>> heirs = new HashMap<>();
+	/** The single route that is new to each filter of a missing route. */
+	private final Map<Address, Map<TopicFilter, Address>> heirs = new HashMap<>();
 
-	BacklogSorter(RouteTable table, Map<RouteDispatch, RouteFeed> feeds, Coverage coverage, boolean graceOver,
-			WaitingAddresses waiting, boolean deadLetters, Consumer<MqttDelivery> orphans) {
+	private final Map<Address, List<TopicFilter>> filters = new HashMap<>();
+
+	/** The routes that are not being removed, by id. */
+	private final Map<String, Address> routes = new HashMap<>();
+
+	private final Set<Address> known = new HashSet<>();
+
+	/** Whether a missing route is not expected to appear any more. */
+	private final Predicate<Address> gone;
+
+	BacklogSorter(RouteTable table, Map<RouteDispatch, RouteFeed> feeds, Coverage coverage, boolean graceOver, Predicate<Address> gone, WaitingAddresses waiting, boolean deadLetters, Consumer<MqttDelivery> orphans) {
 		this.table = table;
 		this.feeds = feeds;
 		this.coverage = coverage;
@@ -48,54 +61,96 @@ final class BacklogSorter implements Sorter {
 		this.waiting = waiting;
 		this.deadLetters = deadLetters;
 		this.orphans = orphans;
+		this.gone = gone;
+		for (RouteFeed feed : feeds.values()) {
+			this.known.add(feed.address);
+			if (!feed.isLeaving()) {
+				this.routes.put(feed.address.route(), feed.address);
+			}
+		}
 	}
 
 	@Override
 	public boolean concerns(Address address) {
 		return switch (address.kind()) {
-			// One that is registered at run time may still return.
-			case ROUTE -> (address.isDeclared() || this.graceOver) && !heirs(address).isEmpty();
+			case ROUTE -> namesake(address) != null || (this.gone.test(address) && !heirs(address).isEmpty());
 			case COVERED, UNMATCHED -> true;
 			case GIVEN_UP -> false;
 		};
 	}
 
 	@Override
-	public boolean mayInherit(Address route, Address address) {
-		return address.kind() == Kind.ROUTE && !address.isDeclared() && !this.graceOver
-				&& heirs(address).containsValue(List.of(route));
+	public boolean knows(Address route) {
+		return route.kind() != Kind.ROUTE || this.known.contains(route);
 	}
 
-	private Map<TopicFilter, List<Address>> heirs(Address missing) {
+	@Override
+	public boolean mayGive(Address address, Address route) {
+		if (route.kind() != Kind.ROUTE) {
+			return false;
+		}
+		return switch (address.kind()) {
+			case ROUTE -> route == namesake(address) || heirs(address).containsValue(route);
+			case COVERED -> address.filters().isEmpty() || filters(address)
+				.anyMatch((covering) -> filters(route).anyMatch(covering::intersects));
+			case UNMATCHED -> true;
+			case GIVEN_UP -> false;
+		};
+	}
+
+	/** The route that has the id now. */
+	private @Nullable Address namesake(Address address) {
+		return this.routes.get(address.route());
+	}
+
+	private Map<TopicFilter, Address> heirs(Address missing) {
 		return this.heirs.computeIfAbsent(missing, (absent) -> {
-			Map<TopicFilter, List<Address>> heirs = new LinkedHashMap<>();
+			Map<TopicFilter, Address> heirs = new LinkedHashMap<>();
+			Address namesake = namesake(missing);
 			for (String filter : missing.filters()) {
-				List<Address> candidates = this.feeds.values()
-					.stream()
-					.filter((feed) -> !feed.dispatch.route().isRemoved())
-					.map((feed) -> feed.address)
-					.filter((route) -> route.filters().contains(filter) && !missing.hasPeer(route.route()))
-					.toList();
+				List<Address> candidates = (namesake != null && namesake.filters().contains(filter)) ? List.of()
+						: this.routes.values()
+							.stream()
+							.filter((route) -> route.filters().contains(filter) && !missing.hasPeer(route.route()))
+							.toList();
 				if (candidates.size() == 1) {
-					heirs.put(TopicFilter.of(filter), candidates);
+					heirs.put(TopicFilter.of(filter), candidates.get(0));
 				}
 			}
 			return heirs;
 		});
 	}
 
+	private Stream<TopicFilter> filters(Address address) {
+		return this.filters.computeIfAbsent(address, (absent) -> address.filters().stream().map(TopicFilter::of).toList())
+			.stream();
+	}
+
 	@Override
 	public @Nullable List<Address> sort(Address address, MqttDelivery message) {
-		if (address.kind() == Kind.ROUTE) {
-			List<Address> heirs = heirs(address).entrySet()
-				.stream()
-				.filter((heir) -> heir.getKey().matches(message.topic()))
-				.flatMap((heir) -> heir.getValue().stream())
-				.distinct()
-				.toList();
-			return heirs.isEmpty() ? null : heirs;
+		return switch (address.kind()) {
+			case ROUTE -> sortStranded(address, message.topic());
+			case COVERED, UNMATCHED -> sortWaiting(address, message);
+			case GIVEN_UP -> null;
+		};
+	}
+
+	private @Nullable List<Address> sortStranded(Address address, String topic) {
+		Address namesake = namesake(address);
+		if (namesake != null && filters(namesake).anyMatch((filter) -> filter.matches(topic))) {
+			return List.of(namesake);
 		}
-		return (address.kind() != Kind.GIVEN_UP) ? sortWaiting(address, message) : null;
+		List<Address> heirs = heirs(address).entrySet()
+			.stream()
+			.filter((heir) -> heir.getKey().matches(topic))
+			.map(Map.Entry::getValue)
+			.distinct()
+			.toList();
+		if (!heirs.isEmpty()) {
+			return heirs;
+		}
+		// An id that is generated at run time may belong to another handler by now.
+		return (namesake != null && address.isDeclared()) ? List.of(namesake) : null;
 	}
 
 	private @Nullable List<Address> sortWaiting(Address address, MqttDelivery message) {
@@ -104,7 +159,7 @@ final class BacklogSorter implements Sorter {
 		List<Address> routes = this.table.wanting(message, identifiers)
 			.stream()
 			.map(this.feeds::get)
-			.filter((feed) -> feed != null && !feed.dispatch.route().isRemoved())
+			.filter((feed) -> feed != null && !feed.isLeaving())
 			.map((feed) -> feed.address)
 			.toList();
 		boolean wanted = address.kind() == Kind.COVERED;

@@ -17,6 +17,7 @@ import io.gobridge.mqtt.router.support.RouteBacklog;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.session.Degradation.Reason;
+import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,9 +53,20 @@ final class BacklogWatch {
 					(known, first) -> (now - known.newer.at >= SAMPLING) ? new Trend(known.newer, sample) : known);
 			if (route.missing()) {
 				stranded.add(id);
-				reportMissing(id, route.messages());
+				reportMissing(id, backlogs.stream()
+					.filter((backlog) -> !backlog.read() && backlog.address().route().equals(id))
+					.mapToLong(Backlog::messages)
+					.sum());
 			}
 		});
+		if (this.context.ports().deadLetters() == null && count(backlogs, Address.Kind.GIVEN_UP) > 0) {
+			stranded.add("");
+			this.context.ports()
+				.degradations()
+				.begin(Reason.INBOX_STRANDED, "", "the inbox holds messages of removed filters",
+						"Set " + SessionSettings.prefix(this.context.settings().session())
+								+ "dead-letter.store, so that they can become dead letters. " + Runbook.INBOX_STRANDED);
+		}
 		this.stranded.stream()
 			.filter((id) -> !stranded.contains(id))
 			.forEach((id) -> this.context.ports().degradations().end(Reason.INBOX_STRANDED, id));
@@ -70,7 +82,7 @@ final class BacklogWatch {
 		this.context.ports()
 			.degradations()
 			.begin(Reason.INBOX_STRANDED, id,
-					"the inbox holds " + messages + " messages for route '" + id + "', which does not exist",
+					"the inbox holds " + messages + " messages for route '" + id + "', which does not exist or no longer has their filter",
 					"Bring the route back, add exactly one new route with its filter, or turn the messages into "
 							+ "dead letters with the mqtt endpoint. " + Runbook.INBOX_STRANDED);
 	}
@@ -91,7 +103,7 @@ final class BacklogWatch {
 		queues.forEach((id, own) -> {
 			long messages = own.stream().mapToLong(Backlog::messages).sum();
 			routes.put(id, new RouteBacklog(messages, Collections.min(own.stream().map(Backlog::oldest).toList()),
-					catchUp(id, messages), own.stream().noneMatch(Backlog::read)));
+					catchUp(id, messages), !own.stream().allMatch(Backlog::read)));
 		});
 		return routes;
 	}

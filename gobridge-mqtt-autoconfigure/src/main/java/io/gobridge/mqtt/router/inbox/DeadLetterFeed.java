@@ -1,6 +1,9 @@
 package io.gobridge.mqtt.router.inbox;
 
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
@@ -23,6 +26,8 @@ final class DeadLetterFeed {
 
 	private static final int AT_A_TIME = 64;
 
+	private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
+
 	private final DeadLetterWriter writer;
 
 	private final RouterContext context;
@@ -34,10 +39,13 @@ final class DeadLetterFeed {
 	/** Completes with the number of dead letters once nothing is left. */
 	private final CompletableFuture<Long> done = new CompletableFuture<>();
 
-	/** Only for the session's thread, like the count. */
+	/** Only for the session's thread, like the two fields below. */
 	private int writing;
 
 	private long written;
+
+	/** They keep their places, so that the rest of the backlog stays on disk. */
+	private final List<InboxEntry> refused = new ArrayList<>();
 
 	private volatile boolean idle = true;
 
@@ -52,19 +60,29 @@ final class DeadLetterFeed {
 
 	@RunsOn(RunsOn.Kind.SESSION)
 	private void pump() {
-		while (!this.stopping && this.writing < AT_A_TIME) {
+		while (!this.stopping && this.writing + this.refused.size() < AT_A_TIME) {
 			InboxEntry entry = this.reader.poll();
 			if (entry == null) {
 				break;
 			}
-			this.writing++;
-			this.writer.write(() -> letter(entry), this.open, null)
-				.whenComplete((metadata, failure) -> this.context.loop().execute(() -> written(entry, failure)));
+			write(entry);
 		}
 		this.idle = this.writing == 0;
-		if (this.idle && (this.stopping || this.reader.isExhausted())) {
+		if (this.idle && this.reader.isExhausted()) {
 			this.done.complete(this.written);
 		}
+	}
+
+	private void write(InboxEntry entry) {
+		this.writing++;
+		this.writer.write(() -> letter(entry), this.open, null)
+			.whenComplete((metadata, failure) -> this.context.loop().execute(() -> written(entry, failure)));
+	}
+
+	private void retryRefused() {
+		this.refused.forEach(this.stopping ? this.reader::release : this::write);
+		this.refused.clear();
+		pump();
 	}
 
 	private void written(InboxEntry entry, @Nullable Throwable failure) {
@@ -74,8 +92,11 @@ final class DeadLetterFeed {
 			this.reader.settle(entry);
 		}
 		else {
-			// It stays in the inbox; the writer has reported why.
-			this.reader.release(entry);
+			// The writer has reported why.
+			if (this.refused.isEmpty()) {
+				this.context.loop().schedule(this::retryRefused, RETRY_DELAY);
+			}
+			this.refused.add(entry);
 			this.done.completeExceptionally(failure);
 		}
 		pump();
@@ -101,7 +122,6 @@ final class DeadLetterFeed {
 
 	void stop() {
 		this.stopping = true;
-		this.context.loop().execute(this::pump);
 	}
 
 	void close() {

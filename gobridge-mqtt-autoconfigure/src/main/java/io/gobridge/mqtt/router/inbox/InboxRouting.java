@@ -13,7 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.inbox.Address;
@@ -68,6 +70,12 @@ public final class InboxRouting {
 
 	private final BacklogWatch watch;
 
+	/** The routes that were unregistered while others could still be expected. */
+	private final Set<String> unregistered = ConcurrentHashMap.newKeySet();
+
+	/** Whether routes that are registered at run time have had their time to appear. */
+	private volatile boolean complete;
+
 	private volatile @Nullable Supplier<Sorter> sorter;
 
 	private volatile boolean graceOver;
@@ -97,6 +105,11 @@ public final class InboxRouting {
 			this.deadLetterFeeds.add(new DeadLetterFeed(context, this.inbox,
 					Address.of(Address.Kind.GIVEN_UP, List.of()), deadLetters, this::isOpen));
 		}
+		context.loop().schedule(() -> {
+			this.complete = true;
+			this.unregistered.clear();
+			sortAgain();
+		}, settings.unmatchedGrace());
 	}
 
 	private void changed() {
@@ -118,7 +131,7 @@ public final class InboxRouting {
 	public void add(RouteDispatch route) {
 		RouteFeed feed = new RouteFeed(this.context, this.inbox, route, this.limit, this::isOpen);
 		for (RouteFeed other : this.feeds.values()) {
-			if (!other.dispatch.route().isRemoved()
+			if (!other.isLeaving()
 					&& !Collections.disjoint(feed.address.filters(), other.address.filters())) {
 				other.address.addPeers(List.of(feed.address.route()));
 				feed.address.addPeers(List.of(other.address.route()));
@@ -138,17 +151,26 @@ public final class InboxRouting {
 	/** A route was removed; called while its lanes are still paused, if they were. */
 	public void finish(RouteDispatch route) {
 		feed(route).finish();
+		if (!this.complete) {
+this.unregistered.add(route.route().id());
+}
 	}
 
 	/** Whether a removed route gets nothing more. */
 	public boolean isFinished(RouteDispatch route) {
-		return feed(route).isFinished();
+		return feed(route).isFinished(this.inbox.isBlocked());
 	}
 
 	/** A removed route has ended. What it has not read stays in the inbox. */
 	public void remove(RouteDispatch route) {
 		feed(route).close();
 		this.feeds.remove(route);
+		Set<String> ids = this.feeds.keySet().stream().map((other) -> other.route().id()).collect(Collectors.toSet());
+		for (RouteFeed other : this.feeds.values()) {
+			if (other.address.hasPeer(route.route().id()) && other.isEmpty()) {
+				other.address.retainPeers(ids);
+			}
+		}
 	}
 
 	private RouteFeed feed(RouteDispatch route) {
@@ -159,13 +181,26 @@ public final class InboxRouting {
 	 * The routes, the coverage or the grace window have changed.
 	 * @param orphans gets the messages that are dropped, on the thread of the inbox
 	 */
-	public void sort(RouteTable table, Coverage coverage, boolean graceOver, Consumer<MqttDelivery> orphans) {
+	public synchronized void sort(RouteTable table, Coverage coverage, boolean graceOver, Consumer<MqttDelivery> orphans) {
 		this.graceOver = graceOver;
 		Map<RouteDispatch, RouteFeed> feeds = new HashMap<>(this.feeds);
-		Supplier<Sorter> sorter = () -> new BacklogSorter(table, feeds, coverage, graceOver, this.waiting,
+		this.sorter = () -> new BacklogSorter(table, feeds, coverage, graceOver, gone(), this.waiting,
 				this.deadLetters != null, orphans);
-		this.sorter = sorter;
-		this.inbox.sort(sorter.get());
+		sortAgain();
+	}
+
+	private synchronized void sortAgain() {
+		Supplier<Sorter> sorter = this.sorter;
+		if (sorter != null && this.open) {
+			this.inbox.sort(sorter.get());
+		}
+	}
+
+	/** Fixed for one sweep, which must not change its mind halfway. */
+	private Predicate<Address> gone() {
+		boolean complete = this.complete;
+		Set<String> unregistered = Set.copyOf(this.unregistered);
+		return (address) -> complete || address.isDeclared() || unregistered.contains(address.route());
 	}
 
 	/**
@@ -246,9 +281,8 @@ public final class InboxRouting {
 	 * @throws IllegalStateException if that is not possible; the message says why
 	 */
 	public CompletableFuture<Long> deadLetter(String route) {
-		Supplier<Sorter> sorter = this.sorter;
 		RouteBacklog backlog = snapshot().routes().get(route);
-		if (this.stopping || sorter == null) {
+		if (this.stopping) {
 			throw new IllegalStateException("The session is stopped. Start it first");
 		}
 		if (backlog == null || !backlog.missing()) {
@@ -259,10 +293,10 @@ public final class InboxRouting {
 			throw new IllegalStateException("There is no store for dead letters. Set "
 					+ SessionSettings.prefix(this.context.settings().session()) + "dead-letter.store");
 		}
-		DeadLetterFeed feed = new DeadLetterFeed(this.context, this.inbox, Address.ofRoute(route, List.of(), false),
+		DeadLetterFeed feed = new DeadLetterFeed(this.context, this.inbox, Address.givingUp(route),
 				this.deadLetters, this::isOpen);
 		this.deadLetterFeeds.add(feed);
-		this.inbox.sort(sorter.get());
+		sortAgain();
 		return feed.done().whenComplete((count, failure) -> {
 			feed.close();
 			this.deadLetterFeeds.remove(feed);
@@ -279,6 +313,11 @@ public final class InboxRouting {
 		this.stopping = true;
 		this.feeds.values().forEach(RouteFeed::stop);
 		this.deadLetterFeeds.forEach(DeadLetterFeed::stop);
+	}
+
+	/** Whether it takes no message, so that waiting for one to be stored is futile. */
+	public boolean isBlocked() {
+		return this.inbox.isBlocked();
 	}
 
 	/** Whether no message is on its way to the disk. */

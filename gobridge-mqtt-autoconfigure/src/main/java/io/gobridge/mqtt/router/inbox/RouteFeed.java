@@ -17,6 +17,7 @@ import io.gobridge.mqtt.inbox.InboxEntry;
 import io.gobridge.mqtt.inbox.InboxReader;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.RouteRegistration;
+import io.gobridge.mqtt.route.RouteState;
 import io.gobridge.mqtt.router.dispatch.BatchTiming;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.router.inbox.InboxReceipt.State;
@@ -273,11 +274,11 @@ final class RouteFeed {
 	}
 
 	/** Whether a removed route gets nothing more. */
-	boolean isFinished() {
+	boolean isFinished(boolean blocked) {
 		this.lock.lock();
 		try {
 			// Without a call that could settle one, a full window stays full.
-			return this.stopping || this.allowance == 0 || this.reader.isHeld() || this.reader.isExhausted()
+			return this.stopping || this.allowance == 0 || this.reader.isHeld() || ((blocked || !this.reader.isExpecting()) && this.reader.isExhausted())
 					|| (isFull() && this.dispatch.isIdle());
 		}
 		finally {
@@ -287,19 +288,27 @@ final class RouteFeed {
 
 	/** Whether live messages can go straight to the route without overtaking any. */
 	boolean isBypassed(BatchTiming timing) {
-		if (!this.bypassed) {
-			this.lock.lock();
-			try {
-				if (this.reader.isExhausted() && this.heldBack.isEmpty()) {
-					this.bypassed = true;
-					this.dispatch.batchesEndWhen(timing::isFull);
-				}
-			}
-			finally {
-				this.lock.unlock();
-			}
+		if (!this.bypassed && isEmpty()) {
+			this.bypassed = true;
+			this.dispatch.batchesEndWhen(timing::isFull);
 		}
 		return this.bypassed;
+	}
+
+	/** Whether the inbox has nothing for the route. */
+	boolean isEmpty() {
+		this.lock.lock();
+		try {
+			return !this.reader.isExpecting() && this.reader.isExhausted() && this.unsettled.isEmpty();
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	/** Whether the route was unregistered, even if the table still has it. */
+	boolean isLeaving() {
+		return this.dispatch.route().isRemoved() || this.dispatch.route().registration().state() == RouteState.STOPPED;
 	}
 
 	/** No further handler begins; the backlog stays in the inbox. */
