@@ -11,9 +11,9 @@ import io.gobridge.mqtt.store.FieldWriter;
 
 /**
  * The stored form of a dead letter, in three parts: metadata, properties and payload. The
- * first two begin with a version.
+ * first two begin with a version. Internal.
  */
-final class DeadLetterCodec {
+public final class DeadLetterCodec {
 
 	private static final int VERSION = 1;
 
@@ -24,11 +24,12 @@ final class DeadLetterCodec {
 	}
 
 	/** A whole record in one value. */
-	static byte[] encode(DeadLetter deadLetter) {
+	public static byte[] encode(DeadLetter deadLetter) {
 		return join(metadata(deadLetter.metadata()), message(deadLetter));
 	}
 
-	static DeadLetter decode(String id, byte[] encoded) {
+	/** The reverse of {@link #encode}. */
+	public static DeadLetter decode(String id, byte[] encoded) {
 		FieldReader input = new FieldReader(encoded);
 		return deadLetter(metadata(id, input.readBytes()), input.readBytes(), input.readRest());
 	}

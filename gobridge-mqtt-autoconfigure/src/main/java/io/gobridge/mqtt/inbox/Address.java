@@ -104,7 +104,7 @@ public final class Address {
 
 	/** Equal for addresses whose readers take each other's records. */
 	String recipient() {
-		return this.kind.ordinal() + this.route;
+		return ((this.kind == Kind.DEAD_LETTER) ? Kind.GIVEN_UP : this.kind).ordinal() + this.route;
 	}
 
 	synchronized byte[] encode() {
@@ -150,7 +150,10 @@ public final class Address {
 		UNMATCHED,
 
 		/** To become a dead letter, because its filter was removed. */
-		GIVEN_UP
+		GIVEN_UP,
+
+		/** A dead letter on its way to the store: the topic is its id, the payload its record. */
+		DEAD_LETTER
 
 	}
 

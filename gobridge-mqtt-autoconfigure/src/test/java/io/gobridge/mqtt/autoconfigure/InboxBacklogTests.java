@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.autoconfigure;
 
+import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -10,6 +11,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -18,6 +20,9 @@ import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.Ports;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.deadletter.DeadLetter;
+import io.gobridge.mqtt.deadletter.DeadLetterCode;
+import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.message.MqttDelivery;
@@ -43,6 +48,9 @@ import org.springframework.context.support.GenericApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
 
 /** What becomes of a backlog when routes, sessions and settings change. */
 @Timeout(120)
@@ -104,7 +112,8 @@ class InboxBacklogTests {
 
 	@Test
 	void routeThatIsSplitPassesEachMessageToTheRouteWithItsFilter() {
-		run(application(paused("both", "a").topic(topic("a"), topic("b"))), (engine) -> {
+		// Names the first filter twice, which must not double its messages.
+run(application(paused("both", "a").topic(topic("a"), topic("b"))), (engine) -> {
 			publish("a", 0, 20);
 			publish("b", 0, 30);
 			awaitBacklog(engine, "both", 50);
@@ -182,10 +191,10 @@ class InboxBacklogTests {
 	@Test
 	void coveredMessagesWaitInTheInboxAndReachTheirRouteInOrder() {
 		ApplicationContextRunner application = application(route("alarms", "alarm"))
-			.withPropertyValues("gobridge.mqtt.subscriptions[0].filter=" + topic("#"));
-		run(application, (engine) -> {
-			publish("a", 0, BACKLOG);
-			publish("b", 0, 5);
+			.withPropertyValues("gobridge.mqtt.subscriptions[0].filter=" + topic("late/#"));
+run(application, (engine) -> {
+publish("late/a", 0, BACKLOG);
+publish("late/b", 0, 5);
 			publish("alarm", 0, 1);
 			awaitHandled("alarms", 1);
 			awaitProblem(engine, Reason.MESSAGES_WAIT, (BACKLOG + 5) + " messages");
@@ -193,8 +202,8 @@ class InboxBacklogTests {
 			assertThat(engine.router().snapshot().unsettled()).isZero();
 		});
 		run(application, (engine) -> {
-			engine.parts().registry().register(route("late", "a").build()).join();
-			await().until(() -> engine.router().snapshot().pending() == 5);
+			engine.parts().registry().register(route("late", "late/a").build()).join();
+await().until(() -> engine.router().snapshot().pending() == 5);
 			awaitHandled("late", BACKLOG);
 		});
 	}
@@ -212,6 +221,30 @@ class InboxBacklogTests {
 			awaitEmpty(engine);
 			assertThat(engine.router().statistics().count(Event.UNMATCHED_DROPPED)).isZero();
 		});
+	}
+
+	@Test
+	void oversizedMessageHoldsUpNoRouteWhileTheDeadLetterStoreIsDown() {
+		AtomicBoolean down = new AtomicBoolean(true);
+		List<DeadLetter> letters = new CopyOnWriteArrayList<>();
+		DeadLetterStore store = mock();
+		given(store.probe()).willReturn(new CompletableFuture<>());
+		given(store.write(any())).willAnswer((call) -> (!down.get() && letters.add(call.getArgument(0)))
+				? CompletableFuture.completedFuture(null) : CompletableFuture.failedFuture(new ConnectException()));
+		ApplicationContextRunner application = application(route("route", "a"))
+			.withBean(DeadLetterStore.class, () -> store)
+			.withPropertyValues("gobridge.mqtt.session.max-payload-size=1KB");
+		run(application, (engine) -> {
+			publisher.publish(topic("a"), 1, new byte[2000]);
+			publish("a", 0, BACKLOG);
+			awaitHandled("route", BACKLOG);
+		});
+		down.set(false);
+		run(application, (engine) -> awaitEmpty(engine));
+		assertThat(letters).singleElement()
+			.extracting((letter) -> letter.metadata().code(), (letter) -> letter.metadata().payloadSize(),
+					(letter) -> letter.delivery().topic())
+			.containsExactly(DeadLetterCode.OVER_LIMIT, 2000, topic("a"));
 	}
 
 	@Test

@@ -56,7 +56,8 @@ public final class RouteTable {
 		TopicTrie.Builder<RouteDispatch> byTopic = TopicTrie.builder();
 		Map<String, List<RouteDispatch>> byFilter = new HashMap<>();
 		for (RouteDispatch route : routes) {
-			for (TopicFilter filter : route.route().definition().filters()) {
+			// Two templates may have the same filter.
+			for (TopicFilter filter : new LinkedHashSet<>(route.route().definition().filters())) {
 				byTopic.add(filter, route);
 				byFilter.computeIfAbsent(filter.value(), (value) -> new ArrayList<>(1)).add(route);
 			}

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.router.failure;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
@@ -45,12 +46,31 @@ public final class DeadLetterWriter extends RetryingWriter {
 
 	private volatile long avoidedUntil;
 
+	private volatile @Nullable Buffer buffer;
+
 	public DeadLetterWriter(RouterContext context, DeadLetterStore store,
 			Supplier<@Nullable AcknowledgmentTracker> connection) {
 		super(context);
 		this.store = store;
 		this.reserve = context.ports().reserveDeadLetters();
 		this.connection = connection;
+	}
+
+	/** Sets where {@link #writeUnrouted} puts a record on its way to the store. */
+	public void bufferIn(@Nullable Buffer buffer) {
+		this.buffer = buffer;
+	}
+
+	/**
+	 * Writes the record of a message that no route has. With an inbox it is durable there
+	 * first, or a store that is down would hold up the acknowledgements of all routes.
+	 * @see #write
+	 */
+	public CompletableFuture<DeadLetterMetadata> writeUnrouted(Supplier<DeadLetter> letter, BooleanSupplier owed) {
+		Buffer buffer = this.buffer;
+		return (buffer != null) ? CompletableFuture.supplyAsync(letter, Runnable::run)
+			.thenCompose((record) -> buffer.keep(record, owed).thenApply((kept) -> record.metadata()))
+				: write(letter, owed, null);
 	}
 
 	@Override
@@ -134,6 +154,14 @@ public final class DeadLetterWriter extends RetryingWriter {
 		if (connection != null && this.left.compareAndSet(true, false)) {
 			connection.requestRedelivery();
 		}
+	}
+
+	/** Keeps records durably, and has them written later. */
+	public interface Buffer {
+
+		/** Completes when the record is durable; fails once it is no longer owed. */
+		CompletableFuture<Void> keep(DeadLetter record, BooleanSupplier owed);
+
 	}
 
 }

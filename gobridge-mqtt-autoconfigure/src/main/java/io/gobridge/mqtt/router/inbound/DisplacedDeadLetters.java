@@ -58,9 +58,9 @@ final class DisplacedDeadLetters {
 					this.session, filter, TopicNames.printable(entry.topic()));
 		}
 		this.writes
-			.write(() -> DeadLetter.of(entry.delivery, DeadLetterCode.SUBSCRIPTION_REMOVED, this.clock.now())
+			.writeUnrouted(() -> DeadLetter.of(entry.delivery, DeadLetterCode.SUBSCRIPTION_REMOVED, this.clock.now())
 				.removedFilter(filter)
-				.build(), () -> !entry.isStale(), null)
+				.build(), () -> !entry.isStale())
 			.thenAccept((metadata) -> {
 				logger.debug("Session '{}': a message on '{}' of the removed filter '{}' is dead letter {}",
 						this.session, entry.topic(), filter, metadata.id());

@@ -95,6 +95,7 @@ final class RouteSet {
 		this.life = new HandlerLife(this.context.ports().ours());
 		if (this.deadLetters != null) {
 			this.deadLetters.start();
+			this.deadLetters.bufferIn((inbox != null && inbox.isEnabled()) ? inbox::keep : null);
 		}
 	}
 

@@ -75,7 +75,7 @@ final class BacklogSorter implements Sorter {
 		return switch (address.kind()) {
 			case ROUTE -> namesake(address) != null || (this.gone.test(address) && !heirs(address).isEmpty());
 			case COVERED, UNMATCHED -> true;
-			case GIVEN_UP -> false;
+			case GIVEN_UP, DEAD_LETTER -> false;
 		};
 	}
 
@@ -94,7 +94,7 @@ final class BacklogSorter implements Sorter {
 			case COVERED -> address.filters().isEmpty() || filters(address)
 				.anyMatch((covering) -> filters(route).anyMatch(covering::intersects));
 			case UNMATCHED -> true;
-			case GIVEN_UP -> false;
+			case GIVEN_UP, DEAD_LETTER -> false;
 		};
 	}
 
@@ -131,7 +131,7 @@ final class BacklogSorter implements Sorter {
 		return switch (address.kind()) {
 			case ROUTE -> sortStranded(address, message.topic());
 			case COVERED, UNMATCHED -> sortWaiting(address, message);
-			case GIVEN_UP -> null;
+			case GIVEN_UP, DEAD_LETTER -> null;
 		};
 	}
 

@@ -59,11 +59,11 @@ final class BacklogWatch {
 					.sum());
 			}
 		});
-		if (this.context.ports().deadLetters() == null && count(backlogs, Address.Kind.GIVEN_UP) > 0) {
+		if (this.context.ports().deadLetters() == null && count(backlogs, Address.Kind.GIVEN_UP, Address.Kind.DEAD_LETTER) > 0) {
 			stranded.add("");
 			this.context.ports()
 				.degradations()
-				.begin(Reason.INBOX_STRANDED, "", "the inbox holds messages of removed filters",
+				.begin(Reason.INBOX_STRANDED, "", "the inbox holds messages that no route can get",
 						"Set " + SessionSettings.prefix(this.context.settings().session())
 								+ "dead-letter.store, so that they can become dead letters. " + Runbook.INBOX_STRANDED);
 		}

@@ -10,16 +10,20 @@ import java.util.function.BooleanSupplier;
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
+import io.gobridge.mqtt.deadletter.DeadLetterCodec;
+import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.inbox.Address;
 import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.inbox.InboxEntry;
 import io.gobridge.mqtt.inbox.InboxReader;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.router.failure.DeadLetterWriter;
 import io.gobridge.mqtt.router.support.RouterContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns a backlog into dead letters: that of removed filters, or that of a missing route
+ * Turns a backlog into dead letters: messages that no route could get, or that of a missing route
  * when an operator asks for it.
  */
 final class DeadLetterFeed {
@@ -102,8 +106,17 @@ final class DeadLetterFeed {
 		pump();
 	}
 
+	/** The form in which a finished dead letter passes through the inbox. */
+	static MqttDelivery wrap(DeadLetter record, Instant now) {
+		return new StoredDelivery(record.id(), DeadLetterCodec.encode(record), 1, false, false, null, null, null, null,
+				false, UserProperties.empty(), List.of(), record.metadata().session(), now);
+	}
+
 	private DeadLetter letter(InboxEntry entry) {
 		Address address = entry.address();
+		if (address.kind() == Address.Kind.DEAD_LETTER) {
+			return DeadLetterCodec.decode(entry.delivery().topic(), entry.delivery().payload());
+		}
 		Instant now = this.context.clock().now();
 		return (address.kind() == Address.Kind.ROUTE)
 				? DeadLetter.of(entry.delivery(), DeadLetterCode.ROUTE_MISSING, now).route(address.route()).build()

@@ -12,17 +12,18 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.inbox.Address;
 import io.gobridge.mqtt.inbox.Backlog;
 import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.inbox.InboxSettings;
-import io.gobridge.mqtt.inbox.Intake;
 import io.gobridge.mqtt.inbox.Sorter;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.plan.Coverage;
@@ -240,6 +241,14 @@ this.unregistered.add(route.route().id());
 				: this.waiting.of(Address.Kind.UNMATCHED, List.of()), new BrokerIntake(receipt, 1));
 	}
 
+	/** Stores a dead letter, which is then written to its store like any backlog. */
+	public CompletableFuture<Void> keep(DeadLetter record, BooleanSupplier owed) {
+		LetterIntake intake = new LetterIntake(owed, new CompletableFuture<>());
+		this.inbox.append(DeadLetterFeed.wrap(record, this.context.clock().now()), new int[0],
+				this.waiting.of(Address.Kind.DEAD_LETTER, List.of()), intake);
+		return intake.kept();
+	}
+
 	/** How many messages wait for a route. */
 	public long waitingCount() {
 		return BacklogWatch.count(this.inbox.backlogs(), Address.Kind.COVERED, Address.Kind.UNMATCHED);
@@ -271,7 +280,7 @@ this.unregistered.add(route.route().id());
 	public InboxSnapshot snapshot() {
 		List<Backlog> backlogs = this.inbox.backlogs();
 		return new InboxSnapshot(this.inbox.bytes(), this.context.settings().inbox().maxSize(),
-				BacklogWatch.count(backlogs, Address.Kind.COVERED, Address.Kind.UNMATCHED, Address.Kind.GIVEN_UP),
+				BacklogWatch.count(backlogs, Address.Kind.COVERED, Address.Kind.UNMATCHED, Address.Kind.GIVEN_UP, Address.Kind.DEAD_LETTER),
 				this.watch.byRoute(backlogs));
 	}
 
@@ -337,33 +346,6 @@ this.unregistered.add(route.route().id());
 		this.deadLetterFeeds
 			.forEach((feed) -> feed.done().completeExceptionally(new IllegalStateException("The session was stopped")));
 		return this.inbox.close().thenRun(() -> this.watch.look(List.of(), false));
-	}
-
-	/** What the broker is owed for a message, on behalf of some of its routes. */
-	private record BrokerIntake(Receipt receipt, int routes) implements Intake {
-
-		@Override
-		public boolean isStale() {
-			return this.receipt.isStale();
-		}
-
-		@Override
-		public boolean claim() {
-			return !this.receipt.isStale() && this.receipt.claim();
-		}
-
-		@Override
-		public void stored() {
-			for (int i = 0; i < this.routes; i++) {
-				this.receipt.settledByRoute();
-			}
-		}
-
-		@Override
-		public void refused() {
-			this.receipt.leave();
-		}
-
 	}
 
 }
