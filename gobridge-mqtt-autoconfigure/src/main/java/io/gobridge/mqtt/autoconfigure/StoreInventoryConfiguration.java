@@ -60,7 +60,8 @@ final class StoreInventoryConfiguration {
 			MqttSessionNames mqttSessionNames, MqttProperties properties) {
 		return () -> {
 			new UnclaimedInboxes(mqttSessionEngines.all(),
-					(session) -> properties.connection(session).getStore().getImportFrom()).importOrReport();
+					(session) -> properties.connection(session).getStore().getImportFrom())
+				.importOrReport();
 			boolean imported = false;
 			for (String session : mqttSessionNames.names()) {
 				List<String> names = properties.connection(session).getStore().getImportFrom();

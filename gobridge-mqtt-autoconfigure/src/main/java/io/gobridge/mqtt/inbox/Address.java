@@ -152,7 +152,10 @@ public final class Address {
 		/** To become a dead letter, because its filter was removed. */
 		GIVEN_UP,
 
-		/** A dead letter on its way to the store: the topic is its id, the payload its record. */
+		/**
+		 * A dead letter on its way to the store: the topic is its id, the payload its
+		 * record.
+		 */
 		DEAD_LETTER
 
 	}

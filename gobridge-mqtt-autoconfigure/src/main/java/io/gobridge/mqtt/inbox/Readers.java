@@ -131,7 +131,9 @@ final class Readers {
 		}
 	}
 
-	/** Returns whether a reader could get more at once. One that fails delays no other. */
+	/**
+	 * Returns whether a reader could get more at once. One that fails delays no other.
+	 */
 	boolean fill() {
 		boolean more = false;
 		for (List<InboxReader> readers : this.open.values()) {

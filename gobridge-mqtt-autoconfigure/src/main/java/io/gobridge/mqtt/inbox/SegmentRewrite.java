@@ -105,9 +105,9 @@ final class SegmentRewrite {
 		long unfinished = source.shares.values().stream().mapToLong((share) -> share.count).sum();
 		if (!Files.exists(source.path)) {
 			if (!source.reported) {
-this.health.missing(source.path, unfinished + " unhandled messages were in it");
-source.reported = true;
-}
+				this.health.missing(source.path, unfinished + " unhandled messages were in it");
+				source.reported = true;
+			}
 			return;
 		}
 		long[] readable = { 0 };

@@ -113,7 +113,7 @@ class InboxBacklogTests {
 	@Test
 	void routeThatIsSplitPassesEachMessageToTheRouteWithItsFilter() {
 		// Names the first filter twice, which must not double its messages.
-run(application(paused("both", "a").topic(topic("a"), topic("b"))), (engine) -> {
+		run(application(paused("both", "a").topic(topic("a"), topic("b"))), (engine) -> {
 			publish("a", 0, 20);
 			publish("b", 0, 30);
 			awaitBacklog(engine, "both", 50);
@@ -192,9 +192,9 @@ run(application(paused("both", "a").topic(topic("a"), topic("b"))), (engine) -> 
 	void coveredMessagesWaitInTheInboxAndReachTheirRouteInOrder() {
 		ApplicationContextRunner application = application(route("alarms", "alarm"))
 			.withPropertyValues("gobridge.mqtt.subscriptions[0].filter=" + topic("late/#"));
-run(application, (engine) -> {
-publish("late/a", 0, BACKLOG);
-publish("late/b", 0, 5);
+		run(application, (engine) -> {
+			publish("late/a", 0, BACKLOG);
+			publish("late/b", 0, 5);
 			publish("alarm", 0, 1);
 			awaitHandled("alarms", 1);
 			awaitProblem(engine, Reason.MESSAGES_WAIT, (BACKLOG + 5) + " messages");
@@ -203,7 +203,7 @@ publish("late/b", 0, 5);
 		});
 		run(application, (engine) -> {
 			engine.parts().registry().register(route("late", "late/a").build()).join();
-await().until(() -> engine.router().snapshot().pending() == 5);
+			await().until(() -> engine.router().snapshot().pending() == 5);
 			awaitHandled("late", BACKLOG);
 		});
 	}
@@ -270,9 +270,9 @@ await().until(() -> engine.router().snapshot().pending() == 5);
 	@Test
 	void inboxOfARenamedSessionIsReportedAndThenImported() {
 		leaveBacklog(paused("route", "a"));
-		ApplicationContextRunner renamed = declaring(route("route", "a").session("plant"))
-			.withPropertyValues("gobridge.mqtt.sessions.plant.url=" + broker.url(),
-					"gobridge.mqtt.sessions.plant.client-id=" + this.id);
+		ApplicationContextRunner renamed = declaring(route("route", "a").session("plant")).withPropertyValues(
+				"gobridge.mqtt.sessions.plant.url=" + broker.url(),
+				"gobridge.mqtt.sessions.plant.client-id=" + this.id);
 		run(renamed, (engine) -> awaitProblem(engine, Reason.INBOX_STRANDED,
 				"add 'default' to gobridge.mqtt.sessions.plant.store.import-from"));
 		run(renamed.withPropertyValues("gobridge.mqtt.sessions.plant.store.import-from=default"),
@@ -333,9 +333,10 @@ await().until(() -> engine.router().snapshot().pending() == 5);
 	private ApplicationContextRunner declaring(MqttRouteDefinitionBuilder... routes) {
 		return new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
-			.withInitializer((context) -> ((GenericApplicationContext) context).registerBean(SmartInitializingSingleton.class,
-				() -> () -> Stream.of(routes)
-					.forEach((route) -> context.getBean(DefaultMqttRouteRegistry.class).declare(route.build()))))
+			.withInitializer((context) -> ((GenericApplicationContext) context).registerBean(
+					SmartInitializingSingleton.class,
+					() -> () -> Stream.of(routes)
+						.forEach((route) -> context.getBean(DefaultMqttRouteRegistry.class).declare(route.build()))))
 			.withPropertyValues("gobridge.mqtt.inbox.enabled=true", "gobridge.mqtt.store.path=" + this.store,
 					"gobridge.mqtt.router.unmatched-grace=300ms");
 	}

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Random traffic on a disk that fills up now and then, and loses at the crash whatever was
- * not synced. The crash comes in the middle of any operation.
+ * Random traffic on a disk that fills up now and then, and loses at the crash whatever
+ * was not synced. The crash comes in the middle of any operation.
  */
 class InboxPowerLossTests {
 
@@ -146,12 +146,10 @@ class InboxPowerLossTests {
 					this.inbox.stored.stream()
 						.filter((number) -> this.routesOf.get(number).contains(route) && !times.containsKey(number))
 						.collect(Collectors.toSet()));
-			finished.put(route,
-					times.keySet()
-						.stream()
-						.filter((number) -> forgottenBefore == Long.MAX_VALUE
-								|| times.get(number) - forgottenBefore < 0)
-						.collect(Collectors.toSet()));
+			finished.put(route, times.keySet()
+				.stream()
+				.filter((number) -> forgottenBefore == Long.MAX_VALUE || times.get(number) - forgottenBefore < 0)
+				.collect(Collectors.toSet()));
 		});
 		return new Crash(this.disk.remains(), owed, finished);
 	}

@@ -233,7 +233,8 @@ public final class PowerLossDisk extends FileSystemProvider {
 	}
 
 	@Override
-	public DirectoryStream<Path> newDirectoryStream(Path directory, DirectoryStream.Filter<? super Path> filter) throws IOException {
+	public DirectoryStream<Path> newDirectoryStream(Path directory, DirectoryStream.Filter<? super Path> filter)
+			throws IOException {
 		List<Path> files;
 		try (Stream<Path> real = Files.list(unwrap(directory))) {
 			files = real.map(this::wrap).toList();

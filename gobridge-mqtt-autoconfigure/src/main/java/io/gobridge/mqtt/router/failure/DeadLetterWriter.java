@@ -68,8 +68,9 @@ public final class DeadLetterWriter extends RetryingWriter {
 	 */
 	public CompletableFuture<DeadLetterMetadata> writeUnrouted(Supplier<DeadLetter> letter, BooleanSupplier owed) {
 		Buffer buffer = this.buffer;
-		return (buffer != null) ? CompletableFuture.supplyAsync(letter, Runnable::run)
-			.thenCompose((record) -> buffer.keep(record, owed).thenApply((kept) -> record.metadata()))
+		return (buffer != null)
+				? CompletableFuture.supplyAsync(letter, Runnable::run)
+					.thenCompose((record) -> buffer.keep(record, owed).thenApply((kept) -> record.metadata()))
 				: write(letter, owed, null);
 	}
 

@@ -458,9 +458,9 @@ final class InboundMessageDispatcher {
 			boolean ended = this.grace.hasEnded();
 			this.grace.restart(this::graceTick);
 			if (ended) {
-sortInbox();
-}
-});
+				sortInbox();
+			}
+		});
 	}
 
 	void answered(WantedSubscription subscription, boolean asAsked, boolean before) {

@@ -53,7 +53,8 @@ final class BacklogSorter implements Sorter {
 	/** Whether a missing route is not expected to appear any more. */
 	private final Predicate<Address> gone;
 
-	BacklogSorter(RouteTable table, Map<RouteDispatch, RouteFeed> feeds, Coverage coverage, boolean graceOver, Predicate<Address> gone, WaitingAddresses waiting, boolean deadLetters, Consumer<MqttDelivery> orphans) {
+	BacklogSorter(RouteTable table, Map<RouteDispatch, RouteFeed> feeds, Coverage coverage, boolean graceOver,
+			Predicate<Address> gone, WaitingAddresses waiting, boolean deadLetters, Consumer<MqttDelivery> orphans) {
 		this.table = table;
 		this.feeds = feeds;
 		this.coverage = coverage;
@@ -91,8 +92,8 @@ final class BacklogSorter implements Sorter {
 		}
 		return switch (address.kind()) {
 			case ROUTE -> route == namesake(address) || heirs(address).containsValue(route);
-			case COVERED -> address.filters().isEmpty() || filters(address)
-				.anyMatch((covering) -> filters(route).anyMatch(covering::intersects));
+			case COVERED -> address.filters().isEmpty()
+					|| filters(address).anyMatch((covering) -> filters(route).anyMatch(covering::intersects));
 			case UNMATCHED -> true;
 			case GIVEN_UP, DEAD_LETTER -> false;
 		};
@@ -122,7 +123,8 @@ final class BacklogSorter implements Sorter {
 	}
 
 	private Stream<TopicFilter> filters(Address address) {
-		return this.filters.computeIfAbsent(address, (absent) -> address.filters().stream().map(TopicFilter::of).toList())
+		return this.filters
+			.computeIfAbsent(address, (absent) -> address.filters().stream().map(TopicFilter::of).toList())
 			.stream();
 	}
 

@@ -53,13 +53,15 @@ final class BacklogWatch {
 					(known, first) -> (now - known.newer.at >= SAMPLING) ? new Trend(known.newer, sample) : known);
 			if (route.missing()) {
 				stranded.add(id);
-				reportMissing(id, backlogs.stream()
-					.filter((backlog) -> !backlog.read() && backlog.address().route().equals(id))
-					.mapToLong(Backlog::messages)
-					.sum());
+				reportMissing(id,
+						backlogs.stream()
+							.filter((backlog) -> !backlog.read() && backlog.address().route().equals(id))
+							.mapToLong(Backlog::messages)
+							.sum());
 			}
 		});
-		if (this.context.ports().deadLetters() == null && count(backlogs, Address.Kind.GIVEN_UP, Address.Kind.DEAD_LETTER) > 0) {
+		if (this.context.ports().deadLetters() == null
+				&& count(backlogs, Address.Kind.GIVEN_UP, Address.Kind.DEAD_LETTER) > 0) {
 			stranded.add("");
 			this.context.ports()
 				.degradations()
@@ -82,7 +84,8 @@ final class BacklogWatch {
 		this.context.ports()
 			.degradations()
 			.begin(Reason.INBOX_STRANDED, id,
-					"the inbox holds " + messages + " messages for route '" + id + "', which does not exist or no longer has their filter",
+					"the inbox holds " + messages + " messages for route '" + id
+							+ "', which does not exist or no longer has their filter",
 					"Bring the route back, add exactly one new route with its filter, or turn the messages into "
 							+ "dead letters with the mqtt endpoint. " + Runbook.INBOX_STRANDED);
 	}

@@ -4,28 +4,28 @@ import io.gobridge.mqtt.inbox.Intake;
 import io.gobridge.mqtt.router.settlement.Receipt;
 
 /** What the broker is owed for a message, on behalf of some of its routes. */
-	record BrokerIntake(Receipt receipt, int routes) implements Intake {
+record BrokerIntake(Receipt receipt, int routes) implements Intake {
 
-		@Override
-		public boolean isStale() {
-			return this.receipt.isStale();
-		}
-
-		@Override
-		public boolean claim() {
-			return !this.receipt.isStale() && this.receipt.claim();
-		}
-
-		@Override
-		public void stored() {
-			for (int i = 0; i < this.routes; i++) {
-				this.receipt.settledByRoute();
-			}
-		}
-
-		@Override
-		public void refused() {
-			this.receipt.leave();
-		}
-
+	@Override
+	public boolean isStale() {
+		return this.receipt.isStale();
 	}
+
+	@Override
+	public boolean claim() {
+		return !this.receipt.isStale() && this.receipt.claim();
+	}
+
+	@Override
+	public void stored() {
+		for (int i = 0; i < this.routes; i++) {
+			this.receipt.settledByRoute();
+		}
+	}
+
+	@Override
+	public void refused() {
+		this.receipt.leave();
+	}
+
+}

@@ -23,8 +23,8 @@ import io.gobridge.mqtt.router.support.RouterContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns a backlog into dead letters: messages that no route could get, or that of a missing route
- * when an operator asks for it.
+ * Turns a backlog into dead letters: messages that no route could get, or that of a
+ * missing route when an operator asks for it.
  */
 final class DeadLetterFeed {
 

@@ -132,8 +132,7 @@ public final class InboxRouting {
 	public void add(RouteDispatch route) {
 		RouteFeed feed = new RouteFeed(this.context, this.inbox, route, this.limit, this::isOpen);
 		for (RouteFeed other : this.feeds.values()) {
-			if (!other.isLeaving()
-					&& !Collections.disjoint(feed.address.filters(), other.address.filters())) {
+			if (!other.isLeaving() && !Collections.disjoint(feed.address.filters(), other.address.filters())) {
 				other.address.addPeers(List.of(feed.address.route()));
 				feed.address.addPeers(List.of(other.address.route()));
 			}
@@ -153,8 +152,8 @@ public final class InboxRouting {
 	public void finish(RouteDispatch route) {
 		feed(route).finish();
 		if (!this.complete) {
-this.unregistered.add(route.route().id());
-}
+			this.unregistered.add(route.route().id());
+		}
 	}
 
 	/** Whether a removed route gets nothing more. */
@@ -182,7 +181,8 @@ this.unregistered.add(route.route().id());
 	 * The routes, the coverage or the grace window have changed.
 	 * @param orphans gets the messages that are dropped, on the thread of the inbox
 	 */
-	public synchronized void sort(RouteTable table, Coverage coverage, boolean graceOver, Consumer<MqttDelivery> orphans) {
+	public synchronized void sort(RouteTable table, Coverage coverage, boolean graceOver,
+			Consumer<MqttDelivery> orphans) {
 		this.graceOver = graceOver;
 		Map<RouteDispatch, RouteFeed> feeds = new HashMap<>(this.feeds);
 		this.sorter = () -> new BacklogSorter(table, feeds, coverage, graceOver, gone(), this.waiting,
@@ -279,8 +279,9 @@ this.unregistered.add(route.route().id());
 
 	public InboxSnapshot snapshot() {
 		List<Backlog> backlogs = this.inbox.backlogs();
-		return new InboxSnapshot(this.inbox.bytes(), this.context.settings().inbox().maxSize(),
-				BacklogWatch.count(backlogs, Address.Kind.COVERED, Address.Kind.UNMATCHED, Address.Kind.GIVEN_UP, Address.Kind.DEAD_LETTER),
+		return new InboxSnapshot(
+				this.inbox.bytes(), this.context.settings().inbox().maxSize(), BacklogWatch.count(backlogs,
+						Address.Kind.COVERED, Address.Kind.UNMATCHED, Address.Kind.GIVEN_UP, Address.Kind.DEAD_LETTER),
 				this.watch.byRoute(backlogs));
 	}
 
@@ -302,8 +303,8 @@ this.unregistered.add(route.route().id());
 			throw new IllegalStateException("There is no store for dead letters. Set "
 					+ SessionSettings.prefix(this.context.settings().session()) + "dead-letter.store");
 		}
-		DeadLetterFeed feed = new DeadLetterFeed(this.context, this.inbox, Address.givingUp(route),
-				this.deadLetters, this::isOpen);
+		DeadLetterFeed feed = new DeadLetterFeed(this.context, this.inbox, Address.givingUp(route), this.deadLetters,
+				this::isOpen);
 		this.deadLetterFeeds.add(feed);
 		sortAgain();
 		return feed.done().whenComplete((count, failure) -> {

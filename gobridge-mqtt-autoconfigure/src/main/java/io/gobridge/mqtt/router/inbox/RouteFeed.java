@@ -278,7 +278,8 @@ final class RouteFeed {
 		this.lock.lock();
 		try {
 			// Without a call that could settle one, a full window stays full.
-			return this.stopping || this.allowance == 0 || this.reader.isHeld() || ((blocked || !this.reader.isExpecting()) && this.reader.isExhausted())
+			return this.stopping || this.allowance == 0 || this.reader.isHeld()
+					|| ((blocked || !this.reader.isExpecting()) && this.reader.isExhausted())
 					|| (isFull() && this.dispatch.isIdle());
 		}
 		finally {
