@@ -2,7 +2,7 @@
  * What no handler could handle, and what waits for one.
  */
 
-import { $, count, element, get, keep, notice, reason, say, send, serverTime, time } from "./page.js";
+import { $, count, element, get, keep, notice, reason, say, seconds, send, serverTime, time } from "./page.js";
 
 const ENDPOINT = "actuator/mqttdeadletters";
 
@@ -81,17 +81,25 @@ export async function showDeadLetters() {
 }
 
 /** What no route takes, and what a paused or slow one has had for a while. */
-export function showWaiting(unclaimed, oldest) {
+export function showWaiting({ router, settlement, routes, inbox }) {
+	const unclaimed = router?.waiting ?? [];
+	const oldest = settlement?.oldest;
+	const backlogs = (inbox?.routes ?? []).filter((route) => seconds(route.oldest) * 1000 > SLOW).map((route) => ({
+		topic: routes.find(({ id }) => id === route.id)?.topics[0] ?? route.id,
+		deliveries: route.backlog,
+		age: Math.round(seconds(route.oldest))
+	}));
 	const claimed = oldest && serverTime() - Date.parse(oldest.since) > SLOW
 		&& !unclaimed.some(({ topic }) => topic === oldest.topic);
-	const topics = claimed ? [oldest, ...unclaimed] : unclaimed;
+	const topics = [...claimed ? [oldest] : [], ...backlogs, ...unclaimed];
 	$("waiting-part").hidden = topics.length === 0;
 	keep($("waiting"), topics, ({ topic }) => topic, ({ topic }) => {
 		const item = element("li", "");
 		item.append(element("code", topic), element("p", "", "muted"));
 		return item;
-	}, (item, { deliveries = 1, since }) => say(item.lastChild,
-		`${count(deliveries)} ${deliveries === 1 ? "message" : "messages"} since ${time.format(Date.parse(since))}`));
+	}, (item, { deliveries = 1, since, age }) => say(item.lastChild,
+		`${count(deliveries)} ${deliveries === 1 ? "message" : "messages"} ${
+			since ? `since ${time.format(Date.parse(since))}` : `for up to ${count(age)} s`}`));
 }
 
 for (const [id, path, body] of [["redrive-all", ENDPOINT, { action: "redrive" }],

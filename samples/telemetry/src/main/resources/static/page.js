@@ -82,6 +82,12 @@ export function count(value) {
 	return typeof value === "number" ? whole.format(value) : "–";
 }
 
+/** The seconds of a duration such as PT1M2.5S. */
+export function seconds(duration) {
+	return [...duration.matchAll(/([\d.]+)([HMS])/g)]
+		.reduce((sum, [, value, unit]) => sum + value * { H: 3600, M: 60, S: 1 }[unit], 0);
+}
+
 /** Shows one child for each item, in their order; a child stays the same as long as its item is there. */
 export function keep(parent, items, key, create, update) {
 	const children = new Map([...parent.children].map((child) => [child.dataset.key, child]));

@@ -4,6 +4,7 @@
  */
 
 import { draw, swatch } from "./chart.js";
+import { showDatabase, showInbox } from "./database.js";
 import { showDeadLetters, showWaiting } from "./letters.js";
 import { $, count, element, get, keep, notice, reason, say, send, serverTime, time } from "./page.js";
 
@@ -153,6 +154,12 @@ function showState(name, tone) {
 	say($("state-name"), name);
 }
 
+/** Why the session is not active; of a chain of exceptions only the last. */
+function problem({ state, degraded, connection }) {
+	const text = state === "DEGRADED" ? degraded?.[0]?.problem : null;
+	return text?.replace(/: \S+Exception.* caused by (\w+\.)*/, ": ") ?? connection?.lastError;
+}
+
 function showSession(session, sessionName) {
 	const connection = session.connection ?? {};
 	showState(session.state, TONES[session.state] ?? "calm");
@@ -162,7 +169,7 @@ function showSession(session, sessionName) {
 	say($("reconnects"), count(connection.reconnects));
 	say($("pending"), count(session.router?.pending));
 	say($("unsettled"), count(session.settlement?.unsettled));
-	notice($("session-notice"), TONES[session.state] === "ok" ? null : connection.lastError);
+	notice($("session-notice"), TONES[session.state] === "ok" ? null : problem(session));
 	keep($("routes"), session.routes ?? [], ({ id }) => id, ({ id }) => {
 		const row = element("tr", "");
 		const name = element("th", id);
@@ -186,7 +193,8 @@ function showSession(session, sessionName) {
 		button.setAttribute("aria-label", `${button.title} ${row.dataset.key}`);
 		say(button, runs ? "❚❚" : "▶");
 	});
-	showWaiting(session.router?.waiting ?? [], session.settlement?.oldest);
+	showWaiting(session);
+	showInbox(session);
 }
 
 async function session() {
@@ -215,4 +223,5 @@ new ResizeObserver(showChart).observe($("chart-frame"));
 document.querySelector("details").addEventListener("toggle", showTable);
 repeat(readings);
 repeat(session);
+repeat(showDatabase);
 repeat(showDeadLetters);

@@ -17,18 +17,18 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 class ReadingsController {
 
-	private final NewestReadings readings;
+	private final LastKnown<List<SiteReading>> readings;
 
 	private final MqttOperations template;
 
-	ReadingsController(NewestReadings readings, MqttOperations template) {
-		this.readings = readings;
+	ReadingsController(EmbeddedDatabase database, ReadingRepository readings, MqttOperations template) {
+		this.readings = new LastKnown<>(database, readings::newestFirst);
 		this.template = template;
 	}
 
 	@GetMapping("/readings")
 	List<SiteReading> readings() {
-		return this.readings.list();
+		return this.readings.get();
 	}
 
 	/**

@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.sample.telemetry;
 
+import java.util.UUID;
+
 /**
  * Where it is a little warmer, and a little colder again.
  *
@@ -13,12 +15,13 @@ record SimulatedSite(String name, double mean, double swing, int period) {
 	/**
 	 * The temperature after some time; always the same for the same second.
 	 * @param second how many seconds have passed
-	 * @return the reading, to a tenth of a degree
+	 * @return a reading with a new id, to a tenth of a degree
 	 */
 	Reading at(int second) {
 		double angle = 2 * Math.PI * second / this.period;
 		double flicker = Math.sin(second * 2.3 + this.mean) * Math.sin(second * 0.7) * this.swing / 6;
-		return new Reading(Math.round((this.mean + this.swing * Math.sin(angle) + flicker) * 10) / 10.0);
+		return new Reading(UUID.randomUUID().toString(),
+				Math.round((this.mean + this.swing * Math.sin(angle) + flicker) * 10) / 10.0);
 	}
 
 }

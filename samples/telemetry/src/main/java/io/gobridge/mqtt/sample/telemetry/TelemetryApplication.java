@@ -11,8 +11,8 @@ import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
 
 /**
- * Receives temperatures over MQTT and shows them on {@code /}. With its defaults it needs
- * nothing else: a broker runs inside it, and a simulator publishes to that.
+ * Receives temperatures over MQTT, stores them and shows them on {@code /}. With its
+ * defaults it needs nothing else: a broker, a database and a simulator run inside it.
  */
 @SpringBootApplication
 @EnableConfigurationProperties(SampleProperties.class)

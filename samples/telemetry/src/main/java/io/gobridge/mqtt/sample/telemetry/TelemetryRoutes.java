@@ -9,25 +9,26 @@ import io.gobridge.mqtt.route.TopicVariable;
 import org.springframework.stereotype.Component;
 
 /**
- * Handles what the sites publish. A message is acknowledged after the method has
- * returned; one that is no reading never gets here.
+ * Stores what the sites publish. The method runs in a transaction with the reading's key,
+ * so a second copy never gets here; nor does a message that is no reading. While the
+ * database is down, messages wait in the inbox.
  */
 @Component
 class TelemetryRoutes {
 
-	private final NewestReadings readings;
+	private final ReadingRepository readings;
 
 	private final Duration handlingTime;
 
-	TelemetryRoutes(NewestReadings readings, SampleProperties properties) {
+	TelemetryRoutes(ReadingRepository readings, SampleProperties properties) {
 		this.readings = readings;
 		this.handlingTime = properties.handlingTime();
 	}
 
-	@MqttRoute(id = "telemetry", topic = "sensors/{site}/temperature")
+	@MqttRoute(id = "telemetry", topic = "sensors/{site}/temperature", deduplicateBy = "payload.id")
 	void onReading(@TopicVariable String site, Reading reading, MqttDelivery delivery) throws InterruptedException {
 		Thread.sleep(this.handlingTime.toMillis());
-		this.readings.add(new SiteReading(site, reading.celsius(), delivery.receivedAt()));
+		this.readings.insert(site, reading, delivery.receivedAt());
 	}
 
 }

@@ -14,8 +14,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
+import org.openqa.selenium.Keys;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chromium.ChromiumNetworkConditions;
+import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 
@@ -23,8 +25,11 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.boot.test.web.server.LocalServerPort;
+import org.springframework.jdbc.CannotGetJdbcConnectionException;
+import org.springframework.jdbc.core.simple.JdbcClient;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -104,7 +109,7 @@ class PageTests {
 
 	@Test
 	void showsDeadLettersAndWhatWaitsForAHandler(@Autowired MqttDeadLetters deadLetters) {
-		// Other classes and earlier builds share the store.
+		// Other classes share the store.
 		deadLetters.list(DeadLetterFilter.ALL, null, 1000).forEach((letter) -> deadLetters.delete(letter.id()));
 		open();
 		press("#unreadable");
@@ -121,6 +126,40 @@ class PageTests {
 		assertThat(text("#routes td")).isEqualTo("PAUSED");
 		press("#routes button");
 		await().atMost(PATIENCE).until(() -> text("#waiting li").equals("no element"));
+	}
+
+	@Test
+	void showsTheBacklogGrowAndDrainWhileTheDatabaseIsDown(@Autowired JdbcClient jdbc,
+			@Autowired MqttDeadLetters deadLetters) {
+		int lettersBefore = deadLetters.list(DeadLetterFilter.ALL, null, 1000).size();
+		await().atMost(PATIENCE).until(() -> text("#database-state").equals("up"));
+		type(Keys.TAB, Keys.ENTER);
+		await().atMost(PATIENCE).untilAsserted(() -> {
+			assertThat(text("#database-state")).isEqualTo("down");
+			assertThat(text("#state-name")).isEqualTo("DEGRADED");
+			assertThat(text("#session-notice")).contains("waits for a dependency").doesNotContain("caused by");
+			// Enough to include a reading that was sent twice.
+			assertThat(number("#backlog")).isGreaterThan(12);
+			assertThat(text("#backlog-note")).startsWith("oldest");
+		});
+		assertThatExceptionOfType(CannotGetJdbcConnectionException.class)
+			.isThrownBy(() -> jdbc.sql("select 1").query().singleValue());
+		long sentDuringOutage = number("#sent");
+		assertThat(number("#stored")).isLessThan(sentDuringOutage);
+		assertThat(attribute("#backlog-chart .curve", "d")).startsWith("M").contains("L");
+
+		// The button has kept the focus.
+		type(Keys.SPACE);
+		await().atMost(PATIENCE.multipliedBy(2)).untilAsserted(() -> {
+			assertThat(text("#database-state")).isEqualTo("up");
+			assertThat(text("#state-name")).isEqualTo("ACTIVE");
+			assertThat(number("#backlog")).isLessThan(5);
+			assertThat(number("#stored")).isGreaterThanOrEqualTo(sentDuringOutage);
+			assertThat(number("#duplicates")).isGreaterThanOrEqualTo(sentDuringOutage / 10).isPositive();
+		});
+		assertThat(jdbc.sql("select count(*) - count(distinct id) from reading").query(Long.class).single()).isZero();
+		assertThat(deadLetters.list(DeadLetterFilter.ALL, null, 1000)).hasSize(lettersBefore);
+		assertThat(problems()).isEmpty();
 	}
 
 	@Test
@@ -150,6 +189,15 @@ class PageTests {
 
 	private void press(String selector) {
 		this.browser.executeScript("document.querySelector(arguments[0]).click()", selector);
+	}
+
+	private void type(Keys... keys) {
+		new Actions(this.browser).sendKeys(keys).perform();
+	}
+
+	/** A count on the page, or 0 while it shows none. */
+	private long number(String selector) {
+		return Long.parseLong("0" + text(selector).replaceAll("\\D", ""));
 	}
 
 	private void offline(boolean offline) {

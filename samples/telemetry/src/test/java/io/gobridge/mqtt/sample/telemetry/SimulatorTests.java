@@ -44,6 +44,27 @@ class SimulatorTests {
 	}
 
 	@Test
+	void sendsEveryTenthReadingTwice() {
+		List<@Nullable Object> payloads = new ArrayList<>();
+		Simulator simulator = new Simulator(new FailingOperations() {
+
+			@Override
+			public CompletableFuture<PublishResult> publish(String topic, @Nullable Object payload,
+					PublishOptions options) {
+				payloads.add(payload);
+				return new CompletableFuture<>();
+			}
+
+		});
+		for (int second = 0; second < 10; second++) {
+			simulator.publish();
+		}
+		assertThat(payloads).hasSize(33);
+		assertThat(payloads.stream().distinct()).hasSize(30);
+		assertThat(simulator.sent()).as("none was acknowledged").isZero();
+	}
+
+	@Test
 	void reportsTheFirstFailureOnly(CapturedOutput output) {
 		Simulator simulator = new Simulator(new FailingOperations());
 		simulator.publish();

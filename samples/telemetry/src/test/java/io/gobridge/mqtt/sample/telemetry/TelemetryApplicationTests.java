@@ -51,9 +51,21 @@ class TelemetryApplicationTests {
 		assertThat(readings.stream()
 			.filter((reading) -> reading.get("site").asString().equals("attic"))
 			.map((reading) -> reading.get("celsius").asDouble())).containsExactly(-4.0, 31.25);
-		assertThat(readings).hasSizeLessThanOrEqualTo(NewestReadings.CAPACITY)
+		assertThat(readings).hasSizeLessThanOrEqualTo(ReadingRepository.NEWEST)
 			.allSatisfy((reading) -> assertThat(reading.propertyNames()).containsExactlyInAnyOrder("site", "celsius",
 					"receivedAt"));
+	}
+
+	@Test
+	void aSecondCopyOfAReadingIsNotStored() {
+		publish("sensors/porch/temperature", "{\"id\": \"a\", \"celsius\": 1}");
+		publish("sensors/porch/temperature", "{\"id\": \"a\", \"celsius\": 1}");
+		publish("sensors/porch/temperature", "{\"celsius\": 2}");
+		publish("sensors/porch/temperature", "{\"celsius\": 2}");
+		publish("sensors/porch/temperature", "{\"id\": \"b\", \"celsius\": 3}");
+		await().untilAsserted(() -> assertThat(readings().stream()
+			.filter((reading) -> reading.get("site").asString().equals("porch"))
+			.map((reading) -> reading.get("celsius").asDouble())).containsExactly(3.0, 2.0, 2.0, 1.0));
 	}
 
 	@Test

@@ -37,8 +37,8 @@ class TestTelemetryApplicationTests {
 	class WithDocker {
 
 		@Test
-		void readingsArrive(@Autowired NewestReadings readings) {
-			Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> !readings.list().isEmpty());
+		void readingsArrive(@Autowired ReadingRepository readings) {
+			Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> readings.count() > 0);
 		}
 
 	}

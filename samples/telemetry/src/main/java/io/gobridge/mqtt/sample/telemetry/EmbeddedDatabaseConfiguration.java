@@ -1,0 +1,48 @@
+package io.gobridge.mqtt.sample.telemetry;
+
+import java.nio.file.Path;
+import java.sql.SQLException;
+
+import org.springframework.boot.jdbc.autoconfigure.JdbcConnectionDetails;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
+
+/**
+ * Starts the database before the connection pool, and stops it afterwards.
+ */
+@Configuration(proxyBeanMethods = false)
+class EmbeddedDatabaseConfiguration {
+
+	/** Its files are beside the inbox, so that both are kept or deleted together. */
+	@Bean
+	EmbeddedDatabase embeddedDatabase(Environment environment) throws SQLException {
+		EmbeddedDatabase database = new EmbeddedDatabase(
+				Path.of(environment.getRequiredProperty("gobridge.mqtt.store.path"), "database"));
+		database.start();
+		return database;
+	}
+
+	@Bean
+	JdbcConnectionDetails embeddedDatabaseConnectionDetails(EmbeddedDatabase database) {
+		return new JdbcConnectionDetails() {
+
+			@Override
+			public String getJdbcUrl() {
+				return database.url();
+			}
+
+			@Override
+			public String getUsername() {
+				return "sa";
+			}
+
+			@Override
+			public String getPassword() {
+				return "";
+			}
+
+		};
+	}
+
+}
