@@ -47,7 +47,7 @@ final class BlockedRequestDetector {
 	private void check(PendingRequest<?> request) {
 		if (request.asker != null && request.published && !request.future.isDone() && this.backlog.getAsBoolean()) {
 			logger.warn("Session '{}': a request of route '{}' has no reply yet and may be blocked. {}", this.session,
-					request.asker.route(), PendingRequest.BLOCKED_BY_WINDOW);
+					request.asker.route(), PendingRequest.blockedByWindow(this.session));
 			this.loop.schedule(this::reset, BETWEEN_WARNINGS);
 			return;
 		}

@@ -4,6 +4,7 @@ import java.lang.reflect.Type;
 import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.message.DeliveryContext;
+import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,11 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param <T> what the reply is converted to
  */
 final class PendingRequest<T> {
-
-	static final String BLOCKED_BY_WINDOW = "It was sent by a handler of the same session: once the broker's window of "
-			+ "unacknowledged messages is full (on HiveMQ CE, with one message), the reply queues behind messages "
-			+ "that wait for that handler. Ask over another session: set gobridge.mqtt.sessions.asking.url and use "
-			+ "this second session's bean askingMqttTemplate";
 
 	final String topic;
 
@@ -69,7 +65,15 @@ final class PendingRequest<T> {
 	 */
 	String withoutReply(String session) {
 		String late = "no reply came in time";
-		return isFromHandlerOf(session) ? late + ". " + BLOCKED_BY_WINDOW : late;
+		return isFromHandlerOf(session) ? late + ". " + blockedByWindow(session) : late;
+	}
+
+	static String blockedByWindow(String session) {
+		return "It was sent by a handler of the same session: without an inbox, once the broker's window of "
+				+ "unacknowledged messages is full (on HiveMQ CE, with one message), the reply queues behind messages "
+				+ "that wait for that handler. Set " + SessionSettings.prefix(session) + "inbox.enabled=true, or ask "
+				+ "over another session: set gobridge.mqtt.sessions.asking.url and use this second session's bean "
+				+ "askingMqttTemplate";
 	}
 
 	boolean isFromHandlerOf(String session) {

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -123,18 +124,22 @@ class HandlerRequestTests {
 			send(300);
 			sent.complete(null);
 			assertThat(failure.join()).hasMessageContainingAll("window", "gobridge.mqtt.sessions.");
-			assertThat(output).containsOnlyOnce("a request of route 'orders' has no reply yet");
+			assertThat(output.getAll().lines()).filteredOn((line) -> line.contains("route 'orders' has no reply yet"))
+				.singleElement()
+				.asString()
+				.contains("gobridge.mqtt.inbox.enabled=true", "gobridge.mqtt.sessions.asking.url");
 		});
 	}
 
-	@Test
-	void secondSessionServesABurstLargerThanTheWindow(CapturedOutput output) {
+	@ParameterizedTest
+	@CsvSource({ "asking, false", "default, true" })
+	void secondSessionOrInboxServesABurstLargerThanTheWindow(String session, boolean inbox, CapturedOutput output) {
 		run((context) -> {
 			context.getBean(MqttRouteRegistry.class)
 				.register(MqttRouteDefinition.builder("orders")
 					.topic("in/+")
 					.concurrency(16)
-					.handler((delivery) -> ask(context, "asking"))
+					.handler((delivery) -> ask(context, session))
 					.build())
 				.join();
 			send(300);
@@ -143,7 +148,7 @@ class HandlerRequestTests {
 			assertThat(context.getBean(SessionStores.class).deadLetters()).isNotEmpty()
 				.allSatisfy((letters) -> assertThat(letters.count()).isZero());
 			assertThat(output).doesNotContain("has no reply yet");
-		});
+		}, "gobridge.mqtt.inbox.enabled=" + inbox);
 	}
 
 	@Test
