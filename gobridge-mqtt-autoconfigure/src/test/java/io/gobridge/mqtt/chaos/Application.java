@@ -29,6 +29,7 @@ import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.publish.PublishOptions;
@@ -36,6 +37,9 @@ import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.OnFailure;
+import io.gobridge.mqtt.router.support.InboxSnapshot;
+import io.gobridge.mqtt.router.support.RouteBacklog;
+import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
 
 import org.springframework.boot.WebApplicationType;
@@ -121,6 +125,8 @@ class Application {
 		try {
 			return switch (words[0]) {
 				case "status" -> context.getBean(MqttEndpoint.class).session("default") + "";
+				case "inbox" -> "" + inbox(context);
+				case "backlog" -> "" + backlog(inbox(context));
 				case "letters" -> letters(context.getBean(MqttDeadLetters.class));
 				case "quiet" -> context.getBean(Publisher.class).quiet(true);
 				case "loud" -> context.getBean(Publisher.class).quiet(false);
@@ -137,6 +143,15 @@ class Application {
 		catch (RuntimeException ex) {
 			return "failed: " + ex;
 		}
+	}
+
+	private static @Nullable InboxSnapshot inbox(ConfigurableApplicationContext context) {
+		return context.getBean(SessionEngines.class).all().iterator().next().router().inbox();
+	}
+
+	private static long backlog(@Nullable InboxSnapshot inbox) {
+		return (inbox != null)
+				? inbox.unrouted() + inbox.routes().values().stream().mapToLong(RouteBacklog::messages).sum() : 0;
 	}
 
 	private static String letters(MqttDeadLetters letters) {

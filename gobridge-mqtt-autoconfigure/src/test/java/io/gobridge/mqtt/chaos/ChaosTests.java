@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.chaos;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -10,10 +11,11 @@ import io.gobridge.mqtt.store.PostgreSql;
 import io.gobridge.mqtt.store.TestDatabase;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,7 +24,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 /**
  * Whatever breaks, no message is lost, and everything continues by itself once nothing is
  * broken any more. The same {@code -Dchaos.seed} brings the same faults in the same
- * order; what they hit depends on the machine. {@code -Dchaos.minutes} says for how long.
+ * order; what they hit depends on the machine. {@code -Dchaos.minutes} says for how long:
+ * half of it without the inbox and half with it, unless {@code -Dchaos.inbox} chooses.
  */
 @Tag("thorough")
 @Timeout(7200)
@@ -34,7 +37,9 @@ class ChaosTests {
 	/** The version of MQTT. */
 	private static final String PROTOCOL = System.getProperty("chaos.protocol", "5");
 
-	private static final double MINUTES = Double.parseDouble(System.getProperty("chaos.minutes", "2"));
+	/** Of each run. */
+	private static final double MINUTES = Double.parseDouble(System.getProperty("chaos.minutes", "2"))
+			/ inboxes().size();
 
 	private static final long SEED = Long.getLong("chaos.seed", new Random().nextInt(1_000_000));
 
@@ -51,18 +56,25 @@ class ChaosTests {
 	@TempDir(cleanup = CleanupMode.ON_SUCCESS)
 	Path folder;
 
-	@Test
-	void nothingIsLost() {
+	static List<Boolean> inboxes() {
+		String chosen = System.getProperty("chaos.inbox");
+		return (chosen != null) ? List.of(Boolean.valueOf(chosen)) : List.of(false, true);
+	}
+
+	@ParameterizedTest(name = "inbox = {0}")
+	@MethodSource("inboxes")
+	void nothingIsLost(boolean inbox) {
 		assumeTrue(BROKER.available(), () -> BROKER + " is not installed");
 		String run = "-Dchaos.broker=%s -Dchaos.protocol=%s -Dchaos.seed=%d -Dchaos.minutes=%s -Dchaos.database=%s"
-			.formatted(BROKER.name().toLowerCase(Locale.ROOT), PROTOCOL, SEED, MINUTES, DATABASE);
+			.formatted(BROKER.name().toLowerCase(Locale.ROOT), PROTOCOL, SEED, MINUTES, DATABASE) + " -Dchaos.inbox="
+				+ inbox;
 		System.out.println("chaos: " + run);
 		try {
 			if (DATABASE) {
-				runWithDatabase();
+				runWithDatabase(inbox);
 			}
 			else {
-				run(null, null);
+				run(inbox, null, null);
 			}
 		}
 		catch (AssertionError | RuntimeException ex) {
@@ -71,17 +83,17 @@ class ChaosTests {
 		}
 	}
 
-	private void runWithDatabase() {
+	private void runWithDatabase(boolean inbox) {
 		try (PostgreSql database = PostgreSql.start()) {
 			PGSimpleDataSource dataSource = (PGSimpleDataSource) database.dataSource();
 			TestDatabase.create(dataSource, "postgresql");
-			run(database, dataSource.getUrl());
+			run(inbox, database, dataSource.getUrl());
 		}
 	}
 
-	private void run(@Nullable PostgreSql database, @Nullable String url) {
+	private void run(boolean inbox, @Nullable PostgreSql database, @Nullable String url) {
 		Random random = new Random(SEED);
-		try (World world = new World(this.folder, BROKER, PROTOCOL, RATE, url)) {
+		try (World world = new World(this.folder, BROKER, PROTOCOL, RATE, url, inbox)) {
 			world.start();
 			Faults faults = new Faults(world, random, FAULTS, this.folder.resolve("store"), database);
 			long end = System.nanoTime() + (long) (MINUTES * TimeUnit.MINUTES.toNanos(1));

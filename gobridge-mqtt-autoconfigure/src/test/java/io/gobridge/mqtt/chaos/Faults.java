@@ -61,7 +61,7 @@ final class Faults {
 		add("no file descriptors are left", () -> {
 			during(() -> limit("10"), () -> limit("1024"), 2_000, 6_000);
 		});
-		if (world.disk && database == null) {
+		if (world.disk && (database == null || world.inbox)) {
 			add("the disk is full", () -> during(() -> fill(store), () -> empty(store), 1_000, 5_000));
 		}
 		if (world.clock) {

@@ -63,6 +63,8 @@ final class World implements AutoCloseable {
 
 	final boolean clock = Files.exists(FAKETIME);
 
+	final boolean inbox;
+
 	private final @Nullable String database;
 
 	private final List<String> log = new ArrayList<>();
@@ -78,7 +80,8 @@ final class World implements AutoCloseable {
 
 	private int guests;
 
-	World(Path folder, BrokerKind kind, String protocol, int rate, @Nullable String database) {
+	World(Path folder, BrokerKind kind, String protocol, int rate, @Nullable String database, boolean inbox) {
+		this.inbox = inbox;
 		this.folder = folder;
 		this.database = database;
 		this.kind = kind;
@@ -132,7 +135,8 @@ final class World implements AutoCloseable {
 	}
 
 	private Child startApplication() {
-		this.exactlyOnce.put(handled().size(), true);
+		// The inbox and the broker may both have what the last process had stored.
+		this.exactlyOnce.put(handled().size(), !this.inbox);
 		List<String> prefix = this.clock ? List.of("/usr/bin/env", "LD_PRELOAD=" + FAKETIME,
 				"FAKETIME_TIMESTAMP_FILE=" + this.folder.resolve("clock"), "FAKETIME_CACHE_DURATION=1",
 				// Only the time of day jumps, and waits stay as they are.
@@ -141,8 +145,9 @@ final class World implements AutoCloseable {
 				"--chaos.given=" + this.folder.resolve("given"), "--chaos.stored=" + this.folder.resolve("stored"),
 				"--gobridge.mqtt.url=" + this.tap.url(), "--gobridge.mqtt.client-id=chaos",
 				"--gobridge.mqtt.session.protocol=" + this.protocol, "--gobridge.mqtt.store.path=" + store(),
-				"--gobridge.mqtt.dead-letter.max-records=1000000",
-				"--gobridge.mqtt.session.keep-alive=" + KEEP_ALIVE_SECONDS + "s",
+				"--gobridge.mqtt.dead-letter.max-records=1000000", "--gobridge.mqtt.inbox.enabled=" + this.inbox,
+				// Small segments, so that they are sealed, compacted and deleted.
+				"--gobridge.mqtt.inbox.max-size=1MB", "--gobridge.mqtt.session.keep-alive=" + KEEP_ALIVE_SECONDS + "s",
 				"--gobridge.mqtt.session.connect-timeout=5s", "--gobridge.mqtt.reconnect.initial-delay=100ms",
 				"--gobridge.mqtt.reconnect.max-delay=2s", "--gobridge.mqtt.router.unmatched-grace=5s",
 				"--gobridge.mqtt.route.retry.max-retries=1", "--gobridge.mqtt.route.retry.initial-interval=20ms",
@@ -228,6 +233,11 @@ final class World implements AutoCloseable {
 		application().ask("quiet");
 		long begin = System.nanoTime();
 		await(after, this::open);
+		if (this.inbox) {
+			// A kill before the next checkpoint would bring back a backlog for the guest
+			// that leaves now, and that waits for an operator.
+			pause(1_000);
+		}
 		this.exactlyOnce.put(handled().size(), true);
 		log("settled %.1f s after %s".formatted((System.nanoTime() - begin) / 1e9, after));
 	}
@@ -283,6 +293,9 @@ final class World implements AutoCloseable {
 			String status = application().ask("status");
 			open = (status.startsWith("SessionDescription[state=ACTIVE,") && status.contains("[unsettled=0,")) ? ""
 					: "The session is not at rest";
+		}
+		if (open.isEmpty() && !application().ask("backlog").equals("0")) {
+			open = "The inbox is not empty";
 		}
 		return open;
 	}
@@ -349,7 +362,8 @@ final class World implements AutoCloseable {
 			.filter((thread) -> thread.contains("gobridge"))
 			.collect(Collectors.joining("\n\n"));
 		return String.join("\n\n", "%s, %d s after %s".formatted(open, PATIENCE.toSeconds(), after),
-				String.join("\n", this.log), packets, application().ask("status"), applicationLog(), threads);
+				String.join("\n", this.log), packets, application().ask("status"), application().ask("inbox"),
+				applicationLog(), threads);
 	}
 
 	/** Its last lines. */
