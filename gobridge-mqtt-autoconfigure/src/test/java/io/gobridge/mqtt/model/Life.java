@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.model;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.support.ErrorReplies;
 import io.gobridge.mqtt.router.support.InboundActivity;
+import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.ReplyIntake;
 import io.gobridge.mqtt.router.support.RouterPorts;
 import io.gobridge.mqtt.router.support.RouterSettings;
@@ -73,6 +75,9 @@ final class Life implements ReconcileListener, InboundFlow {
 
 	final Deque<Runnable> lanes = new ArrayDeque<>();
 
+	/** What the thread of the inbox has to do. */
+	private final Deque<Runnable> disk = new ArrayDeque<>();
+
 	final List<Runnable> unfinished = new ArrayList<>();
 
 	private final Surroundings world;
@@ -100,7 +105,9 @@ final class Life implements ReconcileListener, InboundFlow {
 				Duration.ofSeconds(10), Duration.ofHours(1));
 		RouterSettings settings = new RouterSettings("model", true, setup.receiveMaximum(), Long.MAX_VALUE,
 				setup.settledOrder() ? AckOrder.SETTLED : AckOrder.RECEIVED, OnFailure.DEAD_LETTER, GRACE,
-				new RouterSettings.Retry(0, Duration.ofMillis(1), 1.0, Duration.ofMillis(1)), Integer.MAX_VALUE, GRACE);
+				new RouterSettings.Retry(0, Duration.ofMillis(1), 1.0, Duration.ofMillis(1)), Integer.MAX_VALUE, GRACE,
+				false, false, new InboundMemory(), new RouterSettings.Inbox(world.files != null, 1 << 20),
+				RouterSettings.Outages.DEFAULT);
 		this.router = new Router(settings, new LaneSettings(this.lanes::add, setup.receiveMaximum(), 4, 1), this.loop,
 				world.clock, new RouterPorts(this::recover, this::orphaned, ReceiveObservations.NONE,
 						world.keeping ? world.letters : null, null, (letter) -> {
@@ -121,7 +128,12 @@ final class Life implements ReconcileListener, InboundFlow {
 				world.random::nextDouble);
 		RoutePlanner planner = new RoutePlanner(this.router, this.loop, this::apply, Runnable::run, List.of(), false);
 		version.declared().forEach((route) -> this.registry.declare(definition(route)));
-		this.router.start();
+		if (world.files != null) {
+			this.router.start(world.files.directory(), this.disk::add);
+		}
+		else {
+			this.router.start();
+		}
 		this.reconciling.start();
 		this.registry.attach("model", planner);
 		planner.start();
@@ -164,6 +176,33 @@ final class Life implements ReconcileListener, InboundFlow {
 		this.loop.close();
 		this.lanes.clear();
 		this.unfinished.clear();
+		if (this.world.inbox != null) {
+			this.world.inbox.killed();
+			this.world.files.freeze();
+			closeInbox();
+		}
+	}
+
+	/** Begins an orderly stop. */
+	CompletableFuture<Void> beginStop() {
+		this.world.violations.trace("the process stops");
+		this.late.clear();
+		this.registry.detach("model");
+		return this.session.stop();
+	}
+
+	void closeInbox() {
+		this.router.closeInbox();
+		runDisk();
+	}
+
+	void runDisk() {
+		while (!this.disk.isEmpty()) {
+			this.disk.remove().run();
+		}
+		if (this.world.inbox != null) {
+			this.world.inbox.caughtUp();
+		}
 	}
 
 	/** Time goes on, and what the application does at its time is done. */
@@ -211,7 +250,7 @@ final class Life implements ReconcileListener, InboundFlow {
 			.qos(route.qos)
 			.onFailure(route.onFailure)
 			.autoStartup(!route.paused)
-			.asyncHandler((delivery, acknowledgment) -> handle(route, (Arrival) delivery));
+			.asyncHandler((delivery, acknowledgment) -> handle(route, copyOf(delivery)));
 		String filter = route.filters.get(0);
 		if (Filters.isShared(filter)) {
 			builder.group("g").topic(filter.substring("$share/g/".length()));
@@ -246,33 +285,48 @@ final class Life implements ReconcileListener, InboundFlow {
 		this.registry.resume(route.id);
 	}
 
-	private @Nullable CompletionStage<?> handle(ModelRoute route, Arrival arrival) {
-		this.world.violations.trace(route, " begins with ", arrival);
-		this.world.violations.unless(!route.isGone(), route, " handles after its removal: ", arrival);
+	private Copy copyOf(MqttDelivery delivery) {
+		return this.world.broker.copies.get(Integer.parseInt(new String(delivery.payload(), StandardCharsets.UTF_8)));
+	}
+
+	private @Nullable CompletionStage<?> handle(ModelRoute route, Copy copy) {
+		this.world.violations.trace(route, " begins with ", copy);
+		this.world.violations.unless(!route.isGone(), route, " handles after its removal: ", copy);
+		if (this.world.inbox != null) {
+			this.world.inbox.begins(route, copy);
+		}
 		int choice = (this.world.setup.careless() && !this.world.calm) ? this.world.random.nextInt(8) : 0;
 		if (choice < 4) {
-			this.world.handled.add(arrival.copy);
+			succeed(route, copy);
 			return null;
 		}
 		if (choice == 4) {
-			throw failure(arrival);
+			throw failure(copy);
 		}
 		CompletableFuture<@Nullable Void> stage = new CompletableFuture<>();
 		this.unfinished.add(() -> {
 			if (choice == 5 && !this.world.calm) {
-				stage.completeExceptionally(failure(arrival));
+				stage.completeExceptionally(failure(copy));
 			}
 			else {
-				this.world.handled.add(arrival.copy);
+				succeed(route, copy);
 				stage.complete(null);
 			}
 		});
 		return stage;
 	}
 
-	private IllegalStateException failure(Arrival arrival) {
+	private void succeed(ModelRoute route, Copy copy) {
+		this.world.violations.trace(route, " has handled ", copy);
+		this.world.handled.add(copy);
+		if (this.world.inbox != null) {
+			this.world.inbox.succeeds(route, copy);
+		}
+	}
+
+	private IllegalStateException failure(Copy copy) {
 		if (!this.world.keeping) {
-			this.world.dropped.add(arrival.copy);
+			this.world.dropped.add(copy);
 		}
 		return new IllegalStateException("failed as it should");
 	}

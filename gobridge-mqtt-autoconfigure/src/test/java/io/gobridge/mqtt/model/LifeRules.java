@@ -68,6 +68,9 @@ final class LifeRules implements BrokerWatch {
 	void accepted(Arrival arrival) {
 		if (arrival.qos() > 0) {
 			this.open.add(arrival);
+			if (this.world.inbox != null) {
+				this.world.inbox.arrived(this.life, arrival.copy);
+			}
 			arrival.wanted = Filters.matchesAny(this.life.conversation.wanted.keySet(), arrival.topic());
 			if (this.dropped.contains(arrival.copy)) {
 				arrival.settled = Why.REPEATED;
@@ -127,6 +130,10 @@ final class LifeRules implements BrokerWatch {
 		for (Arrival arrival : this.open) {
 			if (arrival.qos() == qos && arrival.packetId == packetId) {
 				this.open.remove(arrival);
+				if (this.world.inbox != null && arrival.settled == null) {
+					this.world.inbox.acknowledged(arrival.copy);
+					return;
+				}
 				this.violations.unless(arrival.settled != null || this.world.isTakenCareOf(arrival.copy),
 						"Acknowledged, and neither handled nor kept: ", arrival.copy);
 				return;
@@ -173,6 +180,11 @@ final class LifeRules implements BrokerWatch {
 		}
 		Copy copy = this.world.broker.copies.get(UnreliableDeadLetters.copyOf(letter));
 		this.violations.trace("dead letter of ", copy);
+		if (this.world.inbox != null) {
+			// The inbox may have decided that long ago, in another process.
+			this.world.inbox.givenUp(copy);
+			return;
+		}
 		this.violations.unless(!Filters.matchesAny(this.life.conversation.wanted.keySet(), copy.topic),
 				"Dead letter, and wanted: ", copy);
 		this.violations.unless(copy.filters.stream().noneMatch(this::isComing),

@@ -6,9 +6,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.reconcile.ReconcileState;
+import io.gobridge.mqtt.router.support.InboxSnapshot;
 import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.SessionState;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +39,7 @@ final class LifeRun {
 
 	private @Nullable Life life;
 
-	private LifeRun(long seed, boolean tracing) {
+	private LifeRun(long seed, @Nullable InboxFiles files, boolean tracing) {
 		this.random = new Random(seed ^ 0x5DEECE66DL);
 		this.violations = new Violations(tracing);
 		Random choice = new Random(seed);
@@ -45,21 +48,26 @@ final class LifeRun {
 		Setup setup = new Setup(true, any.identifiers(), any.copies(), receiveMaximum,
 				receiveMaximum + any.window() - any.receiveMaximum(), false, any.buffering(), any.truthful(), false,
 				any.settledOrder(), any.careless());
-		boolean keeping = choice.nextInt(3) != 0;
+		// Without a store, an inbox keeps the messages of a removed filter forever.
+		boolean keeping = choice.nextInt(3) != 0 || files != null;
 		this.version = Version.of(choice);
 		setup = setup.withAnyWindow(seed, choice);
 		this.violations.trace("seed ", seed, ", ", setup, keeping ? "" : ", no dead-letter store");
-		this.world = new Surroundings(setup, keeping, this.random, this.violations);
+		this.world = new Surroundings(setup, keeping, files, this.random, this.violations);
 	}
 
 	/**
 	 * Plays a script.
 	 * @return what was violated
 	 */
-	static Violations play(long seed, List<LifeStep> steps, boolean tracing) {
-		LifeRun run = new LifeRun(seed, tracing);
-		try {
+	static Violations play(long seed, List<LifeStep> steps, boolean inbox, boolean tracing) {
+		InboxFiles files = inbox ? new InboxFiles() : null;
+		LifeRun run = new LifeRun(seed, files, tracing);
+		try (files) {
 			run.play(steps);
+			if (run.life != null) {
+				run.life.closeInbox();
+			}
 		}
 		catch (RuntimeException | Error ex) {
 			run.violations.add(ex + " at "
@@ -133,13 +141,18 @@ final class LifeRun {
 				one(current.registered().stream().filter((route) -> route.paused).toList(), a, current::resume);
 			case LOOP_ONE -> current.loop.runOne();
 			case LOOP -> current.loop.runReady();
-			case LANES -> lanes(current);
+			case LANES -> lanesOrDisk(current, a);
 			case WIRE -> read(1 + a % 4);
 			case BROKER -> write(1 + a % 4);
 			case ACCEPT -> this.world.broker.accept();
 			case REFUSE -> this.world.broker.refuse();
 			case DROP -> drop(b % 4);
-			case CRASH -> crash(a, b);
+			case CRASH -> {
+				if (this.world.inbox != null && b % 5 < 2) {
+					stop(current);
+				}
+				crash(a, b);
+			}
 			case ADVANCE -> current.advance(Duration.ofMillis(100L * (a % 150)));
 			case FINISH -> one(current.unfinished, a, (end) -> finish(current, end));
 			case LEDGER -> this.world.ledger.requests.carryOut(a, b);
@@ -191,6 +204,33 @@ final class LifeRun {
 		}
 	}
 
+	/** Everything that has begun ends in time. */
+	private void stop(Life current) {
+		boolean good = this.world.letters.requests.good;
+		this.world.letters.requests.good = true;
+		CompletableFuture<Void> stopped = current.beginStop();
+		for (int rounds = 0; !stopped.isDone() && rounds < ROUNDS; rounds++) {
+			while (!current.unfinished.isEmpty()) {
+				finish(current, current.unfinished.get(0));
+			}
+			move(current);
+			current.loop.advance(Duration.ofMillis(100));
+		}
+		this.violations.unless(stopped.isDone(), "The stop does not end");
+		this.world.letters.requests.good = good;
+		current.closeInbox();
+		this.world.inbox.stopped();
+	}
+
+	private void lanesOrDisk(Life current, int which) {
+		if (this.world.inbox != null && which % 2 == 0) {
+			current.runDisk();
+		}
+		else {
+			lanes(current);
+		}
+	}
+
 	private void lanes(Life current) {
 		while (!current.lanes.isEmpty()) {
 			current.lanes.remove().run();
@@ -221,18 +261,23 @@ final class LifeRun {
 
 	/** Everything that can go on does, but for handlers that have not ended. */
 	private void goOn(Life current) {
+		move(current);
+		current.rules.now(true);
+	}
+
+	private void move(Life current) {
 		this.world.broker.accept();
 		for (int i = 0; i < 3; i++) {
 			write(Integer.MAX_VALUE);
 			current.loop.runReady();
 			read(Integer.MAX_VALUE);
 			current.loop.runReady();
+			current.runDisk();
 			lanes(current);
 			this.world.ledger.requests.carryOut(0, this.random.nextInt(10));
 			this.world.letters.requests.carryOut(0, this.random.nextInt(10));
 			current.loop.runReady();
 		}
-		current.rules.now(true);
 	}
 
 	/** Nothing fails any more, and everything goes on until nothing is left to do. */
@@ -263,6 +308,9 @@ final class LifeRun {
 			this.violations.unless(unrest.isEmpty(), "Rest ends: ", unrest);
 			this.violations.equal("packets about subscriptions", current.rules.asked(), asked);
 		}
+		if (this.world.inbox != null && this.violations.isEmpty()) {
+			this.world.inbox.atRest();
+		}
 	}
 
 	/** An operator gives it a dead-letter store. */
@@ -273,7 +321,20 @@ final class LifeRun {
 		return begin();
 	}
 
+	/** A backlog waits until its route returns. */
+	private void bringBackMissingRoutes(Life current) {
+		InboxSnapshot inbox = current.router.inbox();
+		if (inbox != null) {
+			new TreeMap<>(inbox.routes()).forEach((id, backlog) -> {
+				if (backlog.missing()) {
+					current.register(Version.route(id.replace("shared", "$share/g"), this.random));
+				}
+			});
+		}
+	}
+
 	private void calmly(Life current) {
+		bringBackMissingRoutes(current);
 		current.registered().stream().filter((route) -> route.paused).forEach(current::resume);
 		goOn(current);
 		while (!current.unfinished.isEmpty()) {
@@ -313,6 +374,10 @@ final class LifeRun {
 		}
 		if (current.router.snapshot().unsettled() > 0 || current.router.snapshot().pending() > 0) {
 			unrest.add("the router has " + current.router.snapshot());
+		}
+		InboxSnapshot inbox = current.router.inbox();
+		if (inbox != null && (!inbox.routes().isEmpty() || inbox.unrouted() > 0)) {
+			unrest.add("the inbox has " + inbox);
 		}
 		for (ModelRoute route : current.routes) {
 			if (route.unregistered != null && !route.isGone()) {

@@ -8,7 +8,6 @@ import ch.qos.logback.classic.Logger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
@@ -43,15 +42,16 @@ class RandomLivesTests {
 		logger.setLevel(this.level);
 	}
 
-	@Test
-	void whatWasPromisedIsKeptAndWhatIsLeftOverGoes() {
-		int runs = Integer.getInteger("model.runs", 200);
+	@ParameterizedTest(name = "inbox = {0}")
+	@ValueSource(booleans = { false, true })
+	void whatWasPromisedIsKeptAndWhatIsLeftOverGoes(boolean inbox) {
+		int runs = Integer.getInteger("model.runs", inbox ? 100 : 200);
 		long first = Long.getLong("model.seed", System.nanoTime());
 		System.out.println("Random lives: " + runs + " runs from seed " + first);
 		for (long seed = first; seed < first + runs; seed++) {
 			List<LifeStep> script = LifeStep.script(new Random(~seed), STEPS);
-			if (!LifeRun.play(seed, script, false).isEmpty()) {
-				report(seed, script);
+			if (!LifeRun.play(seed, script, inbox, false).isEmpty()) {
+				report(seed, script, inbox);
 			}
 		}
 	}
@@ -64,12 +64,13 @@ class RandomLivesTests {
 	@ParameterizedTest
 	@ValueSource(longs = { 16342007441914L, 20263188615320L })
 	void nothingIsForgottenTooEarly(long seed) {
-		assertThat(LifeRun.play(seed, LifeStep.script(new Random(~seed), STEPS), false).isEmpty()).isTrue();
+		assertThat(LifeRun.play(seed, LifeStep.script(new Random(~seed), STEPS), false, false).isEmpty()).isTrue();
 	}
 
-	private static void report(long seed, List<LifeStep> script) {
-		List<LifeStep> shrunk = Shrinking.shrink(script, (shorter) -> !LifeRun.play(seed, shorter, false).isEmpty());
-		Violations violations = LifeRun.play(seed, shrunk, true);
+	private static void report(long seed, List<LifeStep> script, boolean inbox) {
+		List<LifeStep> shrunk = Shrinking.shrink(script,
+				(shorter) -> !LifeRun.play(seed, shorter, inbox, false).isEmpty());
+		Violations violations = LifeRun.play(seed, shrunk, inbox, true);
 		fail("Run %d (-Dmodel.seed=%d -Dmodel.runs=1): %s%n%s", seed, seed, violations.first(),
 				String.join(System.lineSeparator(), violations.trace));
 	}

@@ -5,6 +5,7 @@ import java.util.Random;
 import java.util.Set;
 
 import io.gobridge.mqtt.session.SteppedClock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What outlives a process: the broker, the ledger, the dead letters, time, and what has
@@ -26,6 +27,11 @@ final class Surroundings {
 
 	final SimulatedBroker broker;
 
+	/** {@code null} without an inbox, like its rules. */
+	final @Nullable InboxFiles files;
+
+	final @Nullable InboxRules inbox;
+
 	/** Whether there is a dead-letter store. */
 	boolean keeping;
 
@@ -40,7 +46,7 @@ final class Surroundings {
 	 */
 	final Set<Copy> dropped = new HashSet<>();
 
-	Surroundings(Setup setup, boolean keeping, Random random, Violations violations) {
+	Surroundings(Setup setup, boolean keeping, @Nullable InboxFiles files, Random random, Violations violations) {
 		this.setup = setup;
 		this.keeping = keeping;
 		this.random = random;
@@ -48,6 +54,8 @@ final class Surroundings {
 		this.ledger = new UnreliableLedger(violations);
 		this.letters = new UnreliableDeadLetters(violations);
 		this.broker = new SimulatedBroker(setup, random, violations, this.clock);
+		this.files = files;
+		this.inbox = (files != null) ? new InboxRules(this) : null;
 	}
 
 	/** Whether a message may be acknowledged, whoever wants it. */

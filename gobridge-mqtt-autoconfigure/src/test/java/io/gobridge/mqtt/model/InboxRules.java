@@ -1,0 +1,146 @@
+package io.gobridge.mqtt.model;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an inbox promises, across all processes: what was acknowledged reaches each route
+ * that wanted it, in order, and twice only after a crash or from the broker.
+ */
+final class InboxRules {
+
+	/** A crash may repeat what was finished in this time. */
+	private static final Duration REPEATABLE = Duration.ofSeconds(1);
+
+	private final Surroundings world;
+
+	private final Violations violations;
+
+	private final Map<Copy, History> histories = new LinkedHashMap<>();
+
+	/** The newest copy that has begun, by route and topic. */
+	private final Map<List<String>, Integer> newest = new HashMap<>();
+
+	/** What a crash now may repeat, with the time at which it was finished. */
+	private final Map<Work, Long> recent = new HashMap<>();
+
+	/** What must not come again. */
+	private final Set<Work> finished = new HashSet<>();
+
+	private final Set<Work> begun = new HashSet<>();
+
+	private final Set<Work> succeeded = new HashSet<>();
+
+	InboxRules(Surroundings world) {
+		this.world = world;
+		this.violations = world.violations;
+	}
+
+	void arrived(Life life, Copy copy) {
+		Set<String> routes = life.registered()
+			.stream()
+			.filter((route) -> copy.filters.containsAll(route.filters)
+					&& life.conversation.wanted.keySet().containsAll(route.filters))
+			.map((route) -> route.id)
+			.collect(Collectors.toSet());
+		History history = this.histories.computeIfAbsent(copy, (first) -> new History(routes));
+		history.routes.retainAll(routes);
+		if (history.life != null) {
+			history.resent = true;
+			// Only the process that stored a QoS 2 message recognizes it.
+			history.storedAgain |= copy.qos == 1 || history.life != life;
+		}
+		// A route that is leaving gets messages beside a successor with the same id.
+		history.storedAgain |= life.routes.stream()
+			.anyMatch((route) -> !route.registered && !route.isGone() && route.matches(copy.topic));
+		history.life = life;
+	}
+
+	/** The broker may forget a message that is not an orphan. */
+	void acknowledged(Copy copy) {
+		this.histories.get(copy).owed = true;
+	}
+
+	void begins(ModelRoute route, Copy copy) {
+		History history = this.histories.get(copy);
+		// A resend also goes to routes that are newer than the first attempt.
+		if (this.begun.add(new Work(route.id, copy)) && (!history.resent || history.routes.contains(route.id))) {
+			int newest = this.newest.merge(List.of(route.id, copy.topic), copy.number, Math::max);
+			this.violations.unless(newest == copy.number, route, " has begun with copy ", newest, " before ", copy);
+		}
+	}
+
+	void succeeds(ModelRoute route, Copy copy) {
+		Work work = new Work(route.id, copy);
+		this.violations.unless(this.finished.add(work) || this.histories.get(copy).storedAgain, route, " repeats ",
+				copy);
+		this.succeeded.add(work);
+		this.recent.put(work, this.world.clock.nanoTime());
+	}
+
+	/** It becomes a dead letter because its filter is removed. */
+	void givenUp(Copy copy) {
+		History history = this.histories.get(copy);
+		this.violations.unless(history.routes.isEmpty(), "Dead letter, and stored for ", history.routes, ": ", copy);
+	}
+
+	/** The thread of the inbox has nothing left to do. */
+	void caughtUp() {
+		long limit = this.world.clock.nanoTime() - REPEATABLE.toNanos();
+		this.recent.values().removeIf((time) -> time <= limit);
+	}
+
+	void stopped() {
+		this.recent.clear();
+	}
+
+	void killed() {
+		this.finished.removeAll(this.recent.keySet());
+		this.recent.clear();
+	}
+
+	/** The inbox is empty. */
+	void atRest() {
+		this.histories.forEach((copy, history) -> {
+			if (history.owed && !this.world.letters.keeps(copy)) {
+				this.violations.unless(this.world.handled.contains(copy), "Acknowledged and lost: ", copy);
+				for (String route : history.routes) {
+					this.violations.unless(this.succeeded.contains(new Work(route, copy)), "Route ", route,
+							" wanted and never got ", copy);
+				}
+			}
+		});
+	}
+
+	private record Work(String route, Copy copy) {
+	}
+
+	private static final class History {
+
+		/** The routes that wanted it each time it came. */
+		private final Set<String> routes;
+
+		/** The process that it came to last. */
+		private @Nullable Life life;
+
+		private boolean resent;
+
+		private boolean storedAgain;
+
+		private boolean owed;
+
+		private History(Set<String> routes) {
+			this.routes = new HashSet<>(routes);
+		}
+
+	}
+
+}
