@@ -39,6 +39,9 @@ final class InboxRules {
 
 	private final Set<Work> succeeded = new HashSet<>();
 
+	/** What must come again before the rest of its topic. */
+	private final Set<Work> left = new HashSet<>();
+
 	InboxRules(Surroundings world) {
 		this.world = world;
 		this.violations = world.violations;
@@ -71,10 +74,24 @@ final class InboxRules {
 
 	void begins(ModelRoute route, Copy copy) {
 		History history = this.histories.get(copy);
+		Work work = new Work(route.id, copy);
+		this.left.remove(work);
+		for (Work other : this.left) {
+			boolean behind = other.route.equals(route.id) && other.copy.topic.equals(copy.topic)
+					&& other.copy.number < copy.number;
+			this.violations.unless(!behind || history.storedAgain, route, " passes ", other.copy, " with ", copy);
+		}
 		// A resend also goes to routes that are newer than the first attempt.
-		if (this.begun.add(new Work(route.id, copy)) && (!history.resent || history.routes.contains(route.id))) {
+		if (this.begun.add(work) && (!history.resent || history.routes.contains(route.id))) {
 			int newest = this.newest.merge(List.of(route.id, copy.topic), copy.number, Math::max);
 			this.violations.unless(newest == copy.number, route, " has begun with copy ", newest, " before ", copy);
+		}
+	}
+
+	void left(ModelRoute route, Copy copy) {
+		this.violations.trace(route, " leaves ", copy);
+		if (!this.histories.get(copy).storedAgain) {
+			this.left.add(new Work(route.id, copy));
 		}
 	}
 

@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -248,7 +249,7 @@ final class Life implements ReconcileListener, InboundFlow {
 	private MqttRouteDefinition definition(ModelRoute route) {
 		MqttRouteDefinitionBuilder builder = MqttRouteDefinition.builder(route.id)
 			.qos(route.qos)
-			.onFailure(route.onFailure)
+			.onFailure(redelivers(route) ? OnFailure.REDELIVER : route.onFailure)
 			.autoStartup(!route.paused)
 			.asyncHandler((delivery, acknowledgment) -> handle(route, copyOf(delivery)));
 		String filter = route.filters.get(0);
@@ -261,6 +262,11 @@ final class Life implements ReconcileListener, InboundFlow {
 		this.world.violations.trace("register ", route, " at QoS ", route.qos, route.paused ? ", paused" : "");
 		this.routes.add(route);
 		return builder.build();
+	}
+
+	/** The inbox has rounds of its own; those of a broker are in the other model. */
+	private boolean redelivers(ModelRoute route) {
+		return this.world.inbox != null && Set.of("a/1", "b/#", "c", "e").contains(route.id);
 	}
 
 	List<ModelRoute> registered() {
@@ -301,6 +307,9 @@ final class Life implements ReconcileListener, InboundFlow {
 			return null;
 		}
 		if (choice == 4) {
+			if (redelivers(route)) {
+				this.world.inbox.left(route, copy);
+			}
 			throw failure(copy);
 		}
 		CompletableFuture<@Nullable Void> stage = new CompletableFuture<>();
