@@ -10,6 +10,7 @@ import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
 import io.gobridge.mqtt.autoconfigure.properties.SessionBeanNames;
 import io.gobridge.mqtt.autoconfigure.properties.SessionInheritance;
 import io.gobridge.mqtt.engine.EngineSettings;
+import io.gobridge.mqtt.engine.InboxBypass;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.router.lane.LaneThreads;
 import io.gobridge.mqtt.router.support.InboundMemory;
@@ -55,6 +56,7 @@ record ConfiguredSessions(MqttSessionNames names, MqttProperties properties, Env
 					this.environment.getProperty("spring.application.name"))
 				.identifiedBy(bean(MqttCredentialsProvider.class, name), bean(MqttAuthenticator.class, name))
 				.sharing(memory)
+				.bypassingInbox(this.beanFactory.getBeanNamesForType(InboxBypass.class, false, false).length > 0)
 				.map(details, customizers, handlers(name));
 		}
 		catch (MqttConfigurationException ex) {

@@ -83,6 +83,8 @@ final class PropertiesMapper {
 
 	private @Nullable MqttAuthenticator authenticator;
 
+	private boolean bypassesInbox;
+
 	private InboundMemory memory = new InboundMemory(1);
 
 	PropertiesMapper(String session, ConnectionProperties properties, @Nullable String applicationName) {
@@ -106,6 +108,12 @@ final class PropertiesMapper {
 
 	PropertiesMapper sharing(InboundMemory memory) {
 		this.memory = memory;
+		return this;
+	}
+
+	/** @see io.gobridge.mqtt.engine.InboxBypass */
+	PropertiesMapper bypassingInbox(boolean bypassesInbox) {
+		this.bypassesInbox = bypassesInbox;
 		return this;
 	}
 
@@ -246,7 +254,8 @@ final class PropertiesMapper {
 					"Set it to false for this session. Or use session.mode=persistent with shared subscriptions, and "
 							+ "give each instance its own volume.");
 		}
-		return new RouterSettings.Inbox(inbox.isEnabled(), inbox.getMaxSize().toBytes());
+		return new RouterSettings.Inbox(inbox.isEnabled() && !this.bypassesInbox, inbox.getMaxSize().toBytes(),
+				inbox.isEnabled() && this.bypassesInbox);
 	}
 
 	/**

@@ -56,7 +56,9 @@ public final class HandlerTransaction {
 	 * join
 	 */
 	public static HandlerTransaction of(ListableBeanFactory beans, @Nullable MethodTarget method) {
-		DefaultTransactionDefinition definition = new DefaultTransactionDefinition();
+		// Never one that an earlier handler has left open on the thread.
+		DefaultTransactionDefinition definition = new DefaultTransactionDefinition(
+				TransactionDefinition.PROPAGATION_REQUIRES_NEW);
 		TransactionManager manager = null;
 		if (method != null) {
 			definition.setName(ClassUtils.getQualifiedMethodName(method.declared(), method.type()));

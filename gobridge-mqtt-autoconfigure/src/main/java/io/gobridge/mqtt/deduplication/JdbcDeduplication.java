@@ -25,6 +25,7 @@ import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.transaction.CannotCreateTransactionException;
 
 import io.gobridge.mqtt.route.MessageKeys;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
@@ -111,8 +112,8 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 				table.schema().prepare();
 			}
 		}
-		catch (KeySchema.UnusableException ex) {
-			throw new InvalidHandlerException(KeySchema.UnusableException.PROBLEM, ex.remedy(), ex.getCause());
+		catch (CannotCreateTransactionException ex) {
+			throw new InvalidHandlerException(KeySchema.UNUSABLE, table.schema().remedy(), ex.getCause());
 		}
 		catch (RuntimeException ex) {
 			this.unreachable.add(table);

@@ -26,6 +26,8 @@ final class KeySchema {
 
 	static final String SCRIPTS = "io/gobridge/mqtt/store/jdbc/deduplication/";
 
+	static final String UNUSABLE = "deduplicateBy needs the table GOBRIDGE_MESSAGE_KEY, which is missing or cannot be used";
+
 	private static final String PROBE = "SELECT KEY_DIGEST, PAYLOAD_DIGEST, CLAIM, EXPIRES_AT FROM GOBRIDGE_MESSAGE_KEY WHERE 1 = 0";
 
 	private static final int VALIDATION_TIMEOUT_SECONDS = 5;
@@ -53,7 +55,8 @@ final class KeySchema {
 	/**
 	 * Finds or creates the table, unless that has succeeded before.
 	 * @throws CannotGetJdbcConnectionException if the database is unavailable
-	 * @throws UnusableException if the database answers but lacks the table
+	 * @throws CannotCreateTransactionException if the database answers but lacks the
+	 * table
 	 */
 	void prepare() {
 		if (this.ready) {
@@ -71,10 +74,17 @@ final class KeySchema {
 
 	/**
 	 * The database has refused a statement: the next transaction checks the table again.
+	 * No message is at fault, so the exception is one that counts as an outage.
 	 */
-	UnusableException refused(Throwable cause) {
+	CannotCreateTransactionException refused(Throwable cause) {
 		this.ready = false;
-		return new UnusableException(this.platform, cause);
+		return new CannotCreateTransactionException(UNUSABLE + ". " + remedy(), cause);
+	}
+
+	String remedy() {
+		return "Set gobridge.mqtt.jdbc.initialize-schema=always, or run the script in " + SCRIPTS + this.platform
+				+ " (there are scripts for PostgreSQL, MySQL, MariaDB and H2). "
+				+ "The database user must be allowed to select, insert, update and delete its rows.";
 	}
 
 	private void prepare(Connection connection) throws SQLException {
@@ -112,35 +122,6 @@ final class KeySchema {
 			JdbcSchemaMigrator.apply(statement, script, "its creation");
 			statement.execute(PROBE);
 		}
-	}
-
-	/**
-	 * The table is missing, or the user may not use it. No message is at fault, so this
-	 * is of a type that counts as an outage.
-	 */
-	static final class UnusableException extends CannotCreateTransactionException {
-
-		static final String PROBLEM = "deduplicateBy needs the table GOBRIDGE_MESSAGE_KEY, which is missing or cannot be used";
-
-		private static final long serialVersionUID = 1L;
-
-		private final String platform;
-
-		UnusableException(String platform, Throwable cause) {
-			super(PROBLEM + ". " + remedy(platform), cause);
-			this.platform = platform;
-		}
-
-		String remedy() {
-			return remedy(this.platform);
-		}
-
-		private static String remedy(String platform) {
-			return "Set gobridge.mqtt.jdbc.initialize-schema=always, or run the script in " + SCRIPTS + platform
-					+ " (there are scripts for PostgreSQL, MySQL, MariaDB and H2). "
-					+ "The database user must be allowed to select, insert, update and delete its rows.";
-		}
-
 	}
 
 }

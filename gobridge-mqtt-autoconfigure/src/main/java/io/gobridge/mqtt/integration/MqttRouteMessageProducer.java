@@ -10,15 +10,19 @@ import java.util.function.Consumer;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttConversionException;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.OnFailure;
+import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.runtime.Futures;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.integration.IntegrationMessageHeaderAccessor;
+import org.springframework.integration.channel.DirectChannel;
+import org.springframework.integration.channel.FixedSubscriberChannel;
 import org.springframework.integration.endpoint.MessageProducerSupport;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.MessagingException;
@@ -271,11 +275,36 @@ public class MqttRouteMessageProducer extends MessageProducerSupport {
 
 	@Override
 	protected void doStart() {
+		requireDeduplicableFlow();
 		if (this.ackMode == AckMode.MANUAL) {
 			FlowErrorInterceptor.ROUTES.install(getBeanFactory());
 		}
 		if (this.registered != null) {
 			registry().resume(this.registered);
+		}
+	}
+
+	/** The key commits when the send returns, so the flow must have finished by then. */
+	private void requireDeduplicableFlow() {
+		RouteRegistration route = (this.registered != null && registry() instanceof DefaultMqttRouteRegistry own)
+				? own.find(this.registered) : null;
+		if (route == null || route.deduplicator() == null) {
+			return;
+		}
+		String problem = null;
+		if (this.routeId == null) {
+			problem = "has no explicit id, which is part of every key. Set its route id";
+		}
+		else if (getErrorChannel() != null) {
+			problem = "has an error channel, which would let a failed flow commit. Remove it";
+		}
+		else if (!(getOutputChannel() instanceof DirectChannel
+				|| getOutputChannel() instanceof FixedSubscriberChannel)) {
+			problem = "sends to a channel that may hand over to another thread, outside the transaction. Use a DirectChannel";
+		}
+		if (problem != null) {
+			throw new IllegalStateException("MQTT route '" + route.id()
+					+ "' de-duplicates, but its inbound channel adapter " + problem + ", or remove deduplicateBy");
 		}
 	}
 

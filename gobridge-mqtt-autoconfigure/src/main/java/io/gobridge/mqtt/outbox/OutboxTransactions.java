@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
+import io.gobridge.mqtt.publish.IgnoredPublishes;
 import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.store.JdbcTransactions;
 import io.gobridge.mqtt.transaction.AbortedTransactions;
@@ -59,6 +60,7 @@ public final class OutboxTransactions {
 		if (transaction == null) {
 			return CompletableFuture.completedFuture(null);
 		}
+		IgnoredPublishes.joinsTransaction();
 		Map<String, String> written = transaction.check(this, CommitCheck::new).written;
 		written.put(id, topic);
 		CompletableFuture<Void> result = new CompletableFuture<>();

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.publish;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,12 @@ public final class IgnoredPublishes {
 
 	private @Nullable List<DurablePublishFuture> publishes;
 
+	/** Whether the publish under way is stored by the commit of a transaction. */
+	private boolean joining;
+
+	/** Those of the publishes that do not wait for a commit. */
+	private @Nullable List<DurablePublishFuture> independent;
+
 	private IgnoredPublishes() {
 	}
 
@@ -34,6 +41,7 @@ public final class IgnoredPublishes {
 		List<DurablePublishFuture> publishes = this.publishes;
 		this.collecting = false;
 		this.publishes = null;
+		this.independent = null;
 		return publishes;
 	}
 
@@ -44,6 +52,37 @@ public final class IgnoredPublishes {
 				current.publishes = new ArrayList<>();
 			}
 			current.publishes.add(publish);
+			if (!current.joining) {
+				if (current.independent == null) {
+					current.independent = new ArrayList<>();
+				}
+				current.independent.add(publish);
+			}
+		}
+		current.joining = false;
+	}
+
+	/** The publish that the calling thread is making has joined its transaction. */
+	public static void joinsTransaction() {
+		CURRENT.get().joining = true;
+	}
+
+	/**
+	 * Waits for the calling handler's publishes that are stored outside its transaction.
+	 * Once its key has committed, no redelivery would repeat a lost one.
+	 * @throws Exception the failure of a publish that the handler has not seen
+	 */
+	public static void awaitIndependent() throws Exception {
+		List<DurablePublishFuture> independent = CURRENT.get().independent;
+		try {
+			if (independent != null) {
+				stored(independent).get();
+			}
+		}
+		catch (ExecutionException ex) {
+			// Unwrapped, since the handler is rolled back and can be retried.
+			throw (ex.getCause() instanceof NotStoredException ignored && ignored.getCause() instanceof Exception cause)
+					? cause : ex;
 		}
 	}
 

@@ -20,6 +20,7 @@ import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
+import io.gobridge.mqtt.publish.IgnoredPublishes;
 import io.gobridge.mqtt.route.MessageKeys.Verdict;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.MethodTarget;
@@ -155,8 +156,11 @@ public final class Deduplicator {
 	 */
 	public Committed handle(List<Keyed> messages, boolean redriven) throws Exception {
 		MessageKeys store = Objects.requireNonNull(this.stores.get(messages.get(0).input.method()));
-		return store.transact(messages.stream().map((message) -> message.key).toList(), redriven,
-				(verdicts) -> new Committed(verdicts, finished(call(messages, verdicts))));
+		return store.transact(messages.stream().map((message) -> message.key).toList(), redriven, (verdicts) -> {
+			CompletionStage<?> replies = finished(call(messages, verdicts));
+			IgnoredPublishes.awaitIndependent();
+			return new Committed(verdicts, replies);
+		});
 	}
 
 	/** The failure of a message whose key is known with another payload. */

@@ -62,12 +62,7 @@ final class KeyExpression {
 		this.text = text;
 		this.templates = new RouteTemplates(definition.templates());
 		this.route = bytes(definition.id());
-		try {
-			this.expression = new SpelExpressionParser().parseRaw(text);
-		}
-		catch (ExpressionException | IllegalStateException ex) {
-			throw KeyReferences.invalid(text, "cannot be parsed: " + ex.getMessage());
-		}
+		this.expression = parse(text);
 		KeyReferences references = new KeyReferences(text, this.expression.getAST());
 		references.checkVariables(definition.templates());
 		boolean converted = payloadType != null && !isRaw(payloadType);
@@ -82,6 +77,20 @@ final class KeyExpression {
 			.withInstanceMethods()
 			.withAssignmentDisabled()
 			.build();
+	}
+
+	private static SpelExpression parse(String text) {
+		try {
+			return new SpelExpressionParser().parseRaw(text);
+		}
+		catch (ExpressionException | IllegalArgumentException | IllegalStateException ex) {
+			throw KeyReferences.invalid(text, "cannot be parsed: " + ex.getMessage());
+		}
+	}
+
+	/** Whether a valid expression finds no key in a message without user properties. */
+	static boolean needsUserProperties(String text) {
+		return new KeyReferences(text, parse(text).getAST()).readsOnly(KeyReferences.USER_PROPERTIES);
 	}
 
 	private static boolean isRaw(Class<?> type) {

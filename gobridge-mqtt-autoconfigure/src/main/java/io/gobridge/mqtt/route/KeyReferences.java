@@ -97,6 +97,10 @@ final class KeyReferences {
 		return (node instanceof PropertyOrFieldReference reference) ? reference.getName() : null;
 	}
 
+	boolean readsOnly(String root) {
+		return this.read.keySet().equals(Set.of(root));
+	}
+
 	boolean readsPayloadProperties() {
 		return !this.read.getOrDefault(PAYLOAD, Set.of()).isEmpty();
 	}

@@ -57,6 +57,10 @@ public interface RouteLimit {
 		if (route.retainHandling() != RetainHandling.DEFAULT) {
 			return "retainHandling is " + route.retainHandling() + ", but MQTT 3.1.1 has no such option";
 		}
+		String key = route.deduplicateBy();
+		if (key != null && KeyExpression.needsUserProperties(key)) {
+			return "deduplicateBy reads only user properties, but messages of MQTT 3.1.1 have none";
+		}
 		String property = (route.handler() instanceof HandlerMethodRouteHandler handler)
 				? handler.method().userProperty() : null;
 		return (property != null)

@@ -24,6 +24,12 @@ public record MqttRouteResult(Outcome outcome, Map<String, Outcome> routes, List
 	 */
 	public enum Outcome {
 
+		/**
+		 * The route de-duplicates and had handled the message before: it was acknowledged
+		 * without a call.
+		 */
+		DUPLICATE,
+
 		/** The handler succeeded or acknowledged the message: the broker forgets it. */
 		HANDLED,
 

@@ -11,13 +11,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 
-import io.gobridge.mqtt.route.MqttRouteRegistry;
+import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRouteSnapshot;
 import io.gobridge.mqtt.route.RouteState;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.gobridge.mqtt.test.MqttRouteResult.Outcome;
-import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.context.Lifecycle;
@@ -46,7 +45,7 @@ public final class MqttRouteTester {
 
 	private final TestOutboxes outboxes;
 
-	private final MqttRouteRegistry registry;
+	private final DefaultMqttRouteRegistry registry;
 
 	private final Collection<ManagedSession> sessions;
 
@@ -57,7 +56,7 @@ public final class MqttRouteTester {
 	 * @param lifecycles the beans that start the sessions, in order
 	 */
 	MqttRouteTester(WirelessBroker broker, CapturedDeadLetters deadLetters, TestOutboxes outboxes,
-			MqttRouteRegistry registry, Collection<ManagedSession> sessions, List<Lifecycle> lifecycles) {
+			DefaultMqttRouteRegistry registry, Collection<ManagedSession> sessions, List<Lifecycle> lifecycles) {
 		this.broker = broker;
 		this.deadLetters = deadLetters;
 		this.outboxes = outboxes;
@@ -174,10 +173,10 @@ public final class MqttRouteTester {
 	}
 
 	private MqttRouteResult send(ManagedSession session, TestMessage message, Duration timeout) {
-		Map<String, MqttRouteSnapshot> before = routes(session, message.topic());
+		Map<String, Counts> before = routes(session, message.topic());
 		WirelessSession wireless = wireless(session);
 		wireless.deliver(session.name(), message);
-		boolean handled = before.values().stream().anyMatch((route) -> route.state() == RouteState.RUNNING);
+		boolean handled = before.values().stream().anyMatch((route) -> route.snapshot.state() == RouteState.RUNNING);
 		if (handled) {
 			await(() -> !outcomes(session, message.topic(), before).containsValue(Outcome.UNSETTLED), timeout);
 		}
@@ -196,22 +195,22 @@ public final class MqttRouteTester {
 		return new MqttRouteResult(outcome, outcomes, this.broker.published(), this.deadLetters.all());
 	}
 
-	private Map<String, MqttRouteSnapshot> routes(ManagedSession session, String topic) {
-		Map<String, MqttRouteSnapshot> routes = new LinkedHashMap<>();
-		this.registry.routes()
+	private Map<String, Counts> routes(ManagedSession session, String topic) {
+		Map<String, Counts> routes = new LinkedHashMap<>();
+		this.registry.routes(session.name())
 			.stream()
-			.filter((route) -> route.session().equals(session.name())
-					&& route.filters().stream().anyMatch((filter) -> TopicFilter.of(filter).matches(topic)))
-			.forEach((route) -> routes.put(route.id(), route));
+			.filter((route) -> route.definition().filters().stream().anyMatch((filter) -> filter.matches(topic)))
+			.forEach((route) -> routes.put(route.id(), new Counts(route.snapshot(), route.duplicates())));
 		return routes;
 	}
 
-	private Map<String, Outcome> outcomes(ManagedSession session, String topic, Map<String, MqttRouteSnapshot> before) {
+	private Map<String, Outcome> outcomes(ManagedSession session, String topic, Map<String, Counts> before) {
 		Map<String, Outcome> outcomes = new LinkedHashMap<>();
 		routes(session, topic).forEach((id, now) -> {
-			MqttRouteSnapshot then = before.get(id);
+			Counts then = before.get(id);
 			if (then != null) {
-				outcomes.put(id, outcome(then, now));
+				outcomes.put(id,
+						(now.duplicates > then.duplicates) ? Outcome.DUPLICATE : outcome(then.snapshot, now.snapshot));
 			}
 		});
 		return outcomes;
@@ -241,6 +240,9 @@ public final class MqttRouteTester {
 			}
 		}
 		return true;
+	}
+
+	private record Counts(MqttRouteSnapshot snapshot, long duplicates) {
 	}
 
 }

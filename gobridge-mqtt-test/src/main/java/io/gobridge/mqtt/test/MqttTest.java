@@ -34,7 +34,9 @@ import org.springframework.test.context.junit.jupiter.SpringExtension;
  * <p>
  * Everything under {@code gobridge.mqtt} applies, except what reaches outside the test:
  * where sessions connect and where they store data. Retries do not wait, unless
- * {@link #properties()} say so.
+ * {@link #properties()} say so. Routes that de-duplicate need no database: their keys are
+ * kept in memory until the test method ends. An inbox is bypassed, and an outage is
+ * waited out for five seconds.
  */
 @Documented
 @Inherited

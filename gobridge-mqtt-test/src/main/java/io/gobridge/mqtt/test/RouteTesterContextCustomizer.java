@@ -2,7 +2,8 @@ package io.gobridge.mqtt.test;
 
 import java.util.List;
 
-import io.gobridge.mqtt.route.MqttRouteRegistry;
+import io.gobridge.mqtt.engine.InboxBypass;
+import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -32,6 +33,10 @@ record RouteTesterContextCustomizer() implements ContextCustomizer {
 		beans.registerSessions(store, BROKER, () -> "mqtt://127.0.0.1");
 		beans.register("mqttTestDeadLetters", CapturedDeadLetters.class, CapturedDeadLetters::new).setPrimary(true);
 		beans.register("mqttTestOutboxes", TestOutboxes.class, () -> outboxes);
+		beans
+			.register("mqttTestMessageKeys", TestMessageKeys.class, () -> new TestMessageKeys(context.getBeanFactory()))
+			.setPrimary(true);
+		beans.register("mqttTestInboxBypass", InboxBypass.class, InboxBypass::new);
 		// Lazy, since a test may have disabled what it needs.
 		beans.register("mqttRouteTester", MqttRouteTester.class, () -> tester(context.getBeanFactory()))
 			.setLazyInit(true);
@@ -39,7 +44,7 @@ record RouteTesterContextCustomizer() implements ContextCustomizer {
 
 	private static MqttRouteTester tester(ListableBeanFactory beans) {
 		return new MqttRouteTester(beans.getBean(WirelessBroker.class), beans.getBean(CapturedDeadLetters.class),
-				beans.getBean(TestOutboxes.class), beans.getBean(MqttRouteRegistry.class),
+				beans.getBean(TestOutboxes.class), beans.getBean(DefaultMqttRouteRegistry.class),
 				beans.getBeansOfType(ManagedSession.class).values(),
 				LIFECYCLES.stream().map((name) -> beans.getBean(name, Lifecycle.class)).toList());
 	}

@@ -23,6 +23,9 @@ final class RouteTesterProperties {
 
 	private static final String NO_WAIT = "1ms";
 
+	/** Lets a few probes pass, and ends well within the time that the tester waits. */
+	private static final String OUTAGE_TIMEOUT = "5s";
+
 	private final ConfigurableEnvironment environment;
 
 	private final Binder binder;
@@ -46,6 +49,7 @@ final class RouteTesterProperties {
 			this.properties.put(session + ".reconnect.max-delay", NO_WAIT);
 			this.properties.put(session + ".route.retry.initial-interval", NO_WAIT);
 			this.properties.put(session + ".route.retry.max-interval", NO_WAIT);
+			this.properties.put(session + ".route.outage-timeout", OUTAGE_TIMEOUT);
 			for (String route : names(session + ".routes")) {
 				replace(session + ".routes." + route + ".retry.initial-interval", NO_WAIT);
 				replace(session + ".routes." + route + ".retry.max-interval", NO_WAIT);

@@ -48,6 +48,19 @@ class TransactionalOutboxTests {
 		assertThat(result.published()).isEmpty();
 	}
 
+	@Test
+	void routeThatDeduplicatesRunsInATransactionWithoutTheTableOfKeys() {
+		for (int i = 0; i < 2; i++) {
+			MqttRouteResult failed = this.tester.send("unique", "failing");
+			assertThat(failed.outcome()).isEqualTo(Outcome.DEAD_LETTERED);
+			assertThat(failed.published()).isEmpty();
+		}
+		assertThat(this.tester.send("unique", "one").published()).hasSize(1);
+		MqttRouteResult copy = this.tester.send("unique", "one");
+		assertThat(copy.outcome()).isEqualTo(Outcome.DUPLICATE);
+		assertThat(copy.published()).isEmpty();
+	}
+
 	@EnableTransactionManagement
 	static class Database {
 
@@ -67,6 +80,11 @@ class TransactionalOutboxTests {
 
 		@Autowired
 		private MqttOperations mqtt;
+
+		@MqttRoute(id = "unique", topic = "unique", deduplicateBy = "payload")
+		void placeOnce(String order) {
+			place(order);
+		}
 
 		@MqttRoute(topic = "orders")
 		@Transactional

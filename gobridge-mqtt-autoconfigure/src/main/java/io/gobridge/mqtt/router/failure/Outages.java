@@ -59,7 +59,8 @@ public final class Outages {
 		OnOutage declared = route.definition().onOutage();
 		OnOutage chosen = (declared != OnOutage.DEFAULT) ? declared : this.settings.outages().onOutage();
 		this.waits = (chosen != OnOutage.DEFAULT) ? chosen == OnOutage.WAIT
-				: this.settings.inbox().enabled() && end == MqttFailureDecision.DEAD_LETTER;
+				: (this.settings.inbox().enabled() || this.settings.inbox().bypassed())
+						&& end == MqttFailureDecision.DEAD_LETTER;
 		this.failures = new OutageFailures(this.settings.outages().exceptions());
 		this.life = life;
 		this.clock = context.clock();

@@ -77,13 +77,18 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 	 *
 	 * @param enabled whether new messages are written to it
 	 * @param maxSize how many bytes of disk it may use
+	 * @param bypassed whether it is off only for a test, so that its defaults still apply
 	 */
-	public record Inbox(boolean enabled, long maxSize) {
+	public record Inbox(boolean enabled, long maxSize, boolean bypassed) {
 
 		private static final long LEAST_SIZE = 1L << 20;
 
 		/** No inbox, with the default size. */
 		public static final Inbox OFF = new Inbox(false, 1L << 30);
+
+		public Inbox(boolean enabled, long maxSize) {
+			this(enabled, maxSize, false);
+		}
 
 		public Inbox {
 			if (maxSize < LEAST_SIZE) {

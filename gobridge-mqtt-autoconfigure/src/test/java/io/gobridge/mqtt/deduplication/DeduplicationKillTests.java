@@ -1,0 +1,231 @@
+package io.gobridge.mqtt.deduplication;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.postgresql.ds.PGSimpleDataSource;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.store.ChildProcess;
+import io.gobridge.mqtt.store.EnabledIfPostgreSql;
+import io.gobridge.mqtt.store.PostgreSql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Processes are killed and PostgreSQL crashes while an independent client publishes: the
+ * table, which has no key, ends with exactly one row for each message.
+ * {@code -Ddedup.kills}, {@code -Ddedup.restarts} and {@code -Ddedup.rate} make it longer
+ * or faster.
+ */
+@EnabledIfMosquitto
+@EnabledIfPostgreSql
+@Timeout(1800)
+class DeduplicationKillTests {
+
+	private static final int KILLS = Integer.getInteger("dedup.kills", 2);
+
+	private static final int RESTARTS = Integer.getInteger("dedup.restarts", 1);
+
+	private static final int RATE = Integer.getInteger("dedup.rate", 200);
+
+	private static final Duration PATIENCE = Duration.ofMinutes(5);
+
+	private final List<ChildProcess> lives = new ArrayList<>();
+
+	/** The index of each instance's current life. */
+	private final Map<Integer, Integer> current = new HashMap<>();
+
+	private final AtomicInteger sent = new AtomicInteger();
+
+	private final List<String> settings = new ArrayList<>();
+
+	private volatile boolean publishing = true;
+
+	private JdbcTemplate jdbc;
+
+	@TempDir(cleanup = CleanupMode.ON_SUCCESS)
+	Path folder;
+
+	@Test
+	void jdbcWithAnInbox() {
+		run(false, true, 1);
+	}
+
+	@ParameterizedTest(name = "jpa={0}, inbox={1}, instances={2}")
+	@CsvSource({ "false, false, 1", "true, false, 1", "true, true, 1", "false, false, 3", "true, true, 3" })
+	@Tag("thorough")
+	void otherVariants(boolean jpa, boolean inbox, int instances) {
+		run(jpa, inbox, instances);
+	}
+
+	private void run(boolean jpa, boolean inbox, int instances) {
+		// No inbox helps while the process is down, so the queue must cover the downtime.
+		try (MosquittoBroker broker = MosquittoBroker.builder().config("max_queued_messages 1000000").start();
+				PostgreSql database = PostgreSql.start();
+				TestClient publisher = TestClient.connect(broker.port())) {
+			this.jdbc = new JdbcTemplate(database.dataSource());
+			this.jdbc
+				.execute("create table stored (id int not null, life int not null); create index on stored (life)");
+			this.settings.addAll(List.of("spring.application.name=meters", "jpa=" + jpa,
+					"group=" + ((instances > 1) ? "meters" : ""),
+					"spring.datasource.url=" + ((PGSimpleDataSource) database.dataSource()).getUrl(),
+					"spring.datasource.username=app", "gobridge.mqtt.url=" + broker.url(),
+					"gobridge.mqtt.jdbc.initialize-schema=always", "gobridge.mqtt.dead-letter.store=jdbc",
+					inbox ? "gobridge.mqtt.inbox.enabled=true" : "gobridge.mqtt.route.on-outage=wait"));
+			IntStream.range(0, instances).forEach(this::start);
+			awaitSubscriptions(publisher);
+			CompletableFuture<Void> load = CompletableFuture.runAsync(() -> publish(publisher),
+					(task) -> new Thread(task).start());
+			injectFaults(database, instances);
+			awaitRedeliveries();
+			this.publishing = false;
+			load.join();
+			await().atMost(PATIENCE)
+				.pollInterval(Duration.ofMillis(200))
+				.untilAsserted(() -> assertThat(count("count(distinct id)", "id > 0")).isEqualTo(this.sent.get()));
+			this.lives.forEach(ChildProcess::kill);
+			int rows = count("count(*)", "id > 0");
+			int deadLetters = this.jdbc.queryForObject("select count(*) from gobridge_dead_letter", Integer.class);
+			System.out.printf(
+					"dedup: jpa=%s inbox=%s instances=%d kills=%d restarts=%d messages=%d rows=%d duplicates=%d deadLetters=%d%n",
+					jpa, inbox, instances, KILLS, RESTARTS, this.sent.get(), rows,
+					this.lives.stream()
+						.map(ChildProcess::lastLine)
+						.filter(Objects::nonNull)
+						.mapToLong(Long::parseLong)
+						.sum(),
+					deadLetters);
+			assertThat(rows).isEqualTo(this.sent.get());
+			assertThat(deadLetters).isZero();
+		}
+		finally {
+			this.publishing = false;
+			this.lives.forEach(ChildProcess::close);
+		}
+	}
+
+	private void injectFaults(PostgreSql database, int instances) {
+		int restarts = 0;
+		for (int kill = 1; kill <= KILLS; kill++) {
+			int instance = kill % instances;
+			awaitRows(instance);
+			boolean crash = restarts < kill * RESTARTS / KILLS;
+			if (crash && ++restarts % 2 == 1) {
+				// The process outlives this crash.
+				database.stop();
+				database.startAgain();
+				awaitRows(instance);
+				crash = false;
+			}
+			if (crash) {
+				database.stop();
+			}
+			this.lives.get(this.current.get(instance)).kill();
+			start(instance);
+			if (crash) {
+				// The next one has to start without the database.
+				await().atMost(PATIENCE)
+					.pollInterval(Duration.ofMillis(200))
+					.until(() -> Files.readString(log(this.current.get(instance)))
+						.contains("Started KilledApplication"));
+				database.startAgain();
+			}
+		}
+		assertThat(restarts).as("dedup.restarts, which cannot exceed dedup.kills").isEqualTo(RESTARTS);
+	}
+
+	private void start(int instance) {
+		int life = this.lives.size();
+		String[] arguments = Stream
+			.concat(this.settings.stream(),
+					Stream.of("life=" + life, "gobridge.mqtt.client-id=meters-" + instance,
+							"gobridge.mqtt.store.path=" + this.folder.resolve("store-" + instance)))
+			.map("--"::concat)
+			.toArray(String[]::new);
+		this.current.put(instance, life);
+		this.lives.add(ChildProcess.start(List.of(),
+				List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-cp",
+						System.getProperty("java.class.path")),
+				ProcessBuilder.Redirect.to(log(life).toFile()), KilledApplication.class, arguments));
+	}
+
+	private Path log(int life) {
+		return this.folder.resolve("life-" + life + ".log");
+	}
+
+	/** Probes have negative numbers: even ones go to one route, odd ones to the other. */
+	private void awaitSubscriptions(TestClient publisher) {
+		AtomicInteger probe = new AtomicInteger();
+		await().atMost(PATIENCE).pollInterval(Duration.ofMillis(100)).until(() -> {
+			send(publisher, probe.decrementAndGet()).join();
+			return count("count(distinct (life, id % 2))", "true") == 2 * this.current.size();
+		});
+	}
+
+	/** Waits until an instance is at work, so that the next fault hits it there. */
+	private void awaitRows(int instance) {
+		String life = "life = " + this.current.get(instance);
+		int target = count("count(*)", life) + ThreadLocalRandom.current().nextInt(RATE / 2, 2 * RATE);
+		await().atMost(PATIENCE).pollInterval(Duration.ofMillis(100)).until(() -> count("count(*)", life) >= target);
+	}
+
+	/**
+	 * A route that has stored a newer message is past everything that a fault repeats.
+	 */
+	private void awaitRedeliveries() {
+		int newer = this.sent.get();
+		for (int life : this.current.values()) {
+			await().atMost(PATIENCE)
+				.pollInterval(Duration.ofMillis(200))
+				.until(() -> count("count(distinct id % 2)", "life = " + life + " and id > " + newer) == 2);
+		}
+	}
+
+	private void publish(TestClient publisher) {
+		long begin = System.nanoTime();
+		while (this.publishing) {
+			LockSupport.parkNanos(begin + this.sent.get() * 1_000_000_000L / RATE - System.nanoTime());
+			IntStream.range(0, 10)
+				.mapToObj((i) -> send(publisher, this.sent.incrementAndGet()))
+				.toList()
+				.forEach(CompletableFuture::join);
+		}
+	}
+
+	private static CompletableFuture<?> send(TestClient publisher, int number) {
+		return publisher.publishAsync(((number % 2 == 0) ? "single/" : "batch/") + Math.abs(number % 5), 1,
+				("{\"id\":" + number + "}").getBytes(StandardCharsets.UTF_8), (properties) -> {
+				});
+	}
+
+	private int count(String what, String condition) {
+		return this.jdbc.queryForObject("select " + what + " from stored where " + condition, Integer.class);
+	}
+
+}

@@ -1,0 +1,143 @@
+package io.gobridge.mqtt.route;
+
+import java.util.Date;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.json.JsonMapper;
+
+import org.springframework.core.convert.support.DefaultConversionService;
+
+import io.gobridge.mqtt.route.json.JsonPayloadFormat;
+import io.gobridge.mqtt.route.method.InvalidHandlerException;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+class KeyExpressionTests {
+
+	private static final JsonMapper JSON = JsonMapper.shared();
+
+	private static final String TEXT = "{\"id\":7,\"parts\":[{\"id\":7}],\"none\":null}";
+
+	private static final TestDelivery DELIVERY = TestDelivery.of("meters/7", TEXT)
+		.with("messageId", "7")
+		.with("messageId", "8");
+
+	@ParameterizedTest
+	@ValueSource(strings = { "payload.id", "payload['id']", "payload.parts[0].id", "payload.get('id')",
+			"variables.device", "variables['device']", "userProperties.messageId", "userProperties['messageId']",
+			"userProperties.other ?: payload.id", "payload.none?.id ?: 7" })
+	void everyWayToReadAValueGivesTheSameKey(String expression) throws Exception {
+		KeyExpression shared = expression(expression, null);
+		for (Object payload : List.of(JSON.readTree(TEXT), JSON.readValue(TEXT, Map.class), JSON.readTree(TEXT))) {
+			assertThat(shared.key(DELIVERY, payload).value()).isEqualTo(key("payload", "7"));
+		}
+	}
+
+	@Test
+	void readsRecordsGettersAndPayloadsThatTheHandlerTakesUnconverted() throws Exception {
+		KeyExpression shared = expression("payload.id", null);
+		for (Object payload : List.of(new Reading(7), new Bean(), Map.of("id", 7), TEXT, DELIVERY.payload(),
+				new Reading(7))) {
+			assertThat(shared.key(DELIVERY, payload).value()).isEqualTo(key("payload", "7"));
+		}
+		assertThat(key("payload.substring(1)", "-7")).isEqualTo(key("payload", 7L));
+	}
+
+	@Test
+	void differentValuesGiveDifferentKeys() throws Exception {
+		List<Object> values = List.of("a", "A", "a ", "\u00e4", "a\u0308", "a\0", "\ud800", "\ud801",
+				"x".repeat(100_000), "x".repeat(100_000) + "y", List.of("a", "bc"), List.of("ab", "c"),
+				List.of("a, bc"), new Date(1), new Date(2), new byte[] { 1 }, new byte[] { 2 }, new Reading(1),
+				new Reading(2), "#{T(System).exit(1)}");
+		Set<String> keys = new HashSet<>();
+		for (Object value : values) {
+			keys.add(HexFormat.of().formatHex(key("payload", value)));
+		}
+		assertThat(keys).hasSameSizeAs(values);
+		assertThat(key("{variables.device, payload}", new byte[] { 1 }))
+			.isEqualTo(key("{variables.device, payload}", new byte[] { 1 }));
+	}
+
+	@ParameterizedTest
+	@CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+			payload.absent                    | is null
+			payload.none                      | is null
+			payload.path('absent')            | is null
+			userProperties.absent             | is null
+			payload.absent ?: ' '             | is blank
+			{payload.id, payload.none}        | has a part that is null
+			payload.none.id                   | cannot be evaluated
+			payload.getClass().getName()      | cannot be evaluated
+			payload.toString().substring(999) | cannot be evaluated
+			""")
+	void aMissingKeyIsReportedWithoutThePayload(String expression, String problem) {
+		assertThatExceptionOfType(MqttDeduplicationException.class)
+			.isThrownBy(() -> key(expression, JSON.readTree(TEXT)))
+			.withMessageContaining(problem)
+			.withMessageNotContaining("parts")
+			.withNoCause();
+	}
+
+	@Test
+	void anObjectThatPrintsItsIdentityIsNoKey() {
+		assertThatExceptionOfType(MqttDeduplicationException.class).isThrownBy(() -> key("payload", new Bean()))
+			.withMessageContaining("toString()");
+	}
+
+	@ParameterizedTest
+	@CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+			payload.                         | cannot be parsed
+			" "                              | cannot be parsed
+			id                               | none of payload, variables and userProperties
+			headers['id']                    | none of payload, variables and userProperties
+			'id'                             | the same for every message
+			#payload.id                      | may only read
+			T(java.util.UUID).randomUUID()   | may only read
+			@bean.key(payload)               | may only read
+			new String(payload)              | may only read
+			payload.id = 1                   | may only read
+			variables['site']                | which no topic has
+			payload.serial                   | Reading does not have
+			payload.id + '/' + payload.Other | Reading does not have
+			""")
+	void aMistakeIsFoundBeforeTheFirstMessage(String expression, String problem) {
+		assertThatExceptionOfType(InvalidHandlerException.class).isThrownBy(() -> expression(expression, Reading.class))
+			.withMessageContaining(problem);
+	}
+
+	private static byte[] key(String expression, Object payload) throws Exception {
+		return expression(expression, null).key(DELIVERY, payload).value();
+	}
+
+	private static KeyExpression expression(String text, Class<?> payloadType) {
+		MqttRouteDefinition route = MqttRouteDefinition.builder("meters")
+			.topic("meters/{device}")
+			.handler((delivery) -> {
+			})
+			.build();
+		return new KeyExpression(text, route, payloadType,
+				() -> new HandlerMethodSettings(DefaultConversionService.getSharedInstance(), List.of(),
+						new JsonPayloadFormat(JSON), List.of(), null, null));
+	}
+
+	private record Reading(int id) {
+	}
+
+	static class Bean {
+
+		public long getId() {
+			return 7;
+		}
+
+	}
+
+}

@@ -1,0 +1,79 @@
+package io.gobridge.mqtt.test;
+
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.util.ClassUtils;
+
+import io.gobridge.mqtt.deduplication.HandlerTransaction;
+import io.gobridge.mqtt.route.MessageKeys;
+import io.gobridge.mqtt.route.MessageKeys.Key;
+import io.gobridge.mqtt.route.MessageKeys.Verdict;
+import io.gobridge.mqtt.route.method.MethodTarget;
+
+/**
+ * Keeps the keys of routes that de-duplicate in memory, so that a test needs neither the
+ * table nor a database. If the context has a transaction manager, handlers run in its
+ * transactions as in production.
+ */
+final class TestMessageKeys implements MessageKeys.Factory {
+
+	private static final String MANAGER = "org.springframework.transaction.PlatformTransactionManager";
+
+	/** The payload digests that were handled, by key. */
+	private final Map<ByteBuffer, Set<ByteBuffer>> known = new ConcurrentHashMap<>();
+
+	private final ConfigurableListableBeanFactory beans;
+
+	TestMessageKeys(ConfigurableListableBeanFactory beans) {
+		this.beans = beans;
+	}
+
+	void clear() {
+		this.known.clear();
+	}
+
+	@Override
+	public MessageKeys open(String session, @Nullable MethodTarget method) {
+		ClassLoader loader = this.beans.getBeanClassLoader();
+		boolean transactional = ClassUtils.isPresent(MANAGER, loader)
+				&& this.beans.getBeanNamesForType(ClassUtils.resolveClassName(MANAGER, loader)).length > 0;
+		HandlerTransaction transaction = transactional ? HandlerTransaction.of(this.beans, method) : null;
+		return new MessageKeys() {
+
+			// A key includes its route and topic, so only one lane uses it at a time.
+			@Override
+			public <T> T transact(List<Key> keys, boolean redriven, Work<T> work) throws Exception {
+				Map<ByteBuffer, Set<ByteBuffer>> written = new HashMap<>();
+				List<Verdict> verdicts = keys.stream().map((key) -> judge(key, redriven, written)).toList();
+				T result = (transaction != null) ? transaction.execute(() -> work.run(verdicts)) : work.run(verdicts);
+				TestMessageKeys.this.known.putAll(written);
+				return result;
+			}
+
+		};
+	}
+
+	private Verdict judge(Key key, boolean redriven, Map<ByteBuffer, Set<ByteBuffer>> written) {
+		Set<ByteBuffer> payloads = written.computeIfAbsent(ByteBuffer.wrap(key.value()),
+				(value) -> new HashSet<>(this.known.getOrDefault(value, Set.of())));
+		ByteBuffer payload = ByteBuffer.wrap(key.payload());
+		if (payloads.contains(payload)) {
+			return Verdict.DUPLICATE;
+		}
+		if (!payloads.isEmpty() && !redriven) {
+			return Verdict.REUSED;
+		}
+		payloads.add(payload);
+		return Verdict.NEW;
+	}
+
+}
