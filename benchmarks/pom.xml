@@ -33,6 +33,15 @@
 		<bench.baseline />
 		<bench.forks>5</bench.forks>
 		<bench.jvm.args>-Xms1g -Xmx1g</bench.jvm.args>
+		<!-- Further options of the end-to-end run. -->
+		<bench.parts>all</bench.parts>
+		<bench.scale>1</bench.scale>
+		<bench.kills>3</bench.kills>
+		<bench.rows.receive-maximum>10000</bench.rows.receive-maximum>
+		<bench.backlog.seconds>600</bench.backlog.seconds>
+		<bench.backlog.route>batch</bench.backlog.route>
+		<bench.app.args />
+		<bench.keep>false</bench.keep>
 		<startup.runs>9</startup.runs>
 		<startup.jvm.args />
 		<!-- What JMH gets as its command line. -->
@@ -65,6 +74,17 @@
 		<dependency>
 			<groupId>org.openjdk.jmh</groupId>
 			<artifactId>jmh-core</artifactId>
+		</dependency>
+		<dependency>
+			<!-- Provided, so that only the end-to-end profile has JDBC on its class path. -->
+			<groupId>org.springframework.boot</groupId>
+			<artifactId>spring-boot-starter-jdbc</artifactId>
+			<scope>provided</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.postgresql</groupId>
+			<artifactId>postgresql</artifactId>
+			<scope>provided</scope>
 		</dependency>
 		<dependency>
 			<groupId>org.springframework.boot</groupId>
@@ -121,6 +141,31 @@
 								</goals>
 								<configuration>
 									<commandlineArgs>${bench.jvm.args} -Dbench.direction=${bench.direction} -Dbench.contenders=${bench.contenders} -Dbench.qos=${bench.qos} -Dbench.runs=${bench.runs} -Dbench.messages=${bench.messages} -Dbench.seconds=${bench.seconds} -Dbench.warmup=${bench.warmup} -Dbench.receive-maximum=${bench.receive-maximum} -Dbench.topics=${bench.topics} -Dbench.payload=${bench.payload} -Dbench.threads=${bench.threads} &quot;-Dbench.baseline=${bench.baseline}&quot; -Dbench.forks=${bench.forks} -cp %classpath io.gobridge.mqtt.benchmarks.SideBySide</commandlineArgs>
+								</configuration>
+							</execution>
+						</executions>
+					</plugin>
+				</plugins>
+			</build>
+		</profile>
+		<profile>
+			<!-- mvn -B -q -pl benchmarks -am -Dmaven.test.skip -Pend-to-end package -->
+			<id>end-to-end</id>
+			<build>
+				<plugins>
+					<plugin>
+						<groupId>org.codehaus.mojo</groupId>
+						<artifactId>exec-maven-plugin</artifactId>
+						<executions>
+							<execution>
+								<id>end-to-end</id>
+								<phase>package</phase>
+								<goals>
+									<goal>exec</goal>
+								</goals>
+								<configuration>
+									<classpathScope>compile</classpathScope>
+									<commandlineArgs>${bench.jvm.args} -Dbench.parts=${bench.parts} -Dbench.contenders=${bench.contenders} -Dbench.runs=${bench.runs} -Dbench.seconds=${bench.seconds} -Dbench.warmup=${bench.warmup} -Dbench.receive-maximum=${bench.receive-maximum} -Dbench.scale=${bench.scale} -Dbench.kills=${bench.kills} -Dbench.rows.receive-maximum=${bench.rows.receive-maximum} -Dbench.backlog.seconds=${bench.backlog.seconds} -Dbench.backlog.route=${bench.backlog.route} &quot;-Dbench.app.args=${bench.app.args}&quot; -Dbench.keep=${bench.keep} -cp %classpath io.gobridge.mqtt.benchmarks.EndToEnd</commandlineArgs>
 								</configuration>
 							</execution>
 						</executions>

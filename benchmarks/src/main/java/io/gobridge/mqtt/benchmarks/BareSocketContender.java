@@ -8,7 +8,12 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * No client at all: a thread that finds the PUBLISH packets in what it reads, copies
@@ -18,9 +23,20 @@ import java.util.Arrays;
  */
 final class BareSocketContender implements Contender {
 
+	private final @Nullable Path journal;
+
+	BareSocketContender() {
+		this.journal = null;
+	}
+
+	/** Appends each read to a new file, and syncs it before it acknowledges. */
+	BareSocketContender(Path journal) {
+		this.journal = journal;
+	}
+
 	@Override
 	public String id() {
-		return "bare-socket";
+		return (this.journal != null) ? "bare-synced" : "bare-socket";
 	}
 
 	@Override
@@ -30,7 +46,7 @@ final class BareSocketContender implements Contender {
 		OutputStream out = socket.getOutputStream();
 		out.write(connect(broker.receiveMaximum()));
 		out.write(subscribe(broker.qos()));
-		Thread thread = new Thread(new Reader(socket, tally), "bare-socket");
+		Thread thread = new Thread(new Reader(socket, tally, this.journal), id());
 		thread.setDaemon(true);
 		thread.start();
 		return () -> {
@@ -78,18 +94,26 @@ final class BareSocketContender implements Contender {
 
 		private final ByteBuffer out = ByteBuffer.allocate(256 * 1024);
 
-		private Reader(Socket socket, Tally tally) {
+		private final @Nullable Path journal;
+
+		private Reader(Socket socket, Tally tally, @Nullable Path journal) {
+			this.journal = journal;
 			this.socket = socket;
 			this.tally = tally;
 		}
 
 		@Override
 		public void run() {
-			try {
+			try (FileChannel file = (this.journal != null)
+					? FileChannel.open(this.journal, StandardOpenOption.CREATE_NEW, StandardOpenOption.APPEND) : null) {
 				InputStream input = this.socket.getInputStream();
 				OutputStream output = this.socket.getOutputStream();
 				int read = input.read(this.in.array(), 0, this.in.capacity());
 				while (read >= 0) {
+					if (file != null) {
+						file.write(ByteBuffer.wrap(this.in.array(), this.in.position(), read));
+						file.force(false);
+					}
 					this.in.limit(this.in.position() + read).position(0);
 					consume();
 					this.in.compact();

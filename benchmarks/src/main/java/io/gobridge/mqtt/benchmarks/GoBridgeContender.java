@@ -1,6 +1,8 @@
 package io.gobridge.mqtt.benchmarks;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
@@ -25,13 +27,24 @@ import org.springframework.context.support.GenericApplicationContext;
  */
 final class GoBridgeContender implements Contender {
 
+	private static final String DATA_SOURCE = "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration";
+
 	private final String id;
 
 	private final Class<?> application;
 
+	private final List<String> arguments;
+
 	private GoBridgeContender(String id, Class<?> application) {
+		// No broker outlives a run.
+		this(id, application, List.of("--gobridge.mqtt.store.path=" + Path.of(System.getProperty("java.io.tmpdir"),
+				"gobridge-benchmarks-" + ProcessHandle.current().pid())));
+	}
+
+	private GoBridgeContender(String id, Class<?> application, List<String> arguments) {
 		this.id = id;
 		this.application = application;
+		this.arguments = arguments;
 	}
 
 	/** A route that was registered with a lambda. */
@@ -51,6 +64,12 @@ final class GoBridgeContender implements Contender {
 		return new GoBridgeContender("gobridge-json", JsonRoute.class);
 	}
 
+	/** The method that takes the bytes, behind an inbox in the given directory. */
+	static Contender inbox(Path store) {
+		return new GoBridgeContender("gobridge-inbox", BytesRoute.class, List.of("--gobridge.mqtt.store.path=" + store,
+				"--gobridge.mqtt.inbox.enabled=true", "--spring.autoconfigure.exclude=" + DATA_SOURCE));
+	}
+
 	@Override
 	public String id() {
 		return this.id;
@@ -58,15 +77,14 @@ final class GoBridgeContender implements Contender {
 
 	@Override
 	public Connection start(Broker broker, Tally tally) {
+		List<String> arguments = new ArrayList<>(this.arguments);
+		arguments.addAll(List.of("--gobridge.mqtt.url=" + broker.url(), "--gobridge.mqtt.client-id=bench-" + this.id,
+				"--gobridge.mqtt.session.receive-maximum=" + broker.receiveMaximum()));
 		ConfigurableApplicationContext context = new SpringApplicationBuilder(this.application)
 			.web(WebApplicationType.NONE)
 			.bannerMode(Banner.Mode.OFF)
 			.initializers((created) -> ((GenericApplicationContext) created).registerBean(Tally.class, () -> tally))
-			.run("--gobridge.mqtt.url=" + broker.url(), "--gobridge.mqtt.client-id=bench-" + this.id,
-					"--gobridge.mqtt.session.receive-maximum=" + broker.receiveMaximum(),
-					// No broker outlives a run.
-					"--gobridge.mqtt.store.path=" + Path.of(System.getProperty("java.io.tmpdir"),
-							"gobridge-benchmarks-" + ProcessHandle.current().pid()));
+			.run(arguments.toArray(String[]::new));
 		return context::close;
 	}
 

@@ -7,14 +7,14 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
  * The installed Mosquitto in a process of its own, on a free port of the loopback
- * address. It keeps as many messages as come, and has 20 unacknowledged at a time, its
- * default.
+ * address.
  */
 final class Mosquitto implements AutoCloseable {
 
@@ -32,16 +32,24 @@ final class Mosquitto implements AutoCloseable {
 		this.port = port;
 	}
 
+	/** Starts a broker that keeps as many messages as come, without Nagle's algorithm. */
 	static Mosquitto start() throws IOException, InterruptedException {
+		return start(List.of("max_queued_messages 0", "set_tcp_nodelay true", "log_dest none"),
+				ProcessBuilder.Redirect.DISCARD);
+	}
+
+	/** Starts a broker that has its defaults, apart from the given settings. */
+	static Mosquitto start(List<String> settings, ProcessBuilder.Redirect log)
+			throws IOException, InterruptedException {
 		int port;
 		try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
 			port = free.getLocalPort();
 		}
 		Path configuration = Files.createTempFile("mosquitto-", ".conf");
-		Files.write(configuration, List.of("listener " + port + " 127.0.0.1", "allow_anonymous true",
-				"max_queued_messages 0", "set_tcp_nodelay true", "log_dest none"));
+		Files.write(configuration, List.of("listener " + port + " 127.0.0.1", "allow_anonymous true"));
+		Files.write(configuration, settings, StandardOpenOption.APPEND);
 		Process process = new ProcessBuilder(command(), "-c", configuration.toString()).redirectErrorStream(true)
-			.redirectOutput(ProcessBuilder.Redirect.DISCARD)
+			.redirectOutput(log)
 			.start();
 		Mosquitto mosquitto = new Mosquitto(configuration, process, port);
 		for (long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(START_MILLIS); !mosquitto.accepts();) {
@@ -60,7 +68,7 @@ final class Mosquitto implements AutoCloseable {
 			.map((folder) -> Path.of(folder, "mosquitto"))
 			.filter(Files::isExecutable)
 			.findFirst()
-			.orElseThrow(() -> new IOException("Mosquitto is not installed: it is what latency is measured through"))
+			.orElseThrow(() -> new IOException("Mosquitto is not installed; Debian's package is mosquitto"))
 			.toString();
 	}
 

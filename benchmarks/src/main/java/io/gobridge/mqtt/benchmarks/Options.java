@@ -83,7 +83,7 @@ record Options(Direction direction, List<String> contenders, List<Integer> qos, 
 
 	}
 
-	private record Reader(Properties properties) {
+	record Reader(Properties properties) {
 
 		String text(String name, String fallback) {
 			return this.properties.getProperty(PREFIX + name, fallback).strip();

@@ -156,7 +156,7 @@ final class SideBySide {
 		}
 	}
 
-	private static String jar(Class<?> type) {
+	static String jar(Class<?> type) {
 		CodeSource source = type.getProtectionDomain().getCodeSource();
 		return String.valueOf(Path.of(source.getLocation().getPath()).getFileName());
 	}

@@ -7,6 +7,8 @@
  * {@link io.gobridge.mqtt.benchmarks.Firehose} is the server,
  * {@link io.gobridge.mqtt.benchmarks.Contender} a client under measurement,
  * {@link io.gobridge.mqtt.benchmarks.SideBySide} the program that brings them together.
+ * {@link io.gobridge.mqtt.benchmarks.EndToEnd} measures whole applications between
+ * Mosquitto and PostgreSQL.
  */
 @NullMarked
 package io.gobridge.mqtt.benchmarks;

@@ -1,0 +1,119 @@
+package io.gobridge.mqtt.benchmarks;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One life of a {@link ReadingsApplication} in a JVM of its own. All times are this JVM's
+ * {@link System#nanoTime()} when a report arrived.
+ */
+final class ApplicationProcess {
+
+	private final Process process;
+
+	private final Path log;
+
+	private final CompletableFuture<Long> starting = new CompletableFuture<>();
+
+	private final CompletableFuture<Long> started = new CompletableFuture<>();
+
+	private final BlockingQueue<Long> answers = new LinkedBlockingQueue<>();
+
+	/**
+	 * Launches the JVM.
+	 * @param alarms receives, by the time that an alarm carries, when it was first
+	 * handled
+	 */
+	ApplicationProcess(List<String> jvmArguments, List<String> properties, Path log, Map<Long, Long> alarms)
+			throws IOException {
+		List<String> command = new ArrayList<>();
+		command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+		command.addAll(jvmArguments);
+		command.addAll(List.of("-cp", System.getProperty("java.class.path"), ReadingsApplication.class.getName()));
+		properties.forEach((property) -> command.add("--" + property));
+		this.log = log;
+		this.process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
+			.start();
+		Thread reader = new Thread(() -> readReports(alarms), "application-reports");
+		reader.setDaemon(true);
+		reader.start();
+	}
+
+	private void readReports(Map<Long, Long> alarms) {
+		try (BufferedReader reports = this.process.inputReader()) {
+			for (String line = reports.readLine(); line != null; line = reports.readLine()) {
+				String[] report = line.split(" ", 2);
+				switch (report[0]) {
+					case "starting" -> this.starting.complete(System.nanoTime());
+					case "started" -> this.started.complete(System.nanoTime());
+					case "alarm" -> alarms.putIfAbsent(Long.valueOf(report[1]), System.nanoTime());
+					case "answer" -> this.answers.add(Long.valueOf(report[1]));
+					// The JVM's own output, such as that of a profiler
+					default -> System.err.println(line);
+				}
+			}
+		}
+		catch (IOException ex) {
+			// Killed
+		}
+	}
+
+	/** When {@code SpringApplication.run} was called. */
+	long startingAt() throws Exception {
+		return await(this.starting);
+	}
+
+	/** When {@code SpringApplication.run} returned. */
+	long startedAt() throws Exception {
+		return await(this.started);
+	}
+
+	private long await(CompletableFuture<Long> report) throws Exception {
+		Await.until("the application to start", () -> isAliveAnd(report.isDone()));
+		return report.join();
+	}
+
+	long ask(String command) throws Exception {
+		this.process.outputWriter().append(command).append('\n').flush();
+		Await.until("the answer to " + command, () -> isAliveAnd(!this.answers.isEmpty()));
+		return this.answers.remove();
+	}
+
+	/** Returns the condition, or fails if the application has ended. */
+	boolean isAliveAnd(boolean condition) {
+		if (!this.process.isAlive()) {
+			throw new IllegalStateException("The application has ended; see " + this.log);
+		}
+		return condition;
+	}
+
+	Duration cpuTime() {
+		return this.process.info().totalCpuDuration().orElse(Duration.ZERO);
+	}
+
+	/** Ends the process as {@code kill -9} does. */
+	void kill() {
+		this.process.destroyForcibly().onExit().join();
+	}
+
+	/** Closes the application context, and kills the process if that takes a minute. */
+	void stop() throws IOException {
+		try {
+			this.process.outputWriter().close();
+			this.process.onExit().completeOnTimeout(this.process, 1, TimeUnit.MINUTES).join();
+		}
+		finally {
+			kill();
+		}
+	}
+
+}

@@ -1,0 +1,169 @@
+package io.gobridge.mqtt.benchmarks;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One contender of the end-to-end benchmark with all that it has to itself: a Mosquitto,
+ * a publisher, a database, a directory and a JVM.
+ */
+final class Deployment implements AutoCloseable {
+
+	private final Setup setup;
+
+	private final Path directory;
+
+	private final List<String> jvmArguments = new ArrayList<>();
+
+	private final ReadingTable table;
+
+	private final SharedCounter stored;
+
+	private final Mosquitto broker;
+
+	private final ReadingPublisher publisher;
+
+	private final Map<Long, Long> alarms = new ConcurrentHashMap<>();
+
+	private ApplicationProcess application;
+
+	/** Markers are readings with negative ids, which no count includes. */
+	private long lastMarker;
+
+	/** Launches the application, without waiting for it. */
+	Deployment(Testbed testbed, Setup setup, String... jvmArguments) throws IOException, InterruptedException {
+		this.setup = setup;
+		this.directory = testbed.newDirectory(setup.name() + (setup.raisedQueue() ? "-raised" : ""));
+		this.jvmArguments.addAll(List.of(jvmArguments));
+		testbed.options()
+			.applicationArguments()
+			.forEach((argument) -> this.jvmArguments.add(argument.replace("{dir}", this.directory.toString())));
+		this.table = new ReadingTable(testbed.database());
+		this.stored = new SharedCounter(this.directory);
+		this.broker = Mosquitto.start(
+				setup.raisedQueue() ? List.of("max_queued_messages " + Setup.RAISED_QUEUE) : List.of(),
+				ProcessBuilder.Redirect.to(this.directory.resolve("mosquitto.log").toFile()));
+		this.publisher = new ReadingPublisher(this.broker.port());
+		this.application = launch();
+	}
+
+	private ApplicationProcess launch() throws IOException {
+		List<String> properties = new ArrayList<>(this.setup.properties());
+		properties.addAll(List.of("spring.application.name=readings", "spring.profiles.active=" + this.setup.client(),
+				"spring.autoconfigure.exclude=", "spring.datasource.url=" + this.table.url(),
+				"directory=" + this.directory));
+		properties.addAll(this.setup.isGoBridge()
+				? List.of("gobridge.mqtt.url=mqtt://127.0.0.1:" + this.broker.port(),
+						"gobridge.mqtt.store.path=" + store())
+				: List.of("gobridge.mqtt.enabled=false", "peer.port=" + this.broker.port()));
+		return new ApplicationProcess(this.jvmArguments, properties, this.directory.resolve("application.log"),
+				this.alarms);
+	}
+
+	/** Launches the application again after it was stopped or killed. */
+	void relaunch() throws IOException {
+		this.application = launch();
+	}
+
+	/** Returns once the application stores readings and handles alarms. */
+	void awaitReady(Ingest ingest) throws Exception {
+		this.application.startedAt();
+		awaitRows(ingest, Duration.ofMinutes(1));
+		awaitAlarms();
+	}
+
+	/**
+	 * Returns once every reading so far is stored or will never be. A route keeps its
+	 * order, so a marker behind them proves that. Markers are repeated, since a full
+	 * broker drops them too.
+	 */
+	void awaitRows(Ingest ingest, Duration timeout) throws Exception {
+		long first = this.lastMarker - 1;
+		long[] before = { -1 };
+		Await.until("the rows of " + this.setup.name() + "; see " + this.directory, timeout, () -> {
+			this.publisher.reading(ingest, --this.lastMarker);
+			this.publisher.flush();
+			// The query scans the table, so it waits until only markers are being stored.
+			long stored = this.stored.get();
+			boolean quiet = stored - before[0] < 10;
+			before[0] = stored;
+			return this.application.isAliveAnd(quiet) && this.table.hasAny(this.lastMarker, first);
+		});
+	}
+
+	/** Returns once every alarm so far is handled or will never be. */
+	void awaitAlarms() throws Exception {
+		List<Long> markers = new ArrayList<>();
+		Await.until("the alarms of " + this.setup.name() + "; see " + this.directory, () -> {
+			markers.add(alarm());
+			return this.application.isAliveAnd(markers.stream().anyMatch(this.alarms::containsKey));
+		});
+	}
+
+	/** Publishes an alarm, and returns the time that it carries. */
+	long alarm() throws Exception {
+		long time = System.nanoTime();
+		this.publisher.alarm(time);
+		this.publisher.awaitConfirmations();
+		return time;
+	}
+
+	/** When an alarm was first handled, if it was. */
+	@Nullable Long handledAt(long alarm) {
+		return this.alarms.get(alarm);
+	}
+
+	/** Describes how many of the alarms were handled, as two cells of a table. */
+	String alarmCells(List<Long> sent) {
+		long[] latencies = sent.stream()
+			.filter(this.alarms::containsKey)
+			.mapToLong((time) -> Objects.requireNonNull(this.alarms.get(time)) - time)
+			.sorted()
+			.toArray();
+		return String.format(Locale.ROOT, "%,d of %,d | %s", latencies.length, sent.size(),
+				(latencies.length == 0) ? "n/a" : String.format(Locale.ROOT, "%,.0f ms",
+						latencies[(int) Math.ceil(latencies.length * 0.99) - 1] / 1e6));
+	}
+
+	Setup setup() {
+		return this.setup;
+	}
+
+	Path store() {
+		return this.directory.resolve("store");
+	}
+
+	ReadingTable table() {
+		return this.table;
+	}
+
+	/** How many rows the handlers have inserted, in all lives. */
+	long stored() {
+		return this.stored.get();
+	}
+
+	ReadingPublisher publisher() {
+		return this.publisher;
+	}
+
+	ApplicationProcess application() {
+		return this.application;
+	}
+
+	@Override
+	public void close() throws IOException {
+		try (this.broker; this.publisher) {
+			this.application.stop();
+		}
+	}
+
+}

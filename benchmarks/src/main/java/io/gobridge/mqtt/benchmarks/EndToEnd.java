@@ -1,0 +1,56 @@
+package io.gobridge.mqtt.benchmarks;
+
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+import com.hivemq.client.mqtt.MqttClient;
+import io.gobridge.mqtt.benchmarks.EndToEndOptions.Part;
+
+import org.springframework.integration.mqtt.inbound.Mqttv5PahoMessageDrivenChannelAdapter;
+import org.springframework.util.FileSystemUtils;
+
+/**
+ * The benchmark from Mosquitto to PostgreSQL. It starts both servers, and prints its
+ * results as Markdown. The options are described in {@code README.md}.
+ */
+final class EndToEnd {
+
+	private EndToEnd() {
+	}
+
+	public static void main(String[] args) {
+		try {
+			run(EndToEndOptions.from(System.getProperties()), System.out, System.err);
+			System.exit(0);
+		}
+		catch (Exception ex) {
+			// Threads of the contenders would keep the process.
+			ex.printStackTrace(System.err);
+			System.exit(1);
+		}
+	}
+
+	static void run(EndToEndOptions options, PrintStream out, PrintStream progress) throws Exception {
+		Mosquitto.command();
+		Path directory = Files.createTempDirectory("gobridge-end-to-end");
+		try (PostgreSql database = new PostgreSql()) {
+			Testbed testbed = new Testbed(options, database, directory, out, progress);
+			testbed.note("Logs and stores are in %s", directory);
+			testbed.print("Java %s, PostgreSQL %s, %d processors", Runtime.version(), database.version(),
+					Runtime.getRuntime().availableProcessors());
+			testbed.print("%s, %s", SideBySide.jar(Mqttv5PahoMessageDrivenChannelAdapter.class),
+					SideBySide.jar(MqttClient.class));
+			new EventComparison(testbed).run();
+			new RateComparison(testbed).run();
+			if (options.parts().contains(Part.BACKLOG)) {
+				new BacklogRun(testbed).run();
+			}
+			testbed.note("Done");
+		}
+		if (!options.keep()) {
+			FileSystemUtils.deleteRecursively(directory);
+		}
+	}
+
+}

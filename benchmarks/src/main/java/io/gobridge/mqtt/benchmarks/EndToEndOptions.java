@@ -1,0 +1,81 @@
+package io.gobridge.mqtt.benchmarks;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Properties;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+import org.springframework.util.StringUtils;
+
+/**
+ * What an end-to-end run is to do, read from properties that begin with {@code bench.}.
+ *
+ * @param common the options that it shares with a side-by-side run
+ * @param parts the parts to run
+ * @param contenders the names of those that take part
+ * @param scale the factor for the durations of the events
+ * @param kills how often each application is killed
+ * @param routeWindow GoBridge's Receive Maximum while rows a second are measured
+ * @param backlog how long the backlog grows
+ * @param backlogIngest the route that gets the backlog
+ * @param applicationArguments further arguments of the applications' JVMs
+ * @param keep whether logs and stores are kept after a successful run
+ */
+record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders, double scale, int kills,
+		int routeWindow, Duration backlog, Ingest backlogIngest, List<String> applicationArguments, boolean keep) {
+
+	static EndToEndOptions from(Properties properties) {
+		Options common = Options.from(properties);
+		Options.Reader reader = new Options.Reader(properties);
+		Set<Part> parts = EnumSet.noneOf(Part.class);
+		for (String name : reader.text("parts", "all").split(",")) {
+			parts.addAll(Part.named(name.strip()));
+		}
+		List<String> names = Stream
+			.concat(Setup.ALL.stream().map(Setup::name), Stream.of(JdbcLoop.PLAIN, JdbcLoop.WITH_KEYS))
+			.toList();
+		return new EndToEndOptions(common, parts, common.choose(names, Function.identity()),
+				Double.parseDouble(reader.text("scale", "1")), reader.number("kills", 3),
+				reader.number("rows.receive-maximum", RateComparison.RECEIVE_MAXIMUM),
+				reader.seconds("backlog.seconds", 600),
+				Ingest.valueOf(reader.text("backlog.route", "batch").toUpperCase(Locale.ROOT)),
+				List.of(StringUtils.tokenizeToStringArray(reader.text("app.args", ""), " ")),
+				Boolean.parseBoolean(reader.text("keep", "false")));
+	}
+
+	boolean includes(String contender) {
+		return this.contenders.contains(contender);
+	}
+
+	/** The parts, each with the group that also selects it. */
+	enum Part {
+
+		OUTAGE("events"), BURST("events"), PAUSE("events"), KILLS("events"), ROW("rates"), BATCH("rates"),
+		INTAKE("rates"), BACKLOG("backlog");
+
+		private final String group;
+
+		Part(String group) {
+			this.group = group;
+		}
+
+		private static List<Part> named(String name) {
+			List<Part> parts = Stream.of(values())
+				.filter((part) -> name.equals("all") || name.equals(part.group) || name.equalsIgnoreCase(part.name()))
+				.toList();
+			if (parts.isEmpty()) {
+				throw new IllegalArgumentException(
+						"There is no part '%s'. Set bench.parts to all, events, rates or some of %s".formatted(name,
+								Arrays.toString(values()).toLowerCase(Locale.ROOT)));
+			}
+			return parts;
+		}
+
+	}
+
+}

@@ -1,0 +1,178 @@
+package io.gobridge.mqtt.benchmarks;
+
+import java.lang.management.ManagementFactory;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import com.sun.management.OperatingSystemMXBean;
+import io.gobridge.mqtt.benchmarks.EndToEndOptions.Part;
+
+import org.springframework.util.function.ThrowingConsumer;
+import org.springframework.util.function.ThrowingFunction;
+
+/**
+ * Puts all contenders through the same events at the same time, and counts what each has
+ * lost and doubled.
+ */
+final class EventComparison {
+
+	private static final List<Setup> BLOCKED = List.of(Setup.INBOX, Setup.GOBRIDGE, Setup.SPRING_INTEGRATION,
+			Setup.HIVEMQ, Setup.GOBRIDGE_WIDE, Setup.HIVEMQ_WIDE, Setup.INBOX.withRaisedQueue(),
+			Setup.GOBRIDGE.withRaisedQueue(), Setup.SPRING_INTEGRATION.withRaisedQueue(),
+			Setup.HIVEMQ.withRaisedQueue());
+
+	/** No client can help while it is down, so the brokers must hold the downtime. */
+	private static final List<Setup> KILLED = Stream
+		.of(Setup.INBOX_DEDUP, Setup.DEDUP, Setup.INBOX, Setup.GOBRIDGE, Setup.SPRING_INTEGRATION, Setup.HIVEMQ)
+		.map(Setup::withRaisedQueue)
+		.toList();
+
+	/**
+	 * The load is light, and the optimizing compilers of so many JVMs would be most of
+	 * it.
+	 */
+	private static final List<String> JVM = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1");
+
+	/** The default of ten each would come close to PostgreSQL's 100 connections. */
+	private static final String POOL = "spring.datasource.hikari.maximum-pool-size=4";
+
+	private static final int RATE = 200;
+
+	private static final int BURST_RATE = 1000;
+
+	private static final int ROWS_BEFORE_KILL = 500;
+
+	private static final Duration DRAIN_TIMEOUT = Duration.ofMinutes(5);
+
+	private final Testbed testbed;
+
+	private long nextId = 1;
+
+	EventComparison(Testbed testbed) {
+		this.testbed = testbed;
+	}
+
+	void run() throws Exception {
+		Set<Part> parts = this.testbed.options().parts();
+		if (!Collections.disjoint(parts, Set.of(Part.OUTAGE, Part.BURST, Part.PAUSE))) {
+			deploy(BLOCKED, (all) -> {
+				if (parts.contains(Part.OUTAGE)) {
+					measure(all, "Database down for %s s, 200 messages/s".formatted(seconds(45)), this::outage);
+				}
+				if (parts.contains(Part.BURST)) {
+					measure(all, "1,000 messages/s for %s s, 5 ms handler".formatted(seconds(10)), this::burst);
+				}
+				if (parts.contains(Part.PAUSE)) {
+					measure(all, "Route paused for %s s, 200 messages/s".formatted(seconds(20)), this::pause);
+				}
+			});
+		}
+		if (parts.contains(Part.KILLS)) {
+			deploy(KILLED, (all) -> measure(all, "%d kills, 200 messages/s".formatted(this.testbed.options().kills()),
+					this::kills));
+		}
+	}
+
+	private void deploy(List<Setup> setups, ThrowingConsumer<List<Deployment>> events) throws Exception {
+		this.testbed.deploy(setups.stream().map((setup) -> setup.with(POOL)).toList(), JVM, (all) -> {
+			if (!all.isEmpty()) {
+				events.acceptWithException(all);
+			}
+		});
+	}
+
+	private Traffic.Confirmed outage(List<Deployment> all) throws Exception {
+		Traffic traffic = traffic(all, RATE, 55);
+		Thread.sleep(millis(5));
+		this.testbed.database().stop();
+		Thread.sleep(millis(45));
+		this.testbed.database().start();
+		return traffic.await();
+	}
+
+	private Traffic.Confirmed burst(List<Deployment> all) throws Exception {
+		tell(all, "delay 5");
+		Traffic.Confirmed confirmed = traffic(all, BURST_RATE, 10).await();
+		Await.all(all, (deployment) -> deployment.awaitRows(Ingest.ROW, DRAIN_TIMEOUT));
+		tell(all, "delay 0");
+		return confirmed;
+	}
+
+	private Traffic.Confirmed pause(List<Deployment> all) throws Exception {
+		tell(all, "pause");
+		Traffic.Confirmed confirmed = traffic(all, RATE, 20).await();
+		tell(all, "resume");
+		return confirmed;
+	}
+
+	private Traffic.Confirmed kills(List<Deployment> all) throws Exception {
+		Traffic traffic = Traffic.start(all, Ingest.ROW, RATE, this.nextId, Long.MAX_VALUE);
+		try {
+			Await.all(all, (deployment) -> {
+				for (int kill = 0; kill < this.testbed.options().kills(); kill++) {
+					long rows = deployment.stored() + (long) (ROWS_BEFORE_KILL * this.testbed.options().scale());
+					Await.until("rows before a kill",
+							() -> deployment.application().isAliveAnd(deployment.stored() > rows));
+					deployment.application().kill();
+					deployment.relaunch();
+				}
+				deployment.application().startedAt();
+			});
+		}
+		finally {
+			traffic.stop();
+		}
+		return traffic.await();
+	}
+
+	private void measure(List<Deployment> all, String title,
+			ThrowingFunction<List<Deployment>, Traffic.Confirmed> event) throws Exception {
+		this.testbed.note("%s", title);
+		long[] deadLetters = new long[all.size()];
+		for (int i = 0; i < all.size(); i++) {
+			deadLetters[i] = all.get(i).application().ask("dead-letters");
+		}
+		OperatingSystemMXBean machine = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+		machine.getCpuLoad();
+		Traffic.Confirmed confirmed = event.applyWithException(all);
+		double load = machine.getCpuLoad();
+		this.nextId += confirmed.readings();
+		Await.all(all, (deployment) -> {
+			deployment.awaitRows(Ingest.ROW, DRAIN_TIMEOUT);
+			deployment.awaitAlarms();
+		});
+		this.testbed.print("%n**%s** (processors %.0f %% busy)%n", title, load * 100);
+		this.testbed.print(
+				"| Client | Broker queue | Confirmed | Rows missing | Rows doubled | Dead letters | Alarms handled | Alarm p99 |");
+		this.testbed.print("|---|---|---|---|---|---|---|---|");
+		for (int i = 0; i < all.size(); i++) {
+			Deployment deployment = all.get(i);
+			ReadingTable.Count count = deployment.table().count(confirmed.firstId(), confirmed.readings());
+			this.testbed.print("| `%s` | %s | %,d | %,d | %,d | %,d | %s |", deployment.setup().name(),
+					deployment.setup().raisedQueue() ? "raised" : "default", confirmed.readings(), count.missing(),
+					count.doubled(), deployment.application().ask("dead-letters") - deadLetters[i],
+					deployment.alarmCells(confirmed.alarms()));
+		}
+	}
+
+	private Traffic traffic(List<Deployment> all, int perSecond, int seconds) {
+		return Traffic.start(all, Ingest.ROW, perSecond, this.nextId, perSecond * millis(seconds) / 1000);
+	}
+
+	private static void tell(List<Deployment> all, String command) {
+		Await.all(all, (deployment) -> deployment.application().ask(command));
+	}
+
+	private long millis(int seconds) {
+		return Math.round(seconds * 1000 * this.testbed.options().scale());
+	}
+
+	private String seconds(int seconds) {
+		return BigDecimal.valueOf(millis(seconds), 3).stripTrailingZeros().toPlainString();
+	}
+
+}

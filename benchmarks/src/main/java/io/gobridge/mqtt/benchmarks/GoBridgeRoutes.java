@@ -1,0 +1,61 @@
+package io.gobridge.mqtt.benchmarks;
+
+import java.util.List;
+
+import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.route.MqttRoute;
+import io.gobridge.mqtt.route.MqttRouteRegistry;
+import io.gobridge.mqtt.route.TopicVariable;
+
+import org.springframework.context.annotation.Profile;
+
+/**
+ * The routes of {@link ReadingsApplication} on GoBridge.
+ */
+@Profile("gobridge")
+final class GoBridgeRoutes implements ReadingsApplication.Routes {
+
+	private final Readings readings;
+
+	private final MqttRouteRegistry registry;
+
+	private final MqttDeadLetters deadLetters;
+
+	GoBridgeRoutes(Readings readings, MqttRouteRegistry registry, MqttDeadLetters deadLetters) {
+		this.readings = readings;
+		this.registry = registry;
+		this.deadLetters = deadLetters;
+	}
+
+	@MqttRoute(id = "row", topic = "sensors/{site}/temperature")
+	void row(@TopicVariable String site, Readings.Reading reading) throws InterruptedException {
+		this.readings.store(site, reading);
+	}
+
+	@MqttRoute(id = "batch", topic = "bulk/{site}/temperature", batchSize = "" + Ingest.BATCH_SIZE,
+			batchTimeout = Ingest.BATCH_TIMEOUT_MILLIS + "ms")
+	void batch(@TopicVariable List<String> site, List<Readings.Reading> readings) {
+		this.readings.store(site, readings);
+	}
+
+	@MqttRoute(id = "alarms", topic = "alarms/+")
+	void alarm(byte[] time) {
+		this.readings.alarm(time);
+	}
+
+	@Override
+	public void pause() {
+		this.registry.pause(Ingest.ROW.id()).join();
+	}
+
+	@Override
+	public void resume() {
+		this.registry.resume(Ingest.ROW.id()).join();
+	}
+
+	@Override
+	public long deadLetters() {
+		return this.deadLetters.count();
+	}
+
+}

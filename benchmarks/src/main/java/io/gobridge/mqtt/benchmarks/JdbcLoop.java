@@ -1,0 +1,127 @@
+package io.gobridge.mqtt.benchmarks;
+
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Arrays;
+import java.util.concurrent.ThreadLocalRandom;
+
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.jdbc.datasource.init.ScriptUtils;
+
+/**
+ * The database's ceiling: a route's statements on one connection, without broker, JSON or
+ * Spring. With keys, they are those of the engine's {@code KeyTable}.
+ */
+final class JdbcLoop extends RateTrack {
+
+	static final String PLAIN = "jdbc";
+
+	static final String WITH_KEYS = "jdbc-dedup";
+
+	static final String KEY_TABLE = "gobridge_message_key";
+
+	private static final String KEY_SCHEMA = "io/gobridge/mqtt/store/jdbc/deduplication/postgresql/R__gobridge_deduplication_001.sql";
+
+	private static final String INSERT_KEYS = "insert into " + KEY_TABLE
+			+ " (claim, expires_at, key_digest, payload_digest) %s on conflict (key_digest) do nothing";
+
+	private static final String ONE_KEY = INSERT_KEYS.formatted("values (?, ?, ?, ?)");
+
+	private static final String MANY_KEYS = INSERT_KEYS
+		.formatted("select ?, ?, k, p from unnest(?, ?) as batch (k, p)");
+
+	private static final int DIGEST_SIZE = 32;
+
+	private final ReadingTable table;
+
+	private final int size;
+
+	private final boolean withKeys;
+
+	private final Connection connection;
+
+	JdbcLoop(String id, PostgreSql database, Ingest ingest) throws SQLException {
+		super(id);
+		this.table = new ReadingTable(database);
+		this.size = (ingest == Ingest.BATCH) ? Ingest.BATCH_SIZE : 1;
+		this.withKeys = id.equals(WITH_KEYS);
+		this.connection = DriverManager.getConnection(this.table.url());
+	}
+
+	@Override
+	void connect() throws SQLException {
+		if (this.withKeys) {
+			ScriptUtils.executeSqlScript(this.connection, new ClassPathResource(KEY_SCHEMA));
+		}
+		this.connection.setAutoCommit(this.size == 1 && !this.withKeys);
+	}
+
+	@Override
+	void transfer(int messages) throws SQLException {
+		try (PreparedStatement rows = this.connection.prepareStatement(Readings.INSERT);
+				PreparedStatement keys = this.connection.prepareStatement((this.size == 1) ? ONE_KEY : MANY_KEYS);
+				Statement check = this.connection.createStatement()) {
+			for (long first = 1; first <= messages; first += this.size) {
+				if (this.withKeys) {
+					insertKeys(keys);
+				}
+				insertRows(rows, first);
+				if (this.withKeys) {
+					// How the engine notices an aborted transaction
+					check.execute("select 1");
+				}
+				if (!this.connection.getAutoCommit()) {
+					this.connection.commit();
+				}
+			}
+		}
+	}
+
+	private void insertRows(PreparedStatement rows, long first) throws SQLException {
+		for (long id = first; id < first + this.size; id++) {
+			rows.setLong(1, id);
+			rows.setString(2, Ingest.site(id));
+			rows.setDouble(3, Workload.CELSIUS);
+			if (this.size == 1) {
+				rows.executeUpdate();
+				return;
+			}
+			rows.addBatch();
+		}
+		rows.executeBatch();
+	}
+
+	private void insertKeys(PreparedStatement keys) throws SQLException {
+		keys.setLong(1, ThreadLocalRandom.current().nextLong());
+		keys.setLong(2, System.currentTimeMillis());
+		for (int parameter = 3; parameter <= 4; parameter++) {
+			byte[][] digests = digests();
+			keys.setObject(parameter, (this.size == 1) ? digests[0] : this.connection.createArrayOf("bytea", digests));
+		}
+		keys.executeUpdate();
+	}
+
+	/** To the index, random bytes are as good as digests. Sorted, as the engine's are. */
+	private byte[][] digests() {
+		byte[][] digests = new byte[this.size][DIGEST_SIZE];
+		for (byte[] digest : digests) {
+			ThreadLocalRandom.current().nextBytes(digest);
+		}
+		Arrays.sort(digests, Arrays::compareUnsigned);
+		return digests;
+	}
+
+	@Override
+	void finish(int messages) throws Exception {
+		this.table.verifyAndClear(messages);
+	}
+
+	@Override
+	void disconnect() throws SQLException {
+		this.connection.close();
+	}
+
+}

@@ -1,0 +1,120 @@
+package io.gobridge.mqtt.benchmarks;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+
+/**
+ * Publishes numbered readings and alarms at QoS 1, and counts the broker's confirmations.
+ * It is a bare socket speaking MQTT 3.1.1, so it shares no code with a contender. For one
+ * thread at a time.
+ */
+final class ReadingPublisher implements AutoCloseable {
+
+	static final int PAYLOAD_SIZE = 128;
+
+	private final Socket socket;
+
+	private final DataOutputStream output;
+
+	private final AtomicLong confirmed = new AtomicLong();
+
+	private long sent;
+
+	ReadingPublisher(int port) throws IOException {
+		this.socket = new Socket(InetAddress.getLoopbackAddress(), port);
+		this.socket.setTcpNoDelay(true);
+		this.output = new DataOutputStream(new BufferedOutputStream(this.socket.getOutputStream(), 32 * 1024));
+		this.output.write(new byte[] { 0x10, 13, 0, 4, 'M', 'Q', 'T', 'T', 4, 2, 0, 0, 0, 1, 'p' });
+		flush();
+		DataInputStream input = new DataInputStream(new BufferedInputStream(this.socket.getInputStream()));
+		if (input.readInt() != 0x20020000) {
+			throw new IOException("Mosquitto refuses the publisher");
+		}
+		Thread reader = new Thread(() -> countConfirmations(input), "publisher-confirmations");
+		reader.setDaemon(true);
+		reader.start();
+	}
+
+	private void countConfirmations(DataInputStream input) {
+		try {
+			while (input.readInt() >>> 16 == 0x4002) {
+				this.confirmed.incrementAndGet();
+			}
+		}
+		catch (IOException ex) {
+			// Closed. If that is early, awaitConfirmations fails.
+		}
+	}
+
+	static byte[] payload(long id) {
+		String json = "{\"id\": " + id + ", \"celsius\": " + Workload.CELSIUS + "}";
+		return (json + " ".repeat(PAYLOAD_SIZE - json.length())).getBytes(StandardCharsets.US_ASCII);
+	}
+
+	void reading(Ingest ingest, long id) throws IOException {
+		publish(ingest.topic(id), payload(id));
+	}
+
+	/** Publishes an alarm that carries its {@link System#nanoTime() time}. */
+	void alarm(long time) throws IOException {
+		publish("alarms/fire", Long.toString(time).getBytes(StandardCharsets.US_ASCII));
+	}
+
+	private void publish(String topic, byte[] payload) throws IOException {
+		this.output.write(0x32);
+		int rest = 2 + topic.length() + 2 + payload.length;
+		for (; rest > 127; rest >>>= 7) {
+			this.output.write(rest | 128);
+		}
+		this.output.write(rest);
+		this.output.writeUTF(topic);
+		this.output.writeShort((int) (this.sent++ % 65535 + 1));
+		this.output.write(payload);
+	}
+
+	/**
+	 * Publishes readings 1 to {@code messages} as fast as they are handled.
+	 * @param ahead how many may be on their way
+	 * @param handled tells how many of them have been handled
+	 */
+	void flood(Ingest ingest, int messages, int ahead, LongSupplier handled) throws IOException, TimeoutException {
+		long end = System.nanoTime() + Track.TIMEOUT.toNanos();
+		int id = 0;
+		for (long done = 0; done < messages; done = handled.getAsLong()) {
+			if (System.nanoTime() > end) {
+				throw new TimeoutException("Only " + done + " of " + messages + " messages were handled");
+			}
+			while (id < Math.min(messages, done + ahead)) {
+				reading(ingest, ++id);
+			}
+			flush();
+			LockSupport.parkNanos(2_000_000);
+		}
+	}
+
+	void flush() throws IOException {
+		this.output.flush();
+	}
+
+	/** Returns once the broker has confirmed everything published so far. */
+	void awaitConfirmations() throws Exception {
+		flush();
+		Await.until("the broker's confirmations", () -> this.confirmed.get() == this.sent);
+	}
+
+	@Override
+	public void close() throws IOException {
+		this.socket.close();
+	}
+
+}

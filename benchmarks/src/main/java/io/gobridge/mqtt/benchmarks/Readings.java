@@ -1,0 +1,70 @@
+package io.gobridge.mqtt.benchmarks;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/**
+ * The handlers' work, the same code behind every client.
+ */
+final class Readings {
+
+	static final String TABLE = "create table reading (id bigint not null, site text not null, celsius double precision not null)";
+
+	/** A plain insert into a table without a key, so that doubled rows show. */
+	static final String INSERT = "insert into reading (id, site, celsius) values (?, ?, ?)";
+
+	private final JdbcTemplate jdbc;
+
+	private final TransactionTemplate transactions;
+
+	private final SharedCounter stored;
+
+	private volatile long delayMillis;
+
+	Readings(JdbcTemplate jdbc, TransactionTemplate transactions, SharedCounter stored) {
+		this.jdbc = jdbc;
+		this.transactions = transactions;
+		this.stored = stored;
+	}
+
+	/** Makes each single insert take this much longer. */
+	void delay(long millis) {
+		this.delayMillis = millis;
+	}
+
+	void store(String site, Reading reading) throws InterruptedException {
+		if (this.delayMillis > 0) {
+			Thread.sleep(this.delayMillis);
+		}
+		this.jdbc.update(INSERT, reading.id(), site, reading.celsius());
+		this.stored.add(1);
+	}
+
+	void store(List<String> sites, List<Reading> readings) {
+		List<Object[]> rows = new ArrayList<>();
+		for (int i = 0; i < readings.size(); i++) {
+			rows.add(new Object[] { readings.get(i).id(), sites.get(i), readings.get(i).celsius() });
+		}
+		this.transactions.executeWithoutResult((transaction) -> this.jdbc.batchUpdate(INSERT, rows));
+		this.stored.add(rows.size());
+	}
+
+	/** Alarms need no database. */
+	void alarm(byte[] time) {
+		ReadingsApplication.report("alarm", new String(time, StandardCharsets.US_ASCII));
+	}
+
+	/**
+	 * The payload of a reading.
+	 *
+	 * @param id its number
+	 * @param celsius its value
+	 */
+	public record Reading(long id, double celsius) {
+	}
+
+}

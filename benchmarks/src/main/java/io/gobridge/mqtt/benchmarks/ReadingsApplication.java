@@ -1,0 +1,109 @@
+package io.gobridge.mqtt.benchmarks;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+
+import tools.jackson.databind.json.JsonMapper;
+
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.Banner;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Profile;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/**
+ * The Spring Boot application of the end-to-end benchmark, with the client that its
+ * profile names. It takes commands from standard input until that ends, and reports on
+ * standard output; {@link ApplicationProcess} is the other end.
+ */
+@Configuration(proxyBeanMethods = false)
+@EnableAutoConfiguration
+@Import({ GoBridgeRoutes.class, SpringIntegrationPeer.class, HiveMqPeer.class })
+final class ReadingsApplication {
+
+	private static final PrintStream REPORTS = System.out;
+
+	@Bean
+	Readings readings(JdbcTemplate jdbc, TransactionTemplate transactions, @Value("${directory}") String directory)
+			throws IOException {
+		return new Readings(jdbc, transactions, new SharedCounter(Path.of(directory)));
+	}
+
+	@Bean
+	@Profile("!gobridge")
+	PeerRoutes peerRoutes(Readings readings, JsonMapper json) {
+		return new PeerRoutes(readings, json);
+	}
+
+	public static void main(String[] args) {
+		// Log lines must not be read as reports.
+		System.setOut(System.err);
+		report("starting", "");
+		try (ConfigurableApplicationContext context = new SpringApplicationBuilder(ReadingsApplication.class)
+			.web(WebApplicationType.NONE)
+			.bannerMode(Banner.Mode.OFF)
+			.run(args)) {
+			report("started", "");
+			new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).lines()
+				.forEach((command) -> report("answer", Long.toString(execute(context, command.split(" ")))));
+		}
+		catch (RuntimeException ex) {
+			ex.printStackTrace(System.err);
+			System.exit(1);
+		}
+		// Threads that a client leaves behind must not keep the process.
+		System.exit(0);
+	}
+
+	private static long execute(ApplicationContext context, String[] command) {
+		switch (command[0]) {
+			case "pause" -> context.getBean(Routes.class).pause();
+			case "resume" -> context.getBean(Routes.class).resume();
+			case "delay" -> context.getBean(Readings.class).delay(Long.parseLong(command[1]));
+			case "dead-letters" -> {
+				return context.getBean(Routes.class).deadLetters();
+			}
+			case "heap" -> {
+				System.gc();
+				return ManagementFactory.getMemoryPoolMXBeans()
+					.stream()
+					.filter((pool) -> pool.getType() == MemoryType.HEAP)
+					.mapToLong((pool) -> pool.getCollectionUsage().getUsed())
+					.sum();
+			}
+			default -> throw new IllegalArgumentException("Unknown command " + command[0]);
+		}
+		return 0;
+	}
+
+	static void report(String kind, String value) {
+		REPORTS.println(kind + " " + value);
+	}
+
+	/** What the benchmark asks of a client's routes. */
+	interface Routes {
+
+		/** Pauses the route that stores single rows. */
+		void pause();
+
+		void resume();
+
+		long deadLetters();
+
+	}
+
+}

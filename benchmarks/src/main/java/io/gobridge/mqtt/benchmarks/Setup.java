@@ -1,0 +1,70 @@
+package io.gobridge.mqtt.benchmarks;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * How an application of the end-to-end benchmark is configured.
+ *
+ * @param name what it is called in options and tables
+ * @param client the MQTT library, as {@link ReadingsApplication} knows it
+ * @param properties its Spring properties beyond addresses and paths
+ * @param raisedQueue whether its broker keeps {@link #RAISED_QUEUE} messages, not 1,000
+ */
+record Setup(String name, String client, List<String> properties, boolean raisedQueue) {
+
+	static final int RAISED_QUEUE = 100_000;
+
+	static final Setup SPRING_INTEGRATION = of("spring-integration");
+
+	static final Setup HIVEMQ = of("hivemq");
+
+	/**
+	 * Holds the backlog on its heap, unacknowledged, instead of in the broker's queue.
+	 */
+	static final Setup HIVEMQ_WIDE = HIVEMQ.withReceiveMaximum(60_000).variant("wide");
+
+	static final Setup GOBRIDGE = of("gobridge");
+
+	static final Setup GOBRIDGE_WIDE = GOBRIDGE.withReceiveMaximum(60_000).variant("wide");
+
+	static final Setup INBOX = GOBRIDGE.variant("inbox", "gobridge.mqtt.inbox.enabled=true");
+
+	static final Setup DEDUP = GOBRIDGE.deduplicating();
+
+	static final Setup INBOX_DEDUP = INBOX.deduplicating();
+
+	static final List<Setup> ALL = List.of(SPRING_INTEGRATION, HIVEMQ, HIVEMQ_WIDE, GOBRIDGE, GOBRIDGE_WIDE, INBOX,
+			DEDUP, INBOX_DEDUP);
+
+	private static Setup of(String client) {
+		return new Setup(client, client, List.of(), false);
+	}
+
+	private Setup deduplicating() {
+		return variant("dedup", "gobridge.mqtt.routes.row.deduplicate-by=payload.id",
+				"gobridge.mqtt.routes.batch.deduplicate-by=payload.id", "gobridge.mqtt.jdbc.initialize-schema=always");
+	}
+
+	private Setup variant(String suffix, String... properties) {
+		return new Setup(this.name + "-" + suffix, this.client, with(properties).properties, this.raisedQueue);
+	}
+
+	Setup with(String... properties) {
+		return new Setup(this.name, this.client,
+				Stream.concat(this.properties.stream(), Stream.of(properties)).toList(), this.raisedQueue);
+	}
+
+	Setup withReceiveMaximum(int receiveMaximum) {
+		return with((isGoBridge() ? "gobridge.mqtt.session" : "peer") + ".receive-maximum=" + receiveMaximum);
+	}
+
+	Setup withRaisedQueue() {
+		return new Setup(this.name, this.client, this.properties, true);
+	}
+
+	boolean isGoBridge() {
+		return this.client.equals("gobridge");
+	}
+
+}

@@ -1,0 +1,67 @@
+package io.gobridge.mqtt.benchmarks;
+
+import java.util.Objects;
+
+import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
+import org.eclipse.paho.mqttv5.client.persist.MemoryPersistence;
+
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Profile;
+import org.springframework.integration.IntegrationMessageHeaderAccessor;
+import org.springframework.integration.acks.SimpleAcknowledgment;
+import org.springframework.integration.channel.DirectChannel;
+import org.springframework.integration.config.EnableIntegration;
+import org.springframework.integration.mqtt.inbound.Mqttv5PahoMessageDrivenChannelAdapter;
+import org.springframework.integration.mqtt.support.MqttHeaders;
+import org.springframework.messaging.Message;
+
+/**
+ * Feeds {@link PeerRoutes} from Spring Integration's MQTT 5 adapter, with a durable
+ * session and manual acknowledgement.
+ */
+@Configuration(proxyBeanMethods = false)
+@Profile("spring-integration")
+@EnableIntegration
+final class SpringIntegrationPeer {
+
+	@Bean
+	DirectChannel received(PeerRoutes routes) {
+		DirectChannel channel = new DirectChannel();
+		channel.subscribe((message) -> routes.receive(header(message, MqttHeaders.RECEIVED_TOPIC, String.class),
+				(byte[]) message.getPayload(), header(message, IntegrationMessageHeaderAccessor.ACKNOWLEDGMENT_CALLBACK,
+						SimpleAcknowledgment.class)::acknowledge));
+		return channel;
+	}
+
+	private static <T> T header(Message<?> message, String name, Class<T> type) {
+		return Objects.requireNonNull(message.getHeaders().get(name, type));
+	}
+
+	@Bean
+	Mqttv5PahoMessageDrivenChannelAdapter adapter(DirectChannel received, @Value("${peer.port}") int port,
+			@Value("${peer.receive-maximum:0}") int receiveMaximum) {
+		MqttConnectionOptions options = new MqttConnectionOptions();
+		options.setServerURIs(new String[] { "tcp://127.0.0.1:" + port });
+		options.setCleanStart(false);
+		options.setSessionExpiryInterval(PeerRoutes.SESSION_EXPIRY_SECONDS);
+		options.setAutomaticReconnect(true);
+		if (receiveMaximum > 0) {
+			options.setReceiveMaximum(receiveMaximum);
+		}
+		Mqttv5PahoMessageDrivenChannelAdapter adapter = new Mqttv5PahoMessageDrivenChannelAdapter(options, "readings",
+				PeerRoutes.FILTERS.toArray(String[]::new));
+		adapter.setPersistence(new MemoryPersistence());
+		adapter.setQos(1);
+		adapter.setManualAcks(true);
+		adapter.setOutputChannel(received);
+		// On a resumed session with a backlog, the adapter delivers nothing until its
+		// SUBSCRIBE has timed out: 30 s by default.
+		adapter.setCompletionTimeout(5000);
+		// Stopping always takes this long, 5 s by default.
+		adapter.setDisconnectCompletionTimeout(200);
+		return adapter;
+	}
+
+}

@@ -1,0 +1,43 @@
+package io.gobridge.mqtt.benchmarks;
+
+import java.io.IOException;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * One route of a running application, fed as fast as it stores.
+ */
+final class StoringTrack extends RateTrack {
+
+	private final Deployment deployment;
+
+	private final Ingest ingest;
+
+	StoringTrack(Deployment deployment, Ingest ingest) {
+		super(deployment.setup().name());
+		this.deployment = deployment;
+		this.ingest = ingest;
+	}
+
+	@Override
+	void connect() throws Exception {
+		this.deployment.awaitRows(this.ingest, TIMEOUT);
+		this.deployment.table().clear();
+	}
+
+	@Override
+	void transfer(int messages) throws IOException, TimeoutException {
+		long before = this.deployment.stored();
+		this.deployment.publisher().flood(this.ingest, messages, AHEAD, () -> this.deployment.stored() - before);
+	}
+
+	@Override
+	void finish(int messages) throws Exception {
+		this.deployment.table().verifyAndClear(messages);
+	}
+
+	@Override
+	void disconnect() {
+		// The deployment serves other tracks too.
+	}
+
+}

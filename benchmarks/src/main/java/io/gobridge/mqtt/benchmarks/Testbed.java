@@ -1,0 +1,57 @@
+package io.gobridge.mqtt.benchmarks;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.LocalTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+import org.springframework.util.function.ThrowingConsumer;
+
+/**
+ * What the parts of the end-to-end benchmark share.
+ *
+ * @param options what to run
+ * @param database the one PostgreSQL server
+ * @param directory holds the stores and logs
+ * @param out receives the results, as Markdown
+ * @param progress receives everything else
+ */
+record Testbed(EndToEndOptions options, PostgreSql database, Path directory, PrintStream out, PrintStream progress) {
+
+	Path newDirectory(String name) throws IOException {
+		return Files.createTempDirectory(this.directory, name + "-");
+	}
+
+	/** Runs an action with those of the setups that were chosen, if there are any. */
+	void deploy(List<Setup> setups, List<String> jvmArguments, ThrowingConsumer<List<Deployment>> action)
+			throws Exception {
+		List<Deployment> deployments = new ArrayList<>();
+		try {
+			for (Setup setup : setups) {
+				if (this.options.includes(setup.name())) {
+					deployments.add(new Deployment(this, setup, jvmArguments.toArray(String[]::new)));
+				}
+			}
+			note("Starting %d application(s)", deployments.size());
+			Await.all(deployments, (deployment) -> deployment.awaitReady(Ingest.ROW));
+			action.acceptWithException(deployments);
+		}
+		finally {
+			Await.all(deployments, Deployment::close);
+		}
+	}
+
+	void print(String format, Object... arguments) {
+		this.out.println(String.format(Locale.ROOT, format, arguments));
+		this.out.flush();
+	}
+
+	void note(String format, Object... arguments) {
+		this.progress.printf(Locale.ROOT, "%tT %s%n", LocalTime.now(), String.format(Locale.ROOT, format, arguments));
+	}
+
+}

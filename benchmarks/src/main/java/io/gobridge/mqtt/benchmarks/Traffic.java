@@ -1,0 +1,111 @@
+package io.gobridge.mqtt.benchmarks;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Publishes the same paced readings, and ten alarms a second, to several brokers from a
+ * thread of its own.
+ */
+final class Traffic {
+
+	private static final int ALARMS_PER_SECOND = 10;
+
+	/**
+	 * A publisher that was held up for longer does not catch up: the burst could overflow
+	 * a broker's queue through no fault of the contender.
+	 */
+	private static final long MAX_LAG_NANOS = 50_000_000;
+
+	private static final long MIN_PAUSE_NANOS = 2_000_000;
+
+	private final List<ReadingPublisher> publishers;
+
+	private final Ingest ingest;
+
+	private final int perSecond;
+
+	private final long firstId;
+
+	private final List<Long> alarms = new ArrayList<>();
+
+	private final FutureTask<Void> task = new FutureTask<>(this::publish);
+
+	private volatile long limit;
+
+	private long sent;
+
+	private Traffic(List<Deployment> deployments, Ingest ingest, int perSecond, long firstId, long readings) {
+		this.publishers = deployments.stream().map(Deployment::publisher).toList();
+		this.ingest = ingest;
+		this.perSecond = perSecond;
+		this.firstId = firstId;
+		this.limit = readings;
+	}
+
+	static Traffic start(List<Deployment> deployments, Ingest ingest, int perSecond, long firstId, long readings) {
+		Traffic traffic = new Traffic(deployments, ingest, perSecond, firstId, readings);
+		Thread thread = new Thread(traffic.task, "traffic");
+		thread.setDaemon(true);
+		thread.start();
+		return traffic;
+	}
+
+	private Void publish() throws Exception {
+		long due = System.nanoTime();
+		while (this.sent < this.limit) {
+			long now = System.nanoTime();
+			due = Math.max(due, now - MAX_LAG_NANOS);
+			for (; due <= now && this.sent < this.limit; due += 1_000_000_000L / this.perSecond) {
+				next();
+			}
+			for (ReadingPublisher publisher : this.publishers) {
+				publisher.flush();
+			}
+			LockSupport.parkNanos(Math.max(MIN_PAUSE_NANOS, due - System.nanoTime()));
+		}
+		for (ReadingPublisher publisher : this.publishers) {
+			publisher.awaitConfirmations();
+		}
+		return null;
+	}
+
+	private void next() throws IOException {
+		for (ReadingPublisher publisher : this.publishers) {
+			publisher.reading(this.ingest, this.firstId + this.sent);
+		}
+		if (++this.sent % (this.perSecond / ALARMS_PER_SECOND) == 0) {
+			long time = System.nanoTime();
+			this.alarms.add(time);
+			for (ReadingPublisher publisher : this.publishers) {
+				publisher.alarm(time);
+			}
+		}
+	}
+
+	/** Ends the traffic early. */
+	void stop() {
+		this.limit = 0;
+	}
+
+	/** Waits until the traffic has ended and every broker has confirmed all of it. */
+	Confirmed await() throws InterruptedException, ExecutionException {
+		this.task.get();
+		return new Confirmed(this.firstId, this.sent, List.copyOf(this.alarms));
+	}
+
+	/**
+	 * What each broker has confirmed.
+	 *
+	 * @param firstId the first reading; the others follow without a gap
+	 * @param readings how many readings
+	 * @param alarms the times that the alarms carry
+	 */
+	record Confirmed(long firstId, long readings, List<Long> alarms) {
+	}
+
+}

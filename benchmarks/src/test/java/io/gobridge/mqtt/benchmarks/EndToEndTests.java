@@ -1,0 +1,67 @@
+package io.gobridge.mqtt.benchmarks;
+
+import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Properties;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assumptions.assumeThatCode;
+
+/**
+ * Tests for {@link EndToEnd}: its parts run and count, in miniature.
+ */
+class EndToEndTests {
+
+	@Test
+	void aPauseBeyondTheBrokersQueueLosesRowsOnlyWithoutTheInbox() throws Exception {
+		String tables = run("parts=pause", "scale=0.3", "contenders=gobridge-inbox,hivemq");
+		assertThat(tables).contains("| `gobridge-inbox` | default | 1,200 | 0 | 0 | 0 | 60 of 60 |",
+				"| `hivemq` | raised | 1,200 | 0 | 0 | 0 | 60 of 60 |");
+		assertThat(tables).containsPattern("\\| `hivemq` \\| default \\| 1,200 \\| [1-9]");
+	}
+
+	@Test
+	@Tag("thorough")
+	void ratesAndBacklogAreMeasured() throws Exception {
+		String tables = run("parts=rates,backlog", "runs=1", "seconds=0", "warmup=0", "backlog.seconds=0.4",
+				"contenders=spring-integration,gobridge-inbox*,jdbc*");
+		for (String name : List.of("spring-integration", "gobridge-inbox-dedup", "jdbc-dedup", "jdbc", "bare-synced")) {
+			assertThat(tables.lines().filter((line) -> line.startsWith("| `" + name + "` |"))).hasSize(2);
+		}
+		assertThat(tables).contains("| Batches of 100 | `gobridge-inbox-dedup` | `jdbc-dedup` |",
+				"| Rows missing, rows doubled, dead letters | 0, 0, 0 |");
+	}
+
+	@Test
+	void anUnknownPartIsRefusedWithTheKnownOnes() {
+		assertThatIllegalArgumentException().isThrownBy(() -> options("parts=storm"))
+			.withMessageContainingAll("storm", "bench.parts", "outage");
+	}
+
+	private static String run(String... settings) throws Exception {
+		assumeThatCode(Mosquitto::command).doesNotThrowAnyException();
+		assumeThatCode(PostgreSql::programs).doesNotThrowAnyException();
+		ByteArrayOutputStream text = new ByteArrayOutputStream();
+		EndToEnd.run(options(settings), new PrintStream(text, true, StandardCharsets.UTF_8),
+				new PrintStream(OutputStream.nullOutputStream()));
+		return text.toString(StandardCharsets.UTF_8);
+	}
+
+	private static EndToEndOptions options(String... settings) {
+		Properties properties = new Properties();
+		properties.setProperty("bench.app.args", "-XX:TieredStopAtLevel=1");
+		for (String setting : settings) {
+			String[] pair = setting.split("=", 2);
+			properties.setProperty("bench." + pair[0], pair[1]);
+		}
+		return EndToEndOptions.from(properties);
+	}
+
+}
