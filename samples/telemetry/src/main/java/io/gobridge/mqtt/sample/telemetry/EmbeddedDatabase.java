@@ -63,9 +63,10 @@ final class EmbeddedDatabase implements AutoCloseable {
 	}
 
 	synchronized String url() {
-		// By default H2 writes commits half a second late, and closes at Ctrl+C before
-		// the routes have stopped.
-		return "jdbc:h2:tcp://" + LOOPBACK + ":" + this.port + "/" + this.key + ";WRITE_DELAY=0;DB_CLOSE_ON_EXIT=FALSE";
+		// By default H2 writes commits half a second late, keeps dead pages, and closes
+		// at Ctrl+C before the routes have stopped.
+		return "jdbc:h2:tcp://" + LOOPBACK + ":" + this.port + "/" + this.key
+				+ ";WRITE_DELAY=0;RETENTION_TIME=0;DB_CLOSE_ON_EXIT=FALSE";
 	}
 
 	@Override
