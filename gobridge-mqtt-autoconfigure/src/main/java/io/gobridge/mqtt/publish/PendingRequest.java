@@ -71,9 +71,9 @@ final class PendingRequest<T> {
 	static String blockedByWindow(String session) {
 		return "It was sent by a handler of the same session: without an inbox, once the broker's window of "
 				+ "unacknowledged messages is full (on HiveMQ CE, with one message), the reply queues behind messages "
-				+ "that wait for that handler. Set " + SessionSettings.prefix(session) + "inbox.enabled=true, or ask "
-				+ "over another session: set gobridge.mqtt.sessions.asking.url and use this second session's bean "
-				+ "askingMqttTemplate";
+				+ "that wait for that handler. Ask over another session: set gobridge.mqtt.sessions.asking.url and use "
+				+ "this second session's bean askingMqttTemplate. Or set " + SessionSettings.prefix(session)
+				+ "inbox.enabled=true";
 	}
 
 	boolean isFromHandlerOf(String session) {
