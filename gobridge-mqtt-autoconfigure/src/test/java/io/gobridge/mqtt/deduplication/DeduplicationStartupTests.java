@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 
 import javax.sql.DataSource;
 
+import kotlin.coroutines.Continuation;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,6 +131,7 @@ class DeduplicationStartupTests {
 			future      | outside that transaction
 			futures     | outside that transaction
 			mono        | outside that transaction
+			suspending  | a suspending function continues later
 			requiresNew | Use the propagation REQUIRED
 			never       | Use the propagation REQUIRED
 			readOnly    | Remove readOnly
@@ -356,6 +358,10 @@ class DeduplicationStartupTests {
 
 		Mono<Void> mono(Reading reading) {
 			return Mono.empty();
+		}
+
+		Object suspending(Reading reading, Continuation<Void> continuation) {
+			return null;
 		}
 
 		Object hidden(Reading reading) {
