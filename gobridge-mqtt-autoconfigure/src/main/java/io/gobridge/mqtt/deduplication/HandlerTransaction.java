@@ -23,10 +23,13 @@ import org.springframework.transaction.interceptor.NoRollbackRuleAttribute;
 import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 
+import io.gobridge.mqtt.route.Deduplicator;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.MethodTarget;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
@@ -163,6 +166,9 @@ public final class HandlerTransaction {
 		T result;
 		try {
 			result = work.call();
+			if (TransactionSynchronizationManager.isSynchronizationActive()) {
+				TransactionSynchronizationManager.registerSynchronization(new AwaitPublishes());
+			}
 		}
 		catch (Throwable failure) {
 			rollBack(status, failure);
@@ -184,6 +190,24 @@ public final class HandlerTransaction {
 			}
 			failure.addSuppressed(ex);
 		}
+	}
+
+	/**
+	 * Registered last, so it follows the application's before-commit callbacks, which may
+	 * publish too.
+	 */
+	private static final class AwaitPublishes implements TransactionSynchronization {
+
+		@Override
+		public void beforeCommit(boolean readOnly) {
+			try {
+				Deduplicator.awaitPublishes();
+			}
+			catch (Exception ex) {
+				ReflectionUtils.rethrowRuntimeException(ex);
+			}
+		}
+
 	}
 
 }

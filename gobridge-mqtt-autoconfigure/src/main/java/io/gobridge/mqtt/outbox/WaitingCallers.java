@@ -112,7 +112,7 @@ final class WaitingCallers {
 	 */
 	void stop(Function<Caller, MqttPublishException> failure) {
 		List<Caller> all = take((caller) -> caller.stored);
-		all.forEach((caller) -> run(() -> caller.result.fail(failure.apply(caller))));
+		all.forEach((caller) -> run(() -> failStored(caller, failure.apply(caller))));
 	}
 
 	/**
@@ -138,7 +138,7 @@ final class WaitingCallers {
 		List<Caller> late = take((caller) -> caller.timed && caller.deadline - now <= 0);
 		late.forEach((caller) -> run(() -> {
 			if (caller.stored) {
-				caller.result.fail(OfflineFailures.mark(timeout(caller,
+				failStored(caller, OfflineFailures.mark(timeout(caller,
 						"is stored, but the broker did not confirm it before the timeout; it continues to be sent"),
 						this.offlineSince.test(caller.since)));
 			}
@@ -148,6 +148,10 @@ final class WaitingCallers {
 						+ "later. That takes a commit: do not wait for it within its transaction"));
 			}
 		}));
+	}
+
+	private void failStored(Caller caller, MqttPublishException failure) {
+		caller.result.fail(OfflineFailures.markStored(failure, () -> this.offlineSince.test(this.clock.nanoTime())));
 	}
 
 	private static MqttPublishException timeout(Caller caller, String problem) {

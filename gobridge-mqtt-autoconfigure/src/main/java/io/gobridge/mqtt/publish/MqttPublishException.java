@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.publish;
 
+import java.util.function.BooleanSupplier;
+
 import io.gobridge.mqtt.session.ReasonCodes;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,9 @@ public final class MqttPublishException extends RuntimeException {
 
 	/** Set before it is thrown; see {@link OfflineFailures}. */
 	boolean offline;
+
+	/** Set by {@link OfflineFailures} if the message stays in an outbox. */
+	transient @Nullable BooleanSupplier outboxOffline;
 
 	MqttPublishException(Kind kind, String topic, String message, boolean outcomeUnknown, @Nullable Throwable cause) {
 		super(message, cause);

@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.publish;
 
+import java.util.function.BooleanSupplier;
+
 /**
  * Tells the publishes and requests that failed for lack of a connection from those that a
  * connected broker or responder left unanswered. Internal.
@@ -32,6 +34,27 @@ public final class OfflineFailures {
 	public static MqttPublishException mark(MqttPublishException failure, boolean offline) {
 		failure.offline = offline;
 		return failure;
+	}
+
+	/**
+	 * Records that the message of a failed durable publish stays in the outbox.
+	 * @param failure a failure that has not been thrown yet
+	 * @param outboxOffline whether the outbox's session lacks a connection at the moment
+	 * @return the failure
+	 */
+	public static MqttPublishException markStored(MqttPublishException failure, BooleanSupplier outboxOffline) {
+		failure.outboxOffline = outboxOffline;
+		return failure;
+	}
+
+	/**
+	 * Returns whether a failed publish is stored and its session still has no connection.
+	 * @param failure any exception; its causes are not examined
+	 * @return whether repeating it now would only store another copy
+	 */
+	public static boolean waitsInOutbox(Throwable failure) {
+		return failure instanceof MqttPublishException publish && publish.outboxOffline != null
+				&& publish.outboxOffline.getAsBoolean();
 	}
 
 }

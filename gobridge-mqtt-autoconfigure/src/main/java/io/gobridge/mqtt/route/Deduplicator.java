@@ -158,9 +158,18 @@ public final class Deduplicator {
 		MessageKeys store = Objects.requireNonNull(this.stores.get(messages.get(0).input.method()));
 		return store.transact(messages.stream().map((message) -> message.key).toList(), redriven, (verdicts) -> {
 			CompletionStage<?> replies = finished(call(messages, verdicts));
-			IgnoredPublishes.awaitIndependent();
+			awaitPublishes();
 			return new Committed(verdicts, replies);
 		});
+	}
+
+	/**
+	 * Waits until the calling handler's durable publishes outside its transaction are
+	 * stored. A store repeats this after its before-commit callbacks.
+	 * @throws Exception if one was not, so that the key must not commit
+	 */
+	public static void awaitPublishes() throws Exception {
+		IgnoredPublishes.awaitIndependent();
 	}
 
 	/** The failure of a message whose key is known with another payload. */

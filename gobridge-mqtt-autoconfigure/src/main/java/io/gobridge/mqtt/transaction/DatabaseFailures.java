@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,15 @@ public final class DatabaseFailures {
 
 	private static final int MYSQL_PACKET_TOO_LARGE = 1153;
 
+	private static final int MYSQL_OPTION_PREVENTS_STATEMENT = 1290;
+
+	private static final int MYSQL_READ_ONLY_MODE = 1836;
+
+	private static final String POSTGRESQL_DISK_FULL = "53100";
+
+	/** A mistake of the application, although it extends one of the types above. */
+	private static final String NO_NESTING_TYPE = "org.springframework.transaction.NestedTransactionNotSupportedException";
+
 	private DatabaseFailures() {
 	}
 
@@ -57,13 +67,48 @@ public final class DatabaseFailures {
 	 * @return whether the same work can succeed once the database is back
 	 */
 	public static boolean isUnavailable(Throwable failure) {
+		return isUnavailable(failure, Class::getName);
+	}
+
+	/**
+	 * Whether a route should wait for the database. Beyond {@link #isUnavailable}, that
+	 * holds for subclasses of Spring's exceptions and for a server that takes no writes.
+	 * @param failure any exception
+	 * @return whether the same work can succeed once the database is repaired
+	 */
+	public static boolean isOutage(Throwable failure) {
+		return isUnavailable(failure, DatabaseFailures::nearestKnownType) || causes(failure).stream()
+			.anyMatch((cause) -> cause instanceof SQLException sql && refusesWrites(sql));
+	}
+
+	private static String nearestKnownType(Class<?> type) {
+		Class<?> parent = type.getSuperclass();
+		return (parent == null || isUnavailableType(type) || type.getName().equals(NO_NESTING_TYPE)) ? type.getName()
+				: nearestKnownType(parent);
+	}
+
+	/**
+	 * Not state 25006: PostgreSQL reports a standby just like the application's own
+	 * read-only transaction.
+	 */
+	private static boolean refusesWrites(SQLException failure) {
+		if (!"HY000".equals(failure.getSQLState())) {
+			return POSTGRESQL_DISK_FULL.equals(failure.getSQLState());
+		}
+		// Other options, such as secure-file-priv, have the same code.
+		return failure.getErrorCode() == MYSQL_READ_ONLY_MODE
+				|| (failure.getErrorCode() == MYSQL_OPTION_PREVENTS_STATEMENT
+						&& String.valueOf(failure.getMessage()).contains("read-only"));
+	}
+
+	private static boolean isUnavailable(Throwable failure, Function<Class<?>, String> typeName) {
 		if (isPacketTooLarge(failure)) {
 			return false;
 		}
 		boolean resourceFailure = false;
 		boolean otherState = false;
 		for (Throwable cause : causes(failure)) {
-			String type = cause.getClass().getName();
+			String type = typeName.apply(cause.getClass());
 			if (NO_CONNECTION_TYPES.contains(type) && cause.getCause() != null) {
 				return true;
 			}

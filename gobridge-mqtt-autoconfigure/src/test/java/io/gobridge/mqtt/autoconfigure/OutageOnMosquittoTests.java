@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.autoconfigure;
 
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -106,6 +107,9 @@ class OutageOnMosquittoTests {
 	@Test
 	void handlersThatPublishRequestAndReplyWaitForTheBroker() {
 		withoutBroker((context, peer, tap) -> {
+			Talkers talkers = context.getBean(Talkers.class);
+			await().until(() -> talkers.plain.get() > 2);
+			assertThat(talkers.durable).as("copies in the outbox after two probes of another route").hasValue(1);
 			tap.welcome();
 			awaitAll(peer, "out/published", "out/durable", "out/answer", "out/replied");
 			assertThat(received(peer, "out/replied")).containsExactlyElementsOf(NUMBERS);
@@ -159,6 +163,31 @@ class OutageOnMosquittoTests {
 						.build());
 					await().untilAsserted(() -> assertThat(handled).isEqualTo(NUMBERS));
 				});
+		}
+	}
+
+	@Test
+	void aRemovedBatchRouteDoesNotCallItsHandlerForTheOtherTopics() {
+		try (MosquittoBroker broker = MosquittoBroker.run(); TestClient peer = TestClient.connect(broker.port())) {
+			application(broker.url()).withPropertyValues("gobridge.mqtt.inbox.enabled=true").run((context) -> {
+				MqttSession session = context.getBean(MqttSession.class);
+				MqttRouteRegistry routes = context.getBean(MqttRouteRegistry.class);
+				AnnotatedRoutesTests.awaitActive(session);
+				List<String> firsts = new CopyOnWriteArrayList<>();
+				routes.register(MqttRouteDefinition.builder("batch")
+					.topic("in/+")
+					.batchSize(5)
+					.batchTimeout(Duration.ofMinutes(1))
+					.batchHandler(String.class, (values, messages) -> {
+						firsts.add(values.get(0));
+						throw new ConnectException();
+					})
+					.build()).join();
+				NUMBERS.subList(0, 5).forEach((number) -> peer.publish("in/" + number, 1, number));
+				await().untilAsserted(() -> assertThat(waitingRoutes(session)).containsExactly("batch"));
+				assertThat(routes.unregister("batch")).succeedsWithin(Duration.ofSeconds(30));
+				assertThat(firsts).containsOnly("0");
+			});
 		}
 	}
 
@@ -276,6 +305,10 @@ class OutageOnMosquittoTests {
 
 		final AtomicInteger replies = new AtomicInteger();
 
+		final AtomicInteger plain = new AtomicInteger();
+
+		final AtomicInteger durable = new AtomicInteger();
+
 		private final MqttTemplate mqtt;
 
 		Talkers(MqttTemplate mqtt) {
@@ -285,12 +318,14 @@ class OutageOnMosquittoTests {
 		@MqttRoute(id = "publishes", topic = "in")
 		void publish(String value) {
 			this.offline.join();
+			this.plain.incrementAndGet();
 			this.mqtt.publish("out/published", value).join();
 		}
 
 		@MqttRoute(id = "durable", topic = "in")
 		void publishDurably(String value) {
 			this.offline.join();
+			this.durable.incrementAndGet();
 			this.mqtt.publish("out/durable", value, PublishOptions.builder().durable(true).build()).join();
 		}
 

@@ -1,17 +1,26 @@
 package io.gobridge.mqtt.deduplication;
 
+import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
+import java.net.ConnectException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 import javax.sql.DataSource;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ReflectionUtils;
 
 import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
@@ -36,21 +45,53 @@ import static org.awaitility.Awaitility.await;
 @EnabledIfMosquitto
 class EmbeddedOutboxTests {
 
+	@TempDir
+	Path store;
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void theKeyDoesNotCommitUntilADurablePublishIsStored(boolean inCallback) {
+		forward((publish) -> {
+			if (!inCallback) {
+				publish.run();
+				return;
+			}
+			TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+				@Override
+				public void beforeCommit(boolean readOnly) {
+					publish.run();
+				}
+			});
+		}, 0, "one", "two");
+	}
+
 	@Test
-	void theKeyDoesNotCommitUntilADurablePublishIsStored() {
+	void aPublishThatFailsAfterTheCommitIsADeadLetterAndNoOutage() {
+		forward((publish) -> TransactionSynchronizationManager
+			.registerSynchronization(new TransactionSynchronization() {
+				@Override
+				public void afterCommit() {
+					publish.run();
+				}
+			}), 1, "two");
+	}
+
+	/** Forwards three messages, of which two are equal. The first store fails. */
+	private void forward(Consumer<Runnable> handler, int deadLetters, String... expected) {
 		DataSource database = DatabaseKind.H2.createEmpty();
 		AtomicBoolean full = new AtomicBoolean(true);
 		OutboxDecorator failingOnce = (session,
 				outbox) -> (Outbox) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] { Outbox.class },
 						(proxy, method, arguments) -> (method.getName().equals("store") && full.getAndSet(false))
 								? CompletableFuture.runAsync(() -> {
-									throw new IllegalStateException("The disk is full");
+									throw new UncheckedIOException(new ConnectException());
 								}) : ReflectionUtils.invokeMethod(method, outbox, arguments));
 		try (MosquittoBroker broker = MosquittoBroker.run(); TestClient peer = TestClient.connect(broker.port())) {
 			peer.subscribe("out", 1);
 			new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
 				.withPropertyValues("spring.application.name=forwarder", "gobridge.mqtt.url=" + broker.url(),
-						"gobridge.mqtt.route.retry.initial-interval=1ms", "gobridge.mqtt.publish.outbox.store=embedded")
+						"gobridge.mqtt.route.on-outage=wait", "gobridge.mqtt.publish.outbox.store=embedded",
+						"gobridge.mqtt.store.path=" + this.store)
 				.withBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(database))
 				.withBean(OutboxDecorator.class, () -> failingOnce)
 				.run((context) -> {
@@ -59,13 +100,15 @@ class EmbeddedOutboxTests {
 						.register(MqttRouteDefinition.builder("forward")
 							.topic("in")
 							.deduplicateBy("payload")
-							.handler(String.class, (text, message) -> mqtt.publishDurably("out", text))
+							.handler(String.class,
+									(text, message) -> handler.accept(() -> mqtt.publishDurably("out", text)))
 							.build())
 						.join();
 					List.of("one", "one", "two").forEach((text) -> peer.publish("in", 1, text));
 					await().untilAsserted(() -> assertThat(peer.messages()).extracting(TestClient.Received::payload)
-						.containsExactly("one", "two"));
-					assertThat(context.getBean(MqttDeadLetters.class).count()).isZero();
+						.containsExactly(expected));
+					await().untilAsserted(
+							() -> assertThat(context.getBean(MqttDeadLetters.class).count()).isEqualTo(deadLetters));
 				});
 		}
 	}

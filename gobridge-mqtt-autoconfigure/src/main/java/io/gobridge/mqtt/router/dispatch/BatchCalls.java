@@ -101,13 +101,13 @@ final class BatchCalls {
 
 	/**
 	 * Takes the next messages, except those behind one on the same topic that was left to
-	 * the broker since the batch began.
+	 * the broker since the batch began, and none once the route has ended in an outage.
 	 */
-	private static List<Element> take(Deque<Element> left, int most) {
+	private List<Element> take(Deque<Element> left, int most) {
 		List<Element> taken = new ArrayList<>(Math.min(most, left.size()));
 		while (taken.size() < most && !left.isEmpty()) {
 			Element next = left.remove();
-			if (next.delivery.begins()) {
+			if (!this.dispatch.failures().turnsAway(next.delivery) && next.delivery.begins()) {
 				taken.add(next);
 			}
 		}

@@ -72,6 +72,8 @@ public final class RoutedDelivery
 	/** How many of the attempts were probes during an outage, which are no retries. */
 	private int probes;
 
+	private volatile int runningProbe;
+
 	/** Bytes charged to the lane at QoS 0, until the handler is done. */
 	private int charge;
 
@@ -200,8 +202,17 @@ public final class RoutedDelivery
 		this.attempts++;
 	}
 
-	public void countProbe() {
-		this.probes++;
+	public void beginProbe() {
+		this.runningProbe = ++this.probes;
+	}
+
+	public void endProbe() {
+		this.runningProbe = 0;
+	}
+
+	/** The number of the probe that its handler is working on, or 0. */
+	public int runningProbe() {
+		return this.runningProbe;
 	}
 
 	public int probes() {

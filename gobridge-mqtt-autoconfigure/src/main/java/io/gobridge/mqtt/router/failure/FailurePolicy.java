@@ -160,7 +160,8 @@ public final class FailurePolicy implements FailureHandling {
 				leave(delivery, failure, "its connection has ended");
 				return false;
 			}
-			if (this.route.isRemoved() || (left.compareTo(Duration.ZERO) <= 0 && !this.route.lane(0).isPaused())) {
+			boolean due = left.compareTo(Duration.ZERO) <= 0 && !this.route.lane(0).isPaused();
+			if (this.route.isRemoved() || (due && !wait.postponesProbe(failure))) {
 				return delivery.begins();
 			}
 			if (!reported && wait.report(failure)) {
@@ -204,11 +205,14 @@ public final class FailurePolicy implements FailureHandling {
 	}
 
 	private @Nullable Throwable probe(RoutedDelivery delivery) {
-		delivery.countProbe();
+		delivery.beginProbe();
 		ProbeInterrupt interrupt = new ProbeInterrupt(this.life);
 		Throwable failure;
 		try (interrupt) {
 			failure = attempt(delivery);
+		}
+		finally {
+			delivery.endProbe();
 		}
 		if (failure != null && this.life.isStopping()) {
 			// Our interrupt may have caused it.
@@ -249,9 +253,9 @@ public final class FailurePolicy implements FailureHandling {
 	@Override
 	public void failedLater(RoutedDelivery delivery, long place, Throwable failure, Runnable ended) {
 		if (this.outages.isOutage(failure)) {
-			Outages.Wait wait = this.outages.failed(delivery.delivery());
+			// Timed from its turn, or a whole window would be given up at once.
 			this.lines.get(this.route.laneIndex(delivery.delivery().topic()))
-				.add(place, () -> failed(delivery, failure, wait, true), ended);
+				.add(place, () -> failed(delivery, failure, this.outages.failed(delivery.delivery()), true), ended);
 			return;
 		}
 		try {
@@ -330,6 +334,7 @@ public final class FailurePolicy implements FailureHandling {
 
 	@Override
 	public void released(RoutedDelivery delivery) {
+		this.outages.released(delivery.delivery());
 		this.recoverer.released(delivery);
 	}
 

@@ -25,7 +25,7 @@ final class OutageFailures {
 	}
 
 	boolean contains(Throwable failure) {
-		return DatabaseFailures.isUnavailable(failure) || DatabaseFailures.causes(failure)
+		return DatabaseFailures.isOutage(failure) || DatabaseFailures.causes(failure)
 			.stream()
 			.anyMatch((cause) -> isUnreachable(cause) || OfflineFailures.contains(cause)
 					|| this.configured.stream().anyMatch((type) -> type.isInstance(cause)));

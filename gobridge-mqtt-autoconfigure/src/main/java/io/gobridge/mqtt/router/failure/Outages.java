@@ -1,21 +1,30 @@
 package io.gobridge.mqtt.router.failure;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+
+import org.jspecify.annotations.Nullable;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.publish.IgnoredPublishes;
+import io.gobridge.mqtt.publish.OfflineFailures;
 import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.route.OnOutage;
 import io.gobridge.mqtt.router.lane.HandlerLife;
 import io.gobridge.mqtt.router.lane.Route;
+import io.gobridge.mqtt.router.settlement.Fingerprint;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.transaction.DatabaseFailures;
 
 /**
  * Whether one route waits for a dependency that is unavailable, and for how long. The
@@ -27,6 +36,9 @@ public final class Outages {
 
 	/** Also how long a route may take to notice that its dependency is back. */
 	static final Duration LONGEST_DELAY = Duration.ofSeconds(5);
+
+	/** Far more than a route has lanes, each of which has one message that waits. */
+	private static final int MAX_FIRST_FAILURES = 1024;
 
 	private final Route route;
 
@@ -46,6 +58,12 @@ public final class Outages {
 
 	/** Keeps the end of one wait from hiding the beginning of another. */
 	private final ReentrantLock lock = new ReentrantLock();
+
+	/**
+	 * When unsettled messages first failed, by fingerprint. Without an inbox, each new
+	 * connection delivers them anew.
+	 */
+	private final Map<ByteBuffer, Long> firstFailures = new ConcurrentHashMap<>();
 
 	private int waiting;
 
@@ -73,9 +91,15 @@ public final class Outages {
 		return this.waits;
 	}
 
+	boolean deduplicates() {
+		return this.route.registration().deduplicator() != null;
+	}
+
 	/** Whether a failure is an outage, on a route that waits them out. */
 	boolean isOutage(Throwable failure) {
-		return this.waits && this.failures.contains(failure);
+		// Its key has committed: a probe would find a duplicate, and hide the loss.
+		return this.waits && this.failures.contains(failure)
+				&& !(failure instanceof IgnoredPublishes.NotStoredException && deduplicates());
 	}
 
 	/**
@@ -87,9 +111,32 @@ public final class Outages {
 			.compareTo(this.settings.outages().timeout()) < 0;
 	}
 
-	/** Starts the timeout of a message, or of its reply, that has failed just now. */
+	/** Starts the timeout of a reply that has failed just now. */
+	Wait replyFailed(MqttDelivery request) {
+		return new Wait(request, null);
+	}
+
+	/** Starts the timeout of a message, or continues that of its earlier delivery. */
 	Wait failed(MqttDelivery message) {
-		return new Wait(message);
+		boolean comesAgain = this.waits && message.qos() > 0 && !this.settings.inbox().enabled();
+		return new Wait(message, comesAgain ? Fingerprint.of(message) : null);
+	}
+
+	/** The message is settled, so an equal one gets a timeout of its own. */
+	void released(MqttDelivery message) {
+		if (this.waits && !this.firstFailures.isEmpty()) {
+			this.firstFailures.remove(Fingerprint.of(message));
+		}
+	}
+
+	private void remember(ByteBuffer fingerprint, long since) {
+		this.firstFailures.put(fingerprint, since);
+		if (this.firstFailures.size() > MAX_FIRST_FAILURES) {
+			this.firstFailures.entrySet()
+				.stream()
+				.min(Map.Entry.comparingByValue())
+				.ifPresent((oldest) -> this.firstFailures.remove(oldest.getKey()));
+		}
 	}
 
 	private void report(Throwable failure) {
@@ -110,7 +157,9 @@ public final class Outages {
 
 		private final MqttDelivery message;
 
-		private final long since = Outages.this.clock.nanoTime();
+		private final @Nullable ByteBuffer fingerprint;
+
+		private final long since;
 
 		private final Backoff delays = new Backoff(FIRST_DELAY, LONGEST_DELAY);
 
@@ -119,8 +168,12 @@ public final class Outages {
 
 		private volatile boolean timedOut;
 
-		private Wait(MqttDelivery message) {
+		private Wait(MqttDelivery message, @Nullable ByteBuffer fingerprint) {
 			this.message = message;
+			this.fingerprint = fingerprint;
+			Long first = (fingerprint != null && message.duplicate()) ? Outages.this.firstFailures.get(fingerprint)
+					: null;
+			this.since = (first != null) ? first : Outages.this.clock.nanoTime();
 		}
 
 		/** Whether a failure is waited out, rather than left to the failure policy. */
@@ -128,15 +181,33 @@ public final class Outages {
 			if (this.timedOut || !isOutage(failure)) {
 				return false;
 			}
-			Duration timeout = Outages.this.settings.outages().timeout();
-			if (Duration.ofNanos(Outages.this.clock.nanoTime() - this.since).compareTo(timeout) >= 0) {
+			if (isPastTimeout()) {
 				this.timedOut = true;
-				Outages.this.log.outageTimedOut(Outages.this.route, this.message, timeout);
+				Outages.this.log.outageTimedOut(Outages.this.route, this.message,
+						Outages.this.settings.outages().timeout());
 				return false;
 			}
+			remember();
 			// A removed route has to finish, and only an inbox keeps the message for its
 			// return.
 			return !Outages.this.route.isRemoved() || mustLeave();
+		}
+
+		private boolean isPastTimeout() {
+			return Duration.ofNanos(Outages.this.clock.nanoTime() - this.since)
+				.compareTo(Outages.this.settings.outages().timeout()) >= 0;
+		}
+
+		private void remember() {
+			if (this.fingerprint != null) {
+				Outages.this.remember(this.fingerprint, this.since);
+			}
+		}
+
+		/** Whether a probe would only store another copy of a durable publish. */
+		boolean postponesProbe(Throwable failure) {
+			return !isPastTimeout()
+					&& DatabaseFailures.causes(failure).stream().anyMatch(OfflineFailures::waitsInOutbox);
 		}
 
 		/** Whether the message goes back to its source instead of waiting here. */
@@ -159,6 +230,7 @@ public final class Outages {
 				boolean begins = !this.reported;
 				if (begins) {
 					this.reported = true;
+					remember();
 					Outages.this.waiting++;
 					Outages.this.route.lane(this.message.topic()).hold();
 				}

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -24,6 +25,7 @@ import io.gobridge.mqtt.route.result.StreamedReplies;
 import io.gobridge.mqtt.router.AttemptContext;
 import io.gobridge.mqtt.router.dispatch.HandlerCall;
 import io.gobridge.mqtt.router.dispatch.ReplyHandling;
+import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.lane.HandlerLife;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.support.ErrorReplies;
@@ -99,8 +101,14 @@ public final class ReplySender implements ReplyHandling {
 
 	@Override
 	public @Nullable CompletableFuture<Void> send(@Nullable Object result, HandlerCall call) {
-		return (result instanceof PendingReplies || result instanceof StreamedReplies)
-				? sendPart(result, call.context()) : null;
+		if (!(result instanceof PendingReplies || result instanceof StreamedReplies)) {
+			return null;
+		}
+		if (this.outages.waits()) {
+			// The replies may wait for an outage of their own.
+			call.received().forEach(RoutedDelivery::endProbe);
+		}
+		return sendPart(result, call.context());
 	}
 
 	private CompletableFuture<Void> sendPart(@Nullable Object result, AttemptContext context) {
@@ -174,6 +182,9 @@ public final class ReplySender implements ReplyHandling {
 
 		private final AttemptContext context;
 
+		/** A stop can overtake an attempt, and both may want to keep the reply. */
+		private final AtomicBoolean kept = new AtomicBoolean();
+
 		private @Nullable PreparedPublish prepared;
 
 		private int attempts;
@@ -191,6 +202,14 @@ public final class ReplySender implements ReplyHandling {
 		}
 
 		CompletableFuture<Void> start() {
+			if (isOnlyCopy()) {
+				this.done.whenComplete((result, failure) -> {
+					if (failure != null) {
+						log(Level.ERROR, failure, "is lost: the session stopped before it was sent or kept as a dead "
+								+ "letter, and a duplicate gets no reply", "was lost");
+					}
+				});
+			}
 			if (backlog().isDone() && hasRoom()) {
 				attempt();
 				return this.done;
@@ -235,8 +254,7 @@ public final class ReplySender implements ReplyHandling {
 		private void failed(Throwable failure) {
 			HandlerLife life = ReplySender.this.life;
 			if (life.isStopped() && !isAtMostOnce()) {
-				// The request is unacknowledged, so the broker still has it.
-				this.done.completeExceptionally(failure);
+				leave(failure);
 			}
 			else if (waitsFor(failure)) {
 				this.excused++;
@@ -244,11 +262,11 @@ public final class ReplySender implements ReplyHandling {
 					.thenRunAsync(() -> retry(failure), ReplySender.this.executor));
 			}
 			else if (isExcused(failure)) {
-				// The wait cannot continue, and the request goes back to its source.
-				this.done.completeExceptionally(failure);
+				// The wait cannot continue.
+				leave(failure);
 			}
 			else if (life.isStopping() || this.attempts - this.excused > maxRetries(failure)) {
-				keep(deadLetter(failure), failure, new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(30)));
+				keep(failure);
 			}
 			else {
 				Duration wait = ReplySender.this.retry.delayAfter(this.attempts - this.excused);
@@ -257,6 +275,21 @@ public final class ReplySender implements ReplyHandling {
 				}
 				guard(life.delayUntilStopping(wait).thenRunAsync(() -> retry(failure), ReplySender.this.executor));
 			}
+		}
+
+		/** Leaves the request to its source, if the handler would then reply again. */
+		private void leave(Throwable failure) {
+			if (isOnlyCopy()) {
+				keep(failure);
+			}
+			else {
+				this.done.completeExceptionally(failure);
+			}
+		}
+
+		/** The key of the request has committed, so its handler is never called again. */
+		private boolean isOnlyCopy() {
+			return ReplySender.this.outages.deduplicates();
 		}
 
 		private boolean waitsOutOutages() {
@@ -278,7 +311,7 @@ public final class ReplySender implements ReplyHandling {
 			if (wait.report(failure)) {
 				// A session that stops does not reconnect, so the reply would only delay
 				// it.
-				Runnable withdraw = ReplySender.this.life.whenStopping(() -> this.done.completeExceptionally(failure));
+				Runnable withdraw = ReplySender.this.life.whenStopping(() -> leave(failure));
 				this.done.whenComplete((result, ended) -> {
 					withdraw.run();
 					wait.end();
@@ -289,7 +322,7 @@ public final class ReplySender implements ReplyHandling {
 
 		private Outages.Wait outage() {
 			if (this.wait == null) {
-				this.wait = ReplySender.this.outages.failed(this.reply.request());
+				this.wait = ReplySender.this.outages.replyFailed(this.reply.request());
 			}
 			return this.wait;
 		}
@@ -358,6 +391,12 @@ public final class ReplySender implements ReplyHandling {
 				// Cycles and lazy associations break toString() as they broke the
 				// converter.
 				return payload.getClass().getName().getBytes(StandardCharsets.UTF_8);
+			}
+		}
+
+		private void keep(Throwable failure) {
+			if (this.kept.compareAndSet(false, true)) {
+				keep(deadLetter(failure), failure, new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(30)));
 			}
 		}
 

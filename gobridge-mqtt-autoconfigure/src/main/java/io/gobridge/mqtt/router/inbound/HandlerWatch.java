@@ -14,6 +14,7 @@ import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
+import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.inbox.InboxRouting;
 import io.gobridge.mqtt.router.lane.LaneTask;
 import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
@@ -65,7 +66,7 @@ public final class HandlerWatch {
 	private boolean looking;
 
 	/** When handlers were first seen with the delivery that they are working on. */
-	private Map<Participant, Long> begun = Map.of();
+	private Map<Work, Long> begun = Map.of();
 
 	/** The connection whose window is full, and since when with the same count. */
 	private @Nullable AcknowledgmentTracker full;
@@ -155,14 +156,15 @@ public final class HandlerWatch {
 	/** The delivery of each route that a handler has been working on for too long. */
 	private Map<String, Participant> stuck(@Nullable AcknowledgmentTracker epoch) {
 		long now = this.clock.nanoTime();
-		Map<Participant, Long> next = new HashMap<>();
+		Map<Work, Long> next = new HashMap<>();
 		Map<String, Participant> stuck = new HashMap<>();
 		Consumer<Participant> visitor = (delivery) -> {
-			if (waitsOutOutage(delivery.routeId())) {
+			Work work = new Work(delivery, (delivery instanceof RoutedDelivery routed) ? routed.runningProbe() : 0);
+			if (work.probe() == 0 && waitsOutOutage(delivery.routeId())) {
 				return;
 			}
-			long since = this.begun.getOrDefault(delivery, now);
-			next.put(delivery, since);
+			long since = this.begun.getOrDefault(work, now);
+			next.put(work, since);
 			if (now - since >= this.settings.stuckAfter().toNanos()) {
 				stuck.putIfAbsent(delivery.routeId(), delivery);
 			}
@@ -330,6 +332,10 @@ public final class HandlerWatch {
 						(same, activity) -> activity.and(new RouteActivity(0, 0, backlog.oldest()))));
 		}
 		return activities;
+	}
+
+	/** Each probe is timed by itself, since it may wait for a pool's timeout. */
+	private record Work(Participant delivery, int probe) {
 	}
 
 }

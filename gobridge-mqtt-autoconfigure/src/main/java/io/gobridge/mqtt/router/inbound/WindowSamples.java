@@ -36,6 +36,9 @@ final class WindowSamples {
 	/** Fewer messages than this stay level by chance. */
 	private static final int LEAST_CEILING = 5;
 
+	/** Fewer messages behind a stalled handler are more likely a burst than a window. */
+	private static final int MANY = 50;
+
 	private final int receiveMaximum;
 
 	private final ConnAck broker;
@@ -103,7 +106,9 @@ final class WindowSamples {
 		if (queued && acknowledged >= LEAST_CEILING) {
 			this.ceiling = highest;
 		}
-		return highest == this.ceiling || (stalled && BrokerQuirks.mayStopAt(this.broker, highest));
+		// A window that stalls at once never shows its ceiling.
+		return highest == this.ceiling
+				|| (stalled && ((queued && highest >= MANY) || BrokerQuirks.mayStopAt(this.broker, highest)));
 	}
 
 	private boolean staysAt(int level) {

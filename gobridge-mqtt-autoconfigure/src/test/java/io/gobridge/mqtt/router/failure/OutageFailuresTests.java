@@ -4,6 +4,7 @@ import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -19,6 +20,7 @@ import io.gobridge.mqtt.store.TestDatabase;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -27,6 +29,7 @@ import org.springframework.orm.jpa.EntityManagerFactoryUtils;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.NestedTransactionNotSupportedException;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.client.RestClient;
 
@@ -64,6 +67,24 @@ class OutageFailuresTests {
 		assertThat(this.failures.contains(timeout)).isFalse();
 		assertThat(new OutageFailures(List.of(InterruptedIOException.class)).contains(timeout)).isTrue();
 		assertThat(this.failures.contains(new UncheckedIOException(new NoRouteToHostException()))).isTrue();
+	}
+
+	@Test
+	void subclassesOfSpringsExceptionsCountExceptForAMistakeOfTheApplication() {
+		assertThat(this.failures.contains(new DataAccessResourceFailureException("a store of another kind") {
+		})).isTrue();
+		assertThat(this.failures.contains(new NestedTransactionNotSupportedException("no", new SQLException())))
+			.isFalse();
+	}
+
+	@Test
+	void aServerThatTakesNoWritesCountsButAReadOnlyTransactionDoesNot() {
+		assertThat(List.of(new SQLException("running with the --read-only option", "HY000", 1290),
+				new SQLException("read-only mode", "HY000", 1836), new SQLException("disk full", "53100")))
+			.allMatch((failure) -> this.failures.contains(new IllegalStateException(failure)));
+		assertThat(List.of(new SQLException("running with the --secure-file-priv option", "HY000", 1290),
+				new SQLException("read-only transaction", "25006")))
+			.noneMatch((failure) -> this.failures.contains(failure));
 	}
 
 	@Test

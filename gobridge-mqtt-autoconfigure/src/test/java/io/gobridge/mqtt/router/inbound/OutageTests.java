@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
@@ -128,6 +129,63 @@ class OutageTests extends RouterFixture {
 		await().until(() -> Collections.frequency(this.calls, "2") > 3);
 		assertThat(this.connection.written).containsExactly("PUBACK 1");
 		recover("2");
+	}
+
+	@Test
+	void theTimeoutGivesUpOneFailedFutureAndTheNextWaitsAnew() {
+		CompletableFuture<Void> first = new CompletableFuture<>();
+		AtomicInteger begun = new AtomicInteger();
+		start(waiting().asyncHandler((delivery, acknowledgment) -> {
+			if (begun.incrementAndGet() > 2) {
+				handle(delivery);
+			}
+			return first.isDone() ? CompletableFuture.completedFuture(null) : first;
+		}), "1", "2");
+		awaitIdle();
+		first.completeExceptionally(this.failure);
+		awaitOutage();
+		this.loop.advance(TIMEOUT);
+		await().until(() -> Collections.frequency(this.calls, "2") > 3);
+		assertThat(this.connection.written).containsExactly("PUBACK 1");
+		recover("2");
+	}
+
+	@Test
+	void theTimeoutContinuesOnTheNextConnectionUntilTheMessageIsSettled() {
+		start(waiting().handler(this::handle), "1");
+		awaitOutage();
+		retire(this.epoch);
+		assertLeft();
+		this.loop.advance(TIMEOUT);
+		this.epoch = open(2, true);
+		this.epoch.accept(again("a/1", "1", 1), 1, NONE);
+		awaitIdle();
+		assertThat(this.connection.written).containsExactly("PUBACK 1");
+		this.epoch.accept(again("a/1", "1", 1), 2, NONE);
+		awaitOutage();
+		recover("1");
+	}
+
+	@Test
+	void aProbeThatHangsIsStuckButSlowProbesAreNot() {
+		Semaphore answers = new Semaphore(1);
+		start(waiting().handler((delivery) -> {
+			this.calls.add("call");
+			answers.acquire();
+			throw this.failure;
+		}), "1");
+		for (int call = 2; call <= 4; call++) {
+			int probing = call;
+			await().until(() -> this.calls.size() == probing);
+			this.loop.advance(Duration.ofSeconds(45));
+			assertThat(this.router.watch().troubles()).isEmpty();
+			answers.release();
+		}
+		await().until(() -> this.calls.size() == 5);
+		this.loop.advance(Duration.ofSeconds(90));
+		answers.release(100);
+		assertThat(this.router.watch().troubles()).extracting(Degradation::reason)
+			.containsExactly(Degradation.Reason.STUCK_HANDLER);
 	}
 
 	@Test

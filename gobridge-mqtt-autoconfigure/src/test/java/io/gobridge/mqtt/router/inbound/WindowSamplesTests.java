@@ -49,6 +49,13 @@ class WindowSamplesTests {
 	}
 
 	@Test
+	void manyMessagesBehindAStalledHandlerAreAnUnknownWindow() {
+		assertThat(firstFull(PLAIN, (i) -> 100, 0, true)).isEqualTo(AFTER_FIVE_SECONDS);
+		assertThat(firstFull(PLAIN, (i) -> 100, 0, false)).as("one batch, or futures").isEqualTo(NEVER);
+		assertThat(firstFull(PLAIN, (i) -> 50 + i, 0, true)).as("still growing").isEqualTo(NEVER);
+	}
+
+	@Test
 	void roundsCountOnlyIfTheyAreFull() {
 		assertThat(firstFull(HIVEMQ, (i) -> 50 - (i * 34) % 50, 34, true)).isEqualTo(AFTER_FIVE_SECONDS);
 		assertThat(firstFull(HIVEMQ, (i) -> 20 + i % 3, 34, false)).isEqualTo(NEVER);

@@ -1,0 +1,96 @@
+package io.gobridge.mqtt.deduplication;
+
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+
+import javax.sql.DataSource;
+
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.messaging.handler.annotation.SendTo;
+
+import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.TcpTap;
+import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.deadletter.DeadLetterFilter;
+import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
+import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.route.MqttRoute;
+import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.MqttSession;
+import io.gobridge.mqtt.session.SessionState;
+import io.gobridge.mqtt.store.DatabaseKind;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** After a restart the request is a duplicate, which gets no reply. */
+@EnabledIfMosquitto
+class UnsentReplyTests {
+
+	@TempDir
+	Path store;
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void aStopKeepsTheReplyAsADeadLetter(boolean timedOut) {
+		DataSource database = DatabaseKind.H2.createEmpty();
+		try (MosquittoBroker broker = MosquittoBroker.run();
+				TestClient peer = TestClient.connect(broker.port());
+				TcpTap tap = TcpTap.to(broker.port())) {
+			// Shorter timeouts, since the test waits for one of them.
+			ApplicationContextRunner application = new ApplicationContextRunner()
+				.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+				.withPropertyValues("spring.application.name=responder", "gobridge.mqtt.url=" + tap.url(),
+						"gobridge.mqtt.client-id=responder", "gobridge.mqtt.store.path=" + this.store,
+						"gobridge.mqtt.inbox.enabled=true",
+						timedOut ? "gobridge.mqtt.publish.timeout=300ms" : "gobridge.mqtt.shutdown.drain-timeout=300ms")
+				.withBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(database))
+				.withBean(Responder.class);
+			application.run((context) -> {
+				MqttSession session = context.getBean(MqttSession.class);
+				Responder responder = context.getBean(Responder.class);
+				await().until(() -> session.state() == SessionState.ACTIVE);
+				peer.publish("in", 1, "request");
+				await().until(responder.called::isDone);
+				tap.refuse();
+				tap.cutAll();
+				await().until(() -> session.state() == SessionState.RECONNECTING);
+				responder.offline.complete(null);
+				await().until(() -> !timedOut || session.snapshot()
+					.degradations()
+					.stream()
+					.anyMatch((problem) -> problem.reason() == Degradation.Reason.OUTAGE));
+			});
+			tap.welcome();
+			application
+				.run((context) -> assertThat(context.getBean(MqttDeadLetters.class).list(DeadLetterFilter.ALL, null, 9))
+					.extracting(DeadLetterMetadata::topic)
+					.containsExactly("out"));
+		}
+	}
+
+	static class Responder {
+
+		final CompletableFuture<Void> called = new CompletableFuture<>();
+
+		final CompletableFuture<Void> offline = new CompletableFuture<>();
+
+		@MqttRoute(id = "replies", topic = "in", deduplicateBy = "payload")
+		@SendTo("out")
+		String reply(String request) {
+			this.called.complete(null);
+			this.offline.join();
+			return request;
+		}
+
+	}
+
+}
