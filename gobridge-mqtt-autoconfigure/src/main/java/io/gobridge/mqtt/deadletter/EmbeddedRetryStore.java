@@ -114,7 +114,9 @@ public final class EmbeddedRetryStore implements RetryStore {
 
 	private boolean isMine(StoreTransaction transaction, StoredRetry message) {
 		byte[] entry = transaction.get(this.schedule, message.id());
-		return entry != null && Entry.decode(entry).taken == message.taken();
+		Entry stored = (entry != null) ? Entry.decode(entry) : null;
+		// Once its failure is stored, a renewal that comes late must change nothing.
+		return stored != null && stored.taken == message.taken() && stored.retries == message.retries();
 	}
 
 	@Override

@@ -38,7 +38,9 @@ public final class JdbcRetryStore implements RetryStore {
 
 	private static final String SIZE = "SELECT COUNT(*), MIN(DUE_AT) FROM GOBRIDGE_RETRY WHERE OWNER = ?";
 
-	private static final String KEEP = "UPDATE GOBRIDGE_RETRY SET DUE_AT = ? WHERE ID = ? AND TAKEN = ?";
+	/** A renewal that comes late must not postpone the retry after a failed attempt. */
+	private static final String KEEP = "UPDATE GOBRIDGE_RETRY SET DUE_AT = ? "
++ "WHERE ID = ? AND TAKEN = ? AND RETRIES = ?";
 
 	private static final String FAILED = "UPDATE GOBRIDGE_RETRY SET DUE_AT = ?, RETRIES = ?, CONTENT = ? "
 			+ "WHERE ID = ? AND TAKEN = ?";
@@ -125,7 +127,7 @@ public final class JdbcRetryStore implements RetryStore {
 	public CompletableFuture<Void> keep(Collection<StoredRetry> messages, Instant due) {
 		List<StoredRetry> kept = List.copyOf(messages);
 		return this.store.update((template) -> kept
-			.forEach((message) -> template.update(KEEP, due.toEpochMilli(), message.id(), message.taken())));
+			.forEach((message) -> template.update(KEEP, due.toEpochMilli(), message.id(), message.taken(), message.retries())));
 	}
 
 	@Override

@@ -98,6 +98,15 @@ abstract class RetryStoreContractTests {
 	}
 
 	@Test
+	void renewalThatComesAfterTheFailureDoesNotPostponeTheRetry() {
+		this.store.add(DeadLetterFixture.letter(1), DUE).join();
+		StoredRetry taken = take(DUE).get(0);
+		this.store.failed(taken, taken.message(), DUE.plusMillis(1)).join();
+		this.store.keep(List.of(taken), LATER).join();
+		assertThat(take(DUE.plusMillis(1))).singleElement().extracting(StoredRetry::retries).isEqualTo(1);
+	}
+
+	@Test
 	void whatIsRemovedDoesNotComeBack() {
 		this.store.add(DeadLetterFixture.letter(1), DUE).join();
 		StoredRetry taken = take(DUE).get(0);
