@@ -18,6 +18,9 @@ final class Appender {
 
 	private static final int FRAME_BYTES = 1 << 20;
 
+	/** Below the smallest usual window of a broker, 20, so that a burst never waits. */
+	private static final int GROUP = 16;
+
 	private final Deque<Append> pending = new ArrayDeque<>();
 
 	private final InboxLog log;
@@ -45,6 +48,24 @@ final class Appender {
 	/** Whether a message found no room, and not all have been stored since. */
 	boolean isFull() {
 		return this.full;
+	}
+
+	/**
+	 * Whether the messages are few, and no route would get to them soon. A sync for each
+	 * would then only take the disk from the database.
+	 */
+	boolean mayWaitForMore(int window) {
+		if (this.pending.isEmpty() || this.full || this.pending.size() >= Math.min(GROUP, window / 2)) {
+			return false;
+		}
+		for (Append append : this.pending) {
+			for (Address address : append.addresses) {
+				if (this.log.backlogOf(address) < 2 * GROUP) {
+					return false;
+				}
+			}
+		}
+		return true;
 	}
 
 	/** Returns whether anything was stored. */

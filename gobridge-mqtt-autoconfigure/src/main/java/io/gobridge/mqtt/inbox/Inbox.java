@@ -16,6 +16,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.runtime.SessionLoop;
@@ -33,6 +34,10 @@ public final class Inbox {
 
 	/** A crash repeats what was finished in this time. */
 	static final Duration CHECKPOINT_INTERVAL = Duration.ofMillis(500);
+
+	private static final Duration LINGER = Duration.ofMillis(1);
+
+	private static final int MAX_LINGERS = 8;
 
 	private static final String WRITTEN = "written";
 
@@ -88,6 +93,8 @@ public final class Inbox {
 	private @Nullable Sweep sweep;
 
 	private List<Segment> sparse = List.of();
+
+	private int lingered;
 
 	private Inbox(InboxSettings settings, InboxLog log, InboxHealth health, Executor executor, SessionLoop loop,
 			Runnable changed) {
@@ -303,6 +310,9 @@ public final class Inbox {
 			maintain();
 		}
 		boolean more = this.readers.fill();
+		if (lingers()) {
+			return true;
+		}
 		if (!this.appender.isEmpty() || this.appender.isFull() || this.blocked) {
 			more |= attempt(WRITTEN, this.appender::commit) && !this.appender.isEmpty();
 			this.blocked = !this.appender.isEmpty() && (this.appender.isFull() || this.failed.contains(WRITTEN));
@@ -311,6 +321,19 @@ public final class Inbox {
 		}
 		// A commit or a rewrite may have left a reader behind that has room.
 		return rewrite() | this.readers.fill() | more;
+	}
+
+	/** Waits a moment for a larger group, as long as messages keep coming. */
+	private boolean lingers() {
+		if (this.lingered < MAX_LINGERS && this.appender.mayWaitForMore(this.settings.window())) {
+			LockSupport.parkNanos(LINGER.toNanos());
+			if (!this.tasks.isEmpty()) {
+				this.lingered++;
+				return true;
+			}
+		}
+		this.lingered = 0;
+		return false;
 	}
 
 	private void applySettlements() {

@@ -88,6 +88,11 @@ final class InboxLog implements InboxRecord.QueueLookup {
 		return this.appending.computeIfAbsent(address, this::newQueue);
 	}
 
+	long backlogOf(Address address) {
+		InboxQueue queue = this.appending.get(address);
+		return (queue != null) ? queue.backlog : 0;
+	}
+
 	/** Forgets a queue without a backlog. */
 	void remove(InboxQueue queue) {
 		this.queues.remove(queue.number);
