@@ -368,7 +368,12 @@ class InboxBacklogTests {
 	}
 
 	private void publish(String topic, int from, int to) {
-		IntStream.range(from, to).forEach((number) -> publisher.publish(topic(topic), 1, Integer.toString(number)));
+		IntStream.range(from, to)
+			.mapToObj((number) -> publisher.publishAsync(topic(topic), 1,
+					Integer.toString(number).getBytes(StandardCharsets.UTF_8), (message) -> {
+					}))
+			.toList()
+			.forEach(CompletableFuture::join);
 	}
 
 	private void awaitHandled(String route, int count) {
