@@ -40,7 +40,7 @@ public final class JdbcRetryStore implements RetryStore {
 
 	/** A renewal that comes late must not postpone the retry after a failed attempt. */
 	private static final String KEEP = "UPDATE GOBRIDGE_RETRY SET DUE_AT = ? "
-+ "WHERE ID = ? AND TAKEN = ? AND RETRIES = ?";
+			+ "WHERE ID = ? AND TAKEN = ? AND RETRIES = ?";
 
 	private static final String FAILED = "UPDATE GOBRIDGE_RETRY SET DUE_AT = ?, RETRIES = ?, CONTENT = ? "
 			+ "WHERE ID = ? AND TAKEN = ?";
@@ -126,8 +126,8 @@ public final class JdbcRetryStore implements RetryStore {
 	@Override
 	public CompletableFuture<Void> keep(Collection<StoredRetry> messages, Instant due) {
 		List<StoredRetry> kept = List.copyOf(messages);
-		return this.store.update((template) -> kept
-			.forEach((message) -> template.update(KEEP, due.toEpochMilli(), message.id(), message.taken(), message.retries())));
+		return this.store.update((template) -> kept.forEach((message) -> template.update(KEEP, due.toEpochMilli(),
+				message.id(), message.taken(), message.retries())));
 	}
 
 	@Override
