@@ -57,9 +57,9 @@ final class StoreInventoryConfiguration {
 	@Bean
 	SmartInitializingSingleton mqttStoreImport(StoreInventory mqttStoreInventory,
 			UnclaimedRecordsReporter mqttUnclaimedRecordsReporter, SessionEngines mqttSessionEngines,
-			MqttSessionNames mqttSessionNames, MqttProperties properties) {
+			MqttSessionNames mqttSessionNames, MqttProperties properties, Environment environment) {
 		return () -> {
-			new UnclaimedInboxes(mqttSessionEngines.all(),
+			new UnclaimedInboxes(applicationName(environment), mqttSessionEngines.all(),
 					(session) -> properties.connection(session).getStore().getImportFrom())
 				.importOrReport();
 			boolean imported = false;

@@ -126,7 +126,7 @@ final class InboxHealth {
 				(failure instanceof IOException io) ? io : new IOException(failure.getClass().getName()));
 		this.degradations.begin(Reason.INBOX_BLOCKED, action,
 				"the inbox fails, and acknowledges only what it can store. " + explained.getProblem(),
-				explained.getRemedy() + " " + Runbook.INBOX_FULL);
+				explained.getRemedy().replace(" " + Runbook.STORE_FULL, "") + " " + Runbook.INBOX_FULL);
 	}
 
 	void succeeded(String action) {

@@ -31,15 +31,19 @@ public final class UnclaimedInboxes {
 
 	private static final Logger logger = LoggerFactory.getLogger(UnclaimedInboxes.class);
 
+	private final String application;
+
 	private final Collection<SessionEngine> engines;
 
 	private final Function<String, List<String>> importFrom;
 
 	/**
 	 * Creates it.
+	 * @param application the name of the application, or empty
 	 * @param importFrom the value of {@code store.import-from}, by session
 	 */
-	public UnclaimedInboxes(Collection<SessionEngine> engines, Function<String, List<String>> importFrom) {
+	public UnclaimedInboxes(String application, Collection<SessionEngine> engines, Function<String, List<String>> importFrom) {
+		this.application = application;
 		this.engines = engines;
 		this.importFrom = importFrom;
 	}
@@ -88,13 +92,13 @@ public final class UnclaimedInboxes {
 		}
 	}
 
-	private static void report(SessionEngine engine, Path inbox, String state) {
+	private void report(SessionEngine engine, Path inbox, String state) {
 		String name = StoreSettings.sessionOf(inbox);
+		String prefix = SessionSettings.prefix(nameOf(engine));
 		engine.degradations()
 			.begin(Degradation.Reason.INBOX_STRANDED, inbox.toString(),
 					"the inbox " + inbox + " " + state + ", but there is no session '" + name + "' to read it",
-					"To move its messages to session '" + nameOf(engine) + "', add '" + name + "' to "
-							+ SessionSettings.prefix(nameOf(engine)) + "store.import-from and restart. "
+					"To move its messages to session '" + nameOf(engine) + "', add '" + (this.application.isEmpty() ? name : this.application + "/" + name) + "' to " + prefix + "store.import-from and restart. If the client id changed too, as its default does with the name, " + "set " + prefix + "client-id to the old one: the broker keeps messages for it. "
 							+ Runbook.INBOX_STRANDED);
 	}
 

@@ -19,12 +19,17 @@ import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.router.dispatch.RouteTable;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Decides, for one state of the routes and the coverage, what becomes of the messages in
  * the inbox that no route reads. Used by the thread of the inbox.
  */
 final class BacklogSorter implements Sorter {
+
+	private static final Logger logger = LoggerFactory.getLogger(BacklogSorter.class);
 
 	private final RouteTable table;
 
@@ -49,6 +54,8 @@ final class BacklogSorter implements Sorter {
 	private final Map<String, Address> routes = new HashMap<>();
 
 	private final Set<Address> known = new HashSet<>();
+
+	private final Set<List<String>> announced = new HashSet<>();
 
 	/** Whether a missing route is not expected to appear any more. */
 	private final Predicate<Address> gone;
@@ -149,10 +156,24 @@ final class BacklogSorter implements Sorter {
 			.distinct()
 			.toList();
 		if (!heirs.isEmpty()) {
+			heirs.forEach((heir) -> announce(address.route(), heir));
 			return heirs;
 		}
 		// An id that is generated at run time may belong to another handler by now.
 		return (namesake != null && address.isDeclared()) ? List.of(namesake) : null;
+	}
+
+	private void announce(String missing, Address heir) {
+		if (!this.announced.add(List.of(missing, heir.route()))) {
+			return;
+		}
+		boolean deduplicates = this.feeds.values()
+			.stream()
+			.anyMatch((feed) -> feed.address == heir && feed.dispatch.route().definition().deduplicateBy() != null);
+		logger.atLevel(deduplicates ? Level.WARN : Level.INFO)
+			.log("Route '{}' takes over the backlog of route '{}', whose filter it has{}", heir.route(), missing,
+					deduplicates ? ". It does not know that route's de-duplication keys, so what was repeated "
+							+ "after a crash is handled again" : "");
 	}
 
 	private @Nullable List<Address> sortWaiting(Address address, MqttDelivery message) {
