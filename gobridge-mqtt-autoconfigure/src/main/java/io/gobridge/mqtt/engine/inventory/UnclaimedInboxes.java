@@ -42,7 +42,8 @@ public final class UnclaimedInboxes {
 	 * @param application the name of the application, or empty
 	 * @param importFrom the value of {@code store.import-from}, by session
 	 */
-	public UnclaimedInboxes(String application, Collection<SessionEngine> engines, Function<String, List<String>> importFrom) {
+	public UnclaimedInboxes(String application, Collection<SessionEngine> engines,
+			Function<String, List<String>> importFrom) {
 		this.application = application;
 		this.engines = engines;
 		this.importFrom = importFrom;
@@ -98,7 +99,10 @@ public final class UnclaimedInboxes {
 		engine.degradations()
 			.begin(Degradation.Reason.INBOX_STRANDED, inbox.toString(),
 					"the inbox " + inbox + " " + state + ", but there is no session '" + name + "' to read it",
-					"To move its messages to session '" + nameOf(engine) + "', add '" + (this.application.isEmpty() ? name : this.application + "/" + name) + "' to " + prefix + "store.import-from and restart. If the client id changed too, as its default does with the name, " + "set " + prefix + "client-id to the old one: the broker keeps messages for it. "
+					"To move its messages to session '" + nameOf(engine) + "', add '"
+							+ (this.application.isEmpty() ? name : this.application + "/" + name) + "' to " + prefix
+							+ "store.import-from and restart. If the client id changed too, as its default does with the name, "
+							+ "set " + prefix + "client-id to the old one: the broker keeps messages for it. "
 							+ Runbook.INBOX_STRANDED);
 	}
 

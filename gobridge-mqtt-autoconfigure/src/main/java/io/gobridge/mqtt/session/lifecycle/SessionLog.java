@@ -150,8 +150,8 @@ final class SessionLog {
 
 	void reconciled(SessionState state, Reconciler.Outcome outcome) {
 		logger.atLevel(outcome.isComplete() ? Level.INFO : Level.WARN)
-			.log("Session '{}' is {} (reconciliation: {}){}", this.name, state, outcome,
-					outcome.isComplete() ? "" : ". Its health shows which subscriptions are still to be made or removed, which is retried");
+			.log("Session '{}' is {} (reconciliation: {}){}", this.name, state, outcome, outcome.isComplete() ? ""
+					: ". Its health shows which subscriptions are still to be made or removed, which is retried");
 	}
 
 	void standingBy() {
