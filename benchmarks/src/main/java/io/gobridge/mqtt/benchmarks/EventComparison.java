@@ -85,6 +85,9 @@ final class EventComparison {
 		});
 	}
 
+	/**
+	 * The sleeps are the event: five seconds of traffic, then 45 without the database.
+	 */
 	private Traffic.Confirmed outage(List<Deployment> all) throws Exception {
 		Traffic traffic = traffic(all, RATE, 55);
 		Thread.sleep(millis(5));

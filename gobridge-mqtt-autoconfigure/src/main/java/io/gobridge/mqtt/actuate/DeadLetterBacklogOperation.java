@@ -2,11 +2,11 @@ package io.gobridge.mqtt.actuate;
 
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.router.support.InboxSnapshot;
 import io.gobridge.mqtt.router.support.RouteBacklog;
+import io.gobridge.mqtt.runtime.Futures;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,12 +51,10 @@ record DeadLetterBacklogOperation(MqttSessionParts parts, String route) {
 					this.route);
 			return;
 		}
-		Throwable cause = (failure instanceof CompletionException && failure.getCause() != null) ? failure.getCause()
-				: failure;
 		logger.warn(
 				"Session '{}': not all messages for route '{}' have become dead letters: {}. "
 						+ "The rest stays in the inbox; ask again. {}",
-				this.parts.name(), this.route, cause.getMessage(), Runbook.INBOX_STRANDED);
+				this.parts.name(), this.route, Futures.unwrap(failure).getMessage(), Runbook.INBOX_STRANDED);
 	}
 
 }

@@ -49,7 +49,7 @@ public final class EmbeddedStores {
 	 * Makes different paths to one directory equal, for example through a symbolic link,
 	 * even before it exists.
 	 */
-	private static Path canonical(Path directory) {
+	public static Path canonical(Path directory) {
 		Path absolute = directory.toAbsolutePath().normalize();
 		@Nullable Path existing = absolute;
 		while (existing != null) {

@@ -135,8 +135,7 @@ final class Appender {
 
 	/** A message larger than the inbox is taken alone, or it would block it forever. */
 	private boolean fits(long batched, long size) {
-		return this.log.bytes() + batched + size <= this.maxSize
-				|| (batched == 0 && this.log.queues.values().stream().allMatch((queue) -> queue.backlog == 0));
+		return this.log.bytes() + batched + size <= this.maxSize || (batched == 0 && !this.log.hasBacklog());
 	}
 
 	private List<InboxQueue> queues(Append append) {

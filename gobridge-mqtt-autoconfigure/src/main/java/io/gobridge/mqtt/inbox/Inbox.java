@@ -222,9 +222,6 @@ public final class Inbox {
 	}
 
 	private void closeNow() {
-		if (this.closed.isDone()) {
-			return;
-		}
 		try {
 			applySettlements();
 			this.failed.clear();
@@ -364,8 +361,7 @@ public final class Inbox {
 			this.readers.forgetFinishedQueues();
 			this.changed.run();
 		}
-		if (this.health.isTroubled() || !this.appender.isEmpty()
-				|| !this.log.queues.values().stream().allMatch((queue) -> queue.backlog == 0)) {
+		if (this.health.isTroubled() || !this.appender.isEmpty() || this.log.hasBacklog()) {
 			setTimer();
 		}
 	}

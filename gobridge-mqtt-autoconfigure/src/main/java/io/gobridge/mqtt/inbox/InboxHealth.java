@@ -36,7 +36,7 @@ final class InboxHealth {
 
 	private final Degradations degradations;
 
-	private final String maxSizeKey;
+	private final String makeRoom;
 
 	private final Set<String> failures = new HashSet<>();
 
@@ -46,7 +46,8 @@ final class InboxHealth {
 		this.settings = settings;
 		this.directory = directory;
 		this.degradations = degradations;
-		this.maxSizeKey = SessionSettings.prefix(settings.session()) + "inbox.max-size";
+		this.makeRoom = "Find the route with the backlog, or raise " + SessionSettings.prefix(settings.session())
+				+ "inbox.max-size. " + Runbook.INBOX_FULL;
 	}
 
 	/** Keeps a copy of a file that is about to be replaced by its readable part. */
@@ -104,14 +105,18 @@ final class InboxHealth {
 	void checkSize(long bytes) {
 		report(bytes >= FILLING * this.settings.maxSize(), Reason.INBOX_FILLING, "",
 				() -> "the inbox holds " + 100 * bytes / this.settings.maxSize() + " % of its maximum size",
-				"Find the route with the backlog, or raise " + this.maxSizeKey + ". " + Runbook.INBOX_FULL);
+				this.makeRoom);
 	}
 
+	/** Called after every commit, so it builds no text unless the inbox is full. */
 	void full(boolean full) {
-		report(full, Reason.INBOX_BLOCKED, "full",
-				() -> "the inbox is full, so no message is acknowledged and the broker may drop what exceeds its queue",
-				"It continues when the routes have made room. Find the route with the backlog, or raise "
-						+ this.maxSizeKey + ". " + Runbook.INBOX_FULL);
+		if (!full) {
+			this.degradations.end(Reason.INBOX_BLOCKED, "full");
+			return;
+		}
+		this.degradations.begin(Reason.INBOX_BLOCKED, "full",
+				"the inbox is full, so no message is acknowledged and the broker may drop what exceeds its queue",
+				"It continues when the routes have made room. " + this.makeRoom);
 	}
 
 	/**

@@ -88,6 +88,10 @@ final class InboxLog implements InboxRecord.QueueLookup {
 		return this.appending.computeIfAbsent(address, this::newQueue);
 	}
 
+	boolean hasBacklog() {
+		return this.queues.values().stream().anyMatch((queue) -> queue.backlog > 0);
+	}
+
 	long backlogOf(Address address) {
 		InboxQueue queue = this.appending.get(address);
 		return (queue != null) ? queue.backlog : 0;

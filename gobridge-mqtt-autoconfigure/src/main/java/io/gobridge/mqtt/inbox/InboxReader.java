@@ -17,6 +17,9 @@ public final class InboxReader {
 
 	final Address address;
 
+	/** Names its work in reports of failures. */
+	final String action;
+
 	/** Only for the thread of the inbox, like the three fields below. */
 	final List<InboxQueue> queues = new ArrayList<>();
 
@@ -53,6 +56,7 @@ public final class InboxReader {
 	InboxReader(Inbox inbox, Address address, int window, AtomicLong free, Runnable available) {
 		this.inbox = inbox;
 		this.address = address;
+		this.action = "read for '" + address.route() + "'";
 		this.capacity = Math.max(64, 3 * window);
 		this.free = free;
 		this.available = available;

@@ -99,8 +99,7 @@ final class InboxRecovery implements InboxRecord.QueueLookup {
 				last = segment.last;
 			}
 			else if (known != null && !known.shares.isEmpty() && !files.contains(first)) {
-				this.health.missing(known.path, known.shares.values().stream().mapToLong((share) -> share.count).sum()
-						+ " unhandled messages were in it");
+				this.health.missing(known.path, known.unfinishedCount() + " unhandled messages were in it");
 			}
 			this.log.nextSequence = Math.max(this.log.nextSequence, Math.max(first, last) + 1);
 		}

@@ -51,7 +51,7 @@ final class Readers {
 		this.open.computeIfPresent(reader.address.recipient(),
 				(recipient, readers) -> (readers.remove(reader) && readers.isEmpty()) ? null : readers);
 		reader.detach();
-		this.health.succeeded(action(reader));
+		this.health.succeeded(reader.action);
 	}
 
 	/** Gives a queue to its reader, if that is open. */
@@ -141,21 +141,17 @@ final class Readers {
 			if (reader.behind && !reader.held && !reader.failed && reader.wantsMore()) {
 				try {
 					more |= fill(reader);
-					this.health.succeeded(action(reader));
+					this.health.succeeded(reader.action);
 				}
 				catch (IOException | RuntimeException | OutOfMemoryError ex) {
 					reader.failed = true;
-					this.health.failed(action(reader), new IOException(
+					this.health.failed(reader.action, new IOException(
 							((reader.segment != null) ? reader.segment.path.getFileName() + ": " : "") + ex, ex));
 				}
 				reader.announce();
 			}
 		}
 		return more;
-	}
-
-	private static String action(InboxReader reader) {
-		return "read for '" + reader.address.route() + "'";
 	}
 
 	void retryFailed() {

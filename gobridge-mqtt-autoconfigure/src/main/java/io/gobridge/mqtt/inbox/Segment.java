@@ -107,6 +107,11 @@ final class Segment {
 		this.advancing = true;
 	}
 
+	/** Counts a record once for each queue that has not finished it. */
+	long unfinishedCount() {
+		return this.shares.values().stream().mapToLong((share) -> share.count).sum();
+	}
+
 	long unfinishedBytes() {
 		long bytes = 0;
 		for (Share share : this.shares.values()) {

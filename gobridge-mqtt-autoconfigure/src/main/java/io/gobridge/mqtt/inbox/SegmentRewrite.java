@@ -102,7 +102,7 @@ final class SegmentRewrite {
 	}
 
 	private void copy(Segment source, Segment target, FrameFile file) throws IOException {
-		long unfinished = source.shares.values().stream().mapToLong((share) -> share.count).sum();
+		long unfinished = source.unfinishedCount();
 		if (!Files.exists(source.path)) {
 			if (!source.reported) {
 				this.health.missing(source.path, unfinished + " unhandled messages were in it");

@@ -11,6 +11,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.Runbook;
+import io.gobridge.mqtt.engine.EmbeddedStores;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.StoreSettings;
 import io.gobridge.mqtt.inbox.ClosedInbox;
@@ -51,10 +52,10 @@ public final class UnclaimedInboxes {
 
 	public void importOrReport() {
 		Set<Path> seen = new HashSet<>();
-		this.engines.forEach((engine) -> seen.add(canonical(inboxOf(engine))));
+		this.engines.forEach((engine) -> seen.add(EmbeddedStores.canonical(inboxOf(engine))));
 		for (SessionEngine engine : this.engines) {
 			for (Path inbox : neighbours(inboxOf(engine))) {
-				if (seen.add(canonical(inbox)) && Inbox.hasSegments(inbox)) {
+				if (seen.add(EmbeddedStores.canonical(inbox)) && Inbox.hasSegments(inbox)) {
 					importOrReport(inbox, engine);
 				}
 			}
@@ -122,15 +123,6 @@ public final class UnclaimedInboxes {
 		catch (IOException ex) {
 			logger.warn("{} cannot be searched for inboxes of earlier sessions: {}", parent, ex.toString());
 			return List.of();
-		}
-	}
-
-	private static Path canonical(Path directory) {
-		try {
-			return directory.toRealPath();
-		}
-		catch (IOException ex) {
-			return directory;
 		}
 	}
 

@@ -46,17 +46,7 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 	public RouterSettings(String session, boolean durable, int receiveMaximum, long maxHeldBytes, AckOrder ackOrder,
 			OnFailure onFailure, Duration unmatchedGrace, Retry retry, int maxRedeliveries, Duration stuckAfter) {
 		this(session, durable, receiveMaximum, maxHeldBytes, ackOrder, onFailure, unmatchedGrace, retry,
-				maxRedeliveries, stuckAfter, false, false, new InboundMemory());
-	}
-
-	/**
-	 * Creates the settings of a session without an inbox.
-	 */
-	public RouterSettings(String session, boolean durable, int receiveMaximum, long maxHeldBytes, AckOrder ackOrder,
-			OnFailure onFailure, Duration unmatchedGrace, Retry retry, int maxRedeliveries, Duration stuckAfter,
-			boolean emptying, boolean awaitCompletion, InboundMemory memory) {
-		this(session, durable, receiveMaximum, maxHeldBytes, ackOrder, onFailure, unmatchedGrace, retry,
-				maxRedeliveries, stuckAfter, emptying, awaitCompletion, memory, Inbox.OFF, Outages.DEFAULT);
+				maxRedeliveries, stuckAfter, false, false, new InboundMemory(), Inbox.OFF, Outages.DEFAULT);
 	}
 
 	public RouterSettings {
