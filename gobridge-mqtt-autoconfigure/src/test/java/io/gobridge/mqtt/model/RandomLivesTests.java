@@ -67,6 +67,16 @@ class RandomLivesTests {
 		assertThat(LifeRun.play(seed, LifeStep.script(new Random(~seed), STEPS), false, false).isEmpty()).isTrue();
 	}
 
+	/**
+	 * Waiting messages were kept from a route that was being removed, and later reached
+	 * another one behind newer messages. Nor may both it and its successor get them.
+	 */
+	@ParameterizedTest
+	@ValueSource(longs = { 24849015225754L, 25622871758981L, 1006363L, 1001730L })
+	void waitingMessagesLeaveTheInboxOnceAndInOrder(long seed) {
+		assertThat(LifeRun.play(seed, LifeStep.script(new Random(~seed), STEPS), true, false).isEmpty()).isTrue();
+	}
+
 	private static void report(long seed, List<LifeStep> script, boolean inbox) {
 		List<LifeStep> shrunk = Shrinking.shrink(script,
 				(shorter) -> !LifeRun.play(seed, shorter, inbox, false).isEmpty());

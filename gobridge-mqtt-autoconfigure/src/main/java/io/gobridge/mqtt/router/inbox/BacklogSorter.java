@@ -179,12 +179,7 @@ final class BacklogSorter implements Sorter {
 	private @Nullable List<Address> sortWaiting(Address address, MqttDelivery message) {
 		String topic = message.topic();
 		int[] identifiers = message.subscriptionIdentifiers().stream().mapToInt(Integer::intValue).toArray();
-		List<Address> routes = this.table.wanting(message, identifiers)
-			.stream()
-			.map(this.feeds::get)
-			.filter((feed) -> feed != null && !feed.isLeaving())
-			.map((feed) -> feed.address)
-			.toList();
+		List<Address> routes = wanting(message, identifiers);
 		boolean wanted = address.kind() == Kind.COVERED;
 		if (!routes.isEmpty()) {
 			return routes;
@@ -205,6 +200,21 @@ final class BacklogSorter implements Sorter {
 		return this.deadLetters
 				? this.waiting.of(Kind.GIVEN_UP, (displacedBy != null) ? List.of(displacedBy) : address.filters())
 				: null;
+	}
+
+	/**
+	 * As for a live message, a route counts until it has left the table. It reads before
+	 * a successor with its id, which gets what it leaves, so only it is named.
+	 */
+	private List<Address> wanting(MqttDelivery message, int[] identifiers) {
+		Map<String, Address> byId = new LinkedHashMap<>();
+		for (RouteDispatch route : this.table.wanting(message, identifiers)) {
+			RouteFeed feed = this.feeds.get(route);
+			if (feed != null) {
+				byId.merge(feed.address.route(), feed.address, (other, own) -> feed.isLeaving() ? own : other);
+			}
+		}
+		return List.copyOf(byId.values());
 	}
 
 	@Override
