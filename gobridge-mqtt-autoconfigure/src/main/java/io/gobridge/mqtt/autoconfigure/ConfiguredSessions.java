@@ -42,7 +42,7 @@ record ConfiguredSessions(MqttSessionNames names, MqttProperties properties, Env
 		InboundMemory memory = new InboundMemory(this.names.names().size());
 		for (String name : this.names.names()) {
 			EngineSettings mapped = settings(name, customizers, memory);
-			identities.add(mapped.session());
+			identities.add(mapped);
 			settings.add(mapped);
 		}
 		return settings;

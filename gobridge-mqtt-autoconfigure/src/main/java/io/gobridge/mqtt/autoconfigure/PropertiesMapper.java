@@ -119,12 +119,13 @@ final class PropertiesMapper {
 
 	EngineSettings map(MqttConnectionDetails details, List<MqttSessionCustomizer> customizers, Executor handlers) {
 		try {
-			SessionSettings settings = session(details, customizers);
+			SessionSettings.Builder builder = SessionSettings.builder(this.session);
+			SessionSettings settings = session(builder, details, customizers);
 			boolean durable = settings.mode().isDurable();
 			return new EngineSettings(settings, router(settings, durable), reconcile(durable), publish(),
 					replyTopic(settings), this.properties.getRoute().isErrorReplies(), lanes(settings, handlers),
-					declared(), this.properties.getSession().isNoLocal(), stores(settings), outbox(), retries(),
-					needOfMqtt5(settings), exclusive(settings));
+					declared(), this.properties.getSession().isNoLocal(), stores(settings, builder.clusterId()),
+					outbox(), retries(), needOfMqtt5(settings), exclusive(settings));
 		}
 		catch (InvalidSettingException ex) {
 			throw new MqttConfigurationException(this.session, ex);
@@ -139,15 +140,16 @@ final class PropertiesMapper {
 		return need;
 	}
 
-	private SessionSettings session(MqttConnectionDetails details, List<MqttSessionCustomizer> customizers) {
+	private SessionSettings session(SessionSettings.Builder builder, MqttConnectionDetails details,
+			List<MqttSessionCustomizer> customizers) {
 		SessionProperties session = this.properties.getSession();
 		SslBundle bundle = bundle(details);
 		ReconnectProperties reconnect = this.properties.getReconnect();
-		SessionSettings.Builder builder = SessionSettings.builder(this.session)
-			.mode(session.getMode())
+		builder.mode(session.getMode())
 			.protocol(protocol(session.getProtocol()))
 			.clientId(new ClientIdentifier(this.session, this.applicationName).of(this.properties))
 			.addresses(details.getAddresses())
+			.clusterId(this.properties.getClusterId())
 			.credentials((this.credentials != null) ? this.credentials
 					: MqttCredentialsProvider.of(details.getUsername(), details.getPassword()))
 			.authenticator(this.authenticator)
@@ -384,7 +386,7 @@ final class PropertiesMapper {
 		}
 	}
 
-	private StoreSettings stores(SessionSettings session) {
+	private StoreSettings stores(SessionSettings session, @Nullable String clusterId) {
 		Path path = storePath();
 		LedgerProperties ledger = this.properties.getLedger();
 		if (!ledger.getBaseline().isEmpty() && !session.mode().isDurable()) {
@@ -401,7 +403,7 @@ final class PropertiesMapper {
 			PropertyValues.topic("dead-letter.topic", topic);
 		}
 		return new StoreSettings(path, ledger.getStore(), baseline, ledger.getUnknownHistory(), deadLetter.getStore(),
-				topic, deadLetter.getMaxRecords());
+				topic, deadLetter.getMaxRecords(), clusterId);
 	}
 
 	private Path storePath() {

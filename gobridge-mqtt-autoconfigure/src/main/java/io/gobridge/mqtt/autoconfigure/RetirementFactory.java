@@ -70,7 +70,7 @@ final class RetirementFactory {
 	 */
 	Retirements create(SessionEngines engines, MqttSessionNames names, List<RetiredProperties> retired) {
 		SessionIdentities identities = new SessionIdentities();
-		engines.all().forEach((engine) -> identities.add(engine.session().settings()));
+		engines.all().forEach((engine) -> identities.add(engine.settings()));
 		List<Retirement> retirements = new ArrayList<>();
 		for (int i = 0; i < retired.size(); i++) {
 			String key = "gobridge.mqtt.retired[" + i + "].";
@@ -96,7 +96,7 @@ final class RetirementFactory {
 		String remedy = "Name its exact filters in " + SessionSettings.prefix(session.name())
 				+ "ledger.baseline, restart and ask again, or say by \"discardMessages\": true that what waits in it may "
 				+ "go.";
-		return create(used, EmptyingSettings.connection(session, session.clientId()),
+		return create(used, EmptyingSettings.connection(used.settings(), session.clientId()),
 				SessionSettings.prefix(session.name()), List.of(), true, discard, remedy);
 	}
 
@@ -116,9 +116,9 @@ final class RetirementFactory {
 				throw new InvalidSettingException("client-id", "is missing",
 						"Set the client identifier of the session that is no longer needed.");
 			}
-			SessionSettings.Builder session = connected(EmptyingSettings.connection(used.session(), clientId),
-					used.session(), retired);
-			identities.retire(key, session.build());
+			SessionSettings.Builder session = connected(EmptyingSettings.connection(used, clientId), used.session(),
+					retired);
+			identities.retire(key, session.build(), session.clusterId());
 			if (used.stores().deadLetters() == DeadLetterStorage.NONE && !retired.isDiscardMessages()) {
 				throw new InvalidSettingException("discard-messages",
 						"is false, but " + SessionSettings.prefix(used.session().name())
@@ -146,15 +146,19 @@ final class RetirementFactory {
 		String url = retired.getUrl();
 		if (url != null) {
 			builder.addresses(url)
+				.clusterId(null)
 				.credentials(MqttCredentialsProvider.NONE)
 				.authenticator(null)
 				.allowPlaintextCredentials(false)
 				.sslSocketFactory(() -> null)
 				.verifyHostname(true);
 		}
-		else if (used.addresses().size() > 1) {
+		if (retired.getClusterId() != null) {
+			builder.clusterId(retired.getClusterId());
+		}
+		if (url == null && builder.clusterId() == null && used.addresses().size() > 1) {
 			throw new InvalidSettingException("url", "is missing, and the session '" + used.name() + "' has several",
-					"Set the address of the broker that has the session.");
+					"Set the address of the broker that has the session, or cluster-id if they all share it.");
 		}
 		if (retired.getUsername() != null || retired.getPassword() != null) {
 			builder.credentials(MqttCredentialsProvider.of(retired.getUsername(), retired.getPassword()))
@@ -188,19 +192,18 @@ final class RetirementFactory {
 	private Retirement create(SessionEngine engine, SessionSettings.Builder connection, String key,
 			List<TopicFilter> filters, boolean own, boolean discard, String remedy) {
 		EngineSettings used = engine.settings();
-		SessionSettings session = connection.build();
-		EngineSettings settings = EmptyingSettings.engine(used, session, filters);
+		EngineSettings settings = EmptyingSettings.engine(used, connection, filters);
+		SessionSettings session = settings.session();
 		SessionStore store = this.stores.of(settings);
 		SubscriptionLedger ledger = Objects.requireNonNull(store.ledger());
 		return new Retirement(
 				new RetiredSession(used.session().name(), session, Objects.requireNonNull(store.identity()), key,
 						filters, used.router().unmatchedGrace(), own, discard, remedy),
 				ledger, this.stores.claims(settings),
-				(connector,
-						protocol) -> new EmptyingEngine(
-								EmptyingSettings.engine(used, connection.protocol(SessionProtocol.of(protocol)).build(),
-										filters),
-								protocol, store, connector, this.events, own ? null : engine.template()),
+				(connector, address, protocol) -> new EmptyingEngine(
+						EmptyingSettings.engine(used,
+								connection.addresses(address).protocol(SessionProtocol.of(protocol)), filters),
+						protocol, store, connector, this.events, own ? null : engine.template()),
 				new PahoBrokerConnector(session.name(), SessionClock.SYSTEM, this.customizers), SessionClock.SYSTEM,
 				this.events);
 	}

@@ -43,11 +43,13 @@ public final class EmptyingSettings {
 	}
 
 	/** Connects like the session that it belongs to, without its will. */
-	public static SessionSettings.Builder connection(SessionSettings used, String clientId) {
+	public static SessionSettings.Builder connection(EngineSettings engine, String clientId) {
+		SessionSettings used = engine.session();
 		return SessionSettings.builder(RetiredSession.name(used.name(), clientId))
 			.clientId(clientId)
 			.protocol(used.protocol())
 			.addresses(used.addresses())
+			.clusterId(engine.stores().clusterId())
 			.credentials(used.credentials())
 			.authenticator(used.authenticator())
 			.allowPlaintextCredentials(used.allowPlaintextCredentials())
@@ -63,7 +65,9 @@ public final class EmptyingSettings {
 	}
 
 	/** Has no routes and no outbox, and keeps every message as a dead letter. */
-	public static EngineSettings engine(EngineSettings used, SessionSettings session, List<TopicFilter> filters) {
+	public static EngineSettings engine(EngineSettings used, SessionSettings.Builder connection,
+			List<TopicFilter> filters) {
+		SessionSettings session = connection.build();
 		String name = session.name();
 		RouterSettings router = used.router();
 		StoreSettings stores = used.stores();
@@ -75,7 +79,7 @@ public final class EmptyingSettings {
 				used.reconcile().emptying(name), PublishSettings.DEFAULT,
 				new ReplyTopic(ReplyTopic.DEFAULT, session.clientId(), "0"), false, used.lanes(), List.of(), false,
 				new StoreSettings(stores.path(), stores.ledger(), filters, UnknownHistory.FAIL, stores.deadLetters(),
-						stores.deadLetterTopic(), stores.maxDeadLetters()),
+						stores.deadLetterTopic(), stores.maxDeadLetters(), connection.clusterId()),
 				OutboxChoice.NONE, null, null, null);
 	}
 

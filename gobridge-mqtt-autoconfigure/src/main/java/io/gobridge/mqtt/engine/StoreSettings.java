@@ -9,6 +9,7 @@ import java.util.List;
 import io.gobridge.mqtt.reconcile.UnknownHistory;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.topic.TopicFilter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a session keeps across restarts, and where.
@@ -20,9 +21,10 @@ import io.gobridge.mqtt.topic.TopicFilter;
  * @param deadLetters where dead letters are kept
  * @param deadLetterTopic the topic that they are published to
  * @param maxDeadLetters how many the embedded store keeps
+ * @param clusterId by what the ledger knows the broker, or {@code null} for its address
  */
 public record StoreSettings(Path path, LedgerStorage ledger, List<TopicFilter> baseline, UnknownHistory unknownHistory,
-		DeadLetterStorage deadLetters, String deadLetterTopic, int maxDeadLetters) {
+		DeadLetterStorage deadLetters, String deadLetterTopic, int maxDeadLetters, @Nullable String clusterId) {
 
 	public StoreSettings {
 		if (maxDeadLetters < 1) {
@@ -30,6 +32,12 @@ public record StoreSettings(Path path, LedgerStorage ledger, List<TopicFilter> b
 					"Set it to 1 or more, or dead-letter.store=none to keep no dead letters.");
 		}
 		baseline = List.copyOf(baseline);
+	}
+
+	/** For a broker that is no cluster. */
+	public StoreSettings(Path path, LedgerStorage ledger, List<TopicFilter> baseline, UnknownHistory unknownHistory,
+			DeadLetterStorage deadLetters, String deadLetterTopic, int maxDeadLetters) {
+		this(path, ledger, baseline, unknownHistory, deadLetters, deadLetterTopic, maxDeadLetters, null);
 	}
 
 	/**

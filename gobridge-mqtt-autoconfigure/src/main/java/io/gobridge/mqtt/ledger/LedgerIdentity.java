@@ -11,12 +11,12 @@ import io.gobridge.mqtt.store.FieldWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which broker session a history belongs to: the broker's address and the client
- * identifier. Nothing else counts, so changing the mode, expiry or credentials keeps the
- * history. Different spellings of one address are equal: {@code mqtt} and {@code tcp};
- * {@code mqtts}, {@code ssl} and {@code tls}; upper and lower case; with or without the
- * scheme's default port. The query of a WebSocket address, which may hold a token, is
- * left out. Host names are not resolved.
+ * Which broker session a history belongs to: the broker's address, or the id of its
+ * cluster, and the client identifier. Nothing else counts, so changing the mode, expiry
+ * or credentials keeps the history. Different spellings of one address are equal:
+ * {@code mqtt} and {@code tcp}; {@code mqtts}, {@code ssl} and {@code tls}; upper and
+ * lower case; with or without the scheme's default port. The query of a WebSocket
+ * address, which may hold a token, is left out. Host names are not resolved.
  *
  * @param key the SHA-256 of both, in hexadecimal digits
  */
@@ -46,6 +46,20 @@ public record LedgerIdentity(String key) {
 			throw new IllegalArgumentException("A ledger needs a client identifier");
 		}
 		return new LedgerIdentity(hash(canonical(url), clientId));
+	}
+
+	/**
+	 * Returns the identity of a session in a cluster, whichever addresses it has.
+	 * @param clusterId the value of {@code cluster-id}
+	 * @param clientId the client identifier as it is sent
+	 * @return the identity, which is never that of an address
+	 * @throws IllegalArgumentException if one of them is empty
+	 */
+	public static LedgerIdentity ofCluster(String clusterId, String clientId) {
+		if (clusterId.isEmpty() || clientId.isEmpty()) {
+			throw new IllegalArgumentException("A ledger needs a cluster id and a client identifier");
+		}
+		return new LedgerIdentity(hash("cluster:" + clusterId, clientId));
 	}
 
 	/**

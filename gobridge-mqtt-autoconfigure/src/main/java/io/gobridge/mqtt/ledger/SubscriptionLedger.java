@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The durable record of a session's subscriptions. Written before each SUBSCRIBE; an
  * entry is removed only after the broker has confirmed that the subscription is gone.
- * Identities are isolated from each other.
+ * Identities are isolated from each other. An entry below {@code $gobridge/moved/} is no
+ * subscription but says that a cluster has taken over the history; keep it like any
+ * other.
  * <p>
  * When a future completes normally, the change is durable; each change takes effect as a
  * whole or not at all. A future fails with {@link io.gobridge.mqtt.store.StoreException}

@@ -2,6 +2,8 @@ package io.gobridge.mqtt.retire;
 
 import java.util.List;
 
+import io.gobridge.mqtt.session.BrokerConnector;
+import io.gobridge.mqtt.session.ProtocolVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +47,20 @@ public interface Emptying extends AutoCloseable {
 		Progress with(String problem) {
 			return (this.problem != null) ? this : new Progress(this.empty, this.filters, this.deadLetters, problem);
 		}
+
+	}
+
+	/** Creates sessions that empty one. */
+	@FunctionalInterface
+	interface Factory {
+
+		/**
+		 * Creates a session.
+		 * @param connector connects it
+		 * @param address where to: the node of a cluster that has just answered
+		 * @param protocol what it speaks
+		 */
+		Emptying create(BrokerConnector connector, String address, ProtocolVersion protocol);
 
 	}
 

@@ -44,6 +44,11 @@ final class LostException extends Exception {
 				&& this.reason.reasonCode() == ReasonCodes.UNSUPPORTED_PROTOCOL_VERSION;
 	}
 
+	/** Whether the broker had accepted the connection. */
+	boolean wasConnected() {
+		return this.connected;
+	}
+
 	/** Whether the broker has closed the connection without a word. */
 	boolean isCut() {
 		return this.connected && this.reason.kind() == Disconnection.Kind.LOST;

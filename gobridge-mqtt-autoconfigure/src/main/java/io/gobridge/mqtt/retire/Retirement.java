@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -18,7 +17,6 @@ import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.ProtocolVersion;
-import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.event.MqttSessionEvent;
 import io.gobridge.mqtt.session.event.MqttSessionRetiredEvent;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +65,7 @@ public final class Retirement {
 
 	private final RetirementRecord record;
 
-	private final BiFunction<BrokerConnector, ProtocolVersion, Emptying> sessions;
+	private final Emptying.Factory sessions;
 
 	private final Supplier<Claim> claims;
 
@@ -81,6 +79,9 @@ public final class Retirement {
 
 	private ProtocolVersion protocol;
 
+	/** The index of the address that is dialled: the one that answered last. */
+	private int address;
+
 	private boolean warned;
 
 	/** How often in a row the connection was cut before anything was achieved. */
@@ -91,14 +92,14 @@ public final class Retirement {
 	 * @param retired what is to be ended
 	 * @param ledger where its history is
 	 * @param claims asks for the right to end it, and may wait for a database
-	 * @param sessions creates sessions that empty it, by what connects them, and how
+	 * @param sessions creates sessions that empty it
 	 * @param connector connects as it
 	 * @param clock the time
 	 * @param events takes the event of its end, on a thread that may block
 	 */
 	public Retirement(RetiredSession retired, SubscriptionLedger ledger, Supplier<Claim> claims,
-			BiFunction<BrokerConnector, ProtocolVersion, Emptying> sessions, BrokerConnector connector,
-			SessionClock clock, Consumer<MqttSessionEvent> events) {
+			Emptying.Factory sessions, BrokerConnector connector, SessionClock clock,
+			Consumer<MqttSessionEvent> events) {
 		this.retired = retired;
 		this.record = new RetirementRecord(ledger, retired, clock);
 		this.claims = claims;
@@ -276,11 +277,30 @@ public final class Retirement {
 	}
 
 	private ConnectRequest request(boolean clean) {
-		SessionSettings settings = this.retired.settings();
-		return ConnectRequest.of(settings, settings.addresses().get(0), this.protocol, clean);
+		return ConnectRequest.of(this.retired.settings(), address(), this.protocol, clean);
 	}
 
+	private String address() {
+		return this.retired.settings().addresses().get(this.address);
+	}
+
+	/** Any node of a cluster will do. */
 	private Visit visit(boolean clean) throws LostException, InterruptedException {
+		int addresses = this.retired.settings().addresses().size();
+		for (int tried = 1;; tried++) {
+			try {
+				return visitAddress(clean);
+			}
+			catch (LostException ex) {
+				if (ex.wasConnected() || tried == addresses) {
+					throw ex;
+				}
+				this.address = (this.address + 1) % addresses;
+			}
+		}
+	}
+
+	private Visit visitAddress(boolean clean) throws LostException, InterruptedException {
 		try {
 			return Visit.begin(this.connector, request(clean));
 		}
@@ -298,7 +318,7 @@ public final class Retirement {
 	private void empty(Claim claim) throws LostException, InterruptedException {
 		long before = this.status.deadLetters();
 		WatchedConnector watched = new WatchedConnector(this.connector);
-		try (Emptying session = this.sessions.apply(watched, this.protocol)) {
+		try (Emptying session = this.sessions.create(watched, address(), this.protocol)) {
 			session.begin();
 			Emptying.Progress progress = session.progress();
 			long begin = this.clock.nanoTime();

@@ -1,8 +1,10 @@
 package io.gobridge.mqtt.retire;
 
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -39,16 +41,21 @@ final class RetirementRecord {
 
 	private final @Nullable LedgerIdentity earlier;
 
-	private final LedgerIdentity beside;
+	/** One for each address and the cluster, so that it outlasts a change of these. */
+	private final Set<LedgerIdentity> beside = new LinkedHashSet<>();
 
 	private final SessionClock clock;
 
 	RetirementRecord(SubscriptionLedger ledger, RetiredSession retired, SessionClock clock) {
 		this.ledger = ledger;
 		this.identity = retired.identity();
-		String address = retired.settings().addresses().get(0);
-		this.earlier = LedgerIdentity.earlier(address, retired.settings().clientId());
-		this.beside = LedgerIdentity.of(address, BESIDE + retired.settings().clientId());
+		List<String> addresses = retired.settings().addresses();
+		String clientId = retired.settings().clientId();
+		this.earlier = LedgerIdentity.earlier(addresses.get(0), clientId);
+		addresses.forEach((address) -> this.beside.add(LedgerIdentity.of(address, BESIDE + clientId)));
+		if (!this.identity.equals(LedgerIdentity.of(addresses.get(0), clientId))) {
+			this.beside.add(LedgerIdentity.ofCluster(this.identity.key(), BESIDE));
+		}
 		this.clock = clock;
 	}
 
@@ -69,16 +76,29 @@ final class RetirementRecord {
 	}
 
 	boolean isInUse() throws InterruptedException {
-		return await(this.ledger.read(this.beside)).filter((history) -> !history.entries().isEmpty()).isPresent();
+		for (LedgerIdentity record : this.beside) {
+			if (isInUse(record)) {
+				return true;
+			}
+		}
+		return false;
+	}
+
+	private boolean isInUse(LedgerIdentity record) throws InterruptedException {
+		return await(this.ledger.read(record)).filter((history) -> !history.entries().isEmpty()).isPresent();
 	}
 
 	void inUse() throws InterruptedException {
-		await(this.ledger.remember(this.beside, IN_USE.stream().map(LedgerEntry::of).toList()));
+		for (LedgerIdentity record : this.beside) {
+			await(this.ledger.remember(record, IN_USE.stream().map(LedgerEntry::of).toList()));
+		}
 	}
 
 	void notInUse() throws InterruptedException {
-		if (isInUse()) {
-			await(this.ledger.forget(this.beside, IN_USE));
+		for (LedgerIdentity record : this.beside) {
+			if (isInUse(record)) {
+				await(this.ledger.forget(record, IN_USE));
+			}
 		}
 	}
 

@@ -79,7 +79,7 @@ public record SessionSettings(String name, SessionMode mode, SessionProtocol pro
 			throw new InvalidSettingException("session.clean-start",
 					"is set, but only a persistent session has something to end", "Remove it.");
 		}
-		checkAddresses(name, mode, addresses);
+		checkAddresses(addresses);
 		if (credentials != MqttCredentialsProvider.NONE && !allowPlaintextCredentials) {
 			for (String address : addresses) {
 				BrokerAddress.checkSafeForCredentials(address, name);
@@ -135,20 +135,13 @@ public record SessionSettings(String name, SessionMode mode, SessionProtocol pro
 		};
 	}
 
-	private static void checkAddresses(String name, SessionMode mode, List<String> addresses) {
+	private static void checkAddresses(List<String> addresses) {
 		if (addresses.isEmpty()) {
 			throw new InvalidSettingException("url", "is empty",
 					"Set at least one address, for example mqtt://localhost:1883.");
 		}
 		for (String address : addresses) {
 			BrokerAddress.parse(address);
-		}
-		int count = addresses.size();
-		if (mode.isDurable() && count != 1) {
-			throw new InvalidSettingException("url",
-					"has " + count + " addresses, but a session in mode " + mode.name().toLowerCase(Locale.ROOT)
-							+ " lives on one broker",
-					"Set one address, or " + prefix(name) + "session.mode=ephemeral.");
 		}
 	}
 
@@ -232,6 +225,8 @@ public record SessionSettings(String name, SessionMode mode, SessionProtocol pro
 
 		private List<String> addresses = List.of("mqtt://localhost:1883");
 
+		private @Nullable String clusterId;
+
 		private MqttCredentialsProvider credentials = MqttCredentialsProvider.NONE;
 
 		private @Nullable MqttAuthenticator authenticator;
@@ -288,7 +283,7 @@ public record SessionSettings(String name, SessionMode mode, SessionProtocol pro
 
 		/**
 		 * Sets where to connect to, in the order in which addresses are tried. A durable
-		 * session has exactly one.
+		 * session has exactly one, unless it has a {@link #clusterId(String) cluster id}.
 		 */
 		public Builder addresses(List<String> addresses) {
 			this.addresses = addresses;
@@ -298,6 +293,20 @@ public record SessionSettings(String name, SessionMode mode, SessionProtocol pro
 		/** Sets where to connect to, in the order in which addresses are tried. */
 		public Builder addresses(String... addresses) {
 			return addresses(List.of(addresses));
+		}
+
+		/**
+		 * Declares that all addresses share their sessions. The ledger then knows the
+		 * broker by this id instead of its address.
+		 */
+		public Builder clusterId(@Nullable String clusterId) {
+			this.clusterId = (clusterId != null) ? clusterId.strip() : null;
+			return this;
+		}
+
+		/** Returns the cluster id, or {@code null} if there is none. */
+		public @Nullable String clusterId() {
+			return this.clusterId;
 		}
 
 		/** Sets who is asked for user name and password before each attempt. */
@@ -428,11 +437,27 @@ public record SessionSettings(String name, SessionMode mode, SessionProtocol pro
 		 * @throws InvalidSettingException naming the key that is wrong and what to do
 		 */
 		public SessionSettings build() {
+			checkCluster();
 			return new SessionSettings(this.name, this.mode, this.protocol, this.clientId, this.addresses,
 					this.credentials, this.authenticator, this.allowPlaintextCredentials, this.sslSocketFactory,
 					this.verifyHostname, this.expiry, this.cleanStart, this.onLoss, this.keepAlive, this.connectTimeout,
 					this.receiveMaximum, this.maxPayloadSize, this.will, this.reconnect, this.drainTimeout,
 					this.failFast);
+		}
+
+		private void checkCluster() {
+			if (this.clusterId != null && this.clusterId.isEmpty()) {
+				throw new InvalidSettingException("cluster-id", "is empty",
+						"Set a name for the brokers that share their sessions, or remove it.");
+			}
+			if (this.clusterId == null && this.mode.isDurable() && this.addresses.size() > 1) {
+				String prefix = prefix(this.name);
+				throw new InvalidSettingException("url",
+						"has " + this.addresses.size() + " addresses, but a session in mode "
+								+ this.mode.name().toLowerCase(Locale.ROOT) + " lives on one broker",
+						"Set one address, or " + prefix + "session.mode=ephemeral. If the addresses share their "
+								+ "sessions, set " + prefix + "cluster-id to a name for that cluster.");
+			}
 		}
 
 	}

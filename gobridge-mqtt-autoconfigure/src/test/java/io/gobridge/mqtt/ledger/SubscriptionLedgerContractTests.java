@@ -61,6 +61,18 @@ abstract class SubscriptionLedgerContractTests {
 	}
 
 	@Test
+	void clusterTakesOverTheHistoryOfAnAddressAndGivesItBack() {
+		remember(SESSION, entry("a", 1), entry("b", 2));
+		LedgerIdentity cluster = LedgerIdentity.ofCluster("plant", "client");
+		new ClusterLedger(this.ledger, List.of("mqtt://other", "mqtt://broker"), "client").read(cluster, null).join();
+		forget(cluster, "a");
+		remember(cluster, entry("c", 3));
+		this.ledger = reopen();
+		new ClusterLedger(this.ledger, List.of(), "client").read(SESSION, null).join();
+		assertThat(entries(SESSION)).containsExactly(entry("b", 2), entry("c", 3));
+	}
+
+	@Test
 	void filtersAreExact() {
 		List<String> filters = List.of("A/b", "a/b", "a/b ", "a/B", "ä/b", "a/b/", "/a/b", "$share/g/a/b",
 				"$share/G/a/b", "'; DROP TABLE x; --", "a/%", "a/_", "\uD83D\uDE00/+");

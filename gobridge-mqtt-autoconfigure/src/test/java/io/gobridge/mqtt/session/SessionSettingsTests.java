@@ -68,7 +68,9 @@ class SessionSettingsTests {
 	void durableSessionLivesOnOneBroker() {
 		assertRefused((settings) -> settings.addresses("mqtt://a", "mqtt://b"),
 				"url has 2 addresses, but a session in mode persistent lives on one broker. Set one address, or "
-						+ "gobridge.mqtt.session.mode=ephemeral.");
+						+ "gobridge.mqtt.session.mode=ephemeral. If the addresses share their sessions, set "
+						+ "gobridge.mqtt.cluster-id to a name for that cluster.");
+		assertThat(settings().clusterId("plant").addresses("mqtt://a", "mqtt://b").build().addresses()).hasSize(2);
 		assertThat(settings().mode(SessionMode.EPHEMERAL).addresses("mqtt://a", "mqtt://b").build().addresses())
 			.hasSize(2);
 		assertRefused((settings) -> settings.addresses(List.of()),

@@ -15,9 +15,15 @@ public class ConnectionProperties {
 
 	/**
 	 * Addresses of the broker, with the scheme mqtt, mqtts, ws or wss (or tcp, ssl, tls).
-	 * More than one only in the mode 'ephemeral'.
+	 * More than one only with a cluster-id or in the mode 'ephemeral'.
 	 */
 	private @Nullable List<String> url;
+
+	/**
+	 * Declares that all addresses share their sessions, so that a durable session may
+	 * list several. A name of your choice, by which the ledger knows the broker.
+	 */
+	private @Nullable String clusterId;
 
 	/**
 	 * Client identifier. The broker recognises a durable session by it, so each instance
@@ -112,6 +118,14 @@ public class ConnectionProperties {
 
 	public void setUrl(@Nullable List<String> url) {
 		this.url = url;
+	}
+
+	public @Nullable String getClusterId() {
+		return this.clusterId;
+	}
+
+	public void setClusterId(@Nullable String clusterId) {
+		this.clusterId = clusterId;
 	}
 
 	public @Nullable String getClientId() {

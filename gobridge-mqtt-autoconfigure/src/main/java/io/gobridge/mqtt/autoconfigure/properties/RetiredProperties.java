@@ -31,6 +31,12 @@ public final class RetiredProperties {
 	private @Nullable String url;
 
 	/**
+	 * Cluster id that the session was used with. Without a url, the default is that of
+	 * the configured session.
+	 */
+	private @Nullable String clusterId;
+
+	/**
 	 * User name to connect with.
 	 */
 	private @Nullable String username;
@@ -80,6 +86,14 @@ public final class RetiredProperties {
 
 	public void setUrl(@Nullable String url) {
 		this.url = url;
+	}
+
+	public @Nullable String getClusterId() {
+		return this.clusterId;
+	}
+
+	public void setClusterId(@Nullable String clusterId) {
+		this.clusterId = clusterId;
 	}
 
 	public @Nullable String getUsername() {

@@ -30,7 +30,7 @@ public final class SessionInheritance implements ConfigurationPropertiesBindHand
 	private static final ConfigurationPropertyName SESSIONS = ROOT.append("sessions");
 
 	private static final Set<ConfigurationPropertyName> OWN = Stream
-		.of("url", "client-id", "client-id-suffix", "assert-stable-identity", "username", "password",
+		.of("url", "cluster-id", "client-id", "client-id-suffix", "assert-stable-identity", "username", "password",
 				"allow-plaintext-credentials", "ssl", "session.will", "session.birth", "session.clean-start",
 				"subscriptions", "ledger.baseline", "ledger.unknown-history", "publish.reply-topic",
 				"publish.outbox.name", "store.import-from", "exclusive", "retired", "routes")

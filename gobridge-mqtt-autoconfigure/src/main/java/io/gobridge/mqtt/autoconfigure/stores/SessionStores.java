@@ -25,6 +25,7 @@ import io.gobridge.mqtt.engine.RetryChoice;
 import io.gobridge.mqtt.engine.SessionStore;
 import io.gobridge.mqtt.engine.StoreSettings;
 import io.gobridge.mqtt.engine.inventory.StoreAssignment;
+import io.gobridge.mqtt.ledger.ClusterLedger;
 import io.gobridge.mqtt.ledger.EmbeddedSubscriptionLedger;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
@@ -97,7 +98,7 @@ public final class SessionStores implements AutoCloseable {
 	public Supplier<Claim> claims(EngineSettings settings) {
 		SessionSettings session = settings.session();
 		return (settings.stores().ledger() == LedgerStorage.JDBC)
-				? database(session, "ledger.store").claims("retired/" + identity(session).key()) : () -> Claim.ALONE;
+				? database(session, "ledger.store").claims("retired/" + identity(settings).key()) : () -> Claim.ALONE;
 	}
 
 	/**
@@ -135,9 +136,16 @@ public final class SessionStores implements AutoCloseable {
 		}
 	}
 
-	private static LedgerIdentity identity(SessionSettings session) {
+	private static LedgerIdentity identity(EngineSettings settings) {
+		SessionSettings session = settings.session();
+		String clusterId = settings.stores().clusterId();
 		try {
-			return LedgerIdentity.of(session.addresses().get(0), session.clientId());
+			// Also in a cluster, whose ledger reads the history of each address.
+			List<LedgerIdentity> addresses = session.addresses()
+				.stream()
+				.map((url) -> LedgerIdentity.of(url, session.clientId()))
+				.toList();
+			return (clusterId != null) ? LedgerIdentity.ofCluster(clusterId, session.clientId()) : addresses.get(0);
 		}
 		catch (IllegalArgumentException ex) {
 			throw new MqttConfigurationException(SessionSettings.prefix(session.name()) + "url",
@@ -194,7 +202,12 @@ public final class SessionStores implements AutoCloseable {
 
 		StoreAssignment assign() {
 			SubscriptionLedger ledger = ledger();
-			LedgerIdentity identity = this.durable ? identity(this.session) : null;
+			if (ledger != null) {
+				ledger = new ClusterLedger(ledger,
+						(this.stores.clusterId() != null) ? this.session.addresses() : List.of(),
+						this.session.clientId());
+			}
+			LedgerIdentity identity = this.durable ? identity(this.settings) : null;
 			LedgerIdentity earlier = this.durable
 					? LedgerIdentity.earlier(this.session.addresses().get(0), this.session.clientId()) : null;
 			boolean openAtStart = needsEmbedded() || (this.durable && this.settings.outbox().isEmbedded());

@@ -1,9 +1,13 @@
 package io.gobridge.mqtt.engine.inventory;
 
+import java.util.ArrayList;
+import java.util.List;
+
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.engine.EmbeddedStores;
 import io.gobridge.mqtt.engine.EngineSettings;
 import io.gobridge.mqtt.engine.SessionStore;
+import io.gobridge.mqtt.ledger.LedgerIdentity;
 import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +26,24 @@ public record StoreAssignment(EngineSettings settings, SessionStore store, @Null
 	/** The configured session, also for a retired one that belongs to it. */
 	String session() {
 		return SessionSettings.configured(this.settings.session().name());
+	}
+
+	/** Its identity, and those whose histories it takes over. */
+	List<LedgerIdentity> identities() {
+		LedgerIdentity identity = this.store.identity();
+		if (identity == null) {
+			return List.of();
+		}
+		List<LedgerIdentity> identities = new ArrayList<>(List.of(identity));
+		SessionSettings session = this.settings.session();
+		for (String address : session.addresses()) {
+			identities.add(LedgerIdentity.of(address, session.clientId()));
+			LedgerIdentity earlier = LedgerIdentity.earlier(address, session.clientId());
+			if (earlier != null) {
+				identities.add(earlier);
+			}
+		}
+		return identities;
 	}
 
 }

@@ -44,9 +44,7 @@ public final class StoreInventory {
 			this.embedded.computeIfAbsent(assignment.directory().path(),
 					(path) -> new EmbeddedRecordStore(assignment.directory(), application, assignment.settings()));
 			this.sessions.putIfAbsent(assignment.session(), assignment);
-			Stream.of(assignment.store().identity(), assignment.store().earlier())
-				.filter(Objects::nonNull)
-				.forEach((identity) -> this.identities.put(identity, assignment));
+			assignment.identities().forEach((identity) -> this.identities.put(identity, assignment));
 		}
 	}
 

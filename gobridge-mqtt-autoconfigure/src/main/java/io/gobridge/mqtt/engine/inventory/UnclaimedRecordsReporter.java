@@ -155,7 +155,7 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 				.warn("The {} records {} subscription(s) for a client id or broker address that no durable session uses. "
 						+ "The broker may still queue messages for them. To keep those as dead letters, set "
 						+ "gobridge.mqtt.retired[0].client-id to the old client id, and its url if the broker changed. "
-						+ "Ignore this if only the address of the same broker changed", store, abandoned);
+						+ "Ignore this if only the address or cluster-id of the same broker changed", store, abandoned);
 		}
 	}
 

@@ -76,6 +76,7 @@ class ConfigurationMetadataTests {
 		table.put("lifecycle.consumer-phase", Integer.toString(LifecycleProperties.DEFAULT_CONSUMER_PHASE));
 		table.put("lifecycle.publisher-phase", Integer.toString(LifecycleProperties.DEFAULT_PUBLISHER_PHASE));
 		table.put("url", "mqtt://localhost:1883");
+		table.put("cluster-id", NONE);
 		table.put("client-id", "${spring.application.name}");
 		table.put("client-id-suffix", "none");
 		table.put("assert-stable-identity", "false");
