@@ -2,6 +2,7 @@ package io.gobridge.mqtt.integration;
 
 import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.session.Disconnection;
 import org.eclipse.paho.mqttv5.client.MqttClientException;
 import org.eclipse.paho.mqttv5.common.MqttException;
 
@@ -32,6 +33,18 @@ final class SessionClientException extends MqttException {
 		return new SessionClientException(
 				refused ? ((MqttPublishException) cause).getReasonCode() : REASON_CODE_CLIENT_EXCEPTION,
 				String.valueOf(cause.getMessage()), cause);
+	}
+
+	/** With the reason code that Paho has for a connection that ends this way. */
+	static SessionClientException lost(Disconnection reason) {
+		int reasonCode = switch (reason.kind()) {
+			case KEEP_ALIVE_TIMEOUT -> MqttClientException.REASON_CODE_CLIENT_TIMEOUT;
+			case SERVER_DISCONNECT -> MqttClientException.REASON_CODE_SERVER_DISCONNECTED;
+			default -> MqttClientException.REASON_CODE_CONNECTION_LOST;
+		};
+		Throwable cause = reason.cause();
+		return (cause != null) ? new SessionClientException(reasonCode, reason.message(), cause)
+				: new SessionClientException(reasonCode, reason.message());
 	}
 
 	static SessionClientException timeout(long millis, String what) {

@@ -1,0 +1,133 @@
+package io.gobridge.mqtt.integration;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.autoconfigure.MqttIntegrationAutoConfiguration;
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.TcpTap;
+import io.gobridge.mqtt.session.MqttSession;
+import io.gobridge.mqtt.session.event.MqttSessionConnectedEvent;
+import io.gobridge.mqtt.session.event.MqttSessionDisconnectedEvent;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.eclipse.paho.mqttv5.client.MqttClientException;
+import org.eclipse.paho.mqttv5.client.persist.MemoryPersistence;
+import org.eclipse.paho.mqttv5.common.MqttException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.event.EventListener;
+import org.springframework.integration.channel.NullChannel;
+import org.springframework.integration.config.EnableIntegration;
+import org.springframework.integration.mqtt.event.MqttConnectionFailedEvent;
+import org.springframework.integration.mqtt.event.MqttSubscribedEvent;
+import org.springframework.integration.mqtt.inbound.Mqttv5PahoMessageDrivenChannelAdapter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Compares the event of our client manager with that of a connection that Spring
+ * Integration owns.
+ */
+@Timeout(300)
+@EnabledIfMosquitto
+class ConnectionFailedEventTests {
+
+	private final Listener listener = new Listener();
+
+	@TempDir
+	Path store;
+
+	@Test
+	void lostConnectionIsReportedOnceLikeOneOfSpringIntegration() {
+		try (MosquittoBroker broker = MosquittoBroker.run(); TcpTap tap = TcpTap.to(broker.port())) {
+			application(tap.url()).withPropertyValues("gobridge.mqtt.sessions.other.url=" + broker.url())
+				.withBean("springs", Mqttv5PahoMessageDrivenChannelAdapter.class, () -> springs(tap.port()))
+				.run((context) -> {
+					await().until(() -> this.listener.of(MqttSubscribedEvent.class).size() == 1 && connections() == 2);
+					MqttSession session = context.getBean(MqttSession.class);
+					session.reconnect().join();
+					await().until(() -> connections() == 3);
+					tap.refuse();
+					tap.cutAll();
+					await().until(() -> session.snapshot().errors().stream().anyMatch((error) -> error.times() > 1));
+					await().until(() -> this.listener.of(MqttConnectionFailedEvent.class).size() >= 2);
+					context.getBean("springs", Mqttv5PahoMessageDrivenChannelAdapter.class).stop();
+					tap.welcome();
+					await().until(() -> connections() == 4);
+					session.stop().join();
+					await().until(() -> this.listener.of(MqttSessionDisconnectedEvent.class).size() == 3);
+					List<MqttConnectionFailedEvent> events = this.listener.of(MqttConnectionFailedEvent.class);
+					assertThat(events).extracting(MqttConnectionFailedEvent::getSource)
+						.containsOnly(context.getBean("springs"), context.getBean("mqttClientManager"))
+						.containsOnlyOnce(context.getBean("mqttClientManager"));
+					for (String source : List.of("springs", "mqttClientManager")) {
+						assertThat(events).filteredOn((event) -> event.getSource() == context.getBean(source))
+							.first()
+							.extracting(MqttConnectionFailedEvent::getCause)
+							.isInstanceOfSatisfying(MqttException.class, (cause) -> assertThat(cause.getReasonCode())
+								.isEqualTo(MqttClientException.REASON_CODE_CONNECTION_LOST));
+					}
+				});
+		}
+	}
+
+	private static Mqttv5PahoMessageDrivenChannelAdapter springs(int port) {
+		Mqttv5PahoMessageDrivenChannelAdapter adapter = new Mqttv5PahoMessageDrivenChannelAdapter(
+				"tcp://127.0.0.1:" + port, "springs", "in");
+		adapter.setPersistence(new MemoryPersistence());
+		adapter.setOutputChannel(new NullChannel());
+		return adapter;
+	}
+
+	private ApplicationContextRunner application(String url) {
+		return new ApplicationContextRunner()
+			.withConfiguration(
+					AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class, MqttIntegrationAutoConfiguration.class))
+			.withUserConfiguration(Integration.class)
+			.withBean(Listener.class, () -> this.listener)
+			.withPropertyValues("spring.application.name=ours", "gobridge.mqtt.url=" + url,
+					"gobridge.mqtt.store.path=" + this.store, "gobridge.mqtt.reconnect.initial-delay=20ms",
+					"gobridge.mqtt.reconnect.max-delay=100ms");
+	}
+
+	private int connections() {
+		return this.listener.of(MqttSessionConnectedEvent.class).size();
+	}
+
+	private static ConditionFactory await() {
+		return Awaitility.await().atMost(Duration.ofSeconds(30));
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@EnableIntegration
+	static class Integration {
+
+	}
+
+	static class Listener {
+
+		private final List<ApplicationEvent> events = new CopyOnWriteArrayList<>();
+
+		@EventListener
+		void happened(ApplicationEvent event) {
+			this.events.add(event);
+		}
+
+		<T> List<T> of(Class<T> type) {
+			return this.events.stream().filter(type::isInstance).map(type::cast).toList();
+		}
+
+	}
+
+}
