@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.runtime.Futures;
@@ -140,8 +141,17 @@ final class ClientRoutes {
 	}
 
 	private CompletableFuture<Void> register(ClientRoute route) {
+		CompletableFuture<Void> registration = this.registry.register(definition(route));
+		if (registration.isCompletedExceptionally()) {
+			Futures.join(registration);
+		}
+		route.registration = registration;
+		return registration;
+	}
+
+	private MqttRouteDefinition definition(ClientRoute route) {
 		Options options = route.options;
-		CompletableFuture<Void> registration = this.registry.register(MqttRouteDefinition.builder(route.id)
+		return MqttRouteDefinition.builder(route.id)
 			.description("(a subscription of '" + this.name + "' through the client manager)")
 			.session(this.session)
 			.topic(route.filters.toArray(String[]::new))
@@ -153,12 +163,7 @@ final class ClientRoutes {
 			.autoStartup(!this.paused)
 			.handler((MqttDelivery delivery, Acknowledgment acknowledgment) -> this.receiver.received(route.listener,
 					delivery, acknowledgment))
-			.build());
-		if (registration.isCompletedExceptionally()) {
-			Futures.join(registration);
-		}
-		route.registration = registration;
-		return registration;
+			.build();
 	}
 
 	/**
@@ -182,6 +187,14 @@ final class ClientRoutes {
 		}
 		List<String> others = new ArrayList<>(route.filters);
 		others.remove(filter);
+		if (!others.isEmpty() && this.registry instanceof DefaultMqttRouteRegistry narrowing) {
+			// With another id it would not get what the inbox holds for the other
+			// filters.
+			ClientRoute remaining = new ClientRoute(route.id, route.options, others, route.listener);
+			remaining.registration = route.registration;
+			this.routes.set(this.routes.indexOf(route), remaining);
+			return narrowing.narrow(definition(remaining));
+		}
 		if (!others.isEmpty()) {
 			ClientRoute remaining = new ClientRoute(nextId(), route.options, others, route.listener);
 			register(remaining);

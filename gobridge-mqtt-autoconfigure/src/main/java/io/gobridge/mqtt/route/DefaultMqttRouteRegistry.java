@@ -203,6 +203,31 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 		return gone;
 	}
 
+	/**
+	 * Replaces a route by one with its id and fewer filters. The others stay subscribed
+	 * throughout, and their backlog in the inbox stays with the id.
+	 * @param narrowed the route as it was registered, without some of its filters
+	 * @return as {@link #unregister(String)}
+	 */
+	public CompletableFuture<Void> narrow(MqttRouteDefinition narrowed) {
+		MqttRouteDefinition definition = narrowed.configured(this.configuration).bind(this.settings);
+		String id = definition.id();
+		String session = locked(() -> route(id).session());
+		Deduplicator deduplicator = Deduplicator.of(definition, session, this.configuration, this.settings);
+		RouteRegistration successor = new RouteRegistration(definition, session, false, this.configuration,
+				deduplicator);
+		CompletableFuture<Void> replaced = locked(() -> {
+			RouteRegistration old = route(id);
+			old.moveTo(RouteState.STOPPED);
+			forget(old);
+			add(successor);
+			return tell(old, (listener, route) -> listener.replaced(route, successor));
+		});
+		changed(session, id);
+		replaced.whenComplete((none, failure) -> changed(session, id));
+		return replaced;
+	}
+
 	@Override
 	public CompletableFuture<Void> pause(String id) {
 		return move(id, RouteState.PAUSED, RouteRegistryListener::paused);

@@ -27,6 +27,16 @@ public interface RouteRegistryListener {
 	CompletableFuture<Void> unregistered(RouteRegistration route);
 
 	/**
+	 * A route was removed and another one added, as one change.
+	 * @param old the removed route
+	 * @param successor the route that has its id now
+	 * @return completes when both changes have
+	 */
+	default CompletableFuture<Void> replaced(RouteRegistration old, RouteRegistration successor) {
+		return CompletableFuture.allOf(registered(successor), unregistered(old));
+	}
+
+	/**
 	 * A route was paused.
 	 * @param route the route
 	 * @return completes when it takes no more deliveries

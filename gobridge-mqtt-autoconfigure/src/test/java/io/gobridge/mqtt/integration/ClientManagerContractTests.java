@@ -7,10 +7,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
@@ -21,6 +24,7 @@ import io.gobridge.mqtt.autoconfigure.MqttMetricsAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttObservationAutoConfiguration;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.publish.MqttPublishException;
+import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRouteSnapshot;
 import io.gobridge.mqtt.route.RouteState;
@@ -387,6 +391,41 @@ abstract class ClientManagerContractTests {
 			await().until(() -> this.arrived.size() == 2);
 			assertThat(this.arrived).extracting(ClientManagerContractTests::text).containsExactly("one", "two");
 		});
+	}
+
+	@Test
+	void removingATopicKeepsTheInboxBacklogOfTheOthers() {
+		run(OneAdapter.class, (context, peer) -> {
+			awaitSubscribed();
+			CountDownLatch removed = new CountDownLatch(1);
+			context.getBean(TestHandler.class).behaviour = (message) -> removed.await();
+			String id = route(context).id();
+			List<String> backlog = IntStream.range(0, 50).mapToObj(Integer::toString).toList();
+			backlog.forEach((payload) -> peer.publish("flow/x/c", 1, payload));
+			// This message comes behind the backlog, which is in the inbox by then.
+			CountDownLatch behind = new CountDownLatch(1);
+			context.getBean(MqttRouteRegistry.class)
+				.register(MqttRouteDefinition.builder("behind")
+					.topic("behind")
+					.handler((delivery) -> behind.countDown())
+					.build())
+				.join();
+			peer.publish("behind", 1, "");
+			behind.await();
+			CompletableFuture<Void> removal = CompletableFuture
+				.runAsync(() -> context.getBean(Mqttv5PahoMessageDrivenChannelAdapter.class).removeTopic("flow/a"));
+			await().until(() -> context.getBean(MqttRouteRegistry.class)
+				.routes()
+				.stream()
+				.noneMatch((route) -> route.filters().contains("flow/a")));
+			removed.countDown();
+			removal.join();
+			peer.publish("flow/x/c", 1, "last");
+			await().untilAsserted(() -> assertThat(this.arrived).extracting(ClientManagerContractTests::text)
+				.containsExactlyElementsOf(Stream.concat(backlog.stream(), Stream.of("last")).toList()));
+			assertThat(context.getBean(MqttRouteRegistry.class).routes()).extracting(MqttRouteSnapshot::id)
+				.containsExactlyInAnyOrder(id, "behind");
+		}, "gobridge.mqtt.inbox.enabled=true", "gobridge.mqtt.session.receive-maximum=5");
 	}
 
 	@Test

@@ -138,6 +138,14 @@ public final class RoutePlanner implements RouteRegistryListener {
 	}
 
 	@Override
+	public CompletableFuture<Void> replaced(RouteRegistration old, RouteRegistration successor) {
+		return change(() -> {
+			this.routes.remove(old);
+			this.routes.add(successor);
+		});
+	}
+
+	@Override
 	public CompletableFuture<Void> paused(RouteRegistration route) {
 		// A paused route is covered: it stays in the plan, and what comes for it waits.
 		this.dispatcher.pause(route);
