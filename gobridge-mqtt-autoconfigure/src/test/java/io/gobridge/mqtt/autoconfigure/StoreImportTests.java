@@ -235,7 +235,7 @@ class StoreImportTests {
 	void clientIdIsChanged() {
 		fill(application("app", "embedded"));
 		application("app", "embedded").withPropertyValues("gobridge.mqtt.client-id=other" + this.id)
-			.run((context) -> awaitWarning("1 subscription", "gobridge.mqtt.retired[0].client-id"));
+			.run((context) -> awaitWarning("1 subscription", "[in/", "gobridge.mqtt.retired[0].client-id"));
 	}
 
 	@Test
@@ -319,7 +319,7 @@ class StoreImportTests {
 		application.run((context) -> {
 			awaitActive(context);
 			await().atMost(Duration.ofSeconds(90)).until(() -> this.output.getAll().contains("which no instance"));
-			awaitWarning("1 subscription", "'old" + this.id, "retired[0].client-id");
+			awaitWarning("1 subscription", "[in/", "'old" + this.id, "retired[0].client-id");
 			assertThat(this.output).contains("client id '" + this.id + "' is new");
 		});
 	}

@@ -146,10 +146,11 @@ public final class AbandonedSessionDetector {
 			if (this.missed == MISSED_RENEWALS && isSameApplication(history, own)) {
 				logger
 					.warn("The database records {} subscription(s) of this application for client id '{}', which no instance "
-							+ "has used since {}. The broker may still queue messages for them. To keep those as dead letters, "
+							+ "has used since {}: {}. The broker may still queue messages for them. To keep those as dead letters, "
 							+ "set gobridge.mqtt.retired[0].client-id to it, and its url if the broker changed. "
 							+ "Ignore this if its instance will return, or if only the address or cluster-id of the same broker changed",
-							history.entries().size(), this.clientId, current.at());
+							history.entries().size(), this.clientId, current.at(),
+							StoreInventory.shown(history.filters()));
 			}
 			return this.missed >= MISSED_RENEWALS;
 		}

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoreInventory {
 
+	private static final int FILTERS_SHOWN = 10;
+
 	private final String application;
 
 	private final @Nullable RecordStore database;
@@ -142,6 +144,13 @@ public final class StoreInventory {
 	/** Whether a session in use or a retired one has this identity. */
 	boolean isConfigured(LedgerIdentity identity) {
 		return this.identities.containsKey(identity);
+	}
+
+	/** The first filters of a history, for the log. */
+	static String shown(List<TopicFilter> filters) {
+		List<String> distinct = filters.stream().map(TopicFilter::value).distinct().sorted().toList();
+		int more = distinct.size() - FILTERS_SHOWN;
+		return (more > 0) ? distinct.subList(0, FILTERS_SHOWN) + " and " + more + " more" : distinct.toString();
 	}
 
 	private boolean hasLedgerIn(StoreAssignment assignment, RecordStore store) {

@@ -19,6 +19,7 @@ import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.event.MqttSessionConnectedEvent;
 import io.gobridge.mqtt.store.StoreException;
+import io.gobridge.mqtt.topic.TopicFilter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -132,7 +133,7 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 	}
 
 	private void reportHistories(RecordStore store) {
-		long abandoned = 0;
+		List<TopicFilter> abandoned = new ArrayList<>();
 		for (StoreInventory.History history : this.inventory.unclaimedHistories(store)) {
 			LastSeen seen = history.content().lastSeen();
 			if (seen != null && seen.isExpired(SessionClock.SYSTEM.now())) {
@@ -143,19 +144,20 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 			}
 			else {
 				// Entries without an identifier were never subscribed by us.
-				abandoned += history.content()
+				history.content()
 					.entries()
 					.stream()
 					.filter((entry) -> entry.identifier() != LedgerEntry.NO_IDENTIFIER)
-					.count();
+					.forEach((entry) -> abandoned.add(entry.filter()));
 			}
 		}
-		if (abandoned > 0) {
+		if (!abandoned.isEmpty()) {
 			logger
-				.warn("The {} records {} subscription(s) for a client id or broker address that no durable session uses. "
+				.warn("The {} records {} subscription(s) for a client id or broker address that no durable session uses: {}. "
 						+ "The broker may still queue messages for them. To keep those as dead letters, set "
 						+ "gobridge.mqtt.retired[0].client-id to the old client id, and its url if the broker changed. "
-						+ "Ignore this if only the address or cluster-id of the same broker changed", store, abandoned);
+						+ "Ignore this if only the address or cluster-id of the same broker changed", store,
+						abandoned.size(), StoreInventory.shown(abandoned));
 		}
 	}
 
