@@ -122,10 +122,12 @@ final class PropertiesMapper {
 			SessionSettings.Builder builder = SessionSettings.builder(this.session);
 			SessionSettings settings = session(builder, details, customizers);
 			boolean durable = settings.mode().isDurable();
-			return new EngineSettings(settings, router(settings, durable), reconcile(durable), publish(),
-					replyTopic(settings), this.properties.getRoute().isErrorReplies(), lanes(settings, handlers),
-					declared(), this.properties.getSession().isNoLocal(), stores(settings, builder.clusterId()),
-					outbox(), retries(), needOfMqtt5(settings), exclusive(settings));
+			return new EngineSettings(settings,
+					NetworkMapper.map(this.properties.getProxy(), this.properties.getSsl(), settings),
+					router(settings, durable), reconcile(durable), publish(), replyTopic(settings),
+					this.properties.getRoute().isErrorReplies(), lanes(settings, handlers), declared(),
+					this.properties.getSession().isNoLocal(), stores(settings, builder.clusterId()), outbox(),
+					retries(), needOfMqtt5(settings), exclusive(settings));
 		}
 		catch (InvalidSettingException ex) {
 			throw new MqttConfigurationException(this.session, ex);

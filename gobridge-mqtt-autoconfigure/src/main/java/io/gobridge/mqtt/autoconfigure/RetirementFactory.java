@@ -34,6 +34,7 @@ import io.gobridge.mqtt.session.event.MqttSessionEvent;
 import io.gobridge.mqtt.topic.TopicFilter;
 import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
 import io.gobridge.mqtt.transport.PahoBrokerConnector;
+import io.gobridge.mqtt.transport.socket.NetworkSettings;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -96,7 +97,7 @@ final class RetirementFactory {
 		String remedy = "Name its exact filters in " + SessionSettings.prefix(session.name())
 				+ "ledger.baseline, restart and ask again, or say by \"discardMessages\": true that what waits in it may "
 				+ "go.";
-		return create(used, EmptyingSettings.connection(used.settings(), session.clientId()),
+		return create(used, EmptyingSettings.connection(used.settings(), session.clientId()), used.settings().network(),
 				SessionSettings.prefix(session.name()), List.of(), true, discard, remedy);
 	}
 
@@ -128,8 +129,8 @@ final class RetirementFactory {
 			}
 			List<TopicFilter> filters = PropertyValues.filters("filters", retired.getFilters(),
 					"Set the exact filter that was subscribed, with $share/<group>/ if it was shared.");
-			return create(engine, session, key, filters, false, retired.isDiscardMessages(),
-					"Name its exact filters in " + key + "filters, or set " + key
+			return create(engine, session, NetworkMapper.map(retired, used.network(), session.build()), key, filters,
+					false, retired.isDiscardMessages(), "Name its exact filters in " + key + "filters, or set " + key
 							+ "discard-messages=true to lose what waits in it.");
 		}
 		catch (InvalidSettingException ex) {
@@ -189,8 +190,8 @@ final class RetirementFactory {
 		return sockets;
 	}
 
-	private Retirement create(SessionEngine engine, SessionSettings.Builder connection, String key,
-			List<TopicFilter> filters, boolean own, boolean discard, String remedy) {
+	private Retirement create(SessionEngine engine, SessionSettings.Builder connection, NetworkSettings network,
+			String key, List<TopicFilter> filters, boolean own, boolean discard, String remedy) {
 		EngineSettings used = engine.settings();
 		EngineSettings settings = EmptyingSettings.engine(used, connection, filters);
 		SessionSettings session = settings.session();
@@ -204,8 +205,8 @@ final class RetirementFactory {
 						EmptyingSettings.engine(used,
 								connection.addresses(address).protocol(SessionProtocol.of(protocol)), filters),
 						protocol, store, connector, this.events, own ? null : engine.template()),
-				new PahoBrokerConnector(session.name(), SessionClock.SYSTEM, this.customizers), SessionClock.SYSTEM,
-				this.events);
+				new PahoBrokerConnector(session.name(), SessionClock.SYSTEM, network, this.customizers),
+				SessionClock.SYSTEM, this.events);
 	}
 
 }

@@ -71,7 +71,7 @@ public final class EmptyingSettings {
 		String name = session.name();
 		RouterSettings router = used.router();
 		StoreSettings stores = used.stores();
-		return new EngineSettings(session,
+		return new EngineSettings(session, used.network(),
 				new RouterSettings(name, true, session.receiveMaximum(), router.maxHeldBytes(), router.ackOrder(),
 						OnFailure.DEAD_LETTER, grace(used), router.retry(), router.maxRedeliveries(),
 						router.stuckAfter(), true, false, router.memory(), RouterSettings.Inbox.OFF,

@@ -10,12 +10,14 @@ import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.transport.socket.NetworkSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Everything needed to create the parts of one session.
  *
  * @param session what to connect to and how
+ * @param network the proxy and ALPN
  * @param router how to route and settle
  * @param reconcile how to subscribe
  * @param publish how to publish
@@ -30,8 +32,9 @@ import org.jspecify.annotations.Nullable;
  * @param needOfMqtt5 what MQTT 3.1.1 cannot keep of it, or {@code null}
  * @param exclusive how instances take turns, or {@code null} if they do not
  */
-public record EngineSettings(SessionSettings session, RouterSettings router, ReconcileSettings reconcile,
-		PublishSettings publish, ReplyTopic replyTopic, boolean errorReplies, LaneSettings lanes, List<Demand> declared,
-		boolean noLocal, StoreSettings stores, OutboxChoice outbox, @Nullable RetryChoice retries,
-		@Nullable InvalidSettingException needOfMqtt5, @Nullable ExclusiveSettings exclusive) {
+public record EngineSettings(SessionSettings session, NetworkSettings network, RouterSettings router,
+		ReconcileSettings reconcile, PublishSettings publish, ReplyTopic replyTopic, boolean errorReplies,
+		LaneSettings lanes, List<Demand> declared, boolean noLocal, StoreSettings stores, OutboxChoice outbox,
+		@Nullable RetryChoice retries, @Nullable InvalidSettingException needOfMqtt5,
+		@Nullable ExclusiveSettings exclusive) {
 }

@@ -133,7 +133,7 @@ final class SessionAssembly {
 		this.reconciler = new FilterReconciler(new ReconcilePorts(settings.reconcile(), this.loop, CLOCK,
 				this.router::coverage, this.history, adapter, adapter));
 
-		this.connector = new PahoBrokerConnector(name, CLOCK, ports.customizers());
+		this.connector = new PahoBrokerConnector(name, CLOCK, settings.network(), ports.customizers());
 		this.session = new ManagedSession(this.handle, settings.session(),
 				Objects.requireNonNullElse(ports.connector(), this.connector), identifiers, this.router,
 				this.replies.requests(), (this.history != null) ? this.history : SessionHistory.NONE,

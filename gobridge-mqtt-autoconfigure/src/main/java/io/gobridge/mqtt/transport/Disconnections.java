@@ -2,17 +2,22 @@ package io.gobridge.mqtt.transport;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.TimeoutException;
 
 import javax.net.ssl.SSLException;
 
+import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.Disconnection.Kind;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.ReasonCodes;
+import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.topic.TopicNames;
 import io.gobridge.mqtt.transport.codec.ConnectAnswer;
 import io.gobridge.mqtt.transport.codec.MalformedPacketException;
 import io.gobridge.mqtt.transport.codec.ServerDisconnect;
+import io.gobridge.mqtt.transport.socket.ProxyException;
+import io.gobridge.mqtt.transport.socket.ProxyServer;
 import org.eclipse.paho.mqttv5.common.MqttException;
 import org.jspecify.annotations.Nullable;
 
@@ -44,11 +49,27 @@ final class Disconnections {
 				"check the MqttCredentialsProvider or MqttAuthenticator bean, and what it calls"));
 	}
 
-	static Disconnection timedOut(Duration bound, boolean asking) {
+	static Disconnection timedOut(Duration bound, boolean asking, @Nullable ProxyServer awaited) {
 		if (asking) {
 			return notIdentified("did not answer within " + bound.toMillis() + " ms");
 		}
+		if (awaited != null) {
+			return new Disconnection(Kind.UNREACHABLE, -1,
+					"The proxy " + awaited + " opened no tunnel within " + bound.toMillis()
+							+ " ms. Check its scheme and port, and that it can reach the broker",
+					new TimeoutException());
+		}
 		return new Disconnection(Kind.UNREACHABLE, -1, "No CONNACK came within " + bound.toMillis() + " ms", null);
+	}
+
+	/** A refusal that waiting does not cure counts as a wrong setting. */
+	static Disconnection atProxy(ProxyException cause, String session) {
+		String remedy = cause.remedy(SessionSettings.prefix(session));
+		if (cause.isPermanent()) {
+			return new Disconnection(Kind.UNREACHABLE, -1, describe(cause),
+					new InvalidSettingException("proxy.url", "is a proxy that opens no tunnel", remedy));
+		}
+		return new Disconnection(Kind.UNREACHABLE, -1, LogText.sentences(describe(cause), remedy), cause);
 	}
 
 	static Disconnection silent() {

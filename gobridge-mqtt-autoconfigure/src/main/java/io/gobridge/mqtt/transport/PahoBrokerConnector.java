@@ -16,6 +16,7 @@ import io.gobridge.mqtt.session.ConnectionListener;
 import io.gobridge.mqtt.session.PacketIdentifiers;
 import io.gobridge.mqtt.transport.codec.Breaches;
 import io.gobridge.mqtt.transport.socket.HostAddresses;
+import io.gobridge.mqtt.transport.socket.NetworkSettings;
 
 /**
  * Dials the broker of one session with Eclipse Paho, a fresh client for every attempt.
@@ -47,6 +48,8 @@ public final class PahoBrokerConnector implements BrokerConnector, AutoCloseable
 
 	private final HostAddresses addresses;
 
+	private final NetworkSettings network;
+
 	/**
 	 * Asks the application for its identity. One thread, so that an application that does
 	 * not answer costs no more than that.
@@ -61,12 +64,15 @@ public final class PahoBrokerConnector implements BrokerConnector, AutoCloseable
 	 * Connects one session.
 	 * @param session the name of the session
 	 * @param clock the source of time for the keep alive and the time of receipt
+	 * @param network the proxy and ALPN
 	 * @param customizers have the last word on Paho's options, in this order
 	 */
-	public PahoBrokerConnector(String session, SessionClock clock, List<MqttConnectionOptionsCustomizer> customizers) {
+	public PahoBrokerConnector(String session, SessionClock clock, NetworkSettings network,
+			List<MqttConnectionOptionsCustomizer> customizers) {
 		this.session = session;
 		this.threadPrefix = "gobridge-mqtt-" + session;
 		this.clock = clock;
+		this.network = network;
 		this.customizers = List.copyOf(customizers);
 		this.timer = new WireTimer(this.threadPrefix + "-timer");
 		this.addresses = new HostAddresses(InetAddress::getAllByName, clock);
@@ -84,7 +90,7 @@ public final class PahoBrokerConnector implements BrokerConnector, AutoCloseable
 	public BrokerConnection connect(ConnectRequest request, PacketIdentifiers identifiers,
 			ConnectionListener listener) {
 		PahoConnection connection = new PahoConnection(this.threadPrefix, request, identifiers, listener, this.clock,
-				this.timer, this.addresses, this.identities);
+				this.timer, this.addresses, this.network, this.identities);
 		connection.boundAttempt();
 		if (this.closed) {
 			connection.attemptFailed(new IllegalStateException("The connector was closed"), false);

@@ -29,6 +29,8 @@ import io.gobridge.mqtt.transport.codec.PacketType;
 import io.gobridge.mqtt.transport.codec.PlainConnect;
 import io.gobridge.mqtt.transport.codec.PublishDecoder;
 import io.gobridge.mqtt.transport.socket.HostAddresses;
+import io.gobridge.mqtt.transport.socket.NetworkSettings;
+import io.gobridge.mqtt.transport.socket.ProxyServer;
 import io.gobridge.mqtt.transport.socket.Transport;
 import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
 import org.eclipse.paho.mqttv5.common.MqttException;
@@ -66,6 +68,8 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 
 	private final HostAddresses addresses;
 
+	private final NetworkSettings network;
+
 	private final PacketEncoder encoder;
 
 	private final PacketQueue queue = new PacketQueue();
@@ -91,11 +95,14 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 
 	private volatile int keepAliveSeconds;
 
+	/** The proxy whose answer the attempt is waiting for. */
+	private volatile @Nullable ProxyServer awaited;
+
 	private volatile boolean up;
 
 	PahoConnection(String threadPrefix, ConnectRequest request, PacketIdentifiers identifiers,
 			ConnectionListener listener, SessionClock clock, WireTimer timer, HostAddresses addresses,
-			ThreadPoolExecutor identities) {
+			NetworkSettings network, ThreadPoolExecutor identities) {
 		this.threadPrefix = threadPrefix;
 		this.request = request;
 		this.encoder = PacketEncoder.of(request.protocol());
@@ -103,6 +110,7 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 		this.clock = clock;
 		this.timer = timer;
 		this.addresses = addresses;
+		this.network = network;
 		this.keepAlive = new KeepAlive(clock);
 		this.subscriptions = new PendingSubscriptions(identifiers);
 		this.end = new ConnectionEnd(listener, timer, this::cleanUp);
@@ -143,7 +151,8 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 		PublishDecoder decoder = new PublishDecoder(session, this.request.protocol(), this.request.maxPayloadSize(),
 				this.listener, breaches);
 		InboundPackets packets = new InboundPackets(this, frames, decoder, this.listener, breaches);
-		WireModule module = new WireModule(this, address, options, packets, PlainConnect.of(this.request, options));
+		WireModule module = new WireModule(session, this, address, options, packets,
+				PlainConnect.of(this.request, options));
 		PahoClient client = new PahoClient(this.threadPrefix, address.uri(), this.request.clientId(), module);
 		this.paho = client;
 		if (this.end.isCut()) {
@@ -159,7 +168,19 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 	void boundAttempt() {
 		Duration bound = this.request.connectTimeout();
 		this.attemptTimeout = this.timer.after(bound,
-				() -> this.end.cut(Disconnections.timedOut(bound, this.identification.isAsking())));
+				() -> this.end.cut(Disconnections.timedOut(bound, this.identification.isAsking(), this.awaited)));
+	}
+
+	void awaiting(@Nullable ProxyServer proxy) {
+		this.awaited = proxy;
+	}
+
+	ConnectRequest request() {
+		return this.request;
+	}
+
+	NetworkSettings network() {
+		return this.network;
 	}
 
 	ConnectionEnd end() {

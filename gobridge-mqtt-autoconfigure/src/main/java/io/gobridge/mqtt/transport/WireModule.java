@@ -9,6 +9,7 @@ import javax.net.SocketFactory;
 import javax.net.ssl.SSLSocket;
 
 import io.gobridge.mqtt.session.BrokerAddress;
+import io.gobridge.mqtt.transport.socket.ProxyException;
 import io.gobridge.mqtt.transport.socket.TlsHandshake;
 import io.gobridge.mqtt.transport.socket.Transport;
 import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
@@ -31,7 +32,7 @@ final class WireModule extends TCPNetworkModule {
 	/** How often a read returns without data, so that Paho can check its state. */
 	private static final int READ_TIMEOUT_MILLIS = 1000;
 
-	private final SocketFactory sockets;
+	private final String session;
 
 	private final PahoConnection connection;
 
@@ -47,11 +48,10 @@ final class WireModule extends TCPNetworkModule {
 
 	private @Nullable PahoOutput output;
 
-	WireModule(PahoConnection connection, BrokerAddress address, MqttConnectionOptions options, InboundPackets packets,
-			byte @Nullable [] connect) {
+	WireModule(String session, PahoConnection connection, BrokerAddress address, MqttConnectionOptions options,
+			InboundPackets packets, byte @Nullable [] connect) {
 		super(SocketFactory.getDefault(), address.host(), address.port(), "");
-		SocketFactory custom = address.tls() ? null : options.getSocketFactory();
-		this.sockets = (custom != null) ? custom : SocketFactory.getDefault();
+		this.session = session;
 		this.connection = connection;
 		this.address = address;
 		this.options = options;
@@ -68,16 +68,15 @@ final class WireModule extends TCPNetworkModule {
 		this.connection.paho().onConnectThread();
 		boolean tlsBegun = false;
 		try {
-			this.socket = this.connection.addresses()
-				.connect(this::newSocket, this.address.host(), this.address.port(),
-						this.options.getConnectionTimeout());
+			this.socket = new SocketOpener(this.session, this.connection, this.address, this.options).open();
 			this.socket.setTcpNoDelay(true);
 			// The attempt as a whole is bounded from outside.
 			this.socket.setSoTimeout(0);
 			Socket plain = this.socket;
 			if (this.address.tls()) {
 				tlsBegun = true;
-				SSLSocket tls = TlsHandshake.run(plain, this.address, this.options);
+				SSLSocket tls = TlsHandshake.run(plain, this.address, this.options,
+						this.connection.request().sslSocketFactory(), this.connection.network().alpn());
 				tlsBegun = false;
 				this.socket = tls;
 			}
@@ -89,17 +88,14 @@ final class WireModule extends TCPNetworkModule {
 			this.output = new PahoOutput(this.connection, this.connect);
 			this.connection.opened(transport);
 		}
+		catch (ProxyException ex) {
+			this.connection.end().cut(Disconnections.atProxy(ex, this.session));
+			throw ex;
+		}
 		catch (IOException | MqttException | RuntimeException ex) {
 			this.connection.attemptFailed(ex, tlsBegun);
 			throw ex;
 		}
-	}
-
-	/** Cutting the connection closes the socket, even while it is still connecting. */
-	private Socket newSocket() throws IOException {
-		Socket socket = this.sockets.createSocket();
-		this.connection.end().guard(socket);
-		return socket;
 	}
 
 	@Override

@@ -37,6 +37,7 @@ import io.gobridge.mqtt.session.event.MqttSessionEvent;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.gobridge.mqtt.topic.RetainHandling;
 import io.gobridge.mqtt.topic.TopicFilter;
+import io.gobridge.mqtt.transport.socket.NetworkSettings;
 import org.awaitility.Awaitility;
 
 /**
@@ -61,7 +62,7 @@ final class Engines implements AutoCloseable {
 		}
 		boolean durable = settings.mode().isDurable();
 		this.engine = new SessionEngine(
-				new EngineSettings(settings,
+				new EngineSettings(settings, NetworkSettings.DIRECT,
 						new RouterSettings("default", durable, settings.receiveMaximum(), maxHeldBytes,
 								AckOrder.RECEIVED, OnFailure.DROP, grace,
 								new RouterSettings.Retry(3, Duration.ofMillis(10), 2.0, Duration.ofMillis(100)), 3,

@@ -41,6 +41,7 @@ import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.event.MqttSessionEvent;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.gobridge.mqtt.topic.TopicFilter;
+import io.gobridge.mqtt.transport.socket.NetworkSettings;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +74,7 @@ final class Installation implements AutoCloseable {
 			.reconnect(new ReconnectSettings(Duration.ofMillis(20), Duration.ofMillis(200), 2))
 			.build();
 		boolean durable = version.mode.isDurable();
-		EngineSettings settings = new EngineSettings(session,
+		EngineSettings settings = new EngineSettings(session, NetworkSettings.DIRECT,
 				new RouterSettings(version.name, durable, version.receiveMaximum, Long.MAX_VALUE, AckOrder.RECEIVED,
 						OnFailure.DEAD_LETTER, version.grace,
 						new RouterSettings.Retry(0, Duration.ofMillis(10), 2.0, Duration.ofMillis(100)),

@@ -11,6 +11,7 @@ import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.PacketIdentifiers;
 import io.gobridge.mqtt.session.SubscriptionAck;
 import io.gobridge.mqtt.session.SubscriptionRequest;
+import io.gobridge.mqtt.transport.socket.NetworkSettings;
 
 /**
  * A connector and the connections that a test has made with it, which end with the test.
@@ -24,7 +25,8 @@ public final class WireFixture implements AutoCloseable {
 	private final List<BrokerConnection> connections = new CopyOnWriteArrayList<>();
 
 	public WireFixture(MqttConnectionOptionsCustomizer... customizers) {
-		this.connector = new PahoBrokerConnector("test", SessionClock.SYSTEM, List.of(customizers));
+		this.connector = new PahoBrokerConnector("test", SessionClock.SYSTEM, NetworkSettings.DIRECT,
+				List.of(customizers));
 	}
 
 	public BrokerConnection connect(ConnectRequest request, RecordingListener listener) {

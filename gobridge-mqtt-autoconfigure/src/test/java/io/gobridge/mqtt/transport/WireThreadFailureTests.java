@@ -12,6 +12,7 @@ import io.gobridge.mqtt.broker.ScriptedConnection;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.PacketIdentifiers;
+import io.gobridge.mqtt.transport.socket.NetworkSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,7 +54,8 @@ class WireThreadFailureTests {
 			}
 		};
 		try (ScriptedBroker broker = ScriptedBroker.run();
-				PahoBrokerConnector connector = new PahoBrokerConnector("failing", clock, List.of())) {
+				PahoBrokerConnector connector = new PahoBrokerConnector("failing", clock, NetworkSettings.DIRECT,
+						List.of())) {
 			connector.connect(Requests.to(broker.url()).build(), new PacketIdentifiers(), listener);
 			ScriptedConnection peer = broker.accept();
 			peer.handshake();

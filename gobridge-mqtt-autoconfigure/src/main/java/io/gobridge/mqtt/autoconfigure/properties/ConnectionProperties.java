@@ -71,6 +71,9 @@ public class ConnectionProperties {
 	private final SslProperties ssl = new SslProperties();
 
 	@NestedConfigurationProperty
+	private final ProxyProperties proxy = new ProxyProperties();
+
+	@NestedConfigurationProperty
 	private final SessionProperties session = new SessionProperties();
 
 	@NestedConfigurationProperty
@@ -190,6 +193,10 @@ public class ConnectionProperties {
 
 	public SslProperties getSsl() {
 		return this.ssl;
+	}
+
+	public ProxyProperties getProxy() {
+		return this.proxy;
 	}
 
 	public SessionProperties getSession() {

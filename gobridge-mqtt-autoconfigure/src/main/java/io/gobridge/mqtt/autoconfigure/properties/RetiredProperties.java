@@ -64,6 +64,9 @@ public final class RetiredProperties {
 	@NestedConfigurationProperty
 	private final SslProperties ssl = new SslProperties();
 
+	@NestedConfigurationProperty
+	private final ProxyProperties proxy = new ProxyProperties();
+
 	public @Nullable String getClientId() {
 		return this.clientId;
 	}
@@ -138,6 +141,10 @@ public final class RetiredProperties {
 
 	public SslProperties getSsl() {
 		return this.ssl;
+	}
+
+	public ProxyProperties getProxy() {
+		return this.proxy;
 	}
 
 }

@@ -29,6 +29,8 @@ public final class SessionInheritance implements ConfigurationPropertiesBindHand
 
 	private static final ConfigurationPropertyName SESSIONS = ROOT.append("sessions");
 
+	private static final ConfigurationPropertyName PROXY = ROOT.append("proxy");
+
 	private static final Set<ConfigurationPropertyName> OWN = Stream
 		.of("url", "cluster-id", "client-id", "client-id-suffix", "assert-stable-identity", "username", "password",
 				"allow-plaintext-credentials", "ssl", "session.will", "session.birth", "session.clean-start",
@@ -44,20 +46,23 @@ public final class SessionInheritance implements ConfigurationPropertiesBindHand
 			@Override
 			public <T> @Nullable Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target,
 					BindContext context) {
-				Bindable<T> session = SESSIONS.isParentOf(name) ? inheriting(target, context) : target;
+				Bindable<T> session = SESSIONS.isParentOf(name) ? inheriting(name, target, context) : target;
 				return super.onStart(name, session, context);
 			}
 
 		};
 	}
 
-	private static <T> Bindable<T> inheriting(Bindable<T> target, BindContext context) {
+	private static <T> Bindable<T> inheriting(ConfigurationPropertyName session, Bindable<T> target,
+			BindContext context) {
 		Class<?> type = target.getType().resolve();
 		if (type != ConnectionProperties.class) {
 			return target;
 		}
+		// Credentials are for one proxy.
+		boolean ownProxy = context.getBinder().bind(session.append("proxy.url"), Bindable.of(String.class)).isBound();
 		ConnectionProperties inherited = context.getBinder()
-			.bindOrCreate(ROOT, Bindable.of(ConnectionProperties.class), new InheritedKeys());
+			.bindOrCreate(ROOT, Bindable.of(ConnectionProperties.class), new InheritedKeys(ownProxy));
 		inherited.getSession().inherited();
 		@SuppressWarnings("unchecked")
 		T existing = (T) inherited;
@@ -94,12 +99,12 @@ public final class SessionInheritance implements ConfigurationPropertiesBindHand
 	/**
 	 * Leaves out keys that are not inherited.
 	 */
-	private static final class InheritedKeys implements BindHandler {
+	private record InheritedKeys(boolean ownProxy) implements BindHandler {
 
 		@Override
 		public <T> @Nullable Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target,
 				BindContext context) {
-			return OWN.contains(name) ? null : target;
+			return (OWN.contains(name) || (this.ownProxy && PROXY.equals(name))) ? null : target;
 		}
 
 	}

@@ -1,5 +1,8 @@
 package io.gobridge.mqtt.autoconfigure.properties;
 
+import java.util.ArrayList;
+import java.util.List;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +20,12 @@ public final class SslProperties {
 	 */
 	private boolean verifyHostname = true;
 
+	/**
+	 * Protocol names to offer in the TLS handshake (ALPN). AWS IoT Core needs
+	 * 'x-amzn-mqtt-ca' for client certificates on port 443.
+	 */
+	private List<String> alpn = new ArrayList<>();
+
 	public @Nullable String getBundle() {
 		return this.bundle;
 	}
@@ -31,6 +40,14 @@ public final class SslProperties {
 
 	public void setVerifyHostname(boolean verifyHostname) {
 		this.verifyHostname = verifyHostname;
+	}
+
+	public List<String> getAlpn() {
+		return this.alpn;
+	}
+
+	public void setAlpn(List<String> alpn) {
+		this.alpn = alpn;
 	}
 
 }

@@ -134,6 +134,9 @@ final class Remedies {
 			return "the certificate of the broker is not for this host: use a name that it has in " + prefix
 					+ "url, or set " + prefix + "ssl.verify-hostname=false";
 		}
+		if (isCausedBy(cause, (each) -> String.valueOf(each.getMessage()).contains("no_application_protocol"))) {
+			return "the broker accepts none of the offered protocol names: check " + prefix + "ssl.alpn";
+		}
 		return "this may not be a TLS port (check " + prefix + "url), or the broker wants a client certificate (set "
 				+ prefix + "ssl.bundle to an SSL bundle with one)";
 	}

@@ -18,6 +18,7 @@ import io.gobridge.mqtt.session.BrokerAddress;
 import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
 import org.eclipse.paho.mqttv5.client.security.SSLSocketFactoryFactory;
 import org.eclipse.paho.mqttv5.common.MqttException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Puts TLS on an open socket: with the server name if the host has one, and with the name
@@ -31,23 +32,29 @@ public final class TlsHandshake {
 
 	/**
 	 * Does the handshake.
-	 * @param plain the connected socket
+	 * @param plain the connected socket; a TLS socket if a customizer's factory made it
 	 * @param address what it is connected to
 	 * @param options whether the host name is verified, and where sockets come from
+	 * @param configured the session's own factory, or {@code null}. Used if a customizer
+	 * has replaced it in the options by a factory of plain sockets
+	 * @param alpn the protocol names to offer
 	 * @return the socket to use instead
 	 * @throws IOException if the handshake fails
 	 * @throws MqttException if Paho's TLS properties cannot be used
 	 */
-	public static SSLSocket run(Socket plain, BrokerAddress address, MqttConnectionOptions options)
-			throws IOException, MqttException {
-		SSLSocketFactory factory = factory(options);
-		SSLSocket socket = (SSLSocket) factory.createSocket(plain, address.host(), address.port(), true);
+	public static SSLSocket run(Socket plain, BrokerAddress address, MqttConnectionOptions options,
+			@Nullable SSLSocketFactory configured, List<String> alpn) throws IOException, MqttException {
+		SSLSocket socket = (plain instanceof SSLSocket tls) ? tls
+				: (SSLSocket) factory(options, configured).createSocket(plain, address.host(), address.port(), true);
 		SSLParameters parameters = socket.getSSLParameters();
 		if (options.isHttpsHostnameVerificationEnabled()) {
 			parameters.setEndpointIdentificationAlgorithm("HTTPS");
 		}
 		if (parameters.getServerNames() == null || parameters.getServerNames().isEmpty()) {
 			parameters.setServerNames(serverNames(address.host()));
+		}
+		if (!alpn.isEmpty()) {
+			parameters.setApplicationProtocols(alpn.toArray(String[]::new));
 		}
 		socket.setSSLParameters(parameters);
 		socket.startHandshake();
@@ -59,13 +66,14 @@ public final class TlsHandshake {
 		return socket;
 	}
 
-	private static SSLSocketFactory factory(MqttConnectionOptions options) throws MqttException {
+	private static SSLSocketFactory factory(MqttConnectionOptions options, @Nullable SSLSocketFactory configured)
+			throws MqttException {
 		SocketFactory factory = options.getSocketFactory();
 		if (factory instanceof SSLSocketFactory tls) {
 			return tls;
 		}
-		if (factory != null) {
-			throw new IllegalArgumentException("The socket factory in Paho's options makes no TLS sockets");
+		if (factory != null && configured != null) {
+			return configured;
 		}
 		Properties properties = options.getSSLProperties();
 		if (properties != null) {

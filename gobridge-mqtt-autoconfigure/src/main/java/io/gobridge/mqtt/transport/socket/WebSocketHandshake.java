@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.transport.socket;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -23,10 +22,6 @@ final class WebSocketHandshake {
 
 	private static final String GUID = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 
-	private static final int MAXIMUM_HEADER = 16 * 1024;
-
-	private static final byte[] HEADER_END = { '\r', '\n', '\r', '\n' };
-
 	private final BrokerAddress address;
 
 	private final Map<String, String> headers;
@@ -48,7 +43,7 @@ final class WebSocketHandshake {
 		String key = Base64.getEncoder().encodeToString(nonce);
 		output.write(request(key).getBytes(StandardCharsets.ISO_8859_1));
 		output.flush();
-		check(readHeader(input).split("\r\n"), key);
+		check(HttpHeader.read(input, "WebSocket handshake").split("\r\n"), key);
 	}
 
 	private String request(String key) {
@@ -63,23 +58,6 @@ final class WebSocketHandshake {
 		request.append("Sec-WebSocket-Protocol: mqtt\r\nSec-WebSocket-Version: 13\r\n");
 		this.headers.forEach((name, value) -> request.append(name).append(": ").append(value).append("\r\n"));
 		return request.append("\r\n").toString();
-	}
-
-	private static String readHeader(InputStream input) throws IOException {
-		ByteArrayOutputStream header = new ByteArrayOutputStream();
-		int matched = 0;
-		while (matched < HEADER_END.length) {
-			int value = input.read();
-			if (value < 0) {
-				throw new IOException("WebSocket handshake: the server closed the socket");
-			}
-			if (header.size() == MAXIMUM_HEADER) {
-				throw new IOException("WebSocket handshake: the answer does not end");
-			}
-			header.write(value);
-			matched = (value == HEADER_END[matched]) ? matched + 1 : ((value == '\r') ? 1 : 0);
-		}
-		return header.toString(StandardCharsets.ISO_8859_1);
 	}
 
 	private static void check(String[] lines, String key) throws IOException {

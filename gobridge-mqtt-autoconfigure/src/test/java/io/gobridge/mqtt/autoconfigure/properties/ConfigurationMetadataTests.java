@@ -86,6 +86,10 @@ class ConfigurationMetadataTests {
 		table.put("auto-startup", "true");
 		table.put("ssl.bundle", NONE);
 		table.put("ssl.verify-hostname", "true");
+		table.put("ssl.alpn", NONE);
+		table.put("proxy.url", NONE);
+		table.put("proxy.username", NONE);
+		table.put("proxy.password", NONE);
 		table.put("session.mode", "persistent");
 		table.put("session.expiry", "24h");
 		table.put("session.clean-start", "false");
