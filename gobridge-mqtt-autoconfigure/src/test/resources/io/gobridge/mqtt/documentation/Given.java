@@ -35,6 +35,7 @@ import org.springframework.boot.testcontainers.service.connection.ServiceConnect
 import org.springframework.context.*;
 import org.springframework.context.annotation.*;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.env.Environment;
 import org.springframework.dao.*;
 import org.springframework.integration.*;
 import org.springframework.integration.dsl.*;
