@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.actuate.SessionReadiness;
 import io.gobridge.mqtt.autoconfigure.diagnostics.BareDurationAdvisor;
+import io.gobridge.mqtt.autoconfigure.properties.MapEntryAdvisor;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
 import io.gobridge.mqtt.autoconfigure.properties.SessionInheritance;
@@ -99,6 +100,11 @@ public final class GoBridgeMqttAutoConfiguration {
 	}
 
 	@Bean
+	static MapEntryAdvisor mqttMapEntryAdvisor() {
+		return new MapEntryAdvisor();
+	}
+
+	@Bean
 	static BareDurationAdvisor mqttBareDurationAdvisor() {
 		return new BareDurationAdvisor();
 	}
@@ -109,9 +115,9 @@ public final class GoBridgeMqttAutoConfiguration {
 	}
 
 	@Bean
-	MqttRouteConfiguration mqttRouteConfiguration(MqttProperties properties, ConfigurableBeanFactory beanFactory,
-			ObjectProvider<MqttFailureHandler> failureHandler) {
-		return new MqttRouteConfiguration(properties.getRoutes(), beanFactory, failureHandler);
+	MqttRouteConfiguration mqttRouteConfiguration(MqttProperties properties, MqttSessionNames mqttSessionNames,
+			ConfigurableBeanFactory beanFactory, ObjectProvider<MqttFailureHandler> failureHandler) {
+		return new MqttRouteConfiguration(properties.getRoutes(), mqttSessionNames, beanFactory, failureHandler);
 	}
 
 	@Bean

@@ -4,13 +4,13 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.gobridge.mqtt.autoconfigure.diagnostics.EditDistance;
+import io.gobridge.mqtt.autoconfigure.properties.EntryName;
 import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
 import io.gobridge.mqtt.autoconfigure.properties.RouteOverride;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
@@ -43,16 +43,19 @@ final class MqttRouteConfiguration implements RouteConfiguration {
 
 	private final Map<String, MqttRetry> retries = new HashMap<>();
 
+	private final MqttSessionNames sessions;
+
 	private final BeanFactory beanFactory;
 
 	private final SingletonSupplier<MqttFailureHandler> failureHandler;
 
 	private final Set<String> used = ConcurrentHashMap.newKeySet();
 
-	MqttRouteConfiguration(Map<String, RouteOverride> routes, BeanFactory beanFactory,
+	MqttRouteConfiguration(Map<String, RouteOverride> routes, MqttSessionNames sessions, BeanFactory beanFactory,
 			ObjectProvider<MqttFailureHandler> failureHandler) {
 		this.overrides = new LinkedHashMap<>(routes);
 		routes.forEach((id, route) -> this.retries.put(id, check("routes[" + id + "].", route)));
+		this.sessions = sessions;
 		this.beanFactory = beanFactory;
 		this.failureHandler = SingletonSupplier.ofNullable(failureHandler::getIfUnique);
 	}
@@ -81,6 +84,11 @@ final class MqttRouteConfiguration implements RouteConfiguration {
 	@Override
 	public @Nullable MqttFailureHandler failureHandler() {
 		return this.failureHandler.get();
+	}
+
+	@Override
+	public String session(String name) {
+		return MqttSessionNames.resolve(name, this.sessions.names());
 	}
 
 	@Override
@@ -129,12 +137,12 @@ final class MqttRouteConfiguration implements RouteConfiguration {
 		if (this.overrides.containsKey(id)) {
 			return id;
 		}
-		String plain = plain(id);
-		return this.overrides.keySet().stream().filter((known) -> plain(known).equals(plain)).findFirst().orElse(null);
-	}
-
-	private static String plain(String id) {
-		return id.replaceAll("[^\\p{L}\\p{N}]", "").toLowerCase(Locale.ROOT);
+		String plain = EntryName.plain(id);
+		return this.overrides.keySet()
+			.stream()
+			.filter((known) -> EntryName.plain(known).equals(plain))
+			.findFirst()
+			.orElse(null);
 	}
 
 	private static String keys(String configured) {

@@ -75,7 +75,8 @@ final class RetirementFactory {
 		List<Retirement> retirements = new ArrayList<>();
 		for (int i = 0; i < retired.size(); i++) {
 			String key = "gobridge.mqtt.retired[" + i + "].";
-			String session = Objects.requireNonNullElse(retired.get(i).getSession(), names.primary());
+			String session = MqttSessionNames
+				.resolve(Objects.requireNonNullElse(retired.get(i).getSession(), names.primary()), names.names());
 			if (!names.names().contains(session)) {
 				throw new MqttConfigurationException(key + "session",
 						"is '" + session + "', but there is no such session",

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
+import io.gobridge.mqtt.autoconfigure.properties.AliasPropertySource;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
 import io.gobridge.mqtt.autoconfigure.properties.SessionBeanNames;
@@ -51,6 +52,7 @@ final class SessionBeans implements BeanDefinitionRegistryPostProcessor, Environ
 	public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
 		Assert.isInstanceOf(ConfigurableListableBeanFactory.class, registry);
 		ConfigurableListableBeanFactory beanFactory = (ConfigurableListableBeanFactory) registry;
+		AliasPropertySource.attach(this.environment);
 		MqttSessionNames names = names(beanFactory);
 		register(registry, NAMES, new RootBeanDefinition(MqttSessionNames.class, () -> names));
 		registerConnectionDetails(beanFactory, registry, names);

@@ -104,7 +104,8 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	}
 
 	private CompletableFuture<Void> register(MqttRouteDefinition definition, boolean declared) {
-		String session = definition.session().isEmpty() ? this.defaultSession : definition.session();
+		String session = definition.session().isEmpty() ? this.defaultSession
+				: this.configuration.session(definition.session());
 		if (!this.sessions.contains(session)) {
 			throw new UnknownSessionException(definition.description(), session, this.sessions);
 		}

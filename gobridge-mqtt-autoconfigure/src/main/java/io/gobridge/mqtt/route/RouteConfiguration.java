@@ -25,6 +25,15 @@ public interface RouteConfiguration {
 	}
 
 	/**
+	 * The session that a route means.
+	 * @param name the name as the route spells it
+	 * @return the name as it is configured
+	 */
+	default String session(String name) {
+		return name;
+	}
+
+	/**
 	 * What decides about failures if a route has no failure handler.
 	 * @return the failure handler of the application, or {@code null}
 	 */

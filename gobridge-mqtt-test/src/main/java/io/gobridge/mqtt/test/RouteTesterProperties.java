@@ -6,8 +6,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
+import io.gobridge.mqtt.autoconfigure.properties.AliasPropertySource;
+import io.gobridge.mqtt.autoconfigure.properties.EntryName;
+import io.gobridge.mqtt.autoconfigure.properties.MapEntries;
+
+import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
@@ -38,8 +44,10 @@ final class RouteTesterProperties {
 	}
 
 	void contribute(Path store) {
+		AliasPropertySource.attach(this.environment);
 		List<String> sessions = new ArrayList<>(List.of(PREFIX));
-		names(PREFIX + ".sessions").forEach((name) -> sessions.add(PREFIX + ".sessions." + name));
+		MapEntries.names(this.environment, MapEntries.SESSIONS)
+			.forEach((name) -> sessions.add(PREFIX + ".sessions" + name));
 		for (String session : sessions) {
 			this.properties.put(session + ".auto-startup", false);
 			this.properties.put(session + ".store.path", store.toString());
@@ -50,14 +58,14 @@ final class RouteTesterProperties {
 			this.properties.put(session + ".route.retry.initial-interval", NO_WAIT);
 			this.properties.put(session + ".route.retry.max-interval", NO_WAIT);
 			this.properties.put(session + ".route.outage-timeout", OUTAGE_TIMEOUT);
-			for (String route : names(session + ".routes")) {
-				replace(session + ".routes." + route + ".retry.initial-interval", NO_WAIT);
-				replace(session + ".routes." + route + ".retry.max-interval", NO_WAIT);
-			}
 			for (String place : List.of("ledger", "dead-letter", "publish.outbox")) {
 				replace(session + "." + place + ".store", "jdbc", "embedded");
 			}
 			replace(session + ".session.mode", "exclusive", "persistent");
+		}
+		for (EntryName route : MapEntries.names(this.environment, "routes")) {
+			replace(PREFIX + ".routes" + route + ".retry.initial-interval", NO_WAIT);
+			replace(PREFIX + ".routes" + route + ".retry.max-interval", NO_WAIT);
 		}
 		MutablePropertySources sources = this.environment.getPropertySources();
 		MapPropertySource own = new MapPropertySource("mqttRouteTester", this.properties);
@@ -70,18 +78,18 @@ final class RouteTesterProperties {
 		sources.addLast(new MapPropertySource("mqttRouteTesterName", Map.of("spring.application.name", "test")));
 	}
 
-	private List<String> names(String key) {
-		return List.copyOf(this.binder.bind(key, Bindable.mapOf(String.class, Object.class)).orElse(Map.of()).keySet());
+	private BindResult<String> configured(String key) {
+		return this.binder.bind(ConfigurationPropertyName.adapt(key, '.'), Bindable.of(String.class));
 	}
 
 	private void replace(String key, String value) {
-		if (this.binder.bind(key, String.class).isBound()) {
+		if (configured(key).isBound()) {
 			this.properties.put(key, value);
 		}
 	}
 
 	private void replace(String key, String replaced, String value) {
-		if (replaced.equalsIgnoreCase(this.binder.bind(key, String.class).orElse(null))) {
+		if (replaced.equalsIgnoreCase(configured(key).orElse(null))) {
 			this.properties.put(key, value);
 		}
 	}

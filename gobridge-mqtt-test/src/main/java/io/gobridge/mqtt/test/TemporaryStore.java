@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
+import io.gobridge.mqtt.autoconfigure.properties.EntryName;
+import io.gobridge.mqtt.autoconfigure.properties.MapEntries;
+
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.util.FileSystemUtils;
@@ -46,8 +46,8 @@ final class TemporaryStore implements AutoCloseable {
 		Path folder = store.folder;
 		Map<String, Object> properties = new LinkedHashMap<>();
 		properties.put("gobridge.mqtt.store.path", folder.toString());
-		for (String session : sessions(environment)) {
-			properties.put("gobridge.mqtt.sessions." + session + ".store.path", folder.toString());
+		for (EntryName session : MapEntries.names(environment, MapEntries.SESSIONS)) {
+			properties.put("gobridge.mqtt.sessions" + session + ".store.path", folder.toString());
 		}
 		environment.getPropertySources().addLast(new MapPropertySource(PROPERTY_SOURCE, properties));
 		return store;
@@ -55,13 +55,6 @@ final class TemporaryStore implements AutoCloseable {
 
 	Path folder() {
 		return this.folder;
-	}
-
-	private static List<String> sessions(ConfigurableEnvironment environment) {
-		return List.copyOf(Binder.get(environment)
-			.bind("gobridge.mqtt.sessions", Bindable.mapOf(String.class, Object.class))
-			.orElse(Map.of())
-			.keySet());
 	}
 
 	@Override

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.test;
 
 import java.util.List;
+import java.util.Map;
 
 import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttSessionCustomizer;
@@ -11,6 +12,8 @@ import org.mockito.Mockito;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.MergedContextConfiguration;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -48,6 +51,26 @@ class SeveralSessionsTests {
 	void thereAreAsManyAsInProduction() {
 		this.contextRunner
 			.run((context) -> assertThat(context.getBean(ManagedSession.class).name()).isEqualTo("plant"));
+	}
+
+	@Test
+	void otherSpellingsAddNoneWithOrWithoutABroker() {
+		for (ContextCustomizer customizer : List.of(new EmbeddedBrokerContextCustomizer(0),
+				new RouteTesterContextCustomizer())) {
+			new ApplicationContextRunner().withInitializer((context) -> {
+				context.getEnvironment()
+					.getPropertySources()
+					.addLast(new SystemEnvironmentPropertySource("systemEnvironment",
+							Map.of("GOBRIDGE_MQTT_SESSIONS_PLANT_A_CLIENTID", "gateway")));
+				customizer.customizeContext(context, Mockito.mock(MergedContextConfiguration.class));
+			})
+				.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+				.withPropertyValues("gobridge.mqtt.sessions.plantA.url=mqtt://127.0.0.1:9")
+				.run((context) -> {
+					assertThat(context.getBeansOfType(ManagedSession.class)).containsOnlyKeys("plantAMqttSession");
+					assertThat(context.getBean(ManagedSession.class).settings().clientId()).isEqualTo("gateway");
+				});
+		}
 	}
 
 	@Test

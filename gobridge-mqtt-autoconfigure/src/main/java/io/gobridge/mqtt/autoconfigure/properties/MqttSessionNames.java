@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.autoconfigure.properties;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
@@ -24,16 +25,27 @@ public record MqttSessionNames(List<String> names, Map<String, String> connectio
 	 * Reads the names of the sessions that have one.
 	 */
 	public static List<String> named(Environment environment) {
-		List<String> names = List.copyOf(Binder.get(environment)
-			.bind("gobridge.mqtt.sessions", Bindable.mapOf(String.class, Object.class))
-			.orElse(Map.of())
-			.keySet());
+		List<String> names = MapEntries.names(environment, MapEntries.SESSIONS).stream().map(EntryName::text).toList();
 		if (names.contains(DEFAULT)) {
 			throw new MqttConfigurationException("gobridge.mqtt.sessions.default",
 					"names the session whose keys are directly under gobridge.mqtt",
 					"Move its keys to gobridge.mqtt, or give it another name.");
 		}
 		return names;
+	}
+
+	/**
+	 * Finds the session that a name refers to. Case and punctuation are ignored, since a
+	 * session may be configured by environment variables alone.
+	 * @return the only session with such a name, else the name itself
+	 */
+	public static String resolve(String name, Collection<String> sessions) {
+		if (sessions.contains(name)) {
+			return name;
+		}
+		String plain = EntryName.plain(name);
+		List<String> alike = sessions.stream().filter((session) -> EntryName.plain(session).equals(plain)).toList();
+		return (alike.size() == 1) ? alike.get(0) : name;
 	}
 
 	/**

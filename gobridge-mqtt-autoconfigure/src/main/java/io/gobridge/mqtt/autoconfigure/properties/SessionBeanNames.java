@@ -63,6 +63,12 @@ public final class SessionBeanNames {
 		}
 		names.removeAll(List.of(bean, MqttSessionNames.DEFAULT));
 		names.removeAll(List.of(this.beanFactory.getAliases(bean)));
+		for (String qualifier : names) {
+			String session = MqttSessionNames.resolve(qualifier, sessions);
+			if (sessions.contains(session)) {
+				return session;
+			}
+		}
 		if (!names.isEmpty()) {
 			// It may hold secrets that are meant for one broker only.
 			throw new SessionBeanException(

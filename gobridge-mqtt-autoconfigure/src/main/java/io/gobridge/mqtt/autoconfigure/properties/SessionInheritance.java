@@ -76,14 +76,19 @@ public final class SessionInheritance implements ConfigurationPropertiesBindHand
 	 * it, else the key itself
 	 */
 	public static String written(String key, Environment environment) {
-		ConfigurationPropertyName name = ConfigurationPropertyName.ofIfValid(key);
+		ConfigurationPropertyName name = ConfigurationPropertyName.adapt(key, '.');
 		int prefix = SESSIONS.getNumberOfElements() + 1;
-		if (name == null || !SESSIONS.isAncestorOf(name) || name.getNumberOfElements() <= prefix) {
+		if (!SESSIONS.isAncestorOf(name) || name.getNumberOfElements() <= prefix) {
 			return key;
 		}
 		ConfigurationPropertyName common = ROOT.append(name.subName(prefix));
-		boolean inherited = OWN.stream().noneMatch((own) -> own.equals(common) || own.isAncestorOf(common));
-		return (inherited && !isSet(name, environment) && isSet(common, environment)) ? common.toString() : key;
+		return (isInherited(common) && !isSet(name, environment) && isSet(common, environment)) ? common.toString()
+				: key;
+	}
+
+	/** Whether named sessions inherit a key directly under {@code gobridge.mqtt}. */
+	public static boolean isInherited(ConfigurationPropertyName key) {
+		return OWN.stream().noneMatch((own) -> own.equals(key) || own.isAncestorOf(key));
 	}
 
 	private static boolean isSet(ConfigurationPropertyName name, Environment environment) {

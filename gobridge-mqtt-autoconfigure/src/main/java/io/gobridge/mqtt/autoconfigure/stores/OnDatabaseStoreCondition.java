@@ -2,13 +2,16 @@ package io.gobridge.mqtt.autoconfigure.stores;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+
+import io.gobridge.mqtt.autoconfigure.properties.AliasPropertySource;
+import io.gobridge.mqtt.autoconfigure.properties.MapEntries;
 
 import org.springframework.boot.autoconfigure.condition.ConditionMessage;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
@@ -22,15 +25,15 @@ public final class OnDatabaseStoreCondition extends SpringBootCondition {
 	@Override
 	public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
 		ConditionMessage.Builder message = ConditionMessage.forCondition("GoBridge MQTT database store");
+		AliasPropertySource.attach(context.getEnvironment());
 		Binder binder = Binder.get(context.getEnvironment());
 		List<String> prefixes = new ArrayList<>(List.of("gobridge.mqtt."));
-		binder.bind("gobridge.mqtt.sessions", Bindable.mapOf(String.class, Object.class))
-			.orElse(Map.of())
-			.keySet()
-			.forEach((session) -> prefixes.add("gobridge.mqtt.sessions." + session + "."));
+		MapEntries.names(context.getEnvironment(), MapEntries.SESSIONS)
+			.forEach((session) -> prefixes.add("gobridge.mqtt.sessions" + session + "."));
 		for (String prefix : prefixes) {
 			for (String key : KEYS) {
-				if ("jdbc".equalsIgnoreCase(binder.bind(prefix + key, String.class).orElse("").trim())) {
+				ConfigurationPropertyName name = ConfigurationPropertyName.adapt(prefix + key, '.');
+				if ("jdbc".equalsIgnoreCase(binder.bind(name, Bindable.of(String.class)).orElse("").trim())) {
 					return ConditionOutcome.match(message.because(prefix + key + " is jdbc"));
 				}
 			}

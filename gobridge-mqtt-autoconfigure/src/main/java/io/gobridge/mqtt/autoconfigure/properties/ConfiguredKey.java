@@ -1,0 +1,60 @@
+package io.gobridge.mqtt.autoconfigure.properties;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
+import org.springframework.boot.origin.PropertySourceOrigin;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+
+/**
+ * A key that a property source has.
+ *
+ * @param source the source
+ * @param name the key as Spring Boot reads it
+ * @param written the key as it is written in the source
+ */
+public record ConfiguredKey(ConfigurationPropertySource source, ConfigurationPropertyName name, String written) {
+
+	/** The keys below a prefix, those with the highest precedence first. */
+	public static List<ConfiguredKey> below(ConfigurationPropertyName prefix,
+			Iterable<ConfigurationPropertySource> sources) {
+		List<ConfiguredKey> keys = new ArrayList<>();
+		for (ConfigurationPropertySource source : sources) {
+			if (source instanceof IterableConfigurationPropertySource names
+					&& !(source.getUnderlyingSource() instanceof AliasPropertySource)) {
+				for (ConfigurationPropertyName name : names.filter(prefix::isAncestorOf)) {
+					ConfigurationProperty property = source.getConfigurationProperty(name);
+					if (property != null) {
+						keys.add(new ConfiguredKey(source, name,
+								(property.getOrigin() instanceof PropertySourceOrigin origin) ? origin.getPropertyName()
+										: name.toString()));
+					}
+				}
+			}
+		}
+		return keys;
+	}
+
+	/** Its value, with placeholders unresolved. */
+	public Object value() {
+		ConfigurationProperty property = this.source.getConfigurationProperty(this.name);
+		return (property != null) ? property.getValue() : "";
+	}
+
+	/** Whether underscores stand for both its dots and its dashes. */
+	public boolean isVariable() {
+		return this.source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource
+				&& !this.written.contains(".");
+	}
+
+	/** Whether Spring Boot refuses unknown keys from its source. */
+	public boolean isChecked() {
+		return new UnboundElementsSourceFilter().apply(this.source);
+	}
+
+}

@@ -1,0 +1,63 @@
+package io.gobridge.mqtt.autoconfigure.properties;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
+
+/**
+ * One spelling of the name of a map entry.
+ *
+ * @param text the key in the map
+ * @param bracketed whether it is written in brackets, where case and punctuation count
+ * @param plain the text without case and punctuation
+ */
+public record EntryName(String text, boolean bracketed, String plain) {
+
+	/** Where the name of an entry begins: after {@code gobridge.mqtt.<map>}. */
+	static final int INDEX = KnownKeys.ROOT.getNumberOfElements() + 1;
+
+	private static final Pattern PUNCTUATION = Pattern.compile("[^\\p{L}\\p{N}]+");
+
+	public EntryName(String text, boolean bracketed) {
+		this(text, bracketed, plain(text));
+	}
+
+	static EntryName in(ConfigurationPropertyName key, int words) {
+		return in(key, INDEX, words);
+	}
+
+	/** Reads a name from a key. Several words are joined by dashes. */
+	public static EntryName in(ConfigurationPropertyName key, int from, int words) {
+		String text = IntStream.range(from, from + words)
+			.mapToObj((i) -> key.getElement(i, Form.ORIGINAL))
+			.collect(Collectors.joining("-"));
+		return new EntryName(text, words == 1 && key.chop(from + 1).isLastElementIndexed());
+	}
+
+	/** A name without case and punctuation, which environment variables lack. */
+	public static String plain(String name) {
+		return PUNCTUATION.matcher(name).replaceAll("").toLowerCase(Locale.ROOT);
+	}
+
+	List<String> words() {
+		return List.of(PUNCTUATION.split(this.text.toLowerCase(Locale.ROOT)));
+	}
+
+	/** Whether the binder finds the keys of the one under the other. */
+	boolean bindsLike(EntryName other) {
+		return this.plain.equals(other.plain) && ConfigurationPropertyName.adapt(toString(), '.')
+			.equals(ConfigurationPropertyName.adapt(other.toString(), '.'));
+	}
+
+	/** The name as it follows that of its map. */
+	@Override
+	public String toString() {
+		return this.bracketed ? "[" + this.text + "]" : "." + this.text;
+	}
+
+}

@@ -1,0 +1,74 @@
+package io.gobridge.mqtt.autoconfigure.properties;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
+import org.springframework.boot.context.properties.bind.AbstractBindHandler;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+
+/**
+ * Binds each of the {@link MapEntries} once, under its name, and skips the other
+ * spellings.
+ */
+public final class MapEntryAdvisor implements ConfigurationPropertiesBindHandlerAdvisor {
+
+	private static final Logger logger = LoggerFactory.getLogger(MapEntryAdvisor.class);
+
+	@Override
+	public BindHandler apply(BindHandler bindHandler) {
+		return new Handler(bindHandler);
+	}
+
+	private static final class Handler extends AbstractBindHandler {
+
+		private final Map<ConfigurationPropertyName, Set<EntryName>> entries = new HashMap<>();
+
+		private List<MapEntries> maps = List.of();
+
+		Handler(BindHandler parent) {
+			super(parent);
+		}
+
+		@Override
+		public <T> @Nullable Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target,
+				BindContext context) {
+			if (target.getType().resolve() == MqttProperties.class && context.getDepth() == 0) {
+				this.maps = MapEntries.of(context.getSources());
+				for (MapEntries map : this.maps) {
+					this.entries.put(ConfigurationPropertyName.of(map.prefix()), Set.copyOf(map.names()));
+					map.ambiguities().forEach(logger::warn);
+				}
+			}
+			Set<EntryName> names = (name.getNumberOfElements() == EntryName.INDEX + 1)
+					? this.entries.get(name.getParent()) : null;
+			boolean skipped = names != null && !names.contains(EntryName.in(name, 1));
+			return skipped ? null : super.onStart(name, target, context);
+		}
+
+		@Override
+		public void onFinish(ConfigurationPropertyName name, Bindable<?> target, BindContext context,
+				@Nullable Object result) throws Exception {
+			if (context.getDepth() == 0) {
+				// Otherwise Spring Boot reports these keys as unknown.
+				this.maps.forEach((map) -> map.aliases().forEach((key, alias) -> {
+					Bindable<Object> any = Bindable.of(Object.class);
+					super.onSuccess(key.name(), any, context, alias);
+					super.onSuccess(ConfigurationPropertyName.adapt(alias, '.'), any, context, alias);
+				}));
+			}
+			super.onFinish(name, target, context, result);
+		}
+
+	}
+
+}
