@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 
+import io.gobridge.mqtt.autoconfigure.diagnostics.MissingDefaultSession;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
 import io.gobridge.mqtt.autoconfigure.properties.SessionBeanNames;
@@ -37,6 +38,9 @@ record ConfiguredSessions(MqttSessionNames names, MqttProperties properties, Env
 	 * properties
 	 */
 	List<EngineSettings> settings(List<MqttSessionCustomizer> customizers) {
+		if (!this.names.names().contains(MqttSessionNames.DEFAULT)) {
+			MissingDefaultSession.warnOfItsKeys(this.environment, this.names.names());
+		}
 		List<EngineSettings> settings = new ArrayList<>();
 		SessionIdentities identities = new SessionIdentities();
 		InboundMemory memory = new InboundMemory(this.names.names().size());

@@ -11,6 +11,8 @@ import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.actuate.SessionReadiness;
 import io.gobridge.mqtt.autoconfigure.diagnostics.BareDurationAdvisor;
+import io.gobridge.mqtt.autoconfigure.diagnostics.IgnoredKeyAdvisor;
+import io.gobridge.mqtt.autoconfigure.diagnostics.UnquotedTextAdvisor;
 import io.gobridge.mqtt.autoconfigure.properties.MapEntryAdvisor;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
@@ -102,6 +104,16 @@ public final class GoBridgeMqttAutoConfiguration {
 	@Bean
 	static MapEntryAdvisor mqttMapEntryAdvisor() {
 		return new MapEntryAdvisor();
+	}
+
+	@Bean
+	static IgnoredKeyAdvisor mqttIgnoredKeyAdvisor() {
+		return new IgnoredKeyAdvisor();
+	}
+
+	@Bean
+	static UnquotedTextAdvisor mqttUnquotedTextAdvisor() {
+		return new UnquotedTextAdvisor();
 	}
 
 	@Bean

@@ -37,11 +37,32 @@ class UnknownKeyFailureAnalyzerTests {
 	@CsvSource({ "gobridge.mqtt.pasword, gobridge.mqtt.password",
 			"gobridge.mqtt.session.recieve-maximum, gobridge.mqtt.session.receive-maximum",
 			"gobridge.mqtt.sessions.plant.pasword, gobridge.mqtt.sessions.plant.password",
-			"gobridge.mqtt.ledger.stroe, gobridge.mqtt.ledger.store" })
+			"gobridge.mqtt.ledger.stroe, gobridge.mqtt.ledger.store",
+			"gobridge.mqtt.will.topic, gobridge.mqtt.session.will.topic",
+			"gobridge.mqtt.will.topik, gobridge.mqtt.session.will.topic",
+			"gobridge.mqtt.keep-alive, gobridge.mqtt.session.keep-alive",
+			"gobridge.mqtt.session.client-id, gobridge.mqtt.client-id",
+			"gobridge.mqtt.publish.store, gobridge.mqtt.publish.outbox.store",
+			"gobridge.mqtt.session.plant.url, gobridge.mqtt.sessions.plant.url",
+			"gobridge.mqtt.sessions.plant.will.topic, gobridge.mqtt.sessions.plant.session.will.topic",
+			"gobridge.mqtt.sessions.plant.routes.power.qos, gobridge.mqtt.routes.power.qos",
+			"gobridge.mqtt.routes.power.max-retries, gobridge.mqtt.routes.power.retry.max-retries",
+			"gobridge.mqtt.retired[0].bundle, gobridge.mqtt.retired[0].ssl.bundle" })
 	void namesTheKeyThatWasMeantAndNotTheValue(String key, String meant) {
 		FailureAnalysis analysis = analysis(key + "=top-secret");
 		assertThat(analysis.getDescription()).contains("'" + key + "'").doesNotContain("top-secret");
 		assertThat(analysis.getAction()).contains("'" + meant + "'").doesNotContain("top-secret");
+	}
+
+	@Test
+	void explainsAListWithAGap() {
+		assertThat(analysis("gobridge.mqtt.subscriptions[1].filter=a").getAction()).contains("from 0 without gaps");
+		assertThat(analysis("gobridge.mqtt.url[1]=a").getAction()).contains("from 0 without gaps");
+	}
+
+	@Test
+	void doesNotSuggestSwitchingEverythingOff() {
+		assertThat(analysis("gobridge.mqtt.ssl.enabled=false").getAction()).doesNotContain("'gobridge.mqtt.enabled'");
 	}
 
 	@Test

@@ -1,0 +1,131 @@
+package io.gobridge.mqtt.autoconfigure.diagnostics;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+import io.gobridge.mqtt.autoconfigure.properties.ConfiguredKey;
+import io.gobridge.mqtt.autoconfigure.properties.EntryName;
+import io.gobridge.mqtt.autoconfigure.properties.KnownKeys;
+import io.gobridge.mqtt.autoconfigure.properties.MapEntries;
+import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
+import org.springframework.boot.context.properties.bind.AbstractBindHandler;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.StandardEnvironment;
+
+/**
+ * Warns about environment variables and system properties below {@code gobridge.mqtt}
+ * that are no key. Spring Boot refuses unknown keys from all other sources.
+ */
+public final class IgnoredKeyAdvisor implements ConfigurationPropertiesBindHandlerAdvisor {
+
+	private static final Logger logger = LoggerFactory.getLogger(IgnoredKeyAdvisor.class);
+
+	private static final String VARIABLES = "GOBRIDGE_MQTT_";
+
+	/** What Kubernetes sets for a service whose name begins with gobridge-mqtt. */
+	private static final Pattern SERVICE_LINK = Pattern
+		.compile(".*_(SERVICE_(HOST|PORT(_.+)?)|PORT_\\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)");
+
+	private static final Pattern SERVICE_ADDRESS = Pattern.compile("(tcp|udp|sctp)://.+");
+
+	@Override
+	public BindHandler apply(BindHandler bindHandler) {
+		return new AbstractBindHandler(bindHandler) {
+
+			@Override
+			public <T> @Nullable Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target,
+					BindContext context) {
+				if (target.getType().resolve() == MqttProperties.class && context.getDepth() == 0) {
+					check(context.getSources());
+				}
+				return super.onStart(name, target, context);
+			}
+
+		};
+	}
+
+	private static void check(Iterable<ConfigurationPropertySource> sources) {
+		List<ConfiguredKey> ignored = new ArrayList<>(ConfiguredKey.below(KnownKeys.ROOT, sources));
+		ignored.removeIf((key) -> key.isChecked() || isServiceLink(key));
+		List<MapEntries> maps = ignored.isEmpty() ? List.of() : MapEntries.of(sources);
+		Map<ConfiguredKey, List<String>> meanings = new HashMap<>();
+		for (MapEntries map : maps) {
+			ignored.removeAll(map.aliases().keySet());
+			meanings.putAll(map.meanings());
+		}
+		ignored.removeIf((key) -> {
+			List<String> meant = meanings.getOrDefault(key, meaningOutsideMaps(key));
+			// One with several meanings has a warning of its own.
+			return meant.size() > 1 || meant.stream().anyMatch((meaning) -> property(key.source(), meaning) != null);
+		});
+		ignored.addAll(variablesAmongSystemProperties(sources));
+		Placeholders.unreferenced(ignored, sources).forEach((key) -> warn(key, maps));
+	}
+
+	private static List<String> meaningOutsideMaps(ConfiguredKey key) {
+		String found = KnownKeys.of(MqttProperties.class)
+			.find(KnownKeys.words(key.name(), KnownKeys.ROOT.getNumberOfElements()));
+		return (found != null) ? List.of(KnownKeys.ROOT + "." + found) : List.of();
+	}
+
+	private static boolean isServiceLink(ConfiguredKey key) {
+		return SERVICE_LINK.matcher(key.written()).matches()
+				|| (key.written().endsWith("_PORT") && SERVICE_ADDRESS.matcher(key.value().toString()).matches());
+	}
+
+	/** Spring Boot reads {@code -DGOBRIDGE_MQTT_URL} as a single word. */
+	private static List<ConfiguredKey> variablesAmongSystemProperties(Iterable<ConfigurationPropertySource> sources) {
+		List<ConfiguredKey> keys = new ArrayList<>();
+		for (ConfigurationPropertySource source : sources) {
+			if (source.getUnderlyingSource() instanceof EnumerablePropertySource<?> properties
+					&& properties.getName().equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME)) {
+				for (String name : properties.getPropertyNames()) {
+					if (name.toUpperCase(Locale.ROOT).startsWith(VARIABLES)) {
+						keys.add(new ConfiguredKey(source,
+								ConfigurationPropertyName.adapt(name.toLowerCase(Locale.ROOT), '_'), name));
+					}
+				}
+			}
+		}
+		return keys;
+	}
+
+	private static @Nullable ConfigurationProperty property(ConfigurationPropertySource source, String key) {
+		return source.getConfigurationProperty(ConfigurationPropertyName.adapt(key, '.'));
+	}
+
+	private static void warn(ConfiguredKey key, List<MapEntries> maps) {
+		List<String> nearest = NearestKey.to(key.name(), key.isVariable(), maps);
+		String advice = nearest.isEmpty() ? "Remove it, or see docs/appendix/properties.md for all keys"
+				: nearest.stream()
+					.map((near) -> "'" + near + "'" + (key.isVariable() ? " (" + variable(near) + ")" : ""))
+					.collect(Collectors.joining(" or ", "Did you mean ", "?"));
+		logger.warn("The {} {} has no effect, because there is no such key. {}",
+				key.isVariable() ? "environment variable" : "property", key.written(), advice);
+	}
+
+	private static String variable(String key) {
+		return KnownKeys.words(ConfigurationPropertyName.adapt(key, '.'), 0)
+			.stream()
+			.map(EntryName::plain)
+			.collect(Collectors.joining("_"))
+			.toUpperCase(Locale.ROOT);
+	}
+
+}

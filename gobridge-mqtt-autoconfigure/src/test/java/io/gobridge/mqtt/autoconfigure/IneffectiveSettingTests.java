@@ -1,0 +1,146 @@
+package io.gobridge.mqtt.autoconfigure;
+
+import java.util.List;
+import java.util.Map;
+
+import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.core.env.MapPropertySource;
+
+import static io.gobridge.mqtt.autoconfigure.Sources.application;
+import static io.gobridge.mqtt.autoconfigure.Sources.file;
+import static io.gobridge.mqtt.autoconfigure.Sources.systemProperties;
+import static io.gobridge.mqtt.autoconfigure.Sources.variables;
+import static io.gobridge.mqtt.autoconfigure.Sources.yaml;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Settings that do nothing, or something other than they seem to, say so.
+ */
+@ExtendWith(OutputCaptureExtension.class)
+class IneffectiveSettingTests {
+
+	private static final String URL = "mqtt://127.0.0.1:1";
+
+	@Test
+	void anUnknownVariableIsReportedWithTheNearestKey(CapturedOutput output) {
+		Map<String, String> meant = Map.of("SESSION_EXPIRE", "session.expiry' (GOBRIDGE_MQTT_SESSION_EXPIRY)",
+				"PASWORD", "password'", "USER_NAME", "username'", "KEEP_ALIVE", "session.keep-alive'",
+				"SESSIONS_PLANT_A_PASWORD", "sessions.plant-a.password' (GOBRIDGE_MQTT_SESSIONS_PLANTA_PASSWORD)",
+				"SESSIONS_PLANTA_WILL_TOPIC", "sessions.plant-a.session.will.topic'", "LEDGER_BASLINE_0",
+				"ledger.baseline'", "ROUTES_POWER_METER_CONCURENCY", "routes.power-meter.concurrency'",
+				"DEAD_LETTER_MAXRECORDS", "dead-letter.max-records'", "SESSION_PLANTA_URL", "sessions.plant-a.url'");
+		application(variables(meant.keySet().stream().map((name) -> name + "=hush").toArray(String[]::new)),
+				file("base", "sessions.plant-a.url=" + URL))
+			.run((context) -> assertThat(context).hasNotFailed());
+		meant.forEach((variable, key) -> assertThat(lines(output, "GOBRIDGE_MQTT_" + variable + " has no effect"))
+			.singleElement()
+			.asString()
+			.contains("WARN", "Did you mean 'gobridge.mqtt." + key));
+		assertThat(output).doesNotContain("hush");
+	}
+
+	@Test
+	void anUnknownSystemPropertyIsReported(CapturedOutput output) {
+		application(
+				systemProperties("gobridge.mqtt.client.id=hush", "GOBRIDGE_MQTT_PASSWORD=hush",
+						"gobridge.mqtt.far-from-everything=hush", "gobridge.mqtt.session.keepAlive=7s"),
+				variables("PORT=1883"))
+			.run((context) -> assertThat(context).hasNotFailed());
+		assertThat(lines(output, "has no effect")).hasSize(4);
+		assertThat(output)
+			.contains("'gobridge.mqtt.client-id'?", "'gobridge.mqtt.password'?", "Remove it", "GOBRIDGE_MQTT_PORT has")
+			.doesNotContain("hush");
+	}
+
+	@Test
+	void keysServiceLinksAndPlaceholdersAreNotReported(CapturedOutput output) {
+		application(file("commandLine", "client-id=overrides", "subscriptions[0].filter=overrides"),
+				variables("CLIENT_ID=a", "SESSION_KEEPALIVE=7s", "SUBSCRIPTIONS_0_FILTER=a", "SUBSCRIPTIONS_1_FILTER=b",
+						"LEDGER_BASELINE_0_=a", "KEEP_JVM_ALIVE=never", "ENABLED=true", "HOST=127.0.0.1", "OWN_PORT=1",
+						"SERVICE_HOST=127.0.0.1", "SERVICE_PORT=1883", "SERVICE_PORT_MQTT_TLS=8883",
+						"PORT=tcp://127.0.0.1:1883", "PORT_1883_TCP=tcp://127.0.0.1:1883", "PORT_1883_TCP_PROTO=tcp",
+						"PORT_1883_TCP_PORT=1883", "PORT_1883_TCP_ADDR=127.0.0.1", "SESSIONS_DB_SERVICE_HOST=127.0.0.1",
+						"BROKER_PORT=tcp://127.0.0.1:1883"),
+				file("base", "url=mqtt://${GOBRIDGE_MQTT_HOST}:${unset:${gobridge.mqtt.own-port}}"))
+			.run((context) -> assertThat(context.getBean(MqttProperties.class).getUrl()).containsExactly(URL));
+		assertThat(output).doesNotContain("has no effect");
+	}
+
+	@Test
+	void keysOfAMissingDefaultSessionAreReported(CapturedOutput output) {
+		application(variables("PASSWORD=hush"),
+				file("base", "sessions.plant.url=" + URL, "session.keep-alive=7s", "username=meter",
+						"sessions.plant.username=${gobridge.mqtt.username}"))
+			.run((context) -> assertThat(context).hasNotFailed());
+		assertThat(lines(output, "has no effect")).singleElement()
+			.asString()
+			.contains("GOBRIDGE_MQTT_PASSWORD", "no session 'default'")
+			.doesNotContain("hush");
+	}
+
+	@Test
+	void unquotedTextKeepsItsValueAndAsksForQuotes(CapturedOutput output) {
+		application(yaml("""
+				vault.mqtt: 1_000
+				gobridge.mqtt:
+				  url: %1$s
+				  username: meter
+				  password: 012345
+				  client-id: 0042
+				  session.will: { topic: 1.10, payload: OFF }
+				  ledger.baseline: [a, 0x1F]
+				  routes.power.group: no
+				  sessions.plant:
+				    url: %1$s
+				    username: meter
+				    password: ${vault.mqtt}
+				    ledger.baseline: 007
+				  retired:
+				    - client-id: 010
+				""".formatted(URL))).run((context) -> {
+			MqttProperties properties = context.getBean(MqttProperties.class);
+			assertThat(properties.getPassword()).isEqualTo("5349");
+			assertThat(properties.getClientId()).isEqualTo("34");
+			assertThat(properties.getSession().getWill().getPayload()).isEqualTo("false");
+		});
+		assertThat(lines(output, "Put it in quotes")).map((line) -> line.substring(line.indexOf("Property '")))
+			.noneMatch((line) -> line.matches(".*(012345|5349|1_?000).*"))
+			.map((line) -> line.split("'")[1].replace("gobridge.mqtt.", ""))
+			.containsExactlyInAnyOrder("password", "client-id", "session.will.topic", "session.will.payload",
+					"ledger.baseline[1]", "routes.power.group", "sessions.plant.password",
+					"sessions.plant.ledger.baseline", "retired[0].client-id");
+	}
+
+	@Test
+	void textThatArrivesAsWrittenIsNotReported(CapturedOutput output) {
+		application(yaml("""
+				gobridge.mqtt:
+				  username: meter
+				  password: "012345"
+				  client-id: 42 # of the site
+				  keep-jvm-alive: never
+				  session:
+				    protocol: 5
+				    receive-maximum: 010
+				    will: { topic: gone, payload: false, retain: ON }
+				""")).run((context) -> assertThat(context).hasNotFailed());
+		assertThat(output).doesNotContain("quotes");
+	}
+
+	@Test
+	void aNumberFromASourceWithoutItsFileIsReported(CapturedOutput output) {
+		application(new MapPropertySource("configServer", Map.of("gobridge.mqtt.client-id", 34)))
+			.run((context) -> assertThat(context).hasNotFailed());
+		assertThat(output).containsOnlyOnce("'gobridge.mqtt.client-id' is text");
+	}
+
+	private static List<String> lines(CapturedOutput output, String text) {
+		return output.getAll().lines().filter((line) -> line.contains(text)).toList();
+	}
+
+}
