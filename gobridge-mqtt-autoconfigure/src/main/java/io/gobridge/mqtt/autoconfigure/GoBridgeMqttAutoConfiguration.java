@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import io.gobridge.mqtt.actuate.SessionReadiness;
 import io.gobridge.mqtt.autoconfigure.diagnostics.BareDurationAdvisor;
 import io.gobridge.mqtt.autoconfigure.diagnostics.IgnoredKeyAdvisor;
+import io.gobridge.mqtt.autoconfigure.diagnostics.SpringBootVersionCondition;
 import io.gobridge.mqtt.autoconfigure.diagnostics.UnquotedTextAdvisor;
 import io.gobridge.mqtt.autoconfigure.properties.MapEntryAdvisor;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
@@ -61,6 +62,7 @@ import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.core.convert.ConversionService;
@@ -82,6 +84,7 @@ import org.springframework.validation.Validator;
 @AutoConfiguration(afterName = { "org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration",
 		"org.springframework.boot.validation.autoconfigure.ValidationAutoConfiguration" })
 @ConditionalOnBooleanProperty(name = "gobridge.mqtt.enabled", matchIfMissing = true)
+@Conditional(SpringBootVersionCondition.class)
 @EnableConfigurationProperties(MqttProperties.class)
 @Import({ DeduplicationConfiguration.class, JacksonPayloadConfiguration.class, LockElectionConfiguration.class,
 		StoreInventoryConfiguration.class, TransactionTrackingConfiguration.class })

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 
+import io.gobridge.mqtt.autoconfigure.diagnostics.SpringBootVersionCondition.OldSpringBootException;
 import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
 import io.gobridge.mqtt.autoconfigure.properties.SessionBeanException;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
@@ -37,6 +38,7 @@ final class MqttFailureAnalyzer implements FailureAnalyzer {
 			forCause(DuplicateRouteException.class, MqttFailureAnalyzer::duplicateRoute),
 			forCause(InvalidRouteException.class, MqttFailureAnalyzer::invalidRoute),
 			forCause(MqttConfigurationException.class, MqttFailureAnalyzer::invalidProperty),
+			forCause(OldSpringBootException.class, MqttFailureAnalyzer::oldSpringBoot),
 			forCause(SessionBeanException.class, MqttFailureAnalyzer::ambiguousBean),
 			forCause(SessionStartException.class, MqttFailureAnalyzer::startFailed),
 			forCause(StoreException.class, MqttFailureAnalyzer::storeFailed),
@@ -89,6 +91,11 @@ final class MqttFailureAnalyzer implements FailureAnalyzer {
 	private static FailureAnalysis invalidProperty(MqttConfigurationException cause) {
 		return new FailureAnalysis("The property '" + cause.key() + "' cannot be used: it " + cause.reason() + ".",
 				cause.action(), cause);
+	}
+
+	private static FailureAnalysis oldSpringBoot(OldSpringBootException cause) {
+		return new FailureAnalysis(cause.getMessage(),
+				"Upgrade the application to Spring Boot 4, or remove gobridge-mqtt-starter.", cause);
 	}
 
 	private static FailureAnalysis ambiguousBean(SessionBeanException cause) {
