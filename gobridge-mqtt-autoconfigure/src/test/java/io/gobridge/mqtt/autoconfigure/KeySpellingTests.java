@@ -126,6 +126,21 @@ class KeySpellingTests {
 	}
 
 	@Test
+	void aProxyIsNotTakenForPartOfTheName(CapturedOutput output) {
+		application(variables("PROXY_URL=http://127.0.0.1:3", "PROXY_USERNAME=all", "PROXY_PASSWORD=hush",
+				"SESSIONS_PLANT_A_URL=" + ONE, "SESSIONS_PLANT_A_PROXY_URL=http://127.0.0.1:4",
+				"SESSIONS_PLANT_A_CLUSTER_ID=a", "SESSIONS_YARD_URL=" + TWO))
+			.run((context) -> {
+				assertThat(sessions(context)).containsExactlyInAnyOrder("plant-a", "yard");
+				assertThat(properties(context, "plant-a").getClusterId()).isEqualTo("a");
+				assertThat(properties(context, "plant-a").getProxy().getUrl()).isEqualTo("http://127.0.0.1:4");
+				assertThat(properties(context, "plant-a").getProxy().getPassword()).isNull();
+				assertThat(properties(context, "yard").getProxy().getPassword()).isEqualTo("hush");
+			});
+		assertThat(output).doesNotContain("has no effect");
+	}
+
+	@Test
 	void aMistypedKeyOpensNoSession(CapturedOutput output) {
 		application(systemProperties("gobridge.mqtt.sessions.yard.ulr=" + TWO),
 				variables("SESSIONS_PLANT_URL=" + ONE, "SESSIONS_PLANT_BROKER_URL=" + TWO, "SESSIONS_DOCK_PASWORD=x"))
