@@ -4,7 +4,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -58,14 +57,12 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProp
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportRuntimeHints;
-import org.springframework.core.convert.ConversionService;
 import org.springframework.core.env.Environment;
 import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.messaging.handler.invocation.HandlerMethodArgumentResolver;
@@ -143,7 +140,7 @@ public final class GoBridgeMqttAutoConfiguration {
 	}
 
 	@Bean
-	PayloadConverters mqttPayloadConverters(ConfigurableBeanFactory beanFactory,
+	PayloadConverters mqttPayloadConverters(ConfigurableListableBeanFactory beanFactory,
 			ObjectProvider<MessageConverter> converters, ObjectProvider<PayloadCodec> codec) {
 		return PayloadConverters.of(beanFactory, converters, codec.getIfAvailable());
 	}
@@ -152,9 +149,7 @@ public final class GoBridgeMqttAutoConfiguration {
 	HandlerMethodSettings mqttHandlerMethodSettings(ConfigurableBeanFactory beanFactory,
 			PayloadConverters mqttPayloadConverters, ObjectProvider<HandlerMethodArgumentResolver> argumentResolvers,
 			ObjectProvider<Validator> validator, ObjectProvider<SessionEngines> engines) {
-		ConversionService conversionService = Objects.requireNonNullElseGet(beanFactory.getConversionService(),
-				ApplicationConversionService::getSharedInstance);
-		return new HandlerMethodSettings(conversionService, mqttPayloadConverters.ofApplication(),
+		return new HandlerMethodSettings(mqttPayloadConverters.text(), mqttPayloadConverters.ofApplication(),
 				mqttPayloadConverters.format(), argumentResolvers.orderedStream().toList(), validator.getIfUnique(),
 				new TemplateReplies(engines::getObject, new EmbeddedValueResolver(beanFactory)));
 	}
@@ -183,7 +178,7 @@ public final class GoBridgeMqttAutoConfiguration {
 		List<MqttConnectionOptionsCustomizer> options = optionsCustomizers.orderedStream().toList();
 		List<EngineSettings> settings = new ConfiguredSessions(mqttSessionNames, properties, environment, beanFactory)
 			.settings(customizers);
-		PayloadReader replies = new PayloadReader(mqttPayloadConverters.ofApplication(),
+		PayloadReader replies = new PayloadReader(mqttPayloadConverters.text(), mqttPayloadConverters.ofApplication(),
 				mqttPayloadConverters.format());
 		Map<String, SessionEngine> engines = new LinkedHashMap<>();
 		Set<String> automatic = new LinkedHashSet<>();

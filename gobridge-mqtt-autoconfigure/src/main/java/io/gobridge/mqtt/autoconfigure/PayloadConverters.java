@@ -4,13 +4,22 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 import io.gobridge.mqtt.route.PayloadFormat;
+import io.gobridge.mqtt.route.RouteConversionService;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.BeansException;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.convert.ApplicationConversionService;
+import org.springframework.core.convert.ConversionService;
+import org.springframework.format.support.FormattingConversionService;
 import org.springframework.messaging.converter.CompositeMessageConverter;
 import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.messaging.converter.StringMessageConverter;
@@ -22,16 +31,19 @@ import org.springframework.messaging.converter.StringMessageConverter;
  * @param ofApplication the converters of the application, in their order
  * @param format reads payloads that no converter accepted, or {@code null}
  * @param outbound writes everything except bytes and text
+ * @param text converts bare payloads, topic variables and user properties
  */
 record PayloadConverters(List<MessageConverter> ofApplication, @Nullable PayloadFormat format,
-		MessageConverter outbound) {
+		MessageConverter outbound, ConversionService text) {
+
+	private static final Logger logger = LoggerFactory.getLogger(PayloadConverters.class);
 
 	/** Converters that belong to other frameworks. */
 	private static final List<String> FOREIGN = List.of("brokerMessageConverter",
 			"integrationArgumentResolverMessageConverter", "datatypeChannelMessageConverter");
 
-	static PayloadConverters of(BeanFactory beanFactory, ObjectProvider<MessageConverter> converters,
-			@Nullable PayloadCodec codec) {
+	static PayloadConverters of(ConfigurableListableBeanFactory beanFactory,
+			ObjectProvider<MessageConverter> converters, @Nullable PayloadCodec codec) {
 		Set<Object> foreign = Collections.newSetFromMap(new IdentityHashMap<>());
 		for (String name : FOREIGN) {
 			if (beanFactory.containsBean(name)) {
@@ -46,7 +58,21 @@ record PayloadConverters(List<MessageConverter> ofApplication, @Nullable Payload
 		}
 		outbound.add(new StringMessageConverter());
 		return new PayloadConverters(List.copyOf(own), (codec != null) ? codec.format() : null,
-				new CompositeMessageConverter(outbound));
+				new CompositeMessageConverter(outbound),
+				new RouteConversionService(Objects.requireNonNullElseGet(beanFactory.getConversionService(),
+						ApplicationConversionService::getSharedInstance), () -> converterBeans(beanFactory)));
+	}
+
+	private static ConversionService converterBeans(ListableBeanFactory beanFactory) {
+		FormattingConversionService service = new FormattingConversionService();
+		try {
+			ApplicationConversionService.addBeans(service, beanFactory);
+		}
+		catch (IllegalArgumentException | BeansException ex) {
+			// They may be meant for another framework, and must not fail every message.
+			logger.warn("Not all Converter and Formatter beans are used for MQTT messages: {}", ex.getMessage());
+		}
+		return service;
 	}
 
 }

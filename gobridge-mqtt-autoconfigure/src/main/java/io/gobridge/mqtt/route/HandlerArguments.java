@@ -10,6 +10,7 @@ import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.route.method.BatchParameter;
 import io.gobridge.mqtt.route.method.EarlyAcknowledgment;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
+import io.gobridge.mqtt.route.method.KotlinDefaults;
 import io.gobridge.mqtt.route.method.ValidationRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,7 @@ import org.springframework.core.ResolvableType;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.messaging.handler.annotation.Payload;
+import org.springframework.messaging.handler.annotation.ValueConstants;
 import org.springframework.messaging.handler.annotation.support.HeaderMethodArgumentResolver;
 import org.springframework.messaging.handler.annotation.support.HeadersMethodArgumentResolver;
 import org.springframework.messaging.handler.invocation.HandlerMethodArgumentResolver;
@@ -50,13 +52,14 @@ final class HandlerArguments {
 	 * Creates the chooser.
 	 * @param beanValidation whether Bean Validation checks the parameters before each
 	 * call
+	 * @param description describes the method
 	 */
-	HandlerArguments(AckMode ackMode, HandlerMethodSettings settings, RouteTemplates templates,
-			boolean beanValidation) {
+	HandlerArguments(AckMode ackMode, HandlerMethodSettings settings, RouteTemplates templates, boolean beanValidation,
+			String description) {
 		this.ackMode = ackMode;
 		this.settings = settings;
 		this.namedValues = new NamedValueArguments(settings.conversionService(), templates);
-		this.payloads = new PayloadArguments(settings, beanValidation);
+		this.payloads = new PayloadArguments(settings, beanValidation, "MQTT route " + description);
 		this.beanValidation = beanValidation;
 	}
 
@@ -152,7 +155,7 @@ final class HandlerArguments {
 		}
 		Header header = parameter.getParameterAnnotation(Header.class);
 		if (header != null) {
-			return header(parameter, NamedValueArguments.name(parameter, header.name(), "@Header"));
+			return header(parameter, header);
 		}
 		if (this.headers.supportsParameter(parameter)) {
 			return (invocation) -> this.headers.resolveArgument(parameter, invocation.message());
@@ -161,7 +164,8 @@ final class HandlerArguments {
 		return (ofType != null) ? ofType : custom(parameter);
 	}
 
-	private HandlerArgument header(MethodParameter parameter, String name) {
+	private HandlerArgument header(MethodParameter parameter, Header annotation) {
+		String name = NamedValueArguments.name(parameter, annotation.name(), "@Header");
 		if (MqttMessageHeaders.isReserved(name) && !MqttMessageHeaders.NAMES.contains(name)) {
 			throw new InvalidHandlerException(
 					"no message has a header '" + name
@@ -170,7 +174,12 @@ final class HandlerArguments {
 		}
 		HandlerMethodArgumentResolver resolver = new HeaderMethodArgumentResolver(this.settings.conversionService(),
 				null);
+		boolean defaulted = KotlinDefaults.hasDefault(parameter)
+				&& ValueConstants.DEFAULT_NONE.equals(annotation.defaultValue());
 		return (invocation) -> {
+			if (defaulted && invocation.message().getHeaders().get(name) == null) {
+				return null;
+			}
 			try {
 				return resolver.resolveArgument(parameter, invocation.message());
 			}

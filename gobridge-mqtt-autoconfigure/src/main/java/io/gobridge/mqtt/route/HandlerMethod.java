@@ -13,6 +13,7 @@ import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.method.HandlerConstraints;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
+import io.gobridge.mqtt.route.method.KotlinDefaults;
 import io.gobridge.mqtt.route.method.MethodTarget;
 import io.gobridge.mqtt.route.method.SuspendingFunction;
 import io.gobridge.mqtt.transaction.DeclaredTransaction;
@@ -61,6 +62,8 @@ final class HandlerMethod {
 
 	private final @Nullable DeclaredTransaction transaction;
 
+	private final @Nullable KotlinDefaults defaults;
+
 	private HandlerMethod(MethodTarget target, HandlerArgument[] arguments, @Nullable HandlerConstraints constraints,
 			boolean batch, HandlerArguments chosen) {
 		this.target = target;
@@ -74,6 +77,7 @@ final class HandlerMethod {
 		this.payloadIndex = chosen.payloadIndex();
 		this.userProperty = chosen.userProperty();
 		this.transaction = DeclaredTransaction.of(target.bean(), target.declared(), target.type());
+		this.defaults = batch ? null : KotlinDefaults.of(target);
 	}
 
 	/** Not for a route that de-duplicates, where every exception rolls back. */
@@ -109,7 +113,8 @@ final class HandlerMethod {
 			RouteTemplates templates, boolean batch) {
 		MethodParameter[] parameters = target.parameters();
 		Validator validator = VALIDATION_PRESENT ? HandlerConstraints.unwrap(settings.validator()) : null;
-		HandlerArguments chosen = new HandlerArguments(ackMode, settings, templates, validator != null);
+		HandlerArguments chosen = new HandlerArguments(ackMode, settings, templates, validator != null,
+				target.description());
 		HandlerArgument[] arguments = chosen.of(parameters, batch, target.description());
 		requireAcknowledgment(ackMode, parameters);
 		HandlerConstraints constraints = null;
@@ -149,6 +154,11 @@ final class HandlerMethod {
 			return optional.orElse(null);
 		}
 		return (value instanceof Message<?> message) ? message.getPayload() : value;
+	}
+
+	/** Whether a call passes {@code null} for the payload. */
+	boolean lacksPayload(@Nullable Object[] values) {
+		return this.payloadIndex >= 0 && values[this.payloadIndex] == null;
 	}
 
 	@Nullable DeclaredTransaction transaction() {
@@ -204,7 +214,8 @@ final class HandlerMethod {
 			return SuspendingFunction.call(this.method, this.bean, values);
 		}
 		try {
-			return this.method.invoke(this.bean, values);
+			return (this.defaults != null && this.defaults.areNeeded(values)) ? this.defaults.invoke(this.bean, values)
+					: this.method.invoke(this.bean, values);
 		}
 		catch (InvocationTargetException ex) {
 			Throwable cause = ex.getTargetException();

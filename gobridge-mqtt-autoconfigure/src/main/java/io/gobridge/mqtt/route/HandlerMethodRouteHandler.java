@@ -3,6 +3,8 @@ package io.gobridge.mqtt.route;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import io.gobridge.mqtt.message.AckMode;
@@ -11,8 +13,11 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.MethodTarget;
 import io.gobridge.mqtt.route.method.Settled;
+import io.gobridge.mqtt.route.result.ReturnValues;
 import io.gobridge.mqtt.transaction.DeclaredTransaction;
 import org.jspecify.annotations.Nullable;
+
+import org.springframework.core.NestedExceptionUtils;
 
 /**
  * Invokes a method of a bean with each delivery.
@@ -60,6 +65,34 @@ record HandlerMethodRouteHandler(HandlerMethod method, ReturnValueHandler result
 	}
 
 	private @Nullable CompletionStage<?> call(MqttDelivery delivery, @Nullable Object[] values) throws Exception {
+		if (!this.method.lacksPayload(values)) {
+			return invoke(delivery, values);
+		}
+		try {
+			CompletionStage<?> stage = invoke(delivery, values);
+			return (stage != null) ? ReturnValues.resolve(stage)
+				.exceptionallyCompose((failure) -> CompletableFuture
+					.failedFuture(Objects.requireNonNullElse(emptyPayloadFailure(failure), failure))) : null;
+		}
+		catch (Exception ex) {
+			throw Objects.requireNonNullElse(emptyPayloadFailure(ex), ex);
+		}
+	}
+
+	/** A handler that did not expect {@code null} would fail on every retry. */
+	private static @Nullable MqttConversionException emptyPayloadFailure(Throwable failure) {
+		if (!(NestedExceptionUtils.getMostSpecificCause(failure) instanceof NullPointerException cause)) {
+			return null;
+		}
+		StackTraceElement[] stack = cause.getStackTrace();
+		return new MqttConversionException(
+				"The handler got null for an empty payload or JSON null, and threw a " + "NullPointerException"
+						+ ((stack.length > 0) ? " at " + stack[0] : "")
+						+ ". Check for null or take an Optional: an empty payload also deletes a retained message",
+				cause);
+	}
+
+	private @Nullable CompletionStage<?> invoke(MqttDelivery delivery, @Nullable Object[] values) throws Exception {
 		Object value = this.method.invoke(values);
 		return (value != null) ? this.result.handle(List.of(delivery), value) : null;
 	}

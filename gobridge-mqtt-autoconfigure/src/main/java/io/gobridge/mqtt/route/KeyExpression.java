@@ -70,7 +70,9 @@ final class KeyExpression {
 			references.checkPayload(payloadType);
 		}
 		this.document = (references.readsPayloadProperties() && !converted)
-				? new PayloadArguments(settings.get(), false).reader(Map.class, null) : null;
+				? new PayloadArguments(settings.get(), false, "MQTT route " + definition.description())
+					.reader(Map.class, null)
+				: null;
 		PropertyAccessor beans = DataBindingPropertyAccessor.forReadOnlyAccess();
 		this.context = (JACKSON_PRESENT ? JsonNodeAccessor.context(new Entries(), beans)
 				: SimpleEvaluationContext.forPropertyAccessors(new Entries(), beans))

@@ -4,8 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The payload, a topic variable, a header or a user property cannot be converted to the
- * type that the handler declares. The handler was not called, and the delivery is not
- * retried.
+ * type that the handler declares. The delivery is not retried. The handler was not
+ * called, unless it got {@code null} for an empty payload and threw a
+ * {@link NullPointerException}.
  * <p>
  * The exceptions of converters often quote the payload. To keep it out of the log, they
  * are neither the cause of this exception nor part of its message.

@@ -5,6 +5,8 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
+import io.gobridge.mqtt.route.method.KotlinDefaults;
+import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.MethodParameter;
@@ -57,8 +59,8 @@ final class NamedValueArguments {
 					"Make the parameter Optional or @Nullable.");
 		}
 		// Topics are logged anyway, so their parts may be too.
-		Conversion conversion = conversion(parameter,
-				(value) -> "topic variable '" + name + "' is '" + value + "', which");
+		Conversion conversion = conversion(parameter, !parameter.isOptional(),
+				(value) -> "topic variable '" + name + "' is " + TopicNames.printable(value) + ", which");
 		return HandlerArgument.of((delivery) -> conversion.apply(this.templates.variable(delivery.topic(), indexes)));
 	}
 
@@ -86,9 +88,11 @@ final class NamedValueArguments {
 			throw new InvalidHandlerException("it would only get the first of several values",
 					"Declare a List<String>, which gets all, or one value.");
 		}
-		Conversion conversion = conversion(parameter, (value) -> "user property '" + name + "'");
 		boolean required = annotation.required() && !parameter.isOptional();
-		if (!annotation.required() && parameter.getParameterType().isPrimitive()) {
+		Conversion conversion = conversion(parameter, required,
+				(value) -> "user property '" + name + "'" + (value.isBlank() ? " is empty, and" : ""));
+		if (!annotation.required() && parameter.getParameterType().isPrimitive()
+				&& !KotlinDefaults.hasDefault(parameter)) {
 			throw new InvalidHandlerException("a primitive always needs a value",
 					"Declare the wrapper type, an Optional, or required = true.");
 		}
@@ -101,9 +105,10 @@ final class NamedValueArguments {
 		});
 	}
 
-	private Conversion conversion(MethodParameter parameter, UnaryOperator<String> what) {
+	private Conversion conversion(MethodParameter parameter, boolean required, UnaryOperator<String> what) {
 		MethodParameter nested = parameter.nestedIfOptional();
 		TypeDescriptor target = new TypeDescriptor(nested);
+		boolean defaulted = KotlinDefaults.hasDefault(parameter);
 		if (nested.getNestedParameterType() == String.class) {
 			return (nested == parameter) ? (value) -> value : Optional::ofNullable;
 		}
@@ -112,15 +117,22 @@ final class NamedValueArguments {
 					"Declare another type, or a Converter bean and a ConversionService that has it.");
 		}
 		Conversion conversion = (value) -> {
-			if (value == null) {
+			if (value == null || (defaulted && target.isPrimitive() && value.isEmpty())) {
 				return null;
 			}
+			ConversionException failure = null;
 			try {
-				return this.conversionService.convert(value, STRING, target);
+				// Spring's converters make null of empty text.
+				Object converted = this.conversionService.convert(value, STRING, target);
+				if (converted != null || !required) {
+					return converted;
+				}
 			}
 			catch (ConversionException ex) {
-				throw new MqttConversionException("The " + what.apply(value) + " cannot be converted to " + target, ex);
+				failure = ex;
 			}
+			throw new MqttConversionException("The " + what.apply(value) + " cannot be converted to " + target,
+					failure);
 		};
 		return (nested == parameter) ? conversion : (value) -> Optional.ofNullable(conversion.apply(value));
 	}

@@ -2,15 +2,13 @@ package io.gobridge.mqtt.route;
 
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.method.BatchParameter;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
+import io.gobridge.mqtt.route.method.KotlinDefaults;
 import io.gobridge.mqtt.route.method.PayloadValidation;
 import io.gobridge.mqtt.route.method.ValidationRequest;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +32,14 @@ final class PayloadArguments {
 
 	private final boolean beanValidation;
 
-	PayloadArguments(HandlerMethodSettings settings, boolean beanValidation) {
+	private final String owner;
+
+	/**
+	 * Creates the factory of one handler.
+	 * @param owner who reads the payloads, as the subject of a log line
+	 */
+	PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, String owner) {
+		this.owner = owner;
 		this.settings = settings;
 		this.beanValidation = beanValidation;
 	}
@@ -62,6 +67,9 @@ final class PayloadArguments {
 	}
 
 	private static boolean isNullable(MethodParameter parameter, @Nullable Payload annotation) {
+		if (KotlinDefaults.hasDefault(parameter)) {
+			return true;
+		}
 		if (parameter.getParameterType().isPrimitive() || parameter instanceof BatchParameter) {
 			return false;
 		}
@@ -124,41 +132,20 @@ final class PayloadArguments {
 			return HandlerArgument.of((delivery) -> ByteBuffer.wrap(delivery.payload()).asReadOnlyBuffer());
 		}
 		if (raw == String.class || raw == CharSequence.class) {
-			return HandlerArgument.of((delivery) -> text(delivery.payload()));
+			return HandlerArgument.of(new PayloadText()::decode);
 		}
-		PayloadFormat format = this.settings.format();
-		if (format == null && this.settings.converters().isEmpty()) {
+		if (this.settings.format() == null && this.settings.converters().isEmpty() && !BareValues.isScalar(raw)) {
 			throw new InvalidHandlerException(
 					"nothing can convert a payload to " + target.type().getTypeName()
 							+ ": there is neither a MessageConverter bean nor Jackson",
 					"Add spring-boot-starter-jackson, define a MessageConverter, or take byte[] or String.");
 		}
-		PayloadConversion conversion = new PayloadConversion(this.settings.converters(), format, target, nullable);
+		PayloadConversion conversion = new PayloadConversion(this.settings, target, nullable, this.owner);
 		return this.settings.converters().isEmpty() ? HandlerArgument.of(conversion::decode) : conversion::convert;
 	}
 
 	private static Type resolved(ResolvableType type, MethodParameter parameter) {
 		return GenericTypeResolver.resolveType(type.getType(), parameter.getContainingClass());
-	}
-
-	// Strict, unlike new String(): a replacement character would hide a broken message.
-	private static String text(byte[] payload) {
-		for (byte b : payload) {
-			if (b < 0) {
-				return multiByteText(payload);
-			}
-		}
-		return new String(payload, StandardCharsets.ISO_8859_1);
-	}
-
-	private static String multiByteText(byte[] payload) {
-		try {
-			CharBuffer text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(payload));
-			return text.toString();
-		}
-		catch (CharacterCodingException ex) {
-			throw new MqttConversionException("The payload is not valid UTF-8", ex);
-		}
 	}
 
 	/**

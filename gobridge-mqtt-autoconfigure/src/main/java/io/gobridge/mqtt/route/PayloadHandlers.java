@@ -12,6 +12,7 @@ import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.Settled;
+import io.gobridge.mqtt.topic.TopicNames;
 import io.gobridge.mqtt.topic.TopicTemplate;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,8 @@ final class PayloadHandlers<T> {
 	private PayloadHandlers(Type type, @Nullable Object hint, HandlerMethodSettings settings,
 			MqttRouteDefinition definition) {
 		try {
-			this.payload = new PayloadArguments(settings, false).reader(type, hint);
+			this.payload = new PayloadArguments(settings, false, "MQTT route " + definition.description()).reader(type,
+					hint);
 		}
 		catch (InvalidHandlerException ex) {
 			throw InvalidRouteException.of(definition.description(), ex.at("the payload"));
@@ -187,8 +189,8 @@ final class PayloadHandlers<T> {
 
 		private static MqttConversionException failure(String name, String value, Class<?> type,
 				@Nullable ConversionException ex) {
-			return new MqttConversionException("The topic variable '" + name + "' is '" + value
-					+ "', which cannot be converted to " + type.getTypeName(), ex);
+			return new MqttConversionException("The topic variable '" + name + "' is " + TopicNames.printable(value)
+					+ ", which cannot be converted to " + type.getTypeName(), ex);
 		}
 
 	}

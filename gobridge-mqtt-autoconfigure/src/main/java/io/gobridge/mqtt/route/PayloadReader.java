@@ -9,6 +9,7 @@ import io.gobridge.mqtt.route.method.Settled;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.ParameterizedTypeReference;
+import org.springframework.core.convert.ConversionService;
 import org.springframework.core.convert.support.DefaultConversionService;
 import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.util.ConcurrentReferenceHashMap;
@@ -29,8 +30,20 @@ public final class PayloadReader {
 	 * @param format reads payloads that no converter accepts, or {@code null}
 	 */
 	public PayloadReader(List<MessageConverter> converters, @Nullable PayloadFormat format) {
-		this.arguments = new PayloadArguments(new HandlerMethodSettings(DefaultConversionService.getSharedInstance(),
-				converters, format, List.of(), null, null), false);
+		this(DefaultConversionService.getSharedInstance(), converters, format);
+	}
+
+	/**
+	 * Creates a reader.
+	 * @param conversionService converts bare values
+	 * @param converters convert payloads; the first one that can is used
+	 * @param format reads payloads that no converter accepts, or {@code null}
+	 */
+	public PayloadReader(ConversionService conversionService, List<MessageConverter> converters,
+			@Nullable PayloadFormat format) {
+		this.arguments = new PayloadArguments(
+				new HandlerMethodSettings(conversionService, converters, format, List.of(), null, null), false,
+				"An MQTT request");
 	}
 
 	/**
@@ -48,12 +61,8 @@ public final class PayloadReader {
 		if (type == Void.class) {
 			return null;
 		}
-		HandlerArgument reader = this.readers.get(type);
-		if (reader == null) {
-			reader = this.arguments.reader(type,
-					(type instanceof Class) ? null : ParameterizedTypeReference.forType(type));
-			this.readers.put(type, reader);
-		}
+		HandlerArgument reader = this.readers.computeIfAbsent(type, (key) -> this.arguments.reader(type,
+				(type instanceof Class) ? null : ParameterizedTypeReference.forType(type)));
 		return reader.resolve(new HandlerInvocation(delivery, Settled.INSTANCE));
 	}
 

@@ -24,7 +24,7 @@ public final class LogText {
 		StringBuilder text = new StringBuilder();
 		for (Object part : parts) {
 			if (part != null) {
-				String sentence = part.toString();
+				String sentence = escaped(part.toString());
 				boolean first = text.isEmpty();
 				text.append(first ? "" : (text.charAt(text.length() - 1) == '.') ? " " : ". ")
 					.append((first || part instanceof Enum) ? sentence.charAt(0)
@@ -33,6 +33,28 @@ public final class LogText {
 			}
 		}
 		return text.toString();
+	}
+
+	/**
+	 * Escapes control characters, line separators and unpaired surrogates, so that text
+	 * from a broker or publisher stays on one line.
+	 * @return the same instance if there are none
+	 */
+	public static String escaped(String text) {
+		StringBuilder escaped = null;
+		for (int i = 0; i < text.length();) {
+			int c = text.codePointAt(i);
+			if (Character.isISOControl(c) || c == 0x2028 || c == 0x2029
+					|| (c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE)) {
+				escaped = (escaped != null) ? escaped : new StringBuilder().append(text, 0, i);
+				escaped.append(String.format("\\u%04X", c));
+			}
+			else if (escaped != null) {
+				escaped.appendCodePoint(c);
+			}
+			i += Character.charCount(c);
+		}
+		return (escaped != null) ? escaped.toString() : text;
 	}
 
 	/** A delay as people say it. */

@@ -24,6 +24,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import org.jspecify.annotations.NullUnmarked;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PayloadFormatIndicator;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
@@ -538,6 +539,40 @@ class RouteContractTests {
 	}
 
 	@Test
+	void integrationFlowGetsBareValuesInTheirCharset() {
+		IntegrationFlowRegistration flow = application.bean(IntegrationFlowContext.class)
+			.registration(
+					IntegrationFlow.from(Mqtt.inboundRoute(topic("+")).routeId(this.id).payloadType(Boolean.class))
+						.handle((message) -> this.handled.add(message.getPayload().toString()))
+						.get())
+			.register();
+		application.session().reconcile().join();
+		application.peer.publish(topic("a"), 1, "ON");
+		application.peer.publish(topic("a"), 1, "Off".getBytes(StandardCharsets.UTF_16LE),
+				(publish) -> publish.contentType("text/plain; charset=UTF-16LE"));
+		awaitHandled(2);
+		assertThat(this.handled).containsExactly("true", "false");
+		flow.destroy();
+	}
+
+	@Test
+	void replyMayBeABareValue() {
+		register(route().handler(new Answering(), "state"));
+		assertThat(application.bean(MqttOperations.class).request(topic("a"), "state?", Source.class).join())
+			.isEqualTo(Source.INBOX);
+	}
+
+	@Test
+	void emptyPayloadThatTripsTheHandlerIsNotRetried() {
+		Answering careless = new Answering();
+		register(route().handler(careless, "count"));
+		application.peer.publish(topic("a"), 1, "");
+		assertThat(awaitDeadLetter("", DeadLetterCode.CONVERSION_FAILED).metadata().exceptionMessage())
+			.contains("empty payload");
+		assertThat(careless.calls).hasValue(1);
+	}
+
+	@Test
 	void orderByKeepsTheOrderAcrossTopics() {
 		register(MqttRouteDefinition.builder(this.id)
 			.topic(topic("{site}/{sensor}"))
@@ -736,6 +771,16 @@ class RouteContractTests {
 		String answer(String question) {
 			this.calls.incrementAndGet();
 			return question + " answered";
+		}
+
+		String state(String question) {
+			return "inbox";
+		}
+
+		@NullUnmarked
+		void count(Reading reading) {
+			this.calls.incrementAndGet();
+			this.calls.addAndGet(reading.number());
 		}
 
 	}

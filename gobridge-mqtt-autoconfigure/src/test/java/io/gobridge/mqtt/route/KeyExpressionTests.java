@@ -53,6 +53,12 @@ class KeyExpressionTests {
 	}
 
 	@Test
+	void readsTheKeyOfMislabelledAndPaddedJson() throws Exception {
+		TestDelivery padded = TestDelivery.of("meters/7", TEXT + "\0").withContentType("text/plain");
+		assertThat(expression("payload.id", null).key(padded, padded.payload()).value()).isEqualTo(key("payload", "7"));
+	}
+
+	@Test
 	void differentValuesGiveDifferentKeys() throws Exception {
 		List<Object> values = List.of("a", "A", "a ", "\u00e4", "a\u0308", "a\0", "\ud800", "\ud801",
 				"x".repeat(100_000), "x".repeat(100_000) + "y", List.of("a", "bc"), List.of("ab", "c"),

@@ -14,6 +14,8 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.json.JsonMapper;
 
+import org.springframework.util.function.SingletonSupplier;
+
 /**
  * Reads small payloads with parsers that have read others before. To create a parser
  * costs more memory than all else that happens to a small message.
@@ -44,6 +46,8 @@ final class JsonParsers {
 
 	private final JsonMapper mapper;
 
+	private final SingletonSupplier<JsonMapper> watchable;
+
 	/** A thread takes a parser out while it reads, and puts it back afterwards. */
 	private final AtomicReferenceArray<@Nullable UsedParser> slots = new AtomicReferenceArray<>(SLOTS);
 
@@ -53,18 +57,21 @@ final class JsonParsers {
 	 */
 	JsonParsers(JsonMapper mapper) {
 		this.mapper = mapper;
+		this.watchable = SingletonSupplier.of(() -> LossyNumbers.watchable(mapper));
 	}
 
 	/**
 	 * Creates a reader. Jackson analyzes the type, which takes long.
 	 * @param type the type to read
+	 * @param owner who reads the payloads, as the subject of a log line
 	 * @return reads payloads as this type
 	 */
-	TypeReader readerFor(Type type) {
+	TypeReader readerFor(Type type, String owner) {
 		JsonFactory factory = this.mapper.tokenStreamFactory();
 		// Others may read ahead or see to each payload
 		boolean plain = factory.getClass() == JsonFactory.class && factory.getInputDecorator() == null;
-		return new TypeReader(this.mapper.readerFor(this.mapper.constructType(type)), !plain);
+		JsonMapper watchable = this.watchable.obtain();
+		return new TypeReader(LossyNumbers.watch(watchable.readerFor(watchable.constructType(type)), owner), !plain);
 	}
 
 	private static boolean isSpace(byte b) {
@@ -80,12 +87,17 @@ final class JsonParsers {
 
 		private final ObjectReader oneOfMany;
 
+		/** A used parser only checks the length of a document when it reads on. */
+		private final long allowed;
+
 		/** Whether each payload needs a parser of its own. */
 		private volatile boolean alone;
 
 		private TypeReader(ObjectReader reader, boolean alone) {
 			this.reader = reader;
 			this.oneOfMany = reader.without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+			StreamReadConstraints limits = JsonParsers.this.mapper.tokenStreamFactory().streamReadConstraints();
+			this.allowed = limits.hasMaxDocumentLength() ? limits.getMaxDocumentLength() : Long.MAX_VALUE;
 			this.alone = alone;
 		}
 
@@ -96,7 +108,7 @@ final class JsonParsers {
 		 * @throws tools.jackson.core.JacksonException if the payload is not such a value
 		 */
 		@Nullable Object read(byte[] payload) {
-			int length = this.alone ? 0 : length(payload);
+			int length = (this.alone || payload.length > this.allowed) ? 0 : length(payload);
 			if (length == 0) {
 				return this.reader.readValue(payload);
 			}

@@ -1,26 +1,23 @@
 package io.gobridge.mqtt.route.json;
 
 import java.lang.reflect.Type;
-import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 
-import io.gobridge.mqtt.route.PayloadFormat;
+import io.gobridge.mqtt.route.JsonFormat;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Reads JSON with Jackson: payloads without a content type, and those whose content type
  * is JSON.
  */
-public final class JsonPayloadFormat implements PayloadFormat {
+public final class JsonPayloadFormat implements JsonFormat {
 
 	private static final String APPLICATION_JSON = "application/json";
 
-	/** An unknown property has whatever name the publisher chose, however long. */
-	private static final int MAX_PATH = 200;
+	private final JsonMapper mapper;
 
 	private final JsonParsers parsers;
 
@@ -29,6 +26,7 @@ public final class JsonPayloadFormat implements PayloadFormat {
 	 * @param mapper reads the payloads; thread-safe
 	 */
 	public JsonPayloadFormat(JsonMapper mapper) {
+		this.mapper = mapper;
 		this.parsers = new JsonParsers(mapper);
 	}
 
@@ -44,36 +42,24 @@ public final class JsonPayloadFormat implements PayloadFormat {
 
 	@Override
 	public Decoder decoder(Type type) {
-		return new ReaderDecoder(type);
+		return decoder(type, "An MQTT handler");
+	}
+
+	@Override
+	public Decoder decoder(Type type, String owner) {
+		KotlinPayloads.check(this.mapper, type, owner);
+		return new ReaderDecoder(type, owner);
 	}
 
 	@Override
 	public String describe(Exception failure) {
-		String description = failure.getClass().getSimpleName();
-		if (!(failure instanceof JacksonException jackson)) {
-			return description;
-		}
-		String path = path(jackson.getPath());
-		TokenStreamLocation location = jackson.getLocation();
-		return description + (path.isEmpty() ? "" : " at property '" + path + "'")
-				+ ((location != null) ? " at line " + location.getLineNr() + ", column " + location.getColumnNr() : "");
+		return (failure instanceof JacksonException jackson) ? JsonFailures.describe(jackson)
+				: failure.getClass().getSimpleName();
 	}
 
-	// Property names belong to the application, but the keys of a map are content.
-	private static String path(List<JacksonException.Reference> references) {
-		StringBuilder path = new StringBuilder();
-		for (JacksonException.Reference reference : references) {
-			if (reference.getPropertyName() == null) {
-				path.append('[').append(reference.getIndex()).append(']');
-			}
-			else if (reference.from() instanceof Map) {
-				path.append("[...]");
-			}
-			else {
-				path.append(path.isEmpty() ? "" : ".").append(reference.getPropertyName());
-			}
-		}
-		return (path.length() > MAX_PATH) ? path.substring(0, MAX_PATH) + "..." : path.toString();
+	@Override
+	public boolean exceedsLimit(Exception failure) {
+		return failure instanceof StreamConstraintsException;
 	}
 
 	/**
@@ -84,20 +70,29 @@ public final class JsonPayloadFormat implements PayloadFormat {
 
 		private final Type type;
 
+		private final String owner;
+
 		private volatile JsonParsers.@Nullable TypeReader reader;
 
-		ReaderDecoder(Type type) {
+		ReaderDecoder(Type type, String owner) {
 			this.type = type;
+			this.owner = owner;
 		}
 
 		@Override
 		public @Nullable Object decode(byte[] payload) {
 			JsonParsers.TypeReader reader = this.reader;
+			return ((reader != null) ? reader : createReader()).read(payload);
+		}
+
+		/** Only one, since each warns once. */
+		private synchronized JsonParsers.TypeReader createReader() {
+			JsonParsers.TypeReader reader = this.reader;
 			if (reader == null) {
-				reader = JsonPayloadFormat.this.parsers.readerFor(this.type);
+				reader = JsonPayloadFormat.this.parsers.readerFor(this.type, this.owner);
 				this.reader = reader;
 			}
-			return reader.read(payload);
+			return reader;
 		}
 
 	}

@@ -8,6 +8,7 @@ import java.util.List;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.UserProperties;
+import io.gobridge.mqtt.runtime.LogText;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,7 +86,13 @@ final class ReceivedPublish implements MqttDelivery {
 
 	@Override
 	public @Nullable String contentType() {
-		return properties().contentType();
+		// Without its identifier among the bytes there is none, and nothing to decode.
+		for (byte b : this.propertyBytes) {
+			if (b == PropertyCursor.CONTENT_TYPE) {
+				return properties().contentType();
+			}
+		}
+		return null;
 	}
 
 	@Override
@@ -160,7 +167,8 @@ final class ReceivedPublish implements MqttDelivery {
 	 */
 	@Override
 	public String toString() {
-		return "MqttDelivery[" + this.topic + ", qos=" + qos() + ", " + this.payload.length + " bytes]";
+		return "MqttDelivery[" + LogText.escaped(this.topic) + ", qos=" + qos() + ", " + this.payload.length
+				+ " bytes]";
 	}
 
 }

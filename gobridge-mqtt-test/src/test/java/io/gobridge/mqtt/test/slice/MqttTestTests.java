@@ -56,6 +56,13 @@ class MqttTestTests {
 	}
 
 	@Test
+	void aPayloadIsCleanedAsInProduction() {
+		assertThat(this.mqtt.send("greenhouse/6/temperature", "{\"celsius\": 20}\0").outcome())
+			.isEqualTo(Outcome.HANDLED);
+		Mockito.verify(this.climate).record("6", 20);
+	}
+
+	@Test
 	void aHandlerThatFailsIsTriedAgainAtOnceAndThenTheMessageIsADeadLetter() {
 		Mockito.doThrow(new IllegalStateException("No database")).when(this.climate).record("8", 20);
 		MqttRouteResult result = this.mqtt.send("greenhouse/8/temperature", "{\"celsius\": 20}", Map.of("trace", "a1"));

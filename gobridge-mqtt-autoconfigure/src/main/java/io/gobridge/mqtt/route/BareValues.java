@@ -1,0 +1,175 @@
+package io.gobridge.mqtt.route;
+
+import java.lang.reflect.Type;
+import java.net.URI;
+import java.time.Instant;
+import java.time.temporal.TemporalAccessor;
+import java.time.temporal.TemporalAmount;
+import java.util.Date;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.core.ResolvableType;
+import org.springframework.core.convert.ConversionException;
+import org.springframework.core.convert.ConversionService;
+import org.springframework.core.convert.TypeDescriptor;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Converts a payload that is one value without JSON's quotes, such as {@code ON}, like a
+ * topic variable. Thread-safe.
+ */
+final class BareValues {
+
+	private static final TypeDescriptor STRING = TypeDescriptor.valueOf(String.class);
+
+	/**
+	 * Not all that the service converts: it would make a list or a record with one string
+	 * of any text, and look up a class or host that a publisher names.
+	 */
+	private static final List<Class<?>> SCALARS = List.of(Enum.class, Boolean.class, Character.class, Number.class,
+			TemporalAccessor.class, TemporalAmount.class, Date.class, UUID.class, URI.class);
+
+	/** The service would read "1 2" as 12, and "70F" as 70. */
+	private static final Pattern NUMBER = Pattern
+		.compile("[+-]?(\\d++\\.?\\d*+|\\.\\d++)([eE][+-]?\\d++)?|-?0[xX]\\p{XDigit}++");
+
+	private static final Pattern NOT_FINITE = Pattern.compile("(?i)[+-]?(nan|inf|infinity)");
+
+	/** RFC 3339 allows a space for the T, and Java does not. */
+	private static final Pattern DATE_AND_SPACE = Pattern.compile("^(\\d{4}-\\d\\d-\\d\\d) (?=\\d)");
+
+	private static final Pattern QUOTABLE = Pattern.compile("[^\"\\\\\\p{Cntrl}]*+");
+
+	/** As Jackson limits numbers, whose conversion takes quadratic time. */
+	private static final int LONGEST = 1000;
+
+	private final ConversionService service;
+
+	private final TypeDescriptor target;
+
+	private final Class<?> type;
+
+	private final boolean scalar;
+
+	/** Threads may race to look it up. */
+	private @Nullable Optional<ConversionService> own;
+
+	BareValues(ConversionService service, Type type) {
+		ResolvableType resolvable = ResolvableType.forType(type);
+		this.service = service;
+		this.target = new TypeDescriptor(resolvable, null, null);
+		this.type = this.target.getObjectType();
+		this.scalar = isScalar(this.type);
+	}
+
+	/** Whether values of a class are read without a converter of the application. */
+	static boolean isScalar(Class<?> raw) {
+		Class<?> type = ClassUtils.resolvePrimitiveIfNecessary(raw);
+		return SCALARS.stream().anyMatch((scalar) -> scalar.isAssignableFrom(type))
+				|| (!type.getName().startsWith("java.") && Stream.of("valueOf", "of", "from")
+					.anyMatch((factory) -> ClassUtils.getStaticMethod(type, factory, String.class) != null));
+	}
+
+	/**
+	 * Whether text that begins with a character is not a JSON object, array or string.
+	 */
+	static boolean isBare(int first) {
+		return first != '{' && first != '[' && first != '"';
+	}
+
+	/** Whether the application has its own converter from text to the type. */
+	boolean hasOwnConverter() {
+		return own().isPresent();
+	}
+
+	private Optional<ConversionService> own() {
+		Optional<ConversionService> own = this.own;
+		if (own == null) {
+			own = Optional.ofNullable(RouteConversionService.ownFor(this.service, this.target));
+			this.own = own;
+		}
+		return own;
+	}
+
+	/**
+	 * Converts text with the application's own converter.
+	 * @throws MqttConversionException if it refuses
+	 */
+	Object convertWithOwn(String text) {
+		boolean quoted = text.length() > 1 && text.startsWith("\"") && text.endsWith("\"")
+				&& QUOTABLE.matcher(text).region(1, text.length() - 1).matches();
+		Object value;
+		try {
+			value = own().orElseThrow()
+				.convert(quoted ? text.substring(1, text.length() - 1) : text, STRING, this.target);
+		}
+		catch (ConversionException ex) {
+			throw failure("the application's Converter threw " + ex.getMostSpecificCause().getClass().getSimpleName(),
+					ex);
+		}
+		if (value == null) {
+			throw failure("the application's Converter returned null", null);
+		}
+		return value;
+	}
+
+	/** Whether {@link #convert} applies to text that is not blank. */
+	boolean supports(String text) {
+		return this.scalar && isBare(text.charAt(0)) && text.length() <= LONGEST;
+	}
+
+	/**
+	 * Converts text with the service, or else as the JSON string that it stands for.
+	 * @param json reads JSON as the type, or {@code null}
+	 * @throws MqttConversionException if neither can
+	 */
+	Object convert(String text, @Nullable Function<String, @Nullable Object> json) {
+		if (Number.class.isAssignableFrom(this.type)) {
+			return number(text);
+		}
+		boolean date = TemporalAccessor.class.isAssignableFrom(this.type) || Date.class.isAssignableFrom(this.type);
+		String clean = date ? DATE_AND_SPACE.matcher(text).replaceFirst("$1T") : text;
+		// The service reads other dates by the locale, and so guesses at 01/02/26.
+		Object value = (!date || this.type == Instant.class || this.type.isEnum()) ? standard(clean) : null;
+		if (value == null && json != null && QUOTABLE.matcher(clean).matches()) {
+			value = json.apply('"' + clean + '"');
+		}
+		if (value == null) {
+			throw failure("the text is not a value of this type", null);
+		}
+		return value;
+	}
+
+	private Object number(String text) {
+		if (!NUMBER.matcher(text).matches()) {
+			throw failure(NOT_FINITE.matcher(text).matches() ? "it is NaN or infinite"
+					: "it is not one number with a decimal point and without a unit", null);
+		}
+		Object value = standard(text);
+		if (value == null) {
+			throw failure("the number is out of range, or has a fraction that the type cannot hold", null);
+		}
+		return value;
+	}
+
+	private @Nullable Object standard(String text) {
+		try {
+			return this.service.convert(text, STRING, this.target);
+		}
+		catch (ConversionException ex) {
+			return null;
+		}
+	}
+
+	private MqttConversionException failure(String reason, @Nullable Exception ex) {
+		return PayloadConversion.failure(this.target.getResolvableType().getType(), reason, ex);
+	}
+
+}

@@ -1,0 +1,27 @@
+package io.gobridge.mqtt.route;
+
+import java.lang.reflect.Type;
+
+/**
+ * Internal. The built-in format. Unlike other formats, it also gets payloads that are
+ * mislabelled, padded or in another charset, as clean UTF-8.
+ */
+public interface JsonFormat extends PayloadFormat {
+
+	/**
+	 * Creates a decoder that warns of likely misreads.
+	 * @param type the type to read, without type variables
+	 * @param owner who reads the payloads, as the subject of a log line
+	 * @return reads payloads as this type
+	 */
+	Decoder decoder(Type type, String owner);
+
+	/**
+	 * Whether a payload was refused for its size or depth, so that no other reading may
+	 * accept it.
+	 * @param failure the exception of a decoder
+	 * @return whether a limit was exceeded
+	 */
+	boolean exceedsLimit(Exception failure);
+
+}

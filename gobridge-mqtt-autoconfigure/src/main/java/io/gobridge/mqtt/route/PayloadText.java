@@ -1,0 +1,133 @@
+package io.gobridge.mqtt.route;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+
+import io.gobridge.mqtt.message.MqttDelivery;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.InvalidMimeTypeException;
+import org.springframework.util.MimeTypeUtils;
+
+/**
+ * Decodes payloads as text, without a byte order mark. Strict, unlike
+ * {@code new String()}: a replacement character would hide a broken message. Thread-safe.
+ */
+final class PayloadText {
+
+	private static final String BYTE_ORDER_MARK = "\uFEFF";
+
+	/** A route sees few content types. Immutable, so threads may race to replace it. */
+	private Declared last = new Declared("", null, false);
+
+	/**
+	 * Decodes a payload.
+	 * @throws MqttConversionException if it is not text
+	 */
+	String decode(MqttDelivery delivery) {
+		byte[] payload = delivery.payload();
+		Declared declared = declared(delivery.contentType());
+		String text = (declared != null && declared.multiByte) ? decode(payload, declared.charset) : null;
+		if (text == null) {
+			// Libraries label UTF-8 as Latin-1, and real Latin-1 is hardly ever UTF-8.
+			text = isAscii(payload) ? new String(payload, StandardCharsets.ISO_8859_1)
+					: decode(payload, StandardCharsets.UTF_8);
+		}
+		if (text == null) {
+			text = decodeOther(payload, declared);
+		}
+		return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
+	}
+
+	private static String decodeOther(byte[] payload, @Nullable Declared declared) {
+		if (startsWith(payload, 0x1F, 0x8B)) {
+			throw compressed("gzip");
+		}
+		boolean marked = startsWith(payload, 0xFF, 0xFE) || startsWith(payload, 0xFE, 0xFF);
+		Charset charset = marked ? StandardCharsets.UTF_16 : (declared != null) ? declared.charset : null;
+		String text = decode(payload, charset);
+		if (text != null) {
+			return text;
+		}
+		if (startsWith(payload, 0x78, 0x9C) || startsWith(payload, 0x78, 0xDA) || startsWith(payload, 0x78, 0x01)) {
+			throw compressed("zlib");
+		}
+		throw new MqttConversionException((charset != null) ? "The payload is not valid " + charset
+			.name() : "The payload is not valid UTF-8, and its content type names no known charset. If it is text, "
+					+ "declare one, as in 'text/plain; charset=ISO-8859-1'; otherwise take byte[] or add a MessageConverter");
+	}
+
+	private static MqttConversionException compressed(String method) {
+		return new MqttConversionException("The payload is compressed with " + method
+				+ ". Take byte[], or add a MessageConverter that inflates it");
+	}
+
+	private static @Nullable String decode(byte[] payload, @Nullable Charset charset) {
+		if (charset == null) {
+			return null;
+		}
+		// .NET calls little-endian text UTF-16, and writes no byte order mark.
+		boolean littleEndian = charset.equals(StandardCharsets.UTF_16) && payload.length > 1 && payload[0] != 0
+				&& payload[1] == 0;
+		try {
+			return (littleEndian ? StandardCharsets.UTF_16LE : charset).newDecoder()
+				.decode(ByteBuffer.wrap(payload))
+				.toString();
+		}
+		catch (CharacterCodingException ex) {
+			return null;
+		}
+	}
+
+	private static boolean isAscii(byte[] payload) {
+		for (byte b : payload) {
+			if (b < 0) {
+				return false;
+			}
+		}
+		return true;
+	}
+
+	private static boolean startsWith(byte[] payload, int first, int second) {
+		return payload.length > 1 && payload[0] == (byte) first && payload[1] == (byte) second;
+	}
+
+	private @Nullable Declared declared(@Nullable String contentType) {
+		if (contentType == null || contentType.indexOf(';') < 0) {
+			return null;
+		}
+		Declared declared = this.last;
+		if (!declared.contentType.equals(contentType)) {
+			declared = Declared.of(contentType);
+			this.last = declared;
+		}
+		return declared;
+	}
+
+	/**
+	 * The charset of a content type with parameters.
+	 *
+	 * @param charset {@code null} if there is none, or it is unknown
+	 * @param multiByte whether it is tried before UTF-8
+	 */
+	private record Declared(String contentType, @Nullable Charset charset, boolean multiByte) {
+
+		static Declared of(String contentType) {
+			try {
+				// A label such as JSON is not a MIME type, but may have its parameters.
+				Charset charset = MimeTypeUtils
+					.parseMimeType(MimeTypeUtils.TEXT_PLAIN_VALUE + contentType.substring(contentType.indexOf(';')))
+					.getCharset();
+				return new Declared(contentType, charset, charset != null && !charset.equals(StandardCharsets.UTF_8)
+						&& (!charset.canEncode() || charset.newEncoder().maxBytesPerChar() > 1));
+			}
+			catch (InvalidMimeTypeException ex) {
+				return new Declared(contentType, null, false);
+			}
+		}
+
+	}
+
+}

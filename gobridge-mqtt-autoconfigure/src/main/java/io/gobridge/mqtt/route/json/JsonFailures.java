@@ -1,0 +1,146 @@
+package io.gobridge.mqtt.route.json;
+
+import java.time.DateTimeException;
+import java.time.temporal.TemporalAccessor;
+import java.util.Arrays;
+import java.util.Date;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import io.gobridge.mqtt.runtime.LogText;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.exc.InputCoercionException;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.databind.exc.InvalidDefinitionException;
+import tools.jackson.databind.exc.MismatchedInputException;
+import tools.jackson.databind.exc.UnrecognizedPropertyException;
+import tools.jackson.databind.exc.ValueInstantiationException;
+
+import org.springframework.core.NestedExceptionUtils;
+
+/**
+ * Says why Jackson refused a payload. Its messages quote the payload, so they only choose
+ * among sentences of our own.
+ */
+final class JsonFailures {
+
+	/** An unknown property has whatever name the publisher chose, however long. */
+	private static final int MAX_PATH = 200;
+
+	private static final String NOT_A_TIMESTAMP = "a date or time is not in ISO 8601 form, such as 2026-01-05T10:00:00Z"
+			+ " with its T and offset. For another form, set @JsonFormat";
+
+	private static final List<Cause> CAUSES = List.of(
+			new Cause("^(Non-standard|Unrecognized) token '[+-]?(?i:nan|inf|infinity)'",
+					"it has NaN or an infinite number, which JSON does not allow. To read NaN and Infinity, set "
+							+ "spring.jackson.json.read.allow-non-numeric-numbers=true"),
+			new Cause("^Trailing token",
+					"it has more than one JSON document. Send each in its own message, or an array"),
+			new Cause("^Unexpected end-of-input", "the JSON is cut off"),
+			new Cause("^No content", "it has only white space"),
+			new Cause("^Illegal (unquoted )?character", "it has a control character, such as NUL, that is not escaped"),
+			new Cause("^Invalid UTF-8", "it is not valid UTF-8"),
+			new Cause("^Unrecognized token", "it is not JSON: it has text without quotes"),
+			new Cause("^Unexpected character \\('<'", "it is XML or HTML, not JSON"),
+			new Cause("^Unexpected character \\('''", "it has single quotes, which JSON does not allow"),
+			new Cause("^Unexpected character \\('/'.*comment", "it has a comment, which JSON does not allow"),
+			new Cause("^Unexpected character \\('[}\\]]'.*(double-quote|expected a (valid )?value)",
+					"it has a trailing comma, or a value is missing"),
+			new Cause("^Unexpected character.*double-quote", "it is not JSON: a property name has no quotes"),
+			new Cause("^(Invalid|Unexpected character.* in) numeric value", "a number is not written as JSON requires"),
+			new Cause("^(Cannot map `null`|Invalid `null`|Missing (required )?creator property)",
+					"a required value is missing or null"),
+			new Cause("^Could not resolve (sub)?type", "its type id is missing or unknown"));
+
+	private static final Pattern FOUND = Pattern
+		.compile("(?:from|coerce) (Array|Object|String|Number|Boolean|Integer|Floating-point|number) value");
+
+	private JsonFailures() {
+	}
+
+	static String describe(JacksonException failure) {
+		String path = path(failure.getPath());
+		TokenStreamLocation location = failure.getLocation();
+		String place = failure.getClass().getSimpleName() + (path.isEmpty() ? "" : " at property '" + path + "'")
+				+ ((location != null && location.getLineNr() > 0)
+						? " at line " + location.getLineNr() + ", column " + location.getColumnNr() : "");
+		String cause = cause(failure, String.valueOf(failure.getOriginalMessage()));
+		return (cause != null) ? cause + " (" + place + ")" : place;
+	}
+
+	private static @Nullable String cause(JacksonException failure, String message) {
+		if (failure instanceof StreamConstraintsException) {
+			// The name of the limit and two numbers, nothing of the payload.
+			return message.contains("exceeds the maximum allowed") ? message : "it exceeds a limit of Jackson";
+		}
+		for (Cause cause : CAUSES) {
+			if (cause.pattern.matcher(message).find()) {
+				return cause.text;
+			}
+		}
+		Throwable root = NestedExceptionUtils.getMostSpecificCause(failure);
+		if (failure instanceof ValueInstantiationException) {
+			return "the constructor threw " + root.getClass().getSimpleName();
+		}
+		if (root instanceof DateTimeException) {
+			return NOT_A_TIMESTAMP;
+		}
+		if (failure instanceof InputCoercionException) {
+			return "a number is out of range for its type";
+		}
+		if (failure instanceof UnrecognizedPropertyException) {
+			return "it has a property that the type does not have";
+		}
+		if (failure instanceof InvalidDefinitionException) {
+			return "Jackson cannot create the type, whatever the payload";
+		}
+		if (failure instanceof MismatchedInputException mismatch && mismatch.getTargetType() != null) {
+			return mismatch(mismatch.getTargetType(), message);
+		}
+		return (failure instanceof StreamReadException) ? "it is not valid JSON" : null;
+	}
+
+	private static String mismatch(Class<?> type, String message) {
+		if (type.isEnum()) {
+			return "a value stands for none of " + LogText.some(Arrays.asList(type.getEnumConstants()));
+		}
+		if (TemporalAccessor.class.isAssignableFrom(type) || Date.class.isAssignableFrom(type)) {
+			return NOT_A_TIMESTAMP;
+		}
+		Matcher found = FOUND.matcher(message);
+		return (found.find() ? "a JSON " + found.group(1).toLowerCase(Locale.ROOT) + " " : "a ")
+				+ "value is not a valid " + type.getSimpleName();
+	}
+
+	// Property names belong to the application, but the keys of a map are content.
+	private static String path(List<JacksonException.Reference> references) {
+		StringBuilder path = new StringBuilder();
+		for (JacksonException.Reference reference : references) {
+			if (reference.getPropertyName() == null) {
+				path.append('[').append(reference.getIndex()).append(']');
+			}
+			else if (reference.from() instanceof Map) {
+				path.append("[...]");
+			}
+			else {
+				path.append(path.isEmpty() ? "" : ".").append(reference.getPropertyName());
+			}
+		}
+		return LogText.escaped((path.length() > MAX_PATH) ? path.substring(0, MAX_PATH) + "..." : path.toString());
+	}
+
+	private record Cause(Pattern pattern, String text) {
+
+		Cause(String pattern, String text) {
+			this(Pattern.compile(pattern), text);
+		}
+
+	}
+
+}

@@ -1,0 +1,64 @@
+package io.gobridge.mqtt.route;
+
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.message.MqttDelivery;
+
+import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.core.ParameterizedTypeReference;
+
+/** An application that never connects: the test calls the handlers of its routes. */
+final class PayloadApplication implements AutoCloseable {
+
+	private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+
+	private int routes;
+
+	PayloadApplication(List<Class<?>> configurations, String... properties) {
+		TestPropertyValues
+			.of("gobridge.mqtt.url=mqtt://127.0.0.1:1", "gobridge.mqtt.session.mode=ephemeral",
+					"gobridge.mqtt.auto-startup=false")
+			.and(properties)
+			.applyTo(this.context);
+		configurations.forEach(this.context::register);
+		this.context.register(JacksonAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class);
+		this.context.refresh();
+	}
+
+	/** Registers a route on {@code dev/{id}/state}. */
+	MqttRouteHandler route(Consumer<MqttRouteDefinitionBuilder> handler) {
+		String id = "route-" + ++this.routes;
+		MqttRouteDefinitionBuilder builder = MqttRouteDefinition.builder(id).topic("dev/{id}/state");
+		handler.accept(builder);
+		DefaultMqttRouteRegistry registry = this.context.getBean(DefaultMqttRouteRegistry.class);
+		registry.register(builder.build());
+		return registry.find(id).definition().handler();
+	}
+
+	/** Returns what a new route for a type gets. */
+	List<Object> readAll(Type type, MqttDelivery... deliveries) throws Exception {
+		List<Object> values = new ArrayList<>();
+		MqttRouteHandler handler = route((route) -> route.handler(ParameterizedTypeReference.forType(type),
+				(value, context) -> values.add(value)));
+		for (MqttDelivery delivery : deliveries) {
+			handler.handle(delivery, new TestAcknowledgment());
+		}
+		return values;
+	}
+
+	Object read(Type type, MqttDelivery delivery) throws Exception {
+		return readAll(type, delivery).get(0);
+	}
+
+	@Override
+	public void close() {
+		this.context.close();
+	}
+
+}
