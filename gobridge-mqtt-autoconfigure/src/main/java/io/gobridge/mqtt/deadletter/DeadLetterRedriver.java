@@ -10,6 +10,7 @@ import java.util.function.Function;
 
 import io.gobridge.mqtt.deadletter.RedriveResult.Outcome;
 import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +56,7 @@ final class DeadLetterRedriver {
 		String session = this.routes.apply(topic).get(targetRoute);
 		return (session != null) ? deliver(found, deadLetter.reassign(session, targetRoute))
 				: refused(deadLetter.id(), "Route '" + targetRoute + "' does not exist or does not match topic '"
-						+ topic + "'" + remedy(deadLetter));
+						+ LogText.escaped(topic) + "'" + remedy(deadLetter));
 	}
 
 	private CompletableFuture<RedriveResult> deliver(DeadLetterCatalog.Found found, DeadLetter deadLetter) {

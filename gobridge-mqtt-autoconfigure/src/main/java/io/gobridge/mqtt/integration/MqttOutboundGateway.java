@@ -6,6 +6,7 @@ import java.util.concurrent.ExecutionException;
 
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.publish.PublishOptions;
+import io.gobridge.mqtt.runtime.LogText;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.ParameterizedTypeReference;
@@ -162,8 +163,8 @@ public class MqttOutboundGateway extends AbstractReplyProducingMessageHandler {
 		catch (InterruptedException ex) {
 			reply.cancel(false);
 			Thread.currentThread().interrupt();
-			throw new MessageHandlingException(message, "Interrupted while waiting for the reply from '" + topic + "'",
-					ex);
+			throw new MessageHandlingException(message,
+					"Interrupted while waiting for the reply from '" + LogText.escaped(topic) + "'", ex);
 		}
 	}
 

@@ -7,6 +7,7 @@ import java.util.concurrent.ExecutionException;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.publish.PublishOptions;
 import io.gobridge.mqtt.publish.PublishResult;
+import io.gobridge.mqtt.runtime.LogText;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.expression.Expression;
@@ -264,13 +265,15 @@ public class MqttTemplateMessageHandler extends AbstractMessageHandler {
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
 			throw new MessageHandlingException(message,
-					"Interrupted while waiting for the broker to answer the publish to '" + topic + "'", ex);
+					"Interrupted while waiting for the broker to answer the publish to '" + LogText.escaped(topic)
+							+ "'",
+					ex);
 		}
 	}
 
 	private static MessageHandlingException failure(Message<?> message, String topic, Throwable cause) {
-		return new MessageHandlingException(message, "The publish to '" + topic + "' failed: " + cause.getMessage(),
-				cause);
+		return new MessageHandlingException(message,
+				"The publish to '" + LogText.escaped(topic) + "' failed: " + cause.getMessage(), cause);
 	}
 
 	private void completed(Message<?> message, String topic, CompletableFuture<?> future,
@@ -286,7 +289,8 @@ public class MqttTemplateMessageHandler extends AbstractMessageHandler {
 		}
 		catch (RuntimeException ex) {
 			this.logger.error(FlowFailures.withoutMessage(ex),
-					() -> "The success or failure channel failed after the publish to '" + topic + "' in " + this);
+					() -> "The success or failure channel failed after the publish to '" + LogText.escaped(topic)
+							+ "' in " + this);
 			FlowErrorInterceptor.ROUTES.failed(message, ex);
 		}
 	}
@@ -303,7 +307,7 @@ public class MqttTemplateMessageHandler extends AbstractMessageHandler {
 	private boolean report(Message<?> message, String topic, Throwable failure) {
 		MessageChannel channel = channel(this.failureChannel, this.failureChannelName);
 		if (channel == null) {
-			this.logger.error(failure, () -> "The publish to '" + topic + "' failed in " + this
+			this.logger.error(failure, () -> "The publish to '" + LogText.escaped(topic) + "' failed in " + this
 					+ ", and the message is gone; set a failure channel to handle such messages");
 			FlowErrorInterceptor.ROUTES.failed(message, failure);
 			return false;

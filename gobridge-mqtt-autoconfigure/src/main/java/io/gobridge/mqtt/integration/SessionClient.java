@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.publish.PublishOptions;
 import io.gobridge.mqtt.publish.PublishResult;
+import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.session.MqttSession;
 import org.eclipse.paho.mqttv5.client.IMqttAsyncClient;
 import org.eclipse.paho.mqttv5.client.IMqttMessageListener;
@@ -165,8 +166,8 @@ final class SessionClient {
 		if (result.isCompletedExceptionally()) {
 			throw result.handle((value, failure) -> SessionClientException.of(failure)).join();
 		}
-		return new SessionToken(this.tokens.next(), "the publish to '" + topic + "'", List.of(topic), result,
-				userContext, callback);
+		return new SessionToken(this.tokens.next(), "the publish to '" + LogText.escaped(topic) + "'", List.of(topic),
+				result, userContext, callback);
 	}
 
 	IMqttToken subscribe(MqttSubscription[] subscriptions, @Nullable Object userContext,

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 
+import io.gobridge.mqtt.runtime.LogText;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.MDC;
 
@@ -102,7 +103,7 @@ public final class DeliveryContext {
 		OPENED.set(new Opened(context, OPENED.get()));
 		put(SESSION, (context != null) ? context.session : null);
 		put(ROUTE, (context != null) ? context.route : null);
-		put(TOPIC, (context != null) ? context.topic : null);
+		put(TOPIC, (context != null) ? context.loggedTopic() : null);
 	}
 
 	/**
@@ -123,6 +124,10 @@ public final class DeliveryContext {
 		else {
 			OPENED.remove();
 		}
+	}
+
+	private @Nullable String loggedTopic() {
+		return (this.topic != null) ? LogText.escaped(this.topic) : null;
 	}
 
 	private static void put(String key, @Nullable String value) {
@@ -184,7 +189,7 @@ public final class DeliveryContext {
 		all.put(SESSION, this.session);
 		all.put(ROUTE, this.route);
 		if (this.topic != null) {
-			all.put(TOPIC, this.topic);
+			all.put(TOPIC, LogText.escaped(this.topic));
 		}
 		return all;
 	}
@@ -202,7 +207,7 @@ public final class DeliveryContext {
 
 	@Override
 	public String toString() {
-		return this.session + "/" + this.route + ((this.topic != null) ? " on " + this.topic : "");
+		return this.session + "/" + this.route + ((this.topic != null) ? " on " + loggedTopic() : "");
 	}
 
 	/**

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.publish;
 
 import java.util.function.BooleanSupplier;
 
+import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.session.ReasonCodes;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,8 @@ public final class MqttPublishException extends RuntimeException {
 	}
 
 	private MqttPublishException(String topic, int reasonCode, @Nullable String reasonString) {
-		super("The broker refused the publish to '" + topic + "' with " + ReasonCodes.describe(reasonCode)
+		super("The broker refused the publish to '" + LogText.escaped(topic) + "' with "
+				+ ReasonCodes.describe(reasonCode)
 				+ ((reasonString != null) ? " (" + TopicNames.printable(reasonString) + ")" : ""));
 		this.kind = Kind.REFUSED;
 		this.topic = topic;

@@ -73,8 +73,9 @@ final class PublishAssembly {
 					+ " for '" + PublishSyntax.quoted(topic) + "' could not be converted", false, ex);
 		}
 		if (message == null) {
-			throw PublishSyntax.invalid(topic, "There is no message converter for a payload of "
-					+ payload.getClass().getName() + ((wanted != null) ? " with content type " + wanted : ""));
+			throw PublishSyntax
+				.invalid(topic, "There is no message converter for a payload of " + payload.getClass().getName()
+						+ ((wanted != null) ? " with content type " + PublishSyntax.quoted(wanted.toString()) : ""));
 		}
 		Object converted = message.getPayload();
 		Object type = message.getHeaders().get(MessageHeaders.CONTENT_TYPE);

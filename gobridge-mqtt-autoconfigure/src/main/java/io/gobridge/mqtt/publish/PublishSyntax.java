@@ -115,7 +115,8 @@ final class PublishSyntax {
 		StringBuilder quoted = new StringBuilder(Math.min(text.length(), MAX_QUOTED) + 3);
 		for (int i = 0; i < text.length() && i < MAX_QUOTED; i++) {
 			char c = text.charAt(i);
-			quoted.append((Character.isISOControl(c) || Character.isSurrogate(c)) ? '?' : c);
+			quoted.append(
+					(Character.isISOControl(c) || Character.isSurrogate(c) || c == 0x2028 || c == 0x2029) ? '?' : c);
 		}
 		return (text.length() > MAX_QUOTED) ? quoted.append("...").toString() : quoted.toString();
 	}

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.reconcile;
 import java.time.Duration;
 
 import io.gobridge.mqtt.runtime.Backoff;
+import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.session.ReasonCodes;
 import org.jspecify.annotations.Nullable;
 
@@ -108,7 +109,7 @@ sealed interface Answer {
 		 * The code with the broker's reason string.
 		 */
 		static String describe(int code, @Nullable String reason) {
-			return ReasonCodes.describe(code) + ((reason != null) ? " (" + reason + ")" : "");
+			return ReasonCodes.describe(code) + ((reason != null) ? " (" + LogText.escaped(reason) + ")" : "");
 		}
 
 		@Override

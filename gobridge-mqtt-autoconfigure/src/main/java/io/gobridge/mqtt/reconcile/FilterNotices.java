@@ -51,14 +51,14 @@ final class FilterNotices {
 			this.warnedOfGroups = true;
 			logger.info("Session '{}' is durable and has the shared subscription '{}'. Each instance needs a "
 					+ "client identifier of its own, and one that is gone for good keeps its share of the "
-					+ "messages until its session expires", this.ports.session(), wanted.filter());
+					+ "messages until its session expires", this.ports.session(), shown(wanted.filter()));
 		}
 		if (wanted.retained() != RetainHandling.DEFAULT
 				&& (before == null || before.retained() == RetainHandling.DEFAULT)) {
 			logger.warn(
 					"Session '{}': '{}', wanted by {}, is a shared subscription: retain handling has no "
 							+ "meaning for it, as a broker sends no retained messages to a group",
-					this.ports.session(), wanted.filter(), wanted.owners());
+					this.ports.session(), shown(wanted.filter()), wanted.owners());
 		}
 	}
 
@@ -80,11 +80,11 @@ final class FilterNotices {
 			logger.error(
 					"Session '{}': the broker refuses '{}' with {}. It is wanted by {}, and is asked "
 							+ "for again. Check what the broker allows this client to subscribe to",
-					this.ports.session(), wanted.filter(), after.refusal(), wanted.owners());
+					this.ports.session(), shown(wanted.filter()), after.refusal(), wanted.owners());
 			this.ports.listener().refused(SubscriptionStatus.of(after, wanted, false));
 		}
 		else if (before.refusal() != null && after.refusal() == null && after.broker() == BrokerState.GRANTED) {
-			logger.info("Session '{}': the broker now grants '{}'", this.ports.session(), wanted.filter());
+			logger.info("Session '{}': the broker now grants '{}'", this.ports.session(), shown(wanted.filter()));
 		}
 	}
 
@@ -94,7 +94,7 @@ final class FilterNotices {
 		if (now == null) {
 			if (was != null && was.isAccepted() && after.isGrantedAsWanted()) {
 				logger.info("Session '{}': the broker grants '{}' at QoS {} again", this.ports.session(),
-						wanted.filter(), wanted.qos());
+						shown(wanted.filter()), wanted.qos());
 			}
 		}
 		else if (now.isAccepted() && (was == null || was.qos() != now.qos() || !was.isAccepted())) {
@@ -103,18 +103,18 @@ final class FilterNotices {
 					"Session '{}': the broker grants '{}' at QoS {} only, where QoS {} is wanted by "
 							+ "{}. Messages arrive with less than the wanted guarantee until the configuration "
 							+ "of the broker, or what it allows this client, is changed",
-					this.ports.session(), wanted.filter(), now.qos(), wanted.qos(), wanted.owners());
+					this.ports.session(), shown(wanted.filter()), now.qos(), wanted.qos(), wanted.owners());
 		}
 		else if (was == null || was.qos() != now.qos()) {
 			this.downgraded++;
 			logger.info(
 					"Session '{}': the broker grants '{}' at QoS {} where QoS {} is wanted by {}. "
 							+ "Asking again, in case that passes",
-					this.ports.session(), wanted.filter(), now.qos(), wanted.qos(), wanted.owners());
+					this.ports.session(), shown(wanted.filter()), now.qos(), wanted.qos(), wanted.owners());
 		}
 		else if (now.failures() == 1 && was.failures() == 0) {
 			logger.warn("Session '{}': the broker was asked again for '{}' at QoS {} and did not grant it. It is "
-					+ "asked again later", this.ports.session(), wanted.filter(), wanted.qos());
+					+ "asked again later", this.ports.session(), shown(wanted.filter()), wanted.qos());
 		}
 	}
 
@@ -127,20 +127,21 @@ final class FilterNotices {
 		Refusal refusal = after.refusal();
 		if (refusal != null && isRefusedAnew(before, after)) {
 			logger.warn("Session '{}': the broker does not unsubscribe '{}': {}. It is asked again{}",
-					this.ports.session(), after.filter(), refusal,
+					this.ports.session(), shown(after.filter()), refusal,
 					(refusal.due() != null) ? "" : " on the next connection");
 		}
 		else if (after.broker() == BrokerState.DRAINING && before.broker() != BrokerState.DRAINING) {
 			logger.info(
 					"Session '{}': '{}' of an older installation is no longer wanted. What still comes for it "
 							+ "becomes dead letters, and then it is unsubscribed",
-					this.ports.session(), after.filter());
+					this.ports.session(), shown(after.filter()));
 		}
 		else if (before.broker() == BrokerState.EVICTING && after.broker() == BrokerState.UNPROVEN) {
 			logger.info(
 					"Session '{}': '{}' of an older installation is unsubscribed. It is forgotten when "
 							+ "nothing has come for it for {}{}",
-					this.ports.session(), after.filter(), LogText.duration(this.ports.settings().unmatchedGrace()),
+					this.ports.session(), shown(after.filter()),
+					LogText.duration(this.ports.settings().unmatchedGrace()),
 					(after.due() == null) ? " on a new connection" : "");
 		}
 	}
@@ -151,6 +152,11 @@ final class FilterNotices {
 
 	int downgraded() {
 		return this.downgraded;
+	}
+
+	/** The broker may have chosen the reply topic. */
+	private static String shown(Object filter) {
+		return LogText.escaped(filter.toString());
 	}
 
 }

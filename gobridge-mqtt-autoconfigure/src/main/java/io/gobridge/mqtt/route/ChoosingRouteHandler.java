@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.method.MethodTarget;
+import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -104,8 +105,8 @@ final class ChoosingRouteHandler implements MqttRouteHandler, StagedHandler {
 		chosen = (chosen != null) ? chosen : this.byDefault;
 		if (chosen == null) {
 			throw new MqttConversionException("No @MqttHandler method of " + this.description + " is for a message "
-					+ ((type != null) ? "of type '" + type + "'" : "without a type"
-							+ ((contentType != null) ? ", of content type '" + contentType + "'" : "")));
+					+ ((type != null) ? "of type " + TopicNames.printable(type) : "without a type"
+							+ ((contentType != null) ? ", of content type " + TopicNames.printable(contentType) : "")));
 		}
 		return chosen;
 	}

@@ -2,6 +2,8 @@ package io.gobridge.mqtt.route;
 
 import java.util.List;
 
+import io.gobridge.mqtt.runtime.LogText;
+
 /**
  * The payload was converted but violates the constraints of a {@code @Valid} parameter.
  * The handler was not called, and the delivery is not retried. The message names fields
@@ -14,7 +16,7 @@ public class PayloadValidationException extends RuntimeException {
 	private final List<String> violations;
 
 	PayloadValidationException(String parameter, List<String> violations) {
-		super("The payload is not valid for " + parameter + ": " + String.join("; ", violations));
+		super("The payload is not valid for " + parameter + ": " + LogText.escaped(String.join("; ", violations)));
 		this.violations = List.copyOf(violations);
 	}
 

@@ -5,6 +5,7 @@ import java.util.List;
 
 import org.jspecify.annotations.Nullable;
 
+import io.gobridge.mqtt.topic.TopicNames;
 import io.gobridge.mqtt.topic.TopicTemplate;
 
 /**
@@ -71,7 +72,7 @@ final class RouteTemplates {
 				return i;
 			}
 		}
-		throw new MqttConversionException("Topic '" + topic + "' matches none of the templates "
+		throw new MqttConversionException("Topic " + TopicNames.printable(topic) + " matches none of the templates "
 				+ List.of(this.templates) + ", so it has no topic variables");
 	}
 

@@ -7,6 +7,7 @@ import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 
 import io.gobridge.mqtt.runtime.LogLimit;
+import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -91,7 +92,8 @@ public final class Degradations {
 		finally {
 			this.lock.unlock();
 		}
-		this.limit.log(reason, (first) -> logger.warn("Session '{}' is degraded: {}", this.session, begun.text()),
+		this.limit.log(reason,
+				(first) -> logger.warn("Session '{}' is degraded: {}", this.session, LogText.escaped(begun.text())),
 				UNCOUNTED);
 	}
 

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.session;
 
 import io.gobridge.mqtt.message.UserProperties;
+import io.gobridge.mqtt.runtime.LogText;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,7 +93,8 @@ public record OutboundPublish(String topic, byte[] payload, int qos, boolean ret
 	 */
 	@Override
 	public String toString() {
-		return "OutboundPublish[" + this.topic + ", qos=" + this.qos + ", " + this.payload.length + " bytes]";
+		return "OutboundPublish[" + LogText.escaped(this.topic) + ", qos=" + this.qos + ", " + this.payload.length
+				+ " bytes]";
 	}
 
 }

@@ -79,7 +79,8 @@ final class TopicSyntax {
 		int shown = Math.min(text.length(), MAX_PRINTED);
 		for (int i = 0; i < shown; i++) {
 			char c = text.charAt(i);
-			if (Character.isISOControl(c) || Character.isSurrogate(c) && !isPaired(text, i)) {
+			if (Character.isISOControl(c) || c == 0x2028 || c == 0x2029
+					|| Character.isSurrogate(c) && !isPaired(text, i)) {
 				printed.append(String.format("\\u%04X", (int) c));
 			}
 			else {

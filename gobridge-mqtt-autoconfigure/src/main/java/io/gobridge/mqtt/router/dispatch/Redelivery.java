@@ -14,6 +14,7 @@ import io.gobridge.mqtt.router.lane.LaneTask;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.settlement.DeferredAcknowledgment;
 import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.LogText;
 import io.micrometer.observation.Observation;
 import org.jspecify.annotations.Nullable;
 
@@ -68,8 +69,8 @@ public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowled
 			return CompletableFuture.failedFuture(new RedriveException(Reason.NO_ROUTE,
 					(route != null)
 							? "Route '" + route + "' does not exist, is paused, or does not want topic '"
-									+ delivery.topic() + "'"
-							: "No running route wants topic '" + delivery.topic() + "'"));
+									+ LogText.escaped(delivery.topic()) + "'"
+							: "No running route wants topic '" + LogText.escaped(delivery.topic()) + "'"));
 		}
 		return CompletableFuture.allOf(routes.stream()
 			.map((taker) -> new Redelivery(taker, delivery, 0, true).offer())

@@ -10,6 +10,7 @@ import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.runtime.LogLimit;
+import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
@@ -62,9 +63,9 @@ public final class FailureLog {
 				(first) -> context.execute(() -> logger.atLevel(level)
 					.setCause(first ? cause : null)
 					.log("Session '{}', route '{}': {}{}. The message on {} (QoS {}) {}", this.session, route.id(),
-							what,
+							LogText.escaped(what),
 							(first || cause == null || what.endsWith(String.valueOf(cause.getMessage()))) ? ""
-									: " (" + cause + ")",
+									: " (" + LogText.escaped(cause.toString()) + ")",
 							TopicNames.printable(delivery.topic()), delivery.qos(), end)),
 				(rest) -> logger.atLevel(level)
 					.log("Session '{}', route '{}': {} more messages {} in the last {} s{}", this.session, route.id(),
@@ -96,11 +97,10 @@ public final class FailureLog {
 	 * Logs that a failure handler has not decided.
 	 */
 	void undecided(Route route, String what, @Nullable Throwable cause) {
-		this.limit.log(List.of(route.id(), "undecided"),
-				(first) -> logger.atError()
-					.setCause(first ? cause : null)
-					.log("Route '{}': the MqttFailureHandler {}{}. The settings of the route decide instead",
-							route.id(), what, (first || cause == null) ? "" : " (" + cause + ")"),
+		this.limit.log(List.of(route.id(), "undecided"), (first) -> logger.atError()
+			.setCause(first ? cause : null)
+			.log("Route '{}': the MqttFailureHandler {}{}. The settings of the route decide instead", route.id(), what,
+					(first || cause == null) ? "" : " (" + LogText.escaped(cause.toString()) + ")"),
 				(rest) -> logger.error("Route '{}': the MqttFailureHandler {} {} more times in the last {} s",
 						route.id(), what, rest, LogLimit.WINDOW.toSeconds()));
 	}

@@ -6,6 +6,7 @@ import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.router.failure.DeadLetterWriter;
 import io.gobridge.mqtt.runtime.LogLimit;
+import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +64,7 @@ final class DisplacedDeadLetters {
 				.build(), () -> !entry.isStale())
 			.thenAccept((metadata) -> {
 				logger.debug("Session '{}': a message on '{}' of the removed filter '{}' is dead letter {}",
-						this.session, entry.topic(), filter, metadata.id());
+						this.session, LogText.escaped(entry.topic()), filter, metadata.id());
 				this.written.accept(entry);
 			});
 	}

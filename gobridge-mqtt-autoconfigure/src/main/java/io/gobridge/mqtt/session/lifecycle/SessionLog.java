@@ -72,7 +72,7 @@ final class SessionLog {
 		ConnAck ack = epoch.connAck();
 		this.previousError = null;
 		logger.info("Session '{}' is connected to {} as '{}' ({}, session present: {}, {}, packets of up to {} bytes)",
-				this.name, broker, clientId, ack.protocol(), ack.sessionPresent(), epoch,
+				this.name, broker, LogText.escaped(clientId), ack.protocol(), ack.sessionPresent(), epoch,
 				this.settings.maxPacketSize());
 		Long granted = ack.sessionExpiry();
 		long asked = this.settings.expirySeconds();

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 
+import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.session.BrokerAddress;
 
 /**
@@ -64,7 +65,7 @@ final class WebSocketHandshake {
 		String[] status = lines[0].split(" ", 3);
 		if (status.length < 2 || !status[0].startsWith("HTTP/1.") || !"101".equals(status[1])) {
 			throw new IOException("WebSocket handshake: the server answered '"
-					+ lines[0].substring(0, Math.min(lines[0].length(), 80)) + "'");
+					+ LogText.escaped(lines[0].substring(0, Math.min(lines[0].length(), 80))) + "'");
 		}
 		Map<String, String> fields = new HashMap<>();
 		for (String line : Arrays.asList(lines).subList(1, lines.length)) {
