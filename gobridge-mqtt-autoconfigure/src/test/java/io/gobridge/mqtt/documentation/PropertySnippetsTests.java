@@ -78,10 +78,11 @@ class PropertySnippetsTests {
 	}
 
 	static List<Snippet> configurationCanBeUsed() {
-		// Docker Compose and Kubernetes have YAML of their own.
+		// Docker Compose, Kubernetes and Liquibase have YAML of their own.
 		return Snippet.of("properties", "yaml")
 			.stream()
 			.filter((snippet) -> !snippet.text().startsWith("services:") && !snippet.text().contains("apiVersion:"))
+			.filter((snippet) -> !snippet.text().startsWith("databaseChangeLog:"))
 			.toList();
 	}
 

@@ -1,5 +1,5 @@
 /**
- * Tests that generated pages of the documentation are up to date.
+ * Tests of the documentation: generated pages are up to date, and recipes work.
  */
 @NullMarked
 package io.gobridge.mqtt.documentation;

@@ -22,6 +22,8 @@ import io.gobridge.mqtt.test.MqttRouteResult.Outcome;
 import io.gobridge.mqtt.topic.RetainHandling;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
+import jakarta.persistence.GeneratedValue;
+import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
 import org.eclipse.paho.mqttv5.client.*;
 import org.junit.jupiter.api.Test;

@@ -1,0 +1,115 @@
+package io.gobridge.mqtt.documentation;
+
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import javax.sql.DataSource;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
+import org.springframework.boot.liquibase.autoconfigure.LiquibaseAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.route.MqttRoute;
+import io.gobridge.mqtt.session.MqttSession;
+import io.gobridge.mqtt.session.SessionState;
+import io.gobridge.mqtt.store.DatabaseKind;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * The changelog of the page "Databases" creates the tables before the starter needs them,
+ * and the next start finds its keys and dead letters.
+ */
+@EnabledIfMosquitto
+@Tag("thorough")
+class LiquibaseRecipeTests {
+
+	@TempDir
+	Path folder;
+
+	@ParameterizedTest
+	@CsvSource({ "POSTGRESQL, postgresql", "H2, h2", "MARIADB, mariadb", "MARIADB, mysql" })
+	void createsTheTables(DatabaseKind kind, String platform) throws IOException {
+		runTwice(kind.createEmpty(), platform);
+	}
+
+	@Test
+	void adoptsTheTablesOfARelease() throws IOException {
+		runTwice(DatabaseKind.POSTGRESQL.createAsOf("0fc4182"), "postgresql");
+	}
+
+	private void runTwice(DataSource database, String platform) throws IOException {
+		Files.writeString(
+				Files.createDirectories(this.folder.resolve("db/changelog")).resolve("db.changelog-master.yaml"),
+				Recipe.block("databases.md", "yaml", "databaseChangeLog").replace("postgresql", platform));
+		JdbcTemplate jdbc = new JdbcTemplate(database);
+		Readings readings = new Readings();
+		try (URLClassLoader resources = new URLClassLoader(new URL[] { this.folder.toUri().toURL() });
+				MosquittoBroker broker = MosquittoBroker.run();
+				TestClient peer = TestClient.connect(broker.port())) {
+			for (int start = 1; start <= 2; start++) {
+				int starts = start;
+				application(database).withClassLoader(resources)
+					.withBean(Readings.class, () -> readings)
+					.withPropertyValues("gobridge.mqtt.url=" + broker.url())
+					.run((context) -> {
+						assertThat(context).hasNotFailed();
+						await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+						peer.publish("readings", 1, "{\"number\": 1}");
+						peer.publish("readings", 1, "no reading");
+						await().until(() -> jdbc.queryForObject("SELECT COUNT(*) FROM GOBRIDGE_DEAD_LETTER",
+								Integer.class) == starts);
+						assertThat(readings.handled).containsExactly(1);
+					});
+			}
+		}
+	}
+
+	private ApplicationContextRunner application(DataSource database) {
+		// Liquibase would report to its makers.
+		return new ApplicationContextRunner().withSystemProperties("liquibase.analytics.enabled=false")
+			.withConfiguration(AutoConfigurations.of(JacksonAutoConfiguration.class, LiquibaseAutoConfiguration.class,
+					DataSourceTransactionManagerAutoConfiguration.class, MqttJdbcAutoConfiguration.class,
+					GoBridgeMqttAutoConfiguration.class))
+			.withBean(DataSource.class, () -> database)
+			.withPropertyValues(Recipe.properties("databases.md", "ledger.store"))
+			.withPropertyValues("spring.liquibase.analytics-enabled=false", "spring.application.name=meters",
+					"gobridge.mqtt.jdbc.initialize-schema=never",
+					"gobridge.mqtt.store.path=" + this.folder.resolve("store"));
+	}
+
+	static class Readings {
+
+		final List<Integer> handled = new CopyOnWriteArrayList<>();
+
+		@MqttRoute(id = "readings", topic = "readings", deduplicateBy = "payload.number")
+		void store(Reading reading) {
+			this.handled.add(reading.number());
+		}
+
+	}
+
+	record Reading(int number) {
+	}
+
+}

@@ -1,0 +1,70 @@
+package io.gobridge.mqtt.documentation;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+import javax.tools.ToolProvider;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Takes code from the pages as it stands, so that tests run what a reader copies.
+ */
+final class Recipe {
+
+	static final String PACKAGE = "recipe";
+
+	private static final Path GIVEN = Path.of("src/test/resources/io/gobridge/mqtt/documentation/Given.java");
+
+	private Recipe() {
+	}
+
+	/** Returns the only block on a page below {@code docs} that contains the marker. */
+	static String block(String page, String language, String marker) {
+		List<Snippet> blocks = Snippet.of(language)
+			.stream()
+			.filter((snippet) -> Path.of(snippet.page()).equals(Path.of("docs", page)))
+			.filter((snippet) -> snippet.text().contains(marker))
+			.toList();
+		assertThat(blocks).as("%s blocks with '%s' in %s", language, marker, page).hasSize(1);
+		return blocks.get(0).text();
+	}
+
+	/** Returns the lines of such a block of properties. */
+	static String[] properties(String page, String marker) {
+		return block(page, "properties", marker).lines().filter((line) -> !line.isBlank()).toArray(String[]::new);
+	}
+
+	/**
+	 * Compiles sources into {@link #PACKAGE}. Those without imports get the usual ones.
+	 */
+	static URLClassLoader compile(Path directory, String... sources) {
+		String imports = Snippet.read(GIVEN)
+			.lines()
+			.filter((line) -> line.startsWith("import ") && !line.contains("io.gobridge.mqtt.test."))
+			.collect(Collectors.joining());
+		List<String> arguments = new ArrayList<>(List.of("-proc:none", "-parameters", "-d", directory.toString()));
+		try {
+			for (String source : sources) {
+				String code = "package " + PACKAGE + ";" + (source.startsWith("import ") ? "" : imports) + source;
+				arguments.add(Files.writeString(Files.createTempFile(directory, "Source", ".java"), code).toString());
+			}
+			ByteArrayOutputStream errors = new ByteArrayOutputStream();
+			int status = ToolProvider.getSystemJavaCompiler().run(null, null, errors, arguments.toArray(String[]::new));
+			assertThat(status).as("%s", errors).isZero();
+			return new URLClassLoader(new URL[] { directory.toUri().toURL() }, Recipe.class.getClassLoader());
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+}

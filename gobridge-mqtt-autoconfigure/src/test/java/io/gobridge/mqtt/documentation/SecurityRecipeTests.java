@@ -1,0 +1,202 @@
+package io.gobridge.mqtt.documentation;
+
+import java.io.IOException;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.util.List;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.io.DefaultResourceLoader;
+import org.springframework.security.access.prepost.PreAuthorize;
+import org.springframework.security.authentication.AuthenticationCredentialsNotFoundException;
+import org.springframework.security.config.annotation.method.configuration.EnableMethodSecurity;
+import org.springframework.security.core.userdetails.User;
+import org.springframework.security.core.userdetails.UserDetailsService;
+import org.springframework.security.provisioning.InMemoryUserDetailsManager;
+
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.deadletter.DeadLetterFilter;
+import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.route.MqttRoute;
+import io.gobridge.mqtt.route.MqttRouteRegistry;
+import io.gobridge.mqtt.route.RouteState;
+import io.gobridge.mqtt.session.MqttSession;
+import io.gobridge.mqtt.session.SessionState;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * What the page "Security" says about Spring Security, over HTTP.
+ */
+@EnabledIfMosquitto
+class SecurityRecipeTests {
+
+	private static final String PAUSE = "mqtt/default/routes/doors/pause";
+
+	private static URLClassLoader recipe;
+
+	@TempDir
+	Path store;
+
+	@BeforeAll
+	static void compile(@TempDir Path classes) {
+		recipe = Recipe.compile(classes, Recipe.block("security.md", "java", "SecurityFilterChain"));
+	}
+
+	@AfterAll
+	static void close() throws IOException {
+		recipe.close();
+	}
+
+	@Test
+	void theDefaultChainRefusesWritesWithoutACsrfToken() throws Exception {
+		withDeadLetter(application(), (context, operator, letter) -> {
+			assertThat(operator.status("GET", "mqtt/default")).isEqualTo(200);
+			assertThat(operator.status("POST", PAUSE)).isIn(401, 403);
+			assertThat(operator.status("DELETE", letter)).isIn(401, 403);
+			assertUnchanged(context);
+		});
+	}
+
+	@Test
+	void theRecipeLetsViewersReadAndOperatorsWrite() throws Exception {
+		withDeadLetter(withRecipe(), (context, operator, letter) -> {
+			Actuator viewer = operator.as("viewer:secret");
+			assertThat(operator.as(null).status("GET", "health")).isEqualTo(200);
+			for (String path : List.of("mqtt", "mqtt/default", "mqttdeadletters", letter)) {
+				assertThat(operator.as(null).status("GET", path)).as(path).isEqualTo(401);
+				assertThat(operator.as("customer:secret").status("GET", path)).as(path).isEqualTo(403);
+				assertThat(viewer.status("GET", path)).as(path).isEqualTo(200);
+			}
+			assertThat(operator.as("operator:wrong").status("POST", PAUSE)).isEqualTo(401);
+			assertThat(viewer.status("POST", PAUSE)).isEqualTo(403);
+			assertThat(viewer.status("DELETE", letter)).isEqualTo(403);
+			assertThat(viewer.send("POST", "mqttdeadletters", "{\"action\": \"delete\"}").statusCode()).isEqualTo(403);
+			assertUnchanged(context);
+
+			assertThat(viewer.send("GET", letter, null).body()).contains("******").doesNotContain("sesame");
+			assertThat(viewer.send("GET", "mqttdeadletters?format=lines", null).body()).contains("******")
+				.doesNotContain("sesame");
+			assertThat(operator.send("GET", letter, null).body()).contains("sesame");
+			assertThat(operator.send("GET", "mqttdeadletters?format=lines", null).body()).contains("sesame");
+
+			// The operator's own login does not reach the handler either.
+			assertThat(operator.send("POST", letter + "/redrive", null).body())
+				.contains(AuthenticationCredentialsNotFoundException.class.getName());
+			assertThat(operator.status("POST", "mqtt/default/routes/unknown/pause")).isEqualTo(404);
+			assertThat(operator.status("POST", PAUSE)).isEqualTo(200);
+			await().until(() -> routeState(context) == RouteState.PAUSED);
+			assertThat(operator.status("DELETE", letter)).isEqualTo(204);
+			assertThat(context.getBean(MqttDeadLetters.class).count()).isZero();
+		});
+	}
+
+	@Test
+	void readOnlyAccessRefusesOperatorsToo() throws Exception {
+		withDeadLetter(withRecipe().properties("management.endpoint.mqtt.access=read-only",
+				"management.endpoint.mqttdeadletters.access=read-only"), (context, operator, letter) -> {
+					assertThat(operator.status("GET", "mqtt/default")).isEqualTo(200);
+					assertThat(operator.status("GET", letter)).isEqualTo(200);
+					assertThat(operator.status("POST", PAUSE)).isEqualTo(404);
+					assertThat(operator.status("POST", letter + "/redrive")).isEqualTo(404);
+					assertThat(operator.status("DELETE", letter)).isEqualTo(405);
+					assertUnchanged(context);
+				});
+	}
+
+	private SpringApplicationBuilder withRecipe() throws ClassNotFoundException {
+		return application().resourceLoader(new DefaultResourceLoader(recipe))
+			.sources(recipe.loadClass(Recipe.PACKAGE + ".Security"))
+			.properties(Recipe.properties("dead-letters.md", "show-values"));
+	}
+
+	/** Without retries, which would only delay the dead letter. */
+	private SpringApplicationBuilder application() {
+		return new SpringApplicationBuilder(Application.class)
+			.properties(Recipe.properties("observability.md", "exposure"))
+			.properties("recipe.modules=security", "server.port=0", "server.address=127.0.0.1",
+					"spring.application.name=doors", "gobridge.mqtt.route.retry.max-retries=0");
+	}
+
+	/** The dead letter comes from a handler that calls a secured method. */
+	private void withDeadLetter(SpringApplicationBuilder application, Check check) throws Exception {
+		try (MosquittoBroker broker = MosquittoBroker.run();
+				TestClient peer = TestClient.connect(broker.port());
+				ConfigurableApplicationContext context = application.run("--gobridge.mqtt.url=" + broker.url(),
+						"--gobridge.mqtt.store.path=" + this.store)) {
+			await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+			peer.publish("doors/1", 1, "sesame");
+			MqttDeadLetters letters = context.getBean(MqttDeadLetters.class);
+			await().until(() -> letters.count() == 1);
+			String letter = "mqttdeadletters/" + letters.list(DeadLetterFilter.ALL, null, 1).get(0).id();
+			Actuator operator = new Actuator(
+					context.getEnvironment().getRequiredProperty("local.server.port", Integer.class),
+					"operator:secret");
+			assertThat(operator.send("GET", letter, null).body())
+				.contains(AuthenticationCredentialsNotFoundException.class.getName());
+			check.run(context, operator, letter);
+		}
+	}
+
+	private static void assertUnchanged(ApplicationContext context) {
+		assertThat(routeState(context)).isEqualTo(RouteState.RUNNING);
+		assertThat(context.getBean(MqttDeadLetters.class).count()).isOne();
+	}
+
+	private static RouteState routeState(ApplicationContext context) {
+		return context.getBean(MqttRouteRegistry.class).routes().get(0).state();
+	}
+
+	interface Check {
+
+		void run(ApplicationContext context, Actuator operator, String letter) throws Exception;
+
+	}
+
+	@EnableAutoConfiguration(exclude = DataSourceAutoConfiguration.class)
+	@EnableMethodSecurity
+	@Import({ Doors.class, Lock.class })
+	static class Application {
+
+		@Bean
+		UserDetailsService users() {
+			return new InMemoryUserDetailsManager(
+					User.withUsername("operator").password("{noop}secret").roles("OPERATOR").build(),
+					User.withUsername("viewer").password("{noop}secret").roles("VIEWER").build(),
+					User.withUsername("customer").password("{noop}secret").roles("CUSTOMER").build());
+		}
+
+	}
+
+	record Doors(Lock lock) {
+
+		@MqttRoute(id = "doors", topic = "doors/+")
+		void open(String word) {
+			this.lock.open();
+		}
+
+	}
+
+	static class Lock {
+
+		@PreAuthorize("hasRole('OPERATOR')")
+		void open() {
+		}
+
+	}
+
+}

@@ -1,0 +1,242 @@
+package io.gobridge.mqtt.documentation;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.ds.PGSimpleDataSource;
+
+import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
+import org.springframework.boot.web.server.servlet.context.AnnotationConfigServletWebServerApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.Ports;
+import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.store.ChildProcess;
+import io.gobridge.mqtt.store.EnabledIfPostgreSql;
+import io.gobridge.mqtt.store.PostgreSql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * A service with JPA, Flyway, Spring Security, inbox and de-duplication, whose code, SQL
+ * and properties are copied from the pages.
+ */
+@EnabledIfMosquitto
+@EnabledIfPostgreSql
+@Timeout(300)
+class ServiceRecipeTests {
+
+	private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+	private static final String APPLICATION = """
+			@org.springframework.boot.autoconfigure.SpringBootApplication
+			class Application {
+				public static void main(String[] arguments) {
+					System.setOut(System.err);
+					SpringApplication.run(Application.class, arguments);
+				}
+			}
+			""";
+
+	/** Each writes a row, and then fails with a checked exception. */
+	private static final String FAILING_HANDLERS = """
+			@Component
+			class Failing {
+				@Autowired
+				EntityManager entities;
+
+				@MqttRoute(id = "rolls-back", topic = "failing")
+				@Transactional(rollbackFor = Exception.class)
+				void rollsBack(String text) throws Exception {
+					fail("rolls-back");
+				}
+
+				@MqttRoute(id = "commits", topic = "failing")
+				@Transactional
+				void commits(String text) throws Exception {
+					fail("commits");
+				}
+
+				private void fail(String route) throws Exception {
+					Measurement row = new Measurement();
+					row.meter = route;
+					this.entities.persist(row);
+					throw new Exception("after the insert");
+				}
+			}
+			""";
+
+	private static Path classes;
+
+	private static URLClassLoader service;
+
+	private final MosquittoBroker broker = MosquittoBroker.run();
+
+	private final TestClient meter = TestClient.connect(this.broker.port());
+
+	private final PostgreSql database = PostgreSql.start();
+
+	private final JdbcTemplate jdbc = new JdbcTemplate(this.database.dataSource());
+
+	private final Actuator operator = new Actuator(Ports.free(), "operator:secret");
+
+	@TempDir(cleanup = CleanupMode.ON_SUCCESS)
+	Path folder;
+
+	@BeforeAll
+	static void write(@TempDir Path directory) throws IOException {
+		classes = directory;
+		Files.writeString(Files.createDirectories(classes.resolve("db/migration")).resolve("V1__measurement.sql"),
+				Recipe.block("databases.md", "sql", "create table measurement"));
+		service = Recipe.compile(classes, APPLICATION, FAILING_HANDLERS,
+				Recipe.block("databases.md", "java", "@Entity"),
+				Recipe.block("security.md", "java", "SecurityFilterChain"));
+	}
+
+	@AfterEach
+	void stopServers() {
+		this.meter.close();
+		this.broker.close();
+		this.database.close();
+	}
+
+	@AfterAll
+	static void close() throws IOException {
+		service.close();
+	}
+
+	@Test
+	void survivesADatabaseCrashAndRollsBackOnlyWithRollbackFor() throws ClassNotFoundException {
+		// Instead of 30 s for a connection, and 3.5 s of retries.
+		application()
+			.withPropertyValues("spring.datasource.hikari.connection-timeout=250",
+					"gobridge.mqtt.route.retry.initial-interval=1ms")
+			.run((context) -> {
+				assertThat(context).hasNotFailed();
+				awaitState("ACTIVE");
+				publish(0, 10);
+				awaitRows(10);
+				this.database.stop();
+				// The first ten are copies.
+				publish(0, 30);
+				awaitState("DEGRADED");
+				this.database.startAgain();
+				assertOneRowEach(30);
+
+				this.meter.publish("failing", 1, "x");
+				await().until(() -> deadLetters() == 2);
+				assertThat(rows("rolls-back")).isZero();
+				assertThat(rows("commits")).as("one for each attempt").isEqualTo(4);
+			});
+	}
+
+	@Test
+	@Tag("thorough")
+	void survivesAKillWhileItCatchesUpAfterAnOutage() throws Exception {
+		// More than the broker queues.
+		int readings = 1500;
+		try (ChildProcess process = start()) {
+			awaitState("ACTIVE");
+			publish(0, 10);
+			awaitRows(10);
+			this.database.stop();
+			publish(10, readings);
+			await().until(() -> this.operator.get("mqtt/default")
+				.at("/inbox/routes")
+				.valueStream()
+				.anyMatch((route) -> route.path("backlog").asInt() >= readings - 10));
+			this.database.startAgain();
+			awaitRows(50);
+			process.kill();
+		}
+		application().run((context) -> {
+			awaitState("ACTIVE");
+			assertOneRowEach(readings);
+			assertThat(this.operator.status("POST", "mqtt/default/routes/readings/pause")).isEqualTo(200);
+		});
+	}
+
+	private WebApplicationContextRunner application() throws ClassNotFoundException {
+		return new WebApplicationContextRunner(AnnotationConfigServletWebServerApplicationContext::new)
+			.withClassLoader(service)
+			.withUserConfiguration(service.loadClass(Recipe.PACKAGE + ".Application"))
+			.withPropertyValues(properties().toArray(String[]::new));
+	}
+
+	/** Those of the pages, then the addresses of this test. */
+	private List<String> properties() {
+		List<String> properties = new ArrayList<>(List.of(Recipe.properties("getting-started.md", "inbox")));
+		properties.addAll(List.of(Recipe.properties("databases.md", "spring.flyway.locations")));
+		properties.addAll(List.of(Recipe.properties("security.md", "spring.security.user")));
+		properties.addAll(List.of("recipe.modules=flyway,hibernate,security", "DATABASE_PASSWORD=secret",
+				"OPERATOR_PASSWORD=secret", "spring.datasource.username=app",
+				"spring.datasource.url=" + ((PGSimpleDataSource) this.database.dataSource()).getUrl(),
+				"gobridge.mqtt.url=" + this.broker.url(), "gobridge.mqtt.store.path=" + this.folder.resolve("store"),
+				"server.address=127.0.0.1", "server.port=" + this.operator.port()));
+		return properties;
+	}
+
+	private ChildProcess start() throws IOException, ClassNotFoundException {
+		Path properties = Files.write(this.folder.resolve("service.properties"), properties());
+		return ChildProcess.start(List.of(),
+				List.of("-Xmx256m", "-XX:+UseSerialGC", "-cp",
+						classes + File.pathSeparator + System.getProperty("java.class.path")),
+				ProcessBuilder.Redirect.to(this.folder.resolve("service.log").toFile()),
+				service.loadClass(Recipe.PACKAGE + ".Application"),
+				"--spring.config.additional-location=" + properties.toUri());
+	}
+
+	private void publish(int from, int to) {
+		for (int number = from; number < to; number++) {
+			this.meter.publish("meters/7/reading", 1, "{\"number\": %d, \"kwh\": %d}".formatted(number, number));
+		}
+	}
+
+	/** One more reading comes behind any copies. */
+	private void assertOneRowEach(int readings) throws IOException, InterruptedException {
+		awaitRows(readings);
+		publish(readings, readings + 1);
+		awaitRows(readings + 1);
+		assertThat(this.jdbc.queryForList("select kwh from measurement order by id", Integer.class))
+			.containsExactlyElementsOf(IntStream.rangeClosed(0, readings).boxed().toList());
+		assertThat(deadLetters()).isZero();
+	}
+
+	private void awaitState(String state) {
+		await().atMost(PATIENCE)
+			.pollInterval(Duration.ofMillis(100))
+			.ignoreExceptionsInstanceOf(IOException.class)
+			.until(() -> this.operator.get("mqtt/default").path("state").asString(""), state::equals);
+	}
+
+	private void awaitRows(int rows) {
+		await().atMost(PATIENCE).pollInterval(Duration.ofMillis(50)).until(() -> rows("7"), (found) -> found >= rows);
+	}
+
+	private int rows(String meter) {
+		return this.jdbc.queryForObject("select count(*) from measurement where meter = ?", Integer.class, meter);
+	}
+
+	private int deadLetters() throws IOException, InterruptedException {
+		return this.operator.get("mqttdeadletters").required("stored").asInt();
+	}
+
+}
