@@ -17,6 +17,7 @@ import io.gobridge.mqtt.test.TestMessage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.Mockito;
 
@@ -84,6 +85,17 @@ class MqttTestTests {
 			assertThat(letter.metadata().code()).isNotEqualTo(DeadLetterCode.HANDLER_FAILED);
 		});
 		Mockito.verifyNoInteractions(this.climate);
+	}
+
+	@ParameterizedTest
+	@MethodSource("io.gobridge.mqtt.test.slice.IndirectRoutes#topics")
+	void inheritedAndComposedRoutesAreFound(String topic) {
+		assertThat(this.mqtt.send(topic, "x").outcome()).isEqualTo(Outcome.HANDLED);
+	}
+
+	@Test
+	void beansWithoutRoutesAreLeftOut(@Autowired ApplicationContext context) {
+		assertThat(context.getBeanNamesForType(Irrigation.class)).isEmpty();
 	}
 
 	@Test
