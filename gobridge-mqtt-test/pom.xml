@@ -63,6 +63,29 @@
 					<groupId>org.apache.commons</groupId>
 					<artifactId>commons-compress</artifactId>
 				</exclusion>
+				<!-- The broker stores with Xodus: see OptionalRocksDb. -->
+				<exclusion>
+					<groupId>org.rocksdb</groupId>
+					<artifactId>rocksdbjni</artifactId>
+				</exclusion>
+				<!-- Client certificates and WebSockets: the broker has only a plain TCP listener. -->
+				<exclusion>
+					<groupId>org.bouncycastle</groupId>
+					<artifactId>bcprov-jdk18on</artifactId>
+				</exclusion>
+				<exclusion>
+					<groupId>org.bouncycastle</groupId>
+					<artifactId>bcpkix-jdk18on</artifactId>
+				</exclusion>
+				<exclusion>
+					<groupId>io.netty</groupId>
+					<artifactId>netty-codec-http</artifactId>
+				</exclusion>
+				<!-- Usage statistics, which are off. -->
+				<exclusion>
+					<groupId>com.fasterxml.jackson.core</groupId>
+					<artifactId>jackson-databind</artifactId>
+				</exclusion>
 			</exclusions>
 		</dependency>
 		<dependency>

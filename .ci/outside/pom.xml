@@ -48,4 +48,26 @@
 			<url>file://${project.basedir}/../../target/staging</url>
 		</repository>
 	</repositories>
+	<profiles>
+		<profile>
+			<!-- The exclusion of docs/testing.md: -Pwithout-broker -->
+			<id>without-broker</id>
+			<properties>
+				<test>WithoutBroker</test>
+			</properties>
+			<dependencies>
+				<dependency>
+					<groupId>io.gobridge</groupId>
+					<artifactId>gobridge-mqtt-test</artifactId>
+					<scope>test</scope>
+					<exclusions>
+						<exclusion>
+							<groupId>com.hivemq</groupId>
+							<artifactId>*</artifactId>
+						</exclusion>
+					</exclusions>
+				</dependency>
+			</dependencies>
+		</profile>
+	</profiles>
 </project>

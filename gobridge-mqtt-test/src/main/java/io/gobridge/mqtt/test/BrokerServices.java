@@ -1,15 +1,19 @@
 package io.gobridge.mqtt.test;
 
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 import com.hivemq.extension.sdk.api.ExtensionMain;
+import com.hivemq.extension.sdk.api.packets.general.Qos;
 import com.hivemq.extension.sdk.api.parameter.ExtensionStartInput;
 import com.hivemq.extension.sdk.api.parameter.ExtensionStartOutput;
 import com.hivemq.extension.sdk.api.parameter.ExtensionStopInput;
 import com.hivemq.extension.sdk.api.parameter.ExtensionStopOutput;
 import com.hivemq.extension.sdk.api.services.Services;
 import com.hivemq.extension.sdk.api.services.builder.Builders;
+import com.hivemq.extension.sdk.api.services.builder.PublishBuilder;
 import com.hivemq.extension.sdk.api.services.publish.Publish;
 import com.hivemq.extension.sdk.api.services.publish.PublishService;
 import com.hivemq.extension.sdk.api.services.session.ClientService;
@@ -46,9 +50,7 @@ final class BrokerServices implements ExtensionMain {
 	}
 
 	CompletableFuture<Void> publish(TestMessage message) {
-		var builder = Builders.publish();
-		message.applyTo(builder);
-		Publish publish = builder.build();
+		Publish publish = convert(message.published());
 		return running().publishService().publish(publish);
 	}
 
@@ -63,6 +65,27 @@ final class BrokerServices implements ExtensionMain {
 	CompletableFuture<Void> forEachSubscriber(String topic, Consumer<String> clientId) {
 		return running().subscriptionStore()
 			.iterateAllSubscribersForTopic(topic, (context, subscriber) -> clientId.accept(subscriber.getClientId()));
+	}
+
+	/**
+	 * Not in {@link TestMessage}, which also serves tests that exclude HiveMQ.
+	 */
+	private static Publish convert(SentMessage message) {
+		byte[] correlationData = message.correlationData();
+		PublishBuilder builder = Builders.publish()
+			.topic(message.topic())
+			.payload(ByteBuffer.wrap(message.payload()))
+			.qos(Qos.valueOf(message.qos()))
+			.retain(message.retained())
+			.contentType(message.contentType())
+			.responseTopic(message.responseTopic())
+			.correlationData((correlationData != null) ? ByteBuffer.wrap(correlationData) : null);
+		Duration expiry = message.messageExpiry();
+		if (expiry != null) {
+			builder.messageExpiryInterval(expiry.toSeconds());
+		}
+		message.userProperties().forEach((property) -> builder.userProperty(property.name(), property.value()));
+		return builder.build();
 	}
 
 	private Running running() {

@@ -3,6 +3,8 @@ package io.gobridge.mqtt.test;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.MergedContextConfiguration;
+import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
 
 /**
  * Adds the broker, its connection details and a temporary store to an application
@@ -17,6 +19,9 @@ record EmbeddedBrokerContextCustomizer(int port) implements ContextCustomizer {
 
 	@Override
 	public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
+		Assert.state(ClassUtils.isPresent("com.hivemq.embedded.EmbeddedHiveMQ", context.getClassLoader()),
+				"@EmbeddedMqttBroker needs com.hivemq:hivemq-community-edition-embedded. "
+						+ "Remove its exclusion from gobridge-mqtt-test, or use @MqttTest, which needs no broker");
 		TestBeans beans = new TestBeans(context);
 		beans.register(BROKER, MqttTestBroker.class, () -> MqttTestBroker.run(this.port)).setDestroyMethodName("close");
 		beans.registerSessions(TemporaryStore.contributeTo(context.getEnvironment()), BROKER,

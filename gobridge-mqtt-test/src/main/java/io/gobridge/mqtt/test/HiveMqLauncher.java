@@ -36,6 +36,10 @@ final class HiveMqLauncher {
 	 */
 	private static final ReentrantLock STARTING = new ReentrantLock();
 
+	static {
+		OptionalRocksDb.prepare();
+	}
+
 	private HiveMqLauncher() {
 	}
 
@@ -91,7 +95,7 @@ final class HiveMqLauncher {
 	/**
 	 * Settings that HiveMQ has only once per virtual machine. A test keeps few messages,
 	 * so 64 databases per kind of data, and two seconds for late writes of disconnected
-	 * clients, would only cost time; RocksDB would be one more native library.
+	 * clients, would only cost time; RocksDB is not among the dependencies.
 	 */
 	private static void configure() {
 		InternalConfigurations.PERSISTENCE_BUCKET_COUNT.set(4);

@@ -1,12 +1,9 @@
 package io.gobridge.mqtt.test;
 
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 
-import com.hivemq.extension.sdk.api.packets.general.Qos;
-import com.hivemq.extension.sdk.api.services.builder.PublishBuilder;
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
@@ -150,6 +147,13 @@ public final class TestMessage {
 	}
 
 	/**
+	 * The message as a broker receives it.
+	 */
+	SentMessage published() {
+		return delivered("", this.qos, 0, new int[0]);
+	}
+
+	/**
 	 * The message as a subscriber receives it.
 	 * @param session the name of the session that receives it
 	 * @param granted the QoS that was granted to the subscriber
@@ -161,20 +165,6 @@ public final class TestMessage {
 		return new SentMessage(session, this.topic, this.payload, deliveredQos, this.retained, false, this.contentType,
 				this.responseTopic, this.correlationData, this.expiry, this.userProperties, Instant.now(),
 				(deliveredQos > 0) ? packetId : 0, identifiers);
-	}
-
-	void applyTo(PublishBuilder builder) {
-		builder.topic(this.topic)
-			.payload(ByteBuffer.wrap(this.payload))
-			.qos(Qos.valueOf(this.qos))
-			.retain(this.retained)
-			.contentType(this.contentType)
-			.responseTopic(this.responseTopic)
-			.correlationData((this.correlationData != null) ? ByteBuffer.wrap(this.correlationData) : null);
-		if (this.expiry != null) {
-			builder.messageExpiryInterval(this.expiry.toSeconds());
-		}
-		this.userProperties.forEach((property) -> builder.userProperty(property.name(), property.value()));
 	}
 
 }

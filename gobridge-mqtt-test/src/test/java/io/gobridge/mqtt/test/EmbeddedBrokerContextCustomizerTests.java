@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.mockito.Mockito;
 
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.test.context.ContextCustomizer;
@@ -21,6 +22,7 @@ import org.springframework.test.context.NestedTestConfiguration;
 import org.springframework.test.context.NestedTestConfiguration.EnclosingConfiguration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /**
  * Tests for {@link EmbeddedBrokerContextCustomizer} and its factory.
@@ -68,6 +70,17 @@ class EmbeddedBrokerContextCustomizerTests {
 		}
 		assertThat(folder).doesNotExist();
 		assertThat(own).exists();
+	}
+
+	@Test
+	void namesTheDependencyIfItIsExcluded() {
+		try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
+			context.setClassLoader(new FilteredClassLoader("com.hivemq"));
+			assertThatIllegalStateException()
+				.isThrownBy(() -> new EmbeddedBrokerContextCustomizer(0).customizeContext(context,
+						Mockito.mock(MergedContextConfiguration.class)))
+				.withMessageContainingAll("com.hivemq:hivemq-community-edition-embedded", "Remove its exclusion");
+		}
 	}
 
 	@Test

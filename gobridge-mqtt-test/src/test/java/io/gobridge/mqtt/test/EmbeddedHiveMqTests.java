@@ -12,6 +12,10 @@ import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.util.ClassUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -21,6 +25,17 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
  * Tests for {@link EmbeddedHiveMq}.
  */
 class EmbeddedHiveMqTests {
+
+	/**
+	 * Only then do the other tests show that the broker works without them.
+	 */
+	@ParameterizedTest
+	@ValueSource(strings = { "org.rocksdb.CompressionType", "org.bouncycastle.asn1.x500.X500Name",
+			"org.bouncycastle.cert.X509CertificateHolder", "io.netty.handler.codec.http.HttpServerCodec",
+			"com.fasterxml.jackson.databind.ObjectMapper" })
+	void excludedLibrariesAreAbsent(String className) {
+		assertThat(ClassUtils.isPresent(className, null)).isFalse();
+	}
 
 	@Test
 	void keepsPortSessionsAndMessagesUntilItIsClosed() throws InterruptedException {

@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
+import com.hivemq.client.mqtt.MqttClient;
 import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt3.Mqtt3BlockingClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.gobridge.mqtt.message.UserProperties;
@@ -184,6 +186,33 @@ class MqttTestBrokerTests {
 		assertThat(broker.connectedClients()).isEmpty();
 		this.client = Clients.connect(broker.port(), "client");
 		assertThat(broker.subscribers("d/1")).containsExactly("client");
+	}
+
+	@Test
+	void publishesWillsToClientsOfMqtt311() throws InterruptedException {
+		Mqtt3BlockingClient old = MqttClient.builder()
+			.useMqttVersion3()
+			.serverHost("127.0.0.1")
+			.serverPort(broker.port())
+			.buildBlocking();
+		this.client.disconnect();
+		this.client.connectWith()
+			.willPublish()
+			.topic("w/1")
+			.qos(MqttQos.EXACTLY_ONCE)
+			.payload(new byte[] { 1 })
+			.retain(true)
+			.applyWillPublish()
+			.send();
+		broker.disconnectClients();
+		old.connect();
+		try (Mqtt3BlockingClient.Mqtt3Publishes publishes = old.publishes(MqttGlobalPublishFilter.ALL)) {
+			old.subscribeWith().topicFilter("w/1").qos(MqttQos.EXACTLY_ONCE).send();
+			assertThat(publishes.receive(10, TimeUnit.SECONDS).orElseThrow().getPayloadAsBytes()).containsExactly(1);
+		}
+		finally {
+			old.disconnect();
+		}
 	}
 
 	@Test

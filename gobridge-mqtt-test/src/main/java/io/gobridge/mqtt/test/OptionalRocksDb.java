@@ -1,0 +1,87 @@
+package io.gobridge.mqtt.test;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.invoke.MethodHandles;
+
+import com.hivemq.configuration.service.ConfigurationService;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.asm.ClassReader;
+import org.springframework.asm.ClassVisitor;
+import org.springframework.asm.ClassWriter;
+import org.springframework.asm.FieldVisitor;
+import org.springframework.asm.MethodVisitor;
+import org.springframework.asm.SpringAsmInfo;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Lets HiveMQ start without RocksDB's jar. The broker stores with Xodus, but the class
+ * with HiveMQ's settings has two constants of a RocksDB type, so it is defined without
+ * them. A stand-in for that type, or one of RocksDB's smaller jars, could hide the
+ * RocksDB of an application that has its own, for Kafka Streams for example.
+ */
+final class OptionalRocksDb {
+
+	private static final String ROCKSDB = "Lorg/rocksdb/";
+
+	private OptionalRocksDb() {
+	}
+
+	/**
+	 * Must be called before HiveMQ's settings are first used. Does nothing if RocksDB is
+	 * present.
+	 */
+	static void prepare() {
+		// Only a class of the same package can define the settings.
+		Class<?> neighbor = ConfigurationService.class;
+		if (ClassUtils.isPresent("org.rocksdb.CompressionType", neighbor.getClassLoader())) {
+			return;
+		}
+		try (InputStream settings = neighbor.getResourceAsStream("InternalConfigurations.class")) {
+			ClassWriter writer = new ClassWriter(0);
+			new ClassReader(settings).accept(new WithoutConstants(writer), 0);
+			MethodHandles.privateLookupIn(neighbor, MethodHandles.lookup()).defineClass(writer.toByteArray());
+		}
+		catch (LinkageError ex) {
+			// After a restart by DevTools, HiveMQ's class loader still has them.
+			LoggerFactory.getLogger(OptionalRocksDb.class).debug("HiveMQ's settings are already defined", ex);
+		}
+		catch (IOException | IllegalAccessException ex) {
+			throw new IllegalStateException(
+					"HiveMQ cannot start without RocksDB here. Add the dependency org.rocksdb:rocksdbjni", ex);
+		}
+	}
+
+	private static final class WithoutConstants extends ClassVisitor {
+
+		WithoutConstants(ClassVisitor next) {
+			super(SpringAsmInfo.ASM_VERSION, next);
+		}
+
+		@Override
+		public @Nullable FieldVisitor visitField(int access, String name, String descriptor, @Nullable String signature,
+				@Nullable Object value) {
+			return descriptor.startsWith(ROCKSDB) ? null : super.visitField(access, name, descriptor, signature, value);
+		}
+
+		@Override
+		public MethodVisitor visitMethod(int access, String name, String descriptor, @Nullable String signature,
+				String @Nullable [] exceptions) {
+			return new MethodVisitor(this.api, super.visitMethod(access, name, descriptor, signature, exceptions)) {
+
+				@Override
+				public void visitFieldInsn(int opcode, String owner, String field, String type) {
+					// Each constant is read from RocksDB and assigned at once: both go.
+					if (!type.startsWith(ROCKSDB)) {
+						super.visitFieldInsn(opcode, owner, field, type);
+					}
+				}
+
+			};
+		}
+
+	}
+
+}
