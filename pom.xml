@@ -53,6 +53,8 @@
 		<kubernetes-model.version>7.5.2</kubernetes-model.version>
 		<jmh.version>1.37</jmh.version>
 		<spring-javaformat.version>0.0.47</spring-javaformat.version>
+		<kotlin-compiler.version>2.2.21</kotlin-compiler.version>
+		<compiler.lint>all</compiler.lint>
 		<!-- The virtual machine that runs the tests; by default the one that runs Maven. -->
 		<test.jvm>${java.home}/bin/java</test.jvm>
 		<test.jvm.args />
@@ -297,7 +299,7 @@
 						<parameters>true</parameters>
 						<showWarnings>true</showWarnings>
 						<compilerArgs>
-							<arg>-Xlint:all,-processing,-serial,-exports,-requires-automatic</arg>
+							<arg>-Xlint:${compiler.lint},-processing,-serial,-exports,-requires-automatic</arg>
 							<arg>-Werror</arg>
 						</compilerArgs>
 						<annotationProcessorPaths>
@@ -495,22 +497,21 @@
 			</properties>
 		</profile>
 		<profile>
-			<!-- The same suite on the next Boot line: -Pboot-4.1 -->
+			<!-- The same build on another Boot line: -Pboot-4.1 or -Pboot-4.2 -->
 			<id>boot-4.1</id>
 			<properties>
 				<spring-boot.version>4.1.2</spring-boot.version>
 			</properties>
-			<dependencyManagement>
-				<dependencies>
-					<dependency>
-						<groupId>io.netty</groupId>
-						<artifactId>netty-bom</artifactId>
-						<version>4.2.18.Final</version>
-						<type>pom</type>
-						<scope>import</scope>
-					</dependency>
-				</dependencies>
-			</dependencyManagement>
+		</profile>
+		<profile>
+			<id>boot-4.2</id>
+			<properties>
+				<spring-boot.version>4.2.0</spring-boot.version>
+				<!-- An older compiler cannot read this Boot's Kotlin libraries. -->
+				<kotlin-compiler.version>2.4.21</kotlin-compiler.version>
+				<!-- It deprecates what has no successor in Boot 4.0, such as Spring Integration's Paho adapters. -->
+				<compiler.lint>all,-deprecation,-removal</compiler.lint>
+			</properties>
 		</profile>
 	</profiles>
 </project>

@@ -296,7 +296,7 @@
 			<plugin>
 				<groupId>org.jetbrains.kotlin</groupId>
 				<artifactId>kotlin-maven-plugin</artifactId>
-				<version>2.2.21</version>
+				<version>${kotlin-compiler.version}</version>
 				<executions>
 					<execution>
 						<!-- After the Java tests, so that their fixtures are read as classes and not parsed again. -->

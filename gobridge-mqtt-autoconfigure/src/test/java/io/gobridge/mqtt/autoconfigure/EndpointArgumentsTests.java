@@ -25,7 +25,6 @@ import tools.jackson.databind.JsonNode;
 
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
-import org.springframework.boot.test.context.assertj.ApplicationContextAssertProvider;
 import org.springframework.boot.test.context.runner.AbstractApplicationContextRunner;
 import org.springframework.boot.test.context.runner.ReactiveWebApplicationContextRunner;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
@@ -35,7 +34,6 @@ import org.springframework.boot.tomcat.autoconfigure.reactive.TomcatReactiveWebS
 import org.springframework.boot.web.server.context.ServerPortInfoApplicationContextInitializer;
 import org.springframework.boot.web.server.reactive.context.AnnotationConfigReactiveWebServerApplicationContext;
 import org.springframework.boot.web.server.servlet.context.AnnotationConfigServletWebServerApplicationContext;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -73,8 +71,7 @@ class EndpointArgumentsTests {
 		operate(new ReactiveWebApplicationContextRunner(AnnotationConfigReactiveWebServerApplicationContext::new));
 	}
 
-	private <S extends AbstractApplicationContextRunner<S, C, A>, C extends ConfigurableApplicationContext, A extends ApplicationContextAssertProvider<C>> void operate(
-			S runner) {
+	private void operate(AbstractApplicationContextRunner<?, ?, ?> runner) {
 		try (ScriptedBroker broker = ScriptedBroker.run()) {
 			runner.withUserConfiguration(Application.class)
 				.withInitializer(new ServerPortInfoApplicationContextInitializer())

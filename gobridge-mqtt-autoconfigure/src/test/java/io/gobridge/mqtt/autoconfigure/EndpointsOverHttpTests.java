@@ -19,7 +19,6 @@ import tools.jackson.databind.JsonNode;
 
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
-import org.springframework.boot.test.context.assertj.ApplicationContextAssertProvider;
 import org.springframework.boot.test.context.runner.AbstractApplicationContextRunner;
 import org.springframework.boot.test.context.runner.ReactiveWebApplicationContextRunner;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
@@ -28,7 +27,6 @@ import org.springframework.boot.web.server.context.ServerPortInfoApplicationCont
 import org.springframework.boot.web.server.reactive.context.AnnotationConfigReactiveWebServerApplicationContext;
 import org.springframework.boot.web.server.servlet.context.AnnotationConfigServletWebServerApplicationContext;
 import org.springframework.context.ApplicationContext;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
@@ -73,8 +71,8 @@ class EndpointsOverHttpTests {
 						400));
 	}
 
-	private <S extends AbstractApplicationContextRunner<S, C, A>, C extends ConfigurableApplicationContext, A extends ApplicationContextAssertProvider<C>> void operate(
-			S runner, String port, String baseline, Map<String, Integer> refused) {
+	private void operate(AbstractApplicationContextRunner<?, ?, ?> runner, String port, String baseline,
+			Map<String, Integer> refused) {
 		try (ScriptedBroker broker = ScriptedBroker.run().respondWith(new KeptSession())) {
 			runner.withUserConfiguration(Application.class)
 				.withInitializer(new ServerPortInfoApplicationContextInitializer())
@@ -87,7 +85,7 @@ class EndpointsOverHttpTests {
 						"gobridge.mqtt.sessions.away.url=mqtt://127.0.0.1:9",
 						"gobridge.mqtt.sessions.away.session.connect-timeout=1s")
 				.run((context) -> {
-					assertThat(context).hasNotFailed();
+					assertThat(context.getStartupFailure()).isNull();
 					Operator operator = new Operator(context, port);
 					operator.theMigrationIsDecided(baseline, refused);
 					operator.sessionsAndRoutes();

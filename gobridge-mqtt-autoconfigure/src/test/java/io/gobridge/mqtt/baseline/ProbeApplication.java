@@ -49,6 +49,8 @@ record ProbeApplication(ApplicationContext context, ScriptedBroker broker) {
 				.withInitializer(new ServerPortInfoApplicationContextInitializer())
 				.withPropertyValues("server.port=0", "server.address=127.0.0.1", "spring.application.name=probe",
 						"management.endpoints.web.exposure.include=health,mqtt,mqttdeadletters",
+						// Off by default from Boot 4.2 on, for all observations.
+						"management.metrics.observations.include-active-long-task-timer=true",
 						"management.endpoint.health.show-details=always", "gobridge.mqtt.url=" + broker.url(),
 						"gobridge.mqtt.store.path=" + store, "gobridge.mqtt.route.retry.max-retries=0",
 						"gobridge.mqtt.reconnect.initial-delay=50ms", "gobridge.mqtt.router.unmatched-grace=300ms",

@@ -46,6 +46,10 @@ class JavaSnippetsTests {
 	private static final Pattern TYPE = Pattern.compile("^(?:public )?(?:final )?(?:class|interface|record) (\\w+)",
 			Pattern.MULTILINE);
 
+	/** Spring Integration 7.2 deprecates the adapters that our client manager serves. */
+	private static final Pattern DEPRECATED_ADAPTER = Pattern
+		.compile("in org\\.springframework\\.integration\\.mqtt\\.\\w+ has been deprecated");
+
 	private final JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
 
 	private final JavaFileManager files = this.compiler.getStandardFileManager(null, null, null);
@@ -65,7 +69,9 @@ class JavaSnippetsTests {
 		JavacTask task = (JavacTask) this.compiler.getTask(null, this.files, diagnostics, OPTIONS, null,
 				sources.values());
 		task.analyze();
-		assertThat(diagnostics.getDiagnostics()).extracting(JavaSnippetsTests::message).isEmpty();
+		assertThat(diagnostics.getDiagnostics()).extracting(JavaSnippetsTests::message)
+			.filteredOn(DEPRECATED_ADAPTER.asPredicate().negate())
+			.isEmpty();
 	}
 
 	private JavaFileObject source(Snippet snippet, String imports) throws IOException {

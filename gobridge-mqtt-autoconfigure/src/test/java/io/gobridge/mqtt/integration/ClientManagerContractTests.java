@@ -758,6 +758,10 @@ abstract class ClientManagerContractTests {
 		@Override
 		void configure(Mqttv5PahoMessageDrivenChannelAdapter adapter) {
 			adapter.setBeanName("adapter");
+			// Spring Integration 7.2 maps no user property by default.
+			MqttHeaderMapper mapper = new MqttHeaderMapper();
+			mapper.setInboundHeaderNames("*");
+			adapter.setHeaderMapper(mapper);
 		}
 
 		@Bean
