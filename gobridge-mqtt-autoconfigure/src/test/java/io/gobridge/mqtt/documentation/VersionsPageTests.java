@@ -34,7 +34,7 @@ class VersionsPageTests {
 	void everyPageHasTheVersionOfTheBuild() {
 		String version = versions(OWN, BUILD).get(0);
 		Stream<Path> files = Stream.concat(Snippet.pages().stream(),
-				Stream.of(Snippet.ROOT.resolve(".ci/outside/pom.xml")));
+				Stream.of(".ci/outside/pom.xml", ".ci/outside-gradle/build.gradle.kts").map(Snippet.ROOT::resolve));
 		assertThat(files.flatMap((file) -> versions(OWN, Snippet.read(file)).stream())).hasSizeGreaterThan(5)
 			.containsOnly(version);
 	}
