@@ -136,8 +136,11 @@ final class BareValues {
 		}
 		boolean date = TemporalAccessor.class.isAssignableFrom(this.type) || Date.class.isAssignableFrom(this.type);
 		String clean = date ? DATE_AND_SPACE.matcher(text).replaceFirst("$1T") : text;
-		// The service reads other dates by the locale, and so guesses at 01/02/26.
-		Object value = (!date || this.type == Instant.class || this.type.isEnum()) ? standard(clean) : null;
+		// The service guesses at 01/02/26 by the locale, and counts milliseconds where
+		// Jackson counts seconds.
+		boolean ambiguous = (date && this.type != Instant.class && !this.type.isEnum()) || (json != null
+				&& (date || TemporalAmount.class.isAssignableFrom(this.type)) && NUMBER.matcher(clean).matches());
+		Object value = ambiguous ? null : standard(clean);
 		if (value == null && json != null && QUOTABLE.matcher(clean).matches()) {
 			value = json.apply('"' + clean + '"');
 		}

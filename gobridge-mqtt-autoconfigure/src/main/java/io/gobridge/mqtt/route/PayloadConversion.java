@@ -53,7 +53,7 @@ final class PayloadConversion {
 		PayloadFormat format = settings.format();
 		this.converters = settings.converters().toArray(MessageConverter[]::new);
 		this.format = format;
-		this.decoder = (format instanceof JsonFormat json) ? json.decoder(target.type(), owner)
+		this.decoder = (format instanceof BuiltInPayloadFormat json) ? json.decoder(target.type(), owner)
 				: (format != null) ? format.decoder(target.type()) : null;
 		this.bare = new BareValues(settings.conversionService(), target.type());
 		this.target = target;
@@ -103,7 +103,7 @@ final class PayloadConversion {
 				return decode(payload);
 			}
 			catch (MqttConversionException ex) {
-				if (!(this.format instanceof JsonFormat) || exceedsLimit(ex)) {
+				if (!(this.format instanceof BuiltInPayloadFormat) || exceedsLimit(ex)) {
 					throw ex;
 				}
 				failure = ex;
@@ -123,7 +123,7 @@ final class PayloadConversion {
 	private @Nullable Object readAsText(MqttDelivery delivery, @Nullable Message<?> declined,
 			@Nullable MqttConversionException failure, @Nullable MqttConversionException refusal) {
 		String clean = withoutPadding(this.text.decode(delivery));
-		boolean json = this.format instanceof JsonFormat;
+		boolean json = this.format instanceof BuiltInPayloadFormat;
 		MqttConversionException last = failure;
 		if (json && (failure == null || !Arrays.equals(clean.getBytes(StandardCharsets.UTF_8), delivery.payload()))) {
 			try {
@@ -182,7 +182,7 @@ final class PayloadConversion {
 	}
 
 	private boolean exceedsLimit(MqttConversionException failure) {
-		return this.format instanceof JsonFormat json && failure.reason() instanceof Exception reason
+		return this.format instanceof BuiltInPayloadFormat json && failure.reason() instanceof Exception reason
 				&& json.exceedsLimit(reason);
 	}
 
@@ -223,7 +223,7 @@ final class PayloadConversion {
 	}
 
 	static MqttConversionException empty(Class<?> type) {
-		return new MqttConversionException("The message has an empty payload or null, but a " + type.getName()
+		return new MqttConversionException("The message has an empty payload or null, but a " + type.getTypeName()
 				+ " is required; an Optional or @Nullable parameter would take it");
 	}
 

@@ -117,6 +117,7 @@ class DevicePayloadTests {
 				arguments(Instant.class, of("2026-01-05T11:00:00+01:00"), TIME),
 				arguments(Instant.class, of("" + TIME.getEpochSecond(), "text/plain"), TIME),
 				arguments(LocalDateTime.class, of("2026-01-05 10:00:00"), LocalDateTime.of(2026, 1, 5, 10, 0)),
+				arguments(Instant.class, of("+" + TIME.getEpochSecond()), TIME),
 				arguments(LocalDate.class, of("2026-01-05"), LocalDate.of(2026, 1, 5)),
 				arguments(Duration.class, of("5s"), Duration.ofSeconds(5)),
 				arguments(Serial.class, of("a-1"), new Serial("A-1")));

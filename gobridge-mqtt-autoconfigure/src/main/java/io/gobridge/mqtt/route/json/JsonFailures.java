@@ -18,6 +18,7 @@ import tools.jackson.core.exc.InputCoercionException;
 import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.databind.exc.InvalidDefinitionException;
+import tools.jackson.databind.exc.InvalidNullException;
 import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
 import tools.jackson.databind.exc.ValueInstantiationException;
@@ -35,6 +36,8 @@ final class JsonFailures {
 
 	private static final String NOT_A_TIMESTAMP = "a date or time is not in ISO 8601 form, such as 2026-01-05T10:00:00Z"
 			+ " with its T and offset. For another form, set @JsonFormat";
+
+	private static final String MISSING = "a required value is missing or null";
 
 	private static final List<Cause> CAUSES = List.of(
 			new Cause("^(Non-standard|Unrecognized) token '[+-]?(?i:nan|inf|infinity)'",
@@ -54,8 +57,7 @@ final class JsonFailures {
 					"it has a trailing comma, or a value is missing"),
 			new Cause("^Unexpected character.*double-quote", "it is not JSON: a property name has no quotes"),
 			new Cause("^(Invalid|Unexpected character.* in) numeric value", "a number is not written as JSON requires"),
-			new Cause("^(Cannot map `null`|Invalid `null`|Missing (required )?creator property)",
-					"a required value is missing or null"),
+			new Cause("^(Cannot map `null`|Missing (required )?creator property)", MISSING),
 			new Cause("^Could not resolve (sub)?type", "its type id is missing or unknown"));
 
 	private static final Pattern FOUND = Pattern
@@ -90,6 +92,9 @@ final class JsonFailures {
 		}
 		if (root instanceof DateTimeException) {
 			return NOT_A_TIMESTAMP;
+		}
+		if (failure instanceof InvalidNullException) {
+			return MISSING;
 		}
 		if (failure instanceof InputCoercionException) {
 			return "a number is out of range for its type";

@@ -3,7 +3,7 @@ package io.gobridge.mqtt.route.json;
 import java.lang.reflect.Type;
 import java.util.Locale;
 
-import io.gobridge.mqtt.route.JsonFormat;
+import io.gobridge.mqtt.route.BuiltInPayloadFormat;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.exc.StreamConstraintsException;
@@ -13,7 +13,7 @@ import tools.jackson.databind.json.JsonMapper;
  * Reads JSON with Jackson: payloads without a content type, and those whose content type
  * is JSON.
  */
-public final class JsonPayloadFormat implements JsonFormat {
+public final class JsonPayloadFormat implements BuiltInPayloadFormat {
 
 	private static final String APPLICATION_JSON = "application/json";
 

@@ -30,13 +30,7 @@ final class KotlinPayloads {
 		if (!KotlinDetector.isKotlinPresent()) {
 			return;
 		}
-		Set<Class<?>> classes = new HashSet<>();
-		collect(ResolvableType.forType(type), classes);
-		List<String> affected = classes.stream()
-			.filter(KotlinPayloads::needsModule)
-			.map(Class::getName)
-			.sorted()
-			.toList();
+		List<String> affected = affected(type);
 		if (!affected.isEmpty() && mapper.deserializationConfig()
 			.getAnnotationIntrospector()
 			.allIntrospectors()
@@ -45,6 +39,19 @@ final class KotlinPayloads {
 			logger.warn("{} reads the Kotlin classes {}, but the JsonMapper has no Kotlin module, so it knows neither "
 					+ "their default values nor what may be null. Add tools.jackson.module:jackson-module-kotlin, and "
 					+ "register it with a mapper of your own", owner, affected);
+		}
+	}
+
+	private static List<String> affected(Type type) {
+		Set<Class<?>> classes = new HashSet<>();
+		try {
+			collect(ResolvableType.forType(type), classes);
+			return classes.stream().filter(KotlinPayloads::needsModule).map(Class::getName).sorted().toList();
+		}
+		catch (RuntimeException | LinkageError ex) {
+			// A field may name a class of a library that is absent.
+			logger.debug("The payload type {} cannot be inspected", type, ex);
+			return List.of();
 		}
 	}
 

@@ -3,10 +3,10 @@ package io.gobridge.mqtt.route;
 import java.lang.reflect.Type;
 
 /**
- * Internal. The built-in format. Unlike other formats, it also gets payloads that are
- * mislabelled, padded or in another charset, as clean UTF-8.
+ * Internal. JSON. Unlike other formats, it also gets payloads that are mislabelled,
+ * padded or in another charset, as clean UTF-8.
  */
-public interface JsonFormat extends PayloadFormat {
+public interface BuiltInPayloadFormat extends PayloadFormat {
 
 	/**
 	 * Creates a decoder that warns of likely misreads.
