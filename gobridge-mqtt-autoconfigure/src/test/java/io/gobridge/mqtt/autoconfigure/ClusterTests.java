@@ -21,6 +21,9 @@ import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.ledger.JdbcSubscriptionLedger;
+import io.gobridge.mqtt.ledger.LedgerIdentity;
+import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.retire.RetirementState;
 import io.gobridge.mqtt.retire.Retirements;
 import io.gobridge.mqtt.route.MqttRoute;
@@ -29,6 +32,7 @@ import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.event.MqttMigrationRequiredEvent;
 import io.gobridge.mqtt.session.event.MqttSessionEvent;
 import io.gobridge.mqtt.session.event.MqttSessionLostEvent;
+import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.TestDatabase;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -159,6 +163,16 @@ class ClusterTests {
 	}
 
 	@Test
+	void ledgerBeanOfTheApplicationIsTakenOver() {
+		SubscriptionLedger ledger = new JdbcSubscriptionLedger(new JdbcStore(TestDatabase.h2(), Runnable::run));
+		ApplicationContextRunner runner = application().withBean(SubscriptionLedger.class, () -> ledger);
+		runner.withPropertyValues(url(this.second)).run((context) -> awaitState(context, SessionState.ACTIVE));
+		resumes(runner.withPropertyValues(url(this.first, this.second), CLUSTER), "taken over");
+		assertThat(ledger.read(LedgerIdentity.ofCluster("plant", this.id)).join()).isPresent();
+		assertNeitherLostNorMigrated();
+	}
+
+	@Test
 	void historiesAreImportedFromAnotherStore() {
 		application().withPropertyValues(url(this.second)).run((context) -> awaitState(context, SessionState.ACTIVE));
 		DataSource database = TestDatabase.h2();
@@ -180,7 +194,7 @@ class ClusterTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "continue", "stop" })
-	void nodeWithoutTheSessionIsALostSession(String onLoss) {
+	void nodeWithoutTheSessionIsALostSession(String onLoss, CapturedOutput output) {
 		try (MosquittoBroker stranger = MosquittoBroker.run()) {
 			application().withBean(MqttConnectionDetails.class, () -> () -> List.of(this.first.url(), stranger.url()))
 				.withPropertyValues(CLUSTER, "gobridge.mqtt.session.on-loss=" + onLoss)
@@ -191,6 +205,7 @@ class ClusterTests {
 						.until(() -> this.application.events.stream().anyMatch(MqttSessionLostEvent.class::isInstance));
 					awaitState(context, onLoss.equals("stop") ? SessionState.MIGRATION_REQUIRED : SessionState.ACTIVE);
 					assertThat(context.getBean(MqttSession.class).snapshot().sessionsLost()).isOne();
+					assertThat(output).contains("as gobridge.mqtt.cluster-id declares");
 				});
 		}
 	}

@@ -69,6 +69,10 @@ final class Remedies {
 		if (expired) {
 			return " It was away for longer than the broker had granted: set a longer " + key + ".";
 		}
+		if (settings.addresses().size() > 1) {
+			return " Check that all addresses share their sessions, as " + SessionSettings.prefix(settings.name())
+					+ "cluster-id declares.";
+		}
 		// Artemis 2.55 counts milliseconds in 32 bits, unless the session never expires.
 		long seconds = settings.expirySeconds();
 		return (seconds > Integer.MAX_VALUE / 1000 && (int) seconds != -1)
