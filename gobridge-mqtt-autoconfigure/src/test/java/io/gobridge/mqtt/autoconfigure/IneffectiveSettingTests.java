@@ -72,6 +72,16 @@ class IneffectiveSettingTests {
 	}
 
 	@Test
+	void anElementBehindAGapIsReported(CapturedOutput output) {
+		application(variables("ROUTE_OUTAGE_EXCEPTIONS_0=java.io.IOException",
+				"ROUTE_OUTAGE_EXCEPTIONS_1=java.lang.SecurityException",
+				"ROUTE_OUTAGE_EXCEPTIONS_3=java.lang.IllegalStateException"))
+			.run((context) -> assertThat(context.getBean(MqttProperties.class).getRoute().getOutageExceptions())
+				.hasSize(2));
+		assertThat(lines(output, "has no effect")).singleElement().asString().contains("EXCEPTIONS_3", "without gaps");
+	}
+
+	@Test
 	void keysOfAMissingDefaultSessionAreReported(CapturedOutput output) {
 		application(variables("PASSWORD=hush"),
 				file("base", "sessions.plant.url=" + URL, "session.keep-alive=7s", "username=meter",

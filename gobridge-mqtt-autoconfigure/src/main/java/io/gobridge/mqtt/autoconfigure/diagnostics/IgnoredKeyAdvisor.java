@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -44,6 +45,8 @@ public final class IgnoredKeyAdvisor implements ConfigurationPropertiesBindHandl
 
 	private static final Pattern SERVICE_ADDRESS = Pattern.compile("(tcp|udp|sctp)://.+");
 
+	private static final Pattern LATER_ELEMENT = Pattern.compile("(.+)\\[([1-9]\\d{0,8})]");
+
 	@Override
 	public BindHandler apply(BindHandler bindHandler) {
 		return new AbstractBindHandler(bindHandler) {
@@ -69,13 +72,26 @@ public final class IgnoredKeyAdvisor implements ConfigurationPropertiesBindHandl
 			ignored.removeAll(map.aliases().keySet());
 			meanings.putAll(map.meanings());
 		}
-		ignored.removeIf((key) -> {
+		for (ConfiguredKey key : List.copyOf(ignored)) {
 			List<String> meant = meanings.getOrDefault(key, meaningOutsideMaps(key));
 			// One with several meanings has a warning of its own.
-			return meant.size() > 1 || meant.stream().anyMatch((meaning) -> property(key.source(), meaning) != null);
-		});
+			if (meant.size() > 1 || (meant.size() == 1 && property(key.source(), meant.get(0)) != null)) {
+				ignored.remove(key);
+				warnOfGap(key, meant.get(0));
+			}
+		}
 		ignored.addAll(variablesAmongSystemProperties(sources));
 		Placeholders.unreferenced(ignored, sources).forEach((key) -> warn(key, maps));
+	}
+
+	/** Spring Boot notices a gap after IMPORTFROM_0, but not after IMPORT_FROM_0. */
+	private static void warnOfGap(ConfiguredKey key, String meaning) {
+		Matcher element = LATER_ELEMENT.matcher(meaning);
+		if (element.matches() && property(key.source(),
+				element.group(1) + "[" + (Integer.parseInt(element.group(2)) - 1) + "]") == null) {
+			logger.warn("{} has no effect. Number the list '{}' from 0 without gaps, in one source", key.written(),
+					element.group(1));
+		}
 	}
 
 	private static List<String> meaningOutsideMaps(ConfiguredKey key) {
