@@ -78,7 +78,7 @@ class KotlinParameterTests {
 
 		var seen: String? = null
 
-		open fun plain(@UserProperty tenant: String = "none", @UserProperty level: Int = 3) {
+		open fun plain(@UserProperty("tenant") tenant: String = "none", @UserProperty("level") level: Int = 3) {
 			seen = "$tenant $level"
 		}
 
