@@ -39,6 +39,7 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -210,6 +211,7 @@ class ClusterTests {
 		}
 	}
 
+	@Tag("thorough")
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
 	void sessionIsRetiredWhileTheFirstAddressIsDown(boolean named) {
