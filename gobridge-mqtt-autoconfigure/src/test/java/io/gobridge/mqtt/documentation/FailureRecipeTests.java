@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -22,8 +23,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
@@ -187,32 +186,47 @@ class FailureRecipeTests {
 		});
 	}
 
-	/** A leader that freezes in a renewal leaves such a transaction open. */
-	@ParameterizedTest(name = "timeout={0}")
-	@ValueSource(booleans = { true, false })
+	@Test
 	@Tag("thorough")
-	void theTimeoutOrTheOperatorsQueryFreesTheLockOfAFrozenLeader(boolean timeout) throws SQLException {
-		DataSource database = DatabaseKind.POSTGRESQL.createEmpty();
+	void anIdleTimeoutFreesTheLockOfAFrozenLeader() throws SQLException {
+		String setting = Recipe.properties("multiple-instances.md", "connection-init-sql")[0];
+		assertLockIsFreed(DatabaseKind.POSTGRESQL, setting.split("=", 2)[1], "SELECT 1");
+	}
+
+	@Test
+	@Tag("thorough")
+	void anIdleTimeoutFreesItOnMariaDb() throws SQLException {
+		assertLockIsFreed(DatabaseKind.MARIADB, "SET idle_transaction_timeout = 5", "SELECT 1");
+	}
+
+	@Test
+	void theOperatorsQueryFreesItWithoutATimeout() throws SQLException {
+		assertLockIsFreed(DatabaseKind.POSTGRESQL, "SELECT 1",
+				Recipe.block("multiple-instances.md", "sql", "pg_terminate_backend"));
+	}
+
+	/** A leader that freezes in a renewal leaves such a transaction open. */
+	private static void assertLockIsFreed(DatabaseKind kind, String onConnect, String afterTheFreeze)
+			throws SQLException {
+		DataSource database = kind.createEmpty();
+		String platform = (kind == DatabaseKind.MARIADB) ? "mysql" : kind.platform();
 		new ResourceDatabasePopulator(
-				new ClassPathResource("org/springframework/integration/jdbc/schema-postgresql.sql"))
+				new ClassPathResource("org/springframework/integration/jdbc/schema-" + platform + ".sql"))
 			.execute(database);
 		JdbcTemplate standby = new JdbcTemplate(database);
 		standby.execute("INSERT INTO INT_LOCK VALUES ('key', 'region', 'leader', now(), now())");
 		try (HikariDataSource leader = new HikariDataSource()) {
 			leader.setDataSource(database);
 			leader.setMaximumPoolSize(1);
-			if (timeout) {
-				leader.setConnectionInitSql(Recipe.properties("multiple-instances.md", "init-sql")[0].split("=", 2)[1]);
-			}
+			leader.setConnectionInitSql(onConnect);
 			Connection frozen = leader.getConnection();
 			frozen.setAutoCommit(false);
 			frozen.createStatement().execute("UPDATE INT_LOCK SET EXPIRED_AFTER = now()");
 			String free = "SELECT CLIENT_ID FROM INT_LOCK FOR UPDATE SKIP LOCKED";
 			assertThat(standby.queryForList(free)).isEmpty();
-			if (!timeout) {
-				standby.execute(Recipe.block("multiple-instances.md", "sql", "pg_terminate_backend"));
-			}
-			await().untilAsserted(() -> assertThat(standby.queryForList(free)).hasSize(1));
+			standby.execute(afterTheFreeze);
+			await().pollInterval(Duration.ofMillis(200))
+				.untilAsserted(() -> assertThat(standby.queryForList(free)).hasSize(1));
 		}
 	}
 

@@ -212,7 +212,7 @@ class ManagedFilterTests {
 				}
 			}
 		}
-		page.append("| |");
+		page.append("| state |");
 		events.forEach((event) -> page.append(" `").append(event).append("` |"));
 		page.append("\n|---|").append("---|".repeat(events.size())).append('\n');
 		for (S state : states) {
