@@ -9,6 +9,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import javax.sql.DataSource;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.deadletter.JdbcDeadLetterStore;
 import io.gobridge.mqtt.store.StoreException.Kind;
@@ -18,6 +20,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.mariadb.jdbc.message.server.ErrorPacket;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -123,11 +127,19 @@ class DatabaseBehaviorTests {
 		DefaultLockRepository leader = lockRepository(database, "INSERT IGNORE");
 		DefaultLockRepository standby = lockRepository(database, "INSERT IGNORE");
 		Duration timeToLive = Duration.ofHours(1);
-		assertThat(leader.acquire("lock", timeToLive)).isTrue();
-		assertThat(standby.acquire("lock", timeToLive)).isFalse();
-		assertThat(output).doesNotContain("Duplicate entry");
-		assertThat(lockRepository(database, "INSERT").acquire("lock", timeToLive)).isFalse();
-		assertThat(output).as("with the default query").contains("Duplicate entry");
+		// The driver of Boot 4.2 logs at DEBUG what earlier ones log as a warning.
+		Logger errors = (Logger) LoggerFactory.getLogger(ErrorPacket.class);
+		errors.setLevel(Level.DEBUG);
+		try {
+			assertThat(leader.acquire("lock", timeToLive)).isTrue();
+			assertThat(standby.acquire("lock", timeToLive)).isFalse();
+			assertThat(output).doesNotContain("Duplicate entry");
+			assertThat(lockRepository(database, "INSERT").acquire("lock", timeToLive)).isFalse();
+			assertThat(output).as("with the default query").contains("Duplicate entry");
+		}
+		finally {
+			errors.setLevel(null);
+		}
 		leader.delete("lock");
 		assertThat(standby.acquire("lock", timeToLive)).isTrue();
 	}
