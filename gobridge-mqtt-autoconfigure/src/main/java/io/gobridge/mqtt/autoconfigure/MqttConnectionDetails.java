@@ -47,6 +47,15 @@ public interface MqttConnectionDetails extends ConnectionDetails {
 	}
 
 	/**
+	 * Whether this broker stands in for the configured one, as in a test or in
+	 * development. Then {@code proxy.*} and {@code ssl.alpn} do not apply.
+	 * @return {@code false} by default
+	 */
+	default boolean isStandIn() {
+		return false;
+	}
+
+	/**
 	 * Connects all sessions to one place, regardless of their properties: the broker of a
 	 * test, for example.
 	 */

@@ -58,6 +58,7 @@ import io.gobridge.mqtt.session.SessionProtocol;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.topic.RetainHandling;
 import io.gobridge.mqtt.topic.TopicFilter;
+import io.gobridge.mqtt.transport.socket.NetworkSettings;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.ssl.NoSuchSslBundleException;
@@ -122,12 +123,12 @@ final class PropertiesMapper {
 			SessionSettings.Builder builder = SessionSettings.builder(this.session);
 			SessionSettings settings = session(builder, details, customizers);
 			boolean durable = settings.mode().isDurable();
-			return new EngineSettings(settings,
-					NetworkMapper.map(this.properties.getProxy(), this.properties.getSsl(), settings),
-					router(settings, durable), reconcile(durable), publish(), replyTopic(settings),
-					this.properties.getRoute().isErrorReplies(), lanes(settings, handlers), declared(),
-					this.properties.getSession().isNoLocal(), stores(settings, builder.clusterId()), outbox(),
-					retries(), needOfMqtt5(settings), exclusive(settings));
+			NetworkSettings network = details.isStandIn() ? NetworkSettings.DIRECT
+					: NetworkMapper.map(this.properties.getProxy(), this.properties.getSsl(), settings);
+			return new EngineSettings(settings, network, router(settings, durable), reconcile(durable), publish(),
+					replyTopic(settings), this.properties.getRoute().isErrorReplies(), lanes(settings, handlers),
+					declared(), this.properties.getSession().isNoLocal(), stores(settings, builder.clusterId()),
+					outbox(), retries(), needOfMqtt5(settings), exclusive(settings));
 		}
 		catch (InvalidSettingException ex) {
 			throw new MqttConfigurationException(this.session, ex);

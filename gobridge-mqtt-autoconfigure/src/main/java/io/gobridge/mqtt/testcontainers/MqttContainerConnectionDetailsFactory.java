@@ -63,6 +63,11 @@ final class MqttContainerConnectionDetailsFactory
 		}
 
 		@Override
+		public boolean isStandIn() {
+			return true;
+		}
+
+		@Override
 		public List<String> getAddresses() {
 			boolean tls = getSslBundle() != null;
 			return List.of((tls ? "mqtts://" : "mqtt://") + getContainer().getHost() + ":"

@@ -97,15 +97,17 @@ final class Disconnections {
 	 * The socket ended.
 	 * @param cause how
 	 * @param connected whether a CONNACK had come
+	 * @param proxy the proxy on the way, or {@code null}
 	 * @return the reason
 	 */
-	static Disconnection lost(IOException cause, boolean connected) {
+	static Disconnection lost(IOException cause, boolean connected, @Nullable ProxyServer proxy) {
+		String how = describe(cause) + ((proxy != null) ? ", or the proxy " + proxy + " ended the tunnel" : "");
 		if (connected) {
-			return new Disconnection(Kind.LOST, -1, describe(cause), cause);
+			return new Disconnection(Kind.LOST, -1, how, cause);
 		}
 		// With TLS 1.3 a client learns only now that its certificate is refused.
 		Kind kind = (cause instanceof SSLException) ? Kind.TLS_FAILED : Kind.UNREACHABLE;
-		return new Disconnection(kind, -1, "The connection ended before a CONNACK: " + describe(cause), cause);
+		return new Disconnection(kind, -1, "The connection ended before a CONNACK: " + how, cause);
 	}
 
 	static Disconnection refused(ConnectAnswer answer) {

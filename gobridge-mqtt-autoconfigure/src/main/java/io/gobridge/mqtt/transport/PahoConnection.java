@@ -95,8 +95,9 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 
 	private volatile int keepAliveSeconds;
 
-	/** The proxy whose answer the attempt is waiting for. */
-	private volatile @Nullable ProxyServer awaited;
+	private volatile @Nullable ProxyServer proxy;
+
+	private volatile boolean tunnelOpen;
 
 	private volatile boolean up;
 
@@ -167,12 +168,17 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 	 */
 	void boundAttempt() {
 		Duration bound = this.request.connectTimeout();
-		this.attemptTimeout = this.timer.after(bound,
-				() -> this.end.cut(Disconnections.timedOut(bound, this.identification.isAsking(), this.awaited)));
+		this.attemptTimeout = this.timer.after(bound, () -> this.end
+			.cut(Disconnections.timedOut(bound, this.identification.isAsking(), this.tunnelOpen ? null : this.proxy)));
 	}
 
-	void awaiting(@Nullable ProxyServer proxy) {
-		this.awaited = proxy;
+	/** Failures name the proxy from now on. */
+	void dialsProxy(ProxyServer proxy) {
+		this.proxy = proxy;
+	}
+
+	void tunnelOpened() {
+		this.tunnelOpen = true;
 	}
 
 	ConnectRequest request() {
@@ -303,7 +309,7 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 	 * @param cause how
 	 */
 	void lost(IOException cause) {
-		this.end.cut(Disconnections.lost(cause, this.up));
+		this.end.cut(Disconnections.lost(cause, this.up, this.proxy));
 	}
 
 	/**

@@ -90,13 +90,13 @@ final class SocketOpener {
 		ProxyServer proxy = tunnel.proxy();
 		checkSafeForCredentials(proxy);
 		SocketFactory factory = plainFactory();
-		this.connection.awaiting(proxy);
+		this.connection.dialsProxy(proxy);
 		try {
 			// A default socket would reach the proxy through the JVM's SOCKS proxy.
 			Socket socket = connect((factory != null) ? factory::createSocket : () -> new Socket(Proxy.NO_PROXY),
 					proxy.host(), proxy.port());
 			tunnel.open(socket.getInputStream(), socket.getOutputStream());
-			this.connection.awaiting(null);
+			this.connection.tunnelOpened();
 			return socket;
 		}
 		catch (IOException ex) {

@@ -7,6 +7,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Properties;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -241,6 +242,25 @@ class ProxyTests {
 			String target = HOST + ":" + broker.port();
 			assertThat(common.requests()).containsExactly("http anna:secret@" + target, "http anna:secret@" + target);
 			assertThat(own.requests()).containsExactly("http " + target);
+		}
+	}
+
+	@Test
+	void aLostTunnelNamesTheProxy(CapturedOutput output) throws IOException {
+		ScriptedProxy proxy = ScriptedProxy.run();
+		application("mqtt", "proxy.url=" + proxy.url("http")).run((context) -> {
+			proxy.close();
+			await().untilAsserted(
+					() -> assertThat(output).contains("or the proxy " + proxy.url("http") + " ended the tunnel"));
+		});
+	}
+
+	@Test
+	void connectionDetailsOfTheApplicationUseTheProxy() throws IOException {
+		try (ScriptedProxy proxy = ScriptedProxy.run()) {
+			assertConnects(application("mqtt", "proxy.url=" + proxy.url("http")).withBean(MqttConnectionDetails.class,
+					() -> () -> List.of(broker.url())));
+			assertThat(proxy.requests()).containsExactly("http 127.0.0.1:" + broker.port());
 		}
 	}
 

@@ -17,6 +17,11 @@ final class TestConnectionDetails implements MqttConnectionDetails.ForAllSession
 	}
 
 	@Override
+	public boolean isStandIn() {
+		return true;
+	}
+
+	@Override
 	public List<String> getAddresses() {
 		return List.of(this.url);
 	}

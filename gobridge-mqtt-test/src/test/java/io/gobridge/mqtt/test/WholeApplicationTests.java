@@ -24,6 +24,7 @@ import static org.assertj.core.api.Assertions.tuple;
  */
 @SpringBootTest(classes = WholeApplicationTests.Application.class,
 		properties = { "gobridge.mqtt.client-id=application", "gobridge.mqtt.url=mqtt://nowhere.invalid",
+				"gobridge.mqtt.proxy.url=http://proxy.invalid", "gobridge.mqtt.ssl.alpn=mqtt",
 				"gobridge.mqtt.reconnect.initial-delay=50ms" })
 @EmbeddedMqttBroker
 class WholeApplicationTests {

@@ -53,6 +53,11 @@ final class MqttDockerComposeConnectionDetailsFactory
 		}
 
 		@Override
+		public boolean isStandIn() {
+			return true;
+		}
+
+		@Override
 		public List<String> getAddresses() {
 			return List.of(this.address);
 		}

@@ -32,7 +32,7 @@ public final class TlsHandshake {
 
 	/**
 	 * Does the handshake.
-	 * @param plain the connected socket; a TLS socket if a customizer's factory made it
+	 * @param plain the connected socket; a TLS socket if the TLS factory made it
 	 * @param address what it is connected to
 	 * @param options whether the host name is verified, and where sockets come from
 	 * @param configured the session's own factory, or {@code null}. Used if a customizer
@@ -44,7 +44,9 @@ public final class TlsHandshake {
 	 */
 	public static SSLSocket run(Socket plain, BrokerAddress address, MqttConnectionOptions options,
 			@Nullable SSLSocketFactory configured, List<String> alpn) throws IOException, MqttException {
-		SSLSocket socket = (plain instanceof SSLSocket tls) ? tls
+		// From a plain factory, a TLS socket would end at a proxy and not at the broker.
+		SSLSocket socket = (plain instanceof SSLSocket tls && options.getSocketFactory() instanceof SSLSocketFactory)
+				? tls
 				: (SSLSocket) factory(options, configured).createSocket(plain, address.host(), address.port(), true);
 		SSLParameters parameters = socket.getSSLParameters();
 		if (options.isHttpsHostnameVerificationEnabled()) {
