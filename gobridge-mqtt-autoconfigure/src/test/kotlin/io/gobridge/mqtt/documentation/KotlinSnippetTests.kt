@@ -41,16 +41,17 @@ class KotlinSnippetTests {
 				connection.send(
 					Packets.publish("plugs/7/power").qos(1, 1).payload("on").build(),
 					Packets.publish("plugs/7/power").qos(1, 2).payload("OFF").userProperty("tenant", "acme").build(),
+					Packets.publish("plugs/7/power").qos(1, 3).payload("1").build(),
 				)
-				connection.awaitPacket("PUBACK") { it.type() == PacketType.PUBACK && it.acknowledgement().packetId() == 2 }
+				connection.awaitPacket("PUBACK") { it.type() == PacketType.PUBACK && it.acknowledgement().packetId() == 3 }
 				val published = connection.packets(PacketType.PUBLISH).map { it.publish() }
 				assertThat(published.map { "${it.topic()} ${String(it.payload())}" })
-					.containsExactly("tenants/none/7 ON", "tenants/acme/7 OFF")
+					.containsExactly("tenants/none/7 ON", "tenants/acme/7 OFF", "tenants/none/7 ON")
 			}
 		}
 	}
 
-	enum class Power { ON, OFF }
+	enum class Power { OFF, ON } // 0 and 1 are read by position
 
 	@Component
 	class Plugs(private val mqtt: MqttOperations) {
