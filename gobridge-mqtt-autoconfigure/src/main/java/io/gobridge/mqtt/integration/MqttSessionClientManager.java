@@ -13,11 +13,10 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.session.BrokerAddress;
-import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.event.MqttSessionConnectedEvent;
-import io.gobridge.mqtt.session.event.MqttSessionDisconnectedEvent;
+import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.micrometer.observation.ObservationRegistry;
 import org.eclipse.paho.mqttv5.client.IMqttAsyncClient;
 import org.eclipse.paho.mqttv5.client.IMqttMessageListener;
@@ -32,9 +31,7 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationContextAware;
-import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ApplicationListener;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.integration.mqtt.core.ClientManager;
 import org.springframework.integration.mqtt.event.MqttConnectionFailedEvent;
 import org.springframework.integration.mqtt.inbound.Mqttv5PahoMessageDrivenChannelAdapter;
@@ -56,9 +53,9 @@ import org.springframework.messaging.MessagingException;
  * unsubscribed, and messages stay at the broker. Removing a topic from an adapter, or
  * destroying an adapter while the session is running, removes the subscription.
  * <p>
- * Each connection that is lost is published as an {@link MqttConnectionFailedEvent} with
- * this manager as its source. Failed attempts and connections that the session closes are
- * not.
+ * Each outage is published once as an {@link MqttConnectionFailedEvent} with this manager
+ * as its source: when a connection is lost, or when the session has closed it and then
+ * fails to connect to any address.
  * <p>
  * The client is available at any time. It does not affect the connection, which the
  * session opens and closes, so this lifecycle has nothing to start or stop. Unsupported
@@ -377,9 +374,9 @@ public final class MqttSessionClientManager implements ClientManager<IMqttAsyncC
 
 	@Override
 	public void setApplicationContext(ApplicationContext context) {
-		// This class can be the listener for only one type of event.
-		if (context instanceof ConfigurableApplicationContext configurable) {
-			configurable.addApplicationListener(new LossListener(context));
+		if (this.session instanceof ManagedSession managed) {
+			managed.onOutage((reason) -> context
+				.publishEvent(new MqttConnectionFailedEvent(this, SessionClientException.lost(reason))));
 		}
 	}
 
@@ -413,33 +410,6 @@ public final class MqttSessionClientManager implements ClientManager<IMqttAsyncC
 	@Override
 	public String toString() {
 		return "client manager of the session '" + this.session.name() + "'";
-	}
-
-	/** Tells the listeners of Spring Integration's events of a lost connection. */
-	private final class LossListener implements ApplicationListener<MqttSessionDisconnectedEvent> {
-
-		private final ApplicationEventPublisher publisher;
-
-		LossListener(ApplicationEventPublisher publisher) {
-			this.publisher = publisher;
-		}
-
-		@Override
-		public void onApplicationEvent(MqttSessionDisconnectedEvent event) {
-			MqttSessionClientManager manager = MqttSessionClientManager.this;
-			if (!event.session().equals(manager.session.name()) || event.reason().kind() == Disconnection.Kind.CLOSED) {
-				return;
-			}
-			try {
-				this.publisher
-					.publishEvent(new MqttConnectionFailedEvent(manager, SessionClientException.lost(event.reason())));
-			}
-			catch (RuntimeException ex) {
-				// The other listeners of the session's own event must still get it.
-				logger.error("Session '{}': a listener for MqttConnectionFailedEvent failed", event.session(), ex);
-			}
-		}
-
 	}
 
 }

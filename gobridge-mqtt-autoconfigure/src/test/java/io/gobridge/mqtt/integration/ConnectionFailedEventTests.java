@@ -10,7 +10,10 @@ import io.gobridge.mqtt.autoconfigure.MqttIntegrationAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TcpTap;
+import io.gobridge.mqtt.publish.MqttOperations;
+import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.MqttSession;
+import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.event.MqttSessionConnectedEvent;
 import io.gobridge.mqtt.session.event.MqttSessionDisconnectedEvent;
 import org.awaitility.Awaitility;
@@ -78,6 +81,47 @@ class ConnectionFailedEventTests {
 							.isInstanceOfSatisfying(MqttException.class, (cause) -> assertThat(cause.getReasonCode())
 								.isEqualTo(MqttClientException.REASON_CODE_CONNECTION_LOST));
 					}
+				});
+		}
+	}
+
+	@Test
+	void outageThatBeginsWithAnUnansweredPublishIsReportedOnce() {
+		try (MosquittoBroker broker = MosquittoBroker.run(); TcpTap tap = TcpTap.to(broker.port())) {
+			// The default would take ten seconds.
+			application(tap.url()).withPropertyValues("gobridge.mqtt.publish.ack-timeout=1s").run((context) -> {
+				MqttSession session = context.getBean(MqttSession.class);
+				await().until(() -> session.state() == SessionState.ACTIVE);
+				tap.refuse();
+				tap.drop(TcpTap.Direction.TO_CLIENT);
+				context.getBean(MqttOperations.class).publish("out", "unanswered");
+				await().until(() -> session.snapshot().errors().stream().anyMatch((error) -> error.times() > 1));
+				tap.resume();
+				tap.welcome();
+				await().until(() -> connections() == 2);
+				assertThat(this.listener.of(MqttSessionDisconnectedEvent.class).get(0).reason().kind())
+					.isEqualTo(Disconnection.Kind.CLOSED);
+				assertThat(this.listener.of(MqttConnectionFailedEvent.class)).hasSize(1);
+			});
+		}
+	}
+
+	@Test
+	void reconnectIsAnOutageOnlyIfNoAddressAnswers() {
+		try (MosquittoBroker broker = MosquittoBroker.run();
+				TcpTap first = TcpTap.to(broker.port());
+				TcpTap second = TcpTap.to(broker.port())) {
+			application(first.url() + "," + second.url()).withPropertyValues("gobridge.mqtt.cluster-id=both")
+				.run((context) -> {
+					MqttSession session = context.getBean(MqttSession.class);
+					await().until(() -> connections() == 1);
+					first.refuse();
+					session.reconnect().join();
+					await().until(() -> connections() == 2);
+					assertThat(this.listener.of(MqttConnectionFailedEvent.class)).isEmpty();
+					second.refuse();
+					session.reconnect();
+					await().until(() -> this.listener.of(MqttConnectionFailedEvent.class).size() == 1);
 				});
 		}
 	}

@@ -17,6 +17,7 @@ import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.ConnectionClosedException;
 import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.InboundFlow;
 import io.gobridge.mqtt.session.MigrationRequired;
 import io.gobridge.mqtt.session.MqttSession;
@@ -219,6 +220,15 @@ public final class ManagedSession implements MqttSession {
 	 */
 	public void publish(MqttSessionEvent event) {
 		this.callbacks.publish(event);
+	}
+
+	/**
+	 * Adds a listener that hears once of each outage: when a connection is lost, or when
+	 * the session has closed it and then fails to connect to any address.
+	 * @param listener gets the reason, on the thread of the events and in order with them
+	 */
+	public void onOutage(Consumer<Disconnection> listener) {
+		this.status.onOutage(listener);
 	}
 
 	/**

@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.runtime.SessionClock;
@@ -61,6 +63,11 @@ final class SessionStatus {
 	private final SessionLog log;
 
 	private final SessionStateMachine machine = new SessionStateMachine();
+
+	private final List<Consumer<Disconnection>> outageListeners = new CopyOnWriteArrayList<>();
+
+	/** We closed the last connection, and no outage has been reported since. */
+	private boolean closedByUs;
 
 	private Instant since;
 
@@ -122,7 +129,13 @@ final class SessionStatus {
 				base.takeovers(), error, base.errors(), base.migration(), degradations);
 	}
 
+	/** See {@link ManagedSession#onOutage}. Any thread. */
+	void onOutage(Consumer<Disconnection> listener) {
+		this.outageListeners.add(listener);
+	}
+
 	void starting() {
+		this.closedByUs = false;
 		this.log.starting(this.connectedBefore);
 		if (this.machine.state() != SessionState.STOPPED && this.machine.state() != SessionState.STANDBY) {
 			// The previous stop was abandoned halfway.
@@ -208,7 +221,7 @@ final class SessionStatus {
 		else {
 			this.log.disconnected(this.broker, reason, delay);
 		}
-		this.callbacks.publish(new MqttSessionDisconnectedEvent(this.session, this.name, reason));
+		ended(reason);
 		if (takenOver) {
 			this.statistics.takeovers.increment();
 			this.callbacks.publish(new MqttSessionTakenOverEvent(this.session, this.name, policy.takeovers()));
@@ -225,7 +238,13 @@ final class SessionStatus {
 		String remedy = Remedies.of(reason, this.settings, false);
 		this.log.attemptFailed(attempt.address(), reason, remedy, delay);
 		// If another address is tried at once, that one may work.
-		if (isHopeless(reason) && !delay.isZero()) {
+		if (delay.isZero()) {
+			return;
+		}
+		if (this.closedByUs && reason.kind() != Disconnection.Kind.CLOSED) {
+			outage(reason);
+		}
+		if (isHopeless(reason)) {
 			this.requests.failFirstConnection(new SessionConnectException(
 					"Session '" + this.name + "' could not connect to " + attempt.address() + ": " + reason.message(),
 					reason, remedy));
@@ -300,7 +319,20 @@ final class SessionStatus {
 	/** A connection has ended because the session stops, or another instance uses it. */
 	void closed(Disconnection reason) {
 		disconnectTo(this.machine.state());
+		ended(reason);
+	}
+
+	private void ended(Disconnection reason) {
 		this.callbacks.publish(new MqttSessionDisconnectedEvent(this.session, this.name, reason));
+		this.closedByUs = reason.kind() == Disconnection.Kind.CLOSED;
+		if (!this.closedByUs) {
+			outage(reason);
+		}
+	}
+
+	private void outage(Disconnection reason) {
+		this.closedByUs = false;
+		this.outageListeners.forEach((listener) -> this.callbacks.publish(reason, listener));
 	}
 
 	void stopped() {

@@ -40,7 +40,7 @@ final class UserCallbacks {
 
 	private final ReentrantLock lock = new ReentrantLock();
 
-	private final Queue<MqttSessionEvent> events = new ArrayDeque<>();
+	private final Queue<Runnable> events = new ArrayDeque<>();
 
 	UserCallbacks(Consumer<MqttSessionEvent> sink, Executor executor, Executor callers, LongAdder dropped) {
 		this.sink = sink;
@@ -60,6 +60,11 @@ final class UserCallbacks {
 	}
 
 	void publish(MqttSessionEvent event) {
+		publish(event, this.sink);
+	}
+
+	/** Gives an event to one listener, in order with all other events. */
+	<T> void publish(T event, Consumer<T> listener) {
 		boolean replaced = false;
 		this.lock.lock();
 		try {
@@ -67,7 +72,7 @@ final class UserCallbacks {
 				this.events.remove();
 				replaced = true;
 			}
-			this.events.add(event);
+			this.events.add(() -> call(listener, event));
 		}
 		finally {
 			this.lock.unlock();
@@ -82,19 +87,22 @@ final class UserCallbacks {
 	}
 
 	private void deliver() {
-		MqttSessionEvent event = poll();
-		if (event == null) {
-			return;
+		Runnable call = poll();
+		if (call != null) {
+			call.run();
 		}
+	}
+
+	private static <T> void call(Consumer<T> listener, T event) {
 		try {
-			this.sink.accept(event);
+			listener.accept(event);
 		}
 		catch (Throwable ex) {
 			logger.error("A listener of {} failed", event, ex);
 		}
 	}
 
-	private @Nullable MqttSessionEvent poll() {
+	private @Nullable Runnable poll() {
 		this.lock.lock();
 		try {
 			return this.events.poll();
