@@ -141,7 +141,7 @@ public final class EmbeddedSubscriptionLedger implements SubscriptionLedger {
 		if (old == null || !next.equals(known)) {
 			transaction.put(TABLE, key,
 					new FieldWriter(ENTRY_LENGTH).writeInt(next.identifier())
-						.writeByte(FilterOrigin.codeOf(next.origin()))
+						.writeByte(StoredEntry.originOf(next))
 						.toByteArray());
 		}
 	}

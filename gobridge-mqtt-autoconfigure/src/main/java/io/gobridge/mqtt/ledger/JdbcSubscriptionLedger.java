@@ -173,7 +173,7 @@ public final class JdbcSubscriptionLedger implements SubscriptionLedger {
 		for (LedgerEntry entry : byFilter.values()) {
 			LedgerEntry old = known.get(entry.filter().value());
 			LedgerEntry next = (old != null) ? old.updatedBy(entry) : entry;
-			int origin = FilterOrigin.codeOf(next.origin());
+			int origin = StoredEntry.originOf(next);
 			if (old == null) {
 				inserts
 					.add(new Object[] { key, hash(entry.filter()), entry.filter().value(), next.identifier(), origin });

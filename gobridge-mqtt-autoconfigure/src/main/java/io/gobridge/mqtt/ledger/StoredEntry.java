@@ -14,6 +14,17 @@ import org.jspecify.annotations.Nullable;
 record StoredEntry(String filter, int identifier, int origin) {
 
 	/**
+	 * The origin code of a forward. Versions that would take a forward for the whole
+	 * history, and drop the messages of the other filters, refuse this code.
+	 */
+	private static final int FORWARD = 4;
+
+	/** The code that is stored as the origin of an entry. */
+	static int originOf(LedgerEntry entry) {
+		return StoredHistory.isForward(entry.filter()) ? FORWARD : FilterOrigin.codeOf(entry.origin());
+	}
+
+	/**
 	 * Checks it.
 	 * @param location where it was read
 	 * @return the entry
@@ -22,7 +33,9 @@ record StoredEntry(String filter, int identifier, int origin) {
 	 */
 	LedgerEntry toEntry(String location) {
 		try {
-			return new LedgerEntry(TopicFilter.of(this.filter), this.identifier, origin(location));
+			TopicFilter parsed = TopicFilter.of(this.filter);
+			boolean forward = this.origin == FORWARD && StoredHistory.isForward(parsed);
+			return new LedgerEntry(parsed, this.identifier, forward ? null : origin(location));
 		}
 		catch (IllegalArgumentException ex) {
 			// Without the cause, whose message contains the filter.

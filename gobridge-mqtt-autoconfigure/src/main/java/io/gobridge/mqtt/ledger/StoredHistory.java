@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * values, so that every ledger can keep them. In format 1:
  * <ul>
  * <li>a <em>forward</em> is an entry {@code $gobridge/moved/1/<key>}, with the key of the
- * identity under which the history continues;
+ * identity under which the history continues. The built-in ledgers store it with an
+ * origin code of its own;
  * <li>a <em>superseded</em> history was last seen at the epoch, with an expiry of 0, so
  * nobody reports it as abandoned.
  * </ul>
@@ -94,7 +95,7 @@ record StoredHistory(LedgerIdentity identity, SubscriptionLedger ledger, @Nullab
 		return (this.stored != null) ? this.stored.filters() : List.of();
 	}
 
-	private static boolean isForward(TopicFilter filter) {
+	static boolean isForward(TopicFilter filter) {
 		return filter.value().startsWith(FORWARD);
 	}
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.core.io.ClassPathResource;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -168,6 +169,20 @@ class ClusterLedgerTests {
 		assertThat(cluster("plant", C).filters()).containsExactly("orders/#");
 		assertThat(single(A).filters()).containsExactly("orders/#");
 		assertThat(single(B).load()).isEmpty();
+	}
+
+	/** Release 0fc4182 refuses a history that has an origin above 3. */
+	@Test
+	void forwardIsStoredWithAnOriginThatEarlierReleasesRefuse() {
+		DataSource dataSource = TestDatabase.h2();
+		this.ledger = jdbc(dataSource);
+		Supplier<List<Integer>> origins = () -> new JdbcTemplate(dataSource).queryForList(
+				"SELECT ORIGIN FROM GOBRIDGE_LEDGER_FILTER WHERE SESSION_KEY = ?", Integer.class,
+				LedgerIdentity.of(A, CLIENT).key());
+		cluster("one", A, B).subscribe("x");
+		assertThat(origins.get()).containsExactly(4);
+		assertThat(single(A).filters()).containsExactly("x");
+		assertThat(origins.get()).containsExactly(0);
 	}
 
 	@Test

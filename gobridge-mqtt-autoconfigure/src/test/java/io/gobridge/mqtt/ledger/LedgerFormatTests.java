@@ -47,6 +47,17 @@ class LedgerFormatTests {
 		}
 	}
 
+	@Test
+	void forwardHasAnOriginThatEarlierReleasesRefuse(@TempDir Path directory) {
+		try (EmbeddedStore store = new EmbeddedStore(directory)) {
+			SubscriptionLedger ledger = new EmbeddedSubscriptionLedger(store);
+			LedgerEntry forward = LedgerEntry.of(TopicFilter.of("$gobridge/moved/1/" + "0".repeat(64)));
+			ledger.remember(IDENTITY, List.of(forward)).join();
+			assertThat(value(store, "/" + forward.filter().value())).isEqualTo("0000000004");
+			assertThat(ledger.read(IDENTITY).join().orElseThrow().entries()).containsExactly(forward);
+		}
+	}
+
 	private static String value(EmbeddedStore store, String suffix) {
 		return store.call((transaction) -> HexFormat.of()
 			.formatHex(Objects.requireNonNull(transaction.get("ledger", IDENTITY.key() + suffix))));
