@@ -188,12 +188,10 @@ final class ClientRoutes {
 		List<String> others = new ArrayList<>(route.filters);
 		others.remove(filter);
 		if (!others.isEmpty() && this.registry instanceof DefaultMqttRouteRegistry narrowing) {
-			// With another id it would not get what the inbox holds for the other
-			// filters.
-			ClientRoute remaining = new ClientRoute(route.id, route.options, others, route.listener);
-			remaining.registration = route.registration;
-			this.routes.set(this.routes.indexOf(route), remaining);
-			return narrowing.narrow(definition(remaining));
+			// Another route would overtake what this one has queued, and would not get
+			// its backlog in the inbox.
+			route.filters = others;
+			return narrowing.narrow(definition(route));
 		}
 		if (!others.isEmpty()) {
 			ClientRoute remaining = new ClientRoute(nextId(), route.options, others, route.listener);
@@ -263,7 +261,7 @@ final class ClientRoutes {
 
 		private final Options options;
 
-		private final List<String> filters;
+		private List<String> filters;
 
 		private volatile IMqttMessageListener listener;
 

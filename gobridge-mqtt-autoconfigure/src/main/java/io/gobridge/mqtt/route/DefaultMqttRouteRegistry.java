@@ -205,28 +205,25 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	}
 
 	/**
-	 * Replaces a route by one with its id and fewer filters. The others stay subscribed
-	 * throughout, and their backlog in the inbox stays with the id.
+	 * Takes filters from a route. It keeps its lanes and its backlog in the inbox, so the
+	 * messages of the other filters are neither repeated nor reordered.
 	 * @param narrowed the route as it was registered, without some of its filters
-	 * @return as {@link #unregister(String)}
+	 * @return completes after the filters that no other route wants have been
+	 * unsubscribed
 	 */
 	public CompletableFuture<Void> narrow(MqttRouteDefinition narrowed) {
 		MqttRouteDefinition definition = narrowed.configured(this.configuration).bind(this.settings);
 		String id = definition.id();
 		String session = locked(() -> route(id).session());
-		Deduplicator deduplicator = Deduplicator.of(definition, session, this.configuration, this.settings);
-		RouteRegistration successor = new RouteRegistration(definition, session, false, this.configuration,
-				deduplicator);
-		CompletableFuture<Void> replaced = locked(() -> {
-			RouteRegistration old = route(id);
-			old.moveTo(RouteState.STOPPED);
-			forget(old);
-			add(successor);
-			return tell(old, (listener, route) -> listener.replaced(route, successor));
+		CompletableFuture<Void> unsubscribed = locked(() -> {
+			RouteRegistration route = route(id);
+			demands(session).remove(route);
+			route.narrow(definition);
+			demands(session).add(route);
+			return tell(route, RouteRegistryListener::narrowed);
 		});
 		changed(session, id);
-		replaced.whenComplete((none, failure) -> changed(session, id));
-		return replaced;
+		return unsubscribed;
 	}
 
 	@Override

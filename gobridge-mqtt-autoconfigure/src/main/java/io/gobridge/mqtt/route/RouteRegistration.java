@@ -1,6 +1,8 @@
 package io.gobridge.mqtt.route;
 
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 
 import org.jspecify.annotations.Nullable;
@@ -44,10 +46,17 @@ public final class RouteRegistration {
 
 	private volatile RouteState state;
 
+	/** The definition without the filters that the route has given up. */
+	private volatile MqttRouteDefinition wanted;
+
+	private volatile List<TopicFilter> routed;
+
 	RouteRegistration(MqttRouteDefinition definition, String session, boolean declared,
 			RouteConfiguration configuration, @Nullable Deduplicator deduplicator) {
 		this.deduplicator = deduplicator;
 		this.definition = definition;
+		this.wanted = definition;
+		this.routed = definition.filters();
 		this.session = session;
 		this.declared = declared;
 		this.configuration = configuration;
@@ -104,7 +113,7 @@ public final class RouteRegistration {
 	 * @return a demand for each filter
 	 */
 	public List<Demand> demands(boolean noLocal) {
-		MqttRouteDefinition definition = this.definition;
+		MqttRouteDefinition definition = this.wanted;
 		return definition.filters()
 			.stream()
 			.map((filter) -> new Demand(id(), filter, definition.qos(),
@@ -124,6 +133,41 @@ public final class RouteRegistration {
 
 	void moveTo(RouteState state) {
 		this.state = state;
+	}
+
+	void narrow(MqttRouteDefinition narrowed) {
+		this.wanted = narrowed;
+	}
+
+	/**
+	 * The filters whose messages the route gets. One that it has given up stays among
+	 * them until it is {@link #unroute unrouted}.
+	 * @return the filters
+	 */
+	public List<TopicFilter> routedFilters() {
+		return this.routed;
+	}
+
+	/**
+	 * The filters that the route has given up, and whose messages it still gets.
+	 * @return the filters
+	 */
+	public List<TopicFilter> leavingFilters() {
+		MqttRouteDefinition wanted = this.wanted;
+		return (wanted == this.definition) ? List.of() : without(this.routed, wanted.filters());
+	}
+
+	/**
+	 * Ends the routing of filters that were given up. Not to be called concurrently.
+	 * @param filters the filters
+	 */
+	public void unroute(List<TopicFilter> filters) {
+		this.routed = without(this.routed, filters);
+	}
+
+	private static List<TopicFilter> without(List<TopicFilter> all, List<TopicFilter> some) {
+		Set<TopicFilter> excluded = new HashSet<>(some);
+		return all.stream().filter((filter) -> !excluded.contains(filter)).toList();
 	}
 
 	/**
@@ -211,8 +255,8 @@ public final class RouteRegistration {
 	 * @return a snapshot
 	 */
 	public MqttRouteSnapshot snapshot() {
-		return new MqttRouteSnapshot(id(), this.session, this.definition.topics(),
-				this.definition.filters().stream().map(TopicFilter::value).toList(), this.state, this.handled.sum(),
+		return new MqttRouteSnapshot(id(), this.session, this.wanted.topics(),
+				this.wanted.filters().stream().map(TopicFilter::value).toList(), this.state, this.handled.sum(),
 				this.failed.sum(), this.deadLettered.sum(), this.dropped.sum(), this.redelivered.sum(),
 				this.storedForLater.sum());
 	}

@@ -27,13 +27,12 @@ public interface RouteRegistryListener {
 	CompletableFuture<Void> unregistered(RouteRegistration route);
 
 	/**
-	 * A route was removed and another one added, as one change.
-	 * @param old the removed route
-	 * @param successor the route that has its id now
-	 * @return completes when both changes have
+	 * A route has given up some of its filters. By default it is announced again.
+	 * @param route the route
+	 * @return as {@link #unregistered(RouteRegistration)}
 	 */
-	default CompletableFuture<Void> replaced(RouteRegistration old, RouteRegistration successor) {
-		return CompletableFuture.allOf(registered(successor), unregistered(old));
+	default CompletableFuture<Void> narrowed(RouteRegistration route) {
+		return registered(route);
 	}
 
 	/**

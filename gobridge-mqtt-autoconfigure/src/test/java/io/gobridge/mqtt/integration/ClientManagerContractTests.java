@@ -22,6 +22,7 @@ import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttIntegrationAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttMetricsAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttObservationAutoConfiguration;
+import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
@@ -391,6 +392,60 @@ abstract class ClientManagerContractTests {
 			await().until(() -> this.arrived.size() == 2);
 			assertThat(this.arrived).extracting(ClientManagerContractTests::text).containsExactly("one", "two");
 		});
+	}
+
+	/** For a broker that goes on sending while acknowledgements are held back. */
+	void removeATopicUnderTraffic(boolean inbox) {
+		try (TcpTap tap = TcpTap.to(port())) {
+			run(OneAdapter.class, (context, peer) -> {
+				awaitSubscribed();
+				CountDownLatch removed = new CountDownLatch(1);
+				context.getBean(TestHandler.class).behaviour = (message) -> {
+					if (text(message).equals("busy")) {
+						removed.await();
+					}
+				};
+				peer.publish("flow/x/c", 1, "busy");
+				await().until(() -> this.arrived.size() == 1);
+				int sent = tap.packets(TcpTap.Direction.TO_CLIENT).size();
+				tap.hold(TcpTap.Direction.TO_BROKER);
+				MqttRouteRegistry registry = context.getBean(MqttRouteRegistry.class);
+				CompletableFuture<Void> removal = CompletableFuture
+					.runAsync(() -> context.getBean(Mqttv5PahoMessageDrivenChannelAdapter.class).removeTopic("flow/a"));
+				await()
+					.until(() -> registry.routes().stream().noneMatch((route) -> route.filters().contains("flow/a")));
+				peer.publish("flow/x/c", 1, "kept");
+				peer.publish("flow/a", 1, "on its way");
+				await().until(() -> tap.packets(TcpTap.Direction.TO_CLIENT).size() >= sent + 2);
+				tap.release(TcpTap.Direction.TO_BROKER);
+				// Its SUBACK and its message come behind everything else.
+				CountDownLatch behind = new CountDownLatch(1);
+				registry
+					.register(MqttRouteDefinition.builder("behind")
+						.topic("behind")
+						.handler((delivery) -> behind.countDown())
+						.build())
+					.join();
+				peer.publish("flow/x/c", 1, "later");
+				peer.publish("behind", 1, "");
+				behind.await();
+				removed.countDown();
+				removal.join();
+				CountDownLatch taken = new CountDownLatch(1);
+				registry
+					.register(MqttRouteDefinition.builder("heir")
+						.topic("flow/a")
+						.handler((delivery) -> taken.countDown())
+						.build())
+					.join();
+				peer.publish("flow/a", 1, "for the heir");
+				taken.await();
+				peer.publish("flow/x/c", 1, "last");
+				await().until(() -> this.arrived.stream().anyMatch((message) -> text(message).equals("last")));
+				assertThat(this.arrived).extracting(ClientManagerContractTests::text)
+					.containsExactly("busy", "kept", "on its way", "later", "last");
+			}, "gobridge.mqtt.url=" + tap.url(), "gobridge.mqtt.inbox.enabled=" + inbox);
+		}
 	}
 
 	@Test

@@ -4,6 +4,8 @@ import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @EnabledIfMosquitto
 class ClientManagerOnMosquittoTests extends ClientManagerContractTests {
@@ -38,6 +40,12 @@ class ClientManagerOnMosquittoTests extends ClientManagerContractTests {
 	@Override
 	void startBroker() {
 		broker.start();
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void removingATopicNeitherRepeatsNorReordersTheOthers(boolean inbox) {
+		removeATopicUnderTraffic(inbox);
 	}
 
 }

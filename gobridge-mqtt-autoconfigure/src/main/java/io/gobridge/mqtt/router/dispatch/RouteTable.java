@@ -57,7 +57,7 @@ public final class RouteTable {
 		Map<String, List<RouteDispatch>> byFilter = new HashMap<>();
 		for (RouteDispatch route : routes) {
 			// Two templates may have the same filter.
-			for (TopicFilter filter : new LinkedHashSet<>(route.route().definition().filters())) {
+			for (TopicFilter filter : new LinkedHashSet<>(route.route().registration().routedFilters())) {
 				byTopic.add(filter, route);
 				byFilter.computeIfAbsent(filter.value(), (value) -> new ArrayList<>(1)).add(route);
 			}

@@ -2,9 +2,11 @@ package io.gobridge.mqtt.router.inbound;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -20,6 +22,7 @@ import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.route.RouteRegistryListener;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.ConnectionClosedException;
+import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -115,12 +118,13 @@ public final class RoutePlanner implements RouteRegistryListener {
 		finally {
 			this.lock.unlock();
 		}
+		leaving(current).forEach(RouteRegistration::unroute);
 		SubscriptionPlan plan = plan(current);
 		this.routed.clear();
 		this.routed.addAll(current);
 		this.dispatcher.routes(current, plan);
 		this.target.plan(plan)
-			.whenComplete((done, failure) -> answered(new LinkedHashSet<>(), plan, this.first, failure));
+			.whenComplete((done, failure) -> answered(new LinkedHashSet<>(), Map.of(), plan, this.first, failure));
 	}
 
 	@Override
@@ -138,10 +142,9 @@ public final class RoutePlanner implements RouteRegistryListener {
 	}
 
 	@Override
-	public CompletableFuture<Void> replaced(RouteRegistration old, RouteRegistration successor) {
+	public CompletableFuture<Void> narrowed(RouteRegistration route) {
+		// The next plan reads the demands from the route.
 		return change(() -> {
-			this.routes.remove(old);
-			this.routes.add(successor);
 		});
 	}
 
@@ -212,8 +215,8 @@ public final class RoutePlanner implements RouteRegistryListener {
 
 	/**
 	 * Routes first, subscriptions second: a new route is in the table before its filter
-	 * is subscribed, and a removed one stays in it until the broker has answered the
-	 * UNSUBSCRIBE, so that messages still on their way find it.
+	 * is subscribed, and a removed route or filter stays in it until the broker has
+	 * answered the UNSUBSCRIBE, so that messages still on their way find it.
 	 */
 	@RunsOn(RunsOn.Kind.SESSION)
 	private void apply(CompletableFuture<Void> future) {
@@ -227,27 +230,41 @@ public final class RoutePlanner implements RouteRegistryListener {
 			this.lock.unlock();
 		}
 		try {
+			// Before the plan, which must not have any of these filters.
+			Map<RouteRegistration, List<TopicFilter>> leaving = leaving(current);
 			SubscriptionPlan plan = plan(current);
 			Set<RouteRegistration> removed = new LinkedHashSet<>(this.routed);
 			current.forEach(removed::remove);
 			this.routed.addAll(current);
 			this.dispatcher.routes(this.routed, plan);
-			this.target.plan(plan).whenComplete((done, failure) -> answered(removed, plan, future, failure));
+			this.target.plan(plan).whenComplete((done, failure) -> answered(removed, leaving, plan, future, failure));
 		}
 		catch (RuntimeException ex) {
 			complete(future, ex);
 		}
 	}
 
-	private void answered(Set<RouteRegistration> removed, SubscriptionPlan plan, CompletableFuture<Void> future,
-			@Nullable Throwable failure) {
+	private static Map<RouteRegistration, List<TopicFilter>> leaving(List<RouteRegistration> routes) {
+		Map<RouteRegistration, List<TopicFilter>> leaving = new HashMap<>();
+		for (RouteRegistration route : routes) {
+			List<TopicFilter> filters = route.leavingFilters();
+			if (!filters.isEmpty()) {
+				leaving.put(route, filters);
+			}
+		}
+		return leaving;
+	}
+
+	private void answered(Set<RouteRegistration> removed, Map<RouteRegistration, List<TopicFilter>> leaving,
+			SubscriptionPlan plan, CompletableFuture<Void> future, @Nullable Throwable failure) {
 		if (failure != null) {
 			// The session was stopped, and its loop takes no tasks any more.
 			complete(future, failure);
 			return;
 		}
 		this.loop.execute(() -> {
-			if (!removed.isEmpty()) {
+			if (!removed.isEmpty() || !leaving.isEmpty()) {
+				leaving.forEach(RouteRegistration::unroute);
 				this.routed.removeAll(removed);
 				this.dispatcher.routes(this.routed, plan);
 			}
