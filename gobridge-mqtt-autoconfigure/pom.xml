@@ -260,6 +260,13 @@
 			<scope>test</scope>
 		</dependency>
 		<dependency>
+			<!-- Spring Boot manages Liquibase 5, which has no open-source licence. -->
+			<groupId>org.liquibase</groupId>
+			<artifactId>liquibase-core</artifactId>
+			<version>4.33.0</version>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
 			<groupId>org.springframework.boot</groupId>
 			<artifactId>spring-boot-security</artifactId>
 			<scope>test</scope>
