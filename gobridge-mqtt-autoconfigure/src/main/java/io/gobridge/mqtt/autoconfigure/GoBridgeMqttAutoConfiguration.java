@@ -13,6 +13,7 @@ import io.gobridge.mqtt.autoconfigure.diagnostics.BareDurationAdvisor;
 import io.gobridge.mqtt.autoconfigure.diagnostics.IgnoredKeyAdvisor;
 import io.gobridge.mqtt.autoconfigure.diagnostics.SpringBootVersionCondition;
 import io.gobridge.mqtt.autoconfigure.diagnostics.UnquotedTextAdvisor;
+import io.gobridge.mqtt.autoconfigure.diagnostics.UnresolvedPlaceholderAdvisor;
 import io.gobridge.mqtt.autoconfigure.properties.MapEntryAdvisor;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
@@ -114,6 +115,11 @@ public final class GoBridgeMqttAutoConfiguration {
 	@Bean
 	static UnquotedTextAdvisor mqttUnquotedTextAdvisor() {
 		return new UnquotedTextAdvisor();
+	}
+
+	@Bean
+	static UnresolvedPlaceholderAdvisor mqttUnresolvedPlaceholderAdvisor() {
+		return new UnresolvedPlaceholderAdvisor();
 	}
 
 	@Bean

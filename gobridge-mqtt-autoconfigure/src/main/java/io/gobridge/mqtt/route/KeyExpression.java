@@ -54,6 +54,8 @@ final class KeyExpression {
 
 	private final byte[] route;
 
+	private final boolean readsPayload;
+
 	/** Reads the properties of a payload that the handler takes unconverted. */
 	private final @Nullable HandlerArgument document;
 
@@ -65,6 +67,7 @@ final class KeyExpression {
 		this.expression = parse(text);
 		KeyReferences references = new KeyReferences(text, this.expression.getAST());
 		references.checkVariables(definition.templates());
+		this.readsPayload = references.readsPayload();
 		boolean converted = payloadType != null && !isRaw(payloadType);
 		if (payloadType != null && converted) {
 			references.checkPayload(payloadType);
@@ -112,17 +115,27 @@ final class KeyExpression {
 	MessageKeys.Key key(MqttDelivery delivery, @Nullable Object payload) throws Exception {
 		Object readable = (this.document != null && payload != null && isRaw(payload.getClass()))
 				? this.document.resolve(new HandlerInvocation(delivery, Settled.INSTANCE)) : payload;
-		Object value;
+		byte[] value;
 		try {
-			value = this.expression.getValue(this.context, new Root(delivery, readable, this.templates));
+			value = encode(evaluate(delivery, readable), 0);
+		}
+		catch (MqttDeduplicationException ex) {
+			throw (this.readsPayload && delivery.payload().length == 0)
+					? missing("finds none in an empty payload, such as a deleted retained message") : ex;
+		}
+		return new MessageKeys.Key(MessageKeys.Key.digest(this.route, bytes(delivery.topic()), value),
+				MessageKeys.Key.digest(delivery.payload()));
+	}
+
+	private @Nullable Object evaluate(MqttDelivery delivery, @Nullable Object payload) {
+		try {
+			return this.expression.getValue(this.context, new Root(delivery, payload, this.templates));
 		}
 		catch (RuntimeException ex) {
 			// Its message may quote the payload.
 			throw missing("cannot be evaluated (" + ((ex instanceof SpelEvaluationException spel)
 					? spel.getMessageCode() : ex.getClass().getSimpleName()) + ")");
 		}
-		return new MessageKeys.Key(MessageKeys.Key.digest(this.route, bytes(delivery.topic()), encode(value, 0)),
-				MessageKeys.Key.digest(delivery.payload()));
 	}
 
 	/** Encodes a value so that every instance and every run gets the same bytes. */

@@ -101,6 +101,10 @@ final class KeyReferences {
 		return this.read.keySet().equals(Set.of(root));
 	}
 
+	boolean readsPayload() {
+		return this.read.containsKey(PAYLOAD);
+	}
+
 	boolean readsPayloadProperties() {
 		return !this.read.getOrDefault(PAYLOAD, Set.of()).isEmpty();
 	}

@@ -6,6 +6,8 @@ import java.util.Map;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -147,6 +149,43 @@ class IneffectiveSettingTests {
 		application(new MapPropertySource("configServer", Map.of("gobridge.mqtt.client-id", 34)))
 			.run((context) -> assertThat(context).hasNotFailed());
 		assertThat(output).containsOnlyOnce("'gobridge.mqtt.client-id' is text");
+	}
+
+	@Test
+	void anUnresolvedPlaceholderKeepsItsTextAndIsReported(CapturedOutput output) {
+		application(systemProperties("vault.mqtt=${VAULT_SECRET}"),
+				file("base", "url=" + URL, "username=${plant.user}", "password=${PLANT_PASSWORD}",
+						"client-id=${unset:${SITE}}", "store.import-from[0]=${OLD_NAME}",
+						"publish.outbox.name=${OUTBOX}", "sessions.plant.url=" + URL, "sessions.plant.username=meter",
+						"sessions.plant.password=${vault.mqtt}", "sessions.plant.store.import-from=a,${OTHER}"))
+			.run((context) -> assertThat(context.getBean(MqttProperties.class).getPassword())
+				.isEqualTo("${PLANT_PASSWORD}"));
+		Map<String, String> reported = Map.of("username", "plant.user", "password", "PLANT_PASSWORD", "client-id",
+				"SITE", "store.import-from[0]", "OLD_NAME", "publish.outbox.name", "OUTBOX", "sessions.plant.password",
+				"VAULT_SECRET", "sessions.plant.store.import-from", "OTHER");
+		assertThat(lines(output, "unresolved placeholder")).hasSize(reported.size());
+		reported.forEach((key, name) -> assertThat(lines(output, "'gobridge.mqtt." + key + "'")).singleElement()
+			.asString()
+			.contains("WARN", "${" + name + "}"));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "hush${HUSH}", "${HUSH}${HUSH}", "${hush}", "${Hush!7}", "${hush.1}hush" })
+	void aPlaceholderThatMayBeAPasswordIsNotNamed(String password, CapturedOutput output) {
+		application(file("base", "username=meter", "password=" + password))
+			.run((context) -> assertThat(context.getBean(MqttProperties.class).getPassword()).isEqualTo(password));
+		assertThat(output).containsOnlyOnce("'gobridge.mqtt.password' has an unresolved placeholder")
+			.doesNotContainIgnoringCase("hush");
+	}
+
+	@Test
+	void resolvedAndEscapedPlaceholdersAreNotReported(CapturedOutput output) {
+		application(systemProperties("vault.mqtt=\\${KEPT}"),
+				file("base", "username=${unset:meter}", "password=\\${LITERAL}", "client-id=${spring.application.name}",
+						"session.will.topic=gone", "session.will.payload=${unset:}\\${a}${vault.mqtt}",
+						"dead-letter.topic=$dead/{clientId}", "publish.reply-topic={clientId}/${unset:replies}"))
+			.run((context) -> assertThat(context.getBean(MqttProperties.class).getPassword()).isEqualTo("${LITERAL}"));
+		assertThat(output).doesNotContain("unresolved placeholder");
 	}
 
 	private static List<String> lines(CapturedOutput output, String text) {

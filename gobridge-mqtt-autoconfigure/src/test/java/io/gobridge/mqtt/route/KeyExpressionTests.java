@@ -93,6 +93,28 @@ class KeyExpressionTests {
 			.withNoCause();
 	}
 
+	@ParameterizedTest
+	@CsvSource(delimiter = '|', textBlock = """
+			payload.id                     | finds none in an empty payload
+			payload?.id                    | finds none in an empty payload
+			payload                        | finds none in an empty payload
+			{variables.device, payload.id} | finds none in an empty payload
+			userProperties.absent          | is null
+			""")
+	void anEmptyPayloadIsNamedIfTheKeyNeedsIt(String expression, String problem) {
+		assertThatExceptionOfType(MqttDeduplicationException.class)
+			.isThrownBy(() -> expression(expression, Reading.class).key(TestDelivery.of("meters/7", ""), null))
+			.withMessageContaining("'" + expression + "' " + problem);
+	}
+
+	@Test
+	void anEmptyPayloadMayHaveAKeyFromElsewhere() throws Exception {
+		assertThat(
+				expression("payload?.id ?: variables.device", Reading.class).key(TestDelivery.of("meters/7", ""), null)
+					.value())
+			.isEqualTo(key("payload", "7"));
+	}
+
 	@Test
 	void anObjectThatPrintsItsIdentityIsNoKey() {
 		assertThatExceptionOfType(MqttDeduplicationException.class).isThrownBy(() -> key("payload", new Bean()))

@@ -12,6 +12,7 @@ import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.core.env.PropertySource;
 import org.springframework.util.PropertyPlaceholderHelper;
 
 /**
@@ -33,6 +34,26 @@ final class Placeholders {
 				return null;
 			});
 		}
+		return names;
+	}
+
+	/**
+	 * The names that no source has, among those that a value refers to, directly or
+	 * through other values. They may have defaults.
+	 */
+	static List<String> unset(String value, Iterable<ConfigurationPropertySource> sources) {
+		List<String> names = new ArrayList<>();
+		HELPER.replacePlaceholders(value, (name) -> {
+			for (ConfigurationPropertySource source : sources) {
+				Object found = (source.getUnderlyingSource() instanceof PropertySource<?> properties)
+						? properties.getProperty(name) : null;
+				if (found != null) {
+					return found.toString();
+				}
+			}
+			names.add(name);
+			return null;
+		});
 		return names;
 	}
 

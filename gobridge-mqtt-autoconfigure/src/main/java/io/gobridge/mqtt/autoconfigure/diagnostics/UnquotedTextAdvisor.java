@@ -42,8 +42,7 @@ public final class UnquotedTextAdvisor implements ConfigurationPropertiesBindHan
 			public @Nullable Object onSuccess(ConfigurationPropertyName name, Bindable<?> target, BindContext context,
 					Object result) {
 				ConfigurationProperty property = context.getConfigurationProperty();
-				if (property != null && KnownKeys.ROOT.isAncestorOf(name) && name.equals(property.getName())
-						&& isText(target.getType())) {
+				if (property != null && isText(name, target, property)) {
 					check(name, property, context, new HashSet<>());
 				}
 				return super.onSuccess(name, target, context, result);
@@ -52,8 +51,11 @@ public final class UnquotedTextAdvisor implements ConfigurationPropertiesBindHan
 		};
 	}
 
-	private static boolean isText(ResolvableType type) {
-		return type.resolve() == String.class || type.asCollection().resolveGeneric() == String.class;
+	/** Whether a property is the value of one of our keys for text. */
+	static boolean isText(ConfigurationPropertyName name, Bindable<?> target, ConfigurationProperty property) {
+		ResolvableType type = target.getType();
+		return KnownKeys.ROOT.isAncestorOf(name) && name.equals(property.getName())
+				&& (type.resolve() == String.class || type.asCollection().resolveGeneric() == String.class);
 	}
 
 	private static void check(ConfigurationPropertyName key, ConfigurationProperty property, BindContext context,
