@@ -83,8 +83,6 @@ abstract class Given {
 
 	Executor executor;
 
-	Billing billing;
-
 	Map<String, Stock> shelves;
 
 	Kafka kafka;
@@ -111,9 +109,6 @@ abstract class Given {
 	record Order(String id) {
 	}
 
-	record Receipt(String id) {
-	}
-
 	record Quote(double price) {
 	}
 
@@ -121,9 +116,6 @@ abstract class Given {
 	}
 
 	record Stock(int count) {
-	}
-
-	record Invoice(String number) {
 	}
 
 	record Alarm(String text) {
@@ -138,15 +130,6 @@ abstract class Given {
 	record Stopped(int job) {
 	}
 
-	record PasswordRotatedEvent(String user) {
-	}
-
-	interface Billing {
-
-		void book(Invoice invoice);
-
-	}
-
 	/** The end of a flow, or a store, as the page has it. */
 	interface Readings extends ReadingRepository, MessageHandler {
 
@@ -155,12 +138,6 @@ abstract class Given {
 	interface ReadingRepository {
 
 		void add(String site, double celsius);
-
-	}
-
-	interface TokenClient {
-
-		String fetch(String audience);
 
 	}
 
@@ -184,15 +161,6 @@ abstract class Given {
 
 	@SuppressWarnings("serial")
 	static class UnknownMeterException extends RuntimeException {
-
-	}
-
-	@SuppressWarnings("serial")
-	static class OrderInDoubtException extends RuntimeException {
-
-		OrderInDoubtException(String order, Throwable cause) {
-			super(order, cause);
-		}
 
 	}
 
