@@ -399,6 +399,15 @@ abstract class ClientManagerContractTests {
 		try (TcpTap tap = TcpTap.to(port())) {
 			run(OneAdapter.class, (context, peer) -> {
 				awaitSubscribed();
+				MqttRouteRegistry registry = context.getBean(MqttRouteRegistry.class);
+				// Its message shows that those before it have reached the session.
+				CountDownLatch behind = new CountDownLatch(1);
+				registry
+					.register(MqttRouteDefinition.builder("behind")
+						.topic("behind")
+						.handler((delivery) -> behind.countDown())
+						.build())
+					.join();
 				CountDownLatch removed = new CountDownLatch(1);
 				context.getBean(TestHandler.class).behaviour = (message) -> {
 					if (text(message).equals("busy")) {
@@ -409,7 +418,6 @@ abstract class ClientManagerContractTests {
 				await().until(() -> this.arrived.size() == 1);
 				int sent = tap.packets(TcpTap.Direction.TO_CLIENT).size();
 				tap.hold(TcpTap.Direction.TO_BROKER);
-				MqttRouteRegistry registry = context.getBean(MqttRouteRegistry.class);
 				CompletableFuture<Void> removal = CompletableFuture
 					.runAsync(() -> context.getBean(Mqttv5PahoMessageDrivenChannelAdapter.class).removeTopic("flow/a"));
 				await()
@@ -418,14 +426,6 @@ abstract class ClientManagerContractTests {
 				peer.publish("flow/a", 1, "on its way");
 				await().until(() -> tap.packets(TcpTap.Direction.TO_CLIENT).size() >= sent + 2);
 				tap.release(TcpTap.Direction.TO_BROKER);
-				// Its SUBACK and its message come behind everything else.
-				CountDownLatch behind = new CountDownLatch(1);
-				registry
-					.register(MqttRouteDefinition.builder("behind")
-						.topic("behind")
-						.handler((delivery) -> behind.countDown())
-						.build())
-					.join();
 				peer.publish("flow/x/c", 1, "later");
 				peer.publish("behind", 1, "");
 				behind.await();
