@@ -204,6 +204,17 @@ class KeySpellingTests {
 	}
 
 	@Test
+	void aSessionNamedLikeAProxyKeepsItsVariables() {
+		application(variables("SESSIONS_PLANT_PROXY_URL=" + TWO, "SESSIONS_PLANT_PROXY_USERNAME=meter"),
+				file("base", "sessions.plant.url=" + ONE, "sessions.plant-proxy.url=" + ONE))
+			.run((context) -> {
+				assertThat(settings(context, "plant-proxy").addresses()).containsExactly(TWO);
+				assertThat(properties(context, "plant-proxy").getUsername()).isEqualTo("meter");
+				assertThat(properties(context, "plant").getProxy().getUrl()).isNull();
+			});
+	}
+
+	@Test
 	void variablesAloneConfigureAnnotatedRoutes(CapturedOutput output) {
 		application(variables("ROUTES_POWER_METER_QOS=0", "ROUTES_POWER_QOS=2", "ROUTES_METERS_GAS_CONCURRENCY=4",
 				"ROUTES_METERSGAS_QOS=2"))

@@ -1,9 +1,11 @@
 package io.gobridge.mqtt.autoconfigure.properties;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +35,8 @@ public final class MapEntryAdvisor implements ConfigurationPropertiesBindHandler
 
 		private final Map<ConfigurationPropertyName, Set<EntryName>> entries = new HashMap<>();
 
+		private final Set<ConfigurationPropertyName> shadowed = new HashSet<>();
+
 		private List<MapEntries> maps = List.of();
 
 		Handler(BindHandler parent) {
@@ -47,12 +51,26 @@ public final class MapEntryAdvisor implements ConfigurationPropertiesBindHandler
 				for (MapEntries map : this.maps) {
 					this.entries.put(ConfigurationPropertyName.of(map.prefix()), Set.copyOf(map.names()));
 					map.ambiguities().forEach(logger::warn);
+					map.meanings().values().forEach(this::preferSessionToProxy);
 				}
 			}
 			Set<EntryName> names = (name.getNumberOfElements() == EntryName.INDEX + 1)
 					? this.entries.get(name.getParent()) : null;
 			boolean skipped = names != null && !names.contains(EntryName.in(name, 1));
-			return skipped ? null : super.onStart(name, target, context);
+			return (skipped || this.shadowed.contains(name)) ? null : super.onStart(name, target, context);
+		}
+
+		/**
+		 * Released applications rely on PLANT_PROXY_URL meaning the session plant-proxy
+		 * alone, and not the proxy of the session plant.
+		 */
+		private void preferSessionToProxy(List<String> meanings) {
+			Predicate<String> ofProxy = (key) -> key.matches(".+\\.sessions\\W.+\\.proxy\\.\\w+");
+			if (!meanings.stream().allMatch(ofProxy)) {
+				meanings.stream()
+					.filter(ofProxy)
+					.forEach((key) -> this.shadowed.add(ConfigurationPropertyName.adapt(key, '.')));
+			}
 		}
 
 		@Override
