@@ -26,15 +26,15 @@ import org.springframework.core.env.Environment;
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class MistypedSessionFailureAnalyzer extends AbstractFailureAnalyzer<MqttConfigurationException> {
 
-	private final Environment environment;
+	private final @Nullable Environment environment;
 
-	MistypedSessionFailureAnalyzer(Environment environment) {
+	MistypedSessionFailureAnalyzer(@Nullable Environment environment) {
 		this.environment = environment;
 	}
 
 	@Override
 	protected @Nullable FailureAnalysis analyze(Throwable rootFailure, MqttConfigurationException cause) {
-		if (!cause.key().endsWith(".url") || !cause.reason().equals("is empty")) {
+		if (this.environment == null || !cause.key().endsWith(".url") || !cause.reason().equals("is empty")) {
 			return null;
 		}
 		for (MapEntries map : MapEntries.of(ConfigurationPropertySources.get(this.environment))) {
