@@ -21,6 +21,7 @@ import io.gobridge.mqtt.broker.HiveMqBroker;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.PacketTap;
 import io.gobridge.mqtt.broker.PacketType;
+import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.EmbeddedDeadLetterStore;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
@@ -318,7 +319,10 @@ class UpgradeOnBrokersTests {
 						await().atMost(PATIENCE).until(() -> next.engine().router().snapshot().unsettled() == 0);
 					}
 				}
-				assertThat(handled).isEqualTo(published).hasSizeGreaterThanOrEqualTo(70 * restarts);
+				assertThat(handled).containsExactlyInAnyOrderElementsOf(published)
+					.hasSizeGreaterThanOrEqualTo(70 * restarts);
+				// Artemis and Mosquitto can send a live message ahead of a backlog.
+				assertThat(handled).as("order of arrival").isEqualTo(arrivals(tap));
 				assertThat(deadLetters("late")).isEmpty();
 				assertThat(tap.passed()
 					.stream()
@@ -330,6 +334,22 @@ class UpgradeOnBrokersTests {
 			finally {
 				publishing.shutdownNow();
 			}
+		}
+
+		/** Artemis can send a PUBLISH before the CONNACK, which ends that attempt. */
+		private static List<String> arrivals(PacketTap tap) {
+			return tap.passed()
+				.stream()
+				.map((connection) -> connection.stream()
+					.filter((passed) -> passed.direction() == TcpTap.Direction.TO_CLIENT)
+					.map(PacketTap.Passed::packet)
+					.toList())
+				.filter((packets) -> !packets.isEmpty() && packets.get(0).type() == PacketType.CONNACK)
+				.flatMap(List::stream)
+				.filter((packet) -> packet.type() == PacketType.PUBLISH)
+				.map((packet) -> text(packet.publish().payload()))
+				.distinct()
+				.toList();
 		}
 
 	}
