@@ -394,7 +394,7 @@ abstract class ClientManagerContractTests {
 		});
 	}
 
-	/** For a broker that goes on sending while acknowledgements are held back. */
+	/** For a broker that keeps sending while acknowledgements are held back. */
 	void removeATopicUnderTraffic(boolean inbox) {
 		try (TcpTap tap = TcpTap.to(port())) {
 			run(OneAdapter.class, (context, peer) -> {
