@@ -31,6 +31,7 @@ import io.gobridge.mqtt.store.EmbeddedStore;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.topic.TopicFilter;
 
+import org.springframework.core.io.ByteArrayResource;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -61,13 +62,20 @@ public class FixtureWriter {
 		for (String url : List.of(args).subList(1, args.length)) {
 			String platform = url.split(":")[1];
 			DataSource database = new DriverManagerDataSource(url);
-			ClassPathResource schema = new ClassPathResource("jdbc/schema-gobridge-" + platform + ".sql", JdbcStore.class);
-			new ResourceDatabasePopulator(schema).execute(database);
+			String script = schema(platform);
+			new ResourceDatabasePopulator(new ByteArrayResource(script.getBytes(StandardCharsets.UTF_8))).execute(database);
 			write(new JdbcStore(database, Runnable::run));
-			String script = schema.getContentAsString(StandardCharsets.UTF_8);
 			Files.writeString(directory.resolve("schema-" + platform + ".sql"), script);
 			Files.write(directory.resolve("data-" + platform + ".sql"), dump(database, script, platform));
 		}
+	}
+
+	protected String schema(String platform) throws Exception {
+		return new ClassPathResource("jdbc/schema-gobridge-" + platform + ".sql", JdbcStore.class).getContentAsString(StandardCharsets.UTF_8);
+	}
+
+	protected DeadLetterStore deadLetters(JdbcStore store) throws Exception {
+		return create(JdbcDeadLetterStore.class, store, (LongSupplier) () -> 0);
 	}
 
 	protected void write(EmbeddedStore store) throws Exception {
@@ -75,7 +83,7 @@ public class FixtureWriter {
 	}
 
 	protected void write(JdbcStore store) throws Exception {
-		write(new JdbcSubscriptionLedger(store), create(JdbcDeadLetterStore.class, store, (LongSupplier) () -> 0));
+		write(new JdbcSubscriptionLedger(store), deadLetters(store));
 	}
 
 	protected void write(SubscriptionLedger ledger, DeadLetterStore deadLetters) throws Exception {
@@ -118,11 +126,15 @@ public class FixtureWriter {
 		return type.cast(constructor.newInstance(Arrays.copyOf(arguments, constructor.getParameterCount())));
 	}
 
-	private static List<String> dump(DataSource database, String schema, String platform) {
+	protected static List<String> dump(DataSource database, String schema, String platform) {
 		List<String> inserts = new ArrayList<>();
 		Matcher tables = Pattern.compile("CREATE TABLE IF NOT EXISTS (\\w+)").matcher(schema);
 		while (tables.find()) {
 			String table = tables.group(1);
+			if ("GOBRIDGE_SCHEMA_VERSION".equals(table)) {
+				// The schema fills it.
+				continue;
+			}
 			for (Map<String, Object> row : new JdbcTemplate(database).queryForList("SELECT * FROM " + table + " ORDER BY 1, 2")) {
 				if ("GOBRIDGE_OUTBOX".equals(table)) {
 					// Generated again on loading, which advances the sequence.

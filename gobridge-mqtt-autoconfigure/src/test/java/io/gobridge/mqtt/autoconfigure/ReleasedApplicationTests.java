@@ -3,6 +3,7 @@ package io.gobridge.mqtt.autoconfigure;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -37,9 +38,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 @EnabledIfMosquitto
 class ReleasedApplicationTests {
 
+	private static final Map<String, Long> DEAD_LETTERS = Map.of("f8974e9", 7L, "0fc4182", 13L, "21927824", 16L);
+
 	@ParameterizedTest
 	@CsvSource({ "f8974e9, , never", "f8974e9, POSTGRESQL, always", "0fc4182, , never", "0fc4182, POSTGRESQL, never",
-			"0fc4182, MARIADB, never" })
+			"0fc4182, MARIADB, never", "21927824, , never", "21927824, POSTGRESQL, never", "21927824, MARIADB, never" })
 	void finishesStoredWorkAndStoresMore(String release, DatabaseKind kind, String initialize) throws IOException {
 		String store = (kind != null) ? "jdbc" : "embedded";
 		try (ReleasedData data = new ReleasedData(release, kind, false);
@@ -63,7 +66,7 @@ class ReleasedApplicationTests {
 					eventually(() -> assertThat(routes.published).as("the outbox").contains("out/ä/😀"));
 				}
 				MqttDeadLetters deadLetters = context.getBean(MqttDeadLetters.class);
-				assertThat(deadLetters.count()).isEqualTo(data.isFirstRelease() ? 7 : 13);
+				assertThat(deadLetters.count()).isEqualTo(DEAD_LETTERS.get(release));
 				// Retained, so that it arrives even if it overtakes the subscription.
 				context.getBean(MqttOperations.class)
 					.publishDurably("failing", "x", PublishOptions.builder().retain(true).build());

@@ -186,7 +186,8 @@ class SchemaMigrationTests {
 			"migration/%s/R__gobridge_001.sql, 87e84812e64552eaaaa5dfc817fe4bb7",
 			"migration/%s/R__gobridge_002.sql, 142b8cc0d759807c794bdff18716b6d1",
 			"migration/%s/R__gobridge_003.sql, ec8fee0bee3fd7d368582886d22459fb",
-			"migration/%s/R__gobridge_004.sql, a39ee912c46bc9372e276a02d5430efd" })
+			"migration/%s/R__gobridge_004.sql, a39ee912c46bc9372e276a02d5430efd",
+			"deduplication/%s/R__gobridge_deduplication_001.sql, 53d3ce452f9b08834bc629b479e8eea3" })
 	void shippedScriptsNeverChange(String path, String checksum) throws IOException {
 		StringBuilder scripts = new StringBuilder();
 		for (String platform : List.of("h2", "mariadb", "mysql", "postgresql")) {
@@ -197,6 +198,14 @@ class SchemaMigrationTests {
 		assertThat(DigestUtils.md5DigestAsHex(scripts.toString().getBytes(StandardCharsets.UTF_8)))
 			.as("add a migration instead of editing one")
 			.isEqualTo(checksum);
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void tablesOfTheThirdReleaseBecomeCurrent(DatabaseKind kind) {
+		DataSource database = kind.createAsOf("21927824");
+		initialize(database);
+		assertCurrent(kind, database);
 	}
 
 	@Test

@@ -40,6 +40,8 @@ final class EndpointSurface {
 
 	private static final String REDRIVE = "POST mqttdeadletters/{id}/redrive";
 
+	private static final String DEAD_LETTER_BACKLOG = "POST mqtt/inbox/routes/{id}/dead-letter";
+
 	private final Surface surface = new Surface();
 
 	private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -52,10 +54,15 @@ final class EndpointSurface {
 
 	static Surface of(ProbeApplication application) throws Exception {
 		EndpointSurface endpoints = new EndpointSurface(application);
+		// First, since the warning needs some seconds.
+		endpoints.awaitValue(SESSION, "narrow", "/state", "ACTIVE");
+		application.fillNarrowWindow();
 		endpoints.migration();
 		endpoints.session();
 		endpoints.deadLetters();
+		endpoints.inbox();
 		endpoints.purge();
+		endpoints.awaitField(HEALTH, "narrow", "/details/brokerQueueing");
 		return endpoints.surface;
 	}
 
@@ -117,6 +124,22 @@ final class EndpointSurface {
 		awaitValue(LIST, "", "/run/state", "COMPLETED");
 	}
 
+	private void inbox() throws Exception {
+		awaitValue(SESSION, "inbox", "/state", "ACTIVE");
+		this.application.leaveBacklog();
+		await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(200)).until(() -> {
+			this.application.handleOneOfTheBacklog();
+			return call(HEALTH, "inbox", null).at("/details/inbox/routes/0").has("catchUp");
+		});
+		this.application.handleBacklog();
+		call(DEAD_LETTER_BACKLOG, "slow", null);
+		call(DEAD_LETTER_BACKLOG, "unknown", null);
+		this.application.strandBacklog();
+		awaitValue(HEALTH, "inbox", "/details/inbox/routes/0/missing", "true");
+		call(DEAD_LETTER_BACKLOG, "removed", null);
+		awaitValue(LIST + "?code={code}", "ROUTE_MISSING", "/deadLetters/0/route", "removed");
+	}
+
 	private void purge() throws Exception {
 		String purge = "POST mqtt/{session}/purge";
 		String broker = call(purge, "default", "{}").path("broker").asString();
@@ -134,6 +157,13 @@ final class EndpointSurface {
 			.untilAsserted(() -> assertThat(send(operation, variable, null).json().at(pointer).asString(""))
 				.as("%s of %s", pointer, operation)
 				.isEqualTo(value));
+	}
+
+	private void awaitField(String operation, String variable, String pointer) {
+		await().alias(pointer + " of " + operation)
+			.atMost(Duration.ofMinutes(1))
+			.pollInterval(Duration.ofMillis(100))
+			.until(() -> !call(operation, variable, null).at(pointer).isMissingNode());
 	}
 
 	private JsonNode call(String operation, String variable, String body) throws Exception {

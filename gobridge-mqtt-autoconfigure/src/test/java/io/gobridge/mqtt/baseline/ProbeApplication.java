@@ -4,6 +4,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 
 import io.gobridge.mqtt.broker.KeptSession;
 import io.gobridge.mqtt.broker.PacketType;
@@ -13,9 +14,12 @@ import io.gobridge.mqtt.broker.ReceivedPacket;
 import io.gobridge.mqtt.broker.Responder;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
+import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.publish.PublishOptions;
 import io.gobridge.mqtt.route.MqttRoute;
+import io.gobridge.mqtt.route.MqttRouteDefinition;
+import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.micrometer.core.instrument.MeterRegistry;
 
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -36,14 +40,19 @@ import static org.awaitility.Awaitility.await;
 
 /**
  * An application that uses only the public API, so that it also runs on a release. One
- * session begins with an unknown history; the other is exclusive and has its subscription
- * refused.
+ * session begins with an unknown history, one is exclusive and has its subscription
+ * refused, one has an inbox, and one a window that a single message fills.
  */
-record ProbeApplication(ApplicationContext context, ScriptedBroker broker) {
+record ProbeApplication(ApplicationContext context, ScriptedBroker broker, ScriptedBroker inboxBroker,
+		ScriptedBroker narrowBroker) {
+
+	private static final int BACKLOG = 40;
 
 	static void run(Path store, ThrowingConsumer<ProbeApplication> action) {
 		try (ScriptedBroker broker = ScriptedBroker.run().respondWith(new KeptSession());
-				ScriptedBroker refusing = ScriptedBroker.run().respondWith(ProbeApplication::refuseSubscriptions)) {
+				ScriptedBroker refusing = ScriptedBroker.run().respondWith(ProbeApplication::refuseSubscriptions);
+				ScriptedBroker inbox = ScriptedBroker.run().autoRespond();
+				ScriptedBroker narrow = ScriptedBroker.run().autoRespond()) {
 			new WebApplicationContextRunner(AnnotationConfigServletWebServerApplicationContext::new)
 				.withUserConfiguration(Beans.class)
 				.withInitializer(new ServerPortInfoApplicationContextInitializer())
@@ -58,8 +67,12 @@ record ProbeApplication(ApplicationContext context, ScriptedBroker broker) {
 						"gobridge.mqtt.sessions.exclusive.client-id=exclusive",
 						"gobridge.mqtt.sessions.exclusive.ledger.store=jdbc",
 						"gobridge.mqtt.sessions.exclusive.dead-letter.store=none",
-						"gobridge.mqtt.sessions.exclusive.session.mode=exclusive")
-				.run((context) -> action.acceptWithException(new ProbeApplication(context, broker)));
+						"gobridge.mqtt.sessions.exclusive.session.mode=exclusive",
+						"gobridge.mqtt.sessions.inbox.url=" + inbox.url(),
+						"gobridge.mqtt.sessions.inbox.inbox.enabled=true",
+						"gobridge.mqtt.sessions.narrow.url=" + narrow.url(),
+						"gobridge.mqtt.sessions.narrow.session.receive-maximum=1")
+				.run((context) -> action.acceptWithException(new ProbeApplication(context, broker, inbox, narrow)));
 		}
 	}
 
@@ -75,19 +88,64 @@ record ProbeApplication(ApplicationContext context, ScriptedBroker broker) {
 	}
 
 	void deliverTwoFailingMessages() {
-		List<ScriptedConnection> connections = this.broker.connections();
 		for (int id = 1; id <= 2; id++) {
-			connections.get(connections.size() - 1)
-				.send(Packets.publish("probe/a")
-					.qos(1, id)
-					.payload("message " + id)
-					.with(Property.CONTENT_TYPE, "text/plain")
-					.with(Property.RESPONSE_TOPIC, "replies")
-					.with(Property.CORRELATION_DATA, new byte[] { 1 })
-					.with(Property.MESSAGE_EXPIRY_INTERVAL, 3600L)
-					.userProperty("name", "value")
-					.build());
+			connection(this.broker).send(Packets.publish("probe/a")
+				.qos(1, id)
+				.payload("message " + id)
+				.with(Property.CONTENT_TYPE, "text/plain")
+				.with(Property.RESPONSE_TOPIC, "replies")
+				.with(Property.CORRELATION_DATA, new byte[] { 1 })
+				.with(Property.MESSAGE_EXPIRY_INTERVAL, 3600L)
+				.userProperty("name", "value")
+				.build());
 		}
+	}
+
+	void fillNarrowWindow() {
+		routes().pause("narrow").join();
+		deliver(this.narrowBroker, "narrow/a", 1, 1);
+	}
+
+	void leaveBacklog() {
+		deliver(this.inboxBroker, "slow/a", 1, BACKLOG);
+	}
+
+	/** A shrinking backlog has a time to catch up. */
+	void handleOneOfTheBacklog() {
+		this.context.getBean(Beans.class).permits.release();
+	}
+
+	void handleBacklog() {
+		this.context.getBean(Beans.class).permits.release(BACKLOG);
+	}
+
+	void strandBacklog() {
+		routes()
+			.register(MqttRouteDefinition.builder("removed")
+				.session("inbox")
+				.topic("removed/#")
+				.handler(MqttDelivery::topic)
+				.build())
+			.join();
+		routes().pause("removed").join();
+		deliver(this.inboxBroker, "removed/a", BACKLOG + 1, BACKLOG + 1);
+		await().until(() -> connection(this.inboxBroker).packets(PacketType.PUBACK).size() > BACKLOG);
+		routes().unregister("removed").join();
+	}
+
+	private MqttRouteRegistry routes() {
+		return this.context.getBean(MqttRouteRegistry.class);
+	}
+
+	private static void deliver(ScriptedBroker broker, String topic, int firstId, int lastId) {
+		for (int id = firstId; id <= lastId; id++) {
+			connection(broker).send(Packets.publish(topic).qos(1, id).payload("message " + id).build());
+		}
+	}
+
+	private static ScriptedConnection connection(ScriptedBroker broker) {
+		List<ScriptedConnection> connections = broker.connections();
+		return connections.get(connections.size() - 1);
 	}
 
 	void repairHandler() {
@@ -105,6 +163,8 @@ record ProbeApplication(ApplicationContext context, ScriptedBroker broker) {
 	@Configuration(proxyBeanMethods = false)
 	@EnableAutoConfiguration
 	static class Beans {
+
+		private final Semaphore permits = new Semaphore(0);
 
 		private volatile boolean repaired;
 
@@ -126,6 +186,12 @@ record ProbeApplication(ApplicationContext context, ScriptedBroker broker) {
 			return new JdbcLockRegistry(lockRepository);
 		}
 
+		@MqttRoute(id = "slow", topic = "slow/#", session = "inbox")
+		void handleSlowly(String payload) throws InterruptedException {
+			this.permits.acquire();
+		}
+
+		@MqttRoute(id = "narrow", topic = "narrow/#", session = "narrow")
 		@MqttRoute(id = "probe", topic = "probe/#", session = "default")
 		@MqttRoute(id = "refused", topic = "refused/#", session = "exclusive")
 		void handle(String payload) {

@@ -31,6 +31,8 @@ class ReleaseBaselineTests {
 	private static final Pattern TYPE_ON_PAGE = Pattern
 		.compile("^(?!\\t)[^<]*?(?:class|interface|enum|record) ([A-Z]\\w*)");
 
+	private static final Pattern METER_ON_PAGE = Pattern.compile("(?m)^\\| `(gobridge\\.[\\w.]+)`");
+
 	@TempDir
 	Path folder;
 
@@ -56,8 +58,11 @@ class ReleaseBaselineTests {
 			List<String> breaks = new ArrayList<>(compare("properties.txt", PropertySurface.of(application.context())));
 			breaks.addAll(compare("endpoints.txt", EndpointSurface.of(application)));
 			application.publish();
-			breaks.addAll(compare("meters.txt", MeterSurface.of(application.context().getBean(MeterRegistry.class))));
+			Surface meters = MeterSurface.of(application.context().getBean(MeterRegistry.class));
+			breaks.addAll(compare("meters.txt", meters));
 			assertNone(breaks);
+			assertThat(meters.subjects()).as("the probe must bring out every meter, or the next baseline lacks it")
+				.containsAll(metersOnPage());
 		});
 	}
 
@@ -92,6 +97,13 @@ class ReleaseBaselineTests {
 
 	private static void save(String file, Surface surface) throws IOException {
 		Files.writeString(Files.createDirectories(Path.of("target/baseline")).resolve(file), surface.toString());
+	}
+
+	private static List<String> metersOnPage() throws IOException {
+		return METER_ON_PAGE.matcher(Files.readString(Path.of("../docs/appendix/meters.md")))
+			.results()
+			.map((meter) -> meter.group(1))
+			.toList();
 	}
 
 	private static Set<String> typesOnApiPage() throws IOException {

@@ -72,12 +72,20 @@ public final class ReleasedData implements AutoCloseable {
 				second());
 	}
 
+	/** From the second release on. */
 	public static Stream<ReleasedData> second() {
-		return Stream.concat(Stream.of(new ReleasedData("0fc4182", null, false)), secondInDatabases());
+		return Stream.concat(
+				Stream.of(new ReleasedData("0fc4182", null, false), new ReleasedData("21927824", null, false)),
+				secondInDatabases());
 	}
 
 	public static Stream<ReleasedData> secondInDatabases() {
-		return Stream.concat(databases("0fc4182", false), databases("0fc4182", true));
+		return Stream.concat(Stream.concat(databases("0fc4182", false), databases("0fc4182", true)),
+				databases("21927824", true));
+	}
+
+	public static Stream<ReleasedData> third() {
+		return Stream.concat(Stream.of(new ReleasedData("21927824", null, false)), databases("21927824", true));
 	}
 
 	private static Stream<ReleasedData> databases(String release, boolean migrated) {
@@ -88,12 +96,20 @@ public final class ReleasedData implements AutoCloseable {
 		return "f8974e9".equals(this.release);
 	}
 
+	public boolean isThirdRelease() {
+		return "21927824".equals(this.release);
+	}
+
+	public boolean isEmbedded() {
+		return this.kind == null;
+	}
+
 	public SubscriptionLedger ledger() {
 		return (this.kind != null) ? new JdbcSubscriptionLedger(jdbc()) : new EmbeddedSubscriptionLedger(embedded());
 	}
 
 	public DeadLetterStore deadLetters() {
-		return (this.kind != null) ? new JdbcDeadLetterStore(jdbc(), () -> 0)
+		return (this.kind != null) ? new JdbcDeadLetterStore(jdbc(), () -> 0, "billing", true)
 				: new EmbeddedDeadLetterStore(embedded(), 100, "");
 	}
 

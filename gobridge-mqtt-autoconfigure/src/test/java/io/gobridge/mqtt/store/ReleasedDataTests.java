@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
@@ -12,8 +13,11 @@ import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.deadletter.DeadLetterDirection;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.deadletter.JdbcDeadLetterStore;
 import io.gobridge.mqtt.deadletter.RetryStore;
 import io.gobridge.mqtt.deadletter.StoredRetry;
+import io.gobridge.mqtt.engine.inventory.JdbcRecordStore;
+import io.gobridge.mqtt.ledger.ClusterLedger;
 import io.gobridge.mqtt.ledger.FilterOrigin;
 import io.gobridge.mqtt.ledger.LastSeen;
 import io.gobridge.mqtt.ledger.LedgerEntry;
@@ -73,6 +77,9 @@ class ReleasedDataTests {
 			expected.add(metadata("outbound", "PUBLISH_REFUSED", 4, DeadLetterDirection.OUT));
 			expected.add(metadata("cut", "OVER_LIMIT", 400_000, DeadLetterDirection.IN));
 		}
+		if (data.isThirdRelease()) {
+			codes.addAll(List.of("ROUTE_MISSING", "KEY_MISSING", "KEY_REUSED"));
+		}
 		codes.forEach((code) -> expected
 			.add(metadata(code.replace("_", "").toLowerCase(Locale.ROOT), code, 4, DeadLetterDirection.IN)));
 		DeadLetterStore store = data.deadLetters();
@@ -117,6 +124,22 @@ class ReleasedDataTests {
 		assertThat(
 				new JdbcTemplate(data.database()).queryForList("SELECT FENCE FROM GOBRIDGE_LEDGER_FENCE", Long.class))
 			.containsExactly(4L);
+	}
+
+	@ParameterizedTest
+	@MethodSource("io.gobridge.mqtt.store.ReleasedData#third")
+	void clustersAndOwners(ReleasedData data) {
+		assertThat(data.ledger().read(LedgerIdentity.ofCluster("plant", "member")).join().orElseThrow().entries())
+			.containsExactly(entry("orders/#", 1, null));
+		SubscriptionLedger withoutCluster = new ClusterLedger(data.ledger(), List.of(), "member");
+		assertThat(withoutCluster.read(LedgerIdentity.of("mqtt://a", "member"), null).join().orElseThrow().entries())
+			.as("the history behind the forward")
+			.containsExactly(entry("orders/#", 1, null));
+		if (!data.isEmbedded()) {
+			assertThat(new JdbcDeadLetterStore(data.jdbc(), () -> 0, "orders", true).list(null, 100)).isEmpty();
+			assertThat(new JdbcRecordStore(data.database()).clientIds("billing"))
+				.isEqualTo(Map.of(identity("billing"), "billing"));
+		}
 	}
 
 	private static void assertFull(DeadLetter letter, DeadLetterMetadata metadata) {
