@@ -76,7 +76,7 @@
 			<artifactId>jmh-core</artifactId>
 		</dependency>
 		<dependency>
-			<!-- Provided, so that only the end-to-end profile has JDBC on its class path. -->
+			<!-- Provided, like the next: only the end-to-end profile has JDBC on its class path. -->
 			<groupId>org.springframework.boot</groupId>
 			<artifactId>spring-boot-starter-jdbc</artifactId>
 			<scope>provided</scope>
@@ -151,6 +151,18 @@
 		<profile>
 			<!-- mvn -B -q -pl benchmarks -am -Dmaven.test.skip -Pend-to-end package -->
 			<id>end-to-end</id>
+			<dependencies>
+				<dependency>
+					<groupId>org.springframework.boot</groupId>
+					<artifactId>spring-boot-starter-jdbc</artifactId>
+					<scope>compile</scope>
+				</dependency>
+				<dependency>
+					<groupId>org.postgresql</groupId>
+					<artifactId>postgresql</artifactId>
+					<scope>compile</scope>
+				</dependency>
+			</dependencies>
 			<build>
 				<plugins>
 					<plugin>
@@ -164,7 +176,6 @@
 									<goal>exec</goal>
 								</goals>
 								<configuration>
-									<classpathScope>compile</classpathScope>
 									<commandlineArgs>${bench.jvm.args} -Dbench.parts=${bench.parts} -Dbench.contenders=${bench.contenders} -Dbench.runs=${bench.runs} -Dbench.seconds=${bench.seconds} -Dbench.warmup=${bench.warmup} -Dbench.receive-maximum=${bench.receive-maximum} -Dbench.scale=${bench.scale} -Dbench.kills=${bench.kills} -Dbench.rows.receive-maximum=${bench.rows.receive-maximum} -Dbench.backlog.seconds=${bench.backlog.seconds} -Dbench.backlog.route=${bench.backlog.route} &quot;-Dbench.app.args=${bench.app.args}&quot; -Dbench.keep=${bench.keep} -cp %classpath io.gobridge.mqtt.benchmarks.EndToEnd</commandlineArgs>
 								</configuration>
 							</execution>
