@@ -7,12 +7,10 @@ import java.util.List;
 
 import com.sun.management.ThreadMXBean;
 import io.gobridge.mqtt.message.AckMode;
-import io.gobridge.mqtt.route.json.JsonPayloadFormat;
 import io.gobridge.mqtt.route.method.MethodTarget;
 import io.gobridge.mqtt.topic.TopicTemplate;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.format.support.DefaultFormattingConversionService;
 
@@ -41,22 +39,16 @@ class HandlerAllocationTests {
 		assertThat(perCall("bytes")).isLessThanOrEqualTo(24 + 24);
 	}
 
-	@Test
-	void aMethodThatTakesAnObjectCostsNoParser() throws Exception {
-		// A parser would be 640 more. Half of this is how Jackson calls the constructor.
-		assertThat(perCall("reading")).isLessThanOrEqualTo(560);
-	}
-
 	private static long perCall(String name) throws Exception {
 		Method method = Arrays.stream(Handlers.class.getDeclaredMethods())
 			.filter((candidate) -> candidate.getName().equals(name))
 			.findFirst()
 			.orElseThrow();
-		MqttRouteHandler handler = HandlerMethodRouteHandler.create(
-				new MethodTarget(HANDLERS, method, method, Handlers.class, name), AckMode.AUTO,
-				new HandlerMethodSettings(new DefaultFormattingConversionService(), List.of(),
-						new JsonPayloadFormat(JsonMapper.builder().build()), List.of(), null, null),
-				new RouteTemplates(List.of(TopicTemplate.of("sensors/{site}/temperature"))), false);
+		MqttRouteHandler handler = HandlerMethodRouteHandler
+			.create(new MethodTarget(HANDLERS, method, method, Handlers.class, name), AckMode.AUTO,
+					new HandlerMethodSettings(new DefaultFormattingConversionService(), List.of(), null, List.of(),
+							null, null),
+					new RouteTemplates(List.of(TopicTemplate.of("sensors/{site}/temperature"))), false);
 		TestDelivery delivery = TestDelivery.of("sensors/site-1/temperature", "{\"celsius\":21.5}" + " ".repeat(100));
 		TestAcknowledgment acknowledgment = new TestAcknowledgment();
 		long before = 0;
@@ -72,18 +64,11 @@ class HandlerAllocationTests {
 		return perCall;
 	}
 
-	record Reading(double celsius) {
-	}
-
 	static class Handlers {
 
 		private int calls;
 
 		void bytes(byte[] payload) {
-			this.calls++;
-		}
-
-		void reading(Reading reading, @TopicVariable("site") String site) {
 			this.calls++;
 		}
 

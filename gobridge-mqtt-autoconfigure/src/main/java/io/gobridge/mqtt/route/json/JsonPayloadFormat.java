@@ -7,7 +7,10 @@ import io.gobridge.mqtt.route.BuiltInPayloadFormat;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.json.JsonMapper;
+
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Reads JSON with Jackson: payloads without a content type, and those whose content type
@@ -19,7 +22,7 @@ public final class JsonPayloadFormat implements BuiltInPayloadFormat {
 
 	private final JsonMapper mapper;
 
-	private final JsonParsers parsers;
+	private final SingletonSupplier<JsonMapper> watchable;
 
 	/**
 	 * Creates a format with the JSON mapper of the application.
@@ -27,7 +30,7 @@ public final class JsonPayloadFormat implements BuiltInPayloadFormat {
 	 */
 	public JsonPayloadFormat(JsonMapper mapper) {
 		this.mapper = mapper;
-		this.parsers = new JsonParsers(mapper);
+		this.watchable = SingletonSupplier.of(() -> LossyNumbers.watchable(mapper));
 	}
 
 	@Override
@@ -48,7 +51,15 @@ public final class JsonPayloadFormat implements BuiltInPayloadFormat {
 	@Override
 	public Decoder decoder(Type type, String owner) {
 		KotlinPayloads.check(this.mapper, type, owner);
-		return new ReaderDecoder(type, owner);
+		// Created for the first payload: that takes longer than everything else in a
+		// route, and a reader does not reject a type before it reads.
+		SingletonSupplier<ObjectReader> reader = SingletonSupplier.of(() -> createReader(type, owner));
+		return (payload) -> reader.obtain().readValue(payload);
+	}
+
+	private ObjectReader createReader(Type type, String owner) {
+		JsonMapper watchable = this.watchable.obtain();
+		return LossyNumbers.watch(watchable.readerFor(watchable.constructType(type)), owner);
 	}
 
 	@Override
@@ -60,41 +71,6 @@ public final class JsonPayloadFormat implements BuiltInPayloadFormat {
 	@Override
 	public boolean exceedsLimit(Exception failure) {
 		return failure instanceof StreamConstraintsException;
-	}
-
-	/**
-	 * Creates its reader for the first payload: that takes longer than everything else in
-	 * a route, and a reader does not reject a type before it reads.
-	 */
-	private final class ReaderDecoder implements Decoder {
-
-		private final Type type;
-
-		private final String owner;
-
-		private volatile JsonParsers.@Nullable TypeReader reader;
-
-		ReaderDecoder(Type type, String owner) {
-			this.type = type;
-			this.owner = owner;
-		}
-
-		@Override
-		public @Nullable Object decode(byte[] payload) {
-			JsonParsers.TypeReader reader = this.reader;
-			return ((reader != null) ? reader : createReader()).read(payload);
-		}
-
-		/** Only one, since each warns once. */
-		private synchronized JsonParsers.TypeReader createReader() {
-			JsonParsers.TypeReader reader = this.reader;
-			if (reader == null) {
-				reader = JsonPayloadFormat.this.parsers.readerFor(this.type, this.owner);
-				this.reader = reader;
-			}
-			return reader;
-		}
-
 	}
 
 }
