@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.Set;
 
 import io.gobridge.mqtt.route.PayloadFormat;
-import io.gobridge.mqtt.route.RouteConversionService;
+import io.gobridge.mqtt.route.payload.RouteConversionService;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -27,7 +27,7 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.transaction.CannotCreateTransactionException;
 
-import io.gobridge.mqtt.route.MessageKeys;
+import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.MethodTarget;
 import io.gobridge.mqtt.runtime.SessionClock;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.jdbc.BadSqlGrammarException;
 
-import io.gobridge.mqtt.route.MessageKeys;
+import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.transaction.ApplicationTransaction;
 
 /**

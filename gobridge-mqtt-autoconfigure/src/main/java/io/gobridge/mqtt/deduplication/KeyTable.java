@@ -19,7 +19,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.transaction.CannotCreateTransactionException;
 
-import io.gobridge.mqtt.route.MessageKeys;
+import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.JdbcTransactions;
 import io.gobridge.mqtt.transaction.ApplicationTransaction;

@@ -21,7 +21,10 @@ import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.publish.IgnoredPublishes;
-import io.gobridge.mqtt.route.MessageKeys.Verdict;
+import io.gobridge.mqtt.route.key.KeyExpression;
+import io.gobridge.mqtt.route.key.MessageKeys;
+import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
+import io.gobridge.mqtt.route.key.MissingKeyException;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.MethodTarget;
 import io.gobridge.mqtt.route.method.Settled;
@@ -61,8 +64,8 @@ public final class Deduplicator {
 		}
 		try {
 			StagedHandler handler = checkedHandler(route);
-			Deduplicator created = new Deduplicator(handler,
-					new KeyExpression(expression, route, handler.payloadType(), settings));
+			Deduplicator created = new Deduplicator(handler, new KeyExpression(expression, route.id(),
+					route.templates(), handler.payloadType(), () -> documentReader(route, settings.get())));
 			MessageKeys.Factory factory = configuration.messageKeys();
 			handler.methods().forEach((method) -> created.stores.put(method, factory.open(session, method.target())));
 			if (handler.methods().isEmpty()) {
@@ -73,6 +76,13 @@ public final class Deduplicator {
 		catch (InvalidHandlerException ex) {
 			throw InvalidRouteException.of(route.description(), ex);
 		}
+	}
+
+	private static KeyExpression.DocumentReader documentReader(MqttRouteDefinition route,
+			HandlerMethodSettings settings) {
+		HandlerArgument document = new PayloadArguments(settings, false, "MQTT route " + route.description())
+			.reader(Map.class, null);
+		return (delivery) -> document.resolve(new HandlerInvocation(delivery, Settled.INSTANCE));
 	}
 
 	private static StagedHandler checkedHandler(MqttRouteDefinition route) {
@@ -115,7 +125,12 @@ public final class Deduplicator {
 	public Keyed read(MqttDelivery delivery, Acknowledgment acknowledgment) throws Exception {
 		EarlySettlement early = new EarlySettlement(acknowledgment);
 		StagedHandler.Input input = this.handler.prepare(delivery, early);
-		return new Keyed(input, this.expression.key(delivery, input.payload()), early);
+		try {
+			return new Keyed(input, this.expression.key(delivery, input.payload()), early);
+		}
+		catch (MissingKeyException ex) {
+			throw MqttDeduplicationException.missing(ex);
+		}
 	}
 
 	/**

@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.route;
 
+import io.gobridge.mqtt.route.key.MissingKeyException;
+
 /**
  * A route that de-duplicates cannot tell whether it has handled a message. The handler
  * was not called. The message is not retried, and becomes a dead letter whatever
@@ -18,10 +20,8 @@ public final class MqttDeduplicationException extends RuntimeException {
 		this.keyReused = keyReused;
 	}
 
-	static MqttDeduplicationException missing(String expression, String problem) {
-		return new MqttDeduplicationException(
-				"The message has no key: '" + expression + "' " + problem + ". Correct the publisher, or deduplicateBy",
-				false);
+	static MqttDeduplicationException missing(MissingKeyException failure) {
+		return new MqttDeduplicationException(String.valueOf(failure.getMessage()), false);
 	}
 
 	static MqttDeduplicationException reused(String expression) {

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.route;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 import io.gobridge.mqtt.message.MqttDelivery;
@@ -11,6 +12,9 @@ import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.KotlinDefaults;
 import io.gobridge.mqtt.route.method.PayloadValidation;
 import io.gobridge.mqtt.route.method.ValidationRequest;
+import io.gobridge.mqtt.route.payload.PayloadConversion;
+import io.gobridge.mqtt.route.payload.PayloadText;
+import io.gobridge.mqtt.route.payload.UnreadablePayloadException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.GenericTypeResolver;
@@ -95,10 +99,7 @@ final class PayloadArguments {
 		}
 		HandlerArgument payload = validated(reader(target(parameter, type), false), validation);
 		return (invocation) -> {
-			Object value = payload.resolve(invocation);
-			if (value == null) {
-				throw PayloadConversion.empty(raw);
-			}
+			Object value = Objects.requireNonNull(payload.resolve(invocation));
 			return new GenericMessage<>(value, invocation.message().getHeaders());
 		};
 	}
@@ -132,16 +133,43 @@ final class PayloadArguments {
 			return HandlerArgument.of((delivery) -> ByteBuffer.wrap(delivery.payload()).asReadOnlyBuffer());
 		}
 		if (raw == String.class || raw == CharSequence.class) {
-			return HandlerArgument.of(new PayloadText()::decode);
+			PayloadText text = new PayloadText();
+			return HandlerArgument.of((delivery) -> text(text, delivery));
 		}
-		if (this.settings.format() == null && this.settings.converters().isEmpty() && !BareValues.isScalar(raw)) {
+		PayloadFormat format = this.settings.format();
+		if (format == null && this.settings.converters().isEmpty() && !PayloadConversion.isScalar(raw)) {
 			throw new InvalidHandlerException(
 					"nothing can convert a payload to " + target.type().getTypeName()
 							+ ": there is neither a MessageConverter bean nor Jackson",
 					"Add spring-boot-starter-jackson, define a MessageConverter, or take byte[] or String.");
 		}
-		PayloadConversion conversion = new PayloadConversion(this.settings, target, nullable, this.owner);
-		return this.settings.converters().isEmpty() ? HandlerArgument.of(conversion::decode) : conversion::convert;
+		PayloadConversion conversion = new PayloadConversion(this.settings.converters(),
+				(format != null) ? new FormatDecoder(format, target.type(), this.owner) : null,
+				this.settings.conversionService(), target, nullable);
+		if (this.settings.converters().isEmpty()) {
+			return HandlerArgument.of((delivery) -> convert(conversion, delivery, null));
+		}
+		return (invocation) -> convert(conversion, invocation.delivery(),
+				(invocation.delivery().payload().length > 0) ? invocation.message() : null);
+	}
+
+	private static String text(PayloadText text, MqttDelivery delivery) {
+		try {
+			return text.decode(delivery);
+		}
+		catch (UnreadablePayloadException ex) {
+			throw new MqttConversionException(String.valueOf(ex.getMessage()), ex.reason());
+		}
+	}
+
+	private static @Nullable Object convert(PayloadConversion conversion, MqttDelivery delivery,
+			@Nullable Message<?> message) {
+		try {
+			return conversion.convert(delivery, message);
+		}
+		catch (UnreadablePayloadException ex) {
+			throw new MqttConversionException(String.valueOf(ex.getMessage()), ex.reason());
+		}
 	}
 
 	private static Type resolved(ResolvableType type, MethodParameter parameter) {

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.route;
 
 import org.jspecify.annotations.Nullable;
 
+import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 
 /**

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.route;
 
 import java.util.function.BooleanSupplier;
 
+import io.gobridge.mqtt.route.key.KeyExpression;
 import io.gobridge.mqtt.topic.RetainHandling;
 import org.jspecify.annotations.Nullable;
 

@@ -31,9 +31,9 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.util.Assert;
 
-import io.gobridge.mqtt.route.MessageKeys;
-import io.gobridge.mqtt.route.MessageKeys.Key;
-import io.gobridge.mqtt.route.MessageKeys.Verdict;
+import io.gobridge.mqtt.route.key.MessageKeys;
+import io.gobridge.mqtt.route.key.MessageKeys.Key;
+import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.transaction.DatabaseFailures;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A delivery of a test.
  */
-record TestDelivery(String topic, byte[] payload, @Nullable String contentType, @Nullable String responseTopic,
+public record TestDelivery(String topic, byte[] payload, @Nullable String contentType, @Nullable String responseTopic,
 		byte @Nullable [] correlationData, @Nullable Duration messageExpiry,
 		UserProperties userProperties) implements BareDelivery {
 
@@ -22,11 +22,11 @@ record TestDelivery(String topic, byte[] payload, @Nullable String contentType, 
 		return new TestDelivery(topic, payload, null, null, null, null, UserProperties.empty());
 	}
 
-	static TestDelivery of(String topic, String payload) {
+	public static TestDelivery of(String topic, String payload) {
 		return of(topic, payload.getBytes(StandardCharsets.UTF_8));
 	}
 
-	TestDelivery withContentType(String contentType) {
+	public TestDelivery withContentType(String contentType) {
 		return new TestDelivery(this.topic, this.payload, contentType, this.responseTopic, this.correlationData,
 				this.messageExpiry, this.userProperties);
 	}
@@ -41,7 +41,7 @@ record TestDelivery(String topic, byte[] payload, @Nullable String contentType, 
 				messageExpiry, this.userProperties);
 	}
 
-	TestDelivery with(String name, String value) {
+	public TestDelivery with(String name, String value) {
 		return new TestDelivery(this.topic, this.payload, this.contentType, this.responseTopic, this.correlationData,
 				this.messageExpiry, this.userProperties.and(name, value));
 	}

@@ -14,9 +14,9 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.ClassUtils;
 
 import io.gobridge.mqtt.deduplication.HandlerTransaction;
-import io.gobridge.mqtt.route.MessageKeys;
-import io.gobridge.mqtt.route.MessageKeys.Key;
-import io.gobridge.mqtt.route.MessageKeys.Verdict;
+import io.gobridge.mqtt.route.key.MessageKeys;
+import io.gobridge.mqtt.route.key.MessageKeys.Key;
+import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
 import io.gobridge.mqtt.route.method.MethodTarget;
 
 /**

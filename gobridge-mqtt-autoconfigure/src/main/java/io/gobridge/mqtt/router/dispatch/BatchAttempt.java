@@ -8,7 +8,7 @@ import io.gobridge.mqtt.message.DeliveryContext;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.BatchRouteHandler;
 import io.gobridge.mqtt.route.Deduplicator;
-import io.gobridge.mqtt.route.MessageKeys;
+import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.router.AttemptContext;
 import io.gobridge.mqtt.router.lane.Route;
 import io.micrometer.observation.Observation;

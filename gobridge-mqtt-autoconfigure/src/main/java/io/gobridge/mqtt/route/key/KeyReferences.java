@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.route;
+package io.gobridge.mqtt.route.key;
 
 import java.lang.reflect.Modifier;
 import java.util.Arrays;

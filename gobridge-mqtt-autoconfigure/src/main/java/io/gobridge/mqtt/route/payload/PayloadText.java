@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.route;
+package io.gobridge.mqtt.route.payload;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -15,7 +15,7 @@ import org.springframework.util.MimeTypeUtils;
  * Decodes payloads as text, without a byte order mark. Strict, unlike
  * {@code new String()}: a replacement character would hide a broken message. Thread-safe.
  */
-final class PayloadText {
+public final class PayloadText {
 
 	private static final String BYTE_ORDER_MARK = "\uFEFF";
 
@@ -24,9 +24,9 @@ final class PayloadText {
 
 	/**
 	 * Decodes a payload.
-	 * @throws MqttConversionException if it is not text
+	 * @throws UnreadablePayloadException if it is not text
 	 */
-	String decode(MqttDelivery delivery) {
+	public String decode(MqttDelivery delivery) {
 		byte[] payload = delivery.payload();
 		Declared declared = declared(delivery.contentType());
 		String text = (declared != null && declared.multiByte) ? decode(payload, declared.charset) : null;
@@ -54,13 +54,13 @@ final class PayloadText {
 		if (startsWith(payload, 0x78, 0x9C) || startsWith(payload, 0x78, 0xDA) || startsWith(payload, 0x78, 0x01)) {
 			throw compressed("zlib");
 		}
-		throw new MqttConversionException((charset != null) ? "The payload is not valid " + charset
+		throw new UnreadablePayloadException((charset != null) ? "The payload is not valid " + charset
 			.name() : "The payload is not valid UTF-8, and its content type names no known charset. If it is text, "
 					+ "declare one, as in 'text/plain; charset=ISO-8859-1'; otherwise take byte[] or add a MessageConverter");
 	}
 
-	private static MqttConversionException compressed(String method) {
-		return new MqttConversionException("The payload is compressed with " + method
+	private static UnreadablePayloadException compressed(String method) {
+		return new UnreadablePayloadException("The payload is compressed with " + method
 				+ ". Take byte[], or add a MessageConverter that inflates it");
 	}
 

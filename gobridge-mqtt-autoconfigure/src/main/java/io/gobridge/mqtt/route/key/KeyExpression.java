@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.route;
+package io.gobridge.mqtt.route.key;
 
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
@@ -30,13 +30,14 @@ import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
 
 import io.gobridge.mqtt.message.MqttDelivery;
-import io.gobridge.mqtt.route.method.Settled;
+import io.gobridge.mqtt.route.method.InvalidHandlerException;
+import io.gobridge.mqtt.topic.TopicTemplate;
 
 /**
  * The {@code deduplicateBy} expression of a route. It can read properties and call
  * instance methods, and reaches no types, constructors or beans. Thread-safe.
  */
-final class KeyExpression {
+public final class KeyExpression {
 
 	private static final boolean JACKSON_PRESENT = ClassUtils.isPresent("tools.jackson.databind.JsonNode",
 			KeyExpression.class.getClassLoader());
@@ -50,32 +51,35 @@ final class KeyExpression {
 
 	private final EvaluationContext context;
 
-	private final RouteTemplates templates;
+	private final List<TopicTemplate> templates;
 
 	private final byte[] route;
 
 	private final boolean readsPayload;
 
 	/** Reads the properties of a payload that the handler takes unconverted. */
-	private final @Nullable HandlerArgument document;
+	private final @Nullable DocumentReader document;
 
-	KeyExpression(String text, MqttRouteDefinition definition, @Nullable Class<?> payloadType,
-			Supplier<HandlerMethodSettings> settings) {
+	/**
+	 * Parses and checks an expression.
+	 * @param payloadType the class of every converted payload, or {@code null}
+	 * @param documents called only if properties of an unconverted payload are read
+	 * @throws InvalidHandlerException if it can never find a key
+	 */
+	public KeyExpression(String text, String routeId, List<TopicTemplate> templates, @Nullable Class<?> payloadType,
+			Supplier<DocumentReader> documents) {
 		this.text = text;
-		this.templates = new RouteTemplates(definition.templates());
-		this.route = bytes(definition.id());
+		this.templates = templates;
+		this.route = bytes(routeId);
 		this.expression = parse(text);
 		KeyReferences references = new KeyReferences(text, this.expression.getAST());
-		references.checkVariables(definition.templates());
+		references.checkVariables(templates);
 		this.readsPayload = references.readsPayload();
 		boolean converted = payloadType != null && !isRaw(payloadType);
 		if (payloadType != null && converted) {
 			references.checkPayload(payloadType);
 		}
-		this.document = (references.readsPayloadProperties() && !converted)
-				? new PayloadArguments(settings.get(), false, "MQTT route " + definition.description())
-					.reader(Map.class, null)
-				: null;
+		this.document = (references.readsPayloadProperties() && !converted) ? documents.get() : null;
 		PropertyAccessor beans = DataBindingPropertyAccessor.forReadOnlyAccess();
 		this.context = (JACKSON_PRESENT ? JsonNodeAccessor.context(new Entries(), beans)
 				: SimpleEvaluationContext.forPropertyAccessors(new Entries(), beans))
@@ -94,7 +98,7 @@ final class KeyExpression {
 	}
 
 	/** Whether a valid expression finds no key in a message without user properties. */
-	static boolean needsUserProperties(String text) {
+	public static boolean needsUserProperties(String text) {
 		return new KeyReferences(text, parse(text).getAST()).readsOnly(KeyReferences.USER_PROPERTIES);
 	}
 
@@ -103,23 +107,23 @@ final class KeyExpression {
 				|| ByteBuffer.class.isAssignableFrom(type);
 	}
 
-	String text() {
+	public String text() {
 		return this.text;
 	}
 
 	/**
 	 * Computes the key of a message.
 	 * @param payload the payload as the handler gets it
-	 * @throws MqttDeduplicationException if it has none
+	 * @throws MissingKeyException if it has none
 	 */
-	MessageKeys.Key key(MqttDelivery delivery, @Nullable Object payload) throws Exception {
+	public MessageKeys.Key key(MqttDelivery delivery, @Nullable Object payload) throws Exception {
 		Object readable = (this.document != null && payload != null && isRaw(payload.getClass()))
-				? this.document.resolve(new HandlerInvocation(delivery, Settled.INSTANCE)) : payload;
+				? this.document.read(delivery) : payload;
 		byte[] value;
 		try {
 			value = encode(evaluate(delivery, readable), 0);
 		}
-		catch (MqttDeduplicationException ex) {
+		catch (MissingKeyException ex) {
 			throw (this.readsPayload && delivery.payload().length == 0)
 					? missing("finds none in an empty payload, such as a deleted retained message") : ex;
 		}
@@ -206,20 +210,35 @@ final class KeyExpression {
 		return bytes.array();
 	}
 
-	private MqttDeduplicationException missing(String problem) {
-		return MqttDeduplicationException.missing(this.text, problem);
+	private MissingKeyException missing(String problem) {
+		return new MissingKeyException(this.text, problem);
 	}
 
-	private record Root(MqttDelivery delivery, @Nullable Object payload, RouteTemplates templates) {
+	/** Reads a payload as a map. */
+	@FunctionalInterface
+	public interface DocumentReader {
+
+		@Nullable Object read(MqttDelivery delivery) throws Exception;
+
+	}
+
+	private record Root(MqttDelivery delivery, @Nullable Object payload, List<TopicTemplate> templates) {
 
 		@Nullable Object get(String name) {
 			return switch (name) {
 				case KeyReferences.PAYLOAD -> this.payload;
-				case KeyReferences.VARIABLES ->
-					this.templates.matching(this.delivery.topic()).variables(this.delivery.topic());
+				case KeyReferences.VARIABLES -> variables(this.delivery.topic());
 				case KeyReferences.USER_PROPERTIES -> userProperties();
 				default -> null;
 			};
+		}
+
+		private Map<String, String> variables(String topic) {
+			return this.templates.stream()
+				.filter((template) -> template.filter().matches(topic))
+				.findFirst()
+				.orElseThrow()
+				.variables(topic);
 		}
 
 		private Map<String, String> userProperties() {

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.route;
+package io.gobridge.mqtt.route.payload;
 
 import java.lang.reflect.Type;
 import java.net.URI;
@@ -100,7 +100,7 @@ final class BareValues {
 
 	/**
 	 * Converts text with the application's own converter.
-	 * @throws MqttConversionException if it refuses
+	 * @throws UnreadablePayloadException if it refuses
 	 */
 	Object convertWithOwn(String text) {
 		boolean quoted = text.length() > 1 && text.startsWith("\"") && text.endsWith("\"")
@@ -128,7 +128,7 @@ final class BareValues {
 	/**
 	 * Converts text with the service, or else as the JSON string that it stands for.
 	 * @param json reads JSON as the type, or {@code null}
-	 * @throws MqttConversionException if neither can
+	 * @throws UnreadablePayloadException if neither can
 	 */
 	Object convert(String text, @Nullable Function<String, @Nullable Object> json) {
 		if (Number.class.isAssignableFrom(this.type)) {
@@ -171,7 +171,7 @@ final class BareValues {
 		}
 	}
 
-	private MqttConversionException failure(String reason, @Nullable Exception ex) {
+	private UnreadablePayloadException failure(String reason, @Nullable Exception ex) {
 		return PayloadConversion.failure(this.target.getResolvableType().getType(), reason, ex);
 	}
 

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.route;
+package io.gobridge.mqtt.route.key;
 
 import java.util.Date;
 import java.util.HashSet;
@@ -13,10 +13,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
-import org.springframework.core.convert.support.DefaultConversionService;
-
+import io.gobridge.mqtt.route.PayloadReader;
+import io.gobridge.mqtt.route.TestDelivery;
 import io.gobridge.mqtt.route.json.JsonPayloadFormat;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
+import io.gobridge.mqtt.topic.TopicTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -86,8 +87,7 @@ class KeyExpressionTests {
 			payload.toString().substring(999) | cannot be evaluated
 			""")
 	void aMissingKeyIsReportedWithoutThePayload(String expression, String problem) {
-		assertThatExceptionOfType(MqttDeduplicationException.class)
-			.isThrownBy(() -> key(expression, JSON.readTree(TEXT)))
+		assertThatExceptionOfType(MissingKeyException.class).isThrownBy(() -> key(expression, JSON.readTree(TEXT)))
 			.withMessageContaining(problem)
 			.withMessageNotContaining("parts")
 			.withNoCause();
@@ -102,7 +102,7 @@ class KeyExpressionTests {
 			userProperties.absent          | is null
 			""")
 	void anEmptyPayloadIsNamedIfTheKeyNeedsIt(String expression, String problem) {
-		assertThatExceptionOfType(MqttDeduplicationException.class)
+		assertThatExceptionOfType(MissingKeyException.class)
 			.isThrownBy(() -> expression(expression, Reading.class).key(TestDelivery.of("meters/7", ""), null))
 			.withMessageContaining("'" + expression + "' " + problem);
 	}
@@ -117,7 +117,7 @@ class KeyExpressionTests {
 
 	@Test
 	void anObjectThatPrintsItsIdentityIsNoKey() {
-		assertThatExceptionOfType(MqttDeduplicationException.class).isThrownBy(() -> key("payload", new Bean()))
+		assertThatExceptionOfType(MissingKeyException.class).isThrownBy(() -> key("payload", new Bean()))
 			.withMessageContaining("toString()");
 	}
 
@@ -147,14 +147,9 @@ class KeyExpressionTests {
 	}
 
 	private static KeyExpression expression(String text, Class<?> payloadType) {
-		MqttRouteDefinition route = MqttRouteDefinition.builder("meters")
-			.topic("meters/{device}")
-			.handler((delivery) -> {
-			})
-			.build();
-		return new KeyExpression(text, route, payloadType,
-				() -> new HandlerMethodSettings(DefaultConversionService.getSharedInstance(), List.of(),
-						new JsonPayloadFormat(JSON), List.of(), null, null));
+		PayloadReader reader = new PayloadReader(List.of(), new JsonPayloadFormat(JSON));
+		return new KeyExpression(text, "meters", List.of(TopicTemplate.of("meters/{device}")), payloadType,
+				() -> (delivery) -> reader.read(delivery, Map.class));
 	}
 
 	private record Reading(int id) {

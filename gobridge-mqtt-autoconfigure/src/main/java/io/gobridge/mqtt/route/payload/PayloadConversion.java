@@ -1,8 +1,9 @@
-package io.gobridge.mqtt.route;
+package io.gobridge.mqtt.route.payload;
 
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
@@ -10,7 +11,9 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.core.convert.ConversionService;
 import org.springframework.messaging.Message;
+import org.springframework.messaging.MessageHeaders;
 import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.messaging.converter.SmartMessageConverter;
 import org.springframework.messaging.support.MessageBuilder;
@@ -24,7 +27,7 @@ import org.springframework.util.MimeTypeUtils;
  * built-in format. Only builds a message if there are converters. Only what that format
  * refuses is cleaned and read again, as JSON or as a bare value.
  */
-final class PayloadConversion {
+public final class PayloadConversion {
 
 	/** Content types that say JSON in another way, or nothing about the format. */
 	private static final Pattern VAGUE = Pattern
@@ -33,9 +36,7 @@ final class PayloadConversion {
 
 	private final MessageConverter[] converters;
 
-	private final @Nullable PayloadFormat format;
-
-	private final PayloadFormat.@Nullable Decoder decoder;
+	private final @Nullable PayloadDecoder format;
 
 	private final PayloadText text = new PayloadText();
 
@@ -47,34 +48,33 @@ final class PayloadConversion {
 
 	/**
 	 * Creates the conversion.
-	 * @param owner who reads the payloads, as the subject of a log line
+	 * @param format reads payloads that no converter accepts, or {@code null}
+	 * @param nullable whether an empty payload is {@code null}
 	 */
-	PayloadConversion(HandlerMethodSettings settings, Target target, boolean nullable, String owner) {
-		PayloadFormat format = settings.format();
-		this.converters = settings.converters().toArray(MessageConverter[]::new);
+	public PayloadConversion(List<MessageConverter> converters, @Nullable PayloadDecoder format,
+			ConversionService conversionService, Target target, boolean nullable) {
+		this.converters = converters.toArray(MessageConverter[]::new);
 		this.format = format;
-		this.decoder = (format instanceof BuiltInPayloadFormat json) ? json.decoder(target.type(), owner)
-				: (format != null) ? format.decoder(target.type()) : null;
-		this.bare = new BareValues(settings.conversionService(), target.type());
+		this.bare = new BareValues(conversionService, target.type());
 		this.target = target;
 		this.nullable = nullable;
 	}
 
-	/** Asks the message converters first. */
-	@Nullable Object convert(HandlerInvocation invocation) {
-		MqttDelivery delivery = invocation.delivery();
-		Message<?> message = (delivery.payload().length > 0) ? invocation.message() : null;
+	/** Whether values of a class can be read without a message converter or a format. */
+	public static boolean isScalar(Class<?> type) {
+		return BareValues.isScalar(type);
+	}
+
+	/**
+	 * Converts a payload.
+	 * @param message the delivery for the message converters, or {@code null} to ask none
+	 * @throws UnreadablePayloadException if it cannot
+	 */
+	public @Nullable Object convert(MqttDelivery delivery, @Nullable Message<?> message) {
 		Object value = (message != null) ? convert(message) : null;
-		return (value != null) ? value : decode(delivery, message);
-	}
-
-	/** For an application without message converters. */
-	@Nullable Object decode(MqttDelivery delivery) {
-		return decode(delivery, null);
-	}
-
-	private @Nullable Object decode(MqttDelivery delivery, @Nullable Message<?> declined) {
-		Object value = (delivery.payload().length > 0) ? read(delivery, declined) : null;
+		if (value == null && delivery.payload().length > 0) {
+			value = read(delivery, message);
+		}
 		if (value == null && !this.nullable) {
 			throw empty(this.target.raw());
 		}
@@ -83,7 +83,7 @@ final class PayloadConversion {
 
 	private @Nullable Object read(MqttDelivery delivery, @Nullable Message<?> declined) {
 		byte[] payload = delivery.payload();
-		MqttConversionException refusal = null;
+		UnreadablePayloadException refusal = null;
 		if (BareValues.isBare(payload[0]) && this.bare.hasOwnConverter()) {
 			// Before JSON, which would take 1 for the second constant of an enum.
 			try {
@@ -92,18 +92,18 @@ final class PayloadConversion {
 					return this.bare.convertWithOwn(value);
 				}
 			}
-			catch (MqttConversionException ex) {
+			catch (UnreadablePayloadException ex) {
 				refusal = ex;
 			}
 		}
 		String contentType = delivery.contentType();
-		MqttConversionException failure = null;
+		UnreadablePayloadException failure = null;
 		if (this.format != null && this.format.accepts(contentType)) {
 			try {
 				return decode(payload);
 			}
-			catch (MqttConversionException ex) {
-				if (!(this.format instanceof BuiltInPayloadFormat) || exceedsLimit(ex)) {
+			catch (UnreadablePayloadException ex) {
+				if (!this.format.isJson() || exceedsLimit(ex)) {
 					throw ex;
 				}
 				failure = ex;
@@ -121,15 +121,15 @@ final class PayloadConversion {
 	 * @param refusal why the application's converter from text could not
 	 */
 	private @Nullable Object readAsText(MqttDelivery delivery, @Nullable Message<?> declined,
-			@Nullable MqttConversionException failure, @Nullable MqttConversionException refusal) {
+			@Nullable UnreadablePayloadException failure, @Nullable UnreadablePayloadException refusal) {
 		String clean = withoutPadding(this.text.decode(delivery));
-		boolean json = this.format instanceof BuiltInPayloadFormat;
-		MqttConversionException last = failure;
+		boolean json = this.format != null && this.format.isJson();
+		UnreadablePayloadException last = failure;
 		if (json && (failure == null || !Arrays.equals(clean.getBytes(StandardCharsets.UTF_8), delivery.payload()))) {
 			try {
 				return readJson(clean, declined);
 			}
-			catch (MqttConversionException ex) {
+			catch (UnreadablePayloadException ex) {
 				if (exceedsLimit(ex)) {
 					throw ex;
 				}
@@ -167,23 +167,23 @@ final class PayloadConversion {
 		byte[] payload = json.getBytes(StandardCharsets.UTF_8);
 		Object value = (declined != null) ? convert(MessageBuilder.withPayload(payload)
 			.copyHeaders(declined.getHeaders())
-			.setHeader(MqttMessageHeaders.CONTENT_TYPE, MimeTypeUtils.APPLICATION_JSON_VALUE)
+			.setHeader(MessageHeaders.CONTENT_TYPE, MimeTypeUtils.APPLICATION_JSON_VALUE)
 			.build()) : null;
 		return (value != null) ? value : decode(payload);
 	}
 
 	private @Nullable Object decode(byte[] payload) {
 		try {
-			return Objects.requireNonNull(this.decoder).decode(payload);
+			return Objects.requireNonNull(this.format).decode(payload);
 		}
 		catch (Exception ex) {
 			throw failure(Objects.requireNonNull(this.format).describe(ex), ex);
 		}
 	}
 
-	private boolean exceedsLimit(MqttConversionException failure) {
-		return this.format instanceof BuiltInPayloadFormat json && failure.reason() instanceof Exception reason
-				&& json.exceedsLimit(reason);
+	private boolean exceedsLimit(UnreadablePayloadException failure) {
+		Exception reason = failure.reason();
+		return this.format != null && reason != null && this.format.exceedsLimit(reason);
 	}
 
 	private @Nullable Object convert(Message<?> message) {
@@ -216,24 +216,24 @@ final class PayloadConversion {
 		return null;
 	}
 
-	private MqttConversionException noConverter(@Nullable String contentType) {
-		return new MqttConversionException("No converter for a payload " + ((contentType != null)
+	private UnreadablePayloadException noConverter(@Nullable String contentType) {
+		return new UnreadablePayloadException("No converter for a payload " + ((contentType != null)
 				? "of content type " + TopicNames.printable(contentType) : "without a content type") + " to "
 				+ this.target.type().getTypeName());
 	}
 
-	static MqttConversionException empty(Class<?> type) {
-		return new MqttConversionException("The message has an empty payload or null, but a " + type.getTypeName()
+	private static UnreadablePayloadException empty(Class<?> type) {
+		return new UnreadablePayloadException("The message has an empty payload or null, but a " + type.getTypeName()
 				+ " is required; an Optional or @Nullable parameter would take it");
 	}
 
-	private MqttConversionException failure(String reason, @Nullable Exception ex) {
+	private UnreadablePayloadException failure(String reason, @Nullable Exception ex) {
 		return failure(this.target.type(), reason, ex);
 	}
 
-	static MqttConversionException failure(Type type, String reason, @Nullable Exception ex) {
-		return new MqttConversionException("The payload cannot be converted to " + type.getTypeName() + ": " + reason,
-				ex);
+	static UnreadablePayloadException failure(Type type, String reason, @Nullable Exception ex) {
+		return new UnreadablePayloadException(
+				"The payload cannot be converted to " + type.getTypeName() + ": " + reason, ex);
 	}
 
 	/**
@@ -243,7 +243,7 @@ final class PayloadConversion {
 	 * @param raw the class
 	 * @param type the generic type without type variables
 	 */
-	record Target(@Nullable Object hint, Class<?> raw, Type type) {
+	public record Target(@Nullable Object hint, Class<?> raw, Type type) {
 	}
 
 }

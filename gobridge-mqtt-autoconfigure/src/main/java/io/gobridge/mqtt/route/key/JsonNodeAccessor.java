@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.route;
+package io.gobridge.mqtt.route.key;
 
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;

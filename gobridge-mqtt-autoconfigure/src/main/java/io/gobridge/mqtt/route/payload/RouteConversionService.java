@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.route;
+package io.gobridge.mqtt.route.payload;
 
 import java.lang.reflect.Method;
 import java.util.function.Supplier;
@@ -13,8 +13,8 @@ import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Internal. The application's conversion service, with its {@code Converter} beans for
- * what that service cannot convert. Thread-safe.
+ * The application's conversion service, with its {@code Converter} beans for what that
+ * service cannot convert. Thread-safe.
  */
 public final class RouteConversionService implements ConversionService {
 

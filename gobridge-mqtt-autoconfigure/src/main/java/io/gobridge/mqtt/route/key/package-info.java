@@ -1,0 +1,7 @@
+/**
+ * Internal. Computes the keys by which a route de-duplicates messages.
+ */
+@NullMarked
+package io.gobridge.mqtt.route.key;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,7 @@
+/**
+ * Internal. Converts payloads and other text of a message to the types of a handler.
+ */
+@NullMarked
+package io.gobridge.mqtt.route.payload;
+
+import org.jspecify.annotations.NullMarked;
