@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
@@ -13,12 +14,24 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.aot.hint.ExecutableMode;
+import org.springframework.aot.hint.MemberCategory;
+import org.springframework.aot.hint.RuntimeHints;
+import org.springframework.aot.hint.RuntimeHintsRegistrar;
+import org.springframework.aot.hint.TypeReference;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.convert.ApplicationConversionService;
+import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.core.convert.ConversionService;
+import org.springframework.core.convert.TypeDescriptor;
+import org.springframework.core.convert.converter.Converter;
+import org.springframework.core.convert.converter.ConverterFactory;
+import org.springframework.core.convert.converter.GenericConverter;
+import org.springframework.core.convert.support.GenericConversionService;
 import org.springframework.format.support.FormattingConversionService;
 import org.springframework.messaging.converter.CompositeMessageConverter;
 import org.springframework.messaging.converter.MessageConverter;
@@ -33,6 +46,7 @@ import org.springframework.messaging.converter.StringMessageConverter;
  * @param outbound writes everything except bytes and text
  * @param text converts bare payloads, topic variables and user properties
  */
+@ImportRuntimeHints(PayloadConverters.Hints.class)
 record PayloadConverters(List<MessageConverter> ofApplication, @Nullable PayloadFormat format,
 		MessageConverter outbound, ConversionService text) {
 
@@ -58,12 +72,17 @@ record PayloadConverters(List<MessageConverter> ofApplication, @Nullable Payload
 		}
 		outbound.add(new StringMessageConverter());
 		return new PayloadConverters(List.copyOf(own), (codec != null) ? codec.format() : null,
-				new CompositeMessageConverter(outbound),
-				new RouteConversionService(Objects.requireNonNullElseGet(beanFactory.getConversionService(),
-						ApplicationConversionService::getSharedInstance), () -> converterBeans(beanFactory)));
+				new CompositeMessageConverter(outbound), conversionService(beanFactory));
 	}
 
-	private static ConversionService converterBeans(ListableBeanFactory beanFactory) {
+	private static ConversionService conversionService(ConfigurableListableBeanFactory beanFactory) {
+		ConversionService defaults = ApplicationConversionService.getSharedInstance();
+		return new RouteConversionService(Objects.requireNonNullElse(beanFactory.getConversionService(), defaults),
+				defaults, () -> serviceOfBeans(new ConverterBeanFactory(beanFactory)),
+				() -> serviceOfBeans(beanFactory));
+	}
+
+	private static ConversionService serviceOfBeans(ListableBeanFactory beanFactory) {
 		FormattingConversionService service = new FormattingConversionService();
 		try {
 			ApplicationConversionService.addBeans(service, beanFactory);
@@ -73,6 +92,46 @@ record PayloadConverters(List<MessageConverter> ofApplication, @Nullable Payload
 			logger.warn("Not all Converter and Formatter beans are used for MQTT messages: {}", ex.getMessage());
 		}
 		return service;
+	}
+
+	/**
+	 * Shows Boot the converters of an application without its formatters. Boot has to
+	 * register them, since only it finds the types of a lambda.
+	 */
+	private static final class ConverterBeanFactory extends DefaultListableBeanFactory {
+
+		private final ListableBeanFactory application;
+
+		ConverterBeanFactory(ListableBeanFactory application) {
+			super(application);
+			this.application = application;
+		}
+
+		@Override
+		public <T> Map<String, T> getBeansOfType(@Nullable Class<T> type) {
+			boolean converter = type == Converter.class || type == ConverterFactory.class
+					|| type == GenericConverter.class;
+			return converter ? this.application.getBeansOfType(type) : Map.of();
+		}
+
+	}
+
+	/** Lets a native image find the converter that a conversion service chooses. */
+	static final class Hints implements RuntimeHintsRegistrar {
+
+		@Override
+		public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
+			hints.reflection()
+				.registerType(GenericConversionService.class, (type) -> type.withMethod("getConverter",
+						TypeReference.listOf(TypeDescriptor.class, TypeDescriptor.class), ExecutableMode.INVOKE));
+			for (Class<?> service : List.of(GenericConversionService.class, FormattingConversionService.class,
+					ApplicationConversionService.class)) {
+				for (Class<?> adapter : service.getDeclaredClasses()) {
+					hints.reflection().registerType(adapter, MemberCategory.ACCESS_DECLARED_FIELDS);
+				}
+			}
+		}
+
 	}
 
 }

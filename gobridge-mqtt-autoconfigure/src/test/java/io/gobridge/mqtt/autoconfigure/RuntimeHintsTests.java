@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.autoconfigure;
 
+import java.lang.reflect.Method;
 import java.util.List;
 import java.util.ResourceBundle;
 
@@ -15,6 +16,9 @@ import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.TypeReference;
 import org.springframework.aot.hint.annotation.ReflectiveRuntimeHintsRegistrar;
 import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
+import org.springframework.core.convert.TypeDescriptor;
+import org.springframework.core.convert.support.GenericConversionService;
+import org.springframework.format.support.FormattingConversionService;
 import org.springframework.messaging.Message;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -39,6 +43,16 @@ class RuntimeHintsTests {
 				.withMemberCategory(MemberCategory.INVOKE_DECLARED_CONSTRUCTORS)).as(type.getName())
 				.accepts(this.hints);
 		}
+	}
+
+	@Test
+	void theConverterThatAServiceChoosesCanBeLookedUp() throws Exception {
+		new PayloadConverters.Hints().registerHints(this.hints, null);
+		Method lookup = GenericConversionService.class.getDeclaredMethod("getConverter", TypeDescriptor.class,
+				TypeDescriptor.class);
+		assertThat(RuntimeHintsPredicates.reflection().onMethodInvocation(lookup)).accepts(this.hints);
+		Class<?> adapter = Class.forName(FormattingConversionService.class.getName() + "$ParserConverter");
+		assertThat(RuntimeHintsPredicates.reflection().onFieldAccess(adapter, "parser")).accepts(this.hints);
 	}
 
 	@Test

@@ -92,7 +92,8 @@ final class BareValues {
 	private Optional<ConversionService> own() {
 		Optional<ConversionService> own = this.own;
 		if (own == null) {
-			own = Optional.ofNullable(RouteConversionService.ownFor(this.service, this.target));
+			own = Optional
+				.ofNullable((this.service instanceof RouteConversionService route) ? route.ownFor(this.target) : null);
 			this.own = own;
 		}
 		return own;
@@ -163,8 +164,10 @@ final class BareValues {
 	}
 
 	private @Nullable Object standard(String text) {
+		ConversionService service = (this.service instanceof RouteConversionService route)
+				? route.standardFor(this.target) : this.service;
 		try {
-			return this.service.convert(text, STRING, this.target);
+			return service.convert(text, STRING, this.target);
 		}
 		catch (ConversionException ex) {
 			return null;

@@ -1,72 +1,91 @@
 package io.gobridge.mqtt.route.payload;
 
-import java.lang.reflect.Method;
+import java.time.temporal.TemporalAccessor;
+import java.time.temporal.TemporalAmount;
+import java.util.Calendar;
+import java.util.Date;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.convert.ConversionException;
 import org.springframework.core.convert.ConversionService;
 import org.springframework.core.convert.TypeDescriptor;
-import org.springframework.core.convert.support.GenericConversionService;
-import org.springframework.util.ReflectionUtils;
+import org.springframework.core.convert.support.DefaultConversionService;
+import org.springframework.util.ConcurrentReferenceHashMap;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
  * The application's conversion service, with its {@code Converter} beans for what that
- * service cannot convert. Thread-safe.
+ * service cannot convert. Formatters are written for people and their locale, so they are
+ * kept away from JDK types and enums. Thread-safe.
  */
 public final class RouteConversionService implements ConversionService {
 
 	private static final TypeDescriptor STRING = TypeDescriptor.valueOf(String.class);
 
-	private final ConversionService standard;
+	private final ConversionService application;
 
-	private final SingletonSupplier<ConversionService> beans;
+	private final ConversionService defaults;
+
+	private final SingletonSupplier<ConversionService> converters;
+
+	private final SingletonSupplier<ConversionService> convertersAndFormatters;
+
+	private final Map<TypePair, Optional<Class<?>>> formattedTypes = new ConcurrentReferenceHashMap<>();
 
 	/**
-	 * Creates the service.
-	 * @param standard the application's service
-	 * @param beans creates a service that has only the beans. Called as late as possible,
-	 * since they may depend on the sessions
+	 * Creates the service. The suppliers are called as late as possible, since the beans
+	 * may depend on the sessions.
+	 * @param application the application's service
+	 * @param defaults the service of an application that has registered nothing
+	 * @param converters creates a service that has only the converter beans
+	 * @param convertersAndFormatters creates one that also has the formatter beans
 	 */
-	public RouteConversionService(ConversionService standard, Supplier<ConversionService> beans) {
-		this.standard = standard;
-		this.beans = SingletonSupplier.of(beans);
+	public RouteConversionService(ConversionService application, ConversionService defaults,
+			Supplier<ConversionService> converters, Supplier<ConversionService> convertersAndFormatters) {
+		this.application = application;
+		this.defaults = defaults;
+		this.converters = SingletonSupplier.of(converters);
+		this.convertersAndFormatters = SingletonSupplier.of(convertersAndFormatters);
 	}
 
 	/**
-	 * Finds a converter from text that the application has written.
+	 * Finds a converter from text that the application has registered, as a bean or with
+	 * its service.
 	 * @return a service that uses it, or {@code null} if there is none
 	 */
-	static @Nullable ConversionService ownFor(ConversionService service, TypeDescriptor target) {
+	@Nullable ConversionService ownFor(TypeDescriptor target) {
 		if (target.getType().isAssignableFrom(String.class)) {
 			return null;
 		}
-		if (service instanceof RouteConversionService both) {
-			ConversionService beans = both.beans.obtain();
-			return beans.canConvert(STRING, target) ? beans : ownFor(both.standard, target);
+		ConversionService beans = beansFor(target);
+		if (beans.canConvert(STRING, target)) {
+			return beans;
 		}
-		// A service only tells its subclasses which converter it chooses.
-		Method lookup = ReflectionUtils.findMethod(GenericConversionService.class, "getConverter", TypeDescriptor.class,
-				TypeDescriptor.class);
-		if (lookup == null || !(service instanceof GenericConversionService)) {
+		Object chosen = ConverterLookup.find(this.application, STRING, target);
+		if (chosen == null || isBuiltIn(chosen, target)) {
 			return null;
 		}
-		ReflectionUtils.makeAccessible(lookup);
-		Object converter = ReflectionUtils.invokeMethod(lookup, service, STRING, target);
-		// Adapters name the converter that they wrap.
-		return (converter != null && !converter.toString().contains("org.springframework.")) ? service : null;
+		return (ConverterLookup.isFormatter(chosen) && isJdkTypeOrEnum(target)) ? null : this.application;
+	}
+
+	/** The service for a bare payload that no converter of the application reads. */
+	ConversionService standardFor(TypeDescriptor target) {
+		return (formattedType(STRING, target) != null) ? this.defaults : this.application;
 	}
 
 	@Override
 	public boolean canConvert(@Nullable Class<?> source, Class<?> target) {
-		return this.standard.canConvert(source, target) || this.beans.obtain().canConvert(source, target);
+		return canConvert((source != null) ? TypeDescriptor.valueOf(source) : null, TypeDescriptor.valueOf(target));
 	}
 
 	@Override
 	public boolean canConvert(@Nullable TypeDescriptor source, TypeDescriptor target) {
-		return this.standard.canConvert(source, target) || this.beans.obtain().canConvert(source, target);
+		return this.application.canConvert(source, target) || beansFor(target).canConvert(source, target);
 	}
 
 	@Override
@@ -78,15 +97,94 @@ public final class RouteConversionService implements ConversionService {
 	@Override
 	public @Nullable Object convert(@Nullable Object value, @Nullable TypeDescriptor source, TypeDescriptor target) {
 		try {
-			return this.standard.convert(value, source, target);
+			return convertWithService(value, source, target);
 		}
 		catch (ConversionException ex) {
-			ConversionService beans = this.beans.obtain();
+			ConversionService beans = beansFor(target);
 			if (value == null || !beans.canConvert(source, target)) {
 				throw ex;
 			}
 			return beans.convert(value, source, target);
 		}
+	}
+
+	private @Nullable Object convertWithService(@Nullable Object value, @Nullable TypeDescriptor source,
+			TypeDescriptor target) {
+		Class<?> formatted = (source != null) ? formattedType(source, target) : null;
+		if (formatted == null || !this.defaults.canConvert(source, target)) {
+			return this.application.convert(value, source, target);
+		}
+		if (!isTime(formatted)) {
+			return this.defaults.convert(value, source, target);
+		}
+		// The defaults read times with formatters too, and would swap the day and month
+		// of a topic that is written for the application's format.
+		try {
+			return this.application.convert(value, source, target);
+		}
+		catch (ConversionException ex) {
+			return this.defaults.convert(value, source, target);
+		}
+	}
+
+	private ConversionService beansFor(TypeDescriptor target) {
+		return (isJdkTypeOrEnum(target) ? this.converters : this.convertersAndFormatters).obtain();
+	}
+
+	/**
+	 * The JDK type or enum that the application's service would get from a formatter: the
+	 * target or its element.
+	 */
+	private @Nullable Class<?> formattedType(TypeDescriptor source, TypeDescriptor target) {
+		return this.formattedTypes
+			.computeIfAbsent(new TypePair(source, target),
+					(types) -> Optional.ofNullable(findFormattedType(types.source, types.target)))
+			.orElse(null);
+	}
+
+	private @Nullable Class<?> findFormattedType(TypeDescriptor source, TypeDescriptor target) {
+		Object chosen = ConverterLookup.find(this.application, source, target);
+		if (ConverterLookup.isFormatter(chosen)) {
+			return (isJdkTypeOrEnum(source) && isJdkTypeOrEnum(target)) ? target.getObjectType() : null;
+		}
+		TypeDescriptor element = elementOf(target);
+		if (chosen == null || element == null || !isBuiltIn(chosen, target)) {
+			return null;
+		}
+		// A header with several values is a list of strings.
+		return findFormattedType(source.isCollection() ? STRING : source, element);
+	}
+
+	/**
+	 * Spring's converters are beside its services, and its formatters in the defaults.
+	 */
+	private boolean isBuiltIn(Object converter, TypeDescriptor target) {
+		Package home = converter.getClass().getPackage();
+		if (home == DefaultConversionService.class.getPackage() || home == this.defaults.getClass().getPackage()) {
+			return true;
+		}
+		Object standard = ConverterLookup.find(this.defaults, STRING, target);
+		return standard != null && standard.getClass() == converter.getClass();
+	}
+
+	private static @Nullable TypeDescriptor elementOf(TypeDescriptor type) {
+		if (type.getType() == Optional.class) {
+			return new TypeDescriptor(type.getResolvableType().getGeneric(), null, type.getAnnotations());
+		}
+		return (type.isArray() || type.isCollection()) ? type.getElementTypeDescriptor() : null;
+	}
+
+	private static boolean isJdkTypeOrEnum(TypeDescriptor type) {
+		ClassLoader loader = type.getType().getClassLoader();
+		return loader == null || loader == ClassLoader.getPlatformClassLoader() || type.getType().isEnum();
+	}
+
+	private static boolean isTime(Class<?> type) {
+		return Stream.of(TemporalAccessor.class, TemporalAmount.class, Date.class, Calendar.class)
+			.anyMatch((time) -> time.isAssignableFrom(type));
+	}
+
+	private record TypePair(TypeDescriptor source, TypeDescriptor target) {
 	}
 
 }
