@@ -4,6 +4,14 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.gobridge.mqtt.inbox.log.InboxHealth;
+import io.gobridge.mqtt.inbox.log.InboxLog;
+import io.gobridge.mqtt.inbox.log.InboxRecord;
+import io.gobridge.mqtt.inbox.log.LogRecovery;
+import io.gobridge.mqtt.inbox.log.Segment;
+import io.gobridge.mqtt.inbox.queue.InboxQueue;
+import io.gobridge.mqtt.inbox.queue.QueueBacklog;
+import io.gobridge.mqtt.inbox.queue.QueueTable;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.SessionSettings;
@@ -18,21 +26,25 @@ public final class ClosedInbox implements AutoCloseable {
 
 	private static final int FRAME_BYTES = 1 << 20;
 
-	private final InboxLog log;
+	private final StoreDirectory directory;
+
+	private final QueueTable queues = new QueueTable();
+
+	private final InboxLog<InboxQueue> log;
 
 	private final InboxHealth health;
 
 	/** Opens and locks it. */
 	public ClosedInbox(InboxSettings settings) {
-		StoreDirectory directory = StoreDirectory.lock(settings.directory(),
-				SessionSettings.prefix(settings.session()));
-		this.health = new InboxHealth(settings, directory, new Degradations(settings.session(), SessionClock.SYSTEM));
-		this.log = InboxRecovery.open(directory, settings.maxSize(), this.health);
+		this.directory = StoreDirectory.lock(settings.directory(), SessionSettings.prefix(settings.session()));
+		this.health = new InboxHealth(settings.session(), settings.maxSize(), this.directory,
+				new Degradations(settings.session(), SessionClock.SYSTEM));
+		this.log = LogRecovery.open(this.directory, settings.maxSize(), this.queues, this.health);
 	}
 
 	/** How many unfinished messages it holds, once for each of their routes. */
 	public long backlog() {
-		return this.log.queues.values().stream().mapToLong((queue) -> queue.backlog).sum();
+		return this.queues.backlogs().stream().mapToLong(QueueBacklog::messages).sum();
 	}
 
 	/**
@@ -41,47 +53,49 @@ public final class ClosedInbox implements AutoCloseable {
 	 */
 	public void moveTo(ClosedInbox target) {
 		try {
-			for (Segment segment : List.copyOf(this.log.segments.values())) {
-				copy(segment, target.log);
+			for (Segment<InboxQueue> segment : List.copyOf(this.log.segments().values())) {
+				copy(segment, target);
 				target.log.checkpoint(false);
 				this.log.remove(segment);
 				this.log.checkpoint(true);
 			}
-			this.health.moveEvidenceTo(target.log.directory.path());
+			this.health.moveEvidenceTo(target.directory.path());
 		}
 		catch (IOException ex) {
-			throw target.log.directory.explain("written", ex);
+			throw target.directory.explain("written", ex);
 		}
 	}
 
-	private void copy(Segment segment, InboxLog target) throws IOException {
-		List<InboxRecord> records = new ArrayList<>();
+	private void copy(Segment<InboxQueue> segment, ClosedInbox target) throws IOException {
+		List<InboxRecord<InboxQueue>> records = new ArrayList<>();
 		List<byte[]> values = new ArrayList<>();
 		long[] bytes = { 0 };
-		boolean intact = segment.scan(this.log, (record) -> {
-			List<InboxQueue> queues = record.unfinished();
+		boolean intact = segment.scan(this.queues, (record) -> {
+			List<InboxQueue> queues = record.unfinishedOwners();
 			byte[] value = queues.isEmpty() ? null : segment.value(record);
-			segment.damaged |= value == null && !queues.isEmpty();
 			if (value != null) {
-				records.add(InboxRecord.of(target.nextSequence++, record.receivedAt(),
-						queues.stream().map((queue) -> target.appendingTo(queue.address)).toList(), value));
+				records.add(target.log.newRecord(record.receivedAt(),
+						queues.stream().map((queue) -> target.queues.appendingTo(queue.key())).toList(), value));
 				values.add(value);
 				bytes[0] += record.size();
 			}
+			else if (!queues.isEmpty()) {
+				this.log.markDamaged(segment);
+			}
 			if (bytes[0] >= FRAME_BYTES) {
-				flush(records, values, target);
+				target.flush(records, values);
 				bytes[0] = 0;
 			}
 		});
-		flush(records, values, target);
-		if (!intact || segment.damaged) {
+		target.flush(records, values);
+		if (!intact || segment.isDamaged()) {
 			this.health.damaged(segment.path, "a part is unreadable");
 		}
 	}
 
-	private static void flush(List<InboxRecord> records, List<byte[]> values, InboxLog target) throws IOException {
+	private void flush(List<InboxRecord<InboxQueue>> records, List<byte[]> values) throws IOException {
 		if (!records.isEmpty()) {
-			target.append(records, values);
+			this.log.append(records, values);
 			records.clear();
 			values.clear();
 		}

@@ -4,8 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
@@ -18,6 +16,22 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
+import io.gobridge.mqtt.inbox.log.InboxHealth;
+import io.gobridge.mqtt.inbox.log.InboxLog;
+import io.gobridge.mqtt.inbox.log.LogRecovery;
+import io.gobridge.mqtt.inbox.log.Segment;
+import io.gobridge.mqtt.inbox.log.SegmentRewriter;
+import io.gobridge.mqtt.inbox.queue.InboxAppender;
+import io.gobridge.mqtt.inbox.queue.InboxEntry;
+import io.gobridge.mqtt.inbox.queue.InboxQueue;
+import io.gobridge.mqtt.inbox.queue.InboxReadScheduler;
+import io.gobridge.mqtt.inbox.queue.InboxReader;
+import io.gobridge.mqtt.inbox.queue.IntakeCallback;
+import io.gobridge.mqtt.inbox.queue.QueueBacklog;
+import io.gobridge.mqtt.inbox.queue.QueueKey;
+import io.gobridge.mqtt.inbox.queue.QueueSweep;
+import io.gobridge.mqtt.inbox.queue.QueueTable;
+import io.gobridge.mqtt.inbox.queue.RecordSorter;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.Degradations;
@@ -51,13 +65,15 @@ public final class Inbox {
 
 	private final InboxSettings settings;
 
-	private final InboxLog log;
+	private final InboxLog<InboxQueue> log;
+
+	private final QueueTable queues = new QueueTable();
 
 	private final InboxHealth health;
 
-	private final Readers readers;
+	private final InboxReadScheduler scheduler;
 
-	private final Appender appender;
+	private final InboxAppender appender;
 
 	private final Executor executor;
 
@@ -88,21 +104,23 @@ public final class Inbox {
 	/** The kinds of work that have failed, and wait for the timer. */
 	private final Set<String> failed = new HashSet<>();
 
-	private @Nullable Sorter sorter;
+	private @Nullable RecordSorter sorter;
 
-	private @Nullable Sweep sweep;
+	private @Nullable QueueSweep sweep;
 
-	private List<Segment> sparse = List.of();
+	private List<Segment<InboxQueue>> sparse = List.of();
 
 	private int lingered;
 
-	private Inbox(InboxSettings settings, InboxLog log, InboxHealth health, Executor executor, SessionLoop loop,
+	private Inbox(InboxSettings settings, Executor executor, SessionLoop loop, Degradations degradations,
 			Runnable changed) {
+		StoreDirectory directory = StoreDirectory.lock(settings.directory(),
+				SessionSettings.prefix(settings.session()));
 		this.settings = settings;
-		this.log = log;
-		this.health = health;
-		this.readers = new Readers(log, health, settings.session());
-		this.appender = new Appender(log, this.readers, settings.maxSize());
+		this.health = new InboxHealth(settings.session(), settings.maxSize(), directory, degradations);
+		this.log = LogRecovery.open(directory, settings.maxSize(), this.queues, this.health);
+		this.scheduler = new InboxReadScheduler(this.log, this.queues, this.health, settings.session());
+		this.appender = new InboxAppender(this.log, this.queues, this.scheduler, settings.maxSize());
 		this.executor = executor;
 		this.loop = loop;
 		this.changed = changed;
@@ -117,11 +135,7 @@ public final class Inbox {
 	 */
 	public static Inbox open(InboxSettings settings, Executor executor, SessionLoop loop, Degradations degradations,
 			Runnable changed) {
-		StoreDirectory directory = StoreDirectory.lock(settings.directory(),
-				SessionSettings.prefix(settings.session()));
-		InboxHealth health = new InboxHealth(settings, directory, degradations);
-		InboxLog log = InboxRecovery.open(directory, settings.maxSize(), health);
-		Inbox inbox = new Inbox(settings, log, health, executor, loop, changed);
+		Inbox inbox = new Inbox(settings, executor, loop, degradations, changed);
 		inbox.attempt(MAINTAINED, inbox::checkpoint);
 		inbox.setTimer();
 		return inbox;
@@ -130,7 +144,7 @@ public final class Inbox {
 	/** Whether a directory has segments, which after an orderly stop means a backlog. */
 	public static boolean hasSegments(Path directory) {
 		try {
-			return Files.isDirectory(directory) && !InboxRecovery.segmentsIn(directory).isEmpty();
+			return Files.isDirectory(directory) && !LogRecovery.segmentsIn(directory).isEmpty();
 		}
 		catch (IOException ex) {
 			// Unreadable is not empty.
@@ -138,23 +152,24 @@ public final class Inbox {
 		}
 	}
 
-	/** Stores a message for some addresses. */
-	public void append(MqttDelivery message, int[] identifiers, List<Address> addresses, Intake intake) {
-		submit(new Appender.Append(message, identifiers, addresses, intake, this.uncommitted));
+	/** Stores a message for some keys. */
+	public void append(MqttDelivery message, int[] identifiers, List<QueueKey> keys, IntakeCallback intake) {
+		submit(new InboxAppender.PendingAppend(message, identifiers, keys, intake, this.uncommitted));
 	}
 
 	/**
-	 * Opens a reader, which begins after a {@link #sort} that knows its address.
+	 * Opens a reader, which begins after a {@link #sort} that knows its key.
 	 * @param available called on the thread of the inbox when it may have entries
 	 */
-	public InboxReader reader(Address address, Runnable available) {
-		InboxReader reader = new InboxReader(this, address, this.settings.window(), this.freeMemory, available);
-		run(() -> this.readers.add(reader));
+	public InboxReader reader(QueueKey key, Runnable available) {
+		InboxReader.Callbacks callbacks = new InboxReader.Callbacks(this::signal, this::settled, this::closed);
+		InboxReader reader = new InboxReader(callbacks, key, this.settings.window(), this.freeMemory, available);
+		run(() -> this.scheduler.add(reader));
 		return reader;
 	}
 
 	/** Decides anew about the records that no reader takes. */
-	public void sort(Sorter sorter) {
+	public void sort(RecordSorter sorter) {
 		run(() -> {
 			this.sorter = sorter;
 			this.appender.sort(sorter);
@@ -162,25 +177,25 @@ public final class Inbox {
 		});
 	}
 
-	private void beginSweep(Sorter sorter) {
-		Set<InboxQueue> sources = new HashSet<>(this.readers.assignAll());
-		sources.removeIf((queue) -> !sorter.concerns(queue.address));
-		this.sweep = new Sweep(sorter, this.log, this.health, this.settings.session(), sources);
-		this.readers.release(sorter, sources::contains);
-		this.log.touch();
+	private void beginSweep(RecordSorter sorter) {
+		Set<InboxQueue> sources = new HashSet<>(this.scheduler.assignAll());
+		sources.removeIf((queue) -> !sorter.concerns(queue.key()));
+		this.sweep = new QueueSweep(sorter, this.log, this.queues, this.settings.session(), sources);
+		this.scheduler.release(sorter, sources::contains);
+		this.log.markDirty();
 	}
 
-	void closed(InboxReader reader) {
+	private void closed(InboxReader reader) {
 		run(() -> {
 			applySettlements();
-			this.readers.remove(reader);
+			this.scheduler.remove(reader);
 			if (this.sorter != null) {
 				beginSweep(this.sorter);
 			}
 		});
 	}
 
-	void settled(InboxEntry entry) {
+	private void settled(InboxEntry entry) {
 		this.settled.add(entry);
 		setTimer();
 	}
@@ -201,16 +216,8 @@ public final class Inbox {
 	}
 
 	/** The backlogs, oldest queue first. Settlements show within half a second. */
-	public List<Backlog> backlogs() {
-		List<Backlog> backlogs = new ArrayList<>();
-		for (InboxQueue queue : this.log.queues.values()) {
-			long messages = queue.backlog;
-			if (messages > 0) {
-				backlogs.add(
-						new Backlog(queue.address, messages, Instant.ofEpochMilli(queue.oldest), queue.reader != null));
-			}
-		}
-		return backlogs;
+	public List<QueueBacklog> backlogs() {
+		return this.queues.backlogs();
 	}
 
 	/** Stores the progress and releases the directory. May be called again. */
@@ -228,7 +235,7 @@ public final class Inbox {
 			attempt(MAINTAINED, () -> {
 				// Both files, so that either is enough.
 				for (int i = 0; i < 2; i++) {
-					this.log.touch();
+					this.log.markDirty();
 					this.log.checkpoint(true);
 				}
 				return false;
@@ -250,7 +257,7 @@ public final class Inbox {
 		signal();
 	}
 
-	void signal() {
+	private void signal() {
 		if (this.signals.getAndIncrement() == 0) {
 			try {
 				this.executor.execute(this::work);
@@ -290,7 +297,7 @@ public final class Inbox {
 	/** Returns whether more can be done at once. */
 	private boolean step() {
 		for (Object task = this.tasks.poll(); task != null; task = this.tasks.poll()) {
-			if (task instanceof Appender.Append append) {
+			if (task instanceof InboxAppender.PendingAppend append) {
 				this.appender.add(append);
 			}
 			else if (!this.closed.isDone()) {
@@ -306,7 +313,7 @@ public final class Inbox {
 			this.due = false;
 			maintain();
 		}
-		boolean more = this.readers.fill();
+		boolean more = this.scheduler.fill();
 		if (lingers()) {
 			return true;
 		}
@@ -317,7 +324,7 @@ public final class Inbox {
 			setTimer();
 		}
 		// A commit or a rewrite may have left a reader behind that has room.
-		return rewrite() | this.readers.fill() | more;
+		return rewrite() | this.scheduler.fill() | more;
 	}
 
 	/** Waits a moment for a larger group, as long as messages keep coming. */
@@ -335,33 +342,32 @@ public final class Inbox {
 
 	private void applySettlements() {
 		for (InboxEntry entry = this.settled.poll(); entry != null; entry = this.settled.poll()) {
-			this.log.finish(entry);
+			this.scheduler.finish(entry);
 		}
 	}
 
 	private void maintain() {
 		this.failed.clear();
-		this.readers.retryFailed();
-		this.appender.purge();
+		this.scheduler.retryFailed();
+		this.appender.dropStale();
 		if (this.appender.isFull()) {
 			// Its finished part can only be reclaimed once it is sealed.
 			this.log.seal();
 		}
 		attempt(MAINTAINED, this::checkpoint);
-		this.sparse = SegmentRewrite.sparse(this.log);
+		this.sparse = SegmentRewriter.chooseSparse(this.log);
 		// Such work may have become unnecessary since it failed.
 		if (this.sparse.isEmpty()) {
 			this.health.succeeded(COMPACTED);
 		}
-		if (this.log.damaged() == null) {
+		if (this.log.firstDamaged() == null) {
 			this.health.succeeded(REPAIRED);
 		}
-		this.log.segments.values().forEach((segment) -> segment.advancing = false);
 		if (this.sweep == null) {
-			this.readers.forgetFinishedQueues();
+			this.scheduler.forgetFinishedQueues();
 			this.changed.run();
 		}
-		if (this.health.isTroubled() || !this.appender.isEmpty() || this.log.hasBacklog()) {
+		if (this.health.isTroubled() || !this.appender.isEmpty() || this.queues.hasBacklog()) {
 			setTimer();
 		}
 	}
@@ -379,9 +385,9 @@ public final class Inbox {
 
 	/** Rewrites at most one segment: for a repair, a sweep, or to reclaim space. */
 	private boolean rewrite() {
-		Segment damaged = this.log.damaged();
-		Sweep sweep = this.sweep;
-		List<Segment> sparse = this.sparse;
+		Segment<InboxQueue> damaged = this.log.firstDamaged();
+		QueueSweep sweep = this.sweep;
+		List<Segment<InboxQueue>> sparse = this.sparse;
 		if (damaged == null && sweep == null && sparse.isEmpty()) {
 			return false;
 		}
@@ -394,23 +400,23 @@ public final class Inbox {
 		if (sweep != null && this.failed.contains(SORTED)) {
 			// Any route might want an unmatched message. Holding all of them back would
 			// keep a full disk full.
-			this.readers.release(sweep.sorter,
-					(queue) -> sweep.includes(queue) && queue.address.kind() != Address.Kind.UNMATCHED);
+			this.scheduler.release(sweep.sorter,
+					(queue) -> sweep.includes(queue) && queue.key().kind() != QueueKey.Kind.UNMATCHED);
 		}
-		this.readers.rewritten();
+		this.scheduler.rewritten();
 		return rewritten;
 	}
 
-	private boolean rewrite(List<Segment> segments) throws IOException {
-		new SegmentRewrite(this.log, this.health).run(segments);
+	private boolean rewrite(List<Segment<InboxQueue>> segments) throws IOException {
+		new SegmentRewriter<>(this.log, (record, value) -> record.owners()).run(segments);
 		return true;
 	}
 
-	private boolean advance(Sweep sweep) throws IOException {
+	private boolean advance(QueueSweep sweep) throws IOException {
 		if (!sweep.advance()) {
 			this.sweep = null;
-			this.readers.assignAll();
-			this.readers.release(sweep.sorter, (queue) -> false);
+			this.scheduler.assignAll();
+			this.scheduler.release(sweep.sorter, (queue) -> false);
 			this.changed.run();
 		}
 		return true;

@@ -1,6 +1,6 @@
 /**
- * Internal. The log on local disk that holds acknowledged messages until their routes
- * have finished with them.
+ * Internal. Holds acknowledged messages on local disk until their routes have finished
+ * with them, and schedules the work on its log and queues.
  */
 @NullMarked
 package io.gobridge.mqtt.inbox;

@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.deadletter.StoredDelivery;
+import io.gobridge.mqtt.inbox.log.Segment;
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.store.PowerLossDisk;

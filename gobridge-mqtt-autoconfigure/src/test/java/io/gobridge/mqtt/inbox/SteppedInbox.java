@@ -11,6 +11,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.deadletter.StoredDelivery;
+import io.gobridge.mqtt.inbox.queue.InboxEntry;
+import io.gobridge.mqtt.inbox.queue.InboxReader;
+import io.gobridge.mqtt.inbox.queue.IntakeCallback;
+import io.gobridge.mqtt.inbox.queue.QueueKey;
+import io.gobridge.mqtt.inbox.queue.RecordSorter;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.session.Degradation;
@@ -39,9 +44,11 @@ final class SteppedInbox {
 
 	private final SteppedLoop loop = new SteppedLoop(this.clock);
 
-	private final Address unrouted = Address.of(Address.Kind.COVERED, List.of("#"));
+	private final QueueKey unrouted = QueueKey.of(QueueKey.Kind.COVERED, List.of("#"));
 
 	private final Map<String, InboxReader> readers = new LinkedHashMap<>();
+
+	private final Map<String, QueueKey> keys = new LinkedHashMap<>();
 
 	SteppedInbox(Path directory, long maxSize, String... routes) {
 		this.inbox = Inbox.open(new InboxSettings("test", directory, maxSize, WINDOW, 1 << 20), this.loop, this.loop,
@@ -52,10 +59,11 @@ final class SteppedInbox {
 
 	void register(String... routes) {
 		for (String route : routes) {
-			this.readers.put(route, this.inbox.reader(Address.ofRoute(route, List.of(route), true), () -> {
+			this.keys.put(route, QueueKey.ofRoute(route, List.of(route), true));
+			this.readers.put(route, this.inbox.reader(this.keys.get(route), () -> {
 			}));
 		}
-		this.inbox.sort(new ByTopic(Map.copyOf(this.readers)));
+		this.inbox.sort(new ByTopic(Map.copyOf(this.keys)));
 	}
 
 	boolean has(String route) {
@@ -74,10 +82,9 @@ final class SteppedInbox {
 	}
 
 	void append(int number, MqttDelivery message, String... routes) {
-		List<Address> addresses = has(routes[0]) ? Stream.of(routes).map((route) -> reader(route).address).toList()
-				: List.of(this.unrouted);
+		List<QueueKey> keys = has(routes[0]) ? Stream.of(routes).map(this.keys::get).toList() : List.of(this.unrouted);
 		int[] identifiers = message.subscriptionIdentifiers().stream().mapToInt(Integer::intValue).toArray();
-		this.inbox.append(message, identifiers, addresses, new Intake() {
+		this.inbox.append(message, identifiers, keys, new IntakeCallback() {
 
 			@Override
 			public boolean isStale() {
@@ -136,17 +143,17 @@ final class SteppedInbox {
 		assertThat(closed).isCompleted();
 	}
 
-	private record ByTopic(Map<String, InboxReader> readers) implements Sorter {
+	private record ByTopic(Map<String, QueueKey> routes) implements RecordSorter {
 
 		@Override
-		public boolean concerns(Address address) {
-			return address.kind() == Address.Kind.COVERED;
+		public boolean concerns(QueueKey key) {
+			return key.kind() == QueueKey.Kind.COVERED;
 		}
 
 		@Override
-		public List<Address> sort(Address address, MqttDelivery message) {
-			InboxReader reader = this.readers.get(message.topic());
-			return (reader != null) ? List.of(reader.address) : null;
+		public List<QueueKey> sort(QueueKey key, MqttDelivery message) {
+			QueueKey route = this.routes.get(message.topic());
+			return (route != null) ? List.of(route) : null;
 		}
 
 		@Override
@@ -155,13 +162,13 @@ final class SteppedInbox {
 		}
 
 		@Override
-		public boolean knows(Address route) {
-			return this.readers.containsKey(route.route());
+		public boolean knows(QueueKey route) {
+			return this.routes.containsKey(route.route());
 		}
 
 		@Override
-		public boolean mayGive(Address address, Address route) {
-			return concerns(address) && route.route().equals("late");
+		public boolean mayGive(QueueKey key, QueueKey route) {
+			return concerns(key) && route.route().equals("late");
 		}
 
 	}

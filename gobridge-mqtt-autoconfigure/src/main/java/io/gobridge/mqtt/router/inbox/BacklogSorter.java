@@ -10,9 +10,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-import io.gobridge.mqtt.inbox.Address;
-import io.gobridge.mqtt.inbox.Address.Kind;
-import io.gobridge.mqtt.inbox.Sorter;
+import io.gobridge.mqtt.inbox.queue.QueueKey;
+import io.gobridge.mqtt.inbox.queue.QueueKey.Kind;
+import io.gobridge.mqtt.inbox.queue.RecordSorter;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.plan.Coverage;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
@@ -27,7 +27,7 @@ import org.slf4j.event.Level;
  * Decides, for one state of the routes and the coverage, what becomes of the messages in
  * the inbox that no route reads. Used by the thread of the inbox.
  */
-final class BacklogSorter implements Sorter {
+final class BacklogSorter implements RecordSorter {
 
 	private static final Logger logger = LoggerFactory.getLogger(BacklogSorter.class);
 
@@ -39,29 +39,29 @@ final class BacklogSorter implements Sorter {
 
 	private final boolean graceOver;
 
-	private final WaitingAddresses waiting;
+	private final WaitingKeyRegistry waiting;
 
 	private final boolean deadLetters;
 
 	private final Consumer<MqttDelivery> orphans;
 
 	/** The single route that is new to each filter of a missing route. */
-	private final Map<Address, Map<TopicFilter, Address>> heirs = new HashMap<>();
+	private final Map<QueueKey, Map<TopicFilter, QueueKey>> heirs = new HashMap<>();
 
-	private final Map<Address, List<TopicFilter>> filters = new HashMap<>();
+	private final Map<QueueKey, List<TopicFilter>> filters = new HashMap<>();
 
 	/** The routes that are not being removed, by id. */
-	private final Map<String, Address> routes = new HashMap<>();
+	private final Map<String, QueueKey> routes = new HashMap<>();
 
-	private final Set<Address> known = new HashSet<>();
+	private final Set<QueueKey> known = new HashSet<>();
 
 	private final Set<List<String>> announced = new HashSet<>();
 
 	/** Whether a missing route is not expected to appear any more. */
-	private final Predicate<Address> gone;
+	private final Predicate<QueueKey> gone;
 
 	BacklogSorter(RouteTable table, Map<RouteDispatch, RouteFeed> feeds, Coverage coverage, boolean graceOver,
-			Predicate<Address> gone, WaitingAddresses waiting, boolean deadLetters, Consumer<MqttDelivery> orphans) {
+			Predicate<QueueKey> gone, WaitingKeyRegistry waiting, boolean deadLetters, Consumer<MqttDelivery> orphans) {
 		this.table = table;
 		this.feeds = feeds;
 		this.coverage = coverage;
@@ -71,52 +71,52 @@ final class BacklogSorter implements Sorter {
 		this.orphans = orphans;
 		this.gone = gone;
 		for (RouteFeed feed : feeds.values()) {
-			this.known.add(feed.address);
+			this.known.add(feed.key);
 			if (!feed.isLeaving()) {
-				this.routes.put(feed.address.route(), feed.address);
+				this.routes.put(feed.key.route(), feed.key);
 			}
 		}
 	}
 
 	@Override
-	public boolean concerns(Address address) {
-		return switch (address.kind()) {
-			case ROUTE -> namesake(address) != null || (this.gone.test(address) && !heirs(address).isEmpty());
+	public boolean concerns(QueueKey key) {
+		return switch (key.kind()) {
+			case ROUTE -> namesake(key) != null || (this.gone.test(key) && !heirs(key).isEmpty());
 			case COVERED, UNMATCHED -> true;
 			case GIVEN_UP, DEAD_LETTER -> false;
 		};
 	}
 
 	@Override
-	public boolean knows(Address route) {
+	public boolean knows(QueueKey route) {
 		return route.kind() != Kind.ROUTE || this.known.contains(route);
 	}
 
 	@Override
-	public boolean mayGive(Address address, Address route) {
+	public boolean mayGive(QueueKey key, QueueKey route) {
 		if (route.kind() != Kind.ROUTE) {
 			return false;
 		}
-		return switch (address.kind()) {
-			case ROUTE -> route == namesake(address) || heirs(address).containsValue(route);
-			case COVERED -> address.filters().isEmpty()
-					|| filters(address).anyMatch((covering) -> filters(route).anyMatch(covering::intersects));
+		return switch (key.kind()) {
+			case ROUTE -> route == namesake(key) || heirs(key).containsValue(route);
+			case COVERED -> key.filters().isEmpty()
+					|| filters(key).anyMatch((covering) -> filters(route).anyMatch(covering::intersects));
 			case UNMATCHED -> true;
 			case GIVEN_UP, DEAD_LETTER -> false;
 		};
 	}
 
 	/** The route that has the id now. */
-	private @Nullable Address namesake(Address address) {
-		return this.routes.get(address.route());
+	private @Nullable QueueKey namesake(QueueKey key) {
+		return this.routes.get(key.route());
 	}
 
-	private Map<TopicFilter, Address> heirs(Address missing) {
+	private Map<TopicFilter, QueueKey> heirs(QueueKey missing) {
 		return this.heirs.computeIfAbsent(missing, (absent) -> {
-			Map<TopicFilter, Address> heirs = new LinkedHashMap<>();
-			Address namesake = namesake(missing);
+			Map<TopicFilter, QueueKey> heirs = new LinkedHashMap<>();
+			QueueKey namesake = namesake(missing);
 			for (String filter : missing.filters()) {
-				List<Address> candidates = (namesake != null && namesake.filters().contains(filter)) ? List.of()
+				List<QueueKey> candidates = (namesake != null && namesake.filters().contains(filter)) ? List.of()
 						: this.routes.values()
 							.stream()
 							.filter((route) -> route.filters().contains(filter) && !missing.hasPeer(route.route()))
@@ -129,58 +129,57 @@ final class BacklogSorter implements Sorter {
 		});
 	}
 
-	private Stream<TopicFilter> filters(Address address) {
-		return this.filters
-			.computeIfAbsent(address, (absent) -> address.filters().stream().map(TopicFilter::of).toList())
+	private Stream<TopicFilter> filters(QueueKey key) {
+		return this.filters.computeIfAbsent(key, (absent) -> key.filters().stream().map(TopicFilter::of).toList())
 			.stream();
 	}
 
 	@Override
-	public @Nullable List<Address> sort(Address address, MqttDelivery message) {
-		return switch (address.kind()) {
-			case ROUTE -> sortStranded(address, message.topic());
-			case COVERED, UNMATCHED -> sortWaiting(address, message);
+	public @Nullable List<QueueKey> sort(QueueKey key, MqttDelivery message) {
+		return switch (key.kind()) {
+			case ROUTE -> sortStranded(key, message.topic());
+			case COVERED, UNMATCHED -> sortWaiting(key, message);
 			case GIVEN_UP, DEAD_LETTER -> null;
 		};
 	}
 
-	private @Nullable List<Address> sortStranded(Address address, String topic) {
-		Address namesake = namesake(address);
+	private @Nullable List<QueueKey> sortStranded(QueueKey key, String topic) {
+		QueueKey namesake = namesake(key);
 		if (namesake != null && filters(namesake).anyMatch((filter) -> filter.matches(topic))) {
 			return List.of(namesake);
 		}
-		List<Address> heirs = heirs(address).entrySet()
+		List<QueueKey> heirs = heirs(key).entrySet()
 			.stream()
 			.filter((heir) -> heir.getKey().matches(topic))
 			.map(Map.Entry::getValue)
 			.distinct()
 			.toList();
 		if (!heirs.isEmpty()) {
-			heirs.forEach((heir) -> announce(address.route(), heir));
+			heirs.forEach((heir) -> announce(key.route(), heir));
 			return heirs;
 		}
 		// An id that is generated at run time may belong to another handler by now.
-		return (namesake != null && address.isDeclared()) ? List.of(namesake) : null;
+		return (namesake != null && key.isDeclared()) ? List.of(namesake) : null;
 	}
 
-	private void announce(String missing, Address heir) {
+	private void announce(String missing, QueueKey heir) {
 		if (!this.announced.add(List.of(missing, heir.route()))) {
 			return;
 		}
 		boolean deduplicates = this.feeds.values()
 			.stream()
-			.anyMatch((feed) -> feed.address == heir && feed.dispatch.route().definition().deduplicateBy() != null);
+			.anyMatch((feed) -> feed.key == heir && feed.dispatch.route().definition().deduplicateBy() != null);
 		logger.atLevel(deduplicates ? Level.WARN : Level.INFO)
 			.log("Route '{}' takes over the backlog of route '{}', whose filter it has{}", heir.route(), missing,
 					deduplicates ? ". It does not know that route's de-duplication keys, so what was repeated "
 							+ "after a crash is handled again" : "");
 	}
 
-	private @Nullable List<Address> sortWaiting(Address address, MqttDelivery message) {
+	private @Nullable List<QueueKey> sortWaiting(QueueKey key, MqttDelivery message) {
 		String topic = message.topic();
 		int[] identifiers = message.subscriptionIdentifiers().stream().mapToInt(Integer::intValue).toArray();
-		List<Address> routes = wanting(message, identifiers);
-		boolean wanted = address.kind() == Kind.COVERED;
+		List<QueueKey> routes = wanting(message, identifiers);
+		boolean wanted = key.kind() == Kind.COVERED;
 		if (!routes.isEmpty()) {
 			return routes;
 		}
@@ -198,20 +197,19 @@ final class BacklogSorter implements Sorter {
 			return List.of();
 		}
 		return this.deadLetters
-				? this.waiting.of(Kind.GIVEN_UP, (displacedBy != null) ? List.of(displacedBy) : address.filters())
-				: null;
+				? this.waiting.of(Kind.GIVEN_UP, (displacedBy != null) ? List.of(displacedBy) : key.filters()) : null;
 	}
 
 	/**
 	 * As for a live message, a route counts until it has left the table. It reads before
 	 * a successor with its id, which gets what it leaves, so only it is named.
 	 */
-	private List<Address> wanting(MqttDelivery message, int[] identifiers) {
-		Map<String, Address> byId = new LinkedHashMap<>();
+	private List<QueueKey> wanting(MqttDelivery message, int[] identifiers) {
+		Map<String, QueueKey> byId = new LinkedHashMap<>();
 		for (RouteDispatch route : this.table.wanting(message, identifiers)) {
 			RouteFeed feed = this.feeds.get(route);
 			if (feed != null) {
-				byId.merge(feed.address.route(), feed.address, (other, own) -> feed.isLeaving() ? own : other);
+				byId.merge(feed.key.route(), feed.key, (other, own) -> feed.isLeaving() ? own : other);
 			}
 		}
 		return List.copyOf(byId.values());

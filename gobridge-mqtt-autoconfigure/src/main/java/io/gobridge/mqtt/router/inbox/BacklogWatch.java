@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.Runbook;
-import io.gobridge.mqtt.inbox.Address;
-import io.gobridge.mqtt.inbox.Backlog;
+import io.gobridge.mqtt.inbox.queue.QueueBacklog;
+import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.router.support.RouteBacklog;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterStatistics;
@@ -42,7 +42,7 @@ final class BacklogWatch {
 		this.context = context;
 	}
 
-	synchronized void look(List<Backlog> backlogs, boolean graceOver) {
+	synchronized void update(List<QueueBacklog> backlogs, boolean graceOver) {
 		long now = this.context.clock().nanoTime();
 		Map<String, RouteBacklog> routes = byRoute(backlogs);
 		this.trends.keySet().retainAll(routes.keySet());
@@ -55,13 +55,13 @@ final class BacklogWatch {
 				stranded.add(id);
 				reportMissing(id,
 						backlogs.stream()
-							.filter((backlog) -> !backlog.read() && backlog.address().route().equals(id))
-							.mapToLong(Backlog::messages)
+							.filter((backlog) -> !backlog.read() && backlog.key().route().equals(id))
+							.mapToLong(QueueBacklog::messages)
 							.sum());
 			}
 		});
 		if (this.context.ports().deadLetters() == null
-				&& count(backlogs, Address.Kind.GIVEN_UP, Address.Kind.DEAD_LETTER) > 0) {
+				&& count(backlogs, QueueKey.Kind.GIVEN_UP, QueueKey.Kind.DEAD_LETTER) > 0) {
 			stranded.add("");
 			this.context.ports()
 				.degradations()
@@ -73,7 +73,7 @@ final class BacklogWatch {
 			.filter((id) -> !stranded.contains(id))
 			.forEach((id) -> this.context.ports().degradations().end(Reason.INBOX_STRANDED, id));
 		this.stranded = stranded;
-		long covered = count(backlogs, Address.Kind.COVERED);
+		long covered = count(backlogs, QueueKey.Kind.COVERED);
 		if (graceOver && covered > this.retained) {
 			this.context.statistics().add(RouterStatistics.Event.COVERED_RETAINED, covered - this.retained);
 		}
@@ -90,23 +90,23 @@ final class BacklogWatch {
 							+ "dead letters with the mqtt endpoint. " + Runbook.INBOX_STRANDED);
 	}
 
-	static long count(List<Backlog> backlogs, Address.Kind... kinds) {
+	static long count(List<QueueBacklog> backlogs, QueueKey.Kind... kinds) {
 		return backlogs.stream()
-			.filter((backlog) -> List.of(kinds).contains(backlog.address().kind()))
-			.mapToLong(Backlog::messages)
+			.filter((backlog) -> List.of(kinds).contains(backlog.key().kind()))
+			.mapToLong(QueueBacklog::messages)
 			.sum();
 	}
 
 	/** The routes that have a backlog, by id. */
-	Map<String, RouteBacklog> byRoute(List<Backlog> backlogs) {
-		Map<String, List<Backlog>> queues = backlogs.stream()
-			.filter((backlog) -> backlog.address().kind() == Address.Kind.ROUTE)
-			.collect(Collectors.groupingBy((backlog) -> backlog.address().route()));
+	Map<String, RouteBacklog> byRoute(List<QueueBacklog> backlogs) {
+		Map<String, List<QueueBacklog>> queues = backlogs.stream()
+			.filter((backlog) -> backlog.key().kind() == QueueKey.Kind.ROUTE)
+			.collect(Collectors.groupingBy((backlog) -> backlog.key().route()));
 		Map<String, RouteBacklog> routes = new TreeMap<>();
 		queues.forEach((id, own) -> {
-			long messages = own.stream().mapToLong(Backlog::messages).sum();
-			routes.put(id, new RouteBacklog(messages, Collections.min(own.stream().map(Backlog::oldest).toList()),
-					catchUp(id, messages), !own.stream().allMatch(Backlog::read)));
+			long messages = own.stream().mapToLong(QueueBacklog::messages).sum();
+			routes.put(id, new RouteBacklog(messages, Collections.min(own.stream().map(QueueBacklog::oldest).toList()),
+					catchUp(id, messages), !own.stream().allMatch(QueueBacklog::read)));
 		});
 		return routes;
 	}

@@ -1,10 +1,10 @@
 package io.gobridge.mqtt.router.inbox;
 
-import io.gobridge.mqtt.inbox.Intake;
+import io.gobridge.mqtt.inbox.queue.IntakeCallback;
 import io.gobridge.mqtt.router.settlement.Receipt;
 
 /** What the broker is owed for a message, on behalf of some of its routes. */
-record BrokerIntake(Receipt receipt, int routes) implements Intake {
+record BrokerIntake(Receipt receipt, int routes) implements IntakeCallback {
 
 	@Override
 	public boolean isStale() {

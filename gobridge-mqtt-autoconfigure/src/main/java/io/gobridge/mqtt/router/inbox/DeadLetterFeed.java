@@ -12,10 +12,10 @@ import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.deadletter.DeadLetterCodec;
 import io.gobridge.mqtt.deadletter.StoredDelivery;
-import io.gobridge.mqtt.inbox.Address;
 import io.gobridge.mqtt.inbox.Inbox;
-import io.gobridge.mqtt.inbox.InboxEntry;
-import io.gobridge.mqtt.inbox.InboxReader;
+import io.gobridge.mqtt.inbox.queue.InboxEntry;
+import io.gobridge.mqtt.inbox.queue.InboxReader;
+import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.router.failure.DeadLetterWriter;
@@ -55,11 +55,11 @@ final class DeadLetterFeed {
 
 	private volatile boolean stopping;
 
-	DeadLetterFeed(RouterContext context, Inbox inbox, Address address, DeadLetterWriter writer, BooleanSupplier open) {
+	DeadLetterFeed(RouterContext context, Inbox inbox, QueueKey key, DeadLetterWriter writer, BooleanSupplier open) {
 		this.context = context;
 		this.writer = writer;
 		this.open = open;
-		this.reader = inbox.reader(address, () -> context.loop().execute(this::pump));
+		this.reader = inbox.reader(key, () -> context.loop().execute(this::pump));
 	}
 
 	@RunsOn(RunsOn.Kind.SESSION)
@@ -113,15 +113,15 @@ final class DeadLetterFeed {
 	}
 
 	private DeadLetter letter(InboxEntry entry) {
-		Address address = entry.address();
-		if (address.kind() == Address.Kind.DEAD_LETTER) {
+		QueueKey key = entry.key();
+		if (key.kind() == QueueKey.Kind.DEAD_LETTER) {
 			return DeadLetterCodec.decode(entry.delivery().topic(), entry.delivery().payload());
 		}
 		Instant now = this.context.clock().now();
-		return (address.kind() == Address.Kind.ROUTE)
-				? DeadLetter.of(entry.delivery(), DeadLetterCode.ROUTE_MISSING, now).route(address.route()).build()
+		return (key.kind() == QueueKey.Kind.ROUTE)
+				? DeadLetter.of(entry.delivery(), DeadLetterCode.ROUTE_MISSING, now).route(key.route()).build()
 				: DeadLetter.of(entry.delivery(), DeadLetterCode.SUBSCRIPTION_REMOVED, now)
-					.removedFilter(address.filters().isEmpty() ? null : address.filters().get(0))
+					.removedFilter(key.filters().isEmpty() ? null : key.filters().get(0))
 					.build();
 	}
 

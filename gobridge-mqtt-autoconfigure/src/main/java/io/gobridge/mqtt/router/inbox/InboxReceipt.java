@@ -2,7 +2,7 @@ package io.gobridge.mqtt.router.inbox;
 
 import java.util.concurrent.CompletableFuture;
 
-import io.gobridge.mqtt.inbox.InboxEntry;
+import io.gobridge.mqtt.inbox.queue.InboxEntry;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.router.settlement.Settlement;

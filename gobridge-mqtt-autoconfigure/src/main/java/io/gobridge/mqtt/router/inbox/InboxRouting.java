@@ -20,11 +20,11 @@ import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.deadletter.DeadLetter;
-import io.gobridge.mqtt.inbox.Address;
-import io.gobridge.mqtt.inbox.Backlog;
 import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.inbox.InboxSettings;
-import io.gobridge.mqtt.inbox.Sorter;
+import io.gobridge.mqtt.inbox.queue.QueueBacklog;
+import io.gobridge.mqtt.inbox.queue.QueueKey;
+import io.gobridge.mqtt.inbox.queue.RecordSorter;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.plan.Coverage;
 import io.gobridge.mqtt.router.dispatch.BatchTiming;
@@ -67,7 +67,7 @@ public final class InboxRouting {
 
 	private final Set<DeadLetterFeed> deadLetterFeeds = ConcurrentHashMap.newKeySet();
 
-	private final WaitingAddresses waiting = new WaitingAddresses();
+	private final WaitingKeyRegistry waiting = new WaitingKeyRegistry();
 
 	private final BacklogWatch watch;
 
@@ -77,7 +77,7 @@ public final class InboxRouting {
 	/** Whether routes that are registered at run time have had their time to appear. */
 	private volatile boolean complete;
 
-	private volatile @Nullable Supplier<Sorter> sorter;
+	private volatile @Nullable Supplier<RecordSorter> sorter;
 
 	private volatile boolean graceOver;
 
@@ -104,7 +104,7 @@ public final class InboxRouting {
 				executor, context.loop(), context.ports().degradations(), this::changed);
 		if (deadLetters != null) {
 			this.deadLetterFeeds.add(new DeadLetterFeed(context, this.inbox,
-					Address.of(Address.Kind.GIVEN_UP, List.of()), deadLetters, this::isOpen));
+					QueueKey.of(QueueKey.Kind.GIVEN_UP, List.of()), deadLetters, this::isOpen));
 		}
 		context.loop().schedule(() -> {
 			this.complete = true;
@@ -115,7 +115,7 @@ public final class InboxRouting {
 
 	private void changed() {
 		if (this.open && this.sorter != null) {
-			this.watch.look(this.inbox.backlogs(), this.graceOver);
+			this.watch.update(this.inbox.backlogs(), this.graceOver);
 		}
 	}
 
@@ -132,9 +132,9 @@ public final class InboxRouting {
 	public void add(RouteDispatch route) {
 		RouteFeed feed = new RouteFeed(this.context, this.inbox, route, this.limit, this::isOpen);
 		for (RouteFeed other : this.feeds.values()) {
-			if (!other.isLeaving() && !Collections.disjoint(feed.address.filters(), other.address.filters())) {
-				other.address.addPeers(List.of(feed.address.route()));
-				feed.address.addPeers(List.of(other.address.route()));
+			if (!other.isLeaving() && !Collections.disjoint(feed.key.filters(), other.key.filters())) {
+				other.key.addPeers(List.of(feed.key.route()));
+				feed.key.addPeers(List.of(other.key.route()));
 			}
 		}
 		this.feeds.put(route, feed);
@@ -167,8 +167,8 @@ public final class InboxRouting {
 		this.feeds.remove(route);
 		Set<String> ids = this.feeds.keySet().stream().map((other) -> other.route().id()).collect(Collectors.toSet());
 		for (RouteFeed other : this.feeds.values()) {
-			if (other.address.hasPeer(route.route().id()) && other.isEmpty()) {
-				other.address.retainPeers(ids);
+			if (other.key.hasPeer(route.route().id()) && other.isEmpty()) {
+				other.key.retainPeers(ids);
 			}
 		}
 	}
@@ -191,17 +191,17 @@ public final class InboxRouting {
 	}
 
 	private synchronized void sortAgain() {
-		Supplier<Sorter> sorter = this.sorter;
+		Supplier<RecordSorter> sorter = this.sorter;
 		if (sorter != null && this.open) {
 			this.inbox.sort(sorter.get());
 		}
 	}
 
 	/** Fixed for one sweep, which must not change its mind halfway. */
-	private Predicate<Address> gone() {
+	private Predicate<QueueKey> gone() {
 		boolean complete = this.complete;
 		Set<String> unregistered = Set.copyOf(this.unregistered);
-		return (address) -> complete || address.isDeclared() || unregistered.contains(address.route());
+		return (key) -> complete || key.isDeclared() || unregistered.contains(key.route());
 	}
 
 	/**
@@ -210,23 +210,23 @@ public final class InboxRouting {
 	 */
 	@RunsOn({ RunsOn.Kind.WIRE, RunsOn.Kind.SESSION })
 	public int offer(List<RouteDispatch> routes, MqttDelivery delivery, Receipt receipt, int[] identifiers) {
-		List<Address> addresses = List.of();
+		List<QueueKey> keys = List.of();
 		int gone = 0;
 		for (int i = 0; i < routes.size(); i++) {
 			RouteFeed feed = this.feeds.get(routes.get(i));
 			if (feed == null || (!this.enabled && feed.isBypassed(this.batches))) {
 				gone += RouteDispatch.offer(List.of(routes.get(i)), delivery, receipt);
 			}
-			else if (addresses.isEmpty()) {
-				addresses = feed.addresses;
+			else if (keys.isEmpty()) {
+				keys = feed.keys;
 			}
 			else {
-				addresses = new ArrayList<>(addresses);
-				addresses.add(feed.address);
+				keys = new ArrayList<>(keys);
+				keys.add(feed.key);
 			}
 		}
-		if (!addresses.isEmpty()) {
-			this.inbox.append(delivery, identifiers, addresses, new BrokerIntake(receipt, addresses.size()));
+		if (!keys.isEmpty()) {
+			this.inbox.append(delivery, identifiers, keys, new BrokerIntake(receipt, keys.size()));
 		}
 		return gone;
 	}
@@ -237,21 +237,21 @@ public final class InboxRouting {
 	 */
 	public void hold(MqttDelivery delivery, Receipt receipt, int[] identifiers, @Nullable List<String> coveredBy) {
 		receipt.expect(1);
-		this.inbox.append(delivery, identifiers, (coveredBy != null) ? this.waiting.of(Address.Kind.COVERED, coveredBy)
-				: this.waiting.of(Address.Kind.UNMATCHED, List.of()), new BrokerIntake(receipt, 1));
+		this.inbox.append(delivery, identifiers, (coveredBy != null) ? this.waiting.of(QueueKey.Kind.COVERED, coveredBy)
+				: this.waiting.of(QueueKey.Kind.UNMATCHED, List.of()), new BrokerIntake(receipt, 1));
 	}
 
 	/** Stores a dead letter, which is then written to its store like any backlog. */
 	public CompletableFuture<Void> keep(DeadLetter record, BooleanSupplier owed) {
 		LetterIntake intake = new LetterIntake(owed, new CompletableFuture<>());
 		this.inbox.append(DeadLetterFeed.wrap(record, this.context.clock().now()), new int[0],
-				this.waiting.of(Address.Kind.DEAD_LETTER, List.of()), intake);
+				this.waiting.of(QueueKey.Kind.DEAD_LETTER, List.of()), intake);
 		return intake.kept();
 	}
 
 	/** How many messages wait for a route. */
 	public long waitingCount() {
-		return BacklogWatch.count(this.inbox.backlogs(), Address.Kind.COVERED, Address.Kind.UNMATCHED);
+		return BacklogWatch.count(this.inbox.backlogs(), QueueKey.Kind.COVERED, QueueKey.Kind.UNMATCHED);
 	}
 
 	/**
@@ -259,9 +259,9 @@ public final class InboxRouting {
 	 */
 	public List<WaitingTopic> waiting() {
 		Map<List<String>, WaitingTopic> waiting = new LinkedHashMap<>();
-		for (Backlog backlog : this.inbox.backlogs()) {
-			List<String> filters = backlog.address().filters();
-			if (backlog.address().kind() == Address.Kind.COVERED) {
+		for (QueueBacklog backlog : this.inbox.backlogs()) {
+			List<String> filters = backlog.key().filters();
+			if (backlog.key().kind() == QueueKey.Kind.COVERED) {
 				waiting.merge(filters,
 						new WaitingTopic(filters.isEmpty() ? "#" : filters.get(0), (int) backlog.messages(),
 								backlog.oldest(), filters),
@@ -278,10 +278,10 @@ public final class InboxRouting {
 	}
 
 	public InboxSnapshot snapshot() {
-		List<Backlog> backlogs = this.inbox.backlogs();
-		return new InboxSnapshot(
-				this.inbox.bytes(), this.context.settings().inbox().maxSize(), BacklogWatch.count(backlogs,
-						Address.Kind.COVERED, Address.Kind.UNMATCHED, Address.Kind.GIVEN_UP, Address.Kind.DEAD_LETTER),
+		List<QueueBacklog> backlogs = this.inbox.backlogs();
+		return new InboxSnapshot(this.inbox.bytes(), this.context.settings().inbox().maxSize(),
+				BacklogWatch.count(backlogs, QueueKey.Kind.COVERED, QueueKey.Kind.UNMATCHED, QueueKey.Kind.GIVEN_UP,
+						QueueKey.Kind.DEAD_LETTER),
 				this.watch.byRoute(backlogs));
 	}
 
@@ -303,7 +303,7 @@ public final class InboxRouting {
 			throw new IllegalStateException("There is no store for dead letters. Set "
 					+ SessionSettings.prefix(this.context.settings().session()) + "dead-letter.store");
 		}
-		DeadLetterFeed feed = new DeadLetterFeed(this.context, this.inbox, Address.givingUp(route), this.deadLetters,
+		DeadLetterFeed feed = new DeadLetterFeed(this.context, this.inbox, QueueKey.givingUp(route), this.deadLetters,
 				this::isOpen);
 		this.deadLetterFeeds.add(feed);
 		sortAgain();
@@ -346,7 +346,7 @@ public final class InboxRouting {
 		quiesce();
 		this.deadLetterFeeds
 			.forEach((feed) -> feed.done().completeExceptionally(new IllegalStateException("The session was stopped")));
-		return this.inbox.close().thenRun(() -> this.watch.look(List.of(), false));
+		return this.inbox.close().thenRun(() -> this.watch.update(List.of(), false));
 	}
 
 }

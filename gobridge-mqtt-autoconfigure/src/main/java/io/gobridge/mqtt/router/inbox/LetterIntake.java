@@ -3,10 +3,10 @@ package io.gobridge.mqtt.router.inbox;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-import io.gobridge.mqtt.inbox.Intake;
+import io.gobridge.mqtt.inbox.queue.IntakeCallback;
 
 /** Tells the writer of a dead letter whether the inbox has stored it. */
-record LetterIntake(BooleanSupplier owed, CompletableFuture<Void> kept) implements Intake {
+record LetterIntake(BooleanSupplier owed, CompletableFuture<Void> kept) implements IntakeCallback {
 
 	@Override
 	public boolean isStale() {

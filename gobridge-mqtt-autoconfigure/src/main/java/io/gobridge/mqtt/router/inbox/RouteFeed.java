@@ -11,10 +11,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.deadletter.StoredDelivery;
-import io.gobridge.mqtt.inbox.Address;
 import io.gobridge.mqtt.inbox.Inbox;
-import io.gobridge.mqtt.inbox.InboxEntry;
-import io.gobridge.mqtt.inbox.InboxReader;
+import io.gobridge.mqtt.inbox.queue.InboxEntry;
+import io.gobridge.mqtt.inbox.queue.InboxReader;
+import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.route.RouteState;
@@ -43,10 +43,10 @@ final class RouteFeed {
 
 	final RouteDispatch dispatch;
 
-	final Address address;
+	final QueueKey key;
 
 	/** For appending, without a new list for each message. */
-	final List<Address> addresses;
+	final List<QueueKey> keys;
 
 	private final RouterContext context;
 
@@ -90,13 +90,13 @@ final class RouteFeed {
 		this.limit = limit;
 		this.open = open;
 		this.window = context.settings().receiveMaximum();
-		this.address = Address.ofRoute(registration.id(),
+		this.key = QueueKey.ofRoute(registration.id(),
 				registration.definition().filters().stream().map(TopicFilter::value).toList(),
 				registration.isDeclared());
-		this.addresses = List.of(this.address);
+		this.keys = List.of(this.key);
 		dispatch.batchesEndWhen(this::isFull);
 		// The reader calls nobody before the next sort, which follows this constructor.
-		this.reader = inbox.reader(this.address, this::pump);
+		this.reader = inbox.reader(this.key, this::pump);
 	}
 
 	/** Whether nothing more comes before something is settled. */
@@ -161,7 +161,7 @@ final class RouteFeed {
 			.isBefore(receipt.delivery.receivedAt().plus(expiry.isZero() ? Duration.ofSeconds(1) : expiry))) {
 			return false;
 		}
-		String id = this.address.route();
+		String id = this.key.route();
 		this.dispatch.route().registration().countExpired();
 		this.limit.log("expired in " + id,
 				(first) -> logger.warn("Route '{}': a message on {} has expired in the inbox, and is not handled", id,
@@ -210,11 +210,11 @@ final class RouteFeed {
 	}
 
 	/** The rest of a batch may be looked at only after the next round has begun. */
-	private void holdBackClaimed(InboxReceipt left, Object key) {
+	private void holdBackClaimed(InboxReceipt left, Object orderKey) {
 		boolean behind = false;
 		for (InboxReceipt other : this.unsettled.values()) {
 			Participant participant = other.participant;
-			other.overtakes |= behind && participant != null && key.equals(participant.orderKey());
+			other.overtakes |= behind && participant != null && orderKey.equals(participant.orderKey());
 			behind |= other == left;
 		}
 	}
@@ -240,10 +240,10 @@ final class RouteFeed {
 		}
 		this.dispatch.purge();
 		pump();
-		this.context.loop().schedule(() -> calmDown(begun), AcknowledgmentTracker.REDELIVERY_SPACING);
+		this.context.loop().schedule(() -> resetBackoffIfIdle(begun), AcknowledgmentTracker.REDELIVERY_SPACING);
 	}
 
-	private void calmDown(long round) {
+	private void resetBackoffIfIdle(long round) {
 		this.lock.lock();
 		try {
 			if (this.round == round && this.heldBack.isEmpty()) {

@@ -1,7 +1,7 @@
-package io.gobridge.mqtt.inbox;
+package io.gobridge.mqtt.inbox.queue;
 
 /** What the source of a message is owed while the inbox stores it. */
-public interface Intake {
+public interface IntakeCallback {
 
 	/** Whether the source has taken the message back. */
 	boolean isStale();

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.inbox;
+package io.gobridge.mqtt.inbox.log;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -6,29 +6,30 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+
 import io.gobridge.mqtt.store.FieldReader;
 import io.gobridge.mqtt.store.FieldWriter;
 import io.gobridge.mqtt.store.FrameFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file of the log, and how much of it each queue has not finished. Records are in the
+ * One file of the log, and how much of it each owner has not finished. Records are in the
  * order of their sequence numbers; each frame carries that of its first.
  */
-final class Segment {
+public final class Segment<O extends RecordOwner> {
 
 	static final FrameFile.Format FORMAT = new FrameFile.Format(0x474F42494E424F58L, 1);
 
-	static final String SUFFIX = ".inbox";
+	public static final String SUFFIX = ".inbox";
 
-	final Path path;
+	public final Path path;
 
 	/** No record has a lower sequence number; the name of the file. */
-	final long first;
+	public final long first;
 
 	final long salt;
 
-	final Map<InboxQueue, Share> shares = new LinkedHashMap<>();
+	final Map<O, Share> shares = new LinkedHashMap<>();
 
 	/** How much of the file is on the disk. */
 	long length = FrameFile.START;
@@ -45,8 +46,8 @@ final class Segment {
 	/** Whether it has to be rewritten without what is unreadable. */
 	boolean damaged;
 
-	/** Whether that was reported, by a rewrite that may have failed later. */
-	boolean reported;
+	/** Whether its damage was reported, by a rewrite that may have failed later. */
+	boolean damageReported;
 
 	private @Nullable FrameFile file;
 
@@ -58,6 +59,25 @@ final class Segment {
 
 	static Path path(Path directory, long first) {
 		return directory.resolve(String.format(Locale.ROOT, "%019d%s", first, SUFFIX));
+	}
+
+	public long length() {
+		return this.length;
+	}
+
+	public boolean isDamaged() {
+		return this.damaged;
+	}
+
+	/** No unfinished record of an owner is after this one; -1 if it has none here. */
+	public long lastSequenceOf(RecordOwner owner) {
+		Share share = this.shares.get(owner);
+		return (share != null) ? share.last : -1;
+	}
+
+	/** Returns {@code null} if the frame is damaged. */
+	public FrameFile.@Nullable Frame frameAt(long offset) throws IOException {
+		return file().read(offset, this.length);
 	}
 
 	/** Opens the file, unless it is open. */
@@ -83,12 +103,12 @@ final class Segment {
 		}
 	}
 
-	/** Counts a record for the queues that it names. */
-	void add(InboxRecord record) {
+	/** Counts a record for the owners that it names. */
+	void add(InboxRecord<O> record) {
 		this.last = record.sequence();
 		this.recordBytes += record.size();
-		for (InboxQueue queue : record.queues()) {
-			Share share = this.shares.computeIfAbsent(queue, (absent) -> new Share());
+		for (O owner : record.owners()) {
+			Share share = this.shares.computeIfAbsent(owner, (absent) -> new Share());
 			if (share.count++ == 0) {
 				share.oldest = record.receivedAt();
 			}
@@ -97,17 +117,17 @@ final class Segment {
 		}
 	}
 
-	void finished(InboxEntry entry) {
-		Share share = Objects.requireNonNull(this.shares.get(entry.queue));
-		share.bytes -= entry.size;
-		share.oldest = Math.max(share.oldest, entry.receivedAt);
+	void finished(RecordOwner owner, int size, long receivedAt) {
+		Share share = Objects.requireNonNull(this.shares.get(owner));
+		share.bytes -= size;
+		share.oldest = Math.max(share.oldest, receivedAt);
 		if (--share.count == 0) {
-			this.shares.remove(entry.queue);
+			this.shares.remove(owner);
 		}
 		this.advancing = true;
 	}
 
-	/** Counts a record once for each queue that has not finished it. */
+	/** Counts a record once for each owner that has not finished it. */
 	long unfinishedCount() {
 		return this.shares.values().stream().mapToLong((share) -> share.count).sum();
 	}
@@ -120,15 +140,15 @@ final class Segment {
 		return bytes;
 	}
 
-	byte @Nullable [] value(InboxRecord record) throws IOException {
+	public byte @Nullable [] value(InboxRecord<?> record) throws IOException {
 		return file().value(record.at(), record.length(), record.checksum(), this.length);
 	}
 
 	/**
 	 * Visits the records of all intact frames.
-	 * @return whether there was nothing else
+	 * @return whether the whole segment is intact
 	 */
-	boolean scan(InboxRecord.QueueLookup queues, Visitor visitor) throws IOException {
+	public boolean scan(InboxRecord.OwnerLookup<O> owners, Visitor<O> visitor) throws IOException {
 		long limit = Math.min(this.length, file().size());
 		boolean intact = limit == this.length;
 		for (long at = FrameFile.START; at >= 0 && at < limit;) {
@@ -138,7 +158,7 @@ final class Segment {
 				at = file().find(at + 1, limit, -1);
 				continue;
 			}
-			for (InboxRecord record : InboxRecord.decode(frame, queues)) {
+			for (InboxRecord<O> record : InboxRecord.decode(frame, owners)) {
 				visitor.visit(record);
 			}
 			at = frame.end();
@@ -153,21 +173,21 @@ final class Segment {
 			.writeLong(this.last)
 			.writeLong(this.recordBytes)
 			.writeInt(this.shares.size());
-		this.shares.forEach((queue, share) -> fields.writeLong(queue.number)
+		this.shares.forEach((owner, share) -> fields.writeLong(owner.number)
 			.writeLong(share.count)
 			.writeLong(share.bytes)
 			.writeLong(share.last)
 			.writeLong(share.oldest));
 	}
 
-	static Segment read(FieldReader fields, Path directory, Map<Long, InboxQueue> queues) {
-		Segment segment = new Segment(directory, fields.readLong(), fields.readLong());
+	static <O extends RecordOwner> Segment<O> read(FieldReader fields, Path directory, Map<Long, O> owners) {
+		Segment<O> segment = new Segment<>(directory, fields.readLong(), fields.readLong());
 		segment.length = fields.readLong();
 		segment.last = fields.readLong();
 		segment.recordBytes = fields.readLong();
 		for (int count = fields.readInt(); count > 0; count--) {
 			Share share = new Share();
-			segment.shares.put(Objects.requireNonNull(queues.get(fields.readLong())), share);
+			segment.shares.put(Objects.requireNonNull(owners.get(fields.readLong())), share);
 			share.count = fields.readLong();
 			share.bytes = fields.readLong();
 			share.last = fields.readLong();
@@ -176,7 +196,7 @@ final class Segment {
 		return segment;
 	}
 
-	/** The unfinished records of one queue. */
+	/** The unfinished records of one owner. */
 	static final class Share {
 
 		long count;
@@ -191,9 +211,9 @@ final class Segment {
 
 	}
 
-	interface Visitor {
+	public interface Visitor<O extends RecordOwner> {
 
-		void visit(InboxRecord record) throws IOException;
+		void visit(InboxRecord<O> record) throws IOException;
 
 	}
 

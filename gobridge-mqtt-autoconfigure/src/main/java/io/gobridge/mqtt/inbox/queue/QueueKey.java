@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.inbox;
+package io.gobridge.mqtt.inbox.queue;
 
 import java.util.Collection;
 import java.util.List;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Whom a record of the inbox is for. Compared by identity: each registration of a route
  * has its own.
  */
-public final class Address {
+public final class QueueKey {
 
 	/** How many messages wait to be appended. */
 	final AtomicInteger uncommitted = new AtomicInteger();
@@ -32,7 +32,7 @@ public final class Address {
 
 	private byte @Nullable [] encoded;
 
-	private Address(Kind kind, String route, List<String> filters, boolean declared) {
+	private QueueKey(Kind kind, String route, List<String> filters, boolean declared) {
 		this.kind = kind;
 		this.route = route;
 		this.filters = List.copyOf(filters);
@@ -40,21 +40,21 @@ public final class Address {
 	}
 
 	/**
-	 * The address of a route.
+	 * The key of a route.
 	 * @param declared whether it exists from the start, and is not registered at run time
 	 */
-	public static Address ofRoute(String route, List<String> filters, boolean declared) {
-		return new Address(Kind.ROUTE, route, filters, declared);
+	public static QueueKey ofRoute(String route, List<String> filters, boolean declared) {
+		return new QueueKey(Kind.ROUTE, route, filters, declared);
 	}
 
-	/** The address of a reader that takes what no route with this id takes. */
-	public static Address givingUp(String route) {
-		return new Address(Kind.GIVEN_UP, route, List.of(), false);
+	/** The key of a reader that takes what no route with this id takes. */
+	public static QueueKey givingUp(String route) {
+		return new QueueKey(Kind.GIVEN_UP, route, List.of(), false);
 	}
 
-	/** An address of messages without a route. */
-	public static Address of(Kind kind, List<String> filters) {
-		return new Address(kind, "", filters, false);
+	/** A key of messages without a route. */
+	public static QueueKey of(Kind kind, List<String> filters) {
+		return new QueueKey(kind, "", filters, false);
 	}
 
 	public Kind kind() {
@@ -102,15 +102,15 @@ public final class Address {
 		return this.peers;
 	}
 
-	/** Equal for addresses whose readers take each other's records. */
+	/** Equal for keys whose readers take each other's records. */
 	String recipient() {
-		return ((this.kind == Kind.DEAD_LETTER) ? Kind.GIVEN_UP : this.kind).ordinal() + this.route;
+		return ((this.kind == Kind.DEAD_LETTER) ? Kind.GIVEN_UP : this.kind).code + this.route;
 	}
 
 	synchronized byte[] encode() {
 		byte[] known = this.encoded;
 		if (known == null) {
-			FieldWriter fields = new FieldWriter(64).writeByte(this.kind.ordinal())
+			FieldWriter fields = new FieldWriter(64).writeByte(this.kind.code)
 				.writeText(this.route)
 				.writeBoolean(this.declared);
 			for (Collection<String> texts : List.of(this.filters, this.peers)) {
@@ -123,40 +123,53 @@ public final class Address {
 		return known;
 	}
 
-	static Address decode(byte[] encoded) {
+	static QueueKey decode(byte[] encoded) {
 		FieldReader fields = new FieldReader(encoded);
-		Kind kind = Kind.values()[fields.readByte()];
+		Kind kind = Kind.ofCode(fields.readByte());
 		String route = fields.readText();
 		boolean declared = fields.readBoolean();
-		Address address = new Address(kind, route, texts(fields), declared);
-		address.addPeers(texts(fields));
-		return address;
+		QueueKey key = new QueueKey(kind, route, texts(fields), declared);
+		key.addPeers(texts(fields));
+		return key;
 	}
 
 	private static List<String> texts(FieldReader fields) {
 		return Stream.generate(fields::readText).limit(fields.readInt()).toList();
 	}
 
-	/** The kinds of address. Their positions are stored. */
+	/** The kinds of key. Their codes are stored, and must never change. */
 	public enum Kind {
 
 		/** A route, which may be missing now. */
-		ROUTE,
+		ROUTE(0),
 
 		/** Wanted, but no route took it. */
-		COVERED,
+		COVERED(1),
 
 		/** Not wanted when it arrived, during the grace window. */
-		UNMATCHED,
+		UNMATCHED(2),
 
 		/** To become a dead letter, because its filter was removed. */
-		GIVEN_UP,
+		GIVEN_UP(3),
 
 		/**
 		 * A dead letter on its way to the store: the topic is its id, the payload its
 		 * record.
 		 */
-		DEAD_LETTER
+		DEAD_LETTER(4);
+
+		private final int code;
+
+		Kind(int code) {
+			this.code = code;
+		}
+
+		private static Kind ofCode(int code) {
+			return Stream.of(values())
+				.filter((kind) -> kind.code == code)
+				.findFirst()
+				.orElseThrow(() -> new IllegalArgumentException("Unknown kind of inbox queue: " + code));
+		}
 
 	}
 

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.inbox;
+package io.gobridge.mqtt.inbox.log;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,31 +24,27 @@ import org.slf4j.LoggerFactory;
  * one, whose messages were never acknowledged. Anything else that is unreadable is
  * damage.
  */
-final class InboxRecovery implements InboxRecord.QueueLookup {
+public final class LogRecovery<O extends RecordOwner> {
 
-	private static final Logger logger = LoggerFactory.getLogger(InboxRecovery.class);
+	private static final Logger logger = LoggerFactory.getLogger(LogRecovery.class);
 
 	private static final Pattern SEGMENT = Pattern.compile("\\d{19}" + Pattern.quote(Segment.SUFFIX));
 
-	private final InboxLog log;
+	private final InboxLog<O> log;
 
-	private final InboxHealth health;
+	/** The first sequence number that the checkpoint did not know. */
+	private long checkpointEnd;
 
-	/** The counters of the checkpoint. */
-	private long knownSequences;
-
-	private long knownQueues;
-
-	private InboxRecovery(InboxLog log, InboxHealth health) {
+	private LogRecovery(InboxLog<O> log) {
 		this.log = log;
-		this.health = health;
 	}
 
 	/** Opens the log of a directory, which is released if that fails. */
-	static InboxLog open(StoreDirectory directory, long maxSize, InboxHealth health) {
-		InboxLog log = new InboxLog(directory, maxSize);
+	public static <O extends RecordOwner> InboxLog<O> open(StoreDirectory directory, long maxSize, OwnerTable<O> owners,
+			InboxHealth health) {
+		InboxLog<O> log = new InboxLog<>(directory, maxSize, owners, health);
 		try {
-			new InboxRecovery(log, health).run();
+			new LogRecovery<>(log).run();
 			return log;
 		}
 		catch (IOException ex) {
@@ -62,7 +58,7 @@ final class InboxRecovery implements InboxRecord.QueueLookup {
 	}
 
 	/** The sequence numbers that name the segments of a directory. */
-	static NavigableSet<Long> segmentsIn(Path directory) throws IOException {
+	public static NavigableSet<Long> segmentsIn(Path directory) throws IOException {
 		try (Stream<Path> files = Files.list(directory)) {
 			return files.map((file) -> String.valueOf(file.getFileName()))
 				.filter(SEGMENT.asMatchPredicate())
@@ -75,62 +71,62 @@ final class InboxRecovery implements InboxRecord.QueueLookup {
 		Path directory = this.log.directory.path();
 		NavigableSet<Long> files = segmentsIn(directory);
 		byte[] checkpoint = this.log.checkpoints.read();
-		Map<Long, Segment> listed = (checkpoint != null) ? this.log.decode(checkpoint) : Map.of();
-		if (checkpoint == null && (!files.isEmpty() || this.log.checkpoints.exist())) {
-			this.health.missing(directory.resolve("progress"),
+		Map<Long, Segment<O>> listed = (checkpoint != null) ? this.log.decode(checkpoint) : Map.of();
+		if (checkpoint == null && (!files.isEmpty() || this.log.checkpoints.hasFiles())) {
+			this.log.health.missing(directory.resolve("progress"),
 					"the progress of the routes is lost, so finished messages may be handled again");
 		}
-		this.knownSequences = this.log.nextSequence;
-		this.knownQueues = this.log.nextQueue;
+		this.checkpointEnd = this.log.nextSequence;
 		Set<Long> all = new TreeSet<>(files);
 		all.addAll(listed.keySet());
 		long last = 0;
 		for (long first : all) {
-			Segment known = listed.get(first);
-			if (first <= last || (!files.contains(first)
-					&& Files.exists(InboxLog.finishedMarker(Segment.path(directory, first))))) {
-				// Finished, or merged into the segment before it.
-				this.log.discard(Segment.path(directory, first));
+			Segment<O> known = listed.get(first);
+			Path file = Segment.path(directory, first);
+			boolean mergedIntoPrevious = first <= last;
+			if (mergedIntoPrevious || (!files.contains(first) && Files.exists(InboxLog.finishedMarker(file)))) {
+				this.log.discard(file);
 				continue;
 			}
-			Segment segment = files.contains(first) ? open(first, known, files.higher(first) == null) : null;
+			Segment<O> segment = files.contains(first) ? open(first, known, files.higher(first) == null) : null;
 			if (segment != null) {
 				this.log.add(segment);
 				last = segment.last;
 			}
 			else if (known != null && !known.shares.isEmpty() && !files.contains(first)) {
-				this.health.missing(known.path, known.unfinishedCount() + " unhandled messages were in it");
+				this.log.health.missing(known.path, known.unfinishedCount() + " unhandled messages were in it");
 			}
 			this.log.nextSequence = Math.max(this.log.nextSequence, Math.max(first, last) + 1);
 		}
 		Files.deleteIfExists(this.log.temporary());
 	}
 
-	private @Nullable Segment open(long first, @Nullable Segment known, boolean newest) throws IOException {
+	private @Nullable Segment<O> open(long first, @Nullable Segment<O> known, boolean newest) throws IOException {
 		Path file = Segment.path(this.log.directory.path(), first);
 		Long salt = this.log.directory.salt(file, Segment.FORMAT);
 		if (salt == null && known == null) {
-			this.health.damaged(file, "all of its messages are unreadable");
+			this.log.health.damaged(file, "all of its messages are unreadable");
 			this.log.discard(file);
 			return null;
 		}
-		Segment segment = new Segment(this.log.directory.path(), first,
+		Segment<O> segment = new Segment<>(this.log.directory.path(), first,
 				(salt != null) ? salt : Objects.requireNonNull(known).salt);
 		segment.length = Files.size(file);
 		segment.damaged = salt == null;
-		// What a crash cannot have torn.
-		long sound = newest ? 0 : segment.length;
+		// A crash cannot have torn the bytes before this offset.
+		long synced = newest ? 0 : segment.length;
 		if (known != null && known.salt == segment.salt) {
 			if (known.length == segment.length) {
 				known.damaged = segment.damaged;
 				return known;
 			}
-			sound = known.length;
+			synced = known.length;
 		}
 		try {
-			cutTornTail(segment, sound);
-			segment.damaged |= segment.length < sound;
-			segment.damaged |= !segment.scan(this, (record) -> segment.add(record.in(record.unfinished())));
+			cutTornTail(segment, synced);
+			segment.damaged |= segment.length < synced;
+			segment.damaged |= !segment.scan((number, key) -> this.log.owners.recover(number, key, this.checkpointEnd),
+					(record) -> segment.add(record.withOwners(record.unfinishedOwners())));
 			// A process that was killed may not have synced it.
 			segment.file().force();
 		}
@@ -140,42 +136,34 @@ final class InboxRecovery implements InboxRecord.QueueLookup {
 		return segment;
 	}
 
-	private void cutTornTail(Segment segment, long sound) throws IOException {
-		long at = Math.max(sound, FrameFile.START);
+	private void cutTornTail(Segment<O> segment, long synced) throws IOException {
+		long at = Math.max(synced, FrameFile.START);
 		while (at < segment.length) {
-			FrameFile.Frame frame = segment.file().read(at, segment.length);
+			FrameFile.Frame frame = segment.frameAt(at);
 			if (frame != null && (frame.end() < segment.length || hasAllValues(segment, frame))) {
 				at = frame.end();
 				continue;
 			}
-			long behind = segment.file().find(at + 1, segment.length, -1);
-			if (behind < 0) {
+			long nextFrame = segment.file().find(at + 1, segment.length, -1);
+			if (nextFrame < 0) {
 				logger.warn("{} bytes at the end of {} are ignored: the process ended before they were synced, "
 						+ "so their messages were not acknowledged", segment.length - at, segment.path);
 				segment.file().truncate(at);
 				segment.length = at;
 			}
 			else {
-				at = behind;
+				at = nextFrame;
 			}
 		}
 	}
 
-	private boolean hasAllValues(Segment segment, FrameFile.Frame frame) throws IOException {
-		for (InboxRecord record : InboxRecord.decode(frame, this.log)) {
+	private boolean hasAllValues(Segment<O> segment, FrameFile.Frame frame) throws IOException {
+		for (InboxRecord<O> record : InboxRecord.decode(frame, this.log.owners)) {
 			if (segment.value(record) == null) {
 				return false;
 			}
 		}
 		return true;
-	}
-
-	/** A queue that the checkpoint knew and does not list had no backlog then. */
-	@Override
-	public InboxQueue find(long number, byte[] address) {
-		this.log.nextQueue = Math.max(this.log.nextQueue, number + 1);
-		return this.log.queues.computeIfAbsent(number, (absent) -> new InboxQueue(number, Address.decode(address),
-				(number < this.knownQueues) ? this.knownSequences : 0));
 	}
 
 }

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.inbox;
+package io.gobridge.mqtt.inbox.queue;
 
 import java.io.EOFException;
 import java.io.IOException;
@@ -11,6 +11,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
+import io.gobridge.mqtt.inbox.log.InboxHealth;
+import io.gobridge.mqtt.inbox.log.InboxLog;
+import io.gobridge.mqtt.inbox.log.InboxRecord;
+import io.gobridge.mqtt.inbox.log.Segment;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.store.FrameFile;
 import org.jspecify.annotations.Nullable;
@@ -19,12 +23,14 @@ import org.jspecify.annotations.Nullable;
  * Assigns the queues of a log to the open readers, and fills these from the disk. Only
  * for the thread of the inbox.
  */
-final class Readers {
+public final class InboxReadScheduler {
 
 	/** How many frames one reader gets through before other work has its turn. */
 	private static final int FRAMES_AT_A_TIME = 1024;
 
-	private final InboxLog log;
+	private final InboxLog<InboxQueue> log;
+
+	private final QueueTable queues;
 
 	private final InboxHealth health;
 
@@ -36,19 +42,20 @@ final class Readers {
 	/** By recipient, oldest first: a route may be registered again while it finishes. */
 	private final Map<String, List<InboxReader>> open = new LinkedHashMap<>();
 
-	Readers(InboxLog log, InboxHealth health, String session) {
+	public InboxReadScheduler(InboxLog<InboxQueue> log, QueueTable queues, InboxHealth health, String session) {
 		this.log = log;
+		this.queues = queues;
 		this.health = health;
 		this.session = session;
-		this.firstSequence = log.nextSequence;
+		this.firstSequence = log.nextSequence();
 	}
 
-	void add(InboxReader reader) {
-		this.open.computeIfAbsent(reader.address.recipient(), (absent) -> new ArrayList<>(1)).add(reader);
+	public void add(InboxReader reader) {
+		this.open.computeIfAbsent(reader.key.recipient(), (absent) -> new ArrayList<>(1)).add(reader);
 	}
 
-	void remove(InboxReader reader) {
-		this.open.computeIfPresent(reader.address.recipient(),
+	public void remove(InboxReader reader) {
+		this.open.computeIfPresent(reader.key.recipient(),
 				(recipient, readers) -> (readers.remove(reader) && readers.isEmpty()) ? null : readers);
 		reader.detach();
 		this.health.succeeded(reader.action);
@@ -56,7 +63,7 @@ final class Readers {
 
 	/** Gives a queue to its reader, if that is open. */
 	void assign(InboxQueue queue) {
-		InboxReader reader = (queue.reader == null) ? readerOf(queue.address) : null;
+		InboxReader reader = (queue.reader == null) ? readerOf(queue.key) : null;
 		if (reader != null) {
 			queue.reader = reader;
 			reader.queues.add(queue);
@@ -66,18 +73,18 @@ final class Readers {
 	}
 
 	/** A route that has lost a filter gets its earlier records only through a sweep. */
-	private @Nullable InboxReader readerOf(Address address) {
+	private @Nullable InboxReader readerOf(QueueKey key) {
 		InboxReader found = null;
-		for (InboxReader reader : this.open.getOrDefault(address.recipient(), List.of())) {
-			if (reader.address == address) {
+		for (InboxReader reader : this.open.getOrDefault(key.recipient(), List.of())) {
+			if (reader.key == key) {
 				return reader;
 			}
-			if (address.kind() != Address.Kind.ROUTE || reader.address.filters().containsAll(address.filters())) {
+			if (key.kind() != QueueKey.Kind.ROUTE || reader.key.filters().containsAll(key.filters())) {
 				found = reader;
 			}
 		}
-		List<InboxReader> givingUp = (found == null && address.kind() == Address.Kind.ROUTE)
-				? this.open.get(Address.givingUp(address.route()).recipient()) : null;
+		List<InboxReader> givingUp = (found == null && key.kind() == QueueKey.Kind.ROUTE)
+				? this.open.get(QueueKey.givingUp(key.route()).recipient()) : null;
 		return (givingUp != null) ? givingUp.get(0) : found;
 	}
 
@@ -85,16 +92,17 @@ final class Readers {
 	 * Lets each reader begin that cannot get any older records.
 	 * @param unsorted whether a sweep has yet to get through a queue
 	 */
-	void release(Sorter sorter, Predicate<InboxQueue> unsorted) {
-		List<InboxQueue> undecided = this.log.queues.values()
+	public void release(RecordSorter sorter, Predicate<InboxQueue> unsorted) {
+		List<InboxQueue> undecided = this.queues.all()
 			.stream()
-			.filter((queue) -> queue.backlog > 0
-					&& (queue.reader != null || unsorted.test(queue) || !sorter.concerns(queue.address)))
+			.filter((queue) -> queue.backlog() > 0
+					&& (queue.reader != null || unsorted.test(queue) || !sorter.concerns(queue.key)))
 			.toList();
 		for (List<InboxReader> readers : this.open.values()) {
 			InboxReader reader = readers.get(0);
-			if (reader.held && sorter.knows(reader.address) && undecided.stream()
-				.noneMatch((queue) -> queue.reader != reader && sorter.mayGive(queue.address, reader.address))) {
+			Predicate<InboxQueue> mayGiveOlder = (queue) -> queue.reader != reader
+					&& sorter.mayGive(queue.key, reader.key);
+			if (reader.held && sorter.knows(reader.key) && undecided.stream().noneMatch(mayGiveOlder)) {
 				reader.behind = reader.hasUnread();
 				reader.held = false;
 				reader.announce();
@@ -103,15 +111,15 @@ final class Readers {
 	}
 
 	/** Assigns all queues, and returns those with a backlog that no reader takes. */
-	List<InboxQueue> assignAll() {
+	public List<InboxQueue> assignAll() {
 		List<InboxQueue> unassigned = new ArrayList<>();
-		for (InboxQueue queue : this.log.queues.values()) {
+		for (InboxQueue queue : this.queues.all()) {
 			assign(queue);
 			InboxReader reader = queue.reader;
 			if (reader != null) {
-				queue.address.addPeers(reader.address.peers());
+				queue.key.addPeers(reader.key.peers());
 			}
-			else if (queue.backlog > 0) {
+			else if (queue.backlog() > 0) {
 				unassigned.add(queue);
 			}
 		}
@@ -119,11 +127,11 @@ final class Readers {
 	}
 
 	/** Forgets the queues without a backlog that no open reader appends to. */
-	void forgetFinishedQueues() {
-		for (InboxQueue queue : this.log.queues.values()) {
+	public void forgetFinishedQueues() {
+		for (InboxQueue queue : this.queues.all()) {
 			InboxReader reader = queue.reader;
-			if (queue.backlog == 0 && (reader == null || reader.address != queue.address)) {
-				this.log.remove(queue);
+			if (queue.backlog() == 0 && (reader == null || reader.key != queue.key)) {
+				this.queues.remove(queue);
 				if (reader != null) {
 					reader.queues.remove(queue);
 				}
@@ -134,11 +142,11 @@ final class Readers {
 	/**
 	 * Returns whether a reader could get more at once. One that fails delays no other.
 	 */
-	boolean fill() {
+	public boolean fill() {
 		boolean more = false;
 		for (List<InboxReader> readers : this.open.values()) {
 			InboxReader reader = readers.get(0);
-			if (reader.behind && !reader.held && !reader.failed && reader.wantsMore()) {
+			if (reader.needsFill()) {
 				try {
 					more |= fill(reader);
 					this.health.succeeded(reader.action);
@@ -154,12 +162,12 @@ final class Readers {
 		return more;
 	}
 
-	void retryFailed() {
+	public void retryFailed() {
 		this.open.values().forEach((readers) -> readers.get(0).failed = false);
 	}
 
 	private boolean fill(InboxReader reader) throws IOException {
-		Segment segment = nextSegment(reader);
+		Segment<InboxQueue> segment = nextSegment(reader);
 		if (segment == null) {
 			return false;
 		}
@@ -168,35 +176,29 @@ final class Readers {
 			reader.offset = FrameFile.START;
 		}
 		try {
-			for (int frames = 0; !segment.damaged && reader.offset < segment.length; frames++) {
+			for (int frames = 0; !segment.isDamaged() && reader.offset < segment.length(); frames++) {
 				if (frames == FRAMES_AT_A_TIME || !readFrame(reader, segment)) {
-					return reader.hasRoom() && !segment.damaged;
+					return reader.hasRoom() && !segment.isDamaged();
 				}
 			}
 		}
 		catch (NoSuchFileException | EOFException ex) {
 			this.log.markDamaged(segment);
 		}
-		if (!segment.damaged) {
-			reader.queues.forEach((queue) -> {
-				Segment.Share share = segment.shares.get(queue);
-				if (share != null) {
-					queue.readUpTo(share.last);
-				}
-			});
+		if (!segment.isDamaged()) {
+			reader.queues.forEach((queue) -> queue.readUpTo(segment.lastSequenceOf(queue)));
 		}
 		// A damaged segment is read again once it is repaired.
-		return !segment.damaged;
+		return !segment.isDamaged();
 	}
 
-	private @Nullable Segment nextSegment(InboxReader reader) {
-		Segment next = null;
-		for (InboxQueue queue : reader.queues) {
+	private @Nullable Segment<InboxQueue> nextSegment(InboxReader reader) {
+		Segment<InboxQueue> next = null;
+		for (QueueProgress queue : reader.queues) {
 			long position = queue.readPosition();
-			Long from = this.log.segments.floorKey(position);
-			for (Segment segment : this.log.segments.tailMap((from != null) ? from : 0).values()) {
-				Segment.Share share = segment.shares.get(queue);
-				if (share != null && share.last >= position) {
+			Long from = this.log.segments().floorKey(position);
+			for (Segment<InboxQueue> segment : this.log.segments().tailMap((from != null) ? from : 0).values()) {
+				if (segment.lastSequenceOf(queue) >= position) {
 					next = (next == null || segment.first < next.first) ? segment : next;
 					break;
 				}
@@ -206,13 +208,13 @@ final class Readers {
 	}
 
 	/** Returns whether the reader has got through the frame. */
-	private boolean readFrame(InboxReader reader, Segment segment) throws IOException {
-		FrameFile.Frame frame = segment.file().read(reader.offset, segment.length);
+	private boolean readFrame(InboxReader reader, Segment<InboxQueue> segment) throws IOException {
+		FrameFile.Frame frame = segment.frameAt(reader.offset);
 		if (frame == null) {
 			this.log.markDamaged(segment);
 			return false;
 		}
-		for (InboxRecord record : InboxRecord.decode(frame, this.log)) {
+		for (InboxRecord<InboxQueue> record : InboxRecord.decode(frame, this.queues)) {
 			if (!read(reader, segment, record)) {
 				return false;
 			}
@@ -221,17 +223,16 @@ final class Readers {
 		return true;
 	}
 
-	private boolean read(InboxReader reader, Segment segment, InboxRecord record) throws IOException {
+	private boolean read(InboxReader reader, Segment<InboxQueue> segment, InboxRecord<InboxQueue> record)
+			throws IOException {
 		MqttDelivery message = null;
-		for (InboxQueue queue : record.queues()) {
+		for (InboxQueue queue : record.owners()) {
 			if (queue.reader != reader || !queue.isUnread(record.sequence())) {
 				continue;
 			}
 			if (message != null) {
 				// A route gets a message once, however many of its queues have it.
-				InboxEntry copy = entry(queue, record, message);
-				queue.handOut(copy);
-				this.log.finish(copy);
+				finish(queue.handOut(record, message));
 				continue;
 			}
 			if (!reader.hasRoom()) {
@@ -244,7 +245,7 @@ final class Readers {
 			}
 			message = MessageCodec.decode(value, this.session, record.receivedAt(),
 					record.sequence() < this.firstSequence);
-			reader.add(entry(queue, record, message));
+			reader.add(queue.handOut(record, message));
 		}
 		return true;
 	}
@@ -254,22 +255,22 @@ final class Readers {
 	 * reading them back.
 	 * @param at where the frame begins in the last segment
 	 */
-	void appended(List<InboxRecord> records, List<MqttDelivery> messages, long at) {
+	void appended(List<InboxRecord<InboxQueue>> records, List<MqttDelivery> messages, long at) {
 		Set<InboxReader> readers = new LinkedHashSet<>();
 		for (int i = 0; i < records.size(); i++) {
-			InboxRecord record = records.get(i);
-			for (InboxQueue queue : record.queues()) {
+			InboxRecord<InboxQueue> record = records.get(i);
+			for (InboxQueue queue : record.owners()) {
 				InboxReader reader = queue.reader;
 				if (reader == null) {
 					continue;
 				}
 				readers.add(reader);
 				if (!reader.behind && !reader.held && reader.hasRoom()) {
-					reader.add(entry(queue, record, messages.get(i)));
+					reader.add(queue.handOut(record, messages.get(i)));
 				}
 				else if (!reader.behind) {
 					reader.behind = true;
-					reader.segment = this.log.segments.lastEntry().getValue();
+					reader.segment = this.log.segments().lastEntry().getValue();
 					reader.offset = at;
 				}
 			}
@@ -278,12 +279,12 @@ final class Readers {
 	}
 
 	/** A rewrite may have given records to queues that are being read, or taken some. */
-	void rewritten() {
+	public void rewritten() {
 		this.open.values().forEach((readers) -> readers.forEach((reader) -> reader.behind = reader.hasUnread()));
 	}
 
-	private static InboxEntry entry(InboxQueue queue, InboxRecord record, MqttDelivery message) {
-		return new InboxEntry(queue, record.sequence(), record.size(), record.receivedAt(), message);
+	public void finish(InboxEntry entry) {
+		this.log.finish(entry.owner, entry.sequence, entry.size, entry.receivedAt);
 	}
 
 }

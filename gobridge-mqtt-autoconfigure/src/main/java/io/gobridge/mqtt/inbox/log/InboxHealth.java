@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.inbox;
+package io.gobridge.mqtt.inbox.log;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradation.Reason;
@@ -22,15 +23,17 @@ import org.slf4j.LoggerFactory;
  * Reports what keeps an inbox from working. Damage leaves a file behind, and is reported
  * as long as that file exists, across restarts too.
  */
-final class InboxHealth {
+public final class InboxHealth {
 
-	private static final Logger logger = LoggerFactory.getLogger(Inbox.class);
+	private static final Logger logger = LoggerFactory.getLogger("io.gobridge.mqtt.inbox.Inbox");
 
 	private static final String DAMAGED = ".damaged";
 
 	private static final double FILLING = 0.8;
 
-	private final InboxSettings settings;
+	private final String session;
+
+	private final long maxSize;
 
 	private final StoreDirectory directory;
 
@@ -42,33 +45,34 @@ final class InboxHealth {
 
 	private boolean mayBeDamaged = true;
 
-	InboxHealth(InboxSettings settings, StoreDirectory directory, Degradations degradations) {
-		this.settings = settings;
+	public InboxHealth(String session, long maxSize, StoreDirectory directory, Degradations degradations) {
+		this.session = session;
+		this.maxSize = maxSize;
 		this.directory = directory;
 		this.degradations = degradations;
-		this.makeRoom = "Find the route with the backlog, or raise " + SessionSettings.prefix(settings.session())
+		this.makeRoom = "Find the route with the backlog, or raise " + SessionSettings.prefix(session)
 				+ "inbox.max-size. " + Runbook.INBOX_FULL;
 	}
 
 	/** Keeps a copy of a file that is about to be replaced by its readable part. */
-	void damaged(Path file, String consequence) throws IOException {
-		Path copy = evidence(file);
+	public void damaged(Path file, String consequence) throws IOException {
+		Path copy = newEvidencePath(file);
 		logger.error(
 				"Session '{}': the inbox file {} is damaged: {}. It is kept as {}, and the other messages "
 						+ "are handled. {}",
-				this.settings.session(), file, consequence, copy.getFileName(), Runbook.INBOX_DAMAGED);
+				this.session, file, consequence, copy.getFileName(), Runbook.INBOX_DAMAGED);
 		Files.copy(file, copy);
 		checkDamage();
 	}
 
 	void missing(Path file, String consequence) throws IOException {
-		logger.error("Session '{}': the inbox file {} is missing or unreadable: {}. {}", this.settings.session(), file,
+		logger.error("Session '{}': the inbox file {} is missing or unreadable: {}. {}", this.session, file,
 				consequence, Runbook.INBOX_DAMAGED);
-		Files.createFile(evidence(file));
+		Files.createFile(newEvidencePath(file));
 		checkDamage();
 	}
 
-	private Path evidence(Path file) {
+	private Path newEvidencePath(Path file) {
 		this.mayBeDamaged = true;
 		Path evidence = file.resolveSibling(file.getFileName() + DAMAGED);
 		for (int number = 2; Files.exists(evidence); number++) {
@@ -77,39 +81,41 @@ final class InboxHealth {
 		return evidence;
 	}
 
-	void checkDamage() throws IOException {
+	public void checkDamage() throws IOException {
 		if (!this.mayBeDamaged) {
 			return;
 		}
-		List<String> names = evidence().stream().limit(5).map((file) -> String.valueOf(file.getFileName())).toList();
+		List<String> names = listEvidence().stream()
+			.limit(5)
+			.map((file) -> String.valueOf(file.getFileName()))
+			.toList();
 		this.mayBeDamaged = !names.isEmpty();
-		report(this.mayBeDamaged, Reason.INBOX_DAMAGED, "",
+		report(this.mayBeDamaged, Reason.INBOX_DAMAGED,
 				() -> "the inbox " + this.directory.path() + " was damaged, and acknowledged messages may be lost: "
 						+ names,
 				"Check the disk. Move these files out of the directory to end this report. " + Runbook.INBOX_DAMAGED);
 	}
 
 	/** The report follows the messages to another inbox. */
-	void moveEvidenceTo(Path inbox) throws IOException {
-		for (Path file : evidence()) {
-			Files.move(file, evidence(inbox.resolve("imported-" + this.directory.path().getFileName())));
+	public void moveEvidenceTo(Path inbox) throws IOException {
+		for (Path file : listEvidence()) {
+			Files.move(file, newEvidencePath(inbox.resolve("imported-" + this.directory.path().getFileName())));
 		}
 	}
 
-	private List<Path> evidence() throws IOException {
+	private List<Path> listEvidence() throws IOException {
 		try (Stream<Path> files = Files.list(this.directory.path())) {
 			return files.filter((file) -> file.toString().endsWith(DAMAGED)).sorted().toList();
 		}
 	}
 
-	void checkSize(long bytes) {
-		report(bytes >= FILLING * this.settings.maxSize(), Reason.INBOX_FILLING, "",
-				() -> "the inbox holds " + 100 * bytes / this.settings.maxSize() + " % of its maximum size",
-				this.makeRoom);
+	public void checkSize(long bytes) {
+		report(bytes >= FILLING * this.maxSize, Reason.INBOX_FILLING,
+				() -> "the inbox holds " + 100 * bytes / this.maxSize + " % of its maximum size", this.makeRoom);
 	}
 
 	/** Called after every commit, so it builds no text unless the inbox is full. */
-	void full(boolean full) {
+	public void full(boolean full) {
 		if (!full) {
 			this.degradations.end(Reason.INBOX_BLOCKED, "full");
 			return;
@@ -123,9 +129,9 @@ final class InboxHealth {
 	 * A kind of work has failed, and is retried.
 	 * @param action completes "could not be"
 	 */
-	void failed(String action, Throwable failure) {
+	public void failed(String action, Throwable failure) {
 		if (this.failures.add(action)) {
-			logger.error("Session '{}': the inbox could not be {}", this.settings.session(), action, failure);
+			logger.error("Session '{}': the inbox could not be {}", this.session, action, failure);
 		}
 		StoreException explained = this.directory.explain(action,
 				(failure instanceof IOException io) ? io : new IOException(failure.getClass().getName()));
@@ -134,19 +140,19 @@ final class InboxHealth {
 				explained.getRemedy().replace(" " + Runbook.STORE_FULL, "") + " " + Runbook.INBOX_FULL);
 	}
 
-	void succeeded(String action) {
+	public void succeeded(String action) {
 		if (!this.failures.isEmpty() && this.failures.remove(action)) {
 			this.degradations.end(Reason.INBOX_BLOCKED, action);
 		}
 	}
 
 	/** Whether something has to be looked at again. */
-	boolean isTroubled() {
+	public boolean isTroubled() {
 		return this.mayBeDamaged || !this.failures.isEmpty();
 	}
 
 	/** The next start finds out anew what still applies. */
-	void closed() {
+	public void closed() {
 		for (Degradation known : this.degradations.current()) {
 			if (Set.of(Reason.INBOX_BLOCKED, Reason.INBOX_DAMAGED, Reason.INBOX_FILLING).contains(known.reason())) {
 				this.degradations.end(known.reason(), known.subject());
@@ -154,12 +160,12 @@ final class InboxHealth {
 		}
 	}
 
-	private void report(boolean applies, Reason reason, String subject, Supplier<String> problem, String remedy) {
+	private void report(boolean applies, Reason reason, Supplier<String> problem, String remedy) {
 		if (applies) {
-			this.degradations.begin(reason, subject, problem.get(), remedy);
+			this.degradations.begin(reason, "", problem.get(), remedy);
 		}
 		else {
-			this.degradations.end(reason, subject);
+			this.degradations.end(reason, "");
 		}
 	}
 

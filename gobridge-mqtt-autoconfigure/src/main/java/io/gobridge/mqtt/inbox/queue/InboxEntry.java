@@ -1,13 +1,16 @@
-package io.gobridge.mqtt.inbox;
+package io.gobridge.mqtt.inbox.queue;
 
 import java.util.Objects;
+
+import io.gobridge.mqtt.inbox.log.InboxRecord;
+import io.gobridge.mqtt.inbox.log.RecordOwner;
 import io.gobridge.mqtt.message.MqttDelivery;
 import org.jspecify.annotations.Nullable;
 
 /** A message that the inbox has handed to one reader. */
 public final class InboxEntry {
 
-	final InboxQueue queue;
+	final RecordOwner owner;
 
 	final long sequence;
 
@@ -19,14 +22,17 @@ public final class InboxEntry {
 	/** Its bytes in memory. */
 	final int weight;
 
+	private final QueueKey key;
+
 	/** Dropped when settled, since the inbox looks at settlements only now and then. */
 	private @Nullable MqttDelivery delivery;
 
-	InboxEntry(InboxQueue queue, long sequence, int size, long receivedAt, MqttDelivery delivery) {
-		this.queue = queue;
-		this.sequence = sequence;
-		this.size = size;
-		this.receivedAt = receivedAt;
+	InboxEntry(RecordOwner owner, QueueKey key, InboxRecord<?> record, MqttDelivery delivery) {
+		this.owner = owner;
+		this.key = key;
+		this.sequence = record.sequence();
+		this.size = record.size();
+		this.receivedAt = record.receivedAt();
 		this.weight = 512 + delivery.estimatedSize();
 		this.delivery = delivery;
 	}
@@ -36,8 +42,8 @@ public final class InboxEntry {
 		return Objects.requireNonNull(this.delivery);
 	}
 
-	public Address address() {
-		return this.queue.address;
+	public QueueKey key() {
+		return this.key;
 	}
 
 	/** Returns whether it was not released before. */

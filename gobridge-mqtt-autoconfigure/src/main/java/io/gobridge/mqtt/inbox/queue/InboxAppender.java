@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.inbox;
+package io.gobridge.mqtt.inbox.queue;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -7,6 +7,8 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.gobridge.mqtt.inbox.log.InboxLog;
+import io.gobridge.mqtt.inbox.log.InboxRecord;
 import io.gobridge.mqtt.message.MqttDelivery;
 
 /**
@@ -14,39 +16,42 @@ import io.gobridge.mqtt.message.MqttDelivery;
  * not fit, or could not be written, stay unacknowledged in memory; the broker's window
  * bounds them. Only for the thread of the inbox.
  */
-final class Appender {
+public final class InboxAppender {
 
 	private static final int FRAME_BYTES = 1 << 20;
 
 	/** Below the smallest usual window of a broker, 20, so that a burst never waits. */
 	private static final int GROUP = 16;
 
-	private final Deque<Append> pending = new ArrayDeque<>();
+	private final Deque<PendingAppend> pending = new ArrayDeque<>();
 
-	private final InboxLog log;
+	private final InboxLog<InboxQueue> log;
 
-	private final Readers readers;
+	private final QueueTable queues;
+
+	private final InboxReadScheduler scheduler;
 
 	private final long maxSize;
 
 	private boolean full;
 
-	Appender(InboxLog log, Readers readers, long maxSize) {
+	public InboxAppender(InboxLog<InboxQueue> log, QueueTable queues, InboxReadScheduler scheduler, long maxSize) {
 		this.log = log;
-		this.readers = readers;
+		this.queues = queues;
+		this.scheduler = scheduler;
 		this.maxSize = maxSize;
 	}
 
-	void add(Append append) {
+	public void add(PendingAppend append) {
 		this.pending.add(append);
 	}
 
-	boolean isEmpty() {
+	public boolean isEmpty() {
 		return this.pending.isEmpty();
 	}
 
 	/** Whether a message found no room, and not all have been stored since. */
-	boolean isFull() {
+	public boolean isFull() {
 		return this.full;
 	}
 
@@ -54,13 +59,13 @@ final class Appender {
 	 * Whether the messages are few, and no route would get to them soon. A sync for each
 	 * would then only take the disk from the database.
 	 */
-	boolean mayWaitForMore(int window) {
+	public boolean mayWaitForMore(int window) {
 		if (this.pending.isEmpty() || this.full || this.pending.size() >= Math.min(GROUP, window / 2)) {
 			return false;
 		}
-		for (Append append : this.pending) {
-			for (Address address : append.addresses) {
-				if (this.log.backlogOf(address) < 2 * GROUP) {
+		for (PendingAppend append : this.pending) {
+			for (QueueKey key : append.keys) {
+				if (this.queues.backlogOf(key) < 2 * GROUP) {
 					return false;
 				}
 			}
@@ -69,23 +74,22 @@ final class Appender {
 	}
 
 	/** Returns whether anything was stored. */
-	boolean commit() throws IOException {
-		List<Append> batch = take();
+	public boolean commit() throws IOException {
+		List<PendingAppend> batch = take();
 		if (batch.isEmpty()) {
 			this.full &= !this.pending.isEmpty();
 			return false;
 		}
-		List<InboxRecord> records = new ArrayList<>(batch.size());
+		List<InboxRecord<InboxQueue>> records = new ArrayList<>(batch.size());
 		List<MqttDelivery> messages = new ArrayList<>(batch.size());
 		long at;
 		try {
 			List<byte[]> values = new ArrayList<>(batch.size());
-			for (Append append : batch) {
+			for (PendingAppend append : batch) {
 				byte[] value = MessageCodec.encode(append.message, append.identifiers);
 				values.add(value);
 				messages.add(append.message);
-				records.add(InboxRecord.of(this.log.nextSequence++, append.message.receivedAt().toEpochMilli(),
-						queues(append), value));
+				records.add(this.log.newRecord(append.message.receivedAt().toEpochMilli(), queuesOf(append), value));
 			}
 			at = this.log.append(records, values);
 		}
@@ -102,18 +106,19 @@ final class Appender {
 			}
 		}
 		finally {
-			this.readers.appended(records, messages, at);
-			batch.forEach(Append::done);
+			this.scheduler.appended(records, messages, at);
+			batch.forEach(PendingAppend::done);
 		}
 		return true;
 	}
 
-	private List<Append> take() {
-		List<Append> batch = new ArrayList<>();
+	private List<PendingAppend> take() {
+		List<PendingAppend> batch = new ArrayList<>();
 		long bytes = 0;
-		for (Append next = this.pending.peek(); next != null && bytes < FRAME_BYTES; next = this.pending.peek()) {
-			long size = InboxRecord.LISTED + next.message.estimatedSize();
-			if (!next.addresses.isEmpty() && !fits(bytes, size)) {
+		for (PendingAppend next = this.pending.peek(); next != null
+				&& bytes < FRAME_BYTES; next = this.pending.peek()) {
+			long size = InboxRecord.LIST_BYTES + next.message.estimatedSize();
+			if (!next.keys.isEmpty() && !fits(bytes, size)) {
 				this.full = true;
 				break;
 			}
@@ -121,7 +126,7 @@ final class Appender {
 			if (!next.intake.claim()) {
 				next.done();
 			}
-			else if (next.addresses.isEmpty()) {
+			else if (next.keys.isEmpty()) {
 				next.intake.stored();
 				next.done();
 			}
@@ -135,22 +140,22 @@ final class Appender {
 
 	/** A message larger than the inbox is taken alone, or it would block it forever. */
 	private boolean fits(long batched, long size) {
-		return this.log.bytes() + batched + size <= this.maxSize || (batched == 0 && !this.log.hasBacklog());
+		return this.log.bytes() + batched + size <= this.maxSize || (batched == 0 && !this.queues.hasBacklog());
 	}
 
-	private List<InboxQueue> queues(Append append) {
-		InboxQueue[] queues = new InboxQueue[append.addresses.size()];
+	private List<InboxQueue> queuesOf(PendingAppend append) {
+		InboxQueue[] queues = new InboxQueue[append.keys.size()];
 		for (int i = 0; i < queues.length; i++) {
-			queues[i] = this.log.appendingTo(append.addresses.get(i));
+			queues[i] = this.queues.appendingTo(append.keys.get(i));
 			if (queues[i].reader == null) {
-				this.readers.assign(queues[i]);
+				this.scheduler.assign(queues[i]);
 			}
 		}
 		return List.of(queues);
 	}
 
-	/** Without this, every reconnect would add a window to an inbox that is full. */
-	void purge() {
+	/** Drops stale messages, or each reconnect would add a window to a full inbox. */
+	public void dropStale() {
 		this.pending.removeIf((append) -> {
 			boolean stale = append.intake.isStale();
 			if (stale) {
@@ -161,58 +166,59 @@ final class Appender {
 	}
 
 	/** Sorts the messages without a route that are not on the disk yet. */
-	void sort(Sorter sorter) {
-		for (Append append : this.pending) {
-			Address address = append.addresses.isEmpty() ? null : append.addresses.get(0);
-			List<Address> addresses = (address != null && address.kind() != Address.Kind.ROUTE)
-					? sorter.sort(address, append.message) : null;
-			if (addresses != null) {
-				append.readdress(addresses);
-				if (addresses.isEmpty()) {
+	public void sort(RecordSorter sorter) {
+		for (PendingAppend append : this.pending) {
+			if (append.keys.isEmpty() || append.keys.get(0).kind() == QueueKey.Kind.ROUTE) {
+				continue;
+			}
+			List<QueueKey> keys = sorter.sort(append.keys.get(0), append.message);
+			if (keys != null) {
+				append.reassign(keys);
+				if (keys.isEmpty()) {
 					sorter.dropped(append.message);
 				}
 			}
 		}
 	}
 
-	void close() {
-		for (Append append = this.pending.poll(); append != null; append = this.pending.poll()) {
+	public void close() {
+		for (PendingAppend append = this.pending.poll(); append != null; append = this.pending.poll()) {
 			append.intake.refused();
 			append.done();
 		}
 	}
 
 	/** A message on its way to the disk. */
-	static final class Append {
+	public static final class PendingAppend {
 
 		private final MqttDelivery message;
 
 		private final int[] identifiers;
 
-		private final Intake intake;
+		private final IntakeCallback intake;
 
 		private final AtomicInteger uncommitted;
 
-		private List<Address> addresses = List.of();
+		private List<QueueKey> keys = List.of();
 
-		Append(MqttDelivery message, int[] identifiers, List<Address> addresses, Intake intake,
+		public PendingAppend(MqttDelivery message, int[] identifiers, List<QueueKey> keys, IntakeCallback intake,
 				AtomicInteger uncommitted) {
 			this.message = message;
 			this.identifiers = identifiers;
 			this.intake = intake;
 			this.uncommitted = uncommitted;
 			uncommitted.incrementAndGet();
-			readdress(addresses);
+			reassign(keys);
 		}
 
-		private void readdress(List<Address> addresses) {
-			addresses.forEach((address) -> address.uncommitted.incrementAndGet());
-			this.addresses.forEach((address) -> address.uncommitted.decrementAndGet());
-			this.addresses = addresses;
+		private void reassign(List<QueueKey> keys) {
+			keys.forEach((key) -> key.uncommitted.incrementAndGet());
+			this.keys.forEach((key) -> key.uncommitted.decrementAndGet());
+			this.keys = keys;
 		}
 
 		private void done() {
-			readdress(List.of());
+			reassign(List.of());
 			this.uncommitted.decrementAndGet();
 		}
 

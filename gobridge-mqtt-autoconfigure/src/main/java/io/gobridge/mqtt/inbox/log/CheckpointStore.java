@@ -1,9 +1,10 @@
-package io.gobridge.mqtt.inbox;
+package io.gobridge.mqtt.inbox.log;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+
 import io.gobridge.mqtt.store.FrameFile;
 import io.gobridge.mqtt.store.StoreDirectory;
 import org.jspecify.annotations.Nullable;
@@ -11,24 +12,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the progress of the queues and a summary of each segment, so that a start reads
+ * Stores the progress of the owners and a summary of each segment, so that a start reads
  * no segment that is unchanged. Two files are overwritten in turn: one is always whole,
  * and a full disk has room for them.
  */
-final class Checkpoints {
+final class CheckpointStore {
 
-	private static final Logger logger = LoggerFactory.getLogger(Checkpoints.class);
+	/** The suffix of a file that is not complete yet. */
+	static final String TEMPORARY = ".new";
+
+	private static final Logger logger = LoggerFactory.getLogger(CheckpointStore.class);
 
 	private static final FrameFile.Format FORMAT = new FrameFile.Format(0x474F425245414453L, 1);
 
 	private final StoreDirectory directory;
 
-	/** Of each file; {@code null} if it has to be created. */
+	/** The salt of each file, or {@code null} if the file has to be created. */
 	private final @Nullable Long[] salts = new Long[2];
 
 	private long generation;
 
-	Checkpoints(StoreDirectory directory) {
+	CheckpointStore(StoreDirectory directory) {
 		this.directory = directory;
 	}
 
@@ -36,11 +40,11 @@ final class Checkpoints {
 		return this.directory.path().resolve("progress-" + index);
 	}
 
-	boolean exist() {
+	boolean hasFiles() {
 		return Files.exists(file(0)) || Files.exists(file(1));
 	}
 
-	/** Returns the newest that is whole, or {@code null}. */
+	/** Returns the newest checkpoint that is whole, or {@code null}. */
 	byte @Nullable [] read() throws IOException {
 		byte[] newest = null;
 		for (int index = 0; index < 2; index++) {
@@ -77,7 +81,7 @@ final class Checkpoints {
 		int index = (int) ((this.generation + 1) % 2);
 		Long salt = this.salts[index];
 		boolean create = salt == null || !Files.exists(file(index));
-		Path temporary = this.directory.path().resolve("progress" + InboxLog.TEMPORARY);
+		Path temporary = this.directory.path().resolve("progress" + TEMPORARY);
 		if (create) {
 			Files.deleteIfExists(temporary);
 		}

@@ -1,10 +1,9 @@
-package io.gobridge.mqtt.inbox;
+package io.gobridge.mqtt.inbox.log;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +11,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListMap;
+
 import io.gobridge.mqtt.store.FieldReader;
 import io.gobridge.mqtt.store.FieldWriter;
 import io.gobridge.mqtt.store.FrameFile;
@@ -20,40 +19,33 @@ import io.gobridge.mqtt.store.StoreDirectory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments and queues of an inbox. Records are appended to the last segment; a sealed
- * one is only ever replaced as a whole. Only for the thread of the inbox, except for
- * {@link #queues} and {@link #bytes()}.
+ * The segments of an inbox. Records are appended to the last segment; a sealed one is
+ * only ever replaced as a whole. Only for the thread of the inbox, except for
+ * {@link #bytes()}.
  */
-final class InboxLog implements InboxRecord.QueueLookup {
-
-	/** The suffix of a file that is not complete yet. */
-	static final String TEMPORARY = ".new";
+public final class InboxLog<O extends RecordOwner> {
 
 	/** A finished segment that is smaller stays in use, which saves creating the next. */
 	private static final int WORTH_DELETING = 64 << 10;
 
 	final StoreDirectory directory;
 
-	final Checkpoints checkpoints;
+	final CheckpointStore checkpoints;
 
-	/** By their first sequence numbers. */
-	final NavigableMap<Long, Segment> segments = new TreeMap<>();
+	final NavigableMap<Long, Segment<O>> segments = new TreeMap<>();
 
-	final Map<Long, InboxQueue> queues = new ConcurrentSkipListMap<>();
+	final OwnerTable<O> owners;
+
+	final InboxHealth health;
 
 	final long segmentSize;
-
-	/** The queue to which the new records of an address are appended. */
-	private final Map<Address, InboxQueue> appending = new HashMap<>();
 
 	/** Deleted after the next checkpoint, since a missing segment counts as damage. */
 	private final List<Path> obsolete = new ArrayList<>();
 
 	long nextSequence = 1;
 
-	long nextQueue = 1;
-
-	private @Nullable Segment active;
+	private @Nullable Segment<O> active;
 
 	private volatile long bytes;
 
@@ -62,54 +54,40 @@ final class InboxLog implements InboxRecord.QueueLookup {
 	/** Whether the last checkpoint is out of date. */
 	private boolean dirty = true;
 
-	InboxLog(StoreDirectory directory, long maxSize) {
+	InboxLog(StoreDirectory directory, long maxSize, OwnerTable<O> owners, InboxHealth health) {
 		this.directory = directory;
-		this.checkpoints = new Checkpoints(directory);
+		this.checkpoints = new CheckpointStore(directory);
 		this.segmentSize = Math.min(8 << 20, maxSize / 16);
+		this.owners = owners;
+		this.health = health;
 	}
 
-	@Override
-	public @Nullable InboxQueue find(long number, byte[] address) {
-		return this.queues.get(number);
+	/** By their first sequence numbers; not to be changed by the caller. */
+	public NavigableMap<Long, Segment<O>> segments() {
+		return this.segments;
+	}
+
+	public long nextSequence() {
+		return this.nextSequence;
+	}
+
+	/** Gives a value its sequence number, for {@link #append}. */
+	public InboxRecord<O> newRecord(long receivedAt, List<O> owners, byte[] value) {
+		return new InboxRecord<>(this.nextSequence++, receivedAt, owners, -1, value.length, FrameFile.checksum(value));
 	}
 
 	/** The size of all segments. */
-	long bytes() {
+	public long bytes() {
 		return this.bytes;
-	}
-
-	InboxQueue newQueue(Address address) {
-		InboxQueue queue = new InboxQueue(this.nextQueue++, address, 0);
-		this.queues.put(queue.number, queue);
-		return queue;
-	}
-
-	InboxQueue appendingTo(Address address) {
-		return this.appending.computeIfAbsent(address, this::newQueue);
-	}
-
-	boolean hasBacklog() {
-		return this.queues.values().stream().anyMatch((queue) -> queue.backlog > 0);
-	}
-
-	long backlogOf(Address address) {
-		InboxQueue queue = this.appending.get(address);
-		return (queue != null) ? queue.backlog : 0;
-	}
-
-	/** Forgets a queue without a backlog. */
-	void remove(InboxQueue queue) {
-		this.queues.remove(queue.number);
-		this.appending.remove(queue.address, queue);
 	}
 
 	/**
 	 * Writes records as one frame and syncs it. After a failure none of them counts.
 	 * @return where the frame begins in the last segment
 	 */
-	long append(List<InboxRecord> records, List<byte[]> values) throws IOException {
+	public long append(List<InboxRecord<O>> records, List<byte[]> values) throws IOException {
 		long first = records.get(0).sequence();
-		Segment segment = (this.active != null) ? this.active : create(first);
+		Segment<O> segment = (this.active != null) ? this.active : create(first);
 		long at = segment.length;
 		try {
 			long end = segment.file().write(at, first, InboxRecord.encode(records), values);
@@ -129,13 +107,13 @@ final class InboxLog implements InboxRecord.QueueLookup {
 		}
 		this.bytes += segment.length - at;
 		this.dirty = true;
-		for (InboxRecord record : records) {
+		for (InboxRecord<O> record : records) {
 			segment.add(record);
-			for (InboxQueue queue : record.queues()) {
-				if (queue.backlog == 0) {
-					queue.oldest = record.receivedAt();
+			for (O owner : record.owners()) {
+				if (owner.backlog == 0) {
+					owner.oldest = record.receivedAt();
 				}
-				queue.backlog++;
+				owner.backlog++;
 			}
 		}
 		if (segment.length >= this.segmentSize) {
@@ -145,11 +123,11 @@ final class InboxLog implements InboxRecord.QueueLookup {
 	}
 
 	/** Under another name first, so that a segment never lacks its preamble. */
-	private Segment create(long first) throws IOException {
-		Segment segment;
+	private Segment<O> create(long first) throws IOException {
+		Segment<O> segment;
 		try (FrameFile file = createTemporary()) {
 			file.force();
-			segment = new Segment(this.directory.path(), first, file.salt());
+			segment = new Segment<>(this.directory.path(), first, file.salt());
 		}
 		this.directory.replace(temporary(), segment.path);
 		add(segment);
@@ -158,7 +136,7 @@ final class InboxLog implements InboxRecord.QueueLookup {
 	}
 
 	Path temporary() {
-		return this.directory.path().resolve("segment" + TEMPORARY);
+		return this.directory.path().resolve("segment" + CheckpointStore.TEMPORARY);
 	}
 
 	FrameFile createTemporary() throws IOException {
@@ -167,9 +145,9 @@ final class InboxLog implements InboxRecord.QueueLookup {
 	}
 
 	/** The first segment that has to be repaired, if any. */
-	@Nullable Segment damaged() {
+	public @Nullable Segment<O> firstDamaged() {
 		if (this.anyDamaged) {
-			for (Segment segment : this.segments.values()) {
+			for (Segment<O> segment : this.segments.values()) {
 				if (segment.damaged) {
 					return segment;
 				}
@@ -179,27 +157,27 @@ final class InboxLog implements InboxRecord.QueueLookup {
 		return null;
 	}
 
-	void markDamaged(Segment segment) {
+	public void markDamaged(Segment<O> segment) {
 		segment.damaged = true;
 		this.anyDamaged = true;
 	}
 
-	boolean isActive(Segment segment) {
+	boolean isActive(Segment<O> segment) {
 		return segment == this.active;
 	}
 
 	/** The next record begins a new segment. */
-	void seal() {
+	public void seal() {
 		this.active = null;
 	}
 
-	void add(Segment segment) {
+	void add(Segment<O> segment) {
 		this.segments.put(segment.first, segment);
 		this.obsolete.remove(segment.path);
 		count(segment, 1);
 	}
 
-	void remove(Segment segment) {
+	public void remove(Segment<O> segment) {
 		if (isActive(segment)) {
 			seal();
 		}
@@ -214,21 +192,22 @@ final class InboxLog implements InboxRecord.QueueLookup {
 		this.dirty = true;
 	}
 
-	private void count(Segment segment, int sign) {
+	private void count(Segment<O> segment, int sign) {
 		this.bytes += sign * segment.length;
 		this.dirty = true;
-		segment.shares.forEach((queue, share) -> {
-			if (sign > 0 && (queue.backlog == 0 || share.oldest < queue.oldest)) {
-				queue.oldest = share.oldest;
+		segment.shares.forEach((owner, share) -> {
+			if (sign > 0 && (owner.backlog == 0 || share.oldest < owner.oldest)) {
+				owner.oldest = share.oldest;
 			}
-			queue.backlog += sign * share.count;
+			owner.backlog += sign * share.count;
 		});
 	}
 
-	void finish(InboxEntry entry) {
-		if (entry.queue.finish(entry.sequence)) {
-			Objects.requireNonNull(this.segments.floorEntry(entry.sequence)).getValue().finished(entry);
-			entry.queue.backlog--;
+	/** Stops keeping a record for an owner, unless it is finished already. */
+	public void finish(RecordOwner owner, long sequence, int size, long receivedAt) {
+		if (owner.finish(sequence)) {
+			Objects.requireNonNull(this.segments.floorEntry(sequence)).getValue().finished(owner, size, receivedAt);
+			owner.backlog--;
 			this.dirty = true;
 		}
 	}
@@ -237,20 +216,20 @@ final class InboxLog implements InboxRecord.QueueLookup {
 	 * Stores the progress, and deletes the segments that are finished.
 	 * @param all whether the last segment goes too, however small
 	 */
-	void checkpoint(boolean all) throws IOException {
-		Set<InboxQueue> seen = new HashSet<>();
-		for (Segment segment : List.copyOf(this.segments.values())) {
-			if (segment.shares.isEmpty() && !segment.damaged
-					&& (all || !isActive(segment) || segment.length >= WORTH_DELETING)) {
+	public void checkpoint(boolean all) throws IOException {
+		Set<O> seen = new HashSet<>();
+		for (Segment<O> segment : List.copyOf(this.segments.values())) {
+			boolean staysOpen = isActive(segment) && !all;
+			boolean finished = segment.shares.isEmpty() && !segment.damaged;
+			if (finished && (!staysOpen || segment.length >= WORTH_DELETING)) {
 				remove(segment);
 			}
-			else if (all || !isActive(segment)) {
+			else if (!staysOpen) {
 				segment.closeFile();
 			}
-			segment.shares.forEach((queue, share) -> {
-				if (seen.add(queue)) {
-					queue.oldest = queue.handedOut.isEmpty() ? share.oldest
-							: queue.handedOut.values().iterator().next().receivedAt;
+			segment.shares.forEach((owner, share) -> {
+				if (seen.add(owner)) {
+					owner.oldest = owner.oldestInUseOr(share.oldest);
 				}
 			});
 		}
@@ -285,46 +264,33 @@ final class InboxLog implements InboxRecord.QueueLookup {
 		return segment.resolveSibling(segment.getFileName() + ".finished");
 	}
 
-	/**
-	 * An appending queue without a backlog is left out: its later records are recognized
-	 * by their sequence numbers.
-	 */
 	private byte[] encode() {
-		List<InboxQueue> listed = this.queues.values()
-			.stream()
-			.filter((queue) -> queue.backlog > 0 || this.appending.get(queue.address) != queue)
-			.toList();
-		FieldWriter fields = new FieldWriter(4096).writeLong(this.nextSequence).writeLong(this.nextQueue);
-		fields.writeInt(listed.size());
-		listed.forEach((queue) -> queue.write(fields));
+		FieldWriter fields = new FieldWriter(4096).writeLong(this.nextSequence);
+		this.owners.write(fields);
 		fields.writeInt(this.segments.size());
 		this.segments.values().forEach((segment) -> segment.write(fields));
 		return fields.toByteArray();
 	}
 
-	/** Takes over the queues of a checkpoint, and returns its segments. */
-	NavigableMap<Long, Segment> decode(byte[] checkpoint) {
+	/** Restores the owners of a checkpoint, and returns its segments. */
+	NavigableMap<Long, Segment<O>> decode(byte[] checkpoint) {
 		FieldReader fields = new FieldReader(checkpoint);
 		this.nextSequence = fields.readLong();
-		this.nextQueue = fields.readLong();
+		Map<Long, O> owners = this.owners.read(fields);
+		NavigableMap<Long, Segment<O>> listed = new TreeMap<>();
 		for (int count = fields.readInt(); count > 0; count--) {
-			InboxQueue queue = InboxQueue.read(fields);
-			this.queues.put(queue.number, queue);
-		}
-		NavigableMap<Long, Segment> listed = new TreeMap<>();
-		for (int count = fields.readInt(); count > 0; count--) {
-			Segment segment = Segment.read(fields, this.directory.path(), this.queues);
+			Segment<O> segment = Segment.read(fields, this.directory.path(), owners);
 			listed.put(segment.first, segment);
 		}
 		return listed;
 	}
 
 	/** Something has changed that only the checkpoint holds. */
-	void touch() {
+	public void markDirty() {
 		this.dirty = true;
 	}
 
-	void close() {
+	public void close() {
 		this.segments.values().forEach(Segment::closeFile);
 		this.directory.release();
 	}

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.inbox;
+package io.gobridge.mqtt.inbox.queue;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -6,7 +6,9 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
+import io.gobridge.mqtt.inbox.log.Segment;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,16 +17,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class InboxReader {
 
-	final Address address;
+	final QueueKey key;
 
 	/** Names its work in reports of failures. */
 	final String action;
 
 	/** Only for the thread of the inbox, like the three fields below. */
-	final List<InboxQueue> queues = new ArrayList<>();
+	final List<QueueProgress> queues = new ArrayList<>();
 
 	/** No unread record is before this offset in this segment. */
-	@Nullable Segment segment;
+	@Nullable Segment<?> segment;
 
 	long offset;
 
@@ -37,7 +39,7 @@ public final class InboxReader {
 	/** Whether records are on disk that it has not read. */
 	volatile boolean behind;
 
-	private final Inbox inbox;
+	private final Callbacks inbox;
 
 	private final Runnable available;
 
@@ -53,10 +55,10 @@ public final class InboxReader {
 	/** Of the entries that are ready or unsettled. */
 	private final AtomicLong bytes = new AtomicLong();
 
-	InboxReader(Inbox inbox, Address address, int window, AtomicLong free, Runnable available) {
+	public InboxReader(Callbacks inbox, QueueKey key, int window, AtomicLong free, Runnable available) {
 		this.inbox = inbox;
-		this.address = address;
-		this.action = "read for '" + address.route() + "'";
+		this.key = key;
+		this.action = "read for '" + key.route() + "'";
 		this.capacity = Math.max(64, 3 * window);
 		this.free = free;
 		this.available = available;
@@ -66,7 +68,7 @@ public final class InboxReader {
 	public @Nullable InboxEntry poll() {
 		InboxEntry entry = this.ready.poll();
 		if (entry != null && this.readyCount.decrementAndGet() == this.capacity / 2 && this.behind) {
-			this.inbox.signal();
+			this.inbox.refill().run();
 		}
 		return entry;
 	}
@@ -74,9 +76,9 @@ public final class InboxReader {
 	/** Finishes an entry. That reaches the disk with the next checkpoint. */
 	public void settle(InboxEntry entry) {
 		release(entry);
-		this.inbox.settled(entry);
+		this.inbox.settled().accept(entry);
 		if (this.behind && wantsMore()) {
-			this.inbox.signal();
+			this.inbox.refill().run();
 		}
 	}
 
@@ -96,7 +98,7 @@ public final class InboxReader {
 
 	/** Whether a message for it waits to be stored. Ask before {@link #isExhausted()}. */
 	public boolean isExpecting() {
-		return this.address.uncommitted.get() > 0;
+		return this.key.uncommitted.get() > 0;
 	}
 
 	public boolean isHeld() {
@@ -110,10 +112,15 @@ public final class InboxReader {
 
 	/** Leaves what is unsettled to the next reader of the same recipient. */
 	public void close() {
-		this.inbox.closed(this);
+		this.inbox.closed().accept(this);
 	}
 
-	boolean wantsMore() {
+	/** Whether it has to be filled from the disk, and can be. */
+	boolean needsFill() {
+		return this.behind && !this.held && !this.failed && wantsMore();
+	}
+
+	private boolean wantsMore() {
 		return this.readyCount.get() <= this.capacity / 2 && hasMemory();
 	}
 
@@ -128,7 +135,7 @@ public final class InboxReader {
 	}
 
 	boolean hasUnread() {
-		for (InboxQueue queue : this.queues) {
+		for (QueueProgress queue : this.queues) {
 			if (queue.hasUnread()) {
 				return true;
 			}
@@ -137,7 +144,6 @@ public final class InboxReader {
 	}
 
 	void add(InboxEntry entry) {
-		entry.queue.handOut(entry);
 		this.bytes.addAndGet(entry.weight);
 		this.free.addAndGet(-entry.weight);
 		this.readyCount.incrementAndGet();
@@ -154,7 +160,11 @@ public final class InboxReader {
 		for (InboxEntry entry = this.ready.poll(); entry != null; entry = this.ready.poll()) {
 			release(entry);
 		}
-		this.queues.forEach(InboxQueue::detach);
+		this.queues.forEach(QueueProgress::detach);
+	}
+
+	/** How a reader reaches the thread of the inbox, from any other. */
+	public record Callbacks(Runnable refill, Consumer<InboxEntry> settled, Consumer<InboxReader> closed) {
 	}
 
 }

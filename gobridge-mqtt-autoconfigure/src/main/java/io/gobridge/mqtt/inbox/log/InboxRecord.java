@@ -1,0 +1,109 @@
+package io.gobridge.mqtt.inbox.log;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+import io.gobridge.mqtt.store.FieldReader;
+import io.gobridge.mqtt.store.FieldWriter;
+import io.gobridge.mqtt.store.FrameFile;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message in a segment, as the list of its frame describes it. The list begins with the
+ * keys of its owners, so that a segment can be read without any other file. A reader
+ * skips the values of other owners without decoding or checking them.
+ *
+ * @param <O> the type of its owners
+ * @param sequence its place in the order of arrival
+ * @param receivedAt in milliseconds of the epoch
+ * @param owners those for whom it is kept
+ * @param at where its value begins in the file; unknown before it is written
+ * @param length the length of its value
+ * @param checksum the checksum of its value
+ */
+public record InboxRecord<O extends RecordOwner>(long sequence, long receivedAt, List<O> owners, long at, int length,
+		int checksum) {
+
+	/** The bytes in the list of a record with one owner. */
+	public static final int LIST_BYTES = 32;
+
+	public int size() {
+		return LIST_BYTES + this.length;
+	}
+
+	InboxRecord<O> withOwners(List<O> owners) {
+		return new InboxRecord<>(this.sequence, this.receivedAt, owners, this.at, this.length, this.checksum);
+	}
+
+	/** The owners that have not finished it. */
+	public List<O> unfinishedOwners() {
+		List<O> unfinished = new ArrayList<>(this.owners.size());
+		for (O owner : this.owners) {
+			if (owner.isUnfinished(this.sequence)) {
+				unfinished.add(owner);
+			}
+		}
+		return unfinished;
+	}
+
+	static <O extends RecordOwner> byte[] encode(List<InboxRecord<O>> records) {
+		Map<O, Integer> indexes = new LinkedHashMap<>();
+		for (InboxRecord<O> record : records) {
+			for (O owner : record.owners) {
+				indexes.putIfAbsent(owner, indexes.size());
+			}
+		}
+		FieldWriter fields = new FieldWriter(128 + LIST_BYTES * records.size()).writeInt(indexes.size());
+		indexes.keySet().forEach((owner) -> fields.writeLong(owner.number).writeBytes(owner.encodedKey()));
+		for (InboxRecord<O> record : records) {
+			fields.writeLong(record.sequence)
+				.writeLong(record.receivedAt)
+				.writeInt(record.length)
+				.writeInt(record.checksum)
+				.writeInt(record.owners.size());
+			for (O owner : record.owners) {
+				fields.writeInt(Objects.requireNonNull(indexes.get(owner)));
+			}
+		}
+		return fields.toByteArray();
+	}
+
+	public static <O extends RecordOwner> List<InboxRecord<O>> decode(FrameFile.Frame frame, OwnerLookup<O> lookup) {
+		FieldReader fields = new FieldReader(frame.list());
+		List<List<O>> named = new ArrayList<>();
+		for (int count = fields.readInt(); count > 0; count--) {
+			O owner = lookup.find(fields.readLong(), fields.readBytes());
+			named.add((owner != null) ? List.of(owner) : List.of());
+		}
+		List<InboxRecord<O>> records = new ArrayList<>();
+		for (long at = frame.valuesAt(); fields.hasRemaining();) {
+			long sequence = fields.readLong();
+			long receivedAt = fields.readLong();
+			int length = fields.readInt();
+			int checksum = fields.readInt();
+			int count = fields.readInt();
+			List<O> owners = named.get(fields.readInt());
+			if (count > 1) {
+				owners = new ArrayList<>(owners);
+				while (--count > 0) {
+					owners.addAll(named.get(fields.readInt()));
+				}
+			}
+			records.add(new InboxRecord<>(sequence, receivedAt, owners, at, length, checksum));
+			at += length;
+		}
+		return records;
+	}
+
+	/** Finds the owner that a frame names. */
+	public interface OwnerLookup<O extends RecordOwner> {
+
+		/** Returns {@code null} for an owner that has finished all its records. */
+		@Nullable O find(long number, byte[] encodedKey);
+
+	}
+
+}

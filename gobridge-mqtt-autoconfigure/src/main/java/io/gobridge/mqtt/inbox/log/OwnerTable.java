@@ -1,0 +1,22 @@
+package io.gobridge.mqtt.inbox.log;
+
+import java.util.Map;
+
+import io.gobridge.mqtt.store.FieldReader;
+import io.gobridge.mqtt.store.FieldWriter;
+
+/** The owners of a log's records, by number. Their progress is part of a checkpoint. */
+public interface OwnerTable<O extends RecordOwner> extends InboxRecord.OwnerLookup<O> {
+
+	/**
+	 * Finds or recreates an owner that a frame names.
+	 * @param checkpointEnd the first sequence number that the checkpoint did not know
+	 */
+	O recover(long number, byte[] encodedKey, long checkpointEnd);
+
+	void write(FieldWriter checkpoint);
+
+	/** Restores the owners that a checkpoint lists, and returns them by number. */
+	Map<Long, O> read(FieldReader checkpoint);
+
+}

@@ -1,0 +1,160 @@
+package io.gobridge.mqtt.inbox.log;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiFunction;
+
+import io.gobridge.mqtt.store.FrameFile;
+
+/**
+ * Replaces neighbouring segments by one that holds their unfinished, readable records.
+ * This reclaims space, gets rid of damage, and moves records to other owners. Sequence
+ * numbers stay, and with them the order.
+ */
+public final class SegmentRewriter<O extends RecordOwner> {
+
+	private static final int FRAME_BYTES = 32 << 10;
+
+	private final InboxLog<O> log;
+
+	/** Decides from a record and its value which owners it has from now on. */
+	private final BiFunction<InboxRecord<O>, byte[], List<O>> reassignment;
+
+	private final List<InboxRecord<O>> records = new ArrayList<>();
+
+	private final List<byte[]> values = new ArrayList<>();
+
+	/** The copied records that a reader has or had. */
+	private final Map<O, Set<Long>> handedOut = new HashMap<>();
+
+	private int buffered;
+
+	private boolean unreadable;
+
+	public SegmentRewriter(InboxLog<O> log, BiFunction<InboxRecord<O>, byte[], List<O>> reassignment) {
+		this.log = log;
+		this.reassignment = reassignment;
+	}
+
+	/**
+	 * Chooses segments to be merged: those that are mostly finished and in which nothing
+	 * was finished since the last call, with their small neighbours.
+	 */
+	public static <O extends RecordOwner> List<Segment<O>> chooseSparse(InboxLog<O> log) {
+		List<Segment<O>> run = new ArrayList<>();
+		long bytes = 0;
+		boolean worthwhile = false;
+		for (Segment<O> segment : log.segments.values()) {
+			long unfinished = segment.unfinishedBytes();
+			boolean sparse = 2 * unfinished <= segment.recordBytes;
+			boolean idle = !log.isActive(segment) && !segment.advancing;
+			boolean eligible = idle && (sparse || segment.length < log.segmentSize / 4);
+			boolean runIsFull = bytes + unfinished > log.segmentSize || run.size() == 8;
+			if (!eligible || runIsFull) {
+				if (worthwhile) {
+					break;
+				}
+				run.clear();
+				bytes = 0;
+			}
+			if (eligible && unfinished > 0) {
+				run.add(segment);
+				bytes += unfinished;
+				worthwhile |= sparse || run.size() > 1;
+			}
+		}
+		log.segments.values().forEach((segment) -> segment.advancing = false);
+		return worthwhile ? run : List.of();
+	}
+
+	public void run(List<Segment<O>> sources) throws IOException {
+		Segment<O> target;
+		try (FrameFile file = this.log.createTemporary()) {
+			target = new Segment<>(this.log.directory.path(), sources.get(0).first, file.salt());
+			for (Segment<O> source : sources) {
+				copy(source, target, file);
+			}
+			flush(target, file);
+			file.force();
+		}
+		catch (IOException | RuntimeException ex) {
+			Files.deleteIfExists(this.log.temporary());
+			throw ex;
+		}
+		// Some operating systems do not replace an open file.
+		sources.forEach(Segment::closeFile);
+		this.log.directory.replace(this.log.temporary(), target.path);
+		for (Segment<O> source : sources) {
+			this.log.remove(source);
+			source.shares.keySet()
+				.forEach((owner) -> owner.retain(source.first, source.last,
+						this.handedOut.getOrDefault(owner, Set.of())));
+		}
+		this.log.add(target);
+	}
+
+	private void copy(Segment<O> source, Segment<O> target, FrameFile file) throws IOException {
+		long unfinished = source.unfinishedCount();
+		if (!Files.exists(source.path)) {
+			if (!source.damageReported) {
+				this.log.health.missing(source.path, unfinished + " unhandled messages were in it");
+				source.damageReported = true;
+			}
+			return;
+		}
+		long[] readable = { 0 };
+		this.unreadable = source.damaged;
+		boolean intact = source.scan(this.log.owners, (record) -> readable[0] += copy(record, source, target, file));
+		if ((this.unreadable || !intact) && !source.damageReported) {
+			this.log.health.damaged(source.path, (unfinished > readable[0])
+					? (unfinished - readable[0]) + " unhandled messages are unreadable" : "a part is unreadable");
+			source.damageReported = true;
+		}
+	}
+
+	/** Returns for how many owners the record was unfinished and readable. */
+	private int copy(InboxRecord<O> record, Segment<O> source, Segment<O> target, FrameFile file) throws IOException {
+		List<O> unfinished = record.unfinishedOwners();
+		if (unfinished.isEmpty()) {
+			return 0;
+		}
+		byte[] value = source.value(record);
+		if (value == null) {
+			this.unreadable = true;
+			return 0;
+		}
+		List<O> owners = this.reassignment.apply(record.withOwners(unfinished), value);
+		for (O owner : owners) {
+			if (owner.wasHandedOut(record.sequence())) {
+				this.handedOut.computeIfAbsent(owner, (absent) -> new HashSet<>()).add(record.sequence());
+			}
+		}
+		if (!owners.isEmpty()) {
+			this.records.add(record.withOwners(owners));
+			this.values.add(value);
+			this.buffered += record.size();
+			if (this.buffered >= FRAME_BYTES) {
+				flush(target, file);
+			}
+		}
+		return unfinished.size();
+	}
+
+	private void flush(Segment<O> target, FrameFile file) throws IOException {
+		if (!this.records.isEmpty()) {
+			target.length = file.write(target.length, this.records.get(0).sequence(), InboxRecord.encode(this.records),
+					this.values);
+			this.records.forEach(target::add);
+			this.records.clear();
+			this.values.clear();
+			this.buffered = 0;
+		}
+	}
+
+}

@@ -1,0 +1,112 @@
+package io.gobridge.mqtt.inbox.queue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import io.gobridge.mqtt.inbox.log.InboxLog;
+import io.gobridge.mqtt.inbox.log.InboxRecord;
+import io.gobridge.mqtt.inbox.log.Segment;
+import io.gobridge.mqtt.inbox.log.SegmentRewriter;
+import io.gobridge.mqtt.message.MqttDelivery;
+
+/**
+ * Applies a {@link RecordSorter} to the records that no reader takes, one segment at a
+ * time so that appends are not held up. Moved records go to new queues, since an existing
+ * one may have passed their sequence numbers.
+ */
+public final class QueueSweep {
+
+	public final RecordSorter sorter;
+
+	private final InboxLog<InboxQueue> log;
+
+	private final QueueTable queues;
+
+	private final String session;
+
+	private final Set<InboxQueue> sources;
+
+	private final Map<QueueKey, InboxQueue> targets = new HashMap<>();
+
+	/** Records from this sequence number on were sorted when they arrived. */
+	private final long end;
+
+	private long position;
+
+	public QueueSweep(RecordSorter sorter, InboxLog<InboxQueue> log, QueueTable queues, String session,
+			Set<InboxQueue> sources) {
+		this.sorter = sorter;
+		this.log = log;
+		this.queues = queues;
+		this.session = session;
+		this.sources = sources;
+		this.end = sources.isEmpty() ? 0 : log.nextSequence();
+	}
+
+	public boolean includes(InboxQueue queue) {
+		return this.sources.contains(queue);
+	}
+
+	/** Sorts the next segment, and returns whether there was one. */
+	public boolean advance() throws IOException {
+		long limit = Math.max(this.position, this.end);
+		for (Segment<InboxQueue> segment : this.log.segments().subMap(this.position, limit).values()) {
+			if (this.sources.stream().anyMatch((queue) -> segment.lastSequenceOf(queue) >= 0)) {
+				if (hasChange(segment)) {
+					new SegmentRewriter<>(this.log, this::reassign).run(List.of(segment));
+				}
+				this.position = segment.first + 1;
+				return true;
+			}
+		}
+		return false;
+	}
+
+	private boolean hasChange(Segment<InboxQueue> segment) throws IOException {
+		if (!Files.exists(segment.path)) {
+			return true;
+		}
+		boolean[] change = { false };
+		boolean intact = segment.scan(this.queues, (record) -> {
+			for (InboxQueue queue : record.owners()) {
+				if (!change[0] && isToBeSorted(record, queue)) {
+					byte[] value = segment.value(record);
+					change[0] = value == null || this.sorter.sort(queue.key, message(record, value)) != null;
+				}
+			}
+		});
+		return change[0] || !intact;
+	}
+
+	private boolean isToBeSorted(InboxRecord<InboxQueue> record, InboxQueue queue) {
+		return this.sources.contains(queue) && record.sequence() < this.end && queue.isUnfinished(record.sequence());
+	}
+
+	private MqttDelivery message(InboxRecord<InboxQueue> record, byte[] value) {
+		return MessageCodec.decode(value, this.session, record.receivedAt(), false);
+	}
+
+	private List<InboxQueue> reassign(InboxRecord<InboxQueue> record, byte[] value) {
+		Set<InboxQueue> owners = new LinkedHashSet<>();
+		for (InboxQueue queue : record.owners()) {
+			List<QueueKey> keys = isToBeSorted(record, queue) ? this.sorter.sort(queue.key, message(record, value))
+					: null;
+			if (keys == null) {
+				owners.add(queue);
+			}
+			else {
+				keys.forEach((key) -> owners.add(this.targets.computeIfAbsent(key, this.queues::create)));
+			}
+		}
+		if (owners.isEmpty()) {
+			this.sorter.dropped(message(record, value));
+		}
+		return List.copyOf(owners);
+	}
+
+}

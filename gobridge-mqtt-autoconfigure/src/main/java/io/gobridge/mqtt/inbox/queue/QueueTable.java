@@ -1,0 +1,108 @@
+package io.gobridge.mqtt.inbox.queue;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+import io.gobridge.mqtt.inbox.log.OwnerTable;
+import io.gobridge.mqtt.store.FieldReader;
+import io.gobridge.mqtt.store.FieldWriter;
+import org.jspecify.annotations.Nullable;
+
+/** The queues of an inbox. Only for its thread, except for {@link #backlogs()}. */
+public final class QueueTable implements OwnerTable<InboxQueue> {
+
+	private final Map<Long, InboxQueue> byNumber = new ConcurrentSkipListMap<>();
+
+	/** The queue to which the new records of a key are appended. */
+	private final Map<QueueKey, InboxQueue> appending = new HashMap<>();
+
+	private long nextNumber = 1;
+
+	/** The first number that the checkpoint did not know. */
+	private long firstNewNumber = 1;
+
+	Collection<InboxQueue> all() {
+		return this.byNumber.values();
+	}
+
+	InboxQueue create(QueueKey key) {
+		InboxQueue queue = new InboxQueue(this.nextNumber++, key, 0);
+		this.byNumber.put(queue.number, queue);
+		return queue;
+	}
+
+	public InboxQueue appendingTo(QueueKey key) {
+		return this.appending.computeIfAbsent(key, this::create);
+	}
+
+	/** Forgets a queue without a backlog. */
+	void remove(InboxQueue queue) {
+		this.byNumber.remove(queue.number);
+		this.appending.remove(queue.key, queue);
+	}
+
+	public boolean hasBacklog() {
+		return all().stream().anyMatch((queue) -> queue.backlog() > 0);
+	}
+
+	long backlogOf(QueueKey key) {
+		InboxQueue queue = this.appending.get(key);
+		return (queue != null) ? queue.backlog() : 0;
+	}
+
+	public List<QueueBacklog> backlogs() {
+		List<QueueBacklog> backlogs = new ArrayList<>();
+		for (InboxQueue queue : all()) {
+			long messages = queue.backlog();
+			if (messages > 0) {
+				backlogs.add(new QueueBacklog(queue.key, messages, Instant.ofEpochMilli(queue.oldest()),
+						queue.reader != null));
+			}
+		}
+		return backlogs;
+	}
+
+	@Override
+	public @Nullable InboxQueue find(long number, byte[] encodedKey) {
+		return this.byNumber.get(number);
+	}
+
+	/** A queue that the checkpoint knew and does not list had no backlog then. */
+	@Override
+	public InboxQueue recover(long number, byte[] encodedKey, long checkpointEnd) {
+		this.nextNumber = Math.max(this.nextNumber, number + 1);
+		long next = (number < this.firstNewNumber) ? checkpointEnd : 0;
+		return this.byNumber.computeIfAbsent(number,
+				(absent) -> new InboxQueue(number, QueueKey.decode(encodedKey), next));
+	}
+
+	/** Leaves out an appending queue without a backlog, which recovery can recreate. */
+	@Override
+	public void write(FieldWriter checkpoint) {
+		List<InboxQueue> listed = all().stream()
+			.filter((queue) -> queue.backlog() > 0 || this.appending.get(queue.key) != queue)
+			.toList();
+		checkpoint.writeLong(this.nextNumber).writeInt(listed.size());
+		for (InboxQueue queue : listed) {
+			queue.writeProgress(checkpoint.writeLong(queue.number).writeBytes(queue.key.encode()));
+		}
+	}
+
+	@Override
+	public Map<Long, InboxQueue> read(FieldReader checkpoint) {
+		this.nextNumber = checkpoint.readLong();
+		this.firstNewNumber = this.nextNumber;
+		for (int count = checkpoint.readInt(); count > 0; count--) {
+			InboxQueue queue = new InboxQueue(checkpoint.readLong(), QueueKey.decode(checkpoint.readBytes()), 0);
+			queue.readProgress(checkpoint);
+			this.byNumber.put(queue.number, queue);
+		}
+		return this.byNumber;
+	}
+
+}

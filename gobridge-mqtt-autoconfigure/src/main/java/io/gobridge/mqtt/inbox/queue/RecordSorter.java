@@ -1,0 +1,32 @@
+package io.gobridge.mqtt.inbox.queue;
+
+import java.util.List;
+
+import io.gobridge.mqtt.message.MqttDelivery;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what becomes of records that no reader takes, after the routes or the coverage
+ * have changed. Called on the thread of the inbox, possibly more than once for a record.
+ */
+public interface RecordSorter {
+
+	/** Whether the records of a key are worth looking at. */
+	boolean concerns(QueueKey key);
+
+	/**
+	 * Decides about one record.
+	 * @return its keys from now on, none to drop it, or {@code null} to leave it
+	 */
+	@Nullable List<QueueKey> sort(QueueKey key, MqttDelivery message);
+
+	/** Called when a record is dropped. */
+	void dropped(MqttDelivery message);
+
+	/** Whether a key belongs to the routes that it decides for. */
+	boolean knows(QueueKey route);
+
+	/** Whether records of a key may go to a route, now or later. */
+	boolean mayGive(QueueKey key, QueueKey route);
+
+}
