@@ -1,0 +1,69 @@
+package io.gobridge.mqtt.inbox.queue;
+
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+
+import io.gobridge.mqtt.inbox.queue.QueueKey.Kind;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+class QueueKeyTests {
+
+	@ParameterizedTest
+	@CsvSource({ "ROUTE, 0", "COVERED, 1", "UNMATCHED, 2", "GIVEN_UP, 3", "DEAD_LETTER, 4" })
+	void eachKindHasItsStoredCode(Kind kind, byte code) {
+		byte[] encoded = QueueKey.of(kind, List.of("a/#")).encode();
+		assertThat(encoded[0]).isEqualTo(code);
+		assertThat(QueueKey.decode(encoded)).extracting(QueueKey::kind, QueueKey::route, QueueKey::filters)
+			.containsExactly(kind, "", List.of("a/#"));
+	}
+
+	@Test
+	void unknownCodeIsRefused() {
+		assertThatIllegalArgumentException().isThrownBy(() -> QueueKey.decode(new byte[] { 99 }))
+			.withMessageContaining("99");
+	}
+
+	@Test
+	void routeIsStoredWithItsFiltersInOrderAndItsPeersSorted() {
+		QueueKey key = QueueKey.ofRoute("r", List.of("b", "a"), true);
+		key.addPeers(List.of("q", "p"));
+
+		assertThat(HexFormat.of().formatHex(key.encode())).isEqualTo(
+				"00 0000000172 01 00000002 0000000162 0000000161 00000002 0000000170 0000000171".replace(" ", ""));
+		assertThat(QueueKey.decode(key.encode()))
+			.extracting(QueueKey::route, QueueKey::isDeclared, QueueKey::filters, QueueKey::peers)
+			.containsExactly("r", true, List.of("b", "a"), Set.of("p", "q"));
+	}
+
+	@Test
+	void changeOfPeersReachesTheStoredForm() {
+		QueueKey key = QueueFixture.route("route");
+		assertThat(QueueKey.decode(key.encode()).peers()).isEmpty();
+		key.addPeers(List.of("stays", "leaves"));
+		assertThat(QueueKey.decode(key.encode()).hasPeer("leaves")).isTrue();
+		key.retainPeers(List.of("stays", "other"));
+		assertThat(QueueKey.decode(key.encode()).peers()).containsExactly("stays");
+	}
+
+	@Test
+	void registrationsOfARouteDifferButShareTheirRecipient() {
+		QueueKey key = QueueFixture.route("route", "a");
+		assertThat(key).isNotEqualTo(QueueFixture.route("route", "a"));
+		assertThat(key.recipient()).isEqualTo(QueueFixture.route("route", "b").recipient())
+			.isNotEqualTo(QueueFixture.route("other", "a").recipient())
+			.isNotEqualTo(QueueKey.givingUp("route").recipient());
+	}
+
+	@Test
+	void deadLettersShareTheRecipientOfWhatIsGivenUp() {
+		assertThat(QueueKey.of(Kind.DEAD_LETTER, List.of()).recipient())
+			.isEqualTo(QueueKey.of(Kind.GIVEN_UP, List.of("a")).recipient());
+	}
+
+}
