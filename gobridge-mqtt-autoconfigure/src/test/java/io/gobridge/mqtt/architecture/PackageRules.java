@@ -27,7 +27,8 @@ final class PackageRules {
 	/** Within a family, a package may use only those before it. */
 	static final List<List<String>> FAMILIES = List.of(List.of("session", "session.event", "session.lifecycle"),
 			List.of("transport.codec", "transport.socket", "transport"),
-			List.of("route.method", "route.result", "route", "route.json"),
+			List.of("route.method", "route.result", "route.payload", "route.key", "route", "route.json"),
+			List.of("inbox.log", "inbox.queue", "inbox"),
 			List.of("router", "router.support", "router.lane", "router.settlement", "router.dispatch", "router.failure",
 					"router.inbox", "router.inbound"),
 			List.of("engine", "engine.inventory"),
