@@ -27,7 +27,13 @@ final class DeliveryAcknowledgment implements AcknowledgmentCallback {
 
 	private final AtomicBoolean warned;
 
+	/** Whether the flow has thrown to the route; incomplete while the route calls it. */
+	private final CompletableFuture<Boolean> thrown = new CompletableFuture<>();
+
 	private volatile boolean acknowledged;
+
+	private volatile Runnable onFailed = () -> {
+	};
 
 	/**
 	 * Creates the callback of one delivery.
@@ -64,7 +70,34 @@ final class DeliveryAcknowledgment implements AcknowledgmentCallback {
 			// Only the type: the text of an exception may quote the payload.
 			this.acknowledgment.reject("The flow behind '" + this.route + "' failed with "
 					+ FlowFailures.withoutMessage(failure).getClass().getName());
+			this.onFailed.run();
 		}
+	}
+
+	/**
+	 * Like {@link #failed}, once it is known that the exception of the error flow has not
+	 * reached the route. If it has, the route retries the delivery.
+	 */
+	void errorFlowFailed(Throwable failure) {
+		if (this.thrown.isDone()) {
+			failed(failure);
+			return;
+		}
+		this.thrown.thenAccept((reachedRoute) -> {
+			if (!reachedRoute) {
+				failed(failure);
+			}
+		});
+	}
+
+	/** Called when the route's call of the flow has returned or thrown. */
+	void callEnded(boolean thrown) {
+		this.thrown.complete(thrown);
+	}
+
+	/** Sets what runs when a failure has rejected the delivery. */
+	void onFailed(Runnable task) {
+		this.onFailed = task;
 	}
 
 	private void warnIfTooLate(Status status, SettlementResult settled) {

@@ -2,7 +2,6 @@ package io.gobridge.mqtt.integration;
 
 import java.util.Collections;
 import java.util.Map;
-import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.Function;
 
@@ -15,7 +14,6 @@ import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.integration.IntegrationMessageHeaderAccessor;
 import org.springframework.integration.channel.DirectChannel;
-import org.springframework.integration.channel.MessagePublishingErrorHandler;
 import org.springframework.integration.channel.PublishSubscribeChannel;
 import org.springframework.integration.context.IntegrationContextUtils;
 import org.springframework.messaging.Message;
@@ -66,8 +64,14 @@ final class FlowErrorInterceptor implements ExecutorChannelInterceptor {
 	public void afterSendCompletion(Message<?> error, MessageChannel channel, boolean sent,
 			@Nullable Exception errorFlowFailure) {
 		if (error.getPayload() instanceof MessagingException failure && failure.getFailedMessage() != null
-				&& !(sent && handsOver(channel)) && !(errorFlowFailure != null && reachesFailurePolicy())) {
-			failed(failure.getFailedMessage(), failure);
+				&& !(sent && handsOver(channel))) {
+			DeliveryAcknowledgment callback = this.callbacks.apply(failure.getFailedMessage().getHeaders());
+			if (callback != null && errorFlowFailure != null) {
+				callback.errorFlowFailed(failure);
+			}
+			else if (callback != null) {
+				callback.failed(failure);
+			}
 		}
 	}
 
@@ -87,22 +91,6 @@ final class FlowErrorInterceptor implements ExecutorChannelInterceptor {
 		// The channel has no getter for its executor.
 		return channel instanceof PublishSubscribeChannel broadcast && broadcast.getSubscriberCount() > 0
 				&& new DirectFieldAccessor(channel).getPropertyValue("executor") != null;
-	}
-
-	/**
-	 * Whether an exception thrown now propagates to a route. Reading the stack here saves
-	 * recording the thread of every delivery.
-	 */
-	private static boolean reachesFailurePolicy() {
-		// The classes that define the handlers of routes. The client manager itself needs
-		// an optional dependency to load.
-		Set<String> routes = Set.of(ClientRoutes.class.getName(), MqttRouteMessageProducer.class.getName());
-		return StackWalker.getInstance()
-			.walk((frames) -> frames.map(StackWalker.StackFrame::getClassName)
-				// This handler swallows it, also for an executor that runs on the
-				// caller's thread.
-				.takeWhile((name) -> !name.equals(MessagePublishingErrorHandler.class.getName()))
-				.anyMatch(routes::contains));
 	}
 
 	/**

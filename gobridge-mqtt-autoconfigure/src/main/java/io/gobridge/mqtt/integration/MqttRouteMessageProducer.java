@@ -3,6 +3,7 @@ package io.gobridge.mqtt.integration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -265,11 +266,18 @@ public class MqttRouteMessageProducer extends MessageProducerSupport {
 	}
 
 	private void send(Object payload, Map<String, Object> headers) throws Exception {
+		DeliveryAcknowledgment callback = (DeliveryAcknowledgment) Objects
+			.requireNonNull(headers.get(IntegrationMessageHeaderAccessor.ACKNOWLEDGMENT_CALLBACK));
+		boolean thrown = true;
 		try {
 			sendMessage(new GenericMessage<>(payload, headers));
+			thrown = false;
 		}
 		catch (MessagingException ex) {
 			throw FlowFailures.unwrap(ex);
+		}
+		finally {
+			callback.callEnded(thrown);
 		}
 	}
 

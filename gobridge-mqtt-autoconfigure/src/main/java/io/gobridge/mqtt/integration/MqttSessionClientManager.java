@@ -76,7 +76,7 @@ public final class MqttSessionClientManager implements ClientManager<IMqttAsyncC
 
 	private final SettlementTokens tokens = new SettlementTokens();
 
-	private final FlowErrorInterceptor errors = new FlowErrorInterceptor(this::takeFailed);
+	private final FlowErrorInterceptor errors = new FlowErrorInterceptor(this::callbackOf);
 
 	private final List<ConnectCallback> callbacks = new CopyOnWriteArrayList<>();
 
@@ -184,24 +184,31 @@ public final class MqttSessionClientManager implements ClientManager<IMqttAsyncC
 
 	private void received(IMqttMessageListener listener, MqttDelivery delivery, Acknowledgment acknowledgment)
 			throws Exception {
-		boolean owed = this.manualAcks && delivery.qos() > 0;
-		int token = owed ? this.tokens.issue(acknowledgment) : this.tokens.next();
+		DeliveryAcknowledgment owed = (this.manualAcks && delivery.qos() > 0)
+				? new DeliveryAcknowledgment(acknowledgment, this.beanName, true, new AtomicBoolean()) : null;
+		int token = (owed != null) ? this.tokens.issue(owed) : this.tokens.next();
+		boolean thrown = true;
 		try {
 			listener.messageArrived(delivery.topic(),
 					PahoMessages.of(delivery, token, this.observed ? DeliveryHeaders.TRACE : Collections.emptySet()));
+			thrown = false;
 		}
 		catch (Exception ex) {
 			this.tokens.take(token);
 			throw (ex instanceof MessagingException messaging) ? FlowFailures.unwrap(messaging) : ex;
 		}
-		if (this.manualAcks && !owed) {
+		finally {
+			if (owed != null) {
+				owed.callEnded(thrown);
+			}
+		}
+		if (this.manualAcks && owed == null) {
 			acknowledgment.acknowledge();
 		}
 	}
 
-	private @Nullable DeliveryAcknowledgment takeFailed(MessageHeaders headers) {
-		Acknowledgment owed = (headers.get(MqttHeaders.ID) instanceof Integer token) ? this.tokens.take(token) : null;
-		return (owed != null) ? new DeliveryAcknowledgment(owed, this.beanName, true, new AtomicBoolean()) : null;
+	private @Nullable DeliveryAcknowledgment callbackOf(MessageHeaders headers) {
+		return (headers.get(MqttHeaders.ID) instanceof Integer token) ? this.tokens.find(token) : null;
 	}
 
 	@Override

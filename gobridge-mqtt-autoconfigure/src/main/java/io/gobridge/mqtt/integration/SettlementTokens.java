@@ -4,10 +4,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import io.gobridge.mqtt.message.Acknowledgment;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import org.springframework.integration.acks.AcknowledgmentCallback.Status;
 
 /**
  * The numbers that messages of the facade carry in place of packet identifiers. Each
@@ -24,9 +25,9 @@ final class SettlementTokens {
 	 */
 	private static final AtomicInteger LAST = new AtomicInteger(0xFFFF);
 
-	private volatile Map<Integer, Acknowledgment> current = new ConcurrentHashMap<>();
+	private volatile Map<Integer, DeliveryAcknowledgment> current = new ConcurrentHashMap<>();
 
-	private volatile Map<Integer, Acknowledgment> previous = new ConcurrentHashMap<>();
+	private volatile Map<Integer, DeliveryAcknowledgment> previous = new ConcurrentHashMap<>();
 
 	/** Returns a new number that settles nothing; never 0. */
 	int next() {
@@ -34,8 +35,9 @@ final class SettlementTokens {
 		return (next != 0) ? next : LAST.incrementAndGet();
 	}
 
-	int issue(Acknowledgment acknowledgment) {
+	int issue(DeliveryAcknowledgment acknowledgment) {
 		int token = next();
+		acknowledgment.onFailed(() -> take(token));
 		this.current.put(token, acknowledgment);
 		return token;
 	}
@@ -45,9 +47,9 @@ final class SettlementTokens {
 	 * stale, and a second call does nothing.
 	 */
 	void acknowledge(int token) {
-		Acknowledgment acknowledgment = take(token);
+		DeliveryAcknowledgment acknowledgment = take(token);
 		if (acknowledgment != null) {
-			acknowledgment.acknowledge();
+			acknowledgment.acknowledge(Status.ACCEPT);
 		}
 		else {
 			logger.debug("Nothing is acknowledged with the token {}: it was used before, or its connection has ended",
@@ -55,8 +57,13 @@ final class SettlementTokens {
 		}
 	}
 
-	@Nullable Acknowledgment take(int token) {
-		Acknowledgment acknowledgment = this.current.remove(token);
+	@Nullable DeliveryAcknowledgment find(int token) {
+		DeliveryAcknowledgment acknowledgment = this.current.get(token);
+		return (acknowledgment != null) ? acknowledgment : this.previous.get(token);
+	}
+
+	@Nullable DeliveryAcknowledgment take(int token) {
+		DeliveryAcknowledgment acknowledgment = this.current.remove(token);
 		return (acknowledgment != null) ? acknowledgment : this.previous.remove(token);
 	}
 

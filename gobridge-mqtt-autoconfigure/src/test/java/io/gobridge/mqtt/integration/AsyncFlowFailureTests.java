@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
@@ -174,6 +175,28 @@ class AsyncFlowFailureTests {
 			return IntegrationFlow.from(adapter).handle(orders()).get();
 		});
 		assertThat(errors).hasValue(4);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "true,true", "true,false", "false,true", "false,false" })
+	void anErrorFlowThatThrowsBehindAnExecutorRejects(boolean clientManager, boolean onTheLane) {
+		AtomicInteger errors = new AtomicInteger();
+		run((context) -> {
+			context.getBean("errorChannel", PublishSubscribeChannel.class).setIgnoreFailures(false);
+			context.getBean("errorChannel", SubscribableChannel.class).subscribe((error) -> {
+				errors.incrementAndGet();
+				throw new IllegalStateException("bad error flow");
+			});
+			IntegrationFlowBuilder flow = clientManager
+					? IntegrationFlow.from(new Mqttv5PahoMessageDrivenChannelAdapter(
+							context.getBean(MqttSessionClientManager.class), "orders/#"))
+					: route();
+			return flow.channel((channels) -> channels.executor(onTheLane ? Runnable::run : this.executor))
+				.handle(orders())
+				.get();
+		});
+		assertThat(this.deadLetters).containsExactly("orders/0");
+		assertThat(errors).hasValue(1);
 	}
 
 	private static IntegrationFlowBuilder route() {
