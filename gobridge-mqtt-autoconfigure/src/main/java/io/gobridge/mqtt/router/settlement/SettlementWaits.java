@@ -6,24 +6,26 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 
 import io.gobridge.mqtt.message.SettlementResult;
-import io.gobridge.mqtt.runtime.Backoff;
 
 /**
- * Keeps a transaction from waiting for a packet that only its own commit releases. A
- * waiting thread gets the expected result early; the settlement itself still follows the
- * outcome of the transaction.
+ * Keeps a transaction from waiting for a packet that only its own commit releases. The
+ * result is predicted when the transaction's thread calls {@code join} or {@code get},
+ * and otherwise after a second. The settlement itself still follows the outcome of the
+ * transaction.
  */
 final class SettlementWaits {
 
 	private static final ThreadLocal<SettlementWaits> CURRENT = ThreadLocal.withInitial(SettlementWaits::new);
 
-	/** Ends the waits that leave no trace, such as polling {@code isDone()}. */
-	private static final Duration LAST_PROBE = Duration.ofMillis(512);
+	/**
+	 * Ends all other waits. To a future, {@code allOf} and Reactor look like callbacks,
+	 * and a callback must learn of a rollback.
+	 */
+	private static final Duration PREDICT_AFTER = Duration.ofSeconds(1);
 
-	private final Thread thread = Thread.currentThread();
+	private final Thread owner = Thread.currentThread();
 
 	private final AtomicInteger deferred = new AtomicInteger();
 
@@ -49,78 +51,89 @@ final class SettlementWaits {
 		}
 	}
 
-	/** Returns a future with the actual result, unless the transaction waits for it. */
+	/** Returns a future with the actual result, unless it has to be predicted. */
 	CompletableFuture<SettlementResult> guard(CompletableFuture<SettlementResult> actual,
 			DeferredAcknowledgment.Target target) {
-		Result result = new Result(target);
-		actual
-			.whenComplete((settled, failure) -> result.complete((failure != null) ? SettlementResult.FAILED : settled));
-		result.probeLater();
-		return result;
+		Prediction prediction = new Prediction(target);
+		actual.exceptionally((failure) -> SettlementResult.FAILED).thenAccept(prediction.result::complete);
+		prediction.schedule();
+		return prediction.result;
 	}
 
-	private final class Result extends CompletableFuture<SettlementResult> {
+	/** Completes one result early, if a commit holds it up. */
+	private final class Prediction {
+
+		private final CompletableFuture<SettlementResult> result = new JoinAwareFuture<>(this);
 
 		private final DeferredAcknowledgment.Target target;
 
-		private final Backoff backoff = new Backoff(Duration.ofMillis(1), LAST_PROBE);
-
-		Result(DeferredAcknowledgment.Target target) {
+		Prediction(DeferredAcknowledgment.Target target) {
 			this.target = target;
 		}
 
-		private void probeLater() {
-			long millis = this.backoff.next().toMillis();
-			delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run).execute(() -> probe(millis));
-		}
-
-		/** {@code allOf}, Reactor and coroutines only add a dependent and park. */
-		private void probe(long millis) {
-			if (isDone() || SettlementWaits.this.ended) {
-				return;
-			}
-			boolean awaited = getNumberOfDependents() > 0
-					&& LockSupport.getBlocker(SettlementWaits.this.thread) != null;
-			if (isHeldUp() && (awaited || millis == LAST_PROBE.toMillis())) {
-				// Dependent stages may block.
-				defaultExecutor().execute(() -> this.target.context().run(this::completeEarly));
-			}
-			else {
-				probeLater();
-			}
+		/** Repeats, since a rejection is held up only once an acknowledgement follows. */
+		void schedule() {
+			// The result cancels the timer, which would keep the message in memory.
+			this.result.thenApply((settled) -> false)
+				.completeOnTimeout(true, PREDICT_AFTER.toMillis(), TimeUnit.MILLISECONDS)
+				.thenAccept((due) -> {
+					if (due && isHeldUp()) {
+						// Dependent stages may block.
+						this.result.defaultExecutor().execute(() -> this.target.context().run(this::complete));
+					}
+					else if (due && !SettlementWaits.this.ended) {
+						schedule();
+					}
+				});
 		}
 
 		private boolean isHeldUp() {
 			return SettlementWaits.this.deferred.get() > 0;
 		}
 
-		private void completeEarly() {
+		void complete() {
 			if (isHeldUp()) {
-				complete(this.target.hasLostConnection() ? SettlementResult.STALE : SettlementResult.WRITTEN);
+				this.result
+					.complete(this.target.hasLostConnection() ? SettlementResult.STALE : SettlementResult.WRITTEN);
 			}
 		}
 
+	}
+
+	/** A result, or a stage derived from it. */
+	private final class JoinAwareFuture<T> extends CompletableFuture<T> {
+
+		private final Prediction prediction;
+
+		JoinAwareFuture(Prediction prediction) {
+			this.prediction = prediction;
+		}
+
+		@Override
+		public <U> CompletableFuture<U> newIncompleteFuture() {
+			return new JoinAwareFuture<>(this.prediction);
+		}
+
 		private void beforeWait() {
-			if (Thread.currentThread() == SettlementWaits.this.thread) {
-				completeEarly();
+			if (!isDone() && Thread.currentThread() == SettlementWaits.this.owner) {
+				this.prediction.complete();
 			}
 		}
 
 		@Override
-		public SettlementResult join() {
+		public T join() {
 			beforeWait();
 			return super.join();
 		}
 
 		@Override
-		public SettlementResult get() throws InterruptedException, ExecutionException {
+		public T get() throws InterruptedException, ExecutionException {
 			beforeWait();
 			return super.get();
 		}
 
 		@Override
-		public SettlementResult get(long timeout, TimeUnit unit)
-				throws InterruptedException, ExecutionException, TimeoutException {
+		public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
 			beforeWait();
 			return super.get(timeout, unit);
 		}

@@ -1,0 +1,85 @@
+package io.gobridge.mqtt.router.inbound;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+
+import io.gobridge.mqtt.message.Acknowledgment;
+import io.gobridge.mqtt.message.SettlementResult;
+import io.gobridge.mqtt.session.InboundFlow;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import reactor.core.publisher.Mono;
+
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.TransactionTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * A transaction that waits for the result of its own acknowledgement.
+ */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class TransactionWaitTests extends RouterFixture {
+
+	private final InboundFlow.OfEpoch epoch;
+
+	private final Acknowledgment first;
+
+	TransactionWaitTests() {
+		route(manual("orders", "a"));
+		this.epoch = open(1, false);
+		this.epoch.accept(delivered("a", "x", 1), 1, NONE);
+		this.epoch.accept(delivered("a", "y", 1), 2, NONE);
+		runLanes();
+		this.first = this.acknowledgments.get(0);
+	}
+
+	@Test
+	void joiningADerivedStagePredictsOnTheSpot() {
+		inTransaction((status) -> {
+			CompletableFuture<Thread> completer = this.first.acknowledge()
+				.thenApply(SettlementResult::name)
+				.thenApply((name) -> Thread.currentThread());
+			assertThat(completer.join()).isSameAs(Thread.currentThread());
+			assertThat(this.connection.written).isEmpty();
+		});
+		assertThat(this.connection.written).containsExactly("PUBACK 1");
+	}
+
+	@Test
+	void aWaitThatLooksLikeACallbackEndsWithoutAnAcknowledgment() {
+		inTransaction((status) -> {
+			assertThat(Mono.fromFuture(this.first.acknowledge()).block()).isEqualTo(SettlementResult.WRITTEN);
+			status.setRollbackOnly();
+		});
+		assertThat(this.connection.written).isEmpty();
+	}
+
+	@Test
+	void aCallbackLearnsOfTheRollbackAlthoughAnotherResultWasAwaited() {
+		List<SettlementResult> results = new CopyOnWriteArrayList<>();
+		inTransaction((status) -> {
+			this.first.acknowledge().thenAccept(results::add);
+			assertThat(this.acknowledgments.get(1).acknowledge().join()).isEqualTo(SettlementResult.WRITTEN);
+			status.setRollbackOnly();
+		});
+		assertThat(results).containsExactly(SettlementResult.FAILED);
+		assertThat(this.connection.written).isEmpty();
+	}
+
+	@Test
+	void thePredictionIsStaleWithoutTheConnection() {
+		retire(this.epoch);
+		inTransaction((status) -> assertThat(this.first.acknowledge().join()).isEqualTo(SettlementResult.STALE));
+	}
+
+	private static void inTransaction(Consumer<TransactionStatus> work) {
+		new TransactionTemplate(new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")))
+			.executeWithoutResult(work);
+	}
+
+}
