@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -33,7 +32,6 @@ import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.PendingReplies;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterSettings;
-import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.OutboundPublish;
@@ -396,21 +394,20 @@ public final class ReplySender implements ReplyHandling {
 
 		private void keep(Throwable failure) {
 			if (this.kept.compareAndSet(false, true)) {
-				keep(deadLetter(failure), failure, new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(30)));
+				keep(deadLetter(failure), failure);
 			}
 		}
 
-		private void keep(DeadLetter letter, Throwable failure, Backoff backoff) {
+		private void keep(DeadLetter letter, Throwable failure) {
 			DeadLetterWriter writes = ReplySender.this.writes;
 			if (writes == null) {
 				giveUp(letter, failure, "is dropped. Set dead-letter.store to keep it", "was dropped");
 				return;
 			}
-			// Retried here: the writer would leave the request to the broker, which
-			// repeats the handler.
+			// Leaving the request to the broker would repeat the handler.
 			CompletableFuture<DeadLetterMetadata> written = isAtMostOnce()
 					? writes.writeOnce(() -> letter, this.context)
-					: writes.write(() -> letter, () -> false, this.context);
+					: writes.writeUntilStopped(letter, ReplySender.this.life, this.context);
 			guard(written.handle((metadata, unwritten) -> {
 				if (unwritten == null) {
 					giveUp(letter, failure, "is kept as dead letter " + letter.id(), "became a dead letter");
@@ -418,13 +415,8 @@ public final class ReplySender implements ReplyHandling {
 				else if (isAtMostOnce()) {
 					giveUp(letter, failure, "is dropped, because its dead letter could not be written", "was dropped");
 				}
-				else if (ReplySender.this.life.isStopped()) {
-					this.done.completeExceptionally(failure);
-				}
 				else {
-					guard(new CompletableFuture<Boolean>()
-						.completeOnTimeout(true, backoff.next().toMillis(), TimeUnit.MILLISECONDS)
-						.thenRunAsync(() -> keep(letter, failure, backoff), ReplySender.this.executor));
+					this.done.completeExceptionally(failure);
 				}
 				return null;
 			}));

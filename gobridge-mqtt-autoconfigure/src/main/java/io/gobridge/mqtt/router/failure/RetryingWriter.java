@@ -1,7 +1,9 @@
 package io.gobridge.mqtt.router.failure;
 
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -13,6 +15,7 @@ import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.WriteFailure;
 import io.gobridge.mqtt.router.AttemptContext;
+import io.gobridge.mqtt.router.lane.HandlerLife;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.runtime.Backoff;
@@ -50,6 +53,9 @@ public abstract class RetryingWriter {
 
 	private final AtomicBoolean probing = new AtomicBoolean();
 
+	/** The open writes of {@link #writeUntilStopped}. */
+	private final Set<Write> untilStopped = ConcurrentHashMap.newKeySet();
+
 	/** The store has failed in a way that may pass, and no write has succeeded since. */
 	private volatile boolean failing;
 
@@ -70,6 +76,11 @@ public abstract class RetryingWriter {
 		this.probing.set(false);
 	}
 
+	/** Fails the writes that wait for a stop, since the session's timers end with it. */
+	public void stop() {
+		this.untilStopped.stream().filter((write) -> write.delayed).forEach(Write::again);
+	}
+
 	/**
 	 * Writes a record until it is written.
 	 * @param letter creates the record, once
@@ -81,13 +92,26 @@ public abstract class RetryingWriter {
 	public CompletableFuture<DeadLetterMetadata> write(Supplier<DeadLetter> letter, BooleanSupplier owed,
 			@Nullable AttemptContext context) {
 		try {
-			Write write = new Write(letter.get(), owed, context);
+			Write write = new Write(letter.get(), owed, () -> false, context);
 			attempt(write);
 			return write.written;
 		}
 		catch (RuntimeException ex) {
 			return CompletableFuture.failedFuture(ex);
 		}
+	}
+
+	/**
+	 * Writes a record that no redelivery would bring again. It is retried on any
+	 * connection, and even if the store refuses it, until the session has stopped.
+	 */
+	CompletableFuture<DeadLetterMetadata> writeUntilStopped(DeadLetter letter, HandlerLife life,
+			AttemptContext context) {
+		Write write = new Write(letter, () -> false, () -> !life.isStopped(), context);
+		this.untilStopped.add(write);
+		write.written.whenComplete((metadata, failure) -> this.untilStopped.remove(write));
+		attempt(write);
+		return write.written;
 	}
 
 	/**
@@ -158,15 +182,23 @@ public abstract class RetryingWriter {
 
 		final BooleanSupplier owed;
 
+		/** Whether it is retried after any failure, owed or not. */
+		private final BooleanSupplier insists;
+
 		private final @Nullable AttemptContext handler;
 
 		private final Backoff backoff = new Backoff(FIRST_DELAY, LAST_DELAY);
 
 		private final CompletableFuture<DeadLetterMetadata> written = new CompletableFuture<>();
 
-		private Write(DeadLetter record, BooleanSupplier owed, @Nullable AttemptContext handler) {
+		/** Whether it is between two attempts. */
+		private volatile boolean delayed;
+
+		private Write(DeadLetter record, BooleanSupplier owed, BooleanSupplier insists,
+				@Nullable AttemptContext handler) {
 			this.record = record;
 			this.owed = owed;
+			this.insists = insists;
 			this.handler = handler;
 		}
 
@@ -194,7 +226,7 @@ public abstract class RetryingWriter {
 		/** Ends a write that no store will take, so that other messages can continue. */
 		void giveUp(WriteFailure failure) {
 			degraded(failure, "These messages are left to the broker, unacknowledged, and all others are handled.");
-			this.written.completeExceptionally(failure.cause());
+			scheduleIf(this.insists, failure);
 		}
 
 		/** Schedules another attempt, if the broker still waits. */
@@ -205,7 +237,17 @@ public abstract class RetryingWriter {
 			if (RetryingWriter.this.probing.compareAndSet(false, true)) {
 				probeAfter(new Backoff(FIRST_DELAY, LAST_PROBE_DELAY));
 			}
-			if (this.owed.getAsBoolean()) {
+			scheduleIf(this::isWanted, failure);
+		}
+
+		private boolean isWanted() {
+			return this.owed.getAsBoolean() || this.insists.getAsBoolean();
+		}
+
+		private void scheduleIf(BooleanSupplier wanted, WriteFailure failure) {
+			// Set first, so that a concurrent stop either sees it or is seen.
+			this.delayed = true;
+			if (wanted.getAsBoolean()) {
 				RetryingWriter.this.context.loop().schedule(this::again, this.backoff.next());
 			}
 			else {
@@ -214,7 +256,8 @@ public abstract class RetryingWriter {
 		}
 
 		private void again() {
-			if (this.owed.getAsBoolean()) {
+			if (isWanted()) {
+				this.delayed = false;
 				attempt(this);
 			}
 			else {

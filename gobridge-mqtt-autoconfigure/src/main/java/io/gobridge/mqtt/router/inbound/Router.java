@@ -265,7 +265,7 @@ public final class Router implements InboundFlow {
 	@Override
 	public void stop() {
 		stopIntake();
-		this.routes.life().stop();
+		this.routes.stop();
 		this.watch.brokerQueue().stop();
 		this.dispatcher.running().forEach((dispatch) -> dispatch.route().stopLanes());
 		closeInbox();
