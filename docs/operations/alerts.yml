@@ -117,7 +117,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "The broker queues messages for session {{ $labels.session }} of {{ $labels.instance }} and may drop them"
+          summary: "Messages queue for session {{ $labels.session }} of {{ $labels.instance }}, and the broker may drop later ones"
           runbook_url: docs/operations/runbooks.md#broker-queueing
 
       - alert: MqttInboxBacklog

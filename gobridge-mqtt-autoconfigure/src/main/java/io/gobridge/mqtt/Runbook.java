@@ -32,7 +32,7 @@ public enum Runbook {
 	/** A route waits for a dependency that is unavailable. */
 	OUTAGE,
 
-	/** The window stays full, so the broker queues messages and may drop them. */
+	/** Messages have queued for five seconds, and the broker may drop later ones. */
 	BROKER_QUEUEING,
 
 	/** Messages fail for good. */

@@ -64,7 +64,7 @@ public record Degradation(Reason reason, String subject, String problem, String 
 		/** A route waits for a dependency that is unavailable. */
 		OUTAGE,
 
-		/** The window stays full, so the broker queues messages and may drop them. */
+		/** Messages have queued for five seconds, and the broker may drop later ones. */
 		BROKER_QUEUEING,
 
 		/** The inbox has reached 80 % of its maximum size. */

@@ -1,13 +1,16 @@
 package io.gobridge.mqtt.router.inbound;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.RunsOn;
-import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
+import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterSettings;
@@ -20,18 +23,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns when the window of a session without an inbox stays full. The broker then queues
- * what is published, and silently drops what exceeds its queue. Works from samples;
- * messages that pass record nothing for it.
+ * Warns when messages of a session without an inbox have queued for five seconds. Its
+ * window may then be full, and a broker silently drops what exceeds its own queue.
+ * <p>
+ * A broker does not disclose its window, so this watches the queues on our side: that of
+ * each lane, and that of the connection as a whole.
  */
 public final class BrokerQueueWatch {
 
 	private static final Logger logger = LoggerFactory.getLogger(BrokerQueueWatch.class);
 
-	private static final Duration IDLE_INTERVAL = Duration.ofMillis(500);
+	private static final Duration LIMIT = Duration.ofSeconds(5);
 
-	/** How many samples in a row end the warning, so that it does not flap. */
-	private static final int RECOVERY = 6;
+	/**
+	 * Not a divisor of a second, so that a publisher's rhythm does not bias the checks.
+	 */
+	private static final Duration INTERVAL = Duration.ofMillis(170);
+
+	private static final Duration IDLE_INTERVAL = Duration.ofMillis(500);
 
 	private final RouterContext context;
 
@@ -39,20 +48,21 @@ public final class BrokerQueueWatch {
 
 	private final Supplier<@Nullable UnsettledDelivery> oldest;
 
+	/** Whether the oldest message waits for something other than a running handler. */
+	private final BooleanSupplier oldestWaits;
+
 	private final LogLimit limit;
 
 	private volatile boolean enabled;
 
 	private volatile @Nullable Degradation warning;
 
-	/** Touched by the session's thread. */
-	private int recovered;
-
 	BrokerQueueWatch(RouterContext context, Supplier<List<RouteDispatch>> routes,
-			Supplier<@Nullable UnsettledDelivery> oldest) {
+			Supplier<@Nullable UnsettledDelivery> oldest, BooleanSupplier oldestWaits) {
 		this.context = context;
 		this.routes = routes;
 		this.oldest = oldest;
+		this.oldestWaits = oldestWaits;
 		this.limit = new LogLimit(context.clock(), (task, delay) -> {
 		});
 	}
@@ -66,7 +76,7 @@ public final class BrokerQueueWatch {
 	/**
 	 * Returns the warning, which changes neither the health status nor the session's
 	 * state.
-	 * @return the warning while the window stays full, otherwise {@code null}
+	 * @return the warning while messages queue, otherwise {@code null}
 	 */
 	public @Nullable Degradation warning() {
 		return this.warning;
@@ -75,9 +85,7 @@ public final class BrokerQueueWatch {
 	/** Watches a new connection until it ends. */
 	void begin(AcknowledgmentTracker connection) {
 		if (this.enabled) {
-			WindowSamples samples = new WindowSamples(this.context.settings().receiveMaximum(),
-					connection.epoch().connAck());
-			this.context.loop().execute(() -> look(connection, samples));
+			this.context.loop().execute(() -> update(connection, Map.of()));
 		}
 	}
 
@@ -86,42 +94,49 @@ public final class BrokerQueueWatch {
 		this.warning = null;
 	}
 
+	/**
+	 * Checks the queues, and schedules the next check.
+	 * @param previous since when each lane, or the connection, has had a queue
+	 */
 	@RunsOn(RunsOn.Kind.SESSION)
-	private void look(AcknowledgmentTracker connection, WindowSamples samples) {
+	private void update(AcknowledgmentTracker connection, Map<Object, Long> previous) {
 		if (connection.isEnding()) {
 			this.warning = null;
 			return;
 		}
-		WindowSamples.Sample sample = sample(connection);
-		if (samples.add(sample)) {
-			this.recovered = 0;
+		long now = this.context.clock().nanoTime();
+		Map<Object, Long> queues = new HashMap<>();
+		boolean overdue = false;
+		if (connection.pollFull() || this.oldestWaits.getAsBoolean()) {
+			long since = previous.getOrDefault(connection, now);
+			queues.put(connection, since);
+			overdue = now - since >= LIMIT.toNanos();
+		}
+		for (Lane lane : lanes(connection)) {
+			boolean queued = lane.size() > 0;
+			// A queue lasts until its last message is handled: HiveMQ CE sends more only
+			// then.
+			if (queued || (previous.containsKey(lane) && !lane.isIdle())) {
+				long since = previous.getOrDefault(lane, now);
+				queues.put(lane, since);
+				overdue |= queued && now - since >= LIMIT.toNanos();
+			}
+		}
+		if (overdue) {
 			warn();
 		}
-		else if (this.warning != null && ++this.recovered >= RECOVERY) {
+		else {
 			this.warning = null;
 		}
-		this.context.loop()
-			.schedule(() -> look(connection, samples),
-					(samples.isEmpty() && this.warning == null) ? IDLE_INTERVAL : WindowSamples.INTERVAL);
+		this.context.loop().schedule(() -> update(connection, queues), queues.isEmpty() ? IDLE_INTERVAL : INTERVAL);
 	}
 
-	private WindowSamples.Sample sample(AcknowledgmentTracker connection) {
-		int unacknowledged = connection.unsettled();
-		long acknowledged = this.context.statistics().resultCount(SettlementResult.WRITTEN);
-		List<RouteDispatch> routes = (unacknowledged > 0) ? this.routes.get() : List.of();
-		return new WindowSamples.Sample(this.context.clock().nanoTime(), onlyCollects(routes) ? 0 : unacknowledged,
-				acknowledged, routes.stream().anyMatch((dispatch) -> dispatch.route().queued() > 0));
-	}
-
-	/** Whether the oldest message merely waits for its batch to fill up. */
-	private boolean onlyCollects(List<RouteDispatch> routes) {
-		List<String> collecting = routes.stream()
-			.filter((dispatch) -> dispatch.route().definition().batch() != null && dispatch.isIdle()
-					&& !dispatch.route().lane(0).isPaused())
-			.map((dispatch) -> dispatch.route().id())
-			.toList();
-		UnsettledDelivery oldest = collecting.isEmpty() ? null : this.oldest.get();
-		return oldest != null && !oldest.routes().isEmpty() && collecting.containsAll(oldest.routes());
+	private List<Lane> lanes(AcknowledgmentTracker connection) {
+		if (connection.unsettled() == 0) {
+			// Messages at QoS 0 take no room in the window.
+			return List.of();
+		}
+		return this.routes.get().stream().flatMap((dispatch) -> dispatch.route().allLanes()).toList();
 	}
 
 	private void warn() {
@@ -139,8 +154,8 @@ public final class BrokerQueueWatch {
 						? ". The oldest message waits for a paused or missing route, or for its dead letter"
 						: ". The oldest message waits for the routes " + oldest.routes();
 		return new Degradation(Degradation.Reason.BROKER_QUEUEING, "",
-				"the window of unacknowledged messages has been full for " + WindowSamples.SPAN.toSeconds()
-						+ " s, so the broker is queueing messages and may drop them at its queue limit" + waitsFor,
+				"the window of unacknowledged messages may be full: messages have queued for " + LIMIT.toSeconds()
+						+ " s. The broker then queues later messages, and may drop them at its queue limit" + waitsFor,
 				"Raise the broker's queue limit (1,000 by default on Mosquitto and HiveMQ CE), raise the concurrency of "
 						+ "slow routes, or set " + prefix + "inbox.enabled=true. " + Runbook.BROKER_QUEUEING,
 				this.context.clock().now());

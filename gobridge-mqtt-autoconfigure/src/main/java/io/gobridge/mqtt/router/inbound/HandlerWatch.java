@@ -91,10 +91,10 @@ public final class HandlerWatch {
 		this.clock = context.clock();
 		this.degradations = context.ports().degradations();
 		this.troubles = new Degradations(this.settings.session(), this.clock);
-		this.brokerQueue = new BrokerQueueWatch(context, routes, this::oldest);
+		this.brokerQueue = new BrokerQueueWatch(context, routes, this::oldest, this::oldestWaits);
 	}
 
-	/** Warns of a window that stays full. */
+	/** Warns of messages that queue. */
 	public BrokerQueueWatch brokerQueue() {
 		return this.brokerQueue;
 	}
@@ -209,7 +209,7 @@ public final class HandlerWatch {
 
 	private void windowFull(@Nullable AcknowledgmentTracker epoch) {
 		long written = this.statistics.resultCount(SettlementResult.WRITTEN);
-		if (epoch == null || !(epoch.isFull() || waitsWithoutHandler())) {
+		if (epoch == null || !(epoch.isFull() || waitsWithoutHandler(oldest()))) {
 			this.full = null;
 		}
 		else if (epoch != this.full || written != this.written) {
@@ -239,12 +239,18 @@ public final class HandlerWatch {
 	 * handler. The broker's window or the memory limit may be reached long before the
 	 * Receive Maximum.
 	 */
-	private boolean waitsWithoutHandler() {
-		UnsettledDelivery oldest = oldest();
+	private boolean waitsWithoutHandler(@Nullable UnsettledDelivery oldest) {
 		return oldest != null && (oldest.routes().isEmpty() || this.routes.get()
 			.stream()
 			.map(RouteDispatch::route)
 			.anyMatch((route) -> route.lane(0).isPaused() && oldest.routes().contains(route.id())));
+	}
+
+	/** Whether the oldest message waits without a handler, or for an outage to end. */
+	private boolean oldestWaits() {
+		UnsettledDelivery oldest = oldest();
+		return oldest != null
+				&& (waitsWithoutHandler(oldest) || oldest.routes().stream().anyMatch(this::waitsOutOutage));
 	}
 
 	/** What is left to the broker is redelivered only on a new connection. */

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.message.DeliveryContext;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
@@ -74,6 +75,10 @@ public final class Route {
 	/** How many lanes there are. */
 	public int lanes() {
 		return this.lanes.length;
+	}
+
+	public Stream<Lane> allLanes() {
+		return Arrays.stream(this.lanes);
 	}
 
 	public Lane lane(int index) {

@@ -70,6 +70,11 @@ public final class AcknowledgmentTracker {
 
 	private volatile boolean quiesced;
 
+	/** The last answer of {@link #pollFull()}. Only then do arrivals pay for a check. */
+	private volatile boolean wasFull;
+
+	private volatile boolean refilled;
+
 	/**
 	 * Creates the tracker of a new connection.
 	 * @param stopping whether the whole session has stopped taking messages
@@ -163,6 +168,9 @@ public final class AcknowledgmentTracker {
 	private Receipt add(SettlementLine line, MqttDelivery delivery, Receipt receipt) {
 		this.retransmissions.accepted(delivery, receipt.packetId);
 		line.append(receipt);
+		if (this.wasFull && isFull()) {
+			this.refilled = true;
+		}
 		return receipt;
 	}
 
@@ -384,6 +392,18 @@ public final class AcknowledgmentTracker {
 	/** Whether our Receive Maximum is used up. */
 	public boolean isFull() {
 		return unsettled() >= this.settings.receiveMaximum();
+	}
+
+	/**
+	 * Whether our Receive Maximum is used up, or was at the previous call and has filled
+	 * up again since. Under load, acknowledgements keep opening it for a moment.
+	 */
+	@RunsOn(RunsOn.Kind.SESSION)
+	public boolean pollFull() {
+		// A batch or a burst also fills it again and again, but empties it in between.
+		this.wasFull = isFull() || (this.refilled && 2 * unsettled() > this.settings.receiveMaximum());
+		this.refilled = false;
+		return this.wasFull;
 	}
 
 	private static @Nullable Instant received(SettlementLine line) {
