@@ -277,7 +277,7 @@ final class PropertiesMapper {
 		ReconcileProperties reconcile = this.properties.getReconcile();
 		return new ReconcileSettings(this.session, durable, reconcile.getTimeout(), reconcile.getMaxFiltersPerPacket(),
 				this.properties.getRouter().getUnmatchedGrace(), reconcile.getOrphanUnsubscribeTimeout(),
-				reconcile.getQosRecheckInterval());
+				reconcile.getQosRecheckInterval(), false, this.properties.getSession().getBrokerType());
 	}
 
 	private PublishSettings publish() {

@@ -5,6 +5,7 @@ import java.util.List;
 
 import io.gobridge.mqtt.publish.PublishSettings;
 import io.gobridge.mqtt.publish.ReplyTopic;
+import io.gobridge.mqtt.reconcile.BrokerType;
 import io.gobridge.mqtt.reconcile.UnknownHistory;
 import io.gobridge.mqtt.retire.RetiredSession;
 import io.gobridge.mqtt.route.OnFailure;
@@ -71,12 +72,15 @@ public final class EmptyingSettings {
 		String name = session.name();
 		RouterSettings router = used.router();
 		StoreSettings stores = used.stores();
+		// The setting says nothing about a broker at another address.
+		BrokerType brokerType = used.session().addresses().containsAll(session.addresses())
+				? used.reconcile().brokerType() : BrokerType.AUTO;
 		return new EngineSettings(session, used.network(),
 				new RouterSettings(name, true, session.receiveMaximum(), router.maxHeldBytes(), router.ackOrder(),
 						OnFailure.DEAD_LETTER, grace(used), router.retry(), router.maxRedeliveries(),
 						router.stuckAfter(), true, false, router.memory(), RouterSettings.Inbox.OFF,
 						RouterSettings.Outages.DEFAULT),
-				used.reconcile().emptying(name), PublishSettings.DEFAULT,
+				used.reconcile().emptying(name, brokerType), PublishSettings.DEFAULT,
 				new ReplyTopic(ReplyTopic.DEFAULT, session.clientId(), "0"), false, used.lanes(), List.of(), false,
 				new StoreSettings(stores.path(), stores.ledger(), filters, UnknownHistory.FAIL, stores.deadLetters(),
 						stores.deadLetterTopic(), stores.maxDeadLetters(), connection.clusterId()),

@@ -140,7 +140,11 @@ final class FilterUpkeep {
 			this.drainReconnects = 0;
 			this.idleReconnects = 0;
 		}
-		this.deletesBacklog = BrokerQuirks.deletesBacklog(epoch.connAck());
+		this.deletesBacklog = switch (this.ports.settings().brokerType()) {
+			case AUTO -> BrokerQuirks.looksLikeArtemis(epoch.connAck());
+			case ARTEMIS -> true;
+			case OTHER -> false;
+		};
 		this.probe = (this.deletesBacklog && this.drainReconnects > 0) ? new BacklogProbe(this.ports, epoch) : null;
 		if (this.probe != null) {
 			this.probe.start(removed);
@@ -288,10 +292,11 @@ final class FilterUpkeep {
 			if (drainedFor < Backoff.delay(grace, 2, excess, grace.multipliedBy(MAX_RECONNECT_WINDOWS)).toNanos()) {
 				return;
 			}
+			String prefix = this.ports.settings().prefix();
 			logger.warn("Session '{}': removed filter '{}' stays subscribed, because traffic may hide a backlog that "
-					+ "the broker would delete. To finish the removal, raise {}session.receive-maximum above the "
-					+ "number of messages per second, or pause the publishers", this.ports.session(), filter.filter(),
-					this.ports.settings().prefix());
+					+ "Artemis would delete. To finish the removal, raise {}session.receive-maximum above the "
+					+ "number of messages per second, or pause the publishers. If the broker is not Artemis, set "
+					+ "{}session.broker-type=other", this.ports.session(), filter.filter(), prefix, prefix);
 		}
 		reconnectToDrain();
 	}

@@ -20,19 +20,21 @@ import io.gobridge.mqtt.session.SessionSettings;
  * zero for the whole connection
  * @param emptying whether nothing is wanted any more: then a filter is only removed once
  * the broker has delivered all that waited for it, however long that takes
+ * @param brokerType decides when a removed filter counts as drained
  */
 public record ReconcileSettings(String session, boolean durable, Duration timeout, int maxFiltersPerPacket,
-		Duration unmatchedGrace, Duration orphanUnsubscribeTimeout, Duration qosRecheckInterval, boolean emptying) {
+		Duration unmatchedGrace, Duration orphanUnsubscribeTimeout, Duration qosRecheckInterval, boolean emptying,
+		BrokerType brokerType) {
 
 	private static final Duration SHORTEST_RECHECK = Duration.ofMinutes(1);
 
 	/**
-	 * Creates the settings of a session that is in use.
+	 * Creates the settings of a session that is in use, on a broker that is detected.
 	 */
 	public ReconcileSettings(String session, boolean durable, Duration timeout, int maxFiltersPerPacket,
 			Duration unmatchedGrace, Duration orphanUnsubscribeTimeout, Duration qosRecheckInterval) {
 		this(session, durable, timeout, maxFiltersPerPacket, unmatchedGrace, orphanUnsubscribeTimeout,
-				qosRecheckInterval, false);
+				qosRecheckInterval, false, BrokerType.AUTO);
 	}
 
 	public ReconcileSettings {
@@ -51,11 +53,12 @@ public record ReconcileSettings(String session, boolean durable, Duration timeou
 	/**
 	 * The same for a session that is only there to be emptied.
 	 * @param name its name
+	 * @param brokerType the type of its broker
 	 * @return settings of a durable session
 	 */
-	public ReconcileSettings emptying(String name) {
+	public ReconcileSettings emptying(String name, BrokerType brokerType) {
 		return new ReconcileSettings(name, true, this.timeout, this.maxFiltersPerPacket, this.unmatchedGrace,
-				this.orphanUnsubscribeTimeout, this.qosRecheckInterval, true);
+				this.orphanUnsubscribeTimeout, this.qosRecheckInterval, true, brokerType);
 	}
 
 	String prefix() {

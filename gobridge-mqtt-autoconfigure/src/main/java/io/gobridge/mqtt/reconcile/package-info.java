@@ -1,6 +1,6 @@
 /**
- * Internal, apart from the property type {@code UnknownHistory}. Brings the subscriptions
- * at the broker in line with the plan.
+ * Internal, apart from the property types {@code BrokerType} and {@code UnknownHistory}.
+ * Brings the subscriptions at the broker in line with the plan.
  */
 @NullMarked
 package io.gobridge.mqtt.reconcile;

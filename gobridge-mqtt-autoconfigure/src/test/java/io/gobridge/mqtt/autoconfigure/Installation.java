@@ -23,6 +23,7 @@ import io.gobridge.mqtt.engine.StoreSettings;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.publish.PublishSettings;
 import io.gobridge.mqtt.publish.ReplyTopic;
+import io.gobridge.mqtt.reconcile.BrokerType;
 import io.gobridge.mqtt.reconcile.ReconcileSettings;
 import io.gobridge.mqtt.reconcile.UnknownHistory;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
@@ -80,7 +81,7 @@ final class Installation implements AutoCloseable {
 						new RouterSettings.Retry(0, Duration.ofMillis(10), 2.0, Duration.ofMillis(100)),
 						version.maxRedeliveries, Duration.ofMinutes(1)),
 				new ReconcileSettings(version.name, durable, Duration.ofSeconds(30), 8, version.grace,
-						Duration.ofSeconds(10), Duration.ofHours(1)),
+						Duration.ofSeconds(10), Duration.ofHours(1), false, version.brokerType),
 				PublishSettings.DEFAULT, new ReplyTopic(ReplyTopic.DEFAULT, version.clientId, "0"), true,
 				new LaneSettings(LaneThreads.platform(version.name), version.receiveMaximum, 1024, 1), List.of(), false,
 				new StoreSettings(version.store, LedgerStorage.EMBEDDED, version.baseline, version.unknownHistory,
@@ -193,6 +194,8 @@ final class Installation implements AutoCloseable {
 
 		private SessionProtocol protocol = SessionProtocol.MQTT_5;
 
+		private BrokerType brokerType = BrokerType.AUTO;
+
 		private int receiveMaximum = 192;
 
 		private int maxRedeliveries = 3;
@@ -243,6 +246,11 @@ final class Installation implements AutoCloseable {
 
 		Version protocol(SessionProtocol protocol) {
 			this.protocol = protocol;
+			return this;
+		}
+
+		Version brokerType(BrokerType brokerType) {
+			this.brokerType = brokerType;
 			return this;
 		}
 

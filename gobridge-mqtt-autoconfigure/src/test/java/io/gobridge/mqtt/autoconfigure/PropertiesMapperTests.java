@@ -8,11 +8,13 @@ import java.util.Map;
 
 import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
 import io.gobridge.mqtt.engine.DeadLetterStorage;
+import io.gobridge.mqtt.engine.EmptyingSettings;
 import io.gobridge.mqtt.engine.EngineSettings;
 import io.gobridge.mqtt.engine.LedgerStorage;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.engine.StoreSettings;
 import io.gobridge.mqtt.publish.OverflowPolicy;
+import io.gobridge.mqtt.reconcile.BrokerType;
 import io.gobridge.mqtt.reconcile.UnknownHistory;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.AckOrder;
@@ -43,6 +45,19 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
  * Tests for {@link PropertiesMapper}, without a context.
  */
 class PropertiesMapperTests {
+
+	@Test
+	void theBrokerTypeAppliesToRetiredSessionsOnTheSameBroker() {
+		assertThat(map("default", "orders").reconcile().brokerType()).isEqualTo(BrokerType.AUTO);
+		EngineSettings used = map("default", "orders", "session.broker-type=other");
+		assertThat(used.reconcile().brokerType()).isEqualTo(BrokerType.OTHER);
+		SessionSettings.Builder retired = EmptyingSettings.connection(used, "old");
+		assertThat(EmptyingSettings.engine(used, retired, List.of()).reconcile().brokerType())
+			.isEqualTo(BrokerType.OTHER);
+		retired.addresses("mqtt://localhost:1884");
+		assertThat(EmptyingSettings.engine(used, retired, List.of()).reconcile().brokerType())
+			.isEqualTo(BrokerType.AUTO);
+	}
 
 	@Test
 	void mapsTheDefaults() {

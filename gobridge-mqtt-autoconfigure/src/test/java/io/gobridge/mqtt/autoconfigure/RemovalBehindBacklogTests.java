@@ -18,6 +18,7 @@ import io.gobridge.mqtt.broker.Difference;
 import io.gobridge.mqtt.broker.PlainClient;
 import io.gobridge.mqtt.broker.TestBroker;
 import io.gobridge.mqtt.deadletter.EmbeddedDeadLetterStore;
+import io.gobridge.mqtt.reconcile.BrokerType;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.session.SessionProtocol;
 import io.gobridge.mqtt.session.SessionState;
@@ -25,11 +26,15 @@ import io.gobridge.mqtt.store.EmbeddedStore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -135,6 +140,44 @@ class RemovalBehindBacklogTests {
 		}
 		removed.removeAll(deadLetters());
 		assertThat(removed.size()).as("lost").isZero();
+	}
+
+	/** Over MQTT 3.1.1 the CONNACK says nothing about the broker. */
+	@Test
+	void becomeDeadLettersOverMqtt311IfTheBrokerIsNamed() {
+		assumeTrue(this.kind == BrokerKind.ARTEMIS, "Needs Artemis: it deletes a queue with its subscription");
+		Installation.Version version = version("named").protocol(SessionProtocol.MQTT_3_1_1)
+			.brokerType(BrokerType.ARTEMIS)
+			.receiveMaximum(20)
+			.grace(Duration.ofMillis(100));
+		version.routes(route("n/a/#"), route("n/b/#"), route("n/c/#")).build().active().close();
+		publish("n/a/", 100);
+		List<String> removed = new ArrayList<>(publish("n/b/", 100));
+		removed.addAll(publish("n/c/", 100));
+		try (Installation next = version.routes(route("n/a/#")).build().started()) {
+			publishUntil("n/a/live", () -> next.session().state() == SessionState.ACTIVE);
+		}
+		assertThat(deadLetters()).containsAll(removed);
+	}
+
+	/** With a Receive Maximum of 1, any traffic may hide a backlog on Artemis. */
+	@ParameterizedTest
+	@CsvSource({ "MQTT_3_1_1,ARTEMIS,true", "MQTT_5,OTHER,false" })
+	@ExtendWith(OutputCaptureExtension.class)
+	void theBrokerTypeDecidesWhetherTrafficKeepsAFilter(SessionProtocol protocol, BrokerType type, boolean stays,
+			CapturedOutput log) {
+		assumeTrue(this.kind == BrokerKind.ARTEMIS, "Needs Artemis: its CONNACK is what the type overrides");
+		Installation.Version version = version("typed-" + type).protocol(protocol)
+			.brokerType(type)
+			.receiveMaximum(1)
+			.grace(Duration.ofMillis(100));
+		version.routes(route(type + "/a"), route(type + "/b")).build().active().close();
+		String warning = "'" + type + "/b' stays subscribed";
+		try (Installation next = version.routes(route(type + "/a")).build().started()) {
+			publishUntil(type + "/b",
+					() -> next.session().state() == SessionState.ACTIVE || log.getOut().contains(warning));
+			assertThat(log.getOut().contains(warning)).isEqualTo(stays);
+		}
 	}
 
 	/** RabbitMQ 3.10 ignores an UNSUBSCRIBE for a filter of an earlier connection. */

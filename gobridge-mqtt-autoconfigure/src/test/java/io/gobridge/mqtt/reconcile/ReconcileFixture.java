@@ -75,7 +75,11 @@ final class ReconcileFixture implements ReconcileListener {
 
 	/** A durable session that remembers. */
 	ReconcileFixture(SubscriptionLedger ledger, UnknownHistory unknownHistory, String... baseline) {
-		ReconcileSettings settings = SETTINGS;
+		this(SETTINGS, ledger, unknownHistory, baseline);
+	}
+
+	ReconcileFixture(ReconcileSettings settings, SubscriptionLedger ledger, UnknownHistory unknownHistory,
+			String... baseline) {
 		this.history = new RecordedHistory(settings, ledger, IDENTITY, null,
 				Arrays.stream(baseline).map(TopicFilter::of).toList(), unknownHistory, this.loop);
 		this.reconciler = new FilterReconciler(new ReconcilePorts(settings, this.loop, this.clock, this.coverages::add,

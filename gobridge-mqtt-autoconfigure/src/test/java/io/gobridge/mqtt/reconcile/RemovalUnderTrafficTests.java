@@ -92,10 +92,26 @@ class RemovalUnderTrafficTests {
 		assertThat(this.fixture.takeSent()).containsOnly("UNSUBSCRIBE " + Packet.UNUSED_FILTER);
 		assertThat(this.fixture.reconnects).as("after 1, 1, 1, 1, 2, 4, 8 and 16 windows").isEqualTo(8);
 		assertThat(this.fixture.removing()).containsExactly("old/#");
-		assertThat(output).contains("'old/#' stays subscribed", "session.receive-maximum");
+		assertThat(output).contains("'old/#' stays subscribed", "session.receive-maximum",
+				"sessions.test.session.broker-type=other");
 		runRoundTrips(32, 2, 0);
 		assertThat(this.fixture.takeSent()).contains("UNSUBSCRIBE old/#");
 		assertThat(this.fixture.removing()).isEmpty();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "AUTO,true,true", "AUTO,false,false", "ARTEMIS,false,true", "OTHER,true,false" })
+	void theBrokerTypeOverridesTheConnAck(BrokerType type, boolean connAckOfArtemis, boolean staysSubscribed) {
+		ReconcileSettings usual = ReconcileFixture.SETTINGS;
+		this.fixture = new ReconcileFixture(new ReconcileSettings(usual.session(), true, usual.timeout(),
+				usual.maxFiltersPerPacket(), usual.unmatchedGrace(), usual.orphanUnsubscribeTimeout(),
+				usual.qosRecheckInterval(), false, type), this.ledger, UnknownHistory.FAIL);
+		if (connAckOfArtemis) {
+			this.fixture.connection.ofArtemis();
+		}
+		start(Load.FLOWING);
+		runRoundTrips(4, 20, 0);
+		assertThat(this.fixture.takeSent().contains("UNSUBSCRIBE old/#")).isEqualTo(!staysSubscribed);
 	}
 
 	@Test

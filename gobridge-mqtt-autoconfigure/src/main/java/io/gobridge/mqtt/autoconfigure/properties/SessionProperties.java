@@ -3,6 +3,7 @@ package io.gobridge.mqtt.autoconfigure.properties;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 
+import io.gobridge.mqtt.reconcile.BrokerType;
 import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.session.OnLoss;
 import io.gobridge.mqtt.session.SessionMode;
@@ -25,6 +26,12 @@ public final class SessionProperties {
 	 * Version of MQTT: '5', '3.1.1' or 'auto'.
 	 */
 	private String protocol = "5";
+
+	/**
+	 * Whether the broker is Artemis, which deletes the backlog of a removed filter. By
+	 * default it is recognized by the limits in its CONNACK, which takes MQTT 5.
+	 */
+	private BrokerType brokerType = BrokerType.AUTO;
 
 	/**
 	 * How long the broker keeps a durable session while the application is away. At least
@@ -107,6 +114,14 @@ public final class SessionProperties {
 
 	public void setProtocol(String protocol) {
 		this.protocol = protocol;
+	}
+
+	public BrokerType getBrokerType() {
+		return this.brokerType;
+	}
+
+	public void setBrokerType(BrokerType brokerType) {
+		this.brokerType = brokerType;
 	}
 
 	public Duration getExpiry() {

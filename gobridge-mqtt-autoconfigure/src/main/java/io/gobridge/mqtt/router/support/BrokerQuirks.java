@@ -26,7 +26,7 @@ public final class BrokerQuirks {
 	/**
 	 * Whether the broker announces the limits that Artemis has by default over MQTT 5.
 	 */
-	public static boolean deletesBacklog(ConnAck broker) {
+	public static boolean looksLikeArtemis(ConnAck broker) {
 		Long size = broker.maximumPacketSize();
 		return broker.topicAliasMaximum() == MAX_TOPIC_ALIAS && size != null && size == MAX_REMAINING_LENGTH;
 	}

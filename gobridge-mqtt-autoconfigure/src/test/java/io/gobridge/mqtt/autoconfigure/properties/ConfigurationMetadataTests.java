@@ -102,6 +102,7 @@ class ConfigurationMetadataTests {
 		table.put("session.no-local", "false");
 		table.put("session.on-loss", "continue");
 		table.put("session.protocol", "5");
+		table.put("session.broker-type", "auto");
 		table.put("session.birth.topic", NONE);
 		table.put("session.birth.payload", NONE);
 		table.put("session.birth.qos", "0");
