@@ -199,7 +199,7 @@ public final class GoBridgeMqttAutoConfiguration {
 			EnginePorts ports = new EnginePorts(mqttRouteRegistry, mqttPayloadConverters.outbound(), replies::read,
 					options, receiveObservations.getIfAvailable(() -> ReceiveObservations.NONE),
 					publishObservations.getIfAvailable(() -> PublishObservations.NONE), events::publishEvent,
-					connector.getIfAvailable());
+					connector.getIfAvailable(), SessionClock.SYSTEM);
 			SessionEngine engine = new SessionEngine(each, store, SessionElections.of(each, elections.getIfAvailable()),
 					ports);
 			if (!autoStartup) {
@@ -217,9 +217,11 @@ public final class GoBridgeMqttAutoConfiguration {
 	@ConditionalOnMissingBean(BrokerConnector.class)
 	Retirements mqttRetirements(MqttProperties properties, MqttSessionNames mqttSessionNames,
 			SessionEngines mqttSessionEngines, SessionStores mqttSessionStores, ObjectProvider<SslBundles> sslBundles,
-			ObjectProvider<MqttConnectionOptionsCustomizer> optionsCustomizers, ApplicationEventPublisher events) {
+			ObjectProvider<MqttConnectionOptionsCustomizer> optionsCustomizers, ObjectProvider<SessionClock> clock,
+			ApplicationEventPublisher events) {
 		RetirementFactory factory = new RetirementFactory(mqttSessionStores,
-				optionsCustomizers.orderedStream().toList(), sslBundles, events::publishEvent);
+				optionsCustomizers.orderedStream().toList(), sslBundles,
+				clock.getIfAvailable(() -> SessionClock.SYSTEM), events::publishEvent);
 		return factory.create(mqttSessionEngines, mqttSessionNames, properties.getRetired());
 	}
 

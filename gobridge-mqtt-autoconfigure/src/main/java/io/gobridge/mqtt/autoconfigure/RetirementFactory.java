@@ -52,13 +52,16 @@ final class RetirementFactory {
 
 	private final ObjectProvider<SslBundles> bundles;
 
+	private final SessionClock clock;
+
 	private final Consumer<MqttSessionEvent> events;
 
 	RetirementFactory(SessionStores stores, List<MqttConnectionOptionsCustomizer> customizers,
-			ObjectProvider<SslBundles> bundles, Consumer<MqttSessionEvent> events) {
+			ObjectProvider<SslBundles> bundles, SessionClock clock, Consumer<MqttSessionEvent> events) {
 		this.stores = stores;
 		this.customizers = customizers;
 		this.bundles = bundles;
+		this.clock = clock;
 		this.events = events;
 	}
 
@@ -84,7 +87,7 @@ final class RetirementFactory {
 			}
 			retirements.add(create(engines.get(session), retired.get(i), key, identities));
 		}
-		Duration begin = EmptyingSettings.grace(engines.get(names.names().get(0)).settings());
+		Duration begin = this.clock.realTime(EmptyingSettings.grace(engines.get(names.names().get(0)).settings()));
 		return new Retirements(retirements, engines.isAutoStartup(), begin, EmptyingSettings.FIRST_DELAY,
 				(session, discard) -> create(engines.get(session), discard));
 	}
@@ -205,9 +208,9 @@ final class RetirementFactory {
 				(connector, address, protocol) -> new EmptyingEngine(
 						EmptyingSettings.engine(used,
 								connection.addresses(address).protocol(SessionProtocol.of(protocol)), filters),
-						protocol, store, connector, this.events, own ? null : engine.template()),
-				new PahoBrokerConnector(session.name(), SessionClock.SYSTEM, network, this.customizers),
-				SessionClock.SYSTEM, this.events);
+						protocol, store, connector, this.clock, this.events, own ? null : engine.template()),
+				new PahoBrokerConnector(session.name(), SessionClock.SYSTEM, network, this.customizers), this.clock,
+				this.events);
 	}
 
 }

@@ -36,7 +36,7 @@ public final class EmptyingEngine implements Emptying {
 
 	private static final Duration LATENESS = Duration.ofSeconds(5);
 
-	private final SessionClock clock = SessionClock.SYSTEM;
+	private final SessionClock clock;
 
 	private final Consumer<MqttSessionEvent> events;
 
@@ -47,7 +47,7 @@ public final class EmptyingEngine implements Emptying {
 	private long deadLetters;
 
 	/** Since when nothing has come. */
-	private long quietSince = this.clock.nanoTime();
+	private long quietSince;
 
 	/**
 	 * Creates it. Opens nothing.
@@ -56,7 +56,10 @@ public final class EmptyingEngine implements Emptying {
 	 * them; {@code null} if nobody else can
 	 */
 	public EmptyingEngine(EngineSettings settings, ProtocolVersion protocol, SessionStore store,
-			BrokerConnector connector, Consumer<MqttSessionEvent> events, @Nullable MqttOperations publisher) {
+			BrokerConnector connector, SessionClock clock, Consumer<MqttSessionEvent> events,
+			@Nullable MqttOperations publisher) {
+		this.clock = clock;
+		this.quietSince = clock.nanoTime();
 		this.events = events;
 		this.window = settings.reconcile().unmatchedGrace();
 		String name = settings.session().name();
@@ -65,8 +68,10 @@ public final class EmptyingEngine implements Emptying {
 				store.identity(), store.earlier(),
 				(own) -> store.deadLetters().create((publisher != null) ? publisher : own), store.reserve(),
 				store.embedded(), null, null);
-		this.engine = new SessionEngine(settings, emptying, null, new EnginePorts(
-				new DefaultMqttRouteRegistry(List.of(name), name), NO_REPLIES, this::happened, connector));
+		this.engine = new SessionEngine(settings, emptying, null,
+				new EnginePorts(new DefaultMqttRouteRegistry(List.of(name), name), NO_REPLIES, this::happened,
+						connector)
+					.withClock(clock));
 	}
 
 	private void happened(MqttSessionEvent event) {

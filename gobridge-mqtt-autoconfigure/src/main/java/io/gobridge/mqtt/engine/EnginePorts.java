@@ -7,6 +7,7 @@ import io.gobridge.mqtt.publish.PublishObservations;
 import io.gobridge.mqtt.publish.ReplyConverter;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.router.ReceiveObservations;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.event.MqttSessionEvent;
 import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
@@ -26,17 +27,24 @@ import org.springframework.messaging.converter.StringMessageConverter;
  * @param publishObservations observes publishes
  * @param events receives the session's events
  * @param connector replaces the network connector, or {@code null}
+ * @param clock times the windows of the router and the reconciler. The session and its
+ * connections keep the system clock
  */
 public record EnginePorts(DefaultMqttRouteRegistry registry, MessageConverter converter, ReplyConverter replyConverter,
 		List<MqttConnectionOptionsCustomizer> customizers, ReceiveObservations receiveObservations,
-		PublishObservations publishObservations, Consumer<MqttSessionEvent> events,
-		@Nullable BrokerConnector connector) {
+		PublishObservations publishObservations, Consumer<MqttSessionEvent> events, @Nullable BrokerConnector connector,
+		SessionClock clock) {
 
 	/** For an engine without converters, customizers and observations. */
 	public EnginePorts(DefaultMqttRouteRegistry registry, ReplyConverter replyConverter,
 			Consumer<MqttSessionEvent> events, @Nullable BrokerConnector connector) {
 		this(registry, new StringMessageConverter(), replyConverter, List.of(), ReceiveObservations.NONE,
-				PublishObservations.NONE, events, connector);
+				PublishObservations.NONE, events, connector, SessionClock.SYSTEM);
+	}
+
+	EnginePorts withClock(SessionClock clock) {
+		return new EnginePorts(this.registry, this.converter, this.replyConverter, this.customizers,
+				this.receiveObservations, this.publishObservations, this.events, this.connector, clock);
 	}
 
 }

@@ -125,12 +125,12 @@ final class SessionAssembly {
 				ports.publishObservations(), (this.outbox != null) ? this.outbox : DurablePublishing.none(name));
 
 		this.deadLetters = store.deadLetters().create(this.template);
-		this.router = createRouter(ports.receiveObservations());
+		this.router = createRouter(ports.receiveObservations(), ports.clock());
 		this.router.watch().brokerQueue().enable();
 		this.history = createHistory(election != null);
 		ReconcilerAdapter adapter = new ReconcilerAdapter(this.handle, this.router, this.replies,
 				this.deadLetters != null);
-		this.reconciler = new FilterReconciler(new ReconcilePorts(settings.reconcile(), this.loop, CLOCK,
+		this.reconciler = new FilterReconciler(new ReconcilePorts(settings.reconcile(), this.loop, ports.clock(),
 				this.router::coverage, this.history, adapter, adapter));
 
 		this.connector = new PahoBrokerConnector(name, CLOCK, settings.network(), ports.customizers());
@@ -159,14 +159,14 @@ final class SessionAssembly {
 				this.callers);
 	}
 
-	private Router createRouter(ReceiveObservations observations) {
+	private Router createRouter(ReceiveObservations observations, SessionClock clock) {
 		ErrorReplies errorReplies = this.settings.errorReplies()
 				? new TemplateErrorReplies(this.template, this.settings.lanes().executor()) : ErrorReplies.NONE;
 		RouterPorts ports = new RouterPorts(this.recovery,
 				(topic, identifiers) -> this.reconciler.orphans().orphaned(topic, identifiers), observations,
 				this.deadLetters, this.store.reserve(), this::deadLettered, this.handle.degradations(), this.callers,
 				this.replies, errorReplies, this.store.retries(), this.handle::isOurs);
-		return new Router(this.settings.router(), this.settings.lanes(), this.loop, CLOCK, ports);
+		return new Router(this.settings.router(), this.settings.lanes(), this.loop, clock, ports);
 	}
 
 	private @Nullable RecordedHistory createHistory(boolean exclusive) {

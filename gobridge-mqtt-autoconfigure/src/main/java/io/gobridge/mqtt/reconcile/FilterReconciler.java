@@ -238,7 +238,7 @@ public final class FilterReconciler implements Reconciler {
 		boolean asking = this.expected || !this.run.isDone();
 		Long due = steps.nextDue(filters, (kind) -> kind.isPacket() ? !asking : this.ports.displaced().areTaken());
 		if (due != null) {
-			this.wakeUp.set(this::awake, Duration.ofNanos(Math.max(0, due - steps.now())));
+			this.wakeUp.set(this::awake, this.ports.clock().realTime(Duration.ofNanos(Math.max(0, due - steps.now()))));
 		}
 	}
 

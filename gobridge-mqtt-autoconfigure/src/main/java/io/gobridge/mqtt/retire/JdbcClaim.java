@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.retire;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -20,8 +21,7 @@ public final class JdbcClaim implements Claim {
 
 	private final JdbcLease lease;
 
-	private final Executor later = CompletableFuture
-		.delayedExecutor(Tenure.renewalInterval(JdbcLease.DURATION).toMillis(), TimeUnit.MILLISECONDS);
+	private final Executor later;
 
 	private final SessionClock clock;
 
@@ -38,6 +38,8 @@ public final class JdbcClaim implements Claim {
 		this.store = store;
 		this.lease = lease;
 		this.clock = clock;
+		Duration interval = clock.realTime(Tenure.renewalInterval(JdbcLease.DURATION));
+		this.later = CompletableFuture.delayedExecutor(interval.toMillis(), TimeUnit.MILLISECONDS);
 		Futures.join(hold());
 		renewLater();
 	}

@@ -252,7 +252,7 @@ public final class Retirement {
 		try (Visit visit = visit(false)) {
 			if (emptied || !visit.isPresent()) {
 				// Also a client without a durable session wants its connection back.
-				visit.stay(this.retired.discard() ? this.retired.window() : LAST_LOOK);
+				visit.stay(this.clock.realTime(this.retired.discard() ? this.retired.window() : LAST_LOOK));
 			}
 			if (visit.isPresent() && (!emptied || visit.isDelivered() && !this.retired.discard())) {
 				visit.leave();
@@ -330,7 +330,7 @@ public final class Retirement {
 					throw new IllegalStateException("another instance may have begun to end it");
 				}
 				try {
-					throw watched.lost().get(LOOK.toMillis(), TimeUnit.MILLISECONDS);
+					throw watched.lost().get(this.clock.realTime(LOOK).toMillis(), TimeUnit.MILLISECONDS);
 				}
 				catch (TimeoutException ex) {
 					progress = session.progress();
@@ -362,7 +362,7 @@ public final class Retirement {
 					end(visit);
 					return;
 				}
-				visit.stay(LAST_LOOK);
+				visit.stay(this.clock.realTime(LAST_LOOK));
 				visit.leave();
 			}
 		}

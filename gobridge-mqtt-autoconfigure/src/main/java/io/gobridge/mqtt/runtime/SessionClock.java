@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.runtime;
 
+import java.time.Duration;
 import java.time.Instant;
 
 /**
@@ -33,5 +34,13 @@ public interface SessionClock {
 	 * @return now
 	 */
 	Instant now();
+
+	/**
+	 * How long to wait until {@link #nanoTime()} has advanced by a duration.
+	 * @return the duration itself, unless the clock is faster than real time
+	 */
+	default Duration realTime(Duration duration) {
+		return duration;
+	}
 
 }

@@ -1,5 +1,8 @@
 package io.gobridge.mqtt.autoconfigure;
 
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -10,6 +13,7 @@ import io.gobridge.mqtt.broker.KeptSession;
 import io.gobridge.mqtt.broker.Packets;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
+import io.gobridge.mqtt.retire.FastClock;
 import io.gobridge.mqtt.route.MqttRoute;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -50,7 +54,7 @@ class EndpointsOverHttpTests {
 	Path folder;
 
 	@Test
-	void springMvcWithAManagementPortOfItsOwn() {
+	void springMvcWithAManagementPortOfItsOwn() throws IOException {
 		WebApplicationContextRunner runner = new WebApplicationContextRunner(
 				AnnotationConfigServletWebServerApplicationContext::new)
 			.withPropertyValues("management.server.port=0");
@@ -62,7 +66,7 @@ class EndpointsOverHttpTests {
 	}
 
 	@Test
-	void webFlux() {
+	void webFlux() throws IOException {
 		ReactiveWebApplicationContextRunner runner = new ReactiveWebApplicationContextRunner(
 				AnnotationConfigReactiveWebServerApplicationContext::new);
 		operate(runner, "local.server.port", "{\"filters\": \"[\\\"watched/#\\\"]\"}",
@@ -72,9 +76,12 @@ class EndpointsOverHttpTests {
 	}
 
 	private void operate(AbstractApplicationContextRunner<?, ?, ?> runner, String port, String baseline,
-			Map<String, Integer> refused) {
-		try (ScriptedBroker broker = ScriptedBroker.run().respondWith(new KeptSession())) {
+			Map<String, Integer> refused) throws IOException {
+		try (ScriptedBroker broker = ScriptedBroker.run().respondWith(new KeptSession()); Socket away = new Socket()) {
+			// Nothing listens on a port that is only bound.
+			away.bind(new InetSocketAddress("127.0.0.1", 0));
 			runner.withUserConfiguration(Application.class)
+				.withBean(FastClock.class, () -> new FastClock(10))
 				.withInitializer(new ServerPortInfoApplicationContextInitializer())
 				.withPropertyValues("server.port=0", "server.address=127.0.0.1",
 						"management.endpoints.web.exposure.include=health,mqtt,mqttdeadletters,metrics",
@@ -82,7 +89,7 @@ class EndpointsOverHttpTests {
 						"gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.store.path=" + this.folder.resolve("store"),
 						"gobridge.mqtt.reconnect.initial-delay=50ms", "gobridge.mqtt.router.unmatched-grace=300ms",
 						"gobridge.mqtt.route.retry.max-retries=0", "gobridge.mqtt.sessions.away.client-id=away",
-						"gobridge.mqtt.sessions.away.url=mqtt://127.0.0.1:9",
+						"gobridge.mqtt.sessions.away.url=mqtt://127.0.0.1:" + away.getLocalPort(),
 						"gobridge.mqtt.sessions.away.session.connect-timeout=1s")
 				.run((context) -> {
 					assertThat(context.getStartupFailure()).isNull();

@@ -3,11 +3,13 @@ package io.gobridge.mqtt.autoconfigure;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import com.hivemq.client.mqtt.MqttClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
@@ -20,6 +22,7 @@ import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.retire.FastClock;
 import io.gobridge.mqtt.retire.RetirementState;
 import io.gobridge.mqtt.retire.RetirementStatus;
 import io.gobridge.mqtt.retire.Retirements;
@@ -53,6 +56,13 @@ class RetirementOnBrokersTests {
 
 	/** More than the Receive Maximum. */
 	private static final int JOBS = 300;
+
+	private static final int TOPICS = 5;
+
+	/** Skips most of the delay before the retirement begins. */
+	private static final int SPEED_AT_START = 30;
+
+	private final FastClock clock = new FastClock(SPEED_AT_START);
 
 	private final BrokerKind kind;
 
@@ -88,10 +98,12 @@ class RetirementOnBrokersTests {
 		try (PacketTap tap = PacketTap.to(this.broker.port());
 				TestClient publisher = TestClient.connect(this.broker.port())) {
 			Installation.version(tap.url(), "old", this.folder).routes(old, other, jobs).build().active().close();
-			publish(publisher, "old/", BACKLOG);
-			publish(publisher, "jobs/", JOBS);
+			publish("old/", BACKLOG);
+			publish("jobs/", JOBS);
 			publisher.publish("other/1", this.kind.has(Difference.GRANTS_QOS_1) ? 1 : 2, "other");
 			application(tap).run((context) -> {
+				// The windows must fit the pace at which a real broker delivers.
+				this.clock.setSpeed(1);
 				assertThat(context).hasNotFailed();
 				Retirements retirements = context.getBean(Retirements.class);
 				await().atMost(PATIENCE).until(() -> state(retirements) == RetirementState.ENDED);
@@ -102,6 +114,7 @@ class RetirementOnBrokersTests {
 			});
 			assertThat(isPresent()).isFalse();
 			int connections = tap.passed().size();
+			this.clock.setSpeed(SPEED_AT_START);
 			application(tap).run((context) -> {
 				Retirements retirements = context.getBean(Retirements.class);
 				await().atMost(PATIENCE).until(() -> state(retirements) == RetirementState.ENDED);
@@ -111,13 +124,22 @@ class RetirementOnBrokersTests {
 		}
 	}
 
-	private static void publish(TestClient publisher, String prefix, int messages) {
-		IntStream.range(0, messages)
-			.mapToObj((i) -> publisher.publishAsync(prefix + i % 5, 1, (prefix + i).getBytes(StandardCharsets.UTF_8),
-					(publish) -> {
+	/** With a client for each topic, since a broker may take few messages at a time. */
+	private void publish(String prefix, int messages) {
+		List<TestClient> publishers = Stream.generate(() -> TestClient.connect(this.broker.port()))
+			.limit(TOPICS)
+			.toList();
+		try {
+			IntStream.range(0, messages)
+				.mapToObj((i) -> publishers.get(i % TOPICS)
+					.publishAsync(prefix + i % TOPICS, 1, (prefix + i).getBytes(StandardCharsets.UTF_8), (publish) -> {
 					}))
-			.toList()
-			.forEach((sent) -> sent.join());
+				.toList()
+				.forEach((sent) -> sent.join());
+		}
+		finally {
+			publishers.forEach(TestClient::close);
+		}
 	}
 
 	private static Set<String> payloads(MqttDeadLetters letters) {
@@ -145,6 +167,7 @@ class RetirementOnBrokersTests {
 		return new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
 			.withBean(Events.class)
+			.withBean(FastClock.class, () -> this.clock)
 			.withPropertyValues("gobridge.mqtt.client-id=new", "gobridge.mqtt.url=" + tap.url(),
 					"gobridge.mqtt.store.path=" + this.folder, "gobridge.mqtt.router.unmatched-grace=300ms",
 					"gobridge.mqtt.retired[0].client-id=old",

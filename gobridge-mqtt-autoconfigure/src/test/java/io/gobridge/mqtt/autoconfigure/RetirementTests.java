@@ -27,6 +27,7 @@ import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.retire.Claim;
+import io.gobridge.mqtt.retire.FastClock;
 import io.gobridge.mqtt.retire.RetirementState;
 import io.gobridge.mqtt.retire.RetirementStatus;
 import io.gobridge.mqtt.retire.Retirements;
@@ -60,6 +61,13 @@ class RetirementTests {
 	private static final Predicate<String> TOUCHES = (packet) -> packet.contains("SUBSCRIBE")
 			|| packet.equals("DISCONNECT, expiry 0") || packet.contains("clean");
 
+	private static final int FAST = 10;
+
+	/** For the stretches in which something has to happen before a window ends. */
+	private static final int REAL_TIME = 1;
+
+	private final FastClock clock = new FastClock(FAST);
+
 	private final ScriptedBroker broker = ScriptedBroker.run();
 
 	/** Of the session that stays. */
@@ -84,6 +92,7 @@ class RetirementTests {
 	private ApplicationContextRunner application(String... properties) {
 		return new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(SslAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+			.withBean(FastClock.class, () -> this.clock)
 			.withPropertyValues("gobridge.mqtt.client-id=new", "gobridge.mqtt.url=" + this.other.url(),
 					"gobridge.mqtt.store.path=" + this.folder, "gobridge.mqtt.router.unmatched-grace=300ms",
 					"gobridge.mqtt.retired[0].client-id=old", "gobridge.mqtt.retired[0].url=" + this.broker.url())
@@ -133,12 +142,16 @@ class RetirementTests {
 
 			@Override
 			protected byte[] unsubscribed(ReceivedPacket.Unsubscribe packet) {
-				return (connections() == 2) ? together(arrive(1, 1), super.unsubscribed(packet), arrive(2, 2))
-						: super.unsubscribed(packet);
+				if (connections() != 2) {
+					return super.unsubscribed(packet);
+				}
+				RetirementTests.this.clock.setSpeed(REAL_TIME);
+				return together(arrive(1, 1), super.unsubscribed(packet), arrive(2, 2));
 			}
 
 			@Override
 			protected byte[] connected() {
+				RetirementTests.this.clock.setSpeed((connections() == 4) ? REAL_TIME : FAST);
 				if (connections() == 4) {
 					arrive(1, 3);
 				}
@@ -296,6 +309,7 @@ class RetirementTests {
 
 			@Override
 			protected byte[] connected() {
+				RetirementTests.this.clock.setSpeed((connections() == 2) ? REAL_TIME : FAST);
 				return (connections() == 2) ? together(super.connected(), Packets.disconnect(0x8E).build())
 						: super.connected();
 			}
@@ -308,6 +322,7 @@ class RetirementTests {
 					"{\"confirm\": \"old\", \"broker\": \"" + this.broker.url() + "\"}", "mqtt/default/purge");
 		});
 		assertThat(sent(before)).hasSize(2).allSatisfy((packets) -> assertThat(packets).noneMatch(TOUCHES));
+		this.clock.setSpeed(FAST);
 		run((retirements) -> {
 			reached(retirements, RetirementState.IN_USE);
 			assertThat(sent(before)).as("asked no more").hasSize(2);
@@ -326,6 +341,7 @@ class RetirementTests {
 			protected void ended() {
 				// Another client connects at once.
 				ended.incrementAndGet();
+				RetirementTests.this.clock.setSpeed(REAL_TIME);
 			}
 
 			@Override
@@ -342,6 +358,7 @@ class RetirementTests {
 	/** What it has subscribed is as unknown as before. */
 	@Test
 	void anUnknownSessionThatCouldNotBeEndedStaysUnknown() {
+		this.clock.setSpeed(REAL_TIME);
 		this.broker.respondWith(new KeptSession());
 		run((retirements) -> {
 			assertThat(retirements.request("default", "old", this.broker.url())).isTrue();
@@ -355,6 +372,7 @@ class RetirementTests {
 
 	@Test
 	void aSessionThatIsStartedAgainIsNotEnded() {
+		this.clock.setSpeed(REAL_TIME);
 		application("gobridge.mqtt.reconnect.initial-delay=20ms").run((context) -> {
 			Retirements retirements = context.getBean(Retirements.class);
 			ManagedSession session = (ManagedSession) context.getBean(MqttSession.class);
@@ -401,6 +419,7 @@ class RetirementTests {
 	/** Some brokers only close the connection of the client that has lost its session. */
 	@Test
 	void aConnectionThatIsCutAgainAndAgainIsATakeover() {
+		this.clock.setSpeed(REAL_TIME);
 		leftBehind();
 		int before = this.broker.connections().size();
 		this.broker.respondWith(new KeptSession());
@@ -425,6 +444,7 @@ class RetirementTests {
 	/** Otherwise it would wait for the next attempt, which may be an hour away. */
 	@Test
 	void aRequestDuringAnAttemptThatFailsIsNotForgotten() {
+		this.clock.setSpeed(REAL_TIME);
 		leftBehind();
 		int before = this.broker.connections().size();
 		this.broker.respondWith(new KeptSession());
@@ -434,6 +454,7 @@ class RetirementTests {
 			await().atMost(PATIENCE).until(() -> this.broker.connections().size() == before + 2);
 			assertThat(retirements.request("default", "old", this.broker.url())).isTrue();
 			this.broker.connections().get(before + 1).close();
+			this.clock.setSpeed(FAST);
 			reached(retirements, RetirementState.ENDED);
 		});
 	}
@@ -447,6 +468,7 @@ class RetirementTests {
 		session.arrive(1, 2);
 		this.broker.respondWith(session);
 		application("gobridge.mqtt.dead-letter.max-records=1").run((context) -> {
+			this.clock.setSpeed(REAL_TIME);
 			Retirements retirements = context.getBean(Retirements.class);
 			MqttDeadLetters letters = context.getBean(MqttDeadLetters.class);
 			await().atMost(PATIENCE)
@@ -456,6 +478,7 @@ class RetirementTests {
 			assertThat(session.waiting()).isOne();
 			// As long as nothing was unsubscribed the broker would send it again.
 			assertThat(sent(before)).allSatisfy((packets) -> assertThat(packets).noneMatch(TOUCHES));
+			this.clock.setSpeed(FAST);
 			letters.delete(letters.list(DeadLetterFilter.ALL, null, 1).get(0).id());
 			reached(retirements, RetirementState.ENDED);
 			assertThat(session.waiting()).isZero();

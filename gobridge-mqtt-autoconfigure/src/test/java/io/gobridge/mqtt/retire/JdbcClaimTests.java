@@ -1,10 +1,14 @@
 package io.gobridge.mqtt.retire;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.store.JdbcLease;
 import io.gobridge.mqtt.store.JdbcStore;
@@ -51,9 +55,32 @@ class JdbcClaimTests {
 
 	@Test
 	void isRenewedInTheBackground() {
-		try (Claim claim = claim(new JdbcStore(this.database, Runnable::run))) {
+		SessionClock stepped = this.clock;
+		List<Duration> waits = new ArrayList<>();
+		SessionClock withShortWaits = new SessionClock() {
+
+			@Override
+			public long nanoTime() {
+				return stepped.nanoTime();
+			}
+
+			@Override
+			public Instant now() {
+				return stepped.now();
+			}
+
+			@Override
+			public Duration realTime(Duration duration) {
+				waits.add(duration);
+				return Duration.ofMillis(10);
+			}
+
+		};
+		JdbcStore store = new JdbcStore(this.database, Runnable::run);
+		try (Claim claim = new JdbcClaim(store, new JdbcLease("retired", stepped::nanoTime), withShortWaits)) {
 			this.clock.advance(JdbcLease.DURATION);
-			await().atMost(TRUSTED).until(claim::isHeld);
+			await().until(claim::isHeld);
+			assertThat(waits).containsOnly(JdbcLease.DURATION.dividedBy(3));
 		}
 	}
 
