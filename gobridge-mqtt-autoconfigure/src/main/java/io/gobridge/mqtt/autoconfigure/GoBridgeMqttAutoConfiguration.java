@@ -18,6 +18,7 @@ import io.gobridge.mqtt.autoconfigure.properties.MapEntryAdvisor;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
 import io.gobridge.mqtt.autoconfigure.properties.SessionInheritance;
+import io.gobridge.mqtt.autoconfigure.ssl.ReloadedBundle;
 import io.gobridge.mqtt.autoconfigure.stores.ApplicationStores;
 import io.gobridge.mqtt.autoconfigure.stores.DatabaseStores;
 import io.gobridge.mqtt.autoconfigure.stores.SessionStores;
@@ -205,9 +206,12 @@ public final class GoBridgeMqttAutoConfiguration {
 			if (!autoStartup) {
 				engine.refusePublishing();
 			}
+			if (each.session().sslSocketFactory() instanceof ReloadedBundle bundle) {
+				sslBundles.ifAvailable((bundles) -> bundle.follow(bundles, engine.session()));
+			}
 			engines.put(name, engine);
 		}
-		return new SessionEngines(engines, automatic).following(sslBundles);
+		return new SessionEngines(engines, automatic);
 	}
 
 	/**

@@ -11,8 +11,8 @@ import javax.net.ssl.SSLSocketFactory;
 
 import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
 import io.gobridge.mqtt.autoconfigure.properties.RetiredProperties;
+import io.gobridge.mqtt.autoconfigure.ssl.BundleSocketFactory;
 import io.gobridge.mqtt.autoconfigure.stores.SessionStores;
-import io.gobridge.mqtt.engine.BundleSocketFactory;
 import io.gobridge.mqtt.engine.DeadLetterStorage;
 import io.gobridge.mqtt.engine.EmptyingEngine;
 import io.gobridge.mqtt.engine.EmptyingSettings;

@@ -20,9 +20,6 @@ import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 
-import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.ssl.SslBundles;
-
 /**
  * The engines of all sessions by the names of the sessions.
  */
@@ -73,19 +70,6 @@ public final class SessionEngines implements AutoCloseable {
 	 */
 	public Stream<SessionState> states() {
 		return all().stream().map((engine) -> engine.session().state());
-	}
-
-	/**
-	 * Makes sessions reconnect when their SSL bundle is reloaded.
-	 */
-	public SessionEngines following(ObjectProvider<SslBundles> bundles) {
-		for (SessionEngine engine : all()) {
-			ManagedSession session = engine.session();
-			if (session.settings().sslSocketFactory() instanceof ReloadedBundle bundle) {
-				bundles.ifAvailable((available) -> bundle.follow(available, session));
-			}
-		}
-		return this;
 	}
 
 	public SessionEngine get(String session) {

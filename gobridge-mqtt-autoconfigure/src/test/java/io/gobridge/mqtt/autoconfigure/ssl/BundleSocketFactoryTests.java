@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.engine;
+package io.gobridge.mqtt.autoconfigure.ssl;
 
 import java.io.IOException;
 import java.util.Set;

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.engine;
+package io.gobridge.mqtt.autoconfigure.ssl;
 
 import java.util.function.Supplier;
 
@@ -50,7 +50,7 @@ public final class ReloadedBundle implements Supplier<@Nullable SSLSocketFactory
 	 * @param bundles the bundles of the application
 	 * @param session the session that connects with this one
 	 */
-	void follow(SslBundles bundles, ManagedSession session) {
+	public void follow(SslBundles bundles, ManagedSession session) {
 		// The bundle may come from connection details instead.
 		if (this.name != null && bundles.getBundleNames().contains(this.name)
 				&& bundles.getBundle(this.name) == this.first) {
