@@ -2,6 +2,7 @@ package io.gobridge.mqtt.publish;
 
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
+import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.session.OutboundPublish;
 import io.gobridge.mqtt.topic.InvalidTopicNameException;
 import io.gobridge.mqtt.topic.TopicNames;
@@ -112,13 +113,7 @@ final class PublishSyntax {
 	 * Text for a log or exception message: printable and truncated.
 	 */
 	static String quoted(String text) {
-		StringBuilder quoted = new StringBuilder(Math.min(text.length(), MAX_QUOTED) + 3);
-		for (int i = 0; i < text.length() && i < MAX_QUOTED; i++) {
-			char c = text.charAt(i);
-			quoted.append(
-					(Character.isISOControl(c) || Character.isSurrogate(c) || c == 0x2028 || c == 0x2029) ? '?' : c);
-		}
-		return (text.length() > MAX_QUOTED) ? quoted.append("...").toString() : quoted.toString();
+		return LogText.escaped((text.length() > MAX_QUOTED) ? text.substring(0, MAX_QUOTED) + "..." : text);
 	}
 
 }

@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.topic;
 
+import io.gobridge.mqtt.runtime.LogText;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,23 +76,11 @@ final class TopicSyntax {
 	 * @return the text in quotes
 	 */
 	static String printable(String text) {
-		StringBuilder printed = new StringBuilder("'");
-		int shown = Math.min(text.length(), MAX_PRINTED);
-		for (int i = 0; i < shown; i++) {
-			char c = text.charAt(i);
-			if (Character.isISOControl(c) || c == 0x2028 || c == 0x2029
-					|| Character.isSurrogate(c) && !isPaired(text, i)) {
-				printed.append(String.format("\\u%04X", (int) c));
-			}
-			else {
-				printed.append(c);
-			}
+		if (text.length() <= MAX_PRINTED) {
+			return "'" + LogText.escaped(text) + "'";
 		}
-		printed.append('\'');
-		if (shown < text.length()) {
-			printed.append(" (the first ").append(shown).append(" of ").append(text.length()).append(" characters)");
-		}
-		return printed.toString();
+		return printable(text.substring(0, MAX_PRINTED)) + " (the first " + MAX_PRINTED + " of " + text.length()
+				+ " characters)";
 	}
 
 	/**
@@ -115,13 +104,6 @@ final class TopicSyntax {
 		}
 		int end = text.indexOf('}', start);
 		return (end < 0) ? text.substring(start) : text.substring(start, end + 1);
-	}
-
-	private static boolean isPaired(String text, int index) {
-		if (Character.isHighSurrogate(text.charAt(index))) {
-			return index + 1 < text.length() && Character.isLowSurrogate(text.charAt(index + 1));
-		}
-		return index > 0 && Character.isHighSurrogate(text.charAt(index - 1));
 	}
 
 }
