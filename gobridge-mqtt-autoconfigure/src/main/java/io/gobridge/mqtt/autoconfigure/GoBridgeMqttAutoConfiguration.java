@@ -12,8 +12,7 @@ import io.gobridge.mqtt.actuate.SessionReadiness;
 import io.gobridge.mqtt.autoconfigure.diagnostics.BareDurationAdvisor;
 import io.gobridge.mqtt.autoconfigure.diagnostics.IgnoredKeyAdvisor;
 import io.gobridge.mqtt.autoconfigure.diagnostics.SpringBootVersionCondition;
-import io.gobridge.mqtt.autoconfigure.diagnostics.UnquotedTextAdvisor;
-import io.gobridge.mqtt.autoconfigure.diagnostics.UnresolvedPlaceholderAdvisor;
+import io.gobridge.mqtt.autoconfigure.diagnostics.TextValueAdvisor;
 import io.gobridge.mqtt.autoconfigure.properties.MapEntryAdvisor;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
@@ -114,13 +113,8 @@ public final class GoBridgeMqttAutoConfiguration {
 	}
 
 	@Bean
-	static UnquotedTextAdvisor mqttUnquotedTextAdvisor() {
-		return new UnquotedTextAdvisor();
-	}
-
-	@Bean
-	static UnresolvedPlaceholderAdvisor mqttUnresolvedPlaceholderAdvisor() {
-		return new UnresolvedPlaceholderAdvisor();
+	static TextValueAdvisor mqttTextValueAdvisor() {
+		return new TextValueAdvisor();
 	}
 
 	@Bean

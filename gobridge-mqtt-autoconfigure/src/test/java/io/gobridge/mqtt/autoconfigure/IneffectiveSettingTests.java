@@ -9,6 +9,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.env.MapPropertySource;
@@ -126,6 +127,23 @@ class IneffectiveSettingTests {
 			.containsExactlyInAnyOrder("password", "client-id", "session.will.topic", "session.will.payload",
 					"ledger.baseline[1]", "routes.power.group", "sessions.plant.password",
 					"sessions.plant.ledger.baseline", "retired[0].client-id");
+	}
+
+	@Test
+	void aPlaceholderIsFollowedAsSpringBootResolvesIt(CapturedOutput output) {
+		application(yaml("""
+				vault: { plantUser: 010, plantKey: 011, unused: 012, siteName: "${SITE}" }
+				gobridge.mqtt:
+				  username: ${vault.plant-user}
+				  password: ${vault.plantKey:${vault.unused}}
+				  client-id: ${vault.site-name}
+				""")).withInitializer((context) -> ConfigurationPropertySources.attach(context.getEnvironment()))
+			.run((context) -> assertThat(context.getBean(MqttProperties.class))
+				.extracting(MqttProperties::getUsername, MqttProperties::getPassword, MqttProperties::getClientId)
+				.containsExactly("8", "9", "${SITE}"));
+		assertThat(output).containsOnlyOnce("'gobridge.mqtt.username' is text")
+			.containsOnlyOnce("'gobridge.mqtt.password' is text")
+			.containsOnlyOnce("'gobridge.mqtt.client-id' has an unresolved placeholder ${SITE}");
 	}
 
 	@Test

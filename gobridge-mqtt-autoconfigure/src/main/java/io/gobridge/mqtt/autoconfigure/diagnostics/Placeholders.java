@@ -2,7 +2,10 @@ package io.gobridge.mqtt.autoconfigure.diagnostics;
 
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 import io.gobridge.mqtt.autoconfigure.properties.ConfiguredKey;
@@ -12,6 +15,7 @@ import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.boot.origin.PropertySourceOrigin;
 import org.springframework.core.env.PropertySource;
 import org.springframework.util.PropertyPlaceholderHelper;
 
@@ -26,7 +30,7 @@ final class Placeholders {
 	}
 
 	/** The names that a value refers to, those in defaults too. */
-	static List<String> in(Object value) {
+	private static List<String> in(Object value) {
 		List<String> names = new ArrayList<>();
 		if (value instanceof CharSequence text) {
 			HELPER.replacePlaceholders(text.toString(), (name) -> {
@@ -38,23 +42,38 @@ final class Placeholders {
 	}
 
 	/**
-	 * The names that no source has, among those that a value refers to, directly or
-	 * through other values. They may have defaults.
+	 * The names that a value refers to, directly or through other values, each with the
+	 * property that sets it. One that nothing sets may have a default.
 	 */
-	static List<String> unset(String value, Iterable<ConfigurationPropertySource> sources) {
-		List<String> names = new ArrayList<>();
+	static Map<String, Optional<ConfigurationProperty>> lookUp(String value,
+			Iterable<ConfigurationPropertySource> sources) {
+		Map<String, Optional<ConfigurationProperty>> found = new LinkedHashMap<>();
 		HELPER.replacePlaceholders(value, (name) -> {
-			for (ConfigurationPropertySource source : sources) {
-				Object found = (source.getUnderlyingSource() instanceof PropertySource<?> properties)
-						? properties.getProperty(name) : null;
-				if (found != null) {
-					return found.toString();
+			Optional<ConfigurationProperty> property = find(name, sources);
+			// Each name is followed once, so that a cycle ends.
+			boolean first = found.putIfAbsent(name, property) == null;
+			return (first && property.isPresent()) ? property.get().getValue().toString() : null;
+		});
+		return found;
+	}
+
+	/** As in Spring Boot, only a name in canonical form matches other spellings. */
+	private static Optional<ConfigurationProperty> find(String name, Iterable<ConfigurationPropertySource> sources) {
+		ConfigurationPropertyName canonical = ConfigurationPropertyName.ofIfValid(name);
+		for (ConfigurationPropertySource source : sources) {
+			ConfigurationProperty property = (canonical != null) ? source.getConfigurationProperty(canonical) : null;
+			if (property != null) {
+				return Optional.of(property);
+			}
+			if (source.getUnderlyingSource() instanceof PropertySource<?> properties) {
+				Object value = properties.getProperty(name);
+				if (value != null) {
+					return Optional.of(new ConfigurationProperty(ConfigurationPropertyName.adapt(name, '.'), value,
+							PropertySourceOrigin.get(properties, name)));
 				}
 			}
-			names.add(name);
-			return null;
-		});
-		return names;
+		}
+		return Optional.empty();
 	}
 
 	/** Leaves out the keys that a value refers to, as in mqtt://${GOBRIDGE_MQTT_HOST}. */

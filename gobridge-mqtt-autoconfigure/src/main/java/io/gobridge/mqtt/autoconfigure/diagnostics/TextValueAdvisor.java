@@ -2,7 +2,9 @@ package io.gobridge.mqtt.autoconfigure.diagnostics;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -18,7 +20,6 @@ import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.origin.Origin;
 import org.springframework.boot.origin.OriginProvider;
 import org.springframework.boot.origin.TextResourceOrigin;
@@ -26,13 +27,16 @@ import org.springframework.core.ResolvableType;
 import org.springframework.core.io.Resource;
 
 /**
- * Warns about text that YAML has read as a number or a boolean, which turns
- * {@code 012345} into {@code 5349} and {@code OFF} into {@code false}. The value stays,
- * since it may be the identifier of a session by now. No value is logged.
+ * Warns about text that is bound differently from what its author probably meant. The
+ * value stays, since it may be meant after all, or be the identifier of a session by now.
  */
-public final class UnquotedTextAdvisor implements ConfigurationPropertiesBindHandlerAdvisor {
+public final class TextValueAdvisor implements ConfigurationPropertiesBindHandlerAdvisor {
 
-	private static final Logger logger = LoggerFactory.getLogger(UnquotedTextAdvisor.class);
+	private static final Logger logger = LoggerFactory.getLogger(TextValueAdvisor.class);
+
+	/** A variable or a key of several words. Anything else may be a password. */
+	private static final Pattern LOGGABLE = Pattern
+		.compile("\\$\\{([A-Z][A-Z0-9_]*|[a-z][a-zA-Z0-9]*([._-][a-zA-Z0-9]+)++)}");
 
 	@Override
 	public BindHandler apply(BindHandler bindHandler) {
@@ -42,8 +46,8 @@ public final class UnquotedTextAdvisor implements ConfigurationPropertiesBindHan
 			public @Nullable Object onSuccess(ConfigurationPropertyName name, Bindable<?> target, BindContext context,
 					Object result) {
 				ConfigurationProperty property = context.getConfigurationProperty();
-				if (property != null && isText(name, target, property)) {
-					check(name, property, context, new HashSet<>());
+				if (property != null && name.equals(property.getName()) && isTextKey(name, target.getType())) {
+					check(property, result, context);
 				}
 				return super.onSuccess(name, target, context, result);
 			}
@@ -51,15 +55,35 @@ public final class UnquotedTextAdvisor implements ConfigurationPropertiesBindHan
 		};
 	}
 
-	/** Whether a property is the value of one of our keys for text. */
-	static boolean isText(ConfigurationPropertyName name, Bindable<?> target, ConfigurationProperty property) {
-		ResolvableType type = target.getType();
-		return KnownKeys.ROOT.isAncestorOf(name) && name.equals(property.getName())
+	private static boolean isTextKey(ConfigurationPropertyName name, ResolvableType type) {
+		return KnownKeys.ROOT.isAncestorOf(name)
 				&& (type.resolve() == String.class || type.asCollection().resolveGeneric() == String.class);
 	}
 
-	private static void check(ConfigurationPropertyName key, ConfigurationProperty property, BindContext context,
-			Set<String> followed) {
+	private static void check(ConfigurationProperty property, Object bound, BindContext context) {
+		ConfigurationPropertyName key = property.getName();
+		warnIfUnquoted(key, property);
+		List<String> unset = new ArrayList<>();
+		Placeholders.lookUp(property.getValue().toString(), context.getSources())
+			.forEach((name, found) -> found.ifPresentOrElse((referenced) -> warnIfUnquoted(key, referenced),
+					() -> unset.add(name)));
+		Collection<?> values = (bound instanceof Collection<?> list) ? list : List.of(bound);
+		values.forEach((value) -> warnIfUnresolved(key, String.valueOf(value), unset));
+	}
+
+	/** Spring Boot binds a placeholder that nothing sets as it is written. */
+	private static void warnIfUnresolved(ConfigurationPropertyName key, String bound, List<String> unset) {
+		// The bound text alone does not show whether a placeholder was escaped.
+		if (unset.stream().anyMatch((name) -> bound.contains("${" + name + "}"))) {
+			logger.warn(
+					"Property '{}' has an unresolved placeholder{}, which is used as literal text. Set that "
+							+ "variable or property, or put a backslash before the $ if the text is meant",
+					key, LOGGABLE.matcher(bound).matches() ? " " + bound : "");
+		}
+	}
+
+	/** YAML turns 012345 into 5349, and OFF into false. No value is logged. */
+	private static void warnIfUnquoted(ConfigurationPropertyName key, ConfigurationProperty property) {
 		Object value = property.getValue();
 		if ((value instanceof Number || value instanceof Boolean) && !isAsWritten(property)) {
 			logger.warn(
@@ -68,23 +92,6 @@ public final class UnquotedTextAdvisor implements ConfigurationPropertiesBindHan
 					key, (property.getOrigin() != null) ? " (" + property.getOrigin() + ")" : "",
 					(value instanceof Number) ? "number" : "boolean");
 		}
-		for (String placeholder : Placeholders.in(value)) {
-			ConfigurationProperty referenced = followed.add(placeholder) ? find(placeholder, context) : null;
-			if (referenced != null) {
-				check(key, referenced, context, followed);
-			}
-		}
-	}
-
-	private static @Nullable ConfigurationProperty find(String key, BindContext context) {
-		ConfigurationPropertyName name = ConfigurationPropertyName.adapt(key, '.');
-		for (ConfigurationPropertySource source : context.getSources()) {
-			ConfigurationProperty property = source.getConfigurationProperty(name);
-			if (property != null) {
-				return property;
-			}
-		}
-		return null;
 	}
 
 	/** Whether the file is at hand and has exactly this value, as with protocol: 5. */
