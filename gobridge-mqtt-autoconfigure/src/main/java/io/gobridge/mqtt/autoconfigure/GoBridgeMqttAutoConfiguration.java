@@ -14,6 +14,7 @@ import io.gobridge.mqtt.autoconfigure.diagnostics.IgnoredKeyAdvisor;
 import io.gobridge.mqtt.autoconfigure.diagnostics.SpringBootVersionCondition;
 import io.gobridge.mqtt.autoconfigure.diagnostics.TextValueAdvisor;
 import io.gobridge.mqtt.autoconfigure.properties.MapEntryAdvisor;
+import io.gobridge.mqtt.autoconfigure.properties.MapEntryCache;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
 import io.gobridge.mqtt.autoconfigure.properties.SessionInheritance;
@@ -103,13 +104,13 @@ public final class GoBridgeMqttAutoConfiguration {
 	}
 
 	@Bean
-	static MapEntryAdvisor mqttMapEntryAdvisor() {
-		return new MapEntryAdvisor();
+	static MapEntryAdvisor mqttMapEntryAdvisor(ConfigurableBeanFactory beanFactory) {
+		return new MapEntryAdvisor(MapEntryCache.of(beanFactory));
 	}
 
 	@Bean
-	static IgnoredKeyAdvisor mqttIgnoredKeyAdvisor() {
-		return new IgnoredKeyAdvisor();
+	static IgnoredKeyAdvisor mqttIgnoredKeyAdvisor(ConfigurableBeanFactory beanFactory) {
+		return new IgnoredKeyAdvisor(MapEntryCache.of(beanFactory));
 	}
 
 	@Bean

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 import io.gobridge.mqtt.autoconfigure.properties.AliasPropertySource;
+import io.gobridge.mqtt.autoconfigure.properties.MapEntries;
+import io.gobridge.mqtt.autoconfigure.properties.MapEntryCache;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
 import io.gobridge.mqtt.autoconfigure.properties.SessionBeanNames;
@@ -18,6 +20,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.EnvironmentAware;
 import org.springframework.core.env.Environment;
@@ -52,8 +55,9 @@ final class SessionBeans implements BeanDefinitionRegistryPostProcessor, Environ
 	public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
 		Assert.isInstanceOf(ConfigurableListableBeanFactory.class, registry);
 		ConfigurableListableBeanFactory beanFactory = (ConfigurableListableBeanFactory) registry;
-		AliasPropertySource.attach(this.environment);
-		MqttSessionNames names = names(beanFactory);
+		List<MapEntries> maps = MapEntryCache.of(beanFactory).get(ConfigurationPropertySources.get(this.environment));
+		AliasPropertySource.attach(this.environment, maps);
+		MqttSessionNames names = names(beanFactory, MqttSessionNames.named(maps));
 		register(registry, NAMES, new RootBeanDefinition(MqttSessionNames.class, () -> names));
 		registerConnectionDetails(beanFactory, registry, names);
 		for (String name : names.names()) {
@@ -91,8 +95,7 @@ final class SessionBeans implements BeanDefinitionRegistryPostProcessor, Environ
 		}
 	}
 
-	private MqttSessionNames names(ConfigurableListableBeanFactory beanFactory) {
-		List<String> named = MqttSessionNames.named(this.environment);
+	private MqttSessionNames names(ConfigurableListableBeanFactory beanFactory, List<String> named) {
 		List<String> given = new ArrayList<>(
 				List.of(beanFactory.getBeanNamesForType(MqttConnectionDetails.class, true, false)));
 		// Details for all sessions do not create one: there would be one more session

@@ -44,10 +44,10 @@ final class RouteTesterProperties {
 	}
 
 	void contribute(Path store) {
-		AliasPropertySource.attach(this.environment);
+		List<MapEntries> maps = MapEntries.of(this.environment);
+		AliasPropertySource.attach(this.environment, maps);
 		List<String> sessions = new ArrayList<>(List.of(PREFIX));
-		MapEntries.names(this.environment, MapEntries.SESSIONS)
-			.forEach((name) -> sessions.add(PREFIX + ".sessions" + name));
+		MapEntries.names(maps, MapEntries.SESSIONS).forEach((name) -> sessions.add(PREFIX + ".sessions" + name));
 		for (String session : sessions) {
 			this.properties.put(session + ".auto-startup", false);
 			this.properties.put(session + ".store.path", store.toString());
@@ -63,7 +63,7 @@ final class RouteTesterProperties {
 			}
 			replace(session + ".session.mode", "exclusive", "persistent");
 		}
-		for (EntryName route : MapEntries.names(this.environment, "routes")) {
+		for (EntryName route : MapEntries.names(maps, "routes")) {
 			replace(PREFIX + ".routes" + route + ".retry.initial-interval", NO_WAIT);
 			replace(PREFIX + ".routes" + route + ".retry.max-interval", NO_WAIT);
 		}

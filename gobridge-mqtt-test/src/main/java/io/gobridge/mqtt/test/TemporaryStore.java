@@ -46,7 +46,7 @@ final class TemporaryStore implements AutoCloseable {
 		Path folder = store.folder;
 		Map<String, Object> properties = new LinkedHashMap<>();
 		properties.put("gobridge.mqtt.store.path", folder.toString());
-		for (EntryName session : MapEntries.names(environment, MapEntries.SESSIONS)) {
+		for (EntryName session : MapEntries.names(MapEntries.of(environment), MapEntries.SESSIONS)) {
 			properties.put("gobridge.mqtt.sessions" + session + ".store.path", folder.toString());
 		}
 		environment.getPropertySources().addLast(new MapPropertySource(PROPERTY_SOURCE, properties));

@@ -13,6 +13,7 @@ import io.gobridge.mqtt.autoconfigure.properties.ConfiguredKey;
 import io.gobridge.mqtt.autoconfigure.properties.EntryName;
 import io.gobridge.mqtt.autoconfigure.properties.KnownKeys;
 import io.gobridge.mqtt.autoconfigure.properties.MapEntries;
+import io.gobridge.mqtt.autoconfigure.properties.MapEntryCache;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,6 +48,12 @@ public final class IgnoredKeyAdvisor implements ConfigurationPropertiesBindHandl
 
 	private static final Pattern LATER_ELEMENT = Pattern.compile("(.+)\\[([1-9]\\d{0,8})]");
 
+	private final MapEntryCache cache;
+
+	public IgnoredKeyAdvisor(MapEntryCache cache) {
+		this.cache = cache;
+	}
+
 	@Override
 	public BindHandler apply(BindHandler bindHandler) {
 		return new AbstractBindHandler(bindHandler) {
@@ -63,10 +70,10 @@ public final class IgnoredKeyAdvisor implements ConfigurationPropertiesBindHandl
 		};
 	}
 
-	private static void check(Iterable<ConfigurationPropertySource> sources) {
+	private void check(Iterable<ConfigurationPropertySource> sources) {
 		List<ConfiguredKey> ignored = new ArrayList<>(ConfiguredKey.below(KnownKeys.ROOT, sources));
 		ignored.removeIf((key) -> key.isChecked() || isServiceLink(key));
-		List<MapEntries> maps = ignored.isEmpty() ? List.of() : MapEntries.of(sources);
+		List<MapEntries> maps = this.cache.get(sources);
 		Map<ConfiguredKey, List<String>> meanings = new HashMap<>();
 		for (MapEntries map : maps) {
 			ignored.removeAll(map.aliases().keySet());

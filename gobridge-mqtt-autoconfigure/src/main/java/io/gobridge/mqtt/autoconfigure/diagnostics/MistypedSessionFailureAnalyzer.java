@@ -12,7 +12,6 @@ import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.core.Ordered;
@@ -37,7 +36,7 @@ final class MistypedSessionFailureAnalyzer extends AbstractFailureAnalyzer<MqttC
 		if (this.environment == null || !cause.key().endsWith(".url") || !cause.reason().equals("is empty")) {
 			return null;
 		}
-		for (MapEntries map : MapEntries.of(ConfigurationPropertySources.get(this.environment))) {
+		for (MapEntries map : MapEntries.of(this.environment)) {
 			for (EntryName session : map.names()) {
 				if (map.prefix().endsWith(MapEntries.SESSIONS)
 						&& cause.key().equals(SessionSettings.prefix(session.text()) + "url")) {

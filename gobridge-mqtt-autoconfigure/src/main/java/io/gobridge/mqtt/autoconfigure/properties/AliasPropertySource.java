@@ -7,7 +7,6 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.origin.Origin;
 import org.springframework.boot.origin.OriginLookup;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -31,11 +30,10 @@ public final class AliasPropertySource extends EnumerablePropertySource<Map<Stri
 	}
 
 	/** Adds the sources that an environment needs, in place of earlier ones. */
-	public static void attach(Environment environment) {
+	public static void attach(Environment environment, List<MapEntries> maps) {
 		MutablePropertySources sources = ((ConfigurableEnvironment) environment).getPropertySources();
 		sources.stream().filter(AliasPropertySource.class::isInstance).forEach((old) -> sources.remove(old.getName()));
 		Map<String, Map<String, ConfiguredKey>> bySource = new LinkedHashMap<>();
-		List<MapEntries> maps = MapEntries.of(ConfigurationPropertySources.get(environment));
 		maps.forEach((map) -> map.aliases().forEach((key, alias) -> {
 			if (key.source().getUnderlyingSource() instanceof PropertySource<?> source
 					&& sources.contains(source.getName())) {

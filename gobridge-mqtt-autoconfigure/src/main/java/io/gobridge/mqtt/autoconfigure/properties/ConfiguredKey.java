@@ -3,6 +3,8 @@ package io.gobridge.mqtt.autoconfigure.properties;
 import java.util.ArrayList;
 import java.util.List;
 
+import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
@@ -55,6 +57,19 @@ public record ConfiguredKey(ConfigurationPropertySource source, ConfigurationPro
 	/** Whether Spring Boot refuses unknown keys from its source. */
 	public boolean isChecked() {
 		return new UnboundElementsSourceFilter().apply(this.source);
+	}
+
+	/** Each binder wraps the same property source in an adapter of its own. */
+	@Override
+	public boolean equals(@Nullable Object other) {
+		return other instanceof ConfiguredKey key
+				&& this.source.getUnderlyingSource() == key.source.getUnderlyingSource() && this.name.equals(key.name)
+				&& this.written.equals(key.written);
+	}
+
+	@Override
+	public int hashCode() {
+		return this.written.hashCode();
 	}
 
 }

@@ -53,9 +53,12 @@ public final class MapEntries {
 		findAmbiguities(entries);
 	}
 
-	/** The entries of each map that has keys. */
-	public static List<MapEntries> of(Iterable<ConfigurationPropertySource> sources) {
-		List<ConfiguredKey> all = ConfiguredKey.below(KnownKeys.ROOT, sources);
+	/** The entries of each map that has keys. A context has a {@link MapEntryCache}. */
+	public static List<MapEntries> of(Environment environment) {
+		return of(ConfiguredKey.below(KnownKeys.ROOT, ConfigurationPropertySources.get(environment)));
+	}
+
+	static List<MapEntries> of(List<ConfiguredKey> all) {
 		List<MapEntries> maps = new ArrayList<>();
 		KnownKeys.of(MqttProperties.class).maps().forEach((map, known) -> {
 			ConfigurationPropertyName prefix = KnownKeys.ROOT.append(map);
@@ -68,8 +71,8 @@ public final class MapEntries {
 	}
 
 	/** The entries of one map. */
-	public static List<EntryName> names(Environment environment, String map) {
-		return of(ConfigurationPropertySources.get(environment)).stream()
+	public static List<EntryName> names(List<MapEntries> maps, String map) {
+		return maps.stream()
 			.filter((entries) -> entries.map.equals(map))
 			.flatMap((entries) -> entries.names().stream())
 			.toList();
@@ -225,6 +228,20 @@ public final class MapEntries {
 			.filter((reading) -> !reading.rest.isEmpty())
 			.collect(Collectors.groupingBy(Reading::key, HashMap::new,
 					Collectors.mapping(this::alias, Collectors.toList())));
+	}
+
+	/**
+	 * The keys that must not be bound. Released applications rely on PLANT_PROXY_URL
+	 * meaning the session plant-proxy alone, and not the proxy of the session plant.
+	 */
+	List<ConfigurationPropertyName> shadowedKeys() {
+		Predicate<String> ofProxy = (key) -> key.matches(".+\\.sessions\\W.+\\.proxy\\.\\w+");
+		return meanings().values()
+			.stream()
+			.filter((keys) -> !keys.stream().allMatch(ofProxy))
+			.flatMap((keys) -> keys.stream().filter(ofProxy))
+			.map((key) -> ConfigurationPropertyName.adapt(key, '.'))
+			.toList();
 	}
 
 	/**

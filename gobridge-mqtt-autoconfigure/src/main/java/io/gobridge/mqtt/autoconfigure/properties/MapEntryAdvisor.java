@@ -5,7 +5,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,12 +25,18 @@ public final class MapEntryAdvisor implements ConfigurationPropertiesBindHandler
 
 	private static final Logger logger = LoggerFactory.getLogger(MapEntryAdvisor.class);
 
+	private final MapEntryCache cache;
+
+	public MapEntryAdvisor(MapEntryCache cache) {
+		this.cache = cache;
+	}
+
 	@Override
 	public BindHandler apply(BindHandler bindHandler) {
 		return new Handler(bindHandler);
 	}
 
-	private static final class Handler extends AbstractBindHandler {
+	private final class Handler extends AbstractBindHandler {
 
 		private final Map<ConfigurationPropertyName, Set<EntryName>> entries = new HashMap<>();
 
@@ -47,30 +52,17 @@ public final class MapEntryAdvisor implements ConfigurationPropertiesBindHandler
 		public <T> @Nullable Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target,
 				BindContext context) {
 			if (target.getType().resolve() == MqttProperties.class && context.getDepth() == 0) {
-				this.maps = MapEntries.of(context.getSources());
+				this.maps = MapEntryAdvisor.this.cache.get(context.getSources());
 				for (MapEntries map : this.maps) {
 					this.entries.put(ConfigurationPropertyName.of(map.prefix()), Set.copyOf(map.names()));
 					map.ambiguities().forEach(logger::warn);
-					map.meanings().values().forEach(this::preferSessionToProxy);
+					this.shadowed.addAll(map.shadowedKeys());
 				}
 			}
 			Set<EntryName> names = (name.getNumberOfElements() == EntryName.INDEX + 1)
 					? this.entries.get(name.getParent()) : null;
 			boolean skipped = names != null && !names.contains(EntryName.in(name, 1));
 			return (skipped || this.shadowed.contains(name)) ? null : super.onStart(name, target, context);
-		}
-
-		/**
-		 * Released applications rely on PLANT_PROXY_URL meaning the session plant-proxy
-		 * alone, and not the proxy of the session plant.
-		 */
-		private void preferSessionToProxy(List<String> meanings) {
-			Predicate<String> ofProxy = (key) -> key.matches(".+\\.sessions\\W.+\\.proxy\\.\\w+");
-			if (!meanings.stream().allMatch(ofProxy)) {
-				meanings.stream()
-					.filter(ofProxy)
-					.forEach((key) -> this.shadowed.add(ConfigurationPropertyName.adapt(key, '.')));
-			}
 		}
 
 		@Override

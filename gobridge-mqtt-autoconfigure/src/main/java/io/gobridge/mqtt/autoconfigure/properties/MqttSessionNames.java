@@ -24,8 +24,8 @@ public record MqttSessionNames(List<String> names, Map<String, String> connectio
 	/**
 	 * Reads the names of the sessions that have one.
 	 */
-	public static List<String> named(Environment environment) {
-		List<String> names = MapEntries.names(environment, MapEntries.SESSIONS).stream().map(EntryName::text).toList();
+	public static List<String> named(List<MapEntries> maps) {
+		List<String> names = MapEntries.names(maps, MapEntries.SESSIONS).stream().map(EntryName::text).toList();
 		if (names.contains(DEFAULT)) {
 			throw new MqttConfigurationException("gobridge.mqtt.sessions.default",
 					"names the session whose keys are directly under gobridge.mqtt",

@@ -2,9 +2,11 @@ package io.gobridge.mqtt.autoconfigure.stores;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 import io.gobridge.mqtt.autoconfigure.properties.AliasPropertySource;
 import io.gobridge.mqtt.autoconfigure.properties.MapEntries;
+import io.gobridge.mqtt.autoconfigure.properties.MapEntryCache;
 
 import org.springframework.boot.autoconfigure.condition.ConditionMessage;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
@@ -12,6 +14,7 @@ import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
@@ -25,10 +28,12 @@ public final class OnDatabaseStoreCondition extends SpringBootCondition {
 	@Override
 	public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
 		ConditionMessage.Builder message = ConditionMessage.forCondition("GoBridge MQTT database store");
-		AliasPropertySource.attach(context.getEnvironment());
+		List<MapEntries> maps = MapEntryCache.of(Objects.requireNonNull(context.getBeanFactory()))
+			.get(ConfigurationPropertySources.get(context.getEnvironment()));
+		AliasPropertySource.attach(context.getEnvironment(), maps);
 		Binder binder = Binder.get(context.getEnvironment());
 		List<String> prefixes = new ArrayList<>(List.of("gobridge.mqtt."));
-		MapEntries.names(context.getEnvironment(), MapEntries.SESSIONS)
+		MapEntries.names(maps, MapEntries.SESSIONS)
 			.forEach((session) -> prefixes.add("gobridge.mqtt.sessions" + session + "."));
 		for (String prefix : prefixes) {
 			for (String key : KEYS) {
