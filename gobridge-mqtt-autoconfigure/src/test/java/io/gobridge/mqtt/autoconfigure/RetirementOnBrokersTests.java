@@ -3,19 +3,18 @@ package io.gobridge.mqtt.autoconfigure;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import com.hivemq.client.mqtt.MqttClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import io.gobridge.mqtt.broker.BrokerKind;
 import io.gobridge.mqtt.broker.BrokerMatrix;
 import io.gobridge.mqtt.broker.Difference;
+import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.PacketTap;
 import io.gobridge.mqtt.broker.TestBroker;
 import io.gobridge.mqtt.broker.TestClient;
@@ -57,8 +56,6 @@ class RetirementOnBrokersTests {
 	/** More than the Receive Maximum. */
 	private static final int JOBS = 300;
 
-	private static final int TOPICS = 5;
-
 	/** Skips most of the delay before the retirement begins. */
 	private static final int SPEED_AT_START = 30;
 
@@ -75,7 +72,18 @@ class RetirementOnBrokersTests {
 		assumeTrue(kind.available(), () -> kind + " is not installed");
 		assumeTrue(kind.protocolVersion() == 5 || kind == BrokerKind.MOSQUITTO_311, () -> kind + " has no MQTT 5");
 		this.kind = kind;
-		this.broker = kind.start();
+		this.broker = start(kind);
+	}
+
+	/**
+	 * The matrix's Mosquitto rewrites its database for each message, and nothing restarts
+	 * it here. Its default queue is shorter than the backlog.
+	 */
+	private static TestBroker start(BrokerKind kind) {
+		if (kind == BrokerKind.MOSQUITTO || kind == BrokerKind.MOSQUITTO_311) {
+			return MosquittoBroker.builder().config("max_queued_messages 0").start();
+		}
+		return kind.start();
 	}
 
 	@AfterEach
@@ -98,8 +106,8 @@ class RetirementOnBrokersTests {
 		try (PacketTap tap = PacketTap.to(this.broker.port());
 				TestClient publisher = TestClient.connect(this.broker.port())) {
 			Installation.version(tap.url(), "old", this.folder).routes(old, other, jobs).build().active().close();
-			publish("old/", BACKLOG);
-			publish("jobs/", JOBS);
+			publish(publisher, "old/", BACKLOG);
+			publish(publisher, "jobs/", JOBS);
 			publisher.publish("other/1", this.kind.has(Difference.GRANTS_QOS_1) ? 1 : 2, "other");
 			application(tap).run((context) -> {
 				// The windows must fit the pace at which a real broker delivers.
@@ -124,22 +132,13 @@ class RetirementOnBrokersTests {
 		}
 	}
 
-	/** With a client for each topic, since a broker may take few messages at a time. */
-	private void publish(String prefix, int messages) {
-		List<TestClient> publishers = Stream.generate(() -> TestClient.connect(this.broker.port()))
-			.limit(TOPICS)
-			.toList();
-		try {
-			IntStream.range(0, messages)
-				.mapToObj((i) -> publishers.get(i % TOPICS)
-					.publishAsync(prefix + i % TOPICS, 1, (prefix + i).getBytes(StandardCharsets.UTF_8), (publish) -> {
+	private static void publish(TestClient publisher, String prefix, int messages) {
+		IntStream.range(0, messages)
+			.mapToObj((i) -> publisher.publishAsync(prefix + i % 5, 1, (prefix + i).getBytes(StandardCharsets.UTF_8),
+					(publish) -> {
 					}))
-				.toList()
-				.forEach((sent) -> sent.join());
-		}
-		finally {
-			publishers.forEach(TestClient::close);
-		}
+			.toList()
+			.forEach((sent) -> sent.join());
 	}
 
 	private static Set<String> payloads(MqttDeadLetters letters) {
