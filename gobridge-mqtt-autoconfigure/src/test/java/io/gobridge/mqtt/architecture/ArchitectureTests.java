@@ -181,6 +181,23 @@ class ArchitectureTests {
 	}
 
 	@Test
+	void noPackageOfTheEngineKnowsBoot() {
+		PackageRules.bootStaysOutOfTheEngine(BASE).check(engine);
+	}
+
+	@Test
+	void bootInTheEngineIsFound() {
+		assertThatThrownBy(() -> PackageRules.bootStaysOutOfTheEngine(FIXTURE).check(fixture))
+			.isInstanceOf(AssertionError.class)
+			.hasMessageContaining("UsesBoot");
+	}
+
+	@Test
+	void theFilesOfTheInboxHaveNoCycle() {
+		PackageRules.noCyclesBetweenFiles(BASE + ".inbox").check(engine);
+	}
+
+	@Test
 	void observationsStayInRouterAndPublish() {
 		PackageRules.observationsOnlyWhereMessagesPass(BASE).check(engine);
 	}

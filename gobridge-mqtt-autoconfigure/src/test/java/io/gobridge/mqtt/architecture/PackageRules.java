@@ -7,6 +7,8 @@ import java.util.Map;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 
 import org.springframework.util.ClassUtils;
@@ -14,6 +16,7 @@ import org.springframework.util.ClassUtils;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 /**
@@ -31,8 +34,8 @@ final class PackageRules {
 			List.of("inbox.log", "inbox.queue", "inbox"),
 			List.of("router", "router.support", "router.lane", "router.settlement", "router.dispatch", "router.failure",
 					"router.inbox", "router.inbound"),
-			List.of("engine", "engine.inventory"),
-			List.of("autoconfigure.properties", "autoconfigure.stores", "autoconfigure.diagnostics", "autoconfigure"));
+			List.of("engine", "engine.inventory"), List.of("autoconfigure.ssl", "autoconfigure.properties",
+					"autoconfigure.stores", "autoconfigure.diagnostics", "autoconfigure"));
 
 	private PackageRules() {
 	}
@@ -99,6 +102,24 @@ final class PackageRules {
 			.beFreeOfCycles();
 	}
 
+	/** Every top-level class of a package and its sub-packages is a slice of its own. */
+	static ArchRule noCyclesBetweenFiles(String root) {
+		return SlicesRuleDefinition.slices().assignedFrom(new SliceAssignment() {
+
+			@Override
+			public SliceIdentifier getIdentifierOf(JavaClass type) {
+				return type.getName().startsWith(root + ".") ? SliceIdentifier.of(type.getName().split("\\$")[0])
+						: SliceIdentifier.ignore();
+			}
+
+			@Override
+			public String getDescription() {
+				return "the files of " + root;
+			}
+
+		}).should().beFreeOfCycles();
+	}
+
 	static ArchRule usesNone(String base, String from, List<String> forbidden) {
 		return noClasses().that()
 			.resideInAPackage(base + "." + from)
@@ -141,6 +162,15 @@ final class PackageRules {
 			.allowEmptyShould(true);
 	}
 
+	/** Spring Boot is known only where an application is configured or observed. */
+	static ArchRule bootStaysOutOfTheEngine(String base) {
+		return noClasses().that()
+			.resideOutsideOfPackages(base + ".autoconfigure..", base + ".actuate..", base + ".docker..",
+					base + ".testcontainers..")
+			.should()
+			.dependOnClassesThat(resideInAPackage("org.springframework.boot.."));
+	}
+
 	static ArchRule observationsOnlyWhereMessagesPass(String base) {
 		return noClasses().that()
 			.resideInAnyPackage(base + ".topic..", base + ".message..", base + ".plan..", base + ".session..",
@@ -155,7 +185,8 @@ final class PackageRules {
 			.resideInAPackage(base + ".topic..")
 			.should()
 			.dependOnClassesThat(DescribedPredicate
-				.not(resideInAnyPackage(base + ".topic..", base, "java..", "org.jspecify.annotations..")));
+				.not(resideInAnyPackage(base + ".topic..", base, "java..", "org.jspecify.annotations..")
+					.or(name(base + ".runtime.LogText"))));
 	}
 
 }
