@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.autoconfigure;
 
+import io.gobridge.mqtt.application.Analyses;
 import io.gobridge.mqtt.route.InvalidRouteException;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteDefinition;

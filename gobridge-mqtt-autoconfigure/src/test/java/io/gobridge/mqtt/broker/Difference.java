@@ -12,7 +12,7 @@ public enum Difference {
 
 	COPY_FOR_EACH_FILTER("3.3.4", "sends a message once for each filter that matches it",
 			"a copy goes to the routes of its filter; over MQTT 3.1.1, where it names none, to all that match",
-			"autoconfigure.OverlappingFiltersTests#aCopyForEachIdentifierIsHandledOnceForEach"),
+			"application.routes.OverlappingFiltersTests#aCopyForEachIdentifierIsHandledOnceForEach"),
 
 	GRANTS_QOS_1("3.9.3", "has QoS 0 and 1 only", "the session is `DEGRADED` where a route asks for QoS 2",
 			"reconcile.DowngradedSubscriptionTests#aLowerQosIsConfirmedTwiceBeforeItIsAccepted"),
@@ -23,17 +23,17 @@ public enum Difference {
 
 	NO_SHARED_SUBSCRIPTIONS("3.2.2.3.13", "has no shared subscriptions",
 			"a route with a `group` is `REFUSED`, and the session `DEGRADED`",
-			"autoconfigure.BrokerContractTests#aMessageOfAGroupIsHandledByOneInstance"),
+			"application.delivery.BrokerContractTests#aMessageOfAGroupIsHandledByOneInstance"),
 
 	// These break a rule.
 
 	REWRITES_DOTS("MQTT-3.3.2-3", "delivers `spBv1.0/g` as `spBv1/0/g`",
 			"the dots that the filter spells out are restored",
-			"autoconfigure.BrokerContractTests#aTopicWithDotsReachesItsRoute"),
+			"application.delivery.BrokerContractTests#aTopicWithDotsReachesItsRoute"),
 
 	HIDES_THE_SESSION("MQTT-3.2.2-2", "never says that it has kept a session (Session Present)",
 			"the session is reported as lost and subscribes anew; what has waited comes all the same",
-			"autoconfigure.LostWhileDownTests#theNextProcessKnowsByItsLedgerThatMessagesAreGone"),
+			"application.sessions.LostWhileDownTests#theNextProcessKnowsByItsLedgerThatMessagesAreGone"),
 
 	HANGS_ON_A_REPEATED_PUBLISH("MQTT-4.3.2-4",
 			"does not answer a publish that is sent again, and afterwards some of its clients not at all",
@@ -52,7 +52,7 @@ public enum Difference {
 
 	ALL_IDENTIFIERS_ON_EACH_COPY("MQTT-3.3.4-5", "sends a copy for each filter, and names all filters in each",
 			"every copy is handled by the routes of all of them: avoid overlapping filters",
-			"autoconfigure.OverlappingFiltersTests#copiesThatNameAllFiltersAreForTheRoutesOfAll"),
+			"application.routes.OverlappingFiltersTests#copiesThatNameAllFiltersAreForTheRoutesOfAll"),
 
 	NO_DUP("MQTT-3.3.1-1", "sends a message again without DUP", "nothing: `MqttDelivery.duplicate()` is `false`", null),
 

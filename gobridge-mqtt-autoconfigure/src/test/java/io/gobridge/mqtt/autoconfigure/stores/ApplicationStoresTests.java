@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-import io.gobridge.mqtt.autoconfigure.FailurePolicyTests.OwnLedger;
+import io.gobridge.mqtt.application.failures.FailurePolicyTests.OwnLedger;
 import io.gobridge.mqtt.ledger.LedgerEntry;
 import io.gobridge.mqtt.ledger.LedgerHistory;
 import io.gobridge.mqtt.ledger.LedgerIdentity;

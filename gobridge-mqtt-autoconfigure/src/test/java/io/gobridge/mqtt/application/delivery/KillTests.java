@@ -1,0 +1,148 @@
+package io.gobridge.mqtt.application.delivery;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
+
+import io.gobridge.mqtt.broker.BrokerKind;
+import io.gobridge.mqtt.broker.BrokerMatrix;
+import io.gobridge.mqtt.broker.Difference;
+import io.gobridge.mqtt.broker.NumberedPublisher;
+import io.gobridge.mqtt.broker.PlainClient;
+import io.gobridge.mqtt.broker.TestBroker;
+import io.gobridge.mqtt.session.SessionProtocol;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+/**
+ * A process is killed again and again while messages flow: none is lost, and no process
+ * handles a QoS 2 message twice. {@code -Dkill.messages} and {@code -Dkill.times} make it
+ * longer than the suite has time for.
+ */
+@BrokerMatrix(BrokerKind.MOSQUITTO)
+@Timeout(900)
+class KillTests {
+
+	private static final String TOPIC = "kill";
+
+	private static final int MESSAGES = Integer.getInteger("kill.messages", 4_000);
+
+	private static final int KILLS = Integer.getInteger("kill.times", 2);
+
+	private final BrokerKind kind;
+
+	@TempDir
+	Path folder;
+
+	KillTests(BrokerKind kind) {
+		assumeTrue(kind.available(), () -> kind + " is not installed");
+		this.kind = kind;
+	}
+
+	@Test
+	void nothingIsLostWhenTheApplicationIsKilled() throws IOException {
+		try (TestBroker broker = this.kind.start()) {
+			List<KilledProcess> lives = new ArrayList<>();
+			run("client", broker, lives, (number) -> {
+				lives.get(lives.size() - 1).kill();
+				lives.add(live(broker, number));
+			});
+			if (!this.kind.has(Difference.NEW_PACKET_IDENTIFIER)) {
+				assertThat(lives).allSatisfy(KillTests::handledNothingTwice);
+			}
+			if (!this.kind.has(Difference.GRANTS_QOS_1)) {
+				assertThat(this.folder.resolve("log")).content().doesNotContain("ERROR");
+			}
+		}
+	}
+
+	@Test
+	void nothingIsLostWhenTheBrokerIsKilled() throws IOException {
+		assumeTrue(!this.kind.has(Difference.CONFIRMS_BEFORE_IT_WRITES), () -> this.kind + " loses messages itself");
+		try (TestBroker broker = this.kind.start()) {
+			run("broker", broker, new ArrayList<>(), (number) -> {
+				broker.kill();
+				broker.start();
+			});
+		}
+	}
+
+	private void run(String what, TestBroker broker, List<KilledProcess> lives, IntConsumer kill) throws IOException {
+		lives.add(live(broker, 0));
+		long begin = System.nanoTime();
+		try {
+			// The subscription must be there before the first message is sent.
+			try (PlainClient probe = PlainClient.connect(broker.port())) {
+				await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(200)).until(() -> {
+					probe.publish(TOPIC, 1, "0");
+					return !lives.get(0).handled().isEmpty();
+				});
+			}
+			begin = System.nanoTime();
+			CompletableFuture<Void> published = NumberedPublisher.publish(broker.port(), TOPIC, MESSAGES,
+					this.kind.has(Difference.GRANTS_QOS_1) ? 1 : 2);
+			for (int number = 1; number <= KILLS; number++) {
+				int share = MESSAGES * number / (KILLS + 1);
+				await().atMost(Duration.ofSeconds(300))
+					.pollInterval(Duration.ofMillis(50))
+					.until(() -> distinct(lives) >= share);
+				kill.accept(number);
+			}
+			published.join();
+			await().atMost(Duration.ofSeconds(120)).pollInterval(Duration.ofMillis(100)).until(() -> {
+				assertThat(lives.get(lives.size() - 1).isAlive()).isTrue();
+				return distinct(lives) == MESSAGES + 1;
+			});
+		}
+		finally {
+			report(what, lives, System.nanoTime() - begin);
+			lives.forEach(KilledProcess::close);
+		}
+	}
+
+	private KilledProcess live(TestBroker broker, int number) {
+		SessionProtocol protocol = (this.kind.protocolVersion() == 5) ? SessionProtocol.MQTT_5
+				: SessionProtocol.MQTT_3_1_1;
+		return KilledProcess.start(broker.url(), "killed", TOPIC, protocol, this.folder.resolve("life-" + number),
+				this.folder.resolve("log"));
+	}
+
+	/** The row of {@code docs/faults.md}. */
+	private void report(String what, List<KilledProcess> lives, long nanos) {
+		int[] twice = new int[3];
+		BitSet seen = new BitSet(MESSAGES + 1);
+		lives.forEach((life) -> life.handled().stream().filter((number) -> number > 0).forEach((number) -> {
+			if (seen.get(number)) {
+				twice[NumberedPublisher.qos(number)]++;
+			}
+			seen.set(number);
+		}));
+		System.out.printf("kill: | %s | %s | %d | %d | %d | %d | %d | %d |%n", this.kind, what, MESSAGES,
+				seen.cardinality(), twice[1], twice[2], MESSAGES - seen.cardinality(),
+				Duration.ofNanos(nanos).toSeconds());
+	}
+
+	private static int distinct(List<KilledProcess> lives) {
+		BitSet seen = new BitSet(MESSAGES + 1);
+		lives.forEach((life) -> life.handled().forEach(seen::set));
+		return seen.cardinality();
+	}
+
+	private static void handledNothingTwice(KilledProcess life) {
+		Set<Integer> seen = new HashSet<>();
+		assertThat(life.handled().stream().filter((number) -> NumberedPublisher.qos(number) == 2)).allMatch(seen::add);
+	}
+
+}

@@ -1,0 +1,205 @@
+package io.gobridge.mqtt.application.inbox;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+import javax.sql.DataSource;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.broker.BrokerKind;
+import io.gobridge.mqtt.broker.HiveMqBroker;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.PlainClient;
+import io.gobridge.mqtt.broker.TestBroker;
+import io.gobridge.mqtt.route.MqttRoute;
+import io.gobridge.mqtt.route.MqttRouteRegistry;
+import io.gobridge.mqtt.route.TopicVariable;
+import io.gobridge.mqtt.session.MqttSession;
+import io.gobridge.mqtt.session.SessionState;
+import io.gobridge.mqtt.store.EnabledIfPostgreSql;
+import io.gobridge.mqtt.store.PostgreSql;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+/**
+ * A route is blocked while more is published than the broker queues by default. With only
+ * the inbox switched on, every confirmed message becomes a row.
+ */
+@Timeout(300)
+@EnabledIfPostgreSql
+@ParameterizedClass(name = "{0}")
+@EnumSource(names = { "MOSQUITTO", "MOSQUITTO_311", "HIVEMQ" })
+class InboxEventsTests {
+
+	/** More than a queue of 1,000 and a window of 192. */
+	private static final int READINGS = 1600;
+
+	private static final int BETWEEN_ALARMS = 200;
+
+	private static final int DEVICES = 4;
+
+	private static PostgreSql database;
+
+	private static TestBroker broker;
+
+	@Parameter
+	BrokerKind kind;
+
+	@TempDir
+	Path store;
+
+	private final String site = UUID.randomUUID().toString();
+
+	private final JdbcTemplate sql = new JdbcTemplate(database.dataSource());
+
+	@BeforeAll
+	static void startDatabase() {
+		database = PostgreSql.start();
+		new JdbcTemplate(database.dataSource())
+			.execute("create table reading (arrival serial, site text, device int, number int)");
+	}
+
+	@BeforeParameterizedClassInvocation
+	static void startBroker(BrokerKind kind) {
+		assumeTrue(kind.available(), kind::skipReason);
+		broker = (kind == BrokerKind.HIVEMQ) ? HiveMqBroker.builder().inMemory().start() : MosquittoBroker.run();
+	}
+
+	@AfterParameterizedClassInvocation
+	static void stopBroker() {
+		if (broker != null) {
+			broker.close();
+			broker = null;
+		}
+	}
+
+	@AfterAll
+	static void stopDatabase() {
+		database.close();
+	}
+
+	@Test
+	void databaseIsDown() {
+		survives((site) -> database.stop(), (site) -> database.startAgain());
+	}
+
+	@Test
+	void handlerIsSlowerThanTheTraffic() {
+		survives((site) -> site.handlers.slow = true, (site) -> site.handlers.slow = false);
+	}
+
+	@Test
+	void routeIsPaused() {
+		survives((site) -> site.routes.pause("readings").join(), (site) -> site.routes.resume("readings").join());
+	}
+
+	private void survives(Consumer<Site> begin, Consumer<Site> end) {
+		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+			.withBean(DataSource.class, InboxEventsTests::pool)
+			.withBean(Handlers.class)
+			.withPropertyValues("site=" + this.site, "gobridge.mqtt.url=" + broker.url(),
+					"gobridge.mqtt.client-id=" + this.site, "gobridge.mqtt.inbox.enabled=true",
+					"gobridge.mqtt.store.path=" + this.store,
+					"gobridge.mqtt.session.protocol=" + ((this.kind.protocolVersion() == 5) ? "5" : "3.1.1"))
+			.run((context) -> {
+				Site site = new Site(context.getBean(Handlers.class), context.getBean(MqttRouteRegistry.class));
+				await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+				begin.accept(site);
+				try {
+					publish(site.handlers);
+				}
+				finally {
+					end.accept(site);
+				}
+				await().until(() -> this.sql.queryForObject("select count(*) from reading where site = ?",
+						Integer.class, this.site) >= READINGS);
+				assertThat(site.routes.routes()).allMatch((route) -> route.failed() == 0);
+			});
+		for (int device = 0; device < DEVICES; device++) {
+			int own = device;
+			assertThat(
+					this.sql.queryForList("select number from reading where site = ? and device = ? order by arrival",
+							Integer.class, this.site, device))
+				.containsExactlyElementsOf(
+						IntStream.range(0, READINGS).filter((number) -> number % DEVICES == own).boxed().toList());
+		}
+	}
+
+	/** Each alarm has to get through before more is sent, which also sets the pace. */
+	private void publish(Handlers handlers) {
+		try (PlainClient publisher = PlainClient.connect(broker.port())) {
+			for (int from = 0; from < READINGS; from += BETWEEN_ALARMS) {
+				List<? extends CompletableFuture<?>> confirmed = IntStream.range(from, from + BETWEEN_ALARMS)
+					.mapToObj((number) -> publisher.publishAsync(this.site + "/readings/" + number % DEVICES, 1,
+							Integer.toString(number), false))
+					.toList();
+				confirmed.forEach(CompletableFuture::join);
+				int before = handlers.alarms;
+				publisher.publish(this.site + "/alarms", 1, "fire");
+				await("the alarm").until(() -> handlers.alarms > before);
+			}
+		}
+	}
+
+	private static DataSource pool() {
+		HikariDataSource pool = new HikariDataSource();
+		pool.setDataSource(database.dataSource());
+		// The default of 30 s would only make the test longer.
+		pool.setConnectionTimeout(250);
+		pool.setMaximumPoolSize(2);
+		return pool;
+	}
+
+	record Site(Handlers handlers, MqttRouteRegistry routes) {
+	}
+
+	static class Handlers {
+
+		private final JdbcTemplate sql;
+
+		volatile boolean slow;
+
+		volatile int alarms;
+
+		Handlers(DataSource dataSource) {
+			this.sql = new JdbcTemplate(dataSource);
+		}
+
+		@MqttRoute(id = "readings", topic = "{site}/readings/{device}")
+		void store(@TopicVariable String site, @TopicVariable int device, String number) {
+			if (this.slow) {
+				this.sql.execute("select pg_sleep(0.05)");
+			}
+			this.sql.update("insert into reading (site, device, number) values (?, ?, ?)", site, device,
+					Integer.valueOf(number));
+		}
+
+		@MqttRoute(id = "alarms", topic = "${site}/alarms")
+		void alarm(String text) {
+			this.alarms++;
+		}
+
+	}
+
+}

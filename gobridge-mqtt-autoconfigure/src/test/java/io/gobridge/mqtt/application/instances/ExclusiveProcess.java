@@ -1,0 +1,237 @@
+package io.gobridge.mqtt.application.instances;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import javax.sql.DataSource;
+
+import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.MqttRoute;
+import org.postgresql.ds.PGSimpleDataSource;
+
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
+import org.springframework.integration.jdbc.lock.DefaultLockRepository;
+import org.springframework.integration.jdbc.lock.JdbcLockRegistry;
+import org.springframework.integration.jdbc.lock.LockRepository;
+import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+
+/**
+ * An application that others like it take turns with. It writes down which messages its
+ * handlers have begun with, and when: each record is one system call, so that it survives
+ * the process. It may be killed or stopped for a while at any time.
+ */
+final class ExclusiveProcess implements AutoCloseable {
+
+	/** How long an instance may take to start on a busy machine. */
+	static final Duration PATIENCE = Duration.ofSeconds(120);
+
+	private static final int RECORD = Integer.BYTES + Long.BYTES;
+
+	private final Process process;
+
+	private final Path folder;
+
+	private ExclusiveProcess(Process process, Path folder) {
+		this.process = process;
+		this.folder = folder;
+	}
+
+	/**
+	 * Starts an instance.
+	 * @param name names it towards the database
+	 * @param folder where it writes
+	 * @param database the URL of the database
+	 * @param properties the properties of the application
+	 */
+	static ExclusiveProcess start(String name, Path folder, String database, String... properties) {
+		List<String> command = new ArrayList<>(
+				List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m",
+						"-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"),
+						ExclusiveProcess.class.getName(), "--instance.name=" + name, "--instance.folder=" + folder,
+						"--instance.database=" + database));
+		command.addAll(List.of(properties));
+		try {
+			Files.createDirectories(folder);
+			return new ExclusiveProcess(new ProcessBuilder(command).redirectErrorStream(true)
+				.redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("log").toFile()))
+				.start(), folder);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+	/** What all instances in this folder have begun with so far, in order. */
+	List<Begun> begun() {
+		Path records = this.folder.resolve("records");
+		if (!Files.exists(records)) {
+			return List.of();
+		}
+		try {
+			ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(records));
+			List<Begun> begun = new ArrayList<>();
+			while (bytes.remaining() >= RECORD) {
+				begun.add(new Begun(bytes.getInt(), bytes.getLong()));
+			}
+			return begun;
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+	boolean isAlive() {
+		return this.process.isAlive();
+	}
+
+	String log() {
+		try {
+			return Files.readString(this.folder.resolve("log"), StandardCharsets.UTF_8);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+	/** SIGSTOP: no thread of it runs until {@link #goOn()}. */
+	void pause() {
+		signal("STOP");
+	}
+
+	/** SIGCONT. */
+	void goOn() {
+		signal("CONT");
+	}
+
+	private void signal(String name) {
+		try {
+			int result = new ProcessBuilder("kill", "-" + name, Long.toString(this.process.pid())).start().waitFor();
+			if (result != 0) {
+				throw new IllegalStateException("kill -" + name + " ended with " + result);
+			}
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			throw new IllegalStateException(ex);
+		}
+	}
+
+	/** SIGKILL. */
+	void kill() {
+		this.process.destroyForcibly().onExit().join();
+	}
+
+	/** SIGTERM, as a deployment does. */
+	void end() {
+		this.process.destroy();
+		this.process.onExit().orTimeout(60, TimeUnit.SECONDS).join();
+	}
+
+	@Override
+	public void close() {
+		kill();
+	}
+
+	/**
+	 * Runs until it is killed.
+	 * @param args the properties
+	 */
+	public static void main(String... args) {
+		new SpringApplicationBuilder(Instance.class).web(WebApplicationType.NONE)
+			.properties("spring.main.keep-alive=true", "spring.main.banner-mode=off",
+					"spring.docker.compose.enabled=false")
+			.run(args);
+	}
+
+	/**
+	 * A handler has begun.
+	 *
+	 * @param number the message
+	 * @param at when, in milliseconds since 1970
+	 */
+	record Begun(int number, long at) {
+	}
+
+	/**
+	 * What an application brings that shares a session.
+	 */
+	@Configuration(proxyBeanMethods = false)
+	@ImportAutoConfiguration({ MqttJdbcAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class })
+	static class Instance {
+
+		@Bean
+		DataSource dataSource(Environment environment) {
+			PGSimpleDataSource dataSource = new PGSimpleDataSource();
+			dataSource.setUrl(environment.getRequiredProperty("instance.database"));
+			dataSource.setUser("app");
+			dataSource.setApplicationName(environment.getRequiredProperty("instance.name"));
+			return dataSource;
+		}
+
+		@Bean
+		PlatformTransactionManager transactionManager(DataSource dataSource) {
+			return new JdbcTransactionManager(dataSource);
+		}
+
+		@Bean
+		DefaultLockRepository lockRepository(DataSource dataSource) {
+			DefaultLockRepository repository = new DefaultLockRepository(dataSource);
+			repository.setInsertQuery(repository.getInsertQuery() + " ON CONFLICT DO NOTHING");
+			return repository;
+		}
+
+		@Bean
+		LockRegistry<?> lockRegistry(LockRepository lockRepository) {
+			return new JdbcLockRegistry(lockRepository);
+		}
+
+		@Bean
+		Handler handler(Environment environment) throws IOException {
+			return new Handler(Path.of(environment.getRequiredProperty("instance.folder")));
+		}
+
+	}
+
+	/**
+	 * Writes down what it begins with.
+	 */
+	static final class Handler {
+
+		private final FileChannel records;
+
+		Handler(Path folder) throws IOException {
+			this.records = FileChannel.open(folder.resolve("records"), StandardOpenOption.CREATE,
+					StandardOpenOption.WRITE, StandardOpenOption.APPEND);
+		}
+
+		@MqttRoute(id = "numbers", topic = "numbers/#", qos = 2, group = "${instance.group:}")
+		void handle(MqttDelivery delivery) throws IOException {
+			int number = Integer.parseInt(new String(delivery.payload(), StandardCharsets.UTF_8));
+			this.records.write(ByteBuffer.allocate(RECORD).putInt(number).putLong(System.currentTimeMillis()).flip());
+		}
+
+	}
+
+}

@@ -1,0 +1,82 @@
+package io.gobridge.mqtt.application.instances;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+
+import io.gobridge.mqtt.application.Engines;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.HiveMqBroker;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.TcpTap;
+import io.gobridge.mqtt.broker.TestBroker;
+import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.route.MqttRouteDefinition;
+import io.gobridge.mqtt.session.SessionState;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Who gets the share of a group's member that has lost its connection.
+ */
+class SharedSubscriptionFailureTests {
+
+	private static final List<String> JOBS = IntStream.range(0, 20).mapToObj(Integer::toString).toList();
+
+	private final Set<String> ofTheSurvivor = ConcurrentHashMap.newKeySet();
+
+	private final Set<String> ofTheFailed = ConcurrentHashMap.newKeySet();
+
+	@Test
+	@EnabledIfMosquitto
+	void mosquittoKeepsItUntilTheMemberReturns() {
+		try (MosquittoBroker broker = MosquittoBroker.run(); TcpTap tap = TcpTap.to(broker.port())) {
+			withAFailedMember(broker, tap, () -> {
+				await().until(() -> this.ofTheSurvivor.size() == JOBS.size() / 2);
+				tap.welcome();
+				await().until(() -> this.ofTheFailed.size() == JOBS.size() / 2);
+				assertThat(this.ofTheSurvivor).doesNotContainAnyElementsOf(this.ofTheFailed);
+			});
+		}
+	}
+
+	@Test
+	@Tag("thorough")
+	void hiveMqGivesItToTheOtherMember() {
+		try (HiveMqBroker broker = HiveMqBroker.builder().inMemory().start(); TcpTap tap = TcpTap.to(broker.port())) {
+			withAFailedMember(broker, tap,
+					() -> await().untilAsserted(() -> assertThat(this.ofTheSurvivor).hasSameElementsAs(JOBS)));
+		}
+	}
+
+	/** The broker still takes the member for connected while the jobs are published. */
+	private void withAFailedMember(TestBroker broker, TcpTap tap, Runnable check) {
+		try (Engines survivor = Engines.start(broker.url(), "survivor", route(this.ofTheSurvivor));
+				Engines failed = Engines.start(tap.url(), "failed", route(this.ofTheFailed));
+				TestClient publisher = TestClient.connect(broker.port())) {
+			tap.drop(TcpTap.Direction.TO_CLIENT);
+			JOBS.forEach((job) -> publisher.publish("jobs", 1, job));
+			tap.refuse();
+			tap.cutAll();
+			await().until(() -> failed.session().state() == SessionState.RECONNECTING);
+			tap.resume();
+			check.run();
+			survivor.awaitActive();
+		}
+	}
+
+	private static MqttRouteDefinition route(Set<String> handled) {
+		return MqttRouteDefinition.builder("jobs")
+			.topic("jobs")
+			.group("workers")
+			.handler((delivery) -> handled.add(new String(delivery.payload(), StandardCharsets.UTF_8)))
+			.build();
+	}
+
+}

@@ -1,0 +1,184 @@
+package io.gobridge.mqtt.application.memory;
+
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+
+import io.gobridge.mqtt.application.SessionAwait;
+import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.publish.PublishOptions;
+import io.gobridge.mqtt.publish.PublishOutcome;
+import io.gobridge.mqtt.route.MqttRoute;
+import io.gobridge.mqtt.route.MqttRouteDefinition;
+import io.gobridge.mqtt.route.MqttRouteRegistry;
+import io.gobridge.mqtt.route.MqttRouteSnapshot;
+import io.gobridge.mqtt.router.support.RouterStatistics;
+import io.gobridge.mqtt.store.ChildProcess;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.messaging.handler.annotation.SendTo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Runs applications whose replies or sessions together exceed the 128 MB heap of a child
+ * process. The broker has an ACL, so that it refuses some replies.
+ */
+@Tag("thorough")
+@Timeout(300)
+@EnabledIfMosquitto
+class ApplicationMemoryTests {
+
+	@ParameterizedTest
+	@ValueSource(strings = { "longStream", "manyStreams", "refusedReplies", "sessionsAtQos0", "sessionsAtQos1" })
+	void staysWithinTheHeap(String scenario, @TempDir Path store) {
+		try (MosquittoBroker broker = MosquittoBroker.builder()
+			.acl("topic readwrite in/#", "topic readwrite out")
+			.start();
+				ChildProcess child = ChildProcess.start(List.of(),
+						List.of("-Xmx128m", "-XX:+UseG1GC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError",
+								"-Dgobridge.mqtt.url=" + broker.url(), "-Dgobridge.mqtt.store.path=" + store,
+								"-Dscenario=" + scenario, "-cp", System.getProperty("java.class.path")),
+						ProcessBuilder.Redirect.INHERIT, Application.class)) {
+			assertThat(child.line()).isEqualTo("passed");
+		}
+	}
+
+	record Page(String text) {
+	}
+
+	static class Application {
+
+		private static final int LARGE = 255 << 10;
+
+		private final AtomicInteger calls = new AtomicInteger();
+
+		private final CompletableFuture<Void> gate = new CompletableFuture<>();
+
+		private volatile Thread lane = Thread.currentThread();
+
+		@Autowired
+		private ApplicationContext context;
+
+		public static void main(String[] args) {
+			PrintStream results = System.out;
+			System.setOut(System.err);
+			Awaitility.setDefaultTimeout(Duration.ofMinutes(2));
+			String scenario = System.getProperty("scenario");
+			for (int i = 0; scenario.startsWith("sessions") && i < 10; i++) {
+				System.setProperty("gobridge.mqtt.sessions.s" + i + ".url", System.getProperty("gobridge.mqtt.url"));
+			}
+			new ApplicationContextRunner()
+				.withConfiguration(
+						AutoConfigurations.of(JacksonAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+				.withUserConfiguration(Application.class)
+				.withPropertyValues("spring.application.name=memory", "gobridge.mqtt.route.retry.initial-interval=1h")
+				.run((context) -> context.getBean(Application.class).run(scenario));
+			results.println("passed");
+		}
+
+		@MqttRoute("in/stream")
+		@SendTo("out")
+		Flux<Page> stream(int pages) {
+			this.calls.incrementAndGet();
+			return Flux.range(0, pages)
+				.map((i) -> new Page("x".repeat(LARGE)))
+				.delaySubscription(Mono.fromFuture(this.gate, true));
+		}
+
+		@MqttRoute("in/refused")
+		@SendTo("denied")
+		byte[] refused() {
+			this.lane = Thread.currentThread();
+			return new byte[2 * LARGE];
+		}
+
+		private void run(String scenario) {
+			engines().all().forEach((engine) -> SessionAwait.awaitActive(engine.session()));
+			switch (scenario) {
+				case "longStream" -> streams(1, 700);
+				case "manyStreams" -> streams(190, 4);
+				case "refusedReplies" -> {
+					send("in/refused", "", 1, 190);
+					await().until(() -> Arrays.toString(this.lane.getStackTrace()).contains("awaitBacklog"));
+				}
+				default -> sessions(scenario.endsWith("0") ? 0 : 1);
+			}
+		}
+
+		private void streams(int requests, int pages) {
+			send("in/stream", pages, 1, requests);
+			await().until(() -> this.calls.get() == requests);
+			this.gate.complete(null);
+			await().until(() -> this.context.getBean(MqttRouteRegistry.class)
+				.routes()
+				.stream()
+				.mapToLong(MqttRouteSnapshot::handled)
+				.sum() == requests);
+			assertThat(this.calls).hasValue(requests);
+			assertThat(engines().template("default").statistics().count(PublishOutcome.NO_MATCHING_SUBSCRIBERS))
+				.isEqualTo(requests * pages);
+		}
+
+		private void sessions(int qos) {
+
+			Collection<SessionEngine> all = engines().all();
+			for (SessionEngine engine : all) {
+				String name = engine.session().name();
+				this.context.getBean(MqttRouteRegistry.class)
+					.register(MqttRouteDefinition.builder(name).session(name).topic("in/all").handler((delivery) -> {
+						this.gate.join();
+						this.calls.incrementAndGet();
+					}).build())
+					.join();
+			}
+			send("in/all", new byte[LARGE], qos, 60);
+			send("out", "", 1, 1);
+			// The broker's answer follows the messages on each connection.
+			all.forEach((engine) -> engine.template().publish("out", "").join());
+			this.gate.complete(null);
+			await().until(() -> this.calls.get() + all.stream()
+				.mapToLong((engine) -> engine.router().statistics().shedCount(RouterStatistics.Shed.LANE_FULL))
+				.sum() == 60L * all.size());
+			assertThat(all.stream().mapToLong((engine) -> engine.settings().publish().bufferMemory()).sum())
+				.isLessThanOrEqualTo(16 << 20);
+		}
+
+		private void send(String topic, Object payload, int qos, int count) {
+			IntStream.range(0, count)
+				.mapToObj((i) -> engines().template("default")
+					.publish(topic, payload, PublishOptions.builder().qos(qos).build()))
+				.toList()
+				.forEach(CompletableFuture::join);
+		}
+
+		private SessionEngines engines() {
+			return this.context.getBean(SessionEngines.class);
+		}
+
+	}
+
+}

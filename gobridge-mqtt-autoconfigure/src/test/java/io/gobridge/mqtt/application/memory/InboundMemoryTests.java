@@ -1,0 +1,46 @@
+package io.gobridge.mqtt.application.memory;
+
+import java.nio.file.Path;
+import java.util.List;
+
+import io.gobridge.mqtt.store.ChildProcess;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Floods each inbound queue with more than the 128 MB heap of a child process.
+ */
+class InboundMemoryTests {
+
+	private static ChildProcess child;
+
+	@AfterAll
+	static void stopChild() {
+		if (child != null) {
+			child.close();
+			child = null;
+		}
+	}
+
+	@ParameterizedTest
+	@EnumSource(InboundFlood.Scenario.class)
+	void staysWithinTheHeap(InboundFlood.Scenario scenario, @TempDir Path folder) {
+		if (child == null) {
+			child = ChildProcess.start(List.of(),
+					List.of("-Xmx128m", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError", "-cp",
+							System.getProperty("java.class.path")),
+					ProcessBuilder.Redirect.INHERIT, InboundFlood.class);
+		}
+		child.say(scenario + " " + folder);
+		String result = child.line();
+		if (!"passed".equals(result)) {
+			stopChild();
+		}
+		assertThat(result).isEqualTo("passed");
+	}
+
+}

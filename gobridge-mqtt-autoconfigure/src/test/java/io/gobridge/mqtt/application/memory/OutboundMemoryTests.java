@@ -1,0 +1,95 @@
+package io.gobridge.mqtt.application.memory;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.ScriptedBroker;
+import io.gobridge.mqtt.store.ChildProcess;
+import io.gobridge.mqtt.store.EnabledIfPostgreSql;
+import io.gobridge.mqtt.store.PostgreSql;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.ds.PGSimpleDataSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Publishing in a process with a heap of 128 MB.
+ */
+@Timeout(300)
+class OutboundMemoryTests {
+
+	@TempDir
+	private Path store;
+
+	@Test
+	@EnabledIfMosquitto
+	void embeddedOutboxLargerThanTheHeapDrains() {
+		try (MosquittoBroker broker = MosquittoBroker.run()) {
+			assertThat(run("backlog", broker.url(), "gobridge.mqtt.publish.outbox.store=embedded"))
+				.isEqualTo("600 confirmed");
+		}
+	}
+
+	@Test
+	@EnabledIfMosquitto
+	@EnabledIfPostgreSql
+	void jdbcOutboxLargerThanTheHeapDrains() {
+		try (MosquittoBroker broker = MosquittoBroker.run(); PostgreSql database = PostgreSql.start()) {
+			PGSimpleDataSource source = (PGSimpleDataSource) database.dataSource();
+			assertThat(run("backlog", broker.url(), "gobridge.mqtt.publish.outbox.store=jdbc",
+					"gobridge.mqtt.jdbc.initialize-schema=always", "spring.datasource.url=" + source.getUrl(),
+					"spring.datasource.username=" + source.getUser(),
+					"spring.datasource.password=" + source.getPassword()))
+				.isEqualTo("600 confirmed");
+		}
+	}
+
+	@Test
+	void overflowPolicyAppliesWithoutAConnection() {
+		try (ScriptedBroker broker = ScriptedBroker.silent()) {
+			assertThat(run("overflow", broker.url(), "gobridge.mqtt.publish.on-overflow=reject"))
+				.isEqualTo("1000 rejected or buffered");
+		}
+	}
+
+	@Test
+	void durablePublishesWaitForTheDisk() {
+		try (ScriptedBroker broker = ScriptedBroker.silent()) {
+			assertThat(run("burst", broker.url(), "gobridge.mqtt.publish.outbox.store=embedded"))
+				.isEqualTo("1000 stored");
+		}
+	}
+
+	@Test
+	@EnabledIfMosquitto
+	void openRequestsDoNotRetainTheirPayloads() {
+		try (MosquittoBroker broker = MosquittoBroker.run()) {
+			assertThat(run("requests", broker.url())).isEqualTo("600 open");
+		}
+	}
+
+	private String run(String scenario, String url, String... properties) {
+		List<String> arguments = new ArrayList<>(
+				List.of(scenario, "gobridge.mqtt.url=" + url, "gobridge.mqtt.store.path=" + this.store));
+		arguments.addAll(List.of(properties));
+		List<String> options = List.of("-Xmx128m", "-XX:+ExitOnOutOfMemoryError", "-cp",
+				System.getProperty("java.class.path"));
+		try (ChildProcess process = ChildProcess.start(List.of(), options, ProcessBuilder.Redirect.INHERIT,
+				SmallHeapPublisher.class, arguments.toArray(String[]::new))) {
+			String last = "no output";
+			for (String line = process.line(); line != null; line = process.line()) {
+				if (line.startsWith(SmallHeapPublisher.RESULT)) {
+					return line.substring(SmallHeapPublisher.RESULT.length());
+				}
+				last = line;
+			}
+			return last;
+		}
+	}
+
+}

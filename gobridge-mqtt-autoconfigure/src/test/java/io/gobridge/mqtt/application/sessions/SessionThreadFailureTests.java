@@ -1,0 +1,43 @@
+package io.gobridge.mqtt.application.sessions;
+
+import java.util.concurrent.CompletableFuture;
+
+import io.gobridge.mqtt.actuate.MqttSessionHealthIndicator;
+import io.gobridge.mqtt.application.Engines;
+import io.gobridge.mqtt.broker.ScriptedBroker;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.SessionLoop;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.test.util.ReflectionTestUtils;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Health after the session thread has lost a task to an {@link Error}.
+ */
+class SessionThreadFailureTests {
+
+	@Test
+	void isDownUntilTheSessionIsRestarted() {
+		try (ScriptedBroker broker = ScriptedBroker.run().autoRespond();
+				Engines app = Engines.start(broker.url(), "app")) {
+			MqttSessionHealthIndicator indicator = new MqttSessionHealthIndicator(app.engine().parts(),
+					SessionClock.SYSTEM);
+			SessionLoop loop = (SessionLoop) ReflectionTestUtils.getField(app.session(), "loop");
+			loop.execute(() -> {
+				throw new InternalError("simulated");
+			});
+			CompletableFuture.runAsync(() -> {
+			}, loop).join();
+			assertThat(indicator.health().getStatus()).isEqualTo(Status.DOWN);
+			assertThat(app.session().snapshot().lastError()).contains("InternalError", "Restart");
+			app.session().stop().join();
+			app.session().start().join();
+			await().until(() -> indicator.health().getStatus().equals(Status.UP));
+		}
+	}
+
+}

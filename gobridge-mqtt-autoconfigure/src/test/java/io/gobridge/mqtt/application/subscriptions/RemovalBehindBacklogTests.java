@@ -1,0 +1,258 @@
+package io.gobridge.mqtt.application.subscriptions;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+
+import io.gobridge.mqtt.application.Installation;
+import io.gobridge.mqtt.broker.BrokerKind;
+import io.gobridge.mqtt.broker.BrokerMatrix;
+import io.gobridge.mqtt.broker.Difference;
+import io.gobridge.mqtt.broker.PlainClient;
+import io.gobridge.mqtt.broker.TestBroker;
+import io.gobridge.mqtt.deadletter.EmbeddedDeadLetterStore;
+import io.gobridge.mqtt.reconcile.BrokerType;
+import io.gobridge.mqtt.route.MqttRouteDefinition;
+import io.gobridge.mqtt.session.SessionProtocol;
+import io.gobridge.mqtt.session.SessionState;
+import io.gobridge.mqtt.store.EmbeddedStore;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+/**
+ * Messages of a removed filter that wait at the broker behind those of other filters.
+ */
+@BrokerMatrix(BrokerKind.ARTEMIS)
+@Timeout(300)
+class RemovalBehindBacklogTests {
+
+	private static TestBroker broker;
+
+	private final BrokerKind kind;
+
+	private final Set<String> handled = ConcurrentHashMap.newKeySet();
+
+	private final Semaphore permits = new Semaphore(0);
+
+	@TempDir
+	Path folder;
+
+	RemovalBehindBacklogTests(BrokerKind kind) {
+		assumeTrue(kind.available(), kind::skipReason);
+		assumeTrue(!kind.has(Difference.HIDES_THE_SESSION), () -> kind + " reports every session as lost");
+		this.kind = kind;
+		if (broker == null) {
+			broker = kind.start();
+		}
+	}
+
+	@AfterParameterizedClassInvocation
+	static void stop() {
+		if (broker != null) {
+			broker.close();
+			broker = null;
+		}
+	}
+
+	@Test
+	void becomeDeadLettersAfterARestartInTheMiddleOfTheBacklog() {
+		assumeTrue(this.kind == BrokerKind.RABBITMQ_4, "Needs RabbitMQ 4: one queue and a window of 10");
+		Installation.Version version = version("restart").grace(Duration.ofMillis(200));
+		version.routes(route("kept/#"), route("old/#")).build().active().close();
+		publish("kept/", 3000);
+		List<String> removed = publish("old/", 30);
+		try (Installation next = version.routes(route("kept/#")).build().started()) {
+			// One message for each poll, so that the backlog outlasts the removal.
+			await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(50)).until(() -> {
+				this.permits.release();
+				return next.session().state() == SessionState.ACTIVE && this.handled.size() > 20;
+			});
+		}
+		this.permits.release(10_000);
+		try (Installation last = version.build().started()) {
+			await().atMost(Duration.ofMinutes(1)).until(() -> this.handled.size() == 3000);
+			last.awaitLedger("kept/#");
+		}
+		assertThat(deadLetters()).hasSameElementsAs(removed);
+	}
+
+	/** Artemis stops serving the filters that found the window full. */
+	@Test
+	void becomeDeadLettersWhenSeveralFiltersCompeteForASmallWindow() {
+		Installation.Version version = version("small").receiveMaximum(20).grace(Duration.ofSeconds(3));
+		version.routes(route("a/#"), route("b/#"), route("c/#"), route("v1.0/#")).build().active().close();
+		publish("a/", 60);
+		List<String> first = publish("b/", 60);
+		List<String> second = publish("c/", 60);
+		List<String> dotted = publish("v1.0/", 60);
+		this.permits.release(10_000);
+		try (Installation next = version.routes(route("a/#")).build().started()) {
+			next.awaitLedger("a/#");
+			assertThat(this.handled).hasSize(60);
+			publish("v1.0/unsubscribed/", 1);
+			publish("b/unsubscribed/", 1);
+			List<String> marker = publish("a/marker/", 1);
+			await().until(() -> this.handled.containsAll(marker) && next.engine().router().snapshot().unsettled() == 0);
+		}
+		// On RabbitMQ 3.10 it takes a message to reveal that an UNSUBSCRIBE was ignored.
+		int late = (this.kind == BrokerKind.RABBITMQ) ? 2 : 0;
+		assertThat(Set.copyOf(deadLetters())).hasSize(180 + late)
+			.containsAll(first)
+			.containsAll(second)
+			.containsAll(dotted);
+	}
+
+	/** The wanted backlog starves the others on every connection while it lasts. */
+	@Tag("thorough")
+	@ParameterizedTest
+	@ValueSource(strings = { "a/live", "b/live" })
+	void becomeDeadLettersAlthoughTrafficNeverPauses(String liveTopic) {
+		assumeTrue(this.kind == BrokerKind.ARTEMIS, "Needs Artemis: it deletes a queue with its subscription");
+		Installation.Version version = version("busy-" + liveTopic.charAt(0)).receiveMaximum(20)
+			.grace(Duration.ofMillis(100));
+		version.routes(route("a/#"), route("b/#"), route("c/#")).build().active().close();
+		publish("a/", 400);
+		List<String> removed = new ArrayList<>(publish("b/", 300));
+		removed.addAll(publish("c/", 300));
+		try (Installation next = version.routes(route("a/#")).build().started()) {
+			publishUntil(liveTopic, () -> next.session().state() == SessionState.ACTIVE);
+		}
+		removed.removeAll(deadLetters());
+		assertThat(removed.size()).as("lost").isZero();
+	}
+
+	/** Over MQTT 3.1.1 the CONNACK says nothing about the broker. */
+	@Test
+	void becomeDeadLettersOverMqtt311IfTheBrokerIsNamed() {
+		assumeTrue(this.kind == BrokerKind.ARTEMIS, "Needs Artemis: it deletes a queue with its subscription");
+		Installation.Version version = version("named").protocol(SessionProtocol.MQTT_3_1_1)
+			.brokerType(BrokerType.ARTEMIS)
+			.receiveMaximum(20)
+			.grace(Duration.ofMillis(100));
+		version.routes(route("n/a/#"), route("n/b/#"), route("n/c/#")).build().active().close();
+		publish("n/a/", 100);
+		List<String> removed = new ArrayList<>(publish("n/b/", 100));
+		removed.addAll(publish("n/c/", 100));
+		try (Installation next = version.routes(route("n/a/#")).build().started()) {
+			publishUntil("n/a/live", () -> next.session().state() == SessionState.ACTIVE);
+		}
+		assertThat(deadLetters()).containsAll(removed);
+	}
+
+	/** With a Receive Maximum of 1, any traffic may hide a backlog on Artemis. */
+	@ParameterizedTest
+	@CsvSource({ "MQTT_3_1_1,ARTEMIS,true", "MQTT_5,OTHER,false" })
+	@ExtendWith(OutputCaptureExtension.class)
+	void theBrokerTypeDecidesWhetherTrafficKeepsAFilter(SessionProtocol protocol, BrokerType type, boolean stays,
+			CapturedOutput log) {
+		assumeTrue(this.kind == BrokerKind.ARTEMIS, "Needs Artemis: its CONNACK is what the type overrides");
+		Installation.Version version = version("typed-" + type).protocol(protocol)
+			.brokerType(type)
+			.receiveMaximum(1)
+			.grace(Duration.ofMillis(100));
+		version.routes(route(type + "/a"), route(type + "/b")).build().active().close();
+		String warning = "'" + type + "/b' stays subscribed";
+		try (Installation next = version.routes(route(type + "/a")).build().started()) {
+			publishUntil(type + "/b",
+					() -> next.session().state() == SessionState.ACTIVE || log.getOut().contains(warning));
+			assertThat(log.getOut().contains(warning)).isEqualTo(stays);
+		}
+	}
+
+	/** RabbitMQ 3.10 ignores an UNSUBSCRIBE for a filter of an earlier connection. */
+	@Tag("thorough")
+	@Test
+	void aFilterWithLiveTrafficIsRemoved() {
+		Installation.Version version = version("live").grace(Duration.ofSeconds(1));
+		version.routes(route("stays/#"), route("goes/#")).build().active().close();
+		try (Installation next = version.routes(route("stays/#")).build().started()) {
+			publishUntil("goes/live", () -> next.session().state() == SessionState.ACTIVE);
+			next.awaitLedger("stays/#");
+		}
+	}
+
+	@Tag("thorough")
+	@ParameterizedTest
+	@CsvSource({ "v2/0/#,v2.0/#,v2.0/", "v3.0/#,v3/0/#,v3.0/" })
+	void aFilterSurvivesTheRemovalOfItsOtherSpelling(String before, String after, String prefix) {
+		assumeTrue(this.kind == BrokerKind.RABBITMQ_4, "Needs RabbitMQ 4: a dot is a slash");
+		Installation.Version version = version("respelled-" + prefix.charAt(1)).grace(Duration.ofMillis(200));
+		version.routes(route(before)).build().active().close();
+		this.permits.release(10_000);
+		try (Installation next = version.routes(route(after)).build().started()) {
+			next.awaitLedger(after);
+			List<String> sent = publish(prefix, 1);
+			await().untilAsserted(() -> assertThat(this.handled).containsAll(sent));
+		}
+	}
+
+	private void publishUntil(String topic, BooleanSupplier done) {
+		try (PlainClient client = PlainClient.connect(broker.port())) {
+			await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(50)).until(() -> {
+				client.publishAsync(topic, 1, "live", false).join();
+				this.permits.release(4);
+				return done.getAsBoolean();
+			});
+		}
+		finally {
+			this.permits.release(10_000);
+		}
+	}
+
+	private Installation.Version version(String clientId) {
+		return Installation.version(broker.url(), clientId, this.folder)
+			.protocol((this.kind.protocolVersion() == 5) ? SessionProtocol.MQTT_5 : SessionProtocol.MQTT_3_1_1);
+	}
+
+	private MqttRouteDefinition route(String filter) {
+		return Installation.route(filter, (delivery) -> {
+			this.permits.acquire();
+			this.handled.add(new String(delivery.payload(), StandardCharsets.UTF_8));
+		});
+	}
+
+	private List<String> publish(String prefix, int count) {
+		List<String> payloads = IntStream.range(0, count).mapToObj((number) -> prefix + number).toList();
+		try (PlainClient client = PlainClient.connect(broker.port())) {
+			payloads.stream()
+				.map((payload) -> client.publishAsync(prefix + "x", 1, payload, false))
+				.toList()
+				.forEach(CompletableFuture::join);
+		}
+		return payloads;
+	}
+
+	private List<String> deadLetters() {
+		try (EmbeddedStore files = new EmbeddedStore(this.folder)) {
+			EmbeddedDeadLetterStore store = new EmbeddedDeadLetterStore(files, 10_000, "gobridge.mqtt.");
+			return store.list(null, 10_000)
+				.stream()
+				.map((letter) -> store.find(letter.id()).orElseThrow().delivery().payload())
+				.map((payload) -> new String(payload, StandardCharsets.UTF_8))
+				.toList();
+		}
+	}
+
+}
