@@ -1,29 +1,29 @@
 package io.gobridge.mqtt.router.settlement;
 
 import java.time.Duration;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 
 import io.gobridge.mqtt.message.SettlementResult;
+import io.gobridge.mqtt.runtime.Backoff;
 
 /**
  * Keeps a transaction from waiting for a packet that only its own commit releases. The
- * result is predicted when the transaction's thread calls {@code join} or {@code get},
- * and otherwise after a second. The settlement itself still follows the outcome of the
- * transaction.
+ * result is predicted when the future is used in a way that waits for it, and otherwise
+ * after a second. The settlement itself still follows the outcome of the transaction.
  */
 final class SettlementWaits {
 
 	private static final ThreadLocal<SettlementWaits> CURRENT = ThreadLocal.withInitial(SettlementWaits::new);
 
-	/**
-	 * Ends all other waits. To a future, {@code allOf} and Reactor look like callbacks,
-	 * and a callback must learn of a rollback.
-	 */
-	private static final Duration PREDICT_AFTER = Duration.ofSeconds(1);
+	/** The delays of the checks add up to a second with this one. */
+	private static final Duration LAST_CHECK = Duration.ofMillis(512);
 
 	private final Thread owner = Thread.currentThread();
 
@@ -56,35 +56,53 @@ final class SettlementWaits {
 			DeferredAcknowledgment.Target target) {
 		Prediction prediction = new Prediction(target);
 		actual.exceptionally((failure) -> SettlementResult.FAILED).thenAccept(prediction.result::complete);
-		prediction.schedule();
+		prediction.checkLater();
 		return prediction.result;
 	}
 
 	/** Completes one result early, if a commit holds it up. */
 	private final class Prediction {
 
+		/** The result, and the stages that were derived from it. */
+		private final Queue<CompletableFuture<?>> stages = new ConcurrentLinkedQueue<>();
+
 		private final CompletableFuture<SettlementResult> result = new JoinAwareFuture<>(this);
 
+		private final Backoff backoff = new Backoff(Duration.ofMillis(1), LAST_CHECK);
+
 		private final DeferredAcknowledgment.Target target;
+
+		/** Reactor and coroutines wait through {@code handle}. */
+		private volatile boolean handled;
 
 		Prediction(DeferredAcknowledgment.Target target) {
 			this.target = target;
 		}
 
-		/** Repeats, since a rejection is held up only once an acknowledgement follows. */
-		void schedule() {
-			// The result cancels the timer, which would keep the message in memory.
-			this.result.thenApply((settled) -> false)
-				.completeOnTimeout(true, PREDICT_AFTER.toMillis(), TimeUnit.MILLISECONDS)
-				.thenAccept((due) -> {
-					if (due && isHeldUp()) {
-						// Dependent stages may block.
-						this.result.defaultExecutor().execute(() -> this.target.context().run(this::complete));
-					}
-					else if (due && !SettlementWaits.this.ended) {
-						schedule();
-					}
-				});
+		void checkLater() {
+			long millis = this.backoff.next().toMillis();
+			CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run)
+				.execute(() -> check(millis == LAST_CHECK.toMillis()));
+		}
+
+		private void check(boolean overdue) {
+			if (this.result.isDone() || SettlementWaits.this.ended) {
+				return;
+			}
+			if (isHeldUp() && (overdue || this.handled || isCombined())) {
+				// Dependent stages may block.
+				this.result.defaultExecutor().execute(() -> this.target.context().run(this::complete));
+			}
+			else {
+				checkLater();
+			}
+		}
+
+		/** {@code allOf} and {@code anyOf} add a dependent that is no derived stage. */
+		private boolean isCombined() {
+			int dependents = this.stages.stream().mapToInt(CompletableFuture::getNumberOfDependents).sum();
+			int derivedStages = this.stages.size() - 1;
+			return dependents > derivedStages;
 		}
 
 		private boolean isHeldUp() {
@@ -107,6 +125,13 @@ final class SettlementWaits {
 
 		JoinAwareFuture(Prediction prediction) {
 			this.prediction = prediction;
+			prediction.stages.add(this);
+		}
+
+		@Override
+		public <U> CompletableFuture<U> handle(BiFunction<? super T, Throwable, ? extends U> handler) {
+			this.prediction.handled = true;
+			return super.handle(handler);
 		}
 
 		@Override

@@ -8,8 +8,11 @@ import java.util.function.Consumer;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.session.InboundFlow;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Mono;
 
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -51,12 +54,35 @@ class TransactionWaitTests extends RouterFixture {
 	}
 
 	@Test
-	void aWaitThatLooksLikeACallbackEndsWithoutAnAcknowledgment() {
+	void aPredictionIsNoAcknowledgment() {
 		inTransaction((status) -> {
 			assertThat(Mono.fromFuture(this.first.acknowledge()).block()).isEqualTo(SettlementResult.WRITTEN);
 			status.setRollbackOnly();
 		});
 		assertThat(this.connection.written).isEmpty();
+	}
+
+	/** Waiting a second in each transaction would fill the broker's queue. */
+	@ParameterizedTest
+	@MethodSource("waits")
+	void aWaitEndsBeforeAnEarlierResultIsOverdue(Consumer<CompletableFuture<?>> wait) {
+		// Loads the classes of the wait.
+		wait.accept(CompletableFuture.completedFuture(SettlementResult.WRITTEN));
+		inTransaction((status) -> {
+			CompletableFuture<SettlementResult> observed = this.first.acknowledge().whenComplete((result, failure) -> {
+			});
+			wait.accept(this.acknowledgments.get(1).acknowledge());
+			assertThat(observed).isNotDone();
+		});
+		assertThat(this.connection.written).containsExactly("PUBACK 1", "PUBACK 2");
+	}
+
+	static List<Named<Consumer<CompletableFuture<?>>>> waits() {
+		return List.of(Named.of("allOf", (result) -> CompletableFuture.allOf(result).join()),
+				Named.of("allOf a stage",
+						(result) -> CompletableFuture.allOf(result.thenApply(String::valueOf)).join()),
+				Named.of("anyOf", (result) -> CompletableFuture.anyOf(result, new CompletableFuture<>()).join()),
+				Named.of("Reactor", (result) -> Mono.fromFuture(result).block()));
 	}
 
 	@Test
