@@ -62,10 +62,13 @@
 		<test.forks>1</test.forks>
 		<!-- The default depends on the file system. Use "random" to find tests that share state. -->
 		<surefire.runOrder>alphabetical</surefire.runOrder>
-		<!-- Left to the profile "thorough". -->
-		<test.excluded>thorough</test.excluded>
-		<!-- Those that every build tries; the profile "brokers" adds the others. -->
-		<brokers/>
+		<!-- Left to the profile "full". The tag "smoke" keeps one test of a slow class in every build. -->
+		<test.excluded>slow &amp; !smoke</test.excluded>
+		<test.full>false</test.full>
+		<!-- Prints the totals and the failures, and no line for each class. -->
+		<test.quiet>true</test.quiet>
+		<!-- What tests log goes to target/surefire-reports. -->
+		<maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
 		<!-- spring-boot:run runs the samples, not the modules that are built before them. -->
 		<spring-boot.run.skip>true</spring-boot.run.skip>
 	</properties>
@@ -261,11 +264,14 @@
 						<forkCount>${test.forks}</forkCount>
 						<excludedGroups>${test.excluded}</excludedGroups>
 						<systemPropertyVariables>
-							<brokers>${brokers}</brokers>
+							<test.full>${test.full}</test.full>
 						</systemPropertyVariables>
+						<statelessTestsetInfoReporter>
+							<disable>${test.quiet}</disable>
+						</statelessTestsetInfoReporter>
 						<!-- On Java 24 and later Netty frees the buffers of Artemis's journal only if it may use Unsafe. -->
-						<!-- What runs for seconds is not worth the second compiler. -->
-						<argLine>-Xmx1g -XX:TieredStopAtLevel=1 -XX:+EnableDynamicAgentLoading -Dio.netty.noUnsafe=false ${test.jvm.args}</argLine>
+						<!-- What runs for seconds is not worth the second compiler, or a concurrent collector. -->
+						<argLine>-Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading -Dio.netty.noUnsafe=false ${test.jvm.args}</argLine>
 						<includes>
 							<include>**/*Tests.java</include>
 						</includes>
@@ -483,17 +489,26 @@
 			</build>
 		</profile>
 		<profile>
-			<!-- Also what proves the same on a further broker, or with more rounds: -Pthorough -->
-			<id>thorough</id>
+			<!-- Every test: also the slow ones, those in Kotlin, and those on further brokers. -->
+			<id>full</id>
 			<properties>
 				<test.excluded/>
+				<test.full>true</test.full>
+				<test.quiet>false</test.quiet>
 			</properties>
 		</profile>
 		<profile>
-			<!-- Also on the brokers that not every build tries: -Pbrokers -->
-			<id>brokers</id>
+			<!-- A test that -Dtest names runs even if it is slow, and prints its output. -->
+			<id>named-tests</id>
+			<activation>
+				<property>
+					<name>test</name>
+				</property>
+			</activation>
 			<properties>
-				<brokers>all</brokers>
+				<test.excluded/>
+				<test.quiet>false</test.quiet>
+				<maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
 			</properties>
 		</profile>
 		<profile>

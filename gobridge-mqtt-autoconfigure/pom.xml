@@ -301,28 +301,6 @@
 	<build>
 		<plugins>
 			<plugin>
-				<groupId>org.jetbrains.kotlin</groupId>
-				<artifactId>kotlin-maven-plugin</artifactId>
-				<version>${kotlin-compiler.version}</version>
-				<executions>
-					<execution>
-						<!-- After the Java tests, so that their fixtures are read as classes and not parsed again. -->
-						<id>kotlin-tests</id>
-						<phase>process-test-classes</phase>
-						<goals>
-							<goal>test-compile</goal>
-						</goals>
-						<configuration>
-							<sourceDirs>
-								<sourceDir>${project.basedir}/src/test/kotlin</sourceDir>
-							</sourceDirs>
-							<jvmTarget>${java.version}</jvmTarget>
-							<useDaemon>false</useDaemon>
-						</configuration>
-					</execution>
-				</executions>
-			</plugin>
-			<plugin>
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-jar-plugin</artifactId>
 				<configuration>
@@ -339,7 +317,7 @@
 
 	<profiles>
 		<profile>
-			<id>brokers</id>
+			<id>full</id>
 			<dependencies>
 				<dependency>
 					<groupId>org.apache.activemq</groupId>
@@ -357,6 +335,32 @@
 					<scope>test</scope>
 				</dependency>
 			</dependencies>
+			<build>
+				<plugins>
+					<plugin>
+						<groupId>org.jetbrains.kotlin</groupId>
+						<artifactId>kotlin-maven-plugin</artifactId>
+						<version>${kotlin-compiler.version}</version>
+						<executions>
+							<execution>
+								<!-- After the Java tests, so that their fixtures are read as classes and not parsed again. -->
+								<id>kotlin-tests</id>
+								<phase>process-test-classes</phase>
+								<goals>
+									<goal>test-compile</goal>
+								</goals>
+								<configuration>
+									<sourceDirs>
+										<sourceDir>${project.basedir}/src/test/kotlin</sourceDir>
+									</sourceDirs>
+									<jvmTarget>${java.version}</jvmTarget>
+									<useDaemon>false</useDaemon>
+								</configuration>
+							</execution>
+						</executions>
+					</plugin>
+				</plugins>
+			</build>
 		</profile>
 	</profiles>
 </project>

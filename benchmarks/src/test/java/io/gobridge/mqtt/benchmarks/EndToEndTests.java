@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assumptions.assumeThatCode;
 /**
  * Tests for {@link EndToEnd}: its parts run and count, in miniature.
  */
+@Tag("slow")
 class EndToEndTests {
 
 	@Test
@@ -28,7 +29,6 @@ class EndToEndTests {
 	}
 
 	@Test
-	@Tag("thorough")
 	void ratesAndBacklogAreMeasured() throws Exception {
 		String tables = run("parts=rates,backlog", "runs=1", "seconds=0", "warmup=0", "backlog.seconds=0.4",
 				"contenders=spring-integration,gobridge-inbox*,jdbc*");

@@ -9,6 +9,7 @@ import java.util.Properties;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,6 +19,7 @@ import static org.assertj.core.api.Assumptions.assumeThatCode;
 /**
  * Tests for {@link SideBySide}: every contender gets all its messages at every QoS.
  */
+@Tag("slow")
 class SideBySideTests {
 
 	@Test

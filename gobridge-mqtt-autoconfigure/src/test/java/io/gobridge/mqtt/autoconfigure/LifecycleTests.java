@@ -31,6 +31,7 @@ import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -68,6 +69,7 @@ import static org.awaitility.Awaitility.await;
  */
 @Timeout(300)
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class LifecycleTests {
 
 	/** Of Boot's web servers. */

@@ -22,6 +22,7 @@ import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.store.ChildProcess;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -40,6 +41,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests for what a context opens and keeps, without a broker.
  */
 @Timeout(300)
+@Tag("slow")
 class SessionStoresTests {
 
 	@TempDir

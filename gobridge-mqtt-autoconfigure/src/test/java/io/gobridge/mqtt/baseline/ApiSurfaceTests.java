@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Compiles two versions of a type and checks the verdict of the API guard.
  */
+@Tag("slow")
 class ApiSurfaceTests {
 
 	private static final Set<String> API = Set.of("io.gobridge.mqtt.Api");

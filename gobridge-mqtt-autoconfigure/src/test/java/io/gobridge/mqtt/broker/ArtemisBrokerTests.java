@@ -3,6 +3,7 @@ package io.gobridge.mqtt.broker;
 import java.time.Duration;
 
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,6 +12,7 @@ import static org.assertj.core.api.Assertions.tuple;
 /**
  * Tests for {@link ArtemisBroker}.
  */
+@Tag("slow")
 class ArtemisBrokerTests {
 
 	@Test

@@ -18,8 +18,8 @@ import org.junit.jupiter.params.support.ParameterDeclarations;
 
 /**
  * Runs a test class, whose constructor takes a {@link BrokerKind}, on several brokers.
- * {@code -Dbrokers=rabbitmq,moquette} chooses them, {@code -Dbrokers=all}, which the
- * profile {@code brokers} sets, means each there is.
+ * {@code -Dbrokers=rabbitmq,moquette} chooses them, and {@code -Dbrokers=all} means each
+ * there is.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -32,18 +32,24 @@ public @interface BrokerMatrix {
 	 * The brokers that every build tries.
 	 * @return the brokers
 	 */
-	BrokerKind[] value() default { BrokerKind.MOSQUITTO, BrokerKind.HIVEMQ, BrokerKind.ARTEMIS };
+	BrokerKind[] value();
+
+	/**
+	 * The brokers that the profile {@code full} adds.
+	 * @return the brokers
+	 */
+	BrokerKind[] full() default {};
 
 	/**
 	 * Reads the choice.
 	 */
 	final class Chosen implements ArgumentsProvider, AnnotationConsumer<BrokerMatrix> {
 
-		private BrokerKind[] always = {};
+		private BrokerMatrix matrix;
 
 		@Override
 		public void accept(BrokerMatrix matrix) {
-			this.always = matrix.value();
+			this.matrix = matrix;
 		}
 
 		@Override
@@ -54,7 +60,8 @@ public @interface BrokerMatrix {
 
 		private Stream<BrokerKind> choose(String names) {
 			return switch (names) {
-				case "" -> Stream.of(this.always);
+				case "" -> Stream.concat(Stream.of(this.matrix.value()),
+						Boolean.getBoolean("test.full") ? Stream.of(this.matrix.full()) : Stream.empty());
 				case "all" -> Stream.of(BrokerKind.values());
 				default -> Stream.of(names.split(",")).map((name) -> BrokerKind.valueOf(name.toUpperCase(Locale.ROOT)));
 			};

@@ -9,6 +9,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +19,7 @@ import static org.assertj.core.api.Assertions.tuple;
 /**
  * Tests for {@link HiveMqBroker} and {@link TestClient}.
  */
+@Tag("slow")
 class HiveMqBrokerTests {
 
 	@Test

@@ -27,7 +27,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
  * order; what they hit depends on the machine. {@code -Dchaos.minutes} says for how long:
  * half of it without the inbox and half with it, unless {@code -Dchaos.inbox} chooses.
  */
-@Tag("thorough")
+@Tag("slow")
 @Timeout(7200)
 class ChaosTests {
 

@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 import io.gobridge.mqtt.store.EmbeddedStore;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.TestDatabase;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import static org.awaitility.Awaitility.await;
  * Works through stored messages of 12 MiB each with a heap of 128 MiB.
  */
 @Timeout(300)
+@Tag("slow")
 class LargeStoredMessagesTests {
 
 	private static final int COUNT = 12;

@@ -10,11 +10,13 @@ import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.store.TestDatabase;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 @EnabledIfMariaDb
+@Tag("slow")
 class MariaDbDeadLetterStoreTests extends JdbcDeadLetterContractTests {
 
 	private static MariaDb server;

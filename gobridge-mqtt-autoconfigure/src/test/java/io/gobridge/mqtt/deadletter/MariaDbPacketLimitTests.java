@@ -18,6 +18,7 @@ import io.gobridge.mqtt.store.MariaDb;
 import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.store.StoreException.Kind;
 import io.gobridge.mqtt.store.TestDatabase;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -30,6 +31,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  * Tests messages around MariaDB's default {@code max_allowed_packet} of 16 MiB.
  */
 @EnabledIfMariaDb
+@Tag("slow")
 class MariaDbPacketLimitTests {
 
 	/** The driver escapes zero bytes, which doubles them. */

@@ -6,10 +6,12 @@ import io.gobridge.mqtt.store.MariaDb;
 import io.gobridge.mqtt.store.TestDatabase;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
 @EnabledIfMariaDb
+@Tag("slow")
 class MariaDbRetryStoreTests extends RetryStoreContractTests {
 
 	private static MariaDb server;

@@ -6,10 +6,12 @@ import io.gobridge.mqtt.store.PostgreSql;
 import io.gobridge.mqtt.store.TestDatabase;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
 @EnabledIfPostgreSql
+@Tag("slow")
 class PostgreSqlRetryStoreTests extends RetryStoreContractTests {
 
 	private static PostgreSql server;

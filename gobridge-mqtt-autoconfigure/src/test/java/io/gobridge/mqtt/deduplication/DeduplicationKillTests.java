@@ -46,6 +46,7 @@ import static org.awaitility.Awaitility.await;
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
 @Timeout(1800)
+@Tag("slow")
 class DeduplicationKillTests {
 
 	private static final int KILLS = Integer.getInteger("dedup.kills", 2);
@@ -79,7 +80,6 @@ class DeduplicationKillTests {
 
 	@ParameterizedTest(name = "jpa={0}, inbox={1}, instances={2}")
 	@CsvSource({ "false, false, 1", "true, false, 1", "true, true, 1", "false, false, 3", "true, true, 3" })
-	@Tag("thorough")
 	void otherVariants(boolean jpa, boolean inbox, int instances) {
 		run(jpa, inbox, instances);
 	}

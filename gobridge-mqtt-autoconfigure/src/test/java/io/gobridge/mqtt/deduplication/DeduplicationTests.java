@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
@@ -69,6 +70,7 @@ import static org.awaitility.Awaitility.await;
 @ParameterizedClass(name = "{0}, jpa={1}")
 @CsvSource({ "H2, false", "POSTGRESQL, false", "POSTGRESQL, true", "MARIADB, false" })
 @EnabledIfMosquitto
+@Tag("slow")
 class DeduplicationTests {
 
 	private static MosquittoBroker broker;
@@ -162,6 +164,7 @@ class DeduplicationTests {
 	}
 
 	@Test
+	@Tag("smoke")
 	void aCopyIsSettledWithoutACallAndCounted() {
 		send("single/a", "k=1", "k=1", "K=2", "k =3");
 		send("single/b", "k=1");

@@ -56,6 +56,7 @@ import static org.awaitility.Awaitility.await;
  */
 @EnabledIfMosquitto
 @Timeout(120)
+@Tag("slow")
 class FailureRecipeTests {
 
 	/** The class around the idempotent insert. */
@@ -187,14 +188,12 @@ class FailureRecipeTests {
 	}
 
 	@Test
-	@Tag("thorough")
 	void anIdleTimeoutFreesTheLockOfAFrozenLeader() throws SQLException {
 		String setting = Recipe.properties("multiple-instances.md", "connection-init-sql")[0];
 		assertLockIsFreed(DatabaseKind.POSTGRESQL, setting.split("=", 2)[1], "SELECT 1");
 	}
 
 	@Test
-	@Tag("thorough")
 	void anIdleTimeoutFreesItOnMariaDb() throws SQLException {
 		assertLockIsFreed(DatabaseKind.MARIADB, "SET idle_transaction_timeout = 5", "SELECT 1");
 	}

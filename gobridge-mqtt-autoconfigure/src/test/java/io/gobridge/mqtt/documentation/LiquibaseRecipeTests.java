@@ -41,7 +41,7 @@ import static org.awaitility.Awaitility.await;
  * and the next start finds its keys and dead letters.
  */
 @EnabledIfMosquitto
-@Tag("thorough")
+@Tag("slow")
 class LiquibaseRecipeTests {
 
 	@TempDir

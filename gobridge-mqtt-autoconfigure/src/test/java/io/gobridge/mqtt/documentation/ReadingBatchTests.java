@@ -23,6 +23,7 @@ import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import io.gobridge.mqtt.store.PostgreSql;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +46,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * The samples of the documentation about batches and about acknowledging by hand.
  */
+@Tag("slow")
 class ReadingBatchTests {
 
 	private static final Logger logger = LoggerFactory.getLogger(ReadingBatchTests.class);

@@ -7,6 +7,7 @@ import java.util.List;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +44,7 @@ import static org.awaitility.Awaitility.await;
  * What the page "Security" says about Spring Security, over HTTP.
  */
 @EnabledIfMosquitto
+@Tag("slow")
 class SecurityRecipeTests {
 
 	private static final String PAUSE = "mqtt/default/routes/doors/pause";

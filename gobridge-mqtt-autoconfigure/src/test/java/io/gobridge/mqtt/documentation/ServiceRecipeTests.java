@@ -42,6 +42,7 @@ import static org.awaitility.Awaitility.await;
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
 @Timeout(300)
+@Tag("slow")
 class ServiceRecipeTests {
 
 	private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -149,7 +150,6 @@ class ServiceRecipeTests {
 	}
 
 	@Test
-	@Tag("thorough")
 	void survivesAKillWhileItCatchesUpAfterAnOutage() throws Exception {
 		// More than the broker queues.
 		int readings = 1500;

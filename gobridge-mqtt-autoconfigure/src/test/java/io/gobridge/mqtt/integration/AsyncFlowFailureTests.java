@@ -24,6 +24,7 @@ import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.event.MqttDeadLetteredEvent;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,6 +68,7 @@ import static org.mockito.Mockito.verifyNoInteractions;
  */
 @Timeout(120)
 @EnabledIfMosquitto
+@Tag("slow")
 class AsyncFlowFailureTests {
 
 	/** More than the Receive Maximum. */

@@ -3,7 +3,9 @@ package io.gobridge.mqtt.integration;
 import io.gobridge.mqtt.broker.HiveMqBroker;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class ClientManagerOnHiveMqTests extends ClientManagerContractTests {
 
 	private static HiveMqBroker broker;

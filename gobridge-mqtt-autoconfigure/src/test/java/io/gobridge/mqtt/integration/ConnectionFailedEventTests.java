@@ -21,6 +21,7 @@ import org.awaitility.core.ConditionFactory;
 import org.eclipse.paho.mqttv5.client.MqttClientException;
 import org.eclipse.paho.mqttv5.client.persist.MemoryPersistence;
 import org.eclipse.paho.mqttv5.common.MqttException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +45,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @Timeout(300)
 @EnabledIfMosquitto
+@Tag("slow")
 class ConnectionFailedEventTests {
 
 	private final Listener listener = new Listener();

@@ -34,6 +34,7 @@ import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -70,6 +71,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  */
 @Timeout(300)
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class MqttFlowTests {
 
 	private static HiveMqBroker broker;
@@ -148,6 +150,7 @@ class MqttFlowTests {
 	}
 
 	@Test
+	@Tag("smoke")
 	void aFlowTransformsAndPublishes() {
 		IntegrationFlow flow = IntegrationFlow.from(Mqtt.inboundRoute("flow/1/#").id("in").payloadType(String.class))
 			.<String, String>transform(String::toUpperCase)

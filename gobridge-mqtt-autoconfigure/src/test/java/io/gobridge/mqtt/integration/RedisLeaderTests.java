@@ -18,6 +18,7 @@ import io.lettuce.core.RedisClient;
 import io.lettuce.core.api.sync.RedisCommands;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -41,6 +42,7 @@ import static org.awaitility.Awaitility.await;
  */
 @Timeout(120)
 @EnabledIf(value = "redisIsInstalled", disabledReason = "there is no /usr/bin/redis-server")
+@Tag("slow")
 class RedisLeaderTests {
 
 	private static final Path PROGRAM = Path.of("/usr/bin/redis-server");

@@ -7,8 +7,10 @@ import io.gobridge.mqtt.store.MariaDb;
 import io.gobridge.mqtt.store.TestDatabase;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 @EnabledIfMariaDb
+@Tag("slow")
 class MariaDbSubscriptionLedgerTests extends DatabaseServerLedgerContractTests {
 
 	private static MariaDb server;

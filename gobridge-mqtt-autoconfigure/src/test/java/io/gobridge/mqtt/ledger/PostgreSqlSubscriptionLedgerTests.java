@@ -7,8 +7,10 @@ import io.gobridge.mqtt.store.PostgreSql;
 import io.gobridge.mqtt.store.TestDatabase;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 @EnabledIfPostgreSql
+@Tag("slow")
 class PostgreSqlSubscriptionLedgerTests extends DatabaseServerLedgerContractTests {
 
 	private static PostgreSql server;

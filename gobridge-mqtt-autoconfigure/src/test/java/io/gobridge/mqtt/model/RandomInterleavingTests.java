@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Logger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +19,7 @@ import static org.assertj.core.api.Assertions.fail;
  * and time. A run is given by its seed: {@code -Dmodel.runs=10000} for many, and
  * {@code -Dmodel.seed=...} for those that begin with it.
  */
+@Tag("slow")
 class RandomInterleavingTests {
 
 	private static final int STEPS = 150;

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Logger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
@@ -22,6 +23,7 @@ import static org.assertj.core.api.Assertions.fail;
  * {@code -Dmodel.runs=10000} for many, and {@code -Dmodel.seed=...} for those that begin
  * with it.
  */
+@Tag("slow")
 class RandomLivesTests {
 
 	private static final int STEPS = 160;

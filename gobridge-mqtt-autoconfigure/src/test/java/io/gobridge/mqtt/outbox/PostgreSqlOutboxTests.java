@@ -10,6 +10,7 @@ import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.store.TestDatabase;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -18,6 +19,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 @EnabledIfPostgreSql
+@Tag("slow")
 class PostgreSqlOutboxTests extends JdbcOutboxContractTests {
 
 	private static PostgreSql server;

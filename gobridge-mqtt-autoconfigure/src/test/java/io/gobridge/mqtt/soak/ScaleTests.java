@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * {@code -Dscale.factor=100} it prints the figures of the documentation; times are those
  * of a processor.
  */
-@Tag("thorough")
+@Tag("slow")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 @EnabledIfMosquitto
 class ScaleTests {

@@ -26,7 +26,7 @@ import static org.awaitility.Awaitility.await;
  * disk at the end than at the beginning, and has handled every message.
  * {@code -Dsoak.minutes=15} is the run that the documentation shows.
  */
-@Tag("thorough")
+@Tag("slow")
 @Timeout(value = 2, unit = TimeUnit.HOURS)
 @EnabledIfMosquitto
 class SoakTests {

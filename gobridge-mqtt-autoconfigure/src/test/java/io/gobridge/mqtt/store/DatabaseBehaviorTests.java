@@ -14,6 +14,7 @@ import ch.qos.logback.classic.Logger;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.deadletter.JdbcDeadLetterStore;
 import io.gobridge.mqtt.store.StoreException.Kind;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -43,6 +44,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
  * Tests the stores where databases and their drivers differ.
  */
 @Timeout(120)
+@Tag("slow")
 class DatabaseBehaviorTests {
 
 	@ParameterizedTest

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.store.StoreException.Kind;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 /**
  * Kills processes with SIGKILL in the middle of writing and looks at what they leave.
  */
+@Tag("slow")
 class StoreCrashTests {
 
 	@TempDir

@@ -10,6 +10,7 @@ import java.util.SortedMap;
 
 import io.gobridge.mqtt.store.StoreException.Kind;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * the one that was written, or the file is refused and stays as it is; after a crash, and
  * only then, the last commit may be missing.
  */
+@Tag("slow")
 class StoreDamageTests {
 
 	@TempDir

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
  * A disk without room and a directory without permission, met by a process that goes on
  * running and works again when the cause is gone.
  */
+@Tag("slow")
 class StoreFaultTests {
 
 	@TempDir

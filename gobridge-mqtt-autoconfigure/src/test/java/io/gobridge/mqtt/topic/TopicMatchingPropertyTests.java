@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * plainest possible matcher on random input. Another seed at every run; it is printed and
  * can be given back with {@code -Dtopic.seed}.
  */
+@Tag("slow")
 class TopicMatchingPropertyTests {
 
 	private final long seed = Long.getLong("topic.seed", ThreadLocalRandom.current().nextLong());

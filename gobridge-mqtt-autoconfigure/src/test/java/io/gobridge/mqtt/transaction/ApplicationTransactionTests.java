@@ -80,6 +80,7 @@ import static org.awaitility.Awaitility.await;
 @CsvSource({ "false, false", "false, true", "true, false", "true, true" })
 @EnabledIfPostgreSql
 @EnabledIfMosquitto
+@Tag("slow")
 class ApplicationTransactionTests {
 
 	private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -591,7 +592,6 @@ class ApplicationTransactionTests {
 	}
 
 	@Test
-	@Tag("thorough")
 	void waitingRouteSurvivesACrashOfTheDatabase() {
 		AtomicInteger calls = new AtomicInteger();
 		handle("waiting", (ack) -> {

@@ -14,6 +14,7 @@ import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.MqttCredentialsProvider;
 import io.gobridge.mqtt.session.ProtocolVersion;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * What the CONNECT says, and what is made of the CONNACK.
  */
+@Tag("slow")
 class ConnectPacketTests {
 
 	private final ScriptedBroker broker = ScriptedBroker.run();

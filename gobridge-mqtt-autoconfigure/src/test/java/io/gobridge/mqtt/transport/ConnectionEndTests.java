@@ -30,6 +30,7 @@ import io.gobridge.mqtt.transport.codec.MalformedPacketTests;
 import io.gobridge.mqtt.transport.codec.PacketFrames;
 import io.gobridge.mqtt.transport.codec.PacketReader;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -42,6 +43,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * The ways in which a connection, or an attempt at one, ends.
  */
+@Tag("slow")
 class ConnectionEndTests {
 
 	private final ScriptedBroker broker = ScriptedBroker.run();

@@ -16,6 +16,7 @@ import com.hivemq.extension.sdk.api.parameter.ExtensionStopOutput;
 import com.hivemq.extension.sdk.api.services.Services;
 import io.gobridge.mqtt.broker.HiveMqBroker;
 import io.gobridge.mqtt.session.BrokerConnection;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -26,6 +27,7 @@ import static org.awaitility.Awaitility.await;
  * Enhanced authentication with a broker that takes it seriously.
  */
 @Timeout(120)
+@Tag("slow")
 class EnhancedAuthenticationOnHiveMqTests {
 
 	@Test

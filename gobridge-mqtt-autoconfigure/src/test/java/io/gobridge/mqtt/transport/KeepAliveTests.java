@@ -17,6 +17,7 @@ import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.transport.KeepAlive.Verdict;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,6 +26,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * Tests for {@link KeepAlive}, alone on a stepped clock and on the wire.
  */
+@Tag("slow")
 class KeepAliveTests {
 
 	@Nested

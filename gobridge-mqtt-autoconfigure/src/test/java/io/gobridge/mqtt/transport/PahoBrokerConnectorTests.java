@@ -16,6 +16,7 @@ import io.gobridge.mqtt.session.ConnectionListener.PublishAnswer;
 import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.SubscriptionAck;
 import io.gobridge.mqtt.session.SubscriptionRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,6 +25,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * Tests for {@link PahoBrokerConnector} against real brokers.
  */
+@Tag("slow")
 class PahoBrokerConnectorTests {
 
 	@Test

@@ -34,6 +34,7 @@ import org.eclipse.paho.mqttv5.common.MqttMessage;
 import org.eclipse.paho.mqttv5.common.MqttSubscription;
 import org.eclipse.paho.mqttv5.common.packet.MqttProperties;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -44,6 +45,7 @@ import static org.awaitility.Awaitility.await;
  * What Paho 1.2.5 cannot be trusted with. Every hazard is shown twice: Paho used the
  * usual way has it, our connection has not.
  */
+@Tag("slow")
 class PahoHazardTests {
 
 	private static final byte[] PAYLOAD = "payload".getBytes(StandardCharsets.UTF_8);

@@ -20,6 +20,7 @@ import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.Disconnection.Kind;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -29,6 +30,7 @@ import static org.awaitility.Awaitility.await;
  * Whatever ends a connection, in whatever state, all threads end, Paho's and ours, and
  * nothing is printed.
  */
+@Tag("slow")
 class PahoThreadTests {
 
 	private static final int CYCLES = 50;

@@ -14,6 +14,7 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.read.ListAppender;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @SpringBootTest(classes = EmbeddedMqttBrokerTests.Application.class,
 		properties = { "logging.level.io.example=trace", "logging.level.oshi=info" })
 @EmbeddedMqttBroker
+@Tag("slow")
 class ApplicationLoggingTests {
 
 	private final LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();

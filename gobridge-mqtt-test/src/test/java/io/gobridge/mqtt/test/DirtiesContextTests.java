@@ -5,6 +5,7 @@ import java.util.List;
 
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -19,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @SpringBootTest(classes = WholeApplicationTests.Application.class, properties = "spring.application.name=dirty")
 @EmbeddedMqttBroker
 @DirtiesContext(classMode = ClassMode.AFTER_EACH_TEST_METHOD)
+@Tag("slow")
 class DirtiesContextTests {
 
 	private static final List<MqttTestBroker> earlier = new ArrayList<>();

@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 import io.gobridge.mqtt.autoconfigure.MqttConnectionDetails;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.mockito.Mockito;
@@ -27,6 +28,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 /**
  * Tests for {@link EmbeddedBrokerContextCustomizer} and its factory.
  */
+@Tag("slow")
 class EmbeddedBrokerContextCustomizerTests {
 
 	private final EmbeddedBrokerContextCustomizerFactory factory = new EmbeddedBrokerContextCustomizerFactory();

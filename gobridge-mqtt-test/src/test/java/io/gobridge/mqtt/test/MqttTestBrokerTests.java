@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,6 +31,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
  * Tests for {@link MqttTestBroker} with a second broker that was started later, since
  * HiveMQ keeps the services of an extension in static fields.
  */
+@Tag("slow")
 class MqttTestBrokerTests {
 
 	private static final MqttTestBroker broker = MqttTestBroker.run(0);

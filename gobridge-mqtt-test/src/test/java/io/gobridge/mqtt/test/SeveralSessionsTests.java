@@ -7,6 +7,7 @@ import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttSessionCustomizer;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.mockito.Mockito;
 
@@ -21,6 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Applications with several sessions, each with a broker of its own in production.
  */
+@Tag("slow")
 class SeveralSessionsTests {
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()

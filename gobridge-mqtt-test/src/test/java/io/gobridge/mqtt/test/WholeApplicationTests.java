@@ -8,6 +8,7 @@ import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.TopicVariable;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Autowired;
@@ -27,6 +28,7 @@ import static org.assertj.core.api.Assertions.tuple;
 				"gobridge.mqtt.proxy.url=http://proxy.invalid", "gobridge.mqtt.ssl.alpn=mqtt",
 				"gobridge.mqtt.reconnect.initial-delay=50ms" })
 @EmbeddedMqttBroker
+@Tag("slow")
 class WholeApplicationTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);

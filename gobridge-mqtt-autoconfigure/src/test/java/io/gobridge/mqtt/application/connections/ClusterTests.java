@@ -67,6 +67,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Timeout(300)
 @EnabledIfMosquitto
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class ClusterTests {
 
 	private static final String CLUSTER = "gobridge.mqtt.cluster-id=plant";
@@ -107,6 +108,7 @@ class ClusterTests {
 	}
 
 	@Test
+	@Tag("smoke")
 	void tenThousandMessagesSurviveTheLossOfTheFirstAddress() {
 		cluster().run((context) -> {
 			awaitState(context, SessionState.ACTIVE);
@@ -214,7 +216,6 @@ class ClusterTests {
 		}
 	}
 
-	@Tag("thorough")
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
 	void sessionIsRetiredWhileTheFirstAddressIsDown(boolean named) {

@@ -33,6 +33,7 @@ import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -60,6 +61,7 @@ import static org.awaitility.Awaitility.await;
 @EnabledIfMosquitto
 @ExtendWith(OutputCaptureExtension.class)
 @Timeout(120)
+@Tag("slow")
 class ProxyTests {
 
 	private static final String HOST = ScriptedProxy.HIDDEN_HOST;
@@ -113,6 +115,7 @@ class ProxyTests {
 	}
 
 	@Test
+	@Tag("smoke")
 	void tlsVerifiesTheBroker() throws IOException {
 		try (ScriptedProxy proxy = ScriptedProxy.run()) {
 			assertThat(failure(application("mqtts", "url=mqtts://other.invalid:" + broker.tlsPort(),

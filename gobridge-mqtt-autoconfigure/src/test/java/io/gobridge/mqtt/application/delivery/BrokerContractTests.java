@@ -37,6 +37,7 @@ import io.gobridge.mqtt.session.SessionState;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,8 +54,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
  * What the engine does with every broker, and what every broker does otherwise: just what
  * its {@link BrokerKind} declares.
  */
-@BrokerMatrix
+@BrokerMatrix(value = BrokerKind.MOSQUITTO,
+		full = { BrokerKind.HIVEMQ, BrokerKind.ARTEMIS, BrokerKind.MOSQUITTO_311, BrokerKind.RABBITMQ,
+				BrokerKind.RABBITMQ_4, BrokerKind.ACTIVEMQ, BrokerKind.MOQUETTE })
 @Timeout(300)
+@Tag("slow")
 class BrokerContractTests {
 
 	/** One for all tests. */

@@ -33,6 +33,7 @@ import static org.awaitility.Awaitility.await;
  * The first limit in the README: a broker confirms messages beyond its queue limit, and
  * drops them unnoticed. {@code InboxEventsTests} sends the same traffic to an inbox.
  */
+@Tag("slow")
 class BrokerQueueLimitTests {
 
 	private static final int DEFAULT_QUEUE = 1000;
@@ -61,7 +62,6 @@ class BrokerQueueLimitTests {
 	}
 
 	@Test
-	@Tag("thorough")
 	void hiveMqDropsBeyondItsDefaultQueue() {
 		try (HiveMqBroker broker = HiveMqBroker.builder().inMemory().start()) {
 			assertLosses(broker);
@@ -69,7 +69,6 @@ class BrokerQueueLimitTests {
 	}
 
 	@Test
-	@Tag("thorough")
 	void hiveMqDropsNothingWithARaisedQueue() {
 		try (HiveMqBroker broker = HiveMqBroker.builder().inMemory().maxQueueSize(2000).start()) {
 			assertNoLoss(broker);

@@ -26,6 +26,7 @@ import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +50,7 @@ import static org.awaitility.Awaitility.await;
  */
 @EnabledIfMosquitto
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class BrokerQueueingTests {
 
 	@Test

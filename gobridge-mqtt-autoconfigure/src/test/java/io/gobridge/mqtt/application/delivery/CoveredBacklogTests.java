@@ -15,6 +15,7 @@ import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.router.support.RouterStatistics.Event;
 import io.gobridge.mqtt.router.support.WaitingTopic;
 import io.gobridge.mqtt.session.SessionState;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -26,6 +27,7 @@ import static org.awaitility.Awaitility.await;
  * Maximum.
  */
 @Timeout(300)
+@Tag("slow")
 class CoveredBacklogTests {
 
 	private static final int MESSAGES = 500;

@@ -35,7 +35,7 @@ import static org.awaitility.Awaitility.await;
  */
 @Timeout(600)
 @EnabledIfMosquitto
-@Tag("thorough")
+@Tag("slow")
 class EnduranceTests {
 
 	private static final int RECONNECTS = Integer.getInteger("endurance.reconnects", 40);

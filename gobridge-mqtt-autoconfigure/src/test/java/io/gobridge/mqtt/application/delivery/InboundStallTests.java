@@ -17,6 +17,7 @@ import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.session.SessionProtocol;
 import io.gobridge.mqtt.session.SessionState;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import static org.awaitility.Awaitility.await;
  * Messages that must not stall a session on a Mosquitto with default settings.
  */
 @EnabledIfMosquitto
+@Tag("slow")
 class InboundStallTests {
 
 	private final MosquittoBroker broker = MosquittoBroker.run();

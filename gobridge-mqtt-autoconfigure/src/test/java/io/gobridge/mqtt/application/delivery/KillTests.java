@@ -31,7 +31,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
  * handles a QoS 2 message twice. {@code -Dkill.messages} and {@code -Dkill.times} make it
  * longer than the suite has time for.
  */
-@BrokerMatrix(BrokerKind.MOSQUITTO)
+@BrokerMatrix(value = BrokerKind.MOSQUITTO,
+		full = { BrokerKind.MOSQUITTO_311, BrokerKind.RABBITMQ, BrokerKind.RABBITMQ_4, BrokerKind.ACTIVEMQ,
+				BrokerKind.MOQUETTE })
 @Timeout(900)
 class KillTests {
 

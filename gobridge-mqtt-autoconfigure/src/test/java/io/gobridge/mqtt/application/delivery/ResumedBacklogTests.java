@@ -30,6 +30,7 @@ import static org.awaitility.Awaitility.await;
  * broker goes beyond the Receive Maximum depends on how fast acknowledgements come, so
  * nothing is asserted of the number of connections it takes.
  */
+@Tag("slow")
 class ResumedBacklogTests {
 
 	private static final int MESSAGES = 3_000;
@@ -55,7 +56,6 @@ class ResumedBacklogTests {
 	}
 
 	@Test
-	@Tag("thorough")
 	void isHandledInOrderOnHiveMq() {
 		try (HiveMqBroker broker = HiveMqBroker.builder().maxQueueSize(MESSAGES + 1).start()) {
 			resume(broker.url(), broker.port(), 1);

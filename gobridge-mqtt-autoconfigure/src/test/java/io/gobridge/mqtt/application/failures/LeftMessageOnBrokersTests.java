@@ -36,6 +36,7 @@ import static org.awaitility.Awaitility.await;
  * what it costs the messages on other topics behind it.
  */
 @Timeout(300)
+@Tag("slow")
 class LeftMessageOnBrokersTests {
 
 	/** When a route that leaves a message again gets another connection. */
@@ -82,7 +83,6 @@ class LeftMessageOnBrokersTests {
 	}
 
 	@Nested
-	@Tag("thorough")
 	class OnArtemis extends Scenarios {
 
 		private final ArtemisBroker broker = ArtemisBroker.run();

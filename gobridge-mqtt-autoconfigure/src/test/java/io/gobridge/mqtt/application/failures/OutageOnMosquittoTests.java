@@ -52,6 +52,7 @@ import static org.awaitility.Awaitility.await;
  * Routes that wait for a real database, and for a real broker.
  */
 @EnabledIfMosquitto
+@Tag("slow")
 class OutageOnMosquittoTests {
 
 	private static final List<String> NUMBERS = IntStream.range(0, 60).mapToObj(Integer::toString).toList();
@@ -70,6 +71,7 @@ class OutageOnMosquittoTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "inbox.enabled=true", "route.on-outage=wait" })
 	@EnabledIfPostgreSql
+	@Tag("smoke")
 	void everyKindOfRouteStoresAllRowsInOrderAfterTheDatabaseWasDown(String setting) {
 		try (MosquittoBroker broker = MosquittoBroker.run();
 				TestClient peer = TestClient.connect(broker.port());
@@ -123,7 +125,6 @@ class OutageOnMosquittoTests {
 	}
 
 	@Test
-	@Tag("thorough")
 	void aStopLeavesTheMessagesInTheInbox() {
 		withoutBroker((context, peer, tap) -> {
 			MqttSession session = context.getBean(MqttSession.class);

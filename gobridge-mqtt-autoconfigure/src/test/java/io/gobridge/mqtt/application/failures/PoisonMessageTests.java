@@ -38,6 +38,7 @@ import static org.awaitility.Awaitility.await;
  * what it costs the others.
  */
 @Timeout(240)
+@Tag("slow")
 class PoisonMessageTests {
 
 	private static final boolean MEASURED = Integer.getInteger("poison.messages") != null;
@@ -62,7 +63,6 @@ class PoisonMessageTests {
 	}
 
 	@Test
-	@Tag("thorough")
 	void onHiveMq() {
 		try (HiveMqBroker broker = HiveMqBroker.builder().inMemory().maxQueueSize(GOOD + 2).start()) {
 			all("HiveMQ", broker.port());

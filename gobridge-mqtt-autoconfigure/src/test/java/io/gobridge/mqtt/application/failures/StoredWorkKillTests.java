@@ -56,7 +56,7 @@ import static org.awaitility.Awaitility.await;
  * next one finishes the work, and no message is lost.
  */
 @EnabledIfMosquitto
-@Tag("thorough")
+@Tag("slow")
 @Timeout(300)
 class StoredWorkKillTests {
 

@@ -13,6 +13,7 @@ import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.session.ConnectionListener.Poison;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * cannot be read can be answered with nothing.
  */
 @Timeout(300)
+@Tag("slow")
 class UnreadableMessageTests {
 
 	private final List<String> handled = new CopyOnWriteArrayList<>();

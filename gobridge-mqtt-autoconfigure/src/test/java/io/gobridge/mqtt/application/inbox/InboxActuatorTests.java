@@ -29,6 +29,7 @@ import io.gobridge.mqtt.session.SteppedClock;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,6 +54,7 @@ import static org.awaitility.Awaitility.await;
  */
 @EnabledIfMosquitto
 @Timeout(120)
+@Tag("slow")
 class InboxActuatorTests {
 
 	@AutoClose
@@ -65,6 +67,7 @@ class InboxActuatorTests {
 	private Path store;
 
 	@Test
+	@Tag("smoke")
 	void showsABacklogGrowAndDrain() {
 		application().withBean(Readings.class).run((context) -> {
 			Semaphore permits = context.getBean(Readings.class).permits;

@@ -38,6 +38,7 @@ import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.SessionState;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +57,7 @@ import static org.mockito.Mockito.mock;
 /** What becomes of a backlog when routes, sessions and settings change. */
 @Timeout(120)
 @EnabledIfMosquitto
+@Tag("slow")
 class InboxBacklogTests {
 
 	/** More than a window and what is read ahead. */
@@ -101,6 +103,7 @@ class InboxBacklogTests {
 	}
 
 	@Test
+	@Tag("smoke")
 	void renamedRouteInheritsTheBacklogAndAnEarlierPeerDoesNot() {
 		leaveBacklog(paused("old", "a"), route("peer", "a"));
 		run(application(route("new", "a"), route("peer", "a")), (engine) -> {

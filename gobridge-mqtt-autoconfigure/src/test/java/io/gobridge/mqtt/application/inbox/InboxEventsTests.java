@@ -25,6 +25,7 @@ import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import io.gobridge.mqtt.store.PostgreSql;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +51,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 @EnabledIfPostgreSql
 @ParameterizedClass(name = "{0}")
 @EnumSource(names = { "MOSQUITTO", "MOSQUITTO_311", "HIVEMQ" })
+@Tag("slow")
 class InboxEventsTests {
 
 	/** More than a queue of 1,000 and a window of 192. */

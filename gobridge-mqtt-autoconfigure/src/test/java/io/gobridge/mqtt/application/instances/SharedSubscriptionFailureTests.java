@@ -25,6 +25,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * Who gets the share of a group's member that has lost its connection.
  */
+@Tag("slow")
 class SharedSubscriptionFailureTests {
 
 	private static final List<String> JOBS = IntStream.range(0, 20).mapToObj(Integer::toString).toList();
@@ -35,6 +36,7 @@ class SharedSubscriptionFailureTests {
 
 	@Test
 	@EnabledIfMosquitto
+	@Tag("smoke")
 	void mosquittoKeepsItUntilTheMemberReturns() {
 		try (MosquittoBroker broker = MosquittoBroker.run(); TcpTap tap = TcpTap.to(broker.port())) {
 			withAFailedMember(broker, tap, () -> {
@@ -47,7 +49,6 @@ class SharedSubscriptionFailureTests {
 	}
 
 	@Test
-	@Tag("thorough")
 	void hiveMqGivesItToTheOtherMember() {
 		try (HiveMqBroker broker = HiveMqBroker.builder().inMemory().start(); TcpTap tap = TcpTap.to(broker.port())) {
 			withAFailedMember(broker, tap,

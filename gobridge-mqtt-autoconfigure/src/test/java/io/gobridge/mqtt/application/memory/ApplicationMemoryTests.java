@@ -47,7 +47,7 @@ import static org.awaitility.Awaitility.await;
  * Runs applications whose replies or sessions together exceed the 128 MB heap of a child
  * process. The broker has an ACL, so that it refuses some replies.
  */
-@Tag("thorough")
+@Tag("slow")
 @Timeout(300)
 @EnabledIfMosquitto
 class ApplicationMemoryTests {

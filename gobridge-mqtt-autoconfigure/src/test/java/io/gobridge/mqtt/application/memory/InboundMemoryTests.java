@@ -5,6 +5,7 @@ import java.util.List;
 
 import io.gobridge.mqtt.store.ChildProcess;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -14,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Floods each inbound queue with more than the 128 MB heap of a child process.
  */
+@Tag("slow")
 class InboundMemoryTests {
 
 	private static ChildProcess child;

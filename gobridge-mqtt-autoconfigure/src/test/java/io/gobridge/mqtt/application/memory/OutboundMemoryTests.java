@@ -10,6 +10,7 @@ import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.store.ChildProcess;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import io.gobridge.mqtt.store.PostgreSql;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Publishing in a process with a heap of 128 MB.
  */
 @Timeout(300)
+@Tag("slow")
 class OutboundMemoryTests {
 
 	@TempDir

@@ -18,6 +18,7 @@ import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -46,6 +47,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
  */
 @Timeout(300)
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class EndpointArgumentsTests {
 
 	@TempDir

@@ -17,6 +17,7 @@ import io.gobridge.mqtt.broker.ScriptedConnection;
 import io.gobridge.mqtt.retire.FastClock;
 import io.gobridge.mqtt.route.MqttRoute;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +45,7 @@ import static org.awaitility.Awaitility.await;
  * for the management, and WebFlux.
  */
 @Timeout(300)
+@Tag("slow")
 class EndpointsOverHttpTests {
 
 	private static final String JSON = "application/json";

@@ -44,6 +44,7 @@ import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.data.StatusData;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
@@ -74,6 +75,7 @@ import static org.awaitility.Awaitility.await;
  * a tracer or a peer does keeps a message from being handled or published.
  */
 @Timeout(300)
+@Tag("slow")
 class TracedDeliveryTests {
 
 	private static final String TRACE = "4bf92f3577b34da6a3ce929d0e0e4736";

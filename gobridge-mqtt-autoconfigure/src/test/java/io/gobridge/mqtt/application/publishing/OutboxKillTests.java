@@ -36,6 +36,7 @@ import static org.awaitility.Awaitility.await;
  * them; HiveMQ is stopped with its process, this one, alive.
  */
 @Timeout(1800)
+@Tag("slow")
 class OutboxKillTests {
 
 	private static final int MESSAGES = Integer.getInteger("outbox.messages", 1_200);
@@ -59,7 +60,6 @@ class OutboxKillTests {
 	}
 
 	@Test
-	@Tag("thorough")
 	void hiveMq() throws IOException {
 		try (HiveMqBroker broker = HiveMqBroker.builder().maxQueueSize(4 * MESSAGES).start()) {
 			killInTurn(broker.port(), broker::restart);

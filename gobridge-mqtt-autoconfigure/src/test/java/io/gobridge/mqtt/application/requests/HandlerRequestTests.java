@@ -22,6 +22,7 @@ import io.gobridge.mqtt.publish.PublishOptions;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -47,6 +48,7 @@ import static org.awaitility.Awaitility.await;
 @Timeout(120)
 @EnabledIfMosquitto
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class HandlerRequestTests {
 
 	private final MosquittoBroker broker = MosquittoBroker.run();

@@ -22,6 +22,7 @@ import io.gobridge.mqtt.publish.MqttRequestException.Kind;
 import io.gobridge.mqtt.publish.RequestStatistics;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.router.support.RouterStatistics.Event;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import static org.awaitility.Awaitility.await;
  * Which packets a request makes, and in which order.
  */
 @Timeout(300)
+@Tag("slow")
 class RequestPacketsTests {
 
 	private static final String REPLIES = "asker/replies/0";

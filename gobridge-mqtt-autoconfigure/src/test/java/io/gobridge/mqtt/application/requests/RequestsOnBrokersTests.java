@@ -75,7 +75,7 @@ class RequestsOnBrokersTests {
 	}
 
 	@Nested
-	@Tag("thorough")
+	@Tag("slow")
 	class OnHiveMq extends Scenarios {
 
 		private final HiveMqBroker broker = HiveMqBroker.builder().inMemory().maxQueueSize(100_000).start();

@@ -46,7 +46,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
  * The session of a client identifier that is no longer used, at the brokers as they are.
  * It was used with MQTT 5, and is ended with what the broker is spoken to with here.
  */
-@BrokerMatrix({ BrokerKind.MOSQUITTO, BrokerKind.MOSQUITTO_311, BrokerKind.HIVEMQ, BrokerKind.ARTEMIS })
+@BrokerMatrix(value = BrokerKind.MOSQUITTO, full = { BrokerKind.MOSQUITTO_311, BrokerKind.HIVEMQ, BrokerKind.ARTEMIS })
 @Timeout(600)
 class RetirementOnBrokersTests {
 

@@ -39,6 +39,7 @@ import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.gobridge.mqtt.store.TestDatabase;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +55,7 @@ import static org.awaitility.Awaitility.await;
  * What is sent to the broker to end a session, and what can keep it from ending.
  */
 @Timeout(120)
+@Tag("slow")
 class RetirementTests {
 
 	private static final Duration PATIENCE = Duration.ofSeconds(30);

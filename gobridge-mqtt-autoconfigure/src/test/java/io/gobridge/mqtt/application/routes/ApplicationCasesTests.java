@@ -16,6 +16,7 @@ import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -31,6 +32,7 @@ import static org.awaitility.Awaitility.await;
  */
 @EnabledIfMosquitto
 @Timeout(300)
+@Tag("slow")
 class ApplicationCasesTests {
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()

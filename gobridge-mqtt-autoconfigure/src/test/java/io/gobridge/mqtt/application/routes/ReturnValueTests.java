@@ -56,6 +56,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -92,6 +93,7 @@ import static org.awaitility.Awaitility.await;
 @EnabledIfMosquitto
 @Timeout(120)
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class ReturnValueTests {
 
 	private static final Map<String, Supplier<Object>> results = new ConcurrentHashMap<>();
@@ -420,6 +422,7 @@ class ReturnValueTests {
 	}
 
 	@Test
+	@Tag("smoke")
 	void longFluxIsPublishedInOrderWhileItRuns() {
 		List<String> expected = IntStream.range(0, 200).mapToObj((i) -> i + "x".repeat(1000)).toList();
 		CompletableFuture<String> end = new CompletableFuture<>();

@@ -51,6 +51,7 @@ import io.gobridge.mqtt.session.SessionState;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
@@ -81,6 +82,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 @EnabledIfMosquitto
 @ParameterizedClass(name = "{0}")
 @EnumSource(RouteContractTests.Source.class)
+@Tag("slow")
 class RouteContractTests {
 
 	private static final int RECEIVE_MAXIMUM = 192;

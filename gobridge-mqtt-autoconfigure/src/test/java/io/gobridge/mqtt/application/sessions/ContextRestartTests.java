@@ -11,6 +11,7 @@ import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -31,6 +32,7 @@ import static org.awaitility.Awaitility.await;
  * or whose context is refreshed.
  */
 @Timeout(180)
+@Tag("slow")
 class ContextRestartTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(60);

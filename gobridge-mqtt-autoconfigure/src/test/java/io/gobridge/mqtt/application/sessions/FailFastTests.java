@@ -16,6 +16,7 @@ import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.event.MqttSessionConnectedEvent;
 import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * minutes: what is known earlier must fail earlier.
  */
 @Timeout(300)
+@Tag("slow")
 class FailFastTests {
 
 	@TempDir

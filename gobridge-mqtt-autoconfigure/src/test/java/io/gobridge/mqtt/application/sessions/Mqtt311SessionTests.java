@@ -28,6 +28,7 @@ import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.event.MqttSessionLostEvent;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ import static org.awaitility.Awaitility.await;
  * what only brokers of MQTT 3.1.1 may do.
  */
 @Timeout(120)
+@Tag("slow")
 class Mqtt311SessionTests {
 
 	private final ScriptedBroker broker = ScriptedBroker.run();

@@ -18,6 +18,7 @@ import io.gobridge.mqtt.broker.ScriptedConnection;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSettings;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import static org.awaitility.Awaitility.await;
  * How many packets a connection costs.
  */
 @Timeout(300)
+@Tag("slow")
 class ReconnectPacketsTests {
 
 	private static final int ROUTES = 40;

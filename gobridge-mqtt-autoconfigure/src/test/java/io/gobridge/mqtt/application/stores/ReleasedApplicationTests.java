@@ -24,6 +24,7 @@ import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.ReleasedData;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,6 +39,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @Timeout(180)
 @EnabledIfMosquitto
+@Tag("slow")
 class ReleasedApplicationTests {
 
 	private static final Map<String, Long> DEAD_LETTERS = Map.of("f8974e9", 7L, "0fc4182", 13L, "21927824", 16L);

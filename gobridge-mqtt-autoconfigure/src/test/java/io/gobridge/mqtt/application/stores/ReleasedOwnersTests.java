@@ -11,6 +11,7 @@ import io.gobridge.mqtt.engine.inventory.RecordStore;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.JdbcStore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -23,6 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Opens the columns that schema versions 3 and 4 added.
  */
+@Tag("slow")
 class ReleasedOwnersTests {
 
 	@ParameterizedTest

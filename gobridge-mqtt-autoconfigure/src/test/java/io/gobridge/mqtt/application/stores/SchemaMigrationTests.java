@@ -68,6 +68,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
  */
 @Timeout(120)
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class SchemaMigrationTests {
 
 	private static final String MIGRATIONS = "io/gobridge/mqtt/store/jdbc/migration/";
@@ -189,6 +190,7 @@ class SchemaMigrationTests {
 			"migration/%s/R__gobridge_003.sql, ec8fee0bee3fd7d368582886d22459fb",
 			"migration/%s/R__gobridge_004.sql, a39ee912c46bc9372e276a02d5430efd",
 			"deduplication/%s/R__gobridge_deduplication_001.sql, 53d3ce452f9b08834bc629b479e8eea3" })
+	@Tag("smoke")
 	void shippedScriptsNeverChange(String path, String checksum) throws IOException {
 		StringBuilder scripts = new StringBuilder();
 		for (String platform : List.of("h2", "mariadb", "mysql", "postgresql")) {
@@ -233,7 +235,6 @@ class SchemaMigrationTests {
 		assertCurrent(kind, database);
 	}
 
-	@Tag("thorough")
 	@ParameterizedTest
 	@EnumSource(names = { "POSTGRESQL", "MARIADB" })
 	void optionalMigrationGivesWayToALongReader(DatabaseKind kind, CapturedOutput output) throws SQLException {

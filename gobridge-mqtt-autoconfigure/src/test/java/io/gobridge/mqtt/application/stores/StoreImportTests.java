@@ -82,6 +82,7 @@ import static org.awaitility.Awaitility.await;
 @Timeout(300)
 @EnabledIfMosquitto
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class StoreImportTests {
 
 	private static final String IMPORT = "gobridge.mqtt.store.import-from";
@@ -312,7 +313,6 @@ class StoreImportTests {
 	}
 
 	@Test
-	@Tag("thorough")
 	void changedClientIdIsReportedWithAJdbcLedger() {
 		// The shortest renewal interval.
 		ApplicationContextRunner application = application("app", "jdbc")

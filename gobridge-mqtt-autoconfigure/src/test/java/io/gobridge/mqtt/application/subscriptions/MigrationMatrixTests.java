@@ -27,6 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * one at each step there is; without it one session goes through a few kills in a row.
  */
 @Timeout(1800)
+@Tag("slow")
 class MigrationMatrixTests {
 
 	@TempDir
@@ -41,7 +42,6 @@ class MigrationMatrixTests {
 	}
 
 	@Test
-	@Tag("thorough")
 	void killedInARowOnHiveMq() throws IOException {
 		try (HiveMqBroker broker = HiveMqBroker.builder().inMemory().start()) {
 			killedInARow(broker.port());

@@ -68,6 +68,7 @@ import static org.awaitility.Awaitility.await;
  * What an older installation has left at a real broker, and what becomes of it.
  */
 @Timeout(300)
+@Tag("slow")
 class MigrationOnBrokersTests {
 
 	@Nested
@@ -94,7 +95,6 @@ class MigrationOnBrokersTests {
 	}
 
 	@Nested
-	@Tag("thorough")
 	class OnHiveMq extends Scenarios {
 
 		private final HiveMqBroker broker = HiveMqBroker.builder().inMemory().start();

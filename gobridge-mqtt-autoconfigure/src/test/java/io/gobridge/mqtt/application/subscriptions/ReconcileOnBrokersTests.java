@@ -86,7 +86,7 @@ class ReconcileOnBrokersTests {
 	}
 
 	@Nested
-	@Tag("thorough")
+	@Tag("slow")
 	class OnHiveMq extends Scenarios {
 
 		private final HiveMqBroker broker = HiveMqBroker.builder().inMemory().start();

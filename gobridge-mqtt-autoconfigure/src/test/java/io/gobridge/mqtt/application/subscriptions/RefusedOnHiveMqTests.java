@@ -21,6 +21,7 @@ import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.event.MqttSubscriptionRefusedEvent;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -31,6 +32,7 @@ import static org.awaitility.Awaitility.await;
  * A broker that refuses a subscription for a while.
  */
 @Timeout(300)
+@Tag("slow")
 class RefusedOnHiveMqTests {
 
 	@Test

@@ -44,8 +44,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 /**
  * Messages of a removed filter that wait at the broker behind those of other filters.
  */
-@BrokerMatrix(BrokerKind.ARTEMIS)
+@BrokerMatrix(value = BrokerKind.ARTEMIS, full = BrokerKind.RABBITMQ_4)
 @Timeout(300)
+@Tag("slow")
 class RemovalBehindBacklogTests {
 
 	private static TestBroker broker;
@@ -125,7 +126,6 @@ class RemovalBehindBacklogTests {
 	}
 
 	/** The wanted backlog starves the others on every connection while it lasts. */
-	@Tag("thorough")
 	@ParameterizedTest
 	@ValueSource(strings = { "a/live", "b/live" })
 	void becomeDeadLettersAlthoughTrafficNeverPauses(String liveTopic) {
@@ -182,7 +182,6 @@ class RemovalBehindBacklogTests {
 	}
 
 	/** RabbitMQ 3.10 ignores an UNSUBSCRIBE for a filter of an earlier connection. */
-	@Tag("thorough")
 	@Test
 	void aFilterWithLiveTrafficIsRemoved() {
 		Installation.Version version = version("live").grace(Duration.ofSeconds(1));
@@ -193,7 +192,6 @@ class RemovalBehindBacklogTests {
 		}
 	}
 
-	@Tag("thorough")
 	@ParameterizedTest
 	@CsvSource({ "v2/0/#,v2.0/#,v2.0/", "v3.0/#,v3/0/#,v3.0/" })
 	void aFilterSurvivesTheRemovalOfItsOtherSpelling(String before, String after, String prefix) {

@@ -79,7 +79,7 @@ class UpgradeOnBrokersTests {
 	}
 
 	@Nested
-	@Tag("thorough")
+	@Tag("slow")
 	@EnabledIfMosquitto
 	class OnMosquittoWithMqtt311 extends OnMosquitto {
 
@@ -96,7 +96,7 @@ class UpgradeOnBrokersTests {
 	}
 
 	@Nested
-	@Tag("thorough")
+	@Tag("slow")
 	class OnHiveMq extends Scenarios {
 
 		private final HiveMqBroker broker = HiveMqBroker.builder().inMemory().maxQueueSize(100_000).start();
@@ -120,7 +120,7 @@ class UpgradeOnBrokersTests {
 	}
 
 	@Nested
-	@Tag("thorough")
+	@Tag("slow")
 	class OnArtemis extends Scenarios {
 
 		private final ArtemisBroker broker = ArtemisBroker.run();
@@ -177,11 +177,13 @@ class UpgradeOnBrokersTests {
 		}
 
 		@Test
+		@Tag("slow")
 		void whatWaitsForARemovedFilterBecomesDeadLetters() {
 			assertThat(removed("plain", null)).hasSize(REMOVED);
 		}
 
 		@Test
+		@Tag("slow")
 		void whatIsAcknowledgedOfARemovedSharedFilterBecomesDeadLetters() {
 			Set<String> letters = removed("shared", "g");
 			if (keepsWhatWaitsForAGroup()) {
@@ -357,6 +359,7 @@ class UpgradeOnBrokersTests {
 
 	@Test
 	@EnabledIfMosquitto
+	@Tag("slow")
 	void convergesWithinPacketsOf256Bytes(@TempDir Path folder) {
 		int many = 1000;
 		try (MosquittoBroker broker = MosquittoBroker.builder().config("max_packet_size 256").start();

@@ -39,6 +39,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 /**
  * What counts as an outage, with the exceptions of real drivers and clients.
  */
+@Tag("slow")
 class OutageFailuresTests {
 
 	private final OutageFailures failures = new OutageFailures(List.of());
@@ -142,7 +143,6 @@ class OutageFailuresTests {
 
 	@Test
 	@EnabledIfMariaDb
-	@Tag("thorough")
 	void tellsAnOutageOfMariaDbFromAStatementTimeout() {
 		try (MariaDb database = MariaDb.start(); HikariDataSource pool = pool(database.dataSource())) {
 			inEachTransaction(pool, (transaction) -> {

@@ -28,6 +28,7 @@ import io.gobridge.mqtt.router.support.RouterStatistics.FailureOutcome;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.InboundFlow;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -37,6 +38,7 @@ import static org.awaitility.Awaitility.await;
  * A route that waits for its dependency. Lanes have real threads; the timeout runs on the
  * stepped clock.
  */
+@Tag("slow")
 class OutageTests extends RouterFixture {
 
 	private static final Duration TIMEOUT = RouterSettings.Outages.DEFAULT.timeout();

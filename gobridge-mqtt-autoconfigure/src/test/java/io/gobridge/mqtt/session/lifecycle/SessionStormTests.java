@@ -27,6 +27,7 @@ import io.gobridge.mqtt.session.event.MqttSessionConnectedEvent;
 import io.gobridge.mqtt.session.event.MqttSessionEvent;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -39,6 +40,7 @@ import static org.mockito.Mockito.mock;
 /**
  * Tests for {@link ManagedSession} on its real thread, with many connections and callers.
  */
+@Tag("slow")
 class SessionStormTests {
 
 	private static final int CYCLES = 200;

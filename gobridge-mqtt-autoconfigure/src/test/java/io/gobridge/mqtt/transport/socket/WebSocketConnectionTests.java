@@ -36,6 +36,7 @@ import io.gobridge.mqtt.transport.WireFixture;
 import org.eclipse.paho.mqttv5.client.MqttAsyncClient;
 import org.eclipse.paho.mqttv5.client.persist.MemoryPersistence;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,6 +48,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * Connections over WebSocket.
  */
+@Tag("slow")
 class WebSocketConnectionTests {
 
 	@Test

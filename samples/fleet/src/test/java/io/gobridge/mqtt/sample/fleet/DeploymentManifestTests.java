@@ -16,6 +16,7 @@ import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.test.EmbeddedHiveMq;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import static org.awaitility.Awaitility.await;
  */
 @EnabledIf(value = "io.gobridge.mqtt.sample.fleet.KilledLeaderTests#postgreSqlIsInstalled",
 		disabledReason = "there is no /usr/lib/postgresql")
+@Tag("slow")
 class DeploymentManifestTests {
 
 	private static final Duration PATIENCE = Duration.ofSeconds(60);

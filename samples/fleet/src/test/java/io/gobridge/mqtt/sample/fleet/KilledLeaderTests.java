@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import static org.awaitility.Awaitility.await;
  * leader is killed.
  */
 @EnabledIf(value = "postgreSqlIsInstalled", disabledReason = "there is no /usr/lib/postgresql")
+@Tag("slow")
 class KilledLeaderTests {
 
 	private static final Duration PATIENCE = Duration.ofSeconds(180);

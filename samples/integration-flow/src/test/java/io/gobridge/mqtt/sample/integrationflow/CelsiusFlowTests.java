@@ -8,6 +8,7 @@ import io.gobridge.mqtt.route.MqttRouteSnapshot;
 import io.gobridge.mqtt.test.EmbeddedMqttBroker;
 import io.gobridge.mqtt.test.MqttTestBroker;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Autowired;
@@ -21,6 +22,7 @@ import static org.awaitility.Awaitility.await;
  */
 @SpringBootTest(properties = { "sample.embedded-broker=false", "sample.simulator=false" })
 @EmbeddedMqttBroker
+@Tag("slow")
 class CelsiusFlowTests {
 
 	private final MqttTestBroker broker;

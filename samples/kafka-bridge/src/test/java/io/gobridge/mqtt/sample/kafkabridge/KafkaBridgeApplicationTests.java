@@ -5,6 +5,7 @@ import java.time.Duration;
 import io.gobridge.mqtt.autoconfigure.MqttConnectionDetails;
 import io.gobridge.mqtt.test.EmbeddedHiveMq;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -28,6 +29,7 @@ import static org.awaitility.Awaitility.await;
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT, properties = "gobridge.mqtt.store.path=target/gobridge")
 @DirtiesContext
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class KafkaBridgeApplicationTests {
 
 	@Test

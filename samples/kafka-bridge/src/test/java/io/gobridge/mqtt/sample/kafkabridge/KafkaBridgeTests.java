@@ -17,6 +17,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Autowired;
@@ -48,6 +49,7 @@ import static org.awaitility.Awaitility.await;
 @EmbeddedKafka(partitions = KafkaBridgeTests.PARTITIONS, topics = KafkaBridgeTests.KAFKA_TOPIC)
 @DirtiesContext
 @Import(KafkaBridgeTests.DeadLetters.class)
+@Tag("slow")
 class KafkaBridgeTests {
 
 	static final int RECEIVE_MAXIMUM = 10;

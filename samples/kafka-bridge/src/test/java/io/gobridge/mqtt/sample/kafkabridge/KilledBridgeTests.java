@@ -20,6 +20,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * before it sends them, so the process has messages then that Kafka has not: had they
  * been acknowledged, they would be missing.
  */
+@Tag("slow")
 class KilledBridgeTests {
 
 	private static final String KAFKA_TOPIC = "readings";

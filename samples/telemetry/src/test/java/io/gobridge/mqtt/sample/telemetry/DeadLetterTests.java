@@ -8,6 +8,7 @@ import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.event.MqttDeadLetteredEvent;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -33,6 +34,7 @@ import static org.awaitility.Awaitility.await;
 		properties = { "sample.simulator=false", "gobridge.mqtt.route.retry.max-retries=1",
 				"gobridge.mqtt.route.retry.initial-interval=10ms" })
 @Import(DeadLetterTests.Machines.class)
+@Tag("slow")
 class DeadLetterTests {
 
 	private final MqttTemplate template;

@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import io.gobridge.mqtt.Runbook;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -32,6 +33,7 @@ import static org.awaitility.Awaitility.await;
 @EnabledIfPrometheus
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT, properties = "spring.test.metrics.export=true")
 @TestInstance(Lifecycle.PER_CLASS)
+@Tag("slow")
 class MonitoringTests {
 
 	private static final Path OPERATIONS = Path.of("../../docs/operations");

@@ -11,6 +11,7 @@ import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -38,6 +39,7 @@ import static org.awaitility.Awaitility.await;
 @EnabledIfChromium
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT, properties = "spring.test.metrics.export=true")
 @TestInstance(Lifecycle.PER_CLASS)
+@Tag("slow")
 class PageTests {
 
 	private static final Duration PATIENCE = Duration.ofSeconds(20);

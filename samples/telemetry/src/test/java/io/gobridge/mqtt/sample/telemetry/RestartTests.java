@@ -10,6 +10,7 @@ import io.gobridge.mqtt.sample.telemetry.DatabaseController.Change;
 import io.gobridge.mqtt.sample.telemetry.DatabaseController.Status;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -24,6 +25,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * A second run of the sample on the files of the first.
  */
+@Tag("slow")
 class RestartTests {
 
 	private static final Duration PATIENCE = Duration.ofSeconds(60);
