@@ -2,6 +2,7 @@ package io.gobridge.mqtt.transport;
 
 import java.util.ResourceBundle;
 
+import org.eclipse.paho.mqttv5.client.logging.JSR47Logger;
 import org.eclipse.paho.mqttv5.client.logging.Logger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -11,8 +12,11 @@ import org.slf4j.LoggerFactory;
  * told through the connection, and Paho reports its own orderly end as severe. Its trace
  * levels are dropped, because their arguments are whole packets with payload and, for a
  * CONNECT, the password. Public because Paho creates it by reflection.
+ * <p>
+ * The superclass only passes each level on to {@code log} or {@code trace}. It is never
+ * initialised, so it has no logger of {@code java.util.logging} to write to.
  */
-public final class PahoLogger implements Logger {
+public final class PahoLogger extends JSR47Logger {
 
 	/**
 	 * Makes Paho use this class, unless Paho comes from a class loader that cannot see
@@ -48,7 +52,9 @@ public final class PahoLogger implements Logger {
 	/**
 	 * Logs without the arguments: they can hold packets.
 	 */
-	private void write(int level, String sourceMethod, String message, @Nullable Throwable thrown) {
+	@Override
+	public void log(int level, String sourceClass, String sourceMethod, String message, Object @Nullable [] inserts,
+			@Nullable Throwable thrown) {
 		if (this.log != null && isLoggable(level)) {
 			this.log.debug("{}: {}", sourceMethod, text(message), thrown);
 		}
@@ -59,50 +65,8 @@ public final class PahoLogger implements Logger {
 	}
 
 	@Override
-	public void log(int level, String sourceClass, String sourceMethod, String msg, Object @Nullable [] inserts,
-			@Nullable Throwable thrown) {
-		write(level, sourceMethod, msg, thrown);
-	}
-
-	@Override
-	public void severe(String sourceClass, String sourceMethod, String msg) {
-		write(SEVERE, sourceMethod, msg, null);
-	}
-
-	@Override
-	public void severe(String sourceClass, String sourceMethod, String msg, Object @Nullable [] inserts) {
-		write(SEVERE, sourceMethod, msg, null);
-	}
-
-	@Override
-	public void severe(String sourceClass, String sourceMethod, String msg, Object @Nullable [] inserts,
-			@Nullable Throwable thrown) {
-		write(SEVERE, sourceMethod, msg, thrown);
-	}
-
-	@Override
-	public void warning(String sourceClass, String sourceMethod, String msg) {
-		write(WARNING, sourceMethod, msg, null);
-	}
-
-	@Override
-	public void warning(String sourceClass, String sourceMethod, String msg, Object @Nullable [] inserts) {
-		write(WARNING, sourceMethod, msg, null);
-	}
-
-	@Override
-	public void warning(String sourceClass, String sourceMethod, String msg, Object @Nullable [] inserts,
-			@Nullable Throwable thrown) {
-		write(WARNING, sourceMethod, msg, thrown);
-	}
-
-	@Override
 	public String formatMessage(String msg, Object @Nullable [] inserts) {
 		return text(msg);
-	}
-
-	@Override
-	public void setResourceName(String logContext) {
 	}
 
 	@Override
@@ -111,71 +75,6 @@ public final class PahoLogger implements Logger {
 
 	@Override
 	public void trace(int level, String sourceClass, String sourceMethod, String msg, Object @Nullable [] inserts,
-			@Nullable Throwable ex) {
-	}
-
-	@Override
-	public void info(String sourceClass, String sourceMethod, String msg) {
-	}
-
-	@Override
-	public void info(String sourceClass, String sourceMethod, String msg, Object @Nullable [] inserts) {
-	}
-
-	@Override
-	public void info(String sourceClass, String sourceMethod, String msg, Object @Nullable [] inserts,
-			@Nullable Throwable thrown) {
-	}
-
-	@Override
-	public void config(String sourceClass, String sourceMethod, String msg) {
-	}
-
-	@Override
-	public void config(String sourceClass, String sourceMethod, String msg, Object @Nullable [] inserts) {
-	}
-
-	@Override
-	public void config(String sourceClass, String sourceMethod, String msg, Object @Nullable [] inserts,
-			@Nullable Throwable thrown) {
-	}
-
-	@Override
-	public void fine(String sourceClass, String sourceMethod, String msg) {
-	}
-
-	@Override
-	public void fine(String sourceClass, String sourceMethod, String msg, Object @Nullable [] inserts) {
-	}
-
-	@Override
-	public void fine(String sourceClass, String sourceMethod, String msg, Object @Nullable [] inserts,
-			@Nullable Throwable ex) {
-	}
-
-	@Override
-	public void finer(String sourceClass, String sourceMethod, String msg) {
-	}
-
-	@Override
-	public void finer(String sourceClass, String sourceMethod, String msg, Object @Nullable [] inserts) {
-	}
-
-	@Override
-	public void finer(String sourceClass, String sourceMethod, String msg, Object @Nullable [] inserts,
-			@Nullable Throwable ex) {
-	}
-
-	@Override
-	public void finest(String sourceClass, String sourceMethod, String msg) {
-	}
-
-	@Override
-	public void finest(String sourceClass, String sourceMethod, String msg, Object @Nullable [] inserts) {
-	}
-
-	@Override
-	public void finest(String sourceClass, String sourceMethod, String msg, Object @Nullable [] inserts,
 			@Nullable Throwable ex) {
 	}
 
