@@ -1,6 +1,8 @@
 package io.gobridge.mqtt.topic;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -102,7 +104,7 @@ public final class TopicTrie<V> {
 				found = join(found, node.values, lists++);
 			}
 			if (lists >= limit) {
-				return found;
+				break;
 			}
 			if (at <= length) {
 				TrieNode<V> child = node.literal(topic, at);
@@ -120,13 +122,14 @@ public final class TopicTrie<V> {
 			}
 			TrieNode<V> next = node.next;
 			if (next == null || dollar && next.depth == 1) {
-				return found;
+				break;
 			}
 			for (int levels = node.depth - next.depth; levels > 0; levels--) {
 				at = topic.lastIndexOf(TopicSyntax.SEPARATOR, at - 2) + 1;
 			}
 			node = next;
 		}
+		return (lists > 1) ? Collections.unmodifiableList(found) : found;
 	}
 
 	/**
@@ -170,12 +173,21 @@ public final class TopicTrie<V> {
 		return false;
 	}
 
+	/** The list of a single node is not copied. */
 	private static <V> List<V> join(List<V> found, List<V> more, int lists) {
 		return switch (lists) {
 			case 0 -> more;
-			case 1 -> new TrieMatch<>(found, more);
-			default -> ((TrieMatch<V>) found).and(more);
+			case 1 -> append(append(new ArrayList<>(found.size() + more.size()), found), more);
+			default -> append(found, more);
 		};
+	}
+
+	/** Unlike {@code addAll}, this allocates no temporary array. */
+	private static <V> List<V> append(List<V> target, List<V> values) {
+		for (int i = 0; i < values.size(); i++) {
+			target.add(values.get(i));
+		}
+		return target;
 	}
 
 	/**
