@@ -178,7 +178,7 @@ public final class ManagedSession implements MqttSession {
 	 * {@code MigrationRequiredException} when an operator has to decide, and with a
 	 * {@link ConnectionClosedException} when the session is stopped
 	 */
-	public CompletableFuture<Void> firstConnection() {
+	CompletableFuture<Void> firstConnection() {
 		return this.requests.firstConnection();
 	}
 
@@ -192,7 +192,7 @@ public final class ManagedSession implements MqttSession {
 	 */
 	public void awaitFirstConnection(Duration timeout)
 			throws ExecutionException, TimeoutException, InterruptedException {
-		this.requests.firstAnswer().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+		firstConnection().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
 	}
 
 	@Override

@@ -27,15 +27,11 @@ final class PendingRequests {
 
 	private volatile boolean closed = true;
 
-	/** A stop has ended the first connection's futures. Guarded by the session's lock. */
+	/** A stop has ended the first connection's future. Guarded by the session's lock. */
 	private boolean stopped;
 
+	/** Only waited for: no callbacks depend on it, so it needs no thread. */
 	private volatile CompletableFuture<Void> firstConnection = new CompletableFuture<>();
-
-	/**
-	 * The same for threads that wait: no callbacks depend on it, so it needs no thread.
-	 */
-	private volatile CompletableFuture<Void> firstAnswer = new CompletableFuture<>();
 
 	PendingRequests(UserCallbacks callbacks) {
 		this.callbacks = callbacks;
@@ -46,7 +42,6 @@ final class PendingRequests {
 		if (this.stopped) {
 			this.stopped = false;
 			this.firstConnection = new CompletableFuture<>();
-			this.firstAnswer = new CompletableFuture<>();
 		}
 		this.closed = false;
 	}
@@ -55,19 +50,12 @@ final class PendingRequests {
 		return this.firstConnection;
 	}
 
-	CompletableFuture<Void> firstAnswer() {
-		return this.firstAnswer;
-	}
-
 	void completeFirstConnection() {
-		this.firstAnswer.complete(null);
-		complete(this.firstConnection, null);
+		this.firstConnection.complete(null);
 	}
 
 	void failFirstConnection(RuntimeException failure) {
-		this.firstAnswer.completeExceptionally(failure);
-		CompletableFuture<Void> first = this.firstConnection;
-		this.callbacks.complete(() -> first.completeExceptionally(failure));
+		this.firstConnection.completeExceptionally(failure);
 	}
 
 	<T> CompletableFuture<T> enter() {
@@ -126,10 +114,9 @@ final class PendingRequests {
 	List<CompletableFuture<?>> close(RuntimeException failure) {
 		this.closed = true;
 		this.stopped = true;
-		this.firstAnswer.completeExceptionally(failure);
+		this.firstConnection.completeExceptionally(failure);
 		List<CompletableFuture<?>> unanswered = new ArrayList<>(this.pending);
 		this.pending.removeAll(unanswered);
-		unanswered.add(this.firstConnection);
 		return unanswered;
 	}
 
