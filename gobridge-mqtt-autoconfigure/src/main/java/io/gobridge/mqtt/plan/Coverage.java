@@ -61,18 +61,6 @@ public final class Coverage {
 	 * @param held the filters of the plan, and subscribed ones whose removal the broker
 	 * has not confirmed
 	 * @param removed the filters whose removal was confirmed a moment ago
-	 * @return the coverage
-	 */
-	public static Coverage of(Collection<TopicFilter> held, Collection<TopicFilter> removed) {
-		return of(held, removed, Map.of());
-	}
-
-	/**
-	 * Creates a coverage that also knows the filters left behind by an older
-	 * installation.
-	 * @param held the filters of the plan, and subscribed ones whose removal the broker
-	 * has not confirmed
-	 * @param removed the filters whose removal was confirmed a moment ago
 	 * @param displaced the filters of an older installation that are being removed, with
 	 * their subscription identifiers, 0 if there is none
 	 * @return the coverage

@@ -26,17 +26,10 @@ public final class ConnectionEpoch {
 	private volatile boolean retired;
 
 	/**
-	 * Opens an epoch.
+	 * Opens an epoch that also ends with a tenure; see {@link #isResumed()}.
 	 * @param number counts the connections of a session object, from 1
-	 * @param connAck what the broker said
-	 * @param connection the connection
 	 * @param connectedAt when the CONNACK came
 	 */
-	public ConnectionEpoch(long number, ConnAck connAck, BrokerConnection connection, Instant connectedAt) {
-		this(number, connAck, connection, connectedAt, Tenure.UNBOUNDED, connAck.sessionPresent());
-	}
-
-	/** Opens an epoch that also ends with a tenure; see {@link #isResumed()}. */
 	public ConnectionEpoch(long number, ConnAck connAck, BrokerConnection connection, Instant connectedAt,
 			Tenure tenure, boolean resumed) {
 		this.number = number;

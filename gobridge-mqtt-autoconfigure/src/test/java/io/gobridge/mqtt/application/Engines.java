@@ -29,6 +29,7 @@ import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.lane.LaneThreads;
+import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.session.ReconnectSettings;
 import io.gobridge.mqtt.session.SessionSettings;
@@ -66,7 +67,8 @@ public final class Engines implements AutoCloseable {
 						new RouterSettings("default", durable, settings.receiveMaximum(), maxHeldBytes,
 								AckOrder.RECEIVED, OnFailure.DROP, grace,
 								new RouterSettings.Retry(3, Duration.ofMillis(10), 2.0, Duration.ofMillis(100)), 3,
-								Duration.ofMinutes(1)),
+								Duration.ofMinutes(1), false, false, new InboundMemory(), RouterSettings.Inbox.OFF,
+								RouterSettings.Outages.DEFAULT),
 						new ReconcileSettings("default", durable, Duration.ofSeconds(30), 8, grace,
 								Duration.ofSeconds(10), Duration.ofHours(1)),
 						PublishSettings.DEFAULT, new ReplyTopic(ReplyTopic.DEFAULT, settings.clientId(), "0"), true,

@@ -33,6 +33,7 @@ import io.gobridge.mqtt.route.PayloadReader;
 import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.lane.LaneThreads;
+import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.session.ReconnectSettings;
 import io.gobridge.mqtt.session.SessionMode;
@@ -79,7 +80,8 @@ public final class Installation implements AutoCloseable {
 				new RouterSettings(version.name, durable, version.receiveMaximum, Long.MAX_VALUE, AckOrder.RECEIVED,
 						OnFailure.DEAD_LETTER, version.grace,
 						new RouterSettings.Retry(0, Duration.ofMillis(10), 2.0, Duration.ofMillis(100)),
-						version.maxRedeliveries, Duration.ofMinutes(1)),
+						version.maxRedeliveries, Duration.ofMinutes(1), false, false, new InboundMemory(),
+						RouterSettings.Inbox.OFF, RouterSettings.Outages.DEFAULT),
 				new ReconcileSettings(version.name, durable, Duration.ofSeconds(30), 8, version.grace,
 						Duration.ofSeconds(10), Duration.ofHours(1), false, version.brokerType),
 				PublishSettings.DEFAULT, new ReplyTopic(ReplyTopic.DEFAULT, version.clientId, "0"), true,

@@ -107,13 +107,13 @@ final class Life implements ReconcileListener, InboundFlow {
 		RouterSettings settings = new RouterSettings("model", true, setup.receiveMaximum(), Long.MAX_VALUE,
 				setup.settledOrder() ? AckOrder.SETTLED : AckOrder.RECEIVED, OnFailure.DEAD_LETTER, GRACE,
 				new RouterSettings.Retry(0, Duration.ofMillis(1), 1.0, Duration.ofMillis(1)), Integer.MAX_VALUE, GRACE,
-				false, false, new InboundMemory(), new RouterSettings.Inbox(world.files != null, 1 << 20),
+				false, false, new InboundMemory(), new RouterSettings.Inbox(world.files != null, 1 << 20, false),
 				RouterSettings.Outages.DEFAULT);
 		this.router = new Router(settings, new LaneSettings(this.lanes::add, setup.receiveMaximum(), 4, 1), this.loop,
 				world.clock, new RouterPorts(this::recover, this::orphaned, ReceiveObservations.NONE,
 						world.keeping ? world.letters : null, null, (letter) -> {
-						}, new SessionHandle("model", world.clock).degradations(), Runnable::run, ReplyIntake.NONE,
-						ErrorReplies.NONE, null, () -> true));
+						}, new SessionHandle("model", world.clock, null).degradations(), Runnable::run,
+						ReplyIntake.NONE, ErrorReplies.NONE, null, () -> true));
 		this.reconciling = new Reconciling(reconcile, world.ledger, this.loop, world.clock, this::coverage,
 				displaced(world.keeping), this);
 		this.session = SteppedSession.of(

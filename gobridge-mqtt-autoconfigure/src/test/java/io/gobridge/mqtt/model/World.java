@@ -26,12 +26,18 @@ import io.gobridge.mqtt.reconcile.SubscriptionStatus;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.AckOrder;
+import io.gobridge.mqtt.router.ReceiveObservations;
 import io.gobridge.mqtt.router.inbound.RoutePlanner;
 import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.router.lane.LaneSettings;
+import io.gobridge.mqtt.router.support.ErrorReplies;
+import io.gobridge.mqtt.router.support.InboundMemory;
+import io.gobridge.mqtt.router.support.ReplyIntake;
 import io.gobridge.mqtt.router.support.RouterPorts;
 import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.ConnectionEpoch;
+import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.InboundFlow;
 import io.gobridge.mqtt.session.MigrationRequired;
 import io.gobridge.mqtt.session.PoisonMessage;
@@ -117,12 +123,15 @@ final class World implements ReconcileListener, InboundFlow, BrokerWatch {
 		RouterSettings settings = new RouterSettings(SESSION, setup.durable(), setup.receiveMaximum(), Long.MAX_VALUE,
 				setup.settledOrder() ? AckOrder.SETTLED : AckOrder.RECEIVED, OnFailure.DROP, GRACE,
 				new RouterSettings.Retry(0, Duration.ofMillis(1), 1.0, Duration.ofMillis(1)), Integer.MAX_VALUE,
-				NEVER.multipliedBy(8));
+				NEVER.multipliedBy(8), false, false, new InboundMemory(), RouterSettings.Inbox.OFF,
+				RouterSettings.Outages.DEFAULT);
 		ReconcileSettings reconcile = new ReconcileSettings(SESSION, setup.durable(), Conversation.TIMEOUT, 2, GRACE,
 				Duration.ofSeconds(10), Duration.ofHours(1));
 		this.router = new Router(settings, new LaneSettings(this.lanes::add, setup.receiveMaximum(), 4, 1),
-				TappedLoop.before(this.loop, this.expected::tick), this.clock,
-				RouterPorts.of(this::requestRecovery, this::orphaned));
+				TappedLoop.before(this.loop, this.expected::tick), this.clock, new RouterPorts(this::requestRecovery,
+						this::orphaned, ReceiveObservations.NONE, null, null, (deadLetter) -> {
+						}, new Degradations("none", SessionClock.SYSTEM), Runnable::run, ReplyIntake.NONE,
+						ErrorReplies.NONE, null, () -> true));
 		this.reconciler = new FilterReconciler(new ReconcilePorts(reconcile, this.loop, this.clock, this::coverage,
 				null, new NothingDisplaced(), this));
 		this.session = SteppedSession.of(SessionSettings.builder(SESSION)

@@ -2,7 +2,6 @@ package io.gobridge.mqtt.outbox;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,6 +34,7 @@ import io.gobridge.mqtt.session.PacketIdentifiers;
 import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.session.SteppedLoop;
+import io.gobridge.mqtt.session.TestEpochs;
 import io.gobridge.mqtt.session.lifecycle.SessionHandle;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +61,7 @@ class DurableOutboxTests {
 
 	private final DeadLetters deadLetters = new DeadLetters();
 
-	private final SessionHandle handle = new SessionHandle("s", this.clock);
+	private final SessionHandle handle = new SessionHandle("s", this.clock, null);
 
 	private final OutboundMessages messages = new OutboundMessages("s", PublishSettings.DEFAULT,
 			new PacketIdentifiers(), this.loop, this.clock, Runnable::run);
@@ -90,10 +90,8 @@ class DurableOutboxTests {
 
 	private void connect(boolean sessionPresent, int receiveMaximum, @Nullable Long maximumPacketSize) {
 		this.connection = new Connection();
-		this.epoch = new ConnectionEpoch(
-				++this.epochs, new ConnAck(ProtocolVersion.MQTT_5, sessionPresent, receiveMaximum, 2, true,
-						maximumPacketSize, 0, true, true, true, null, null, null, null, null),
-				this.connection, Instant.EPOCH);
+		this.epoch = TestEpochs.of(++this.epochs, new ConnAck(ProtocolVersion.MQTT_5, sessionPresent, receiveMaximum, 2,
+				true, maximumPacketSize, 0, true, true, true, null, null, null, null, null), this.connection);
 		this.durable.opened(this.epoch);
 		this.loop.runReady();
 	}

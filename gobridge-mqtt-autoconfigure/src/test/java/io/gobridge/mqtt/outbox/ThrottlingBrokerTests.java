@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.outbox;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -23,6 +22,7 @@ import io.gobridge.mqtt.session.PacketIdentifiers;
 import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.session.SteppedLoop;
+import io.gobridge.mqtt.session.TestEpochs;
 import io.gobridge.mqtt.session.lifecycle.SessionHandle;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,7 +42,7 @@ class ThrottlingBrokerTests {
 
 	private final SteppedLoop loop = new SteppedLoop(this.clock);
 
-	private final SessionHandle handle = new SessionHandle("s", this.clock);
+	private final SessionHandle handle = new SessionHandle("s", this.clock, null);
 
 	private final MemoryOutbox store = new MemoryOutbox();
 
@@ -195,7 +195,7 @@ class ThrottlingBrokerTests {
 	private void connect() {
 		ConnAck ack = new ConnAck(ProtocolVersion.MQTT_5, this.sessionPresent && this.connections > 0, 100, 1, true,
 				null, 0, true, true, true, null, null, null, null, null);
-		this.epoch = new ConnectionEpoch(++this.connections, ack, new Connection(), Instant.EPOCH);
+		this.epoch = TestEpochs.of(++this.connections, ack, new Connection());
 		this.outbox.opened(this.epoch);
 	}
 

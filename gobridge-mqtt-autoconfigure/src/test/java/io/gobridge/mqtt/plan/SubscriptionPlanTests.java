@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 
@@ -117,7 +118,7 @@ class SubscriptionPlanTests {
 	}
 
 	private static Coverage coverage(SubscriptionPlan plan) {
-		return Coverage.of(plan.subscriptions().stream().map(WantedSubscription::filter).toList(), List.of());
+		return Coverage.of(plan.subscriptions().stream().map(WantedSubscription::filter).toList(), List.of(), Map.of());
 	}
 
 }

@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.publish;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,12 +16,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import io.gobridge.mqtt.runtime.CallerThreads;
 import io.gobridge.mqtt.runtime.SessionClock;
-import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.ConnectionListener.PublishAnswer;
 import io.gobridge.mqtt.session.OutboundPublish;
 import io.gobridge.mqtt.session.PacketIdentifiers;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.session.SteppedLoop;
+import io.gobridge.mqtt.session.TestEpochs;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -130,8 +129,8 @@ class ConcurrentPublishTests {
 	private record Opening(OutboundMessages messages) {
 
 		void open(int receiveMaximum, FakeConnection connection) {
-			this.messages.opened(new ConnectionEpoch(1, PublishFixture.connAck(false, receiveMaximum, 2, true, null),
-					connection, Instant.EPOCH));
+			this.messages
+				.opened(TestEpochs.of(1, PublishFixture.connAck(false, receiveMaximum, 2, true, null), connection));
 		}
 
 	}

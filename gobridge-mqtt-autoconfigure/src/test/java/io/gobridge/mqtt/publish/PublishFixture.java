@@ -2,7 +2,6 @@ package io.gobridge.mqtt.publish;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +19,7 @@ import io.gobridge.mqtt.session.PacketIdentifiers;
 import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.session.SteppedLoop;
+import io.gobridge.mqtt.session.TestEpochs;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.messaging.converter.JacksonJsonMessageConverter;
@@ -93,7 +93,7 @@ final class PublishFixture {
 	}
 
 	PublishFixture connect(ConnAck ack, BrokerConnection over) {
-		this.epoch = new ConnectionEpoch(++this.epochs, ack, over, Instant.EPOCH);
+		this.epoch = TestEpochs.of(++this.epochs, ack, over);
 		this.requests.opened(this.epoch);
 		return this;
 	}

@@ -1,12 +1,11 @@
 package io.gobridge.mqtt.publish;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
-import io.gobridge.mqtt.session.ConnectionEpoch;
+import io.gobridge.mqtt.session.TestEpochs;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -280,8 +279,7 @@ class ResendTests {
 		this.fixture.connect(false, 10);
 		FakeConnection older = this.fixture.connection;
 		this.fixture.connect(false, 10);
-		this.fixture.messages
-			.retired(new ConnectionEpoch(1, PublishFixture.connAck(false, 10, 2, true, null), older, Instant.EPOCH));
+		this.fixture.messages.retired(TestEpochs.of(1, PublishFixture.connAck(false, 10, 2, true, null), older));
 		this.fixture.publish("a", 1);
 		assertThat(this.fixture.connection.sent()).containsExactly("PUBLISH a q1 #1");
 	}

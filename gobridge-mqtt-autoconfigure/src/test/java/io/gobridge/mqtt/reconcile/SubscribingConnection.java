@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.reconcile;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -12,6 +11,7 @@ import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.session.SubscriptionAck;
 import io.gobridge.mqtt.session.SubscriptionRequest;
+import io.gobridge.mqtt.session.TestEpochs;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,11 +73,11 @@ final class SubscribingConnection implements BareConnection {
 	}
 
 	ConnectionEpoch epoch(long number, boolean sessionPresent) {
-		return new ConnectionEpoch(number,
+		return TestEpochs.of(number,
 				new ConnAck(this.protocol, sessionPresent, 65535, this.maximumQos, true, this.maximumPacketSize,
 						this.topicAliasMaximum, this.wildcards, this.identifiers, this.shared, null, null, null, null,
 						null),
-				this, Instant.EPOCH);
+				this);
 	}
 
 	/** Answers the oldest packet that has not been answered. */

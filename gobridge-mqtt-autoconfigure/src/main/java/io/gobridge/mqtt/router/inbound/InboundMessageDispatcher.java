@@ -110,6 +110,12 @@ final class InboundMessageDispatcher {
 		return this.connection;
 	}
 
+	/**
+	 * Changes the routes. Deliveries that wait for one of the new routes go to it before
+	 * anything that comes from now on.
+	 * @param routes all routes of the session
+	 * @param plan the subscriptions of these routes
+	 */
 	void routes(Collection<RouteRegistration> routes, SubscriptionPlan plan) {
 		locked(() -> {
 			boolean removed = this.routes.update(routes);

@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.router.inbound;
 
 import java.nio.file.Path;
-import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -12,9 +11,7 @@ import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.plan.Coverage;
-import io.gobridge.mqtt.plan.SubscriptionPlan;
 import io.gobridge.mqtt.plan.WantedSubscription;
-import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.router.dispatch.BatchTiming;
 import io.gobridge.mqtt.router.dispatch.BrokerWindow;
 import io.gobridge.mqtt.router.dispatch.Redelivery;
@@ -173,16 +170,6 @@ public final class Router implements InboundFlow {
 	public CompletableFuture<Void> closeInbox() {
 		InboxRouting inbox = this.routes.inbox();
 		return (inbox != null) ? inbox.close() : CompletableFuture.completedFuture(null);
-	}
-
-	/**
-	 * Changes the routes. Deliveries that wait for one of the new routes go to it before
-	 * anything that comes from now on.
-	 * @param routes all routes of the session
-	 * @param plan the subscriptions of these routes
-	 */
-	public void routes(Collection<RouteRegistration> routes, SubscriptionPlan plan) {
-		this.dispatcher.routes(routes, plan);
 	}
 
 	/**

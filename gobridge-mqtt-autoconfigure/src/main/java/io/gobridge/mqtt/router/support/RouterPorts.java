@@ -5,7 +5,6 @@ import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.router.ReceiveObservations;
-import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.RecoveryRequests;
 import org.jspecify.annotations.Nullable;
@@ -32,17 +31,5 @@ public record RouterPorts(RecoveryRequests recovery, OrphanListener orphans, Rec
 		@Nullable DeadLetterStore deadLetters, @Nullable DeadLetterStore reserveDeadLetters,
 		DeadLetterListener deadLetterListener, Degradations degradations, Executor callers, ReplyIntake replies,
 		ErrorReplies errorReplies, @Nullable RetryLater retryLater, BooleanSupplier ours) {
-
-	/**
-	 * Creates the ports of a router that keeps no dead letters and is not observed.
-	 * @param recovery where to ask for a new connection
-	 * @param orphans is told of deliveries that nothing wants
-	 * @return the ports
-	 */
-	public static RouterPorts of(RecoveryRequests recovery, OrphanListener orphans) {
-		return new RouterPorts(recovery, orphans, ReceiveObservations.NONE, null, null, (deadLetter) -> {
-		}, new Degradations("none", SessionClock.SYSTEM), Runnable::run, ReplyIntake.NONE, ErrorReplies.NONE, null,
-				() -> true);
-	}
 
 }

@@ -40,15 +40,6 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 		OnFailure onFailure, Duration unmatchedGrace, Retry retry, int maxRedeliveries, Duration stuckAfter,
 		boolean emptying, boolean awaitCompletion, InboundMemory memory, Inbox inbox, Outages outages) {
 
-	/**
-	 * Creates the settings of a session that is used.
-	 */
-	public RouterSettings(String session, boolean durable, int receiveMaximum, long maxHeldBytes, AckOrder ackOrder,
-			OnFailure onFailure, Duration unmatchedGrace, Retry retry, int maxRedeliveries, Duration stuckAfter) {
-		this(session, durable, receiveMaximum, maxHeldBytes, ackOrder, onFailure, unmatchedGrace, retry,
-				maxRedeliveries, stuckAfter, false, false, new InboundMemory(), Inbox.OFF, Outages.DEFAULT);
-	}
-
 	public RouterSettings {
 		if (onFailure == OnFailure.DEFAULT) {
 			throw new InvalidSettingException("route.on-failure", "is 'default', which only a route can say",
@@ -74,11 +65,7 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 		private static final long LEAST_SIZE = 1L << 20;
 
 		/** No inbox, with the default size. */
-		public static final Inbox OFF = new Inbox(false, 1L << 30);
-
-		public Inbox(boolean enabled, long maxSize) {
-			this(enabled, maxSize, false);
-		}
+		public static final Inbox OFF = new Inbox(false, 1L << 30, false);
 
 		public Inbox {
 			if (maxSize < LEAST_SIZE) {

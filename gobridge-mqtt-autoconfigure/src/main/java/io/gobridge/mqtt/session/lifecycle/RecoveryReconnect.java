@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.session.lifecycle;
 
 import java.time.Duration;
-import java.util.concurrent.atomic.LongAdder;
 
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
@@ -19,8 +18,6 @@ public final class RecoveryReconnect implements RecoveryRequests {
 	private final SessionLoop loop;
 
 	private final SessionClock clock;
-
-	private final LongAdder count = new LongAdder();
 
 	private final Runnable reconnect;
 
@@ -96,16 +93,7 @@ public final class RecoveryReconnect implements RecoveryRequests {
 		}
 		this.before = true;
 		this.last = this.clock.nanoTime();
-		this.count.increment();
 		this.reconnect.run();
-	}
-
-	/**
-	 * How many connections were ended to get messages redelivered. Any thread.
-	 * @return the count since this object was made
-	 */
-	public long count() {
-		return this.count.sum();
 	}
 
 }

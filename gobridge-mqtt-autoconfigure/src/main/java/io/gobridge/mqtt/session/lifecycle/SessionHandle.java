@@ -38,15 +38,6 @@ public final class SessionHandle {
 	 * Creates the handle of a session that is yet to be created.
 	 * @param session the name of the session
 	 * @param clock the time
-	 */
-	public SessionHandle(String session, SessionClock clock) {
-		this(session, clock, null);
-	}
-
-	/**
-	 * Creates the handle of a session that is yet to be created.
-	 * @param session the name of the session
-	 * @param clock the time
 	 * @param election decides who uses an exclusive session, {@code null} for others
 	 */
 	public SessionHandle(String session, SessionClock clock, @Nullable Election election) {

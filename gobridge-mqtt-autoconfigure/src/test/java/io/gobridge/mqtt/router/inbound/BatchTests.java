@@ -234,7 +234,7 @@ class BatchTests extends RouterFixture {
 		batches(3, UnaryOperator.identity());
 		accept("a1", "a2");
 		var removed = this.routes.remove(0);
-		this.router.routes(this.routes, plan());
+		this.router.dispatcher().routes(this.routes, plan());
 		assertThat(this.router.dispatcher().isDrained(removed)).isFalse();
 		runLanes();
 		assertThat(this.handled).containsExactly("a1 a2");

@@ -288,7 +288,7 @@ class DeadLetterRoutingTests extends RouterFixture {
 		assertThat(failed).isCompletedExceptionally();
 		assertThat(this.store.records).as("it is a dead letter already").isEmpty();
 		this.routes.clear();
-		this.router.routes(this.routes, plan());
+		this.router.dispatcher().routes(this.routes, plan());
 		assertThat(this.router.redrive(delivered("a/1", "x", 1), "r")).isCompletedExceptionally();
 		route(automatic("r", "a/+"));
 		CompletableFuture<Void> handled = this.router.redrive(delivered("a/1", "x", 1), "r");
@@ -408,7 +408,7 @@ class DeadLetterRoutingTests extends RouterFixture {
 	void whatAnOlderInstallationWasPromisedIsNotDroppedWithWhatIsLate() {
 		this.deadLetters = null;
 		this.router = router(AckOrder.RECEIVED, 8);
-		this.router.coverage(Coverage.of(List.of(TopicFilter.of("old/+")), List.of(TopicFilter.of("old/#"))));
+		this.router.coverage(Coverage.of(List.of(TopicFilter.of("old/+")), List.of(TopicFilter.of("old/#")), Map.of()));
 		open(1, true).accept(delivered("old/1", "x", 1), 1, NONE);
 		this.router
 			.coverage(Coverage.of(List.of(), List.of(TopicFilter.of("old/#")), Map.of(TopicFilter.of("old/+"), 1)));
@@ -433,18 +433,18 @@ class DeadLetterRoutingTests extends RouterFixture {
 
 	@Test
 	void whatWaitedForARouteThatIsRemovedIsADeadLetterAndNotLate() {
-		this.router.coverage(Coverage.of(List.of(TopicFilter.of("gone/#")), List.of()));
+		this.router.coverage(Coverage.of(List.of(TopicFilter.of("gone/#")), List.of(), Map.of()));
 		InboundFlow.OfEpoch epoch = open(1, true);
 		epoch.accept(delivered("gone/1", "before", 1), 1, NONE);
 		epoch.accept(delivered("gone/1", "zero", 0), 0, NONE);
 		this.loop.advance(GRACE);
-		this.router.coverage(Coverage.of(List.of(), List.of(TopicFilter.of("gone/#"))));
+		this.router.coverage(Coverage.of(List.of(), List.of(TopicFilter.of("gone/#")), Map.of()));
 		epoch.accept(delivered("gone/1", "after", 1), 2, NONE);
 		assertThat(this.store.records).hasSize(1);
 		assertThat(record(0).code()).isEqualTo(DeadLetterCode.SUBSCRIPTION_REMOVED);
 		assertThat(record(0).removedFilter()).isEqualTo("gone/#");
 		assertThat(this.connection.written).as("not before it is durable").isEmpty();
-		this.router.coverage(Coverage.of(List.of(), List.of()));
+		this.router.coverage(Coverage.of(List.of(), List.of(), Map.of()));
 		assertThat(this.connection.written).isEmpty();
 		this.store.complete(0);
 		assertThat(this.connection.written).containsExactly("PUBACK 1", "PUBACK 2");

@@ -245,7 +245,7 @@ class DeadLetterTroubleTests extends RouterFixture {
 		HeldDeadLetters held = new HeldDeadLetters();
 		this.deadLetters = held;
 		this.router = router(AckOrder.RECEIVED, 8);
-		this.router.routes(this.routes, plan());
+		this.router.dispatcher().routes(this.routes, plan());
 		fail(open(1, false), 1, "x");
 		MDC.clear();
 		held.complete(0);

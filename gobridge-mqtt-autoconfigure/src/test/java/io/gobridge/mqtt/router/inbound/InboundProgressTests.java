@@ -3,6 +3,7 @@ package io.gobridge.mqtt.router.inbound;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.router.AckOrder;
@@ -58,8 +59,8 @@ class InboundProgressTests extends RouterFixture {
 
 	@Test
 	void recoveryIsNotLostBehindThatOfAnEndedConnection() {
-		RecoveryReconnect recovery = new RecoveryReconnect(this.loop, this.clock, () -> {
-		});
+		AtomicInteger reconnects = new AtomicInteger();
+		RecoveryReconnect recovery = new RecoveryReconnect(this.loop, this.clock, reconnects::incrementAndGet);
 		for (int number = 1; number <= 3; number++) {
 			ConnectionEpoch epoch = this.connection.epoch(number, true);
 			recovery.request(epoch, AcknowledgmentTracker.REDELIVERY_SPACING);
@@ -69,7 +70,7 @@ class InboundProgressTests extends RouterFixture {
 			}
 		}
 		this.loop.advance(AcknowledgmentTracker.REDELIVERY_SPACING);
-		assertThat(recovery.count()).isEqualTo(2);
+		assertThat(reconnects).hasValue(2);
 	}
 
 	@Test

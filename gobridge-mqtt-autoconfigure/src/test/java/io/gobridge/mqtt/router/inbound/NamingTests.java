@@ -221,7 +221,7 @@ class NamingTests extends RouterFixture {
 		retire(this.epoch);
 		this.router.start();
 		this.epoch = open(2, true);
-		this.router.routes(this.routes, plan());
+		this.router.dispatcher().routes(this.routes, plan());
 		answered(true, false);
 		accept("1", 1, this.exact);
 		assertThat(this.connection.written).containsExactly("PUBACK 1");
@@ -386,7 +386,7 @@ class NamingTests extends RouterFixture {
 	void aRouteThatIsGoneBeforeTheVerdictIsNotWaitedFor() {
 		accept("1", 1, this.exact);
 		this.routes.remove(1);
-		this.router.routes(this.routes, plan());
+		this.router.dispatcher().routes(this.routes, plan());
 		aWhileLater();
 		assertThat(this.handled).containsExactly("exact:1");
 		assertThat(this.connection.written).containsExactly("PUBACK 1");

@@ -297,7 +297,7 @@ class OutageTests extends RouterFixture {
 		start(waiting().handler(this::handle), "1");
 		awaitOutage();
 		this.routes.clear();
-		this.router.routes(this.routes, plan());
+		this.router.dispatcher().routes(this.routes, plan());
 		awaitIdle();
 		assertThat(this.degradations.current()).isEmpty();
 		assertThat(this.router.statistics().failureCount("r", FailureOutcome.DROPPED)).isOne();

@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.router.inbound;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -14,6 +13,7 @@ import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.session.SubscriptionAck;
 import io.gobridge.mqtt.session.SubscriptionRequest;
+import io.gobridge.mqtt.session.TestEpochs;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +40,7 @@ final class RecordedConnection implements BareConnection {
 	ConnectionEpoch epoch(long number, boolean sessionPresent) {
 		ConnAck ack = new ConnAck(ProtocolVersion.MQTT_5, sessionPresent, 65535, 2, true, null, 0, true, true, true,
 				null, null, null, null, null);
-		return new ConnectionEpoch(number, ack, this, Instant.EPOCH);
+		return TestEpochs.of(number, ack, this);
 	}
 
 	private static String code(int reasonCode) {

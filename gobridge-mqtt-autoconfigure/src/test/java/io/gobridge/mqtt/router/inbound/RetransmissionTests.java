@@ -1,14 +1,13 @@
 package io.gobridge.mqtt.router.inbound;
 
 import java.time.Duration;
-import java.time.Instant;
 
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.session.ConnAck;
-import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.InboundFlow;
 import io.gobridge.mqtt.session.ProtocolVersion;
+import io.gobridge.mqtt.session.TestEpochs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -87,7 +86,7 @@ class RetransmissionTests extends RouterFixture {
 		route(manual("r", "#"));
 		ConnAck ack = new ConnAck(protocol, false, 65535, 2, true, null, 0, true, true, true, null, null, null, null,
 				null);
-		return this.router.open(new ConnectionEpoch(1, ack, this.connection, Instant.EPOCH));
+		return this.router.open(TestEpochs.of(1, ack, this.connection));
 	}
 
 }

@@ -219,7 +219,7 @@ class RetryLaterTests extends RouterFixture {
 		assertThat(this.store.entries.values()).singleElement()
 			.satisfies((entry) -> assertThat(entry.retry().retries()).isZero());
 		this.routes.clear();
-		this.router.routes(this.routes, plan());
+		this.router.dispatcher().routes(this.routes, plan());
 		advance(Duration.ofMinutes(10));
 		assertThat(this.letters.records).singleElement()
 			.satisfies((letter) -> assertThat(letter.metadata().exceptionMessage()).isEqualTo("away"));

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
@@ -22,6 +23,7 @@ import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.router.ReceiveObservations;
 import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.support.ErrorReplies;
+import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.ReplyIntake;
 import io.gobridge.mqtt.router.support.RetryLater;
 import io.gobridge.mqtt.router.support.RouterContext;
@@ -108,7 +110,8 @@ abstract class RouterFixture {
 		return new RouterContext(
 				new RouterSettings("test", this.durable, receiveMaximum, this.maxHeldBytes, order, OnFailure.DROP,
 						GRACE, new RouterSettings.Retry(2, this.retryInterval, 1.0, this.retryInterval),
-						this.maxRedeliveries, this.stuckAfter),
+						this.maxRedeliveries, this.stuckAfter, false, false, new InboundMemory(),
+						RouterSettings.Inbox.OFF, RouterSettings.Outages.DEFAULT),
 				new RouterPorts(this::recover, (topic, identifiers) -> this.orphans.add(topic),
 						ReceiveObservations.NONE, this.deadLetters, this.reserve, this.deadLettered::add,
 						this.degradations, (task) -> this.callers.execute(task), ReplyIntake.NONE, ErrorReplies.NONE,
@@ -126,7 +129,7 @@ abstract class RouterFixture {
 		DefaultMqttRouteRegistry registry = new DefaultMqttRouteRegistry(List.of("default"), "default");
 		registry.register(definition);
 		this.routes.addAll(registry.routes("default"));
-		this.router.routes(this.routes, plan());
+		this.router.dispatcher().routes(this.routes, plan());
 	}
 
 	SubscriptionPlan plan() {
@@ -143,7 +146,7 @@ abstract class RouterFixture {
 	void coverage(List<String> held, List<String> removed) {
 		List<TopicFilter> all = new ArrayList<>(held.stream().map(TopicFilter::of).toList());
 		this.routes.forEach((route) -> all.addAll(route.definition().filters()));
-		this.router.coverage(Coverage.of(all, removed.stream().map(TopicFilter::of).toList()));
+		this.router.coverage(Coverage.of(all, removed.stream().map(TopicFilter::of).toList(), Map.of()));
 	}
 
 	MqttRouteDefinition automatic(String id, String topic) {

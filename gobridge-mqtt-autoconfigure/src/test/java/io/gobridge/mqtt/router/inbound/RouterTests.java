@@ -265,7 +265,7 @@ class RouterTests extends RouterFixture {
 		retire(first);
 		this.router.stop();
 		this.router.start();
-		this.router.routes(this.routes, plan());
+		this.router.dispatcher().routes(this.routes, plan());
 		open(2, true).accept(again("a", "1", 2), 5, NONE);
 		runLanes();
 		stage.completeExceptionally(new IllegalStateException("the pool was closed"));
@@ -287,7 +287,7 @@ class RouterTests extends RouterFixture {
 		runLanes();
 		assertThat(this.connection.written).isEmpty();
 		this.routes.remove(goes);
-		this.router.routes(this.routes, plan());
+		this.router.dispatcher().routes(this.routes, plan());
 		assertThat(this.router.isIdle()).isFalse();
 		runLanes();
 		assertThat(this.connection.written).containsExactly("PUBACK 1", "PUBACK 2");
@@ -598,7 +598,7 @@ class RouterTests extends RouterFixture {
 		List<Boolean> drained = new ArrayList<>();
 		epoch.accept(new LookedUp("a", () -> {
 			this.routes.remove(route);
-			this.router.routes(this.routes, plan());
+			this.router.dispatcher().routes(this.routes, plan());
 			drained.add(this.router.dispatcher().isDrained(route));
 		}), 1, NONE);
 		runLanes();

@@ -27,14 +27,14 @@ class RoutesInTransitionTests extends RouterFixture {
 		RouteRegistration wild = this.routes.remove(1);
 		SubscriptionPlan after = plan();
 		// The plan has lost the filter, the table has not.
-		this.router.routes(List.of(this.routes.get(0), wild), after);
+		this.router.dispatcher().routes(List.of(this.routes.get(0), wild), after);
 		InboundFlow.OfEpoch epoch = open(1, false);
 		epoch.accept(delivered("h/1", "x", 2), 1, new int[] { identifier(before, "h/1") });
 		epoch.accept(delivered("h/1", "x", 2), 2, new int[] { identifier(before, "h/+") });
 		runLanes();
 		assertThat(this.handled).containsExactlyInAnyOrder("exact:x", "wild:x");
 		// From now on it is nobody's, and live traffic.
-		this.router.routes(this.routes, after);
+		this.router.dispatcher().routes(this.routes, after);
 		epoch.accept(delivered("h/1", "y", 2), 3, new int[] { identifier(before, "h/+") });
 		runLanes();
 		assertThat(this.handled).endsWith("exact:y");
@@ -47,7 +47,7 @@ class RoutesInTransitionTests extends RouterFixture {
 		route(automatic("wild", "h/+"));
 		SubscriptionPlan after = plan();
 		// The UNSUBACK of an earlier change comes after the later one.
-		this.router.routes(this.routes, before);
+		this.router.dispatcher().routes(this.routes, before);
 		open(1, false).accept(delivered("h/1", "x", 2), 1, new int[] { identifier(after, "h/+") });
 		runLanes();
 		assertThat(this.handled).containsExactly("wild:x");

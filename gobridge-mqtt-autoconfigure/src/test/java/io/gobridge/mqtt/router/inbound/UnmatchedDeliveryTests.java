@@ -35,7 +35,7 @@ class UnmatchedDeliveryTests extends RouterFixture {
 
 	private void unregister(RouteRegistration route) {
 		this.routes.remove(route);
-		this.router.routes(this.routes, plan());
+		this.router.dispatcher().routes(this.routes, plan());
 	}
 
 	@Test

@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.session.lifecycle;
 
 import java.time.Duration;
-import java.time.Instant;
 
 import io.gobridge.mqtt.session.BareConnection;
 import io.gobridge.mqtt.session.ConnAck;
@@ -9,6 +8,7 @@ import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.session.SteppedLoop;
+import io.gobridge.mqtt.session.TestEpochs;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,8 +31,8 @@ class RecoveryReconnectTests {
 	private static ConnectionEpoch epoch(long number) {
 		ConnAck ack = new ConnAck(ProtocolVersion.MQTT_5, true, 65535, 2, true, null, 0, true, true, true, null, null,
 				null, null, null);
-		return new ConnectionEpoch(number, ack, new BareConnection() {
-		}, Instant.EPOCH);
+		return TestEpochs.of(number, ack, new BareConnection() {
+		});
 	}
 
 	private void request() {

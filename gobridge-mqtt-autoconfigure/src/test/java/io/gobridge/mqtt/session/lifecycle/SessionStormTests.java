@@ -189,8 +189,8 @@ class SessionStormTests {
 		});
 		OutboundFlow outbound = mock(OutboundFlow.class);
 		given(outbound.isIdle()).willReturn(true);
-		return new ManagedSession(new SessionHandle(settings.name(), SessionClock.SYSTEM), settings, this.connector,
-				this.identifiers, inbound, outbound, SessionHistory.NONE,
+		return new ManagedSession(new SessionHandle(settings.name(), SessionClock.SYSTEM, null), settings,
+				this.connector, this.identifiers, inbound, outbound, SessionHistory.NONE,
 				(epoch) -> CompletableFuture.completedFuture(Reconciler.Outcome.CONVERGED), SessionClock.SYSTEM,
 				SessionLoop.singleThread(settings.name()), listener, ForkJoinPool.commonPool());
 	}
