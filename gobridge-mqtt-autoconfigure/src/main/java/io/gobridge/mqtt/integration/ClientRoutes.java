@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 import io.gobridge.mqtt.message.AckMode;
@@ -15,6 +14,7 @@ import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.topic.RetainHandling;
 import org.eclipse.paho.mqttv5.client.IMqttMessageListener;
 import org.eclipse.paho.mqttv5.common.MqttSubscription;
@@ -42,7 +42,7 @@ final class ClientRoutes {
 
 	private final Receiver receiver;
 
-	private final ReentrantLock lock = new ReentrantLock();
+	private final Mutex lock = new Mutex();
 
 	private final List<ClientRoute> routes = new ArrayList<>();
 
@@ -171,13 +171,8 @@ final class ClientRoutes {
 	 * @return completes when the broker has answered
 	 */
 	CompletableFuture<Void> unsubscribe(List<String> filters) {
-		this.lock.lock();
-		try {
-			return CompletableFuture.allOf(filters.stream().map(this::drop).toArray(CompletableFuture[]::new));
-		}
-		finally {
-			this.lock.unlock();
-		}
+		return this.lock
+			.get(() -> CompletableFuture.allOf(filters.stream().map(this::drop).toArray(CompletableFuture[]::new)));
 	}
 
 	private CompletableFuture<Void> drop(String filter) {
@@ -203,36 +198,24 @@ final class ClientRoutes {
 	}
 
 	void pause() {
-		this.lock.lock();
-		try {
+		this.lock.run(() -> {
 			this.paused = true;
 			this.routes.forEach((route) -> this.registry.pause(route.id));
-		}
-		finally {
-			this.lock.unlock();
-		}
+		});
 	}
 
 	void resume() {
-		this.lock.lock();
-		try {
+		this.lock.run(() -> {
 			this.paused = false;
 			this.routes.forEach((route) -> this.registry.resume(route.id));
-		}
-		finally {
-			this.lock.unlock();
-		}
+		});
 	}
 
 	void close() {
-		this.lock.lock();
-		try {
+		this.lock.run(() -> {
 			this.routes.forEach((route) -> this.registry.unregister(route.id));
 			this.routes.clear();
-		}
-		finally {
-			this.lock.unlock();
-		}
+		});
 	}
 
 	/**

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
@@ -17,11 +16,11 @@ import io.gobridge.mqtt.publish.DurableResult;
 import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
 import io.gobridge.mqtt.publish.OfflineFailures;
+import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.runtime.TimeoutSweep;
 import io.gobridge.mqtt.session.OutboundPublish;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Callers in this process that wait for the result of a durable publish, by message
@@ -32,7 +31,7 @@ final class WaitingCallers {
 
 	private static final Duration LONGEST = Duration.ofDays(36500);
 
-	private final ReentrantLock lock = new ReentrantLock();
+	private final Mutex lock = new Mutex();
 
 	/** In publishing order. */
 	private final Map<String, Caller> callers = new LinkedHashMap<>();
@@ -88,7 +87,7 @@ final class WaitingCallers {
 	 * The message is stored. The sender may have finished with it already.
 	 */
 	void stored(String id, DurableResult result) {
-		Caller caller = locked(this.callers::get, id);
+		Caller caller = this.lock.get(() -> this.callers.get(id));
 		if (caller != null) {
 			caller.stored = true;
 		}
@@ -100,7 +99,7 @@ final class WaitingCallers {
 	 * @return whether anyone was waiting for it here
 	 */
 	boolean end(String id, Consumer<Caller> ending) {
-		Caller caller = locked(this.callers::remove, id);
+		Caller caller = this.lock.get(() -> this.callers.remove(id));
 		if (caller != null) {
 			run(() -> ending.accept(caller));
 		}
@@ -119,18 +118,12 @@ final class WaitingCallers {
 	 * Lists the stored messages whose callers have waited longest.
 	 */
 	List<String> oldest(int limit) {
-		this.lock.lock();
-		try {
-			return this.callers.values()
-				.stream()
-				.filter((caller) -> caller.stored)
-				.limit(limit)
-				.map((caller) -> caller.id)
-				.toList();
-		}
-		finally {
-			this.lock.unlock();
-		}
+		return this.lock.get(() -> this.callers.values()
+			.stream()
+			.filter((caller) -> caller.stored)
+			.limit(limit)
+			.map((caller) -> caller.id)
+			.toList());
 	}
 
 	private void expire() {
@@ -160,28 +153,14 @@ final class WaitingCallers {
 
 	private List<Caller> take(Predicate<Caller> which) {
 		List<Caller> taken = new ArrayList<>();
-		this.lock.lock();
-		try {
+		this.lock.run(() -> {
 			this.callers.values().removeIf((caller) -> which.test(caller) && taken.add(caller));
 			this.sweep.next(this.callers.values()
 				.stream()
 				.filter((caller) -> caller.timed)
 				.mapToLong((caller) -> caller.deadline));
-		}
-		finally {
-			this.lock.unlock();
-		}
+		});
 		return taken;
-	}
-
-	private @Nullable Caller locked(Function<String, @Nullable Caller> access, String id) {
-		this.lock.lock();
-		try {
-			return access.apply(id);
-		}
-		finally {
-			this.lock.unlock();
-		}
 	}
 
 	private void run(Runnable ending) {

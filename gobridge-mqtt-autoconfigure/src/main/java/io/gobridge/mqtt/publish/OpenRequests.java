@@ -12,7 +12,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -21,6 +20,7 @@ import io.gobridge.mqtt.message.DeliveryContext;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.publish.MqttRequestException.Kind;
 import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.runtime.TimeoutSweep;
@@ -59,7 +59,7 @@ final class OpenRequests {
 	private final RequestStatistics statistics = new RequestStatistics(this.open::size);
 
 	/** Guards the sweep of timeouts. */
-	private final ReentrantLock lock = new ReentrantLock();
+	private final Mutex lock = new Mutex();
 
 	private final TimeoutSweep timeouts;
 
@@ -120,7 +120,7 @@ final class OpenRequests {
 				fail(List.of(request), Kind.STOPPED, STOPPED);
 			}
 			else if (isOpen(request)) {
-				locked(() -> this.timeouts.cover(request.deadline));
+				this.lock.run(() -> this.timeouts.cover(request.deadline));
 			}
 		}
 		else if (!(failure instanceof CancellationException)) {
@@ -224,7 +224,7 @@ final class OpenRequests {
 		long now = this.clock.nanoTime();
 		waiting().filter((request) -> request.deadline - now <= 0)
 			.forEach((request) -> fail(request, timeout(request)));
-		locked(() -> this.timeouts.next(waiting().mapToLong((request) -> request.deadline)));
+		this.lock.run(() -> this.timeouts.next(waiting().mapToLong((request) -> request.deadline)));
 	}
 
 	private MqttRequestException timeout(PendingRequest<?> request) {
@@ -259,7 +259,7 @@ final class OpenRequests {
 	/** Until the next start no reply arrives and no timeout is checked. */
 	void stop(Supplier<List<PendingRequest<?>>> published) {
 		this.stopped = true;
-		locked(this.timeouts::cancel);
+		this.lock.run(this.timeouts::cancel);
 		fail(published.get(), Kind.STOPPED, STOPPED);
 	}
 
@@ -273,16 +273,6 @@ final class OpenRequests {
 			this.statistics.ended(outcome);
 		}
 		return closed;
-	}
-
-	private void locked(Runnable action) {
-		this.lock.lock();
-		try {
-			action.run();
-		}
-		finally {
-			this.lock.unlock();
-		}
 	}
 
 	private void onCompletions(PendingRequest<?> request, Runnable ending) {

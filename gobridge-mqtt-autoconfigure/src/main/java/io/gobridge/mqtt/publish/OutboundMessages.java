@@ -8,15 +8,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
+import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.runtime.TimeoutSweep;
@@ -60,7 +59,7 @@ public final class OutboundMessages implements OutboundFlow {
 	private static final boolean REACTOR_PRESENT = ClassUtils.isPresent("reactor.core.scheduler.NonBlocking",
 			OutboundMessages.class.getClassLoader());
 
-	private final ReentrantLock lock = new ReentrantLock();
+	private final Mutex lock = new Mutex();
 
 	private final PublishSettings settings;
 
@@ -459,7 +458,7 @@ public final class OutboundMessages implements OutboundFlow {
 
 	@Override
 	public boolean isIdle() {
-		return read(() -> all().noneMatch(PendingPublish::isWaitedFor));
+		return this.lock.get(() -> all().noneMatch(PendingPublish::isWaitedFor));
 	}
 
 	@Override
@@ -529,7 +528,7 @@ public final class OutboundMessages implements OutboundFlow {
 	 * @return whether a wait that began then may be due to that
 	 */
 	public boolean wasOfflineSince(long since) {
-		return read(() -> isOfflineSince(since));
+		return this.lock.get(() -> isOfflineSince(since));
 	}
 
 	private boolean isOfflineSince(long since) {
@@ -538,16 +537,6 @@ public final class OutboundMessages implements OutboundFlow {
 
 	private Stream<PendingPublish> all() {
 		return Stream.concat(this.inFlight.stream(), this.queue.stream());
-	}
-
-	private <T> T read(Supplier<T> value) {
-		this.lock.lock();
-		try {
-			return value.get();
-		}
-		finally {
-			this.lock.unlock();
-		}
 	}
 
 	private void locked(Runnable action) {
@@ -585,12 +574,12 @@ public final class OutboundMessages implements OutboundFlow {
 
 		@Override
 		public int inFlight() {
-			return read(OutboundMessages.this.inFlight::size);
+			return OutboundMessages.this.lock.get(OutboundMessages.this.inFlight::size);
 		}
 
 		@Override
 		public int waiting() {
-			return read(OutboundMessages.this.queue::size);
+			return OutboundMessages.this.lock.get(OutboundMessages.this.queue::size);
 		}
 
 	}

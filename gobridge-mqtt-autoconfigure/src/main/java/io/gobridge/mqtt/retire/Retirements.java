@@ -8,11 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
-import java.util.function.Supplier;
 
 import io.gobridge.mqtt.runtime.Backoff;
+import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +41,7 @@ public final class Retirements implements SmartLifecycle {
 
 	private final BiFunction<String, Boolean, Retirement> used;
 
-	private final ReentrantLock lock = new ReentrantLock();
+	private final Mutex lock = new Mutex();
 
 	/** Guarded by the lock, like all that follows. */
 	private final List<Turn> turns = new ArrayList<>();
@@ -74,7 +73,7 @@ public final class Retirements implements SmartLifecycle {
 	 * @return the configured ones first
 	 */
 	public List<RetirementStatus> statuses() {
-		return locked(() -> this.turns.stream().map((turn) -> turn.retirement.status()).toList());
+		return this.lock.get(() -> this.turns.stream().map((turn) -> turn.retirement.status()).toList());
 	}
 
 	/**
@@ -86,7 +85,7 @@ public final class Retirements implements SmartLifecycle {
 	 * @return whether there is such a session to be ended
 	 */
 	public boolean request(String session, String clientId, String broker) {
-		return locked(() -> {
+		return this.lock.get(() -> {
 			Turn turn = find(session, clientId, broker);
 			if (turn != null) {
 				turn.request();
@@ -103,7 +102,7 @@ public final class Retirements implements SmartLifecycle {
 	 */
 	public CompletableFuture<Void> request(ManagedSession session, boolean discard) {
 		Retirement retirement = this.used.apply(session.name(), discard);
-		return session.stop().thenRun(() -> locked(() -> {
+		return session.stop().thenRun(() -> this.lock.run(() -> {
 			RetirementStatus status = retirement.status();
 			Turn before = find(status.session(), status.clientId(), status.broker());
 			if (before == null || !before.running) {
@@ -115,7 +114,6 @@ public final class Retirements implements SmartLifecycle {
 				this.turns.add(turn);
 				turn.request();
 			}
-			return before;
 		}));
 	}
 
@@ -127,16 +125,6 @@ public final class Retirements implements SmartLifecycle {
 		}).findFirst().orElse(null);
 	}
 
-	private <T extends @Nullable Object> T locked(Supplier<T> action) {
-		this.lock.lock();
-		try {
-			return action.get();
-		}
-		finally {
-			this.lock.unlock();
-		}
-	}
-
 	@Override
 	public boolean isAutoStartup() {
 		return this.autoStartup;
@@ -144,18 +132,14 @@ public final class Retirements implements SmartLifecycle {
 
 	@Override
 	public void start() {
-		this.lock.lock();
-		try {
+		this.lock.run(() -> {
 			if (this.threads == null) {
 				open();
 				this.turns.stream()
 					.filter((turn) -> turn.used == null || turn.requested)
 					.forEach((turn) -> turn.schedule(turn.requested ? Duration.ZERO : this.begin));
 			}
-		}
-		finally {
-			this.lock.unlock();
-		}
+		});
 	}
 
 	private void open() {
@@ -172,7 +156,7 @@ public final class Retirements implements SmartLifecycle {
 	/** Interrupts what is going on. The next start begins it again. */
 	@Override
 	public void stop() {
-		ScheduledThreadPoolExecutor threads = locked(() -> {
+		ScheduledThreadPoolExecutor threads = this.lock.get(() -> {
 			ScheduledThreadPoolExecutor running = this.threads;
 			this.threads = null;
 			return running;
@@ -190,7 +174,7 @@ public final class Retirements implements SmartLifecycle {
 
 	@Override
 	public boolean isRunning() {
-		return locked(() -> this.threads != null);
+		return this.lock.get(() -> this.threads != null);
 	}
 
 	/**
@@ -244,10 +228,10 @@ public final class Retirements implements SmartLifecycle {
 
 		@Override
 		public void run() {
-			if (!locked(this::begin)) {
+			if (!Retirements.this.lock.get(this::begin)) {
 				return;
 			}
-			boolean requested = locked(() -> this.requested);
+			boolean requested = Retirements.this.lock.get(() -> this.requested);
 			boolean settled = false;
 			try {
 				settled = this.retirement.attempt(requested);
@@ -273,8 +257,7 @@ public final class Retirements implements SmartLifecycle {
 		}
 
 		private void ended(boolean settled) {
-			Retirements.this.lock.lock();
-			try {
+			Retirements.this.lock.run(() -> {
 				this.running = false;
 				boolean again = this.again && this.retirement.status().state() != RetirementState.ENDED;
 				this.again = false;
@@ -287,10 +270,7 @@ public final class Retirements implements SmartLifecycle {
 				else {
 					schedule(this.backoff.next());
 				}
-			}
-			finally {
-				Retirements.this.lock.unlock();
-			}
+			});
 		}
 
 	}

@@ -6,7 +6,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,7 +26,7 @@ final class SingleThreadSessionLoop implements SessionLoop {
 
 	private final String threadName;
 
-	private final ReentrantLock lock = new ReentrantLock();
+	private final Mutex lock = new Mutex();
 
 	private volatile ScheduledThreadPoolExecutor executor;
 
@@ -129,29 +128,21 @@ final class SingleThreadSessionLoop implements SessionLoop {
 
 	@Override
 	public void open() {
-		this.lock.lock();
-		try {
+		this.lock.run(() -> {
 			if (this.executor.isShutdown()) {
 				this.failure = null;
 				this.executor = newExecutor();
 			}
-		}
-		finally {
-			this.lock.unlock();
-		}
+		});
 	}
 
 	@Override
 	public void close() {
-		this.lock.lock();
-		try {
+		this.lock.run(() -> {
 			// Not shutdownNow: it would interrupt the task that calls this.
 			this.executor.shutdown();
 			this.executor.getQueue().clear();
-		}
-		finally {
-			this.lock.unlock();
-		}
+		});
 	}
 
 }

@@ -3,12 +3,12 @@ package io.gobridge.mqtt.router.dispatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.lane.LaneTask;
+import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionLoop;
 
 /**
@@ -27,7 +27,7 @@ final class LaneBatch implements LaneTask {
 
 	private final BatchTiming timing;
 
-	private final ReentrantLock lock = new ReentrantLock();
+	private final Mutex lock = new Mutex();
 
 	/** Guarded by the lock, like the timer. */
 	private List<RoutedDelivery> waiting = new ArrayList<>();
@@ -156,27 +156,17 @@ final class LaneBatch implements LaneTask {
 	}
 
 	int size() {
-		this.lock.lock();
-		try {
-			return this.waiting.size();
-		}
-		finally {
-			this.lock.unlock();
-		}
+		return this.lock.get(() -> this.waiting.size());
 	}
 
 	/** The connection of some of them has ended. */
 	void purge() {
-		this.lock.lock();
-		try {
+		this.lock.run(() -> {
 			this.waiting.removeIf(RoutedDelivery::stale);
 			if (this.waiting.isEmpty()) {
 				this.timer.cancel();
 			}
-		}
-		finally {
-			this.lock.unlock();
-		}
+		});
 	}
 
 	@Override

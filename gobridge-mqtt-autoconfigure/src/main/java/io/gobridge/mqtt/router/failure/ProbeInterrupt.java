@@ -2,9 +2,9 @@ package io.gobridge.mqtt.router.failure;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 
 import io.gobridge.mqtt.router.lane.HandlerLife;
+import io.gobridge.mqtt.runtime.Mutex;
 
 /**
  * Interrupts a probe that outlasts the beginning of a stop. A probe spends most of an
@@ -17,7 +17,7 @@ final class ProbeInterrupt implements AutoCloseable {
 
 	private final Thread thread = Thread.currentThread();
 
-	private final ReentrantLock lock = new ReentrantLock();
+	private final Mutex lock = new Mutex();
 
 	private final HandlerLife life;
 
@@ -34,26 +34,16 @@ final class ProbeInterrupt implements AutoCloseable {
 	}
 
 	private void interrupt() {
-		this.lock.lock();
-		try {
+		this.lock.run(() -> {
 			if (!this.closed) {
 				this.thread.interrupt();
 			}
-		}
-		finally {
-			this.lock.unlock();
-		}
+		});
 	}
 
 	@Override
 	public void close() {
-		this.lock.lock();
-		try {
-			this.closed = true;
-		}
-		finally {
-			this.lock.unlock();
-		}
+		this.lock.run(() -> this.closed = true);
 		this.withdraw.run();
 		this.life.clearInterrupt();
 	}

@@ -6,12 +6,12 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.settlement.Fingerprint;
 import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.Degradations;
@@ -42,7 +42,7 @@ public final class Redeliveries {
 
 	private final Degradations degradations;
 
-	private final ReentrantLock lock = new ReentrantLock();
+	private final Mutex lock = new Mutex();
 
 	/** In the order of the last access; guarded by the lock, like the map below. */
 	private final Map<Key, Count> counts = new LinkedHashMap<>();
@@ -133,13 +133,7 @@ public final class Redeliveries {
 			return;
 		}
 		Key key = Key.of(delivery);
-		this.lock.lock();
-		try {
-			remove(key);
-		}
-		finally {
-			this.lock.unlock();
-		}
+		this.lock.run(() -> remove(key));
 	}
 
 	/**
@@ -148,13 +142,7 @@ public final class Redeliveries {
 	 */
 	public void forget() {
 		if (this.any) {
-			this.lock.lock();
-			try {
-				forgetOld();
-			}
-			finally {
-				this.lock.unlock();
-			}
+			this.lock.run(this::forgetOld);
 		}
 	}
 

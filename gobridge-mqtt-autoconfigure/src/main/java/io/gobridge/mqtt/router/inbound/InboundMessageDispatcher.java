@@ -3,9 +3,7 @@ package io.gobridge.mqtt.router.inbound;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.MqttDelivery;
@@ -27,6 +25,7 @@ import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterSnapshot;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.router.support.RouterStatistics.Event;
+import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +42,7 @@ final class InboundMessageDispatcher {
 
 	private static final Logger logger = LoggerFactory.getLogger(InboundMessageDispatcher.class);
 
-	private final ReentrantLock lock = new ReentrantLock();
+	private final Mutex lock = new Mutex();
 
 	private final String session;
 
@@ -93,7 +92,7 @@ final class InboundMessageDispatcher {
 	}
 
 	void start(@Nullable InboxRouting inbox) {
-		locked(() -> {
+		this.lock.run(() -> {
 			this.routes.start(inbox);
 			this.unmatched.waitIn(inbox);
 			this.grace.reset();
@@ -117,7 +116,7 @@ final class InboundMessageDispatcher {
 	 * @param plan the subscriptions of these routes
 	 */
 	void routes(Collection<RouteRegistration> routes, SubscriptionPlan plan) {
-		locked(() -> {
+		this.lock.run(() -> {
 			boolean removed = this.routes.update(routes);
 			swap(this.routes.table(this.table, plan));
 			if (removed && this.connection != null) {
@@ -129,7 +128,7 @@ final class InboundMessageDispatcher {
 	}
 
 	void pause(RouteRegistration route) {
-		locked(() -> {
+		this.lock.run(() -> {
 			if (this.routes.pause(route)) {
 				swap(this.routes.table(this.table));
 			}
@@ -138,7 +137,7 @@ final class InboundMessageDispatcher {
 
 	/** What waited for a route goes to it before anything newer. */
 	void resume(RouteRegistration route) {
-		locked(() -> {
+		this.lock.run(() -> {
 			RouteDispatch resumed = this.routes.unpause(route);
 			if (resumed != null) {
 				swap(this.routes.table(this.table));
@@ -150,12 +149,12 @@ final class InboundMessageDispatcher {
 
 	/** Whether a route has left the table and has nothing left to handle. */
 	boolean isDrained(RouteRegistration route) {
-		return locked(() -> this.routes.isDrained(route));
+		return this.lock.get(() -> this.routes.isDrained(route));
 	}
 
 	/** All routes, including those that are only draining. */
 	List<RouteDispatch> running() {
-		return locked(this.routes::all);
+		return this.lock.get(this.routes::all);
 	}
 
 	/** Returns the delivery itself unless the broker has rewritten its topic. */
@@ -172,12 +171,12 @@ final class InboundMessageDispatcher {
 	}
 
 	private void givenUp(PendingBuffer.Entry entry) {
-		locked(() -> this.unmatched.givenUp(entry));
+		this.lock.run(() -> this.unmatched.givenUp(entry));
 	}
 
 	@RunsOn(RunsOn.Kind.SESSION)
 	private void graceTick() {
-		locked(() -> {
+		this.lock.run(() -> {
 			if (this.grace.isOver(this::graceTick) && !this.quiesced) {
 				this.unmatched.graceOver();
 				sortInbox();
@@ -187,7 +186,7 @@ final class InboundMessageDispatcher {
 
 	void coverage(Coverage coverage) {
 		this.coverage = coverage;
-		locked(() -> {
+		this.lock.run(() -> {
 			this.unmatched.coverage(coverage);
 			sortInbox();
 		});
@@ -198,13 +197,13 @@ final class InboundMessageDispatcher {
 		InboxRouting inbox = this.routes.inbox();
 		if (inbox != null && this.table != RouteTable.empty()) {
 			inbox.sort(this.table, this.coverage, this.grace.hasEnded(),
-					(orphan) -> locked(() -> this.unmatched.droppedFromInbox(orphan)));
+					(orphan) -> this.lock.run(() -> this.unmatched.droppedFromInbox(orphan)));
 		}
 	}
 
 	/** Reads the state of the deliveries that no running route takes. */
 	<T> T unmatched(Function<UnmatchedDeliveries, T> query) {
-		return locked(() -> query.apply(this.unmatched));
+		return this.lock.get(() -> query.apply(this.unmatched));
 	}
 
 	/** Whether QoS 1 or QoS 2 deliveries wait for a route past the grace window. */
@@ -215,8 +214,9 @@ final class InboundMessageDispatcher {
 
 	RouterSnapshot snapshot() {
 		AcknowledgmentTracker connection = this.connection;
-		RouterSnapshot idle = locked(() -> new RouterSnapshot(this.unmatched.size() + this.unmatched.sizeInInbox(),
-				this.grace.remaining(), 0, null, 0.0));
+		RouterSnapshot idle = this.lock
+			.get(() -> new RouterSnapshot(this.unmatched.size() + this.unmatched.sizeInInbox(), this.grace.remaining(),
+					0, null, 0.0));
 		return (connection != null) ? connection.snapshot(idle) : idle;
 	}
 
@@ -341,7 +341,7 @@ final class InboundMessageDispatcher {
 
 	@RunsOn(RunsOn.Kind.SESSION)
 	private void lookAgain() {
-		locked(() -> {
+		this.lock.run(() -> {
 			this.looking = false;
 			if (!this.quiesced) {
 				look();
@@ -457,7 +457,7 @@ final class InboundMessageDispatcher {
 	}
 
 	void connected(AcknowledgmentTracker connection) {
-		locked(() -> {
+		this.lock.run(() -> {
 			this.connection = connection;
 			this.evidence.connected(connection.epoch().connAck().sessionPresent());
 			this.table = this.table.withNaming(this.evidence.naming());
@@ -470,18 +470,18 @@ final class InboundMessageDispatcher {
 	}
 
 	void answered(WantedSubscription subscription, boolean asAsked, boolean before) {
-		locked(() -> this.evidence.answered(subscription, asAsked, before));
+		this.lock.run(() -> this.evidence.answered(subscription, asAsked, before));
 	}
 
 	/** Called when the connection stops accepting deliveries. */
 	void leaveDoubtful() {
-		locked(this.evidence::leave);
+		this.lock.run(this.evidence::leave);
 	}
 
 	/** A connection has ended: what has not begun is given back to the broker. */
 	@RunsOn(RunsOn.Kind.SESSION)
 	void retired(AcknowledgmentTracker connection) {
-		locked(() -> {
+		this.lock.run(() -> {
 			if (this.connection == connection) {
 				// It may hold many deliveries, and the next connection may take long.
 				this.connection = null;
@@ -490,23 +490,6 @@ final class InboundMessageDispatcher {
 			this.evidence.purge();
 			this.routes.all().forEach(RouteDispatch::purge);
 		});
-	}
-
-	private void locked(Runnable action) {
-		locked(() -> {
-			action.run();
-			return true;
-		});
-	}
-
-	private <T> T locked(Supplier<T> action) {
-		this.lock.lock();
-		try {
-			return action.get();
-		}
-		finally {
-			this.lock.unlock();
-		}
 	}
 
 }

@@ -12,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.RunsOn;
@@ -20,6 +19,7 @@ import io.gobridge.mqtt.plan.Demand;
 import io.gobridge.mqtt.plan.SubscriptionPlan;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.route.RouteRegistryListener;
+import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.ConnectionClosedException;
 import io.gobridge.mqtt.topic.TopicFilter;
@@ -46,7 +46,7 @@ public final class RoutePlanner implements RouteRegistryListener {
 
 	private final boolean noLocal;
 
-	private final ReentrantLock lock = new ReentrantLock();
+	private final Mutex lock = new Mutex();
 
 	/** Guarded by the lock, like the four fields below it. */
 	private final Set<RouteRegistration> routes = new LinkedHashSet<>();
@@ -204,13 +204,7 @@ public final class RoutePlanner implements RouteRegistryListener {
 	}
 
 	private void finished(CompletableFuture<Void> future) {
-		this.lock.lock();
-		try {
-			this.unfinished.remove(future);
-		}
-		finally {
-			this.lock.unlock();
-		}
+		this.lock.run(() -> this.unfinished.remove(future));
 	}
 
 	/**
@@ -290,14 +284,7 @@ public final class RoutePlanner implements RouteRegistryListener {
 	 * The session has stopped: pending changes will never be carried out.
 	 */
 	public void stopped() {
-		List<CompletableFuture<Void>> unfinished;
-		this.lock.lock();
-		try {
-			unfinished = List.copyOf(this.unfinished);
-		}
-		finally {
-			this.lock.unlock();
-		}
+		List<CompletableFuture<Void>> unfinished = this.lock.get(() -> List.copyOf(this.unfinished));
 		ConnectionClosedException stopped = new ConnectionClosedException("The session was stopped");
 		unfinished.forEach((future) -> complete(future, stopped));
 	}

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.deadletter.StoredDelivery;
@@ -26,6 +25,7 @@ import io.gobridge.mqtt.router.settlement.Settlement.Participant;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.LogLimit;
+import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.topic.TopicFilter;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.slf4j.Logger;
@@ -58,7 +58,7 @@ final class RouteFeed {
 
 	private final List<RouteDispatch> route;
 
-	private final ReentrantLock lock = new ReentrantLock();
+	private final Mutex lock = new Mutex();
 
 	private final InboxReader reader;
 
@@ -244,15 +244,11 @@ final class RouteFeed {
 	}
 
 	private void resetBackoffIfIdle(long round) {
-		this.lock.lock();
-		try {
+		this.lock.run(() -> {
 			if (this.round == round && this.heldBack.isEmpty()) {
 				this.rounds.reset();
 			}
-		}
-		finally {
-			this.lock.unlock();
-		}
+		});
 	}
 
 	long round() {
@@ -264,27 +260,15 @@ final class RouteFeed {
 	 * route that keeps up leaves no backlog.
 	 */
 	void finish() {
-		this.lock.lock();
-		try {
-			this.allowance = this.dispatch.route().lane(0).isPaused() ? 0 : this.window;
-		}
-		finally {
-			this.lock.unlock();
-		}
+		this.lock.run(() -> this.allowance = this.dispatch.route().lane(0).isPaused() ? 0 : this.window);
 	}
 
 	/** Whether a removed route gets nothing more. */
 	boolean isFinished(boolean blocked) {
-		this.lock.lock();
-		try {
-			// Without a call that could settle one, a full window stays full.
-			return this.stopping || this.allowance == 0 || this.reader.isHeld()
-					|| ((blocked || !this.reader.isExpecting()) && this.reader.isExhausted())
-					|| (isFull() && this.dispatch.isIdle());
-		}
-		finally {
-			this.lock.unlock();
-		}
+		// Without a call that could settle one, a full window stays full.
+		return this.lock.get(() -> this.stopping || this.allowance == 0 || this.reader.isHeld()
+				|| ((blocked || !this.reader.isExpecting()) && this.reader.isExhausted())
+				|| (isFull() && this.dispatch.isIdle()));
 	}
 
 	/** Whether live messages can go straight to the route without overtaking any. */
@@ -314,13 +298,7 @@ final class RouteFeed {
 
 	/** No further handler begins; the backlog stays in the inbox. */
 	void stop() {
-		this.lock.lock();
-		try {
-			this.stopping = true;
-		}
-		finally {
-			this.lock.unlock();
-		}
+		this.lock.run(() -> this.stopping = true);
 	}
 
 	boolean isStopping() {
@@ -333,30 +311,20 @@ final class RouteFeed {
 
 	/** Ends a removed route's feed. A settlement that comes later still counts. */
 	void close() {
-		this.lock.lock();
-		try {
+		this.lock.run(() -> {
 			this.stopping = true;
 			this.unsettled.keySet().forEach(this.reader::release);
-		}
-		finally {
-			this.lock.unlock();
-		}
+		});
 		this.reader.close();
 	}
 
 	/** The deliveries that a handler has begun with and not settled. */
 	List<Participant> claimed() {
-		this.lock.lock();
-		try {
-			return this.unsettled.values()
-				.stream()
-				.filter((receipt) -> receipt.state == State.CLAIMED)
-				.map((receipt) -> Objects.requireNonNull(receipt.participant))
-				.toList();
-		}
-		finally {
-			this.lock.unlock();
-		}
+		return this.lock.get(() -> this.unsettled.values()
+			.stream()
+			.filter((receipt) -> receipt.state == State.CLAIMED)
+			.map((receipt) -> Objects.requireNonNull(receipt.participant))
+			.toList());
 	}
 
 }

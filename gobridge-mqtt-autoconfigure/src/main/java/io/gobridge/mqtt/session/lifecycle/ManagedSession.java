@@ -8,10 +8,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 
+import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.BrokerConnector;
@@ -88,7 +88,7 @@ public final class ManagedSession implements MqttSession {
 	private volatile @Nullable SessionControl control;
 
 	/** Guards the life: start and stop come from any thread. */
-	private final ReentrantLock lifeLock = new ReentrantLock();
+	private final Mutex lifeLock = new Mutex();
 
 	private Life life = Life.STOPPED;
 
@@ -313,13 +313,7 @@ public final class ManagedSession implements MqttSession {
 	}
 
 	private boolean isIn(Life life) {
-		this.lifeLock.lock();
-		try {
-			return this.life == life;
-		}
-		finally {
-			this.lifeLock.unlock();
-		}
+		return this.lifeLock.get(() -> this.life == life);
 	}
 
 	/**

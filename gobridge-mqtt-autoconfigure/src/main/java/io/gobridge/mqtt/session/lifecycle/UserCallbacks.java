@@ -7,12 +7,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
+import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.event.MqttSessionEvent;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +37,7 @@ final class UserCallbacks {
 
 	private final LongAdder dropped;
 
-	private final ReentrantLock lock = new ReentrantLock();
+	private final Mutex lock = new Mutex();
 
 	private final Queue<Runnable> events = new ArrayDeque<>();
 
@@ -87,7 +86,7 @@ final class UserCallbacks {
 	}
 
 	private void deliver() {
-		Runnable call = poll();
+		Runnable call = this.lock.get(this.events::poll);
 		if (call != null) {
 			call.run();
 		}
@@ -99,16 +98,6 @@ final class UserCallbacks {
 		}
 		catch (Throwable ex) {
 			logger.error("A listener of {} failed", event, ex);
-		}
-	}
-
-	private @Nullable Runnable poll() {
-		this.lock.lock();
-		try {
-			return this.events.poll();
-		}
-		finally {
-			this.lock.unlock();
 		}
 	}
 

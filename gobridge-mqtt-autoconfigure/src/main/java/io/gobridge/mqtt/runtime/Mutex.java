@@ -1,0 +1,37 @@
+package io.gobridge.mqtt.runtime;
+
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A reentrant lock that runs a critical section. Unlike a monitor, it lets a virtual
+ * thread leave its carrier while it blocks.
+ */
+@SuppressWarnings("serial")
+public final class Mutex extends ReentrantLock {
+
+	/** Runs an action while holding the lock. */
+	public void run(Runnable action) {
+		lock();
+		try {
+			action.run();
+		}
+		finally {
+			unlock();
+		}
+	}
+
+	/** Computes a value while holding the lock. */
+	public <T extends @Nullable Object> T get(Supplier<T> value) {
+		lock();
+		try {
+			return value.get();
+		}
+		finally {
+			unlock();
+		}
+	}
+
+}
