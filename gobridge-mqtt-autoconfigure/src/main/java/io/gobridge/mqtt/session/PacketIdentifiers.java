@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.session;
 
 import java.util.BitSet;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * The packet identifiers of what we send: PUBLISH, SUBSCRIBE and UNSUBSCRIBE share one
@@ -13,8 +12,6 @@ public final class PacketIdentifiers {
 
 	private static final int LAST = 65535;
 
-	private final ReentrantLock lock = new ReentrantLock();
-
 	private final BitSet taken = new BitSet(LAST + 1);
 
 	private int previous;
@@ -24,51 +21,33 @@ public final class PacketIdentifiers {
 	 * that a late answer to an abandoned request is not mistaken for that to a new one.
 	 * @return an identifier, or 0 if all are in use
 	 */
-	public int take() {
-		this.lock.lock();
-		try {
-			int next = this.taken.nextClearBit(this.previous + 1);
+	public synchronized int take() {
+		int next = this.taken.nextClearBit(this.previous + 1);
+		if (next > LAST) {
+			next = this.taken.nextClearBit(1);
 			if (next > LAST) {
-				next = this.taken.nextClearBit(1);
-				if (next > LAST) {
-					return 0;
-				}
+				return 0;
 			}
-			this.taken.set(next);
-			this.previous = next;
-			return next;
 		}
-		finally {
-			this.lock.unlock();
-		}
+		this.taken.set(next);
+		this.previous = next;
+		return next;
 	}
 
 	/**
 	 * Gives an identifier back.
 	 * @param identifier the identifier
 	 */
-	public void release(int identifier) {
-		this.lock.lock();
-		try {
-			this.taken.clear(identifier);
-		}
-		finally {
-			this.lock.unlock();
-		}
+	public synchronized void release(int identifier) {
+		this.taken.clear(identifier);
 	}
 
 	/**
 	 * Returns how many identifiers are in use.
 	 * @return the number of identifiers that were taken and not given back
 	 */
-	public int inUse() {
-		this.lock.lock();
-		try {
-			return this.taken.cardinality();
-		}
-		finally {
-			this.lock.unlock();
-		}
+	public synchronized int inUse() {
+		return this.taken.cardinality();
 	}
 
 }
