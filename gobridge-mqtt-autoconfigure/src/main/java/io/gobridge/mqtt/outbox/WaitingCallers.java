@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
@@ -16,6 +15,7 @@ import io.gobridge.mqtt.publish.DurableResult;
 import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
 import io.gobridge.mqtt.publish.OfflineFailures;
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
@@ -164,14 +164,7 @@ final class WaitingCallers {
 	}
 
 	private void run(Runnable ending) {
-		try {
-			this.executor.execute(ending);
-		}
-		catch (RejectedExecutionException ex) {
-			// Its threads ended before the session. A future that never completes would
-			// be worse than a continuation on this thread.
-			ending.run();
-		}
+		Futures.completeOn(this.executor, Runnable::run, ending);
 	}
 
 	/**

@@ -35,14 +35,7 @@ public final class DurablePublishFuture extends TrackedFuture<PublishResult> {
 	@Override
 	public CompletableFuture<PublishResult> whenComplete(BiConsumer<? super PublishResult, ? super Throwable> action) {
 		DurablePublishFuture dependent = new DurablePublishFuture(this.outcome);
-		super.whenComplete(action).whenComplete((result, failure) -> {
-			if (failure != null) {
-				dependent.completeExceptionally(failure);
-			}
-			else {
-				dependent.complete(result);
-			}
-		});
+		super.whenComplete(action).whenComplete((result, failure) -> Futures.complete(dependent, result, failure));
 		return dependent;
 	}
 

@@ -10,7 +10,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -276,13 +275,7 @@ final class OpenRequests {
 	}
 
 	private void onCompletions(PendingRequest<?> request, Runnable ending) {
-		try {
-			this.completions.execute(() -> request.inContext(ending));
-		}
-		catch (RejectedExecutionException ex) {
-			// The application threads ended before the session.
-			request.inContext(ending);
-		}
+		Futures.completeOn(this.completions, Runnable::run, () -> request.inContext(ending));
 	}
 
 }

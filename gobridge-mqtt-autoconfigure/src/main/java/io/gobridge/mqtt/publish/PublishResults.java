@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
 
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
+import io.gobridge.mqtt.runtime.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,15 +144,9 @@ final class PublishResults {
 		for (Ending ending : endings) {
 			if (ending.here()) {
 				ending.action().run();
-				continue;
 			}
-			try {
-				this.executor.execute(ending.action());
-			}
-			catch (RejectedExecutionException ex) {
-				// The application threads ended before the session. A future that never
-				// completes would be worse than dependent stages on this thread.
-				ending.action().run();
+			else {
+				Futures.completeOn(this.executor, Runnable::run, ending.action());
 			}
 		}
 	}

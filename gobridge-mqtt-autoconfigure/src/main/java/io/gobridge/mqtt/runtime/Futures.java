@@ -2,10 +2,12 @@ package io.gobridge.mqtt.runtime;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 
 import org.jspecify.annotations.Nullable;
 
-/** Unwraps the failures of futures. */
+/** Completes futures, and unwraps their failures. */
 public final class Futures {
 
 	private Futures() {
@@ -24,6 +26,31 @@ public final class Futures {
 		}
 		catch (CompletionException ex) {
 			throw (ex.getCause() instanceof RuntimeException cause) ? cause : ex;
+		}
+	}
+
+	/** Fails a future if there is a failure, and otherwise gives it the value. */
+	public static <T extends @Nullable Object> void complete(CompletableFuture<T> future, @Nullable T value,
+			@Nullable Throwable failure) {
+		if (failure != null) {
+			future.completeExceptionally(failure);
+		}
+		else {
+			future.complete(value);
+		}
+	}
+
+	/**
+	 * Runs the completion of a future on an executor, or on the fallback if the
+	 * executor's threads have ended before the session. A future that never completes
+	 * would be worse than dependent stages on another thread.
+	 */
+	public static void completeOn(Executor executor, Executor fallback, Runnable completion) {
+		try {
+			executor.execute(completion);
+		}
+		catch (RejectedExecutionException ex) {
+			fallback.execute(completion);
 		}
 	}
 

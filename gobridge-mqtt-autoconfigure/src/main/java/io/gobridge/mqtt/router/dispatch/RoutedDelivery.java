@@ -16,6 +16,7 @@ import io.gobridge.mqtt.router.settlement.DeferredAcknowledgment;
 import io.gobridge.mqtt.router.settlement.Settlement;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterStatistics;
+import io.gobridge.mqtt.runtime.Futures;
 import io.micrometer.observation.Observation;
 import org.jspecify.annotations.Nullable;
 
@@ -371,14 +372,7 @@ public final class RoutedDelivery
 		}
 		AttemptContext carried = context();
 		CompletableFuture<SettlementResult> own = new CompletableFuture<>();
-		result.whenComplete((settled, failure) -> carried.run(() -> {
-			if (failure != null) {
-				own.completeExceptionally(failure);
-			}
-			else {
-				own.complete(settled);
-			}
-		}));
+		result.whenComplete((settled, failure) -> carried.run(() -> Futures.complete(own, settled, failure)));
 		return own;
 	}
 

@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.RunsOn;
@@ -19,6 +18,7 @@ import io.gobridge.mqtt.plan.Demand;
 import io.gobridge.mqtt.plan.SubscriptionPlan;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.route.RouteRegistryListener;
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.ConnectionClosedException;
@@ -290,21 +290,7 @@ public final class RoutePlanner implements RouteRegistryListener {
 	}
 
 	private void complete(CompletableFuture<Void> future, @Nullable Throwable failure) {
-		Runnable completion = () -> {
-			if (failure != null) {
-				future.completeExceptionally(failure);
-			}
-			else {
-				future.complete(null);
-			}
-		};
-		try {
-			this.callers.execute(completion);
-		}
-		catch (RejectedExecutionException ex) {
-			// The threads of the session have ended before it.
-			ForkJoinPool.commonPool().execute(completion);
-		}
+		Futures.completeOn(this.callers, ForkJoinPool.commonPool(), () -> Futures.complete(future, null, failure));
 	}
 
 	private SubscriptionPlan plan(List<RouteRegistration> current) {

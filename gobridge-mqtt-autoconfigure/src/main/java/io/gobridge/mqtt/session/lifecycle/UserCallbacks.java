@@ -5,10 +5,10 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.event.MqttSessionEvent;
@@ -106,13 +106,7 @@ final class UserCallbacks {
 	 * @param completion completes it
 	 */
 	void complete(Runnable completion) {
-		try {
-			this.callers.execute(completion);
-		}
-		catch (RejectedExecutionException ex) {
-			// The threads of the session have ended before it.
-			ForkJoinPool.commonPool().execute(completion);
-		}
+		Futures.completeOn(this.callers, ForkJoinPool.commonPool(), completion);
 	}
 
 	/**
