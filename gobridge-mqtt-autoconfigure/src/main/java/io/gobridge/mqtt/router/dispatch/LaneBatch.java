@@ -174,15 +174,4 @@ final class LaneBatch implements LaneTask {
 		take().forEach(RoutedDelivery::discarded);
 	}
 
-	/** It must never be shed. */
-	@Override
-	public int qos() {
-		return 1;
-	}
-
-	@Override
-	public boolean stale() {
-		return false;
-	}
-
 }

@@ -226,17 +226,6 @@ public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowled
 		fail(new RedriveException(Reason.STOPPED, "The session was stopped"));
 	}
 
-	/** Whatever QoS it was delivered with, it must not be shed. */
-	@Override
-	public int qos() {
-		return 1;
-	}
-
-	@Override
-	public boolean stale() {
-		return false;
-	}
-
 	@Override
 	public AttemptContext context() {
 		return new AttemptContext(named(), this.observation, null);

@@ -22,17 +22,22 @@ public interface LaneTask {
 	void discarded();
 
 	/**
-	 * The quality of service of the delivery.
+	 * The quality of service of the delivery. Only 0 may be shed, so a task that does not
+	 * come from the broker has 1.
 	 * @return 0, 1 or 2
 	 */
-	int qos();
+	default int qos() {
+		return 1;
+	}
 
 	/**
 	 * Whether there is no longer any point in running this task. May be called several
 	 * times and by any thread; once {@code true}, it stays so.
 	 * @return whether to discard the task
 	 */
-	boolean stale();
+	default boolean stale() {
+		return false;
+	}
 
 	/** The weight of a QoS 1 message that will be delivered again, otherwise 0. */
 	default int redeliverableBytes() {
