@@ -1,8 +1,8 @@
 package io.gobridge.mqtt.outbox;
 
 import java.time.Instant;
-import java.util.Locale;
 
+import io.gobridge.mqtt.runtime.TagValue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +44,7 @@ public interface OutboxStatistics {
 	/**
 	 * How a message in the outbox can end.
 	 */
-	enum Outcome {
+	enum Outcome implements TagValue {
 
 		/** The broker has acknowledged it. */
 		CONFIRMED,
@@ -60,14 +60,6 @@ public interface OutboxStatistics {
 		 * stays in the outbox. Counted each time.
 		 */
 		HELD;
-
-		/**
-		 * The value of the {@code outcome} tag of the meter.
-		 * @return the outcome in kebab case
-		 */
-		public String tag() {
-			return name().toLowerCase(Locale.ROOT).replace('_', '-');
-		}
 
 	}
 

@@ -1,11 +1,11 @@
 package io.gobridge.mqtt.router.support;
 
-import java.util.Locale;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.LongAdder;
 
 import io.gobridge.mqtt.message.SettlementResult;
+import io.gobridge.mqtt.runtime.TagValue;
 import io.gobridge.mqtt.session.ConnectionListener.Poison;
 import org.jspecify.annotations.Nullable;
 
@@ -203,7 +203,7 @@ public final class RouterStatistics {
 	/**
 	 * What became of a delivery that a route could not handle.
 	 */
-	public enum FailureOutcome {
+	public enum FailureOutcome implements TagValue {
 
 		/** Written to the dead-letter store, then acknowledged. */
 		DEAD_LETTERED,
@@ -217,22 +217,12 @@ public final class RouterStatistics {
 		/** Stored, acknowledged, and handled again later. */
 		RETRY_LATER;
 
-		private final String tag = name().toLowerCase(Locale.ROOT).replace('_', '-');
-
-		/**
-		 * The value of the {@code outcome} tag of the meter.
-		 * @return the outcome in kebab case
-		 */
-		public String tag() {
-			return this.tag;
-		}
-
 	}
 
 	/**
 	 * How the write of a dead letter ended.
 	 */
-	public enum DeadLetterOutcome {
+	public enum DeadLetterOutcome implements TagValue {
 
 		/** It is durable. */
 		WRITTEN,
@@ -249,22 +239,12 @@ public final class RouterStatistics {
 		 */
 		FAILED;
 
-		private final String tag = name().toLowerCase(Locale.ROOT);
-
-		/**
-		 * The value of the {@code outcome} tag of the meter.
-		 * @return the outcome in lower case
-		 */
-		public String tag() {
-			return this.tag;
-		}
-
 	}
 
 	/**
 	 * Why a QoS 0 delivery was dropped.
 	 */
-	public enum Shed {
+	public enum Shed implements TagValue {
 
 		/** The lane of the route was full. */
 		LANE_FULL,
@@ -279,16 +259,6 @@ public final class RouterStatistics {
 
 		/** The session was stopping. */
 		CLOSING;
-
-		private final String tag = name().toLowerCase(Locale.ROOT).replace('_', '-');
-
-		/**
-		 * The value of the {@code reason} tag of the meter.
-		 * @return the reason in kebab case
-		 */
-		public String tag() {
-			return this.tag;
-		}
 
 	}
 

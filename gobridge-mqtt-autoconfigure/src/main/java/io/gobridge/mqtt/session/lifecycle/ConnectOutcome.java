@@ -1,16 +1,16 @@
 package io.gobridge.mqtt.session.lifecycle;
 
 import java.net.SocketTimeoutException;
-import java.util.Locale;
 import java.util.concurrent.TimeoutException;
 
+import io.gobridge.mqtt.runtime.TagValue;
 import io.gobridge.mqtt.session.Disconnection;
 import org.jspecify.annotations.Nullable;
 
 /**
  * How a connection attempt ended, as meters count it.
  */
-public enum ConnectOutcome {
+public enum ConnectOutcome implements TagValue {
 
 	/** CONNACK with success. */
 	SUCCESS,
@@ -35,14 +35,6 @@ public enum ConnectOutcome {
 
 	/** The broker answered with something that MQTT does not allow. */
 	PROTOCOL;
-
-	/**
-	 * The value of the tag {@code outcome}.
-	 * @return the name in lower case
-	 */
-	public String tag() {
-		return name().toLowerCase(Locale.ROOT);
-	}
 
 	/**
 	 * Classifies by kind and type of exception, never by the text of a message.

@@ -1,0 +1,16 @@
+package io.gobridge.mqtt.runtime;
+
+import java.util.Locale;
+
+/** An enum whose constants are the values of a meter's tag. */
+public interface TagValue {
+
+	/** The name of the constant. */
+	String name();
+
+	/** The name in kebab case; interned, since each route has meters with it. */
+	default String tag() {
+		return name().toLowerCase(Locale.ROOT).replace('_', '-').intern();
+	}
+
+}
