@@ -50,20 +50,9 @@ public enum PublishOutcome {
 	 */
 	CANCELLED;
 
+	/** Each kind of failure has the outcome of the same name. */
 	static PublishOutcome of(MqttPublishException.Kind kind) {
-		return switch (kind) {
-			case REFUSED -> REFUSED;
-			case LIMIT -> LIMIT;
-			case INVALID -> INVALID;
-			case TIMEOUT -> TIMEOUT;
-			case EXPIRED -> EXPIRED;
-			case BUFFER_FULL -> BUFFER_FULL;
-			case UNCERTAIN -> UNCERTAIN;
-			case STOPPED -> STOPPED;
-			case OUTBOX_FULL -> OUTBOX_FULL;
-			case NOT_STORED -> NOT_STORED;
-			case ROLLED_BACK -> ROLLED_BACK;
-		};
+		return valueOf(kind.name());
 	}
 
 	static PublishOutcome of(PublishResult result) {

@@ -35,17 +35,9 @@ public enum RequestOutcome {
 	/** The application ended the future itself. */
 	CANCELLED;
 
+	/** Each kind of failure has the outcome of the same name. */
 	static RequestOutcome of(MqttRequestException.Kind kind) {
-		return switch (kind) {
-			case INVALID -> INVALID;
-			case NOT_PUBLISHED -> NOT_PUBLISHED;
-			case NOT_SUBSCRIBED -> NOT_SUBSCRIBED;
-			case TIMEOUT -> TIMEOUT;
-			case SESSION_LOST -> SESSION_LOST;
-			case ERROR_REPLY -> ERROR_REPLY;
-			case UNREADABLE_REPLY -> UNREADABLE_REPLY;
-			case STOPPED -> STOPPED;
-		};
+		return valueOf(kind.name());
 	}
 
 }
