@@ -1,9 +1,7 @@
 package io.gobridge.mqtt.router.failure;
 
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -19,6 +17,7 @@ import io.gobridge.mqtt.router.lane.HandlerLife;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.runtime.Backoff;
+import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.Degradation;
 import org.jspecify.annotations.Nullable;
 
@@ -53,9 +52,6 @@ public abstract class RetryingWriter {
 
 	private final AtomicBoolean probing = new AtomicBoolean();
 
-	/** The open writes of {@link #writeUntilStopped}. */
-	private final Set<Write> untilStopped = ConcurrentHashMap.newKeySet();
-
 	/** The store has failed in a way that may pass, and no write has succeeded since. */
 	private volatile boolean failing;
 
@@ -76,11 +72,6 @@ public abstract class RetryingWriter {
 		this.probing.set(false);
 	}
 
-	/** Fails the writes that wait for a stop, since the session's timers end with it. */
-	public void stop() {
-		this.untilStopped.stream().filter((write) -> write.delayed).forEach(Write::again);
-	}
-
 	/**
 	 * Writes a record until it is written.
 	 * @param letter creates the record, once
@@ -92,7 +83,7 @@ public abstract class RetryingWriter {
 	public CompletableFuture<DeadLetterMetadata> write(Supplier<DeadLetter> letter, BooleanSupplier owed,
 			@Nullable AttemptContext context) {
 		try {
-			Write write = new Write(letter.get(), owed, () -> false, context);
+			Write write = new Write(letter.get(), owed, null, context);
 			attempt(write);
 			return write.written;
 		}
@@ -107,9 +98,7 @@ public abstract class RetryingWriter {
 	 */
 	CompletableFuture<DeadLetterMetadata> writeUntilStopped(DeadLetter letter, HandlerLife life,
 			AttemptContext context) {
-		Write write = new Write(letter, () -> false, () -> !life.isStopped(), context);
-		this.untilStopped.add(write);
-		write.written.whenComplete((metadata, failure) -> this.untilStopped.remove(write));
+		Write write = new Write(letter, () -> false, life, context);
 		attempt(write);
 		return write.written;
 	}
@@ -182,8 +171,8 @@ public abstract class RetryingWriter {
 
 		final BooleanSupplier owed;
 
-		/** Whether it is retried after any failure, owed or not. */
-		private final BooleanSupplier insists;
+		/** Until it stops, the write is retried after any failure, owed or not. */
+		private final @Nullable HandlerLife life;
 
 		private final @Nullable AttemptContext handler;
 
@@ -191,14 +180,11 @@ public abstract class RetryingWriter {
 
 		private final CompletableFuture<DeadLetterMetadata> written = new CompletableFuture<>();
 
-		/** Whether it is between two attempts. */
-		private volatile boolean delayed;
-
-		private Write(DeadLetter record, BooleanSupplier owed, BooleanSupplier insists,
+		private Write(DeadLetter record, BooleanSupplier owed, @Nullable HandlerLife life,
 				@Nullable AttemptContext handler) {
 			this.record = record;
 			this.owed = owed;
-			this.insists = insists;
+			this.life = life;
 			this.handler = handler;
 		}
 
@@ -226,7 +212,7 @@ public abstract class RetryingWriter {
 		/** Ends a write that no store will take, so that other messages can continue. */
 		void giveUp(WriteFailure failure) {
 			degraded(failure, "These messages are left to the broker, unacknowledged, and all others are handled.");
-			scheduleIf(this.insists, failure);
+			scheduleIf(insists(), failure);
 		}
 
 		/** Schedules another attempt, if the broker still waits. */
@@ -237,27 +223,32 @@ public abstract class RetryingWriter {
 			if (RetryingWriter.this.probing.compareAndSet(false, true)) {
 				probeAfter(new Backoff(FIRST_DELAY, LAST_PROBE_DELAY));
 			}
-			scheduleIf(this::isWanted, failure);
+			scheduleIf(isWanted(), failure);
 		}
 
 		private boolean isWanted() {
-			return this.owed.getAsBoolean() || this.insists.getAsBoolean();
+			return this.owed.getAsBoolean() || insists();
 		}
 
-		private void scheduleIf(BooleanSupplier wanted, WriteFailure failure) {
-			// Set first, so that a concurrent stop either sees it or is seen.
-			this.delayed = true;
-			if (wanted.getAsBoolean()) {
-				RetryingWriter.this.context.loop().schedule(this::again, this.backoff.next());
+		private boolean insists() {
+			return this.life != null && !this.life.isStopped();
+		}
+
+		private void scheduleIf(boolean wanted, WriteFailure failure) {
+			SessionLoop loop = RetryingWriter.this.context.loop();
+			if (!wanted) {
+				this.written.completeExceptionally(failure.cause());
+			}
+			else if (this.life != null) {
+				this.life.scheduleUntilStopped(loop, this::again, this.backoff.next());
 			}
 			else {
-				this.written.completeExceptionally(failure.cause());
+				loop.schedule(this::again, this.backoff.next());
 			}
 		}
 
 		private void again() {
 			if (isWanted()) {
-				this.delayed = false;
 				attempt(this);
 			}
 			else {

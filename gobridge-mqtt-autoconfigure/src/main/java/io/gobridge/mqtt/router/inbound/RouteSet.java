@@ -99,14 +99,6 @@ final class RouteSet {
 		}
 	}
 
-	/** Ends the current life. */
-	void stop() {
-		this.life.stop();
-		if (this.deadLetters != null) {
-			this.deadLetters.stop();
-		}
-	}
-
 	/** The inbox of this life, if there is one. */
 	@Nullable InboxRouting inbox() {
 		return this.inbox;

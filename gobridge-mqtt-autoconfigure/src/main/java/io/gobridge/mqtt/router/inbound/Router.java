@@ -252,7 +252,7 @@ public final class Router implements InboundFlow {
 	@Override
 	public void stop() {
 		stopIntake();
-		this.routes.stop();
+		this.routes.life().stop();
 		this.watch.brokerQueue().stop();
 		this.dispatcher.running().forEach((dispatch) -> dispatch.route().stopLanes());
 		closeInbox();

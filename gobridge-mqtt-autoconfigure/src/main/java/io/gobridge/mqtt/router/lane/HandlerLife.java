@@ -13,6 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
+import io.gobridge.mqtt.runtime.SessionLoop;
+
 /**
  * One life of the router, from a start to the next stop, as its handlers see it. A
  * handler that ends late must still see that its own life has ended, whatever has been
@@ -25,6 +27,8 @@ public final class HandlerLife {
 	private final BooleanSupplier ours;
 
 	private final Set<CompletableFuture<Boolean>> delays = ConcurrentHashMap.newKeySet();
+
+	private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
 	private volatile boolean stopped;
 
@@ -54,6 +58,7 @@ public final class HandlerLife {
 	public void stop() {
 		this.stopped = true;
 		beginStop();
+		this.ended.complete(null);
 	}
 
 	public boolean isStopping() {
@@ -96,6 +101,13 @@ public final class HandlerLife {
 		this.delays.add(delay);
 		delay.thenRun(() -> this.delays.remove(delay));
 		return delay.completeOnTimeout(true, isStopping() ? 0 : duration.toNanos(), TimeUnit.NANOSECONDS);
+	}
+
+	/** Runs a task after a delay, or at the stop, which ends the timers of the loop. */
+	public void scheduleUntilStopped(SessionLoop loop, Runnable task, Duration delay) {
+		CompletableFuture<Void> due = new CompletableFuture<>();
+		CompletableFuture.anyOf(due, this.ended).thenRun(task);
+		loop.schedule(() -> due.complete(null), delay);
 	}
 
 	/**
