@@ -9,10 +9,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.actuate.SessionReadiness;
-import io.gobridge.mqtt.autoconfigure.diagnostics.BareDurationAdvisor;
 import io.gobridge.mqtt.autoconfigure.diagnostics.IgnoredKeyAdvisor;
 import io.gobridge.mqtt.autoconfigure.diagnostics.SpringBootVersionCondition;
-import io.gobridge.mqtt.autoconfigure.diagnostics.TextValueAdvisor;
+import io.gobridge.mqtt.autoconfigure.diagnostics.ValueAdvisor;
 import io.gobridge.mqtt.autoconfigure.properties.MapEntryAdvisor;
 import io.gobridge.mqtt.autoconfigure.properties.MapEntryCache;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
@@ -114,13 +113,8 @@ public final class GoBridgeMqttAutoConfiguration {
 	}
 
 	@Bean
-	static TextValueAdvisor mqttTextValueAdvisor() {
-		return new TextValueAdvisor();
-	}
-
-	@Bean
-	static BareDurationAdvisor mqttBareDurationAdvisor() {
-		return new BareDurationAdvisor();
+	static ValueAdvisor mqttValueAdvisor() {
+		return new ValueAdvisor();
 	}
 
 	@Bean

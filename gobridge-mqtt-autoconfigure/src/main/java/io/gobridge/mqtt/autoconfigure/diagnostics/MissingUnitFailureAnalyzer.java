@@ -2,11 +2,11 @@ package io.gobridge.mqtt.autoconfigure.diagnostics;
 
 import java.time.temporal.ChronoUnit;
 
+import io.gobridge.mqtt.autoconfigure.properties.KnownKeys;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.convert.DurationUnit;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
@@ -20,14 +20,12 @@ import org.springframework.core.annotation.Order;
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class MissingUnitFailureAnalyzer extends AbstractFailureAnalyzer<BindException> {
 
-	private static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of("gobridge.mqtt");
-
 	@Override
 	protected @Nullable FailureAnalysis analyze(Throwable rootFailure, BindException cause) {
 		DurationUnit unit = cause.getTarget().getAnnotation(DurationUnit.class);
 		ConfigurationProperty property = cause.getProperty();
 		if (unit == null || unit.value() != ChronoUnit.FOREVER || property == null
-				|| !ROOT.isAncestorOf(property.getName())) {
+				|| !KnownKeys.ROOT.isAncestorOf(property.getName())) {
 			return null;
 		}
 		String value = String.valueOf(property.getValue()).strip();

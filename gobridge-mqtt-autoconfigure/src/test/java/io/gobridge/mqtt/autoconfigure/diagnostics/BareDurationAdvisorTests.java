@@ -25,7 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class BareDurationAdvisorTests {
 
 	private final ApplicationContextRunner binding = new ApplicationContextRunner().withUserConfiguration(Binding.class)
-		.withBean(BareDurationAdvisor.class)
+		.withBean(ValueAdvisor.class)
 		.withBean(SessionInheritance.class);
 
 	@Test

@@ -2,10 +2,10 @@ package io.gobridge.mqtt.autoconfigure.diagnostics;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 import io.gobridge.mqtt.autoconfigure.properties.KnownKeys;
@@ -27,16 +27,22 @@ import org.springframework.core.ResolvableType;
 import org.springframework.core.io.Resource;
 
 /**
- * Warns about text that is bound differently from what its author probably meant. The
+ * Warns about a value that is bound differently from what its author probably meant. The
  * value stays, since it may be meant after all, or be the identifier of a session by now.
  */
-public final class TextValueAdvisor implements ConfigurationPropertiesBindHandlerAdvisor {
+public final class ValueAdvisor implements ConfigurationPropertiesBindHandlerAdvisor {
 
-	private static final Logger logger = LoggerFactory.getLogger(TextValueAdvisor.class);
+	private static final Logger logger = LoggerFactory.getLogger(ValueAdvisor.class);
 
 	/** A variable or a key of several words. Anything else may be a password. */
 	private static final Pattern LOGGABLE = Pattern
 		.compile("\\$\\{([A-Z][A-Z0-9_]*|[a-z][a-zA-Z0-9]*([._-][a-zA-Z0-9]+)++)}");
+
+	/** The keys for which hours or days are ordinary values. */
+	private static final List<String> LONG_DURATIONS = List.of(".session.expiry", ".will.delay",
+			".qos-recheck-interval");
+
+	private static final int HOUR = 3600;
 
 	@Override
 	public BindHandler apply(BindHandler bindHandler) {
@@ -47,7 +53,10 @@ public final class TextValueAdvisor implements ConfigurationPropertiesBindHandle
 					Object result) {
 				ConfigurationProperty property = context.getConfigurationProperty();
 				if (property != null && name.equals(property.getName()) && isTextKey(name, target.getType())) {
-					check(property, result, context);
+					checkText(property, result, context);
+				}
+				if (result instanceof Duration duration && KnownKeys.ROOT.isAncestorOf(name)) {
+					checkDuration(name, duration, context);
 				}
 				return super.onSuccess(name, target, context, result);
 			}
@@ -60,7 +69,7 @@ public final class TextValueAdvisor implements ConfigurationPropertiesBindHandle
 				&& (type.resolve() == String.class || type.asCollection().resolveGeneric() == String.class);
 	}
 
-	private static void check(ConfigurationProperty property, Object bound, BindContext context) {
+	private static void checkText(ConfigurationProperty property, Object bound, BindContext context) {
 		ConfigurationPropertyName key = property.getName();
 		warnIfUnquoted(key, property);
 		List<String> unset = new ArrayList<>();
@@ -120,6 +129,32 @@ public final class TextValueAdvisor implements ConfigurationPropertiesBindHandle
 		catch (IOException | RuntimeException ex) {
 			return false;
 		}
+	}
+
+	/**
+	 * A duration without a unit is read as seconds, but may look like milliseconds, as
+	 * {@code keep-alive=30000} does.
+	 */
+	private static void checkDuration(ConfigurationPropertyName name, Duration duration, BindContext context) {
+		long number = duration.toSeconds();
+		if (number > 0 && looksLikeMillis(name.toString(), number) && isBare(name, context)) {
+			logger.warn(
+					"Property '{}' has no unit, so {} means seconds ({}). Write {}ms if you meant milliseconds, or {}s to keep it",
+					name, number, duration, number, number);
+		}
+	}
+
+	private static boolean looksLikeMillis(String key, long number) {
+		if (LONG_DURATIONS.stream().anyMatch(key::endsWith)) {
+			// Whole minutes as milliseconds, or whole seconds that make no whole hours.
+			return number % 60_000 == 0 || (number % 1000 == 0 && number % HOUR != 0);
+		}
+		return number % 500 == 0 || number > HOUR;
+	}
+
+	/** Binds the key again, as the property itself may hold a placeholder. */
+	private static boolean isBare(ConfigurationPropertyName name, BindContext context) {
+		return context.getBinder().bind(name, Bindable.of(Object.class)).get().toString().strip().matches("\\+?\\d+");
 	}
 
 }
