@@ -34,12 +34,6 @@ public record StoreSettings(Path path, LedgerStorage ledger, List<TopicFilter> b
 		baseline = List.copyOf(baseline);
 	}
 
-	/** For a broker that is no cluster. */
-	public StoreSettings(Path path, LedgerStorage ledger, List<TopicFilter> baseline, UnknownHistory unknownHistory,
-			DeadLetterStorage deadLetters, String deadLetterTopic, int maxDeadLetters) {
-		this(path, ledger, baseline, unknownHistory, deadLetters, deadLetterTopic, maxDeadLetters, null);
-	}
-
 	/**
 	 * The directory of a session's inbox. It does not depend on the client identifier.
 	 */

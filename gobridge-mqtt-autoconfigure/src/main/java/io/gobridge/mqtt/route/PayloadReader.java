@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.core.convert.ConversionService;
-import org.springframework.core.convert.support.DefaultConversionService;
 import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.util.ConcurrentReferenceHashMap;
 
@@ -23,15 +22,6 @@ public final class PayloadReader {
 	private final PayloadArguments arguments;
 
 	private final Map<Type, HandlerArgument> readers = new ConcurrentReferenceHashMap<>();
-
-	/**
-	 * Creates a reader.
-	 * @param converters convert payloads; the first one that can is used
-	 * @param format reads payloads that no converter accepts, or {@code null}
-	 */
-	public PayloadReader(List<MessageConverter> converters, @Nullable PayloadFormat format) {
-		this(DefaultConversionService.getSharedInstance(), converters, format);
-	}
 
 	/**
 	 * Creates a reader.

@@ -41,6 +41,8 @@ import io.gobridge.mqtt.topic.TopicFilter;
 import io.gobridge.mqtt.transport.socket.NetworkSettings;
 import org.awaitility.Awaitility;
 
+import org.springframework.core.convert.support.DefaultConversionService;
+
 /**
  * One engine without Boot, as a test needs it.
  */
@@ -75,10 +77,12 @@ public final class Engines implements AutoCloseable {
 						new LaneSettings(LaneThreads.platform("default"), settings.receiveMaximum(), 1024, 1),
 						declared.stream().map(Engines::declared).toList(), false,
 						new StoreSettings(Path.of("unused"), LedgerStorage.EMBEDDED, List.of(), UnknownHistory.FAIL,
-								DeadLetterStorage.NONE, "unused", 1),
+								DeadLetterStorage.NONE, "unused", 1, null),
 						OutboxChoice.NONE, null, null, null),
 				NO_STORE, null,
-				new EnginePorts(this.registry, new PayloadReader(List.of(), null)::read, this.events::add, null));
+				new EnginePorts(this.registry,
+						new PayloadReader(DefaultConversionService.getSharedInstance(), List.of(), null)::read,
+						this.events::add, null));
 	}
 
 	/**

@@ -47,6 +47,8 @@ import io.gobridge.mqtt.transport.socket.NetworkSettings;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.core.convert.support.DefaultConversionService;
+
 /**
  * One version of an application, with one session and its store, without Boot. Closing it
  * leaves the session at the broker and the store on the disk for the next version.
@@ -87,11 +89,13 @@ public final class Installation implements AutoCloseable {
 				PublishSettings.DEFAULT, new ReplyTopic(ReplyTopic.DEFAULT, version.clientId, "0"), true,
 				new LaneSettings(LaneThreads.platform(version.name), version.receiveMaximum, 1024, 1), List.of(), false,
 				new StoreSettings(version.store, LedgerStorage.EMBEDDED, version.baseline, version.unknownHistory,
-						version.deadLetters, "dead", 10_000),
+						version.deadLetters, "dead", 10_000, null),
 				version.outbox, null, null, null);
 		SessionStore store = version.remembers ? this.stores.of(settings) : Engines.NO_STORE;
 		this.engine = new SessionEngine(settings, version.decorate(store), null,
-				new EnginePorts(this.registry, new PayloadReader(List.of(), null)::read, this.events::add, null));
+				new EnginePorts(this.registry,
+						new PayloadReader(DefaultConversionService.getSharedInstance(), List.of(), null)::read,
+						this.events::add, null));
 	}
 
 	public static Version version(String url, String clientId, Path store) {

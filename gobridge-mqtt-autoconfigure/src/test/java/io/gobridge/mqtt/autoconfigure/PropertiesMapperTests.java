@@ -150,7 +150,7 @@ class PropertiesMapperTests {
 			.stores();
 		assertThat(set).isEqualTo(new StoreSettings(Path.of("/var/lib/orders"), LedgerStorage.JDBC,
 				List.of(TopicFilter.of("a/#"), TopicFilter.of("$share/g/b/+")), UnknownHistory.CLEAN,
-				DeadLetterStorage.TOPIC, "dead/orders/kept", 7));
+				DeadLetterStorage.TOPIC, "dead/orders/kept", 7, null));
 	}
 
 	@Test

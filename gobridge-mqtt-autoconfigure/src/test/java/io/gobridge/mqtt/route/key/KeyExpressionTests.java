@@ -7,17 +7,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
+import io.gobridge.mqtt.route.PayloadReader;
+import io.gobridge.mqtt.route.TestDelivery;
+import io.gobridge.mqtt.route.json.JsonPayloadFormat;
+import io.gobridge.mqtt.route.method.InvalidHandlerException;
+import io.gobridge.mqtt.topic.TopicTemplate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
-import io.gobridge.mqtt.route.PayloadReader;
-import io.gobridge.mqtt.route.TestDelivery;
-import io.gobridge.mqtt.route.json.JsonPayloadFormat;
-import io.gobridge.mqtt.route.method.InvalidHandlerException;
-import io.gobridge.mqtt.topic.TopicTemplate;
+import org.springframework.core.convert.support.DefaultConversionService;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -147,7 +148,8 @@ class KeyExpressionTests {
 	}
 
 	private static KeyExpression expression(String text, Class<?> payloadType) {
-		PayloadReader reader = new PayloadReader(List.of(), new JsonPayloadFormat(JSON));
+		PayloadReader reader = new PayloadReader(DefaultConversionService.getSharedInstance(), List.of(),
+				new JsonPayloadFormat(JSON));
 		return new KeyExpression(text, "meters", List.of(TopicTemplate.of("meters/{device}")), payloadType,
 				() -> (delivery) -> reader.read(delivery, Map.class));
 	}
