@@ -10,13 +10,7 @@ import io.gobridge.mqtt.runtime.SessionClock;
 /**
  * The meters of one route.
  */
-final class RouteMeters {
-
-	private final MeterBinding meters;
-
-	RouteMeters(MeterBinding meters) {
-		this.meters = meters;
-	}
+record RouteMeters(MeterBinding meters) {
 
 	void bind(String route, RecentActivity activity, SessionClock clock) {
 		for (RouterStatistics.FailureOutcome outcome : RouterStatistics.FailureOutcome.values()) {

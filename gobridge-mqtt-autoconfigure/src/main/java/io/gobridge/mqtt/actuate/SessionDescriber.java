@@ -29,19 +29,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Describes a session from its snapshots.
  */
-final class SessionDescriber {
+record SessionDescriber(ReconcileJournal journal, SessionClock clock) {
 
 	/** How many topics that use up the Receive Maximum are listed. */
 	private static final int WAITING_TOPICS = 20;
-
-	private final ReconcileJournal journal;
-
-	private final SessionClock clock;
-
-	SessionDescriber(ReconcileJournal journal, SessionClock clock) {
-		this.journal = journal;
-		this.clock = clock;
-	}
 
 	SessionDescription describe(MqttSessionParts parts) {
 		SessionSnapshot snapshot = parts.session().snapshot();

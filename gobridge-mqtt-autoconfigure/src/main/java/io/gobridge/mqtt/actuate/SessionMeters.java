@@ -27,7 +27,7 @@ import io.micrometer.core.instrument.Tags;
  * The meters that a session has regardless of its routes. Their page in the documentation
  * is generated from the descriptions here.
  */
-final class SessionMeters {
+record SessionMeters(MeterBinding meters, SessionClock clock) {
 
 	/** The possible outcomes of a reconciliation that asked the broker for anything. */
 	private static final Set<Reconciler.Outcome> RUNS = EnumSet.complementOf(EnumSet.of(Reconciler.Outcome.IDLE));
@@ -35,15 +35,6 @@ final class SessionMeters {
 	/** The possible outcomes of an attempt to remove a subscription. */
 	private static final Set<OrphanOutcome> ORPHANS = EnumSet
 		.complementOf(EnumSet.of(OrphanOutcome.NOT_EFFECTIVE, OrphanOutcome.REPORTED));
-
-	private final MeterBinding meters;
-
-	private final SessionClock clock;
-
-	SessionMeters(MeterBinding meters, SessionClock clock) {
-		this.meters = meters;
-		this.clock = clock;
-	}
 
 	void bind() {
 		connection();

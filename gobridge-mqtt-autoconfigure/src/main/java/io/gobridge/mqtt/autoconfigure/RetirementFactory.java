@@ -44,26 +44,8 @@ import org.springframework.boot.ssl.SslBundles;
 /**
  * Creates what ends a session: from its properties, or from a session in use.
  */
-final class RetirementFactory {
-
-	private final SessionStores stores;
-
-	private final List<MqttConnectionOptionsCustomizer> customizers;
-
-	private final ObjectProvider<SslBundles> bundles;
-
-	private final SessionClock clock;
-
-	private final Consumer<MqttSessionEvent> events;
-
-	RetirementFactory(SessionStores stores, List<MqttConnectionOptionsCustomizer> customizers,
-			ObjectProvider<SslBundles> bundles, SessionClock clock, Consumer<MqttSessionEvent> events) {
-		this.stores = stores;
-		this.customizers = customizers;
-		this.bundles = bundles;
-		this.clock = clock;
-		this.events = events;
-	}
+record RetirementFactory(SessionStores stores, List<MqttConnectionOptionsCustomizer> customizers,
+		ObjectProvider<SslBundles> bundles, SessionClock clock, Consumer<MqttSessionEvent> events) {
 
 	/**
 	 * Creates what ends the configured sessions, and others on request.

@@ -17,18 +17,9 @@ import org.springframework.core.convert.TypeDescriptor;
 /**
  * Creates arguments from topic variables and user properties.
  */
-final class NamedValueArguments {
+record NamedValueArguments(ConversionService conversionService, RouteTemplates templates) {
 
 	private static final TypeDescriptor STRING = TypeDescriptor.valueOf(String.class);
-
-	private final ConversionService conversionService;
-
-	private final RouteTemplates templates;
-
-	NamedValueArguments(ConversionService conversionService, RouteTemplates templates) {
-		this.conversionService = conversionService;
-		this.templates = templates;
-	}
 
 	/**
 	 * Creates the argument of a {@link TopicVariable} parameter.

@@ -27,26 +27,12 @@ import org.springframework.messaging.support.GenericMessage;
 import org.springframework.validation.Validator;
 
 /**
- * Creates arguments from the payload. A parameter of type {@code byte[]} or
- * {@code String} costs no more than decoding the text.
+ * Creates the arguments of one handler from the payload. A parameter of type
+ * {@code byte[]} or {@code String} costs no more than decoding the text.
+ *
+ * @param owner who reads the payloads, as the subject of a log line
  */
-final class PayloadArguments {
-
-	private final HandlerMethodSettings settings;
-
-	private final boolean beanValidation;
-
-	private final String owner;
-
-	/**
-	 * Creates the factory of one handler.
-	 * @param owner who reads the payloads, as the subject of a log line
-	 */
-	PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, String owner) {
-		this.owner = owner;
-		this.settings = settings;
-		this.beanValidation = beanValidation;
-	}
+record PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, String owner) {
 
 	/**
 	 * Creates the argument of the payload parameter.

@@ -18,18 +18,9 @@ import org.springframework.format.datetime.standard.DurationFormatterUtils;
 /**
  * Resolves placeholders and expressions in the attributes of one {@link MqttRoute}.
  */
-final class RouteAttributes {
+record RouteAttributes(ConfigurableBeanFactory beanFactory, String description) {
 
 	private static final String PLACEHOLDER = "${";
-
-	private final ConfigurableBeanFactory beanFactory;
-
-	private final String description;
-
-	RouteAttributes(ConfigurableBeanFactory beanFactory, String description) {
-		this.beanFactory = beanFactory;
-		this.description = description;
-	}
 
 	/**
 	 * Starts the definition of a route.
