@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.actuate.SessionReadiness;
-import io.gobridge.mqtt.autoconfigure.diagnostics.IgnoredKeyAdvisor;
+import io.gobridge.mqtt.autoconfigure.diagnostics.IgnoredKeyReporter;
 import io.gobridge.mqtt.autoconfigure.diagnostics.SpringBootVersionCondition;
 import io.gobridge.mqtt.autoconfigure.diagnostics.ValueAdvisor;
 import io.gobridge.mqtt.autoconfigure.properties.MapEntryAdvisor;
@@ -104,12 +104,7 @@ public final class GoBridgeMqttAutoConfiguration {
 
 	@Bean
 	static MapEntryAdvisor mqttMapEntryAdvisor(ConfigurableBeanFactory beanFactory) {
-		return new MapEntryAdvisor(MapEntryCache.of(beanFactory));
-	}
-
-	@Bean
-	static IgnoredKeyAdvisor mqttIgnoredKeyAdvisor(ConfigurableBeanFactory beanFactory) {
-		return new IgnoredKeyAdvisor(MapEntryCache.of(beanFactory));
+		return new MapEntryAdvisor(MapEntryCache.of(beanFactory), IgnoredKeyReporter::report);
 	}
 
 	@Bean

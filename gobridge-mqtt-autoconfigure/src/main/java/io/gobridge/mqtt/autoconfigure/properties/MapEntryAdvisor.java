@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -16,20 +17,21 @@ import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 
 /**
  * Binds each of the {@link MapEntries} once, under its name, and skips the other
  * spellings.
+ *
+ * @param cache has the entries
+ * @param keyCheck gets the sources and their entries before anything is bound
  */
-public final class MapEntryAdvisor implements ConfigurationPropertiesBindHandlerAdvisor {
+public record MapEntryAdvisor(MapEntryCache cache,
+		BiConsumer<Iterable<ConfigurationPropertySource>, List<MapEntries>> keyCheck)
+		implements
+			ConfigurationPropertiesBindHandlerAdvisor {
 
 	private static final Logger logger = LoggerFactory.getLogger(MapEntryAdvisor.class);
-
-	private final MapEntryCache cache;
-
-	public MapEntryAdvisor(MapEntryCache cache) {
-		this.cache = cache;
-	}
 
 	@Override
 	public BindHandler apply(BindHandler bindHandler) {
@@ -53,6 +55,7 @@ public final class MapEntryAdvisor implements ConfigurationPropertiesBindHandler
 				BindContext context) {
 			if (target.getType().resolve() == MqttProperties.class && context.getDepth() == 0) {
 				this.maps = MapEntryAdvisor.this.cache.get(context.getSources());
+				MapEntryAdvisor.this.keyCheck.accept(context.getSources(), this.maps);
 				for (MapEntries map : this.maps) {
 					this.entries.put(ConfigurationPropertyName.of(map.prefix()), Set.copyOf(map.names()));
 					map.ambiguities().forEach(logger::warn);

@@ -13,17 +13,11 @@ import io.gobridge.mqtt.autoconfigure.properties.ConfiguredKey;
 import io.gobridge.mqtt.autoconfigure.properties.EntryName;
 import io.gobridge.mqtt.autoconfigure.properties.KnownKeys;
 import io.gobridge.mqtt.autoconfigure.properties.MapEntries;
-import io.gobridge.mqtt.autoconfigure.properties.MapEntryCache;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
-import org.springframework.boot.context.properties.bind.AbstractBindHandler;
-import org.springframework.boot.context.properties.bind.BindContext;
-import org.springframework.boot.context.properties.bind.BindHandler;
-import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
@@ -34,9 +28,9 @@ import org.springframework.core.env.StandardEnvironment;
  * Warns about environment variables and system properties below {@code gobridge.mqtt}
  * that are no key. Spring Boot refuses unknown keys from all other sources.
  */
-public final class IgnoredKeyAdvisor implements ConfigurationPropertiesBindHandlerAdvisor {
+public final class IgnoredKeyReporter {
 
-	private static final Logger logger = LoggerFactory.getLogger(IgnoredKeyAdvisor.class);
+	private static final Logger logger = LoggerFactory.getLogger(IgnoredKeyReporter.class);
 
 	private static final String VARIABLES = "GOBRIDGE_MQTT_";
 
@@ -48,32 +42,12 @@ public final class IgnoredKeyAdvisor implements ConfigurationPropertiesBindHandl
 
 	private static final Pattern LATER_ELEMENT = Pattern.compile("(.+)\\[([1-9]\\d{0,8})]");
 
-	private final MapEntryCache cache;
-
-	public IgnoredKeyAdvisor(MapEntryCache cache) {
-		this.cache = cache;
+	private IgnoredKeyReporter() {
 	}
 
-	@Override
-	public BindHandler apply(BindHandler bindHandler) {
-		return new AbstractBindHandler(bindHandler) {
-
-			@Override
-			public <T> @Nullable Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target,
-					BindContext context) {
-				if (target.getType().resolve() == MqttProperties.class && context.getDepth() == 0) {
-					check(context.getSources());
-				}
-				return super.onStart(name, target, context);
-			}
-
-		};
-	}
-
-	private void check(Iterable<ConfigurationPropertySource> sources) {
+	public static void report(Iterable<ConfigurationPropertySource> sources, List<MapEntries> maps) {
 		List<ConfiguredKey> ignored = new ArrayList<>(ConfiguredKey.below(KnownKeys.ROOT, sources));
 		ignored.removeIf((key) -> key.isChecked() || isServiceLink(key));
-		List<MapEntries> maps = this.cache.get(sources);
 		Map<ConfiguredKey, List<String>> meanings = new HashMap<>();
 		for (MapEntries map : maps) {
 			ignored.removeAll(map.aliases().keySet());
