@@ -13,27 +13,14 @@ import org.springframework.context.event.SmartApplicationListener;
  * Tells the sessions, and what keeps the virtual machine alive, when the application is
  * ready: on Spring Boot's event, which comes after runners that may register routes; or,
  * without Spring Boot, when the context is refreshed.
+ *
+ * @param others run when the application is ready
  */
-final class ApplicationReadiness implements SmartApplicationListener {
+record ApplicationReadiness(SessionEngines engines, JvmKeepAlive keepAlive,
+		Runnable others) implements SmartApplicationListener {
 
 	/** Registered by Spring Boot in every context that it starts. */
 	private static final String STARTED_BY_BOOT = "springApplicationArguments";
-
-	private final SessionEngines engines;
-
-	private final JvmKeepAlive keepAlive;
-
-	private final Runnable others;
-
-	/**
-	 * Creates the listener.
-	 * @param others run when the application is ready
-	 */
-	ApplicationReadiness(SessionEngines engines, JvmKeepAlive keepAlive, Runnable others) {
-		this.engines = engines;
-		this.keepAlive = keepAlive;
-		this.others = others;
-	}
 
 	@Override
 	public boolean supportsEventType(Class<? extends ApplicationEvent> type) {

@@ -11,35 +11,18 @@ import io.gobridge.mqtt.transport.socket.Transport;
 
 /**
  * The one thread that writes to the socket of a connection.
+ *
+ * @param queue the packets
+ * @param transport where they are written
+ * @param events told what it does
+ * @param patience how long the peer may take to close the connection after the last
+ * packet
  */
 @RunsOn(RunsOn.Kind.WIRE)
-final class WireWriter implements Runnable {
+record WireWriter(PacketQueue queue, Transport transport, Events events, Duration patience) implements Runnable {
 
 	/** Small enough that a slow socket shows progress. */
 	private static final int CHUNK = 64 * 1024;
-
-	private final PacketQueue queue;
-
-	private final Transport transport;
-
-	private final Events events;
-
-	private final Duration patience;
-
-	/**
-	 * Creates it.
-	 * @param queue the packets
-	 * @param transport where they are written
-	 * @param events told what it does
-	 * @param patience how long the peer may take to close the connection after the last
-	 * packet
-	 */
-	WireWriter(PacketQueue queue, Transport transport, Events events, Duration patience) {
-		this.queue = queue;
-		this.transport = transport;
-		this.events = events;
-		this.patience = patience;
-	}
 
 	@Override
 	public void run() {
