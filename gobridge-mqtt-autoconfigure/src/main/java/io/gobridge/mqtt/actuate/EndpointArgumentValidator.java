@@ -150,8 +150,7 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 	}
 
 	private static WebEndpointResponse<Object> badRequest(String field, String problem) {
-		return new WebEndpointResponse<>(Map.of("message", "Field '" + field + "' " + problem),
-				WebEndpointResponse.STATUS_BAD_REQUEST);
+		return Responses.badRequest("Field '" + field + "' " + problem);
 	}
 
 }

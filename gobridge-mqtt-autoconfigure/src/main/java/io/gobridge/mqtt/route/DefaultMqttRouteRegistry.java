@@ -333,13 +333,10 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	}
 
 	private void runLocked(Runnable action) {
-		this.lock.lock();
-		try {
+		this.<@Nullable Object>locked(() -> {
 			action.run();
-		}
-		finally {
-			this.lock.unlock();
-		}
+			return null;
+		});
 	}
 
 	private void check(RouteRegistration route) {

@@ -2,7 +2,6 @@ package io.gobridge.mqtt.route;
 
 import java.util.HashMap;
 import java.util.Map;
-import java.util.UUID;
 
 import org.jspecify.annotations.Nullable;
 
@@ -86,10 +85,8 @@ final class HandlerInvocation {
 
 		private static final long serialVersionUID = 1L;
 
-		private static final UUID NO_ID = ID_VALUE_NONE;
-
 		DeliveryHeaders(Map<String, Object> headers, long timestamp) {
-			super(headers, NO_ID, timestamp);
+			super(headers, ID_VALUE_NONE, timestamp);
 		}
 
 	}

@@ -42,10 +42,6 @@ final class HandlerMethod {
 
 	private final MethodTarget target;
 
-	private final Object bean;
-
-	private final Method method;
-
 	private final HandlerArgument[] arguments;
 
 	private final @Nullable HandlerConstraints constraints;
@@ -67,8 +63,6 @@ final class HandlerMethod {
 	private HandlerMethod(MethodTarget target, HandlerArgument[] arguments, @Nullable HandlerConstraints constraints,
 			boolean batch, HandlerArguments chosen) {
 		this.target = target;
-		this.bean = target.bean();
-		this.method = target.invocable();
 		this.arguments = arguments;
 		this.constraints = constraints;
 		this.batch = batch;
@@ -210,12 +204,14 @@ final class HandlerMethod {
 	}
 
 	@Nullable Object invoke(@Nullable Object[] values) throws Exception {
+		Object bean = this.target.bean();
+		Method method = this.target.invocable();
 		if (this.suspending) {
-			return SuspendingFunction.call(this.method, this.bean, values);
+			return SuspendingFunction.call(method, bean, values);
 		}
 		try {
-			return (this.defaults != null && this.defaults.areNeeded(values)) ? this.defaults.invoke(this.bean, values)
-					: this.method.invoke(this.bean, values);
+			return (this.defaults != null && this.defaults.areNeeded(values)) ? this.defaults.invoke(bean, values)
+					: method.invoke(bean, values);
 		}
 		catch (InvocationTargetException ex) {
 			Throwable cause = ex.getTargetException();

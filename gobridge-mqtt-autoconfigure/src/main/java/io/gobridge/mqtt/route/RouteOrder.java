@@ -41,9 +41,8 @@ public final class RouteOrder {
 					"orderBy must be a variable as in the topic, such as {site}, not '" + variable + "'");
 		}
 		String name = variable.substring(variable.startsWith("{*") ? 2 : 1, variable.length() - 1);
-		int[] indexes = new int[templates.size()];
+		int[] indexes = new RouteTemplates(templates).indexes(name);
 		for (int i = 0; i < indexes.length; i++) {
-			indexes[i] = templates.get(i).variableNames().indexOf(name);
 			if (indexes[i] < 0) {
 				throw new IllegalArgumentException("orderBy is '" + variable + "', but topic '" + templates.get(i)
 						+ "' has no such variable; every topic of the route needs it");
