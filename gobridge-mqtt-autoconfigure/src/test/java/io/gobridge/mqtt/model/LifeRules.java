@@ -27,6 +27,9 @@ final class LifeRules implements BrokerWatch {
 	/** What the ledger had when the process began. */
 	private final Set<String> inherited;
 
+	/** What has come on this connection at QoS 1 or 2. */
+	private final Set<Copy> received = new HashSet<>();
+
 	/** What has come on this connection and is not acknowledged. */
 	private final List<Arrival> open = new ArrayList<>();
 
@@ -62,11 +65,14 @@ final class LifeRules implements BrokerWatch {
 	}
 
 	void opened() {
+		this.received.clear();
 		this.open.clear();
 	}
 
 	void accepted(Arrival arrival) {
-		if (arrival.qos() > 0) {
+		// A retransmission on the same connection is owed nothing: the first packet
+		// decides, and one acknowledgement answers both.
+		if (arrival.qos() > 0 && this.received.add(arrival.copy)) {
 			this.open.add(arrival);
 			if (this.world.inbox != null) {
 				this.world.inbox.arrived(this.life, arrival.copy);

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
@@ -77,6 +78,16 @@ class RandomLivesTests {
 	@ValueSource(longs = { 24849015225754L, 25622871758981L, 1006363L, 1001730L })
 	void waitingMessagesLeaveTheInboxOnceAndInOrder(long seed) {
 		assertThat(LifeRun.play(seed, LifeStep.script(new Random(~seed), STEPS), true, false).isEmpty()).isTrue();
+	}
+
+	/**
+	 * A message of a removed filter is dropped, and retransmitted when a new route wants
+	 * its topic. The next message then gets its packet identifier.
+	 */
+	@Test
+	void aRetransmissionIsOwedNoAcknowledgementOfItsOwn() {
+		long seed = 1068239515030L;
+		assertThat(LifeRun.play(seed, LifeStep.script(new Random(~seed), STEPS), false, false).isEmpty()).isTrue();
 	}
 
 	private static void report(long seed, List<LifeStep> script, boolean inbox) {
