@@ -4,8 +4,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.message.MqttDelivery;
@@ -98,7 +98,7 @@ abstract class DeadLetterStoreContractTests {
 	@Test
 	void largePayloadsAndLongTextsFit() {
 		byte[] payload = new byte[3_000_000];
-		ThreadLocalRandom.current().nextBytes(payload);
+		new Random(1).nextBytes(payload);
 		MqttDelivery delivery = DeadLetterFixture.plain("t".repeat(65_535), payload);
 		DeadLetter letter = DeadLetter.of(delivery, DeadLetterCode.HANDLER_FAILED, DeadLetterFixture.RECEIVED)
 			.route("r".repeat(1000))
@@ -115,7 +115,7 @@ abstract class DeadLetterStoreContractTests {
 	void pagesAreInTheOrderOfTheFailures() {
 		List<DeadLetter> letters = IntStream.range(0, 25).mapToObj(DeadLetterFixture::letter).toList();
 		List<DeadLetter> shuffled = new ArrayList<>(letters);
-		Collections.shuffle(shuffled);
+		Collections.shuffle(shuffled, new Random(1));
 		shuffled.stream().map(this.store::write).toList().forEach(CompletableFuture::join);
 		List<DeadLetterMetadata> seen = new ArrayList<>();
 		List<DeadLetterMetadata> page = this.store.list(null, 10);

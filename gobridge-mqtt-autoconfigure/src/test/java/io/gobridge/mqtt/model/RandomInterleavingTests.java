@@ -16,8 +16,9 @@ import static org.assertj.core.api.Assertions.fail;
 
 /**
  * Random interleavings of publishing, routes that come and go, connections, bad answers
- * and time. A run is given by its seed: {@code -Dmodel.runs=10000} for many, and
- * {@code -Dmodel.seed=...} for those that begin with it.
+ * and time. A run is given by its seed, and every build plays the same ones:
+ * {@code -Dmodel.runs=10000} for more, and {@code -Dmodel.seed=...} for those that begin
+ * with it.
  */
 @Tag("slow")
 class RandomInterleavingTests {
@@ -43,7 +44,7 @@ class RandomInterleavingTests {
 	@Test
 	void noMessageIsLostAndEveryCounterIsRight() {
 		int runs = Integer.getInteger("model.runs", 500);
-		long first = Long.getLong("model.seed", System.nanoTime());
+		long first = Long.getLong("model.seed", 1);
 		System.out.println("Random interleavings: " + runs + " runs from seed " + first);
 		for (long seed = first; seed < first + runs; seed++) {
 			List<Step> script = Step.script(new Random(~seed), STEPS);

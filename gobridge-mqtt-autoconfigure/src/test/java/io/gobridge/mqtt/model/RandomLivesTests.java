@@ -20,9 +20,9 @@ import static org.assertj.core.api.Assertions.fail;
 /**
  * Random lives of a durable session: processes that are killed and started again as other
  * versions of the application, a ledger and a dead-letter store that fail, a broker that
- * answers badly and loses what it had. A run is given by its seed:
- * {@code -Dmodel.runs=10000} for many, and {@code -Dmodel.seed=...} for those that begin
- * with it.
+ * answers badly and loses what it had. A run is given by its seed, and every build plays
+ * the same ones: {@code -Dmodel.runs=10000} for more, and {@code -Dmodel.seed=...} for
+ * those that begin with it.
  */
 @Tag("slow")
 class RandomLivesTests {
@@ -49,7 +49,7 @@ class RandomLivesTests {
 	@ValueSource(booleans = { false, true })
 	void whatWasPromisedIsKeptAndWhatIsLeftOverGoes(boolean inbox) {
 		int runs = Integer.getInteger("model.runs", inbox ? 100 : 200);
-		long first = Long.getLong("model.seed", System.nanoTime());
+		long first = Long.getLong("model.seed", 1);
 		System.out.println("Random lives: " + runs + " runs from seed " + first);
 		for (long seed = first; seed < first + runs; seed++) {
 			List<LifeStep> script = LifeStep.script(new Random(~seed), STEPS);

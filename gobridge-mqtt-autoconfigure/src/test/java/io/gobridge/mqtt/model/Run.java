@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.SplittableRandom;
 
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
@@ -40,7 +41,9 @@ final class Run {
 	private Run(long seed, boolean tracing) {
 		this.random = new Random(seed ^ 0x5DEECE66DL);
 		this.violations = new Violations(tracing);
-		Random choice = new Random(seed);
+		// Random's first draw is the same for thousands of seeds in a row, which would
+		// make all their sessions durable, or none.
+		Random choice = new Random(new SplittableRandom(seed).nextLong());
 		Setup setup = Setup.of(choice).withAnyWindow(seed, choice);
 		this.violations.trace("seed ", seed, ", ", setup);
 		this.world = new World(setup, this.random, this.violations);

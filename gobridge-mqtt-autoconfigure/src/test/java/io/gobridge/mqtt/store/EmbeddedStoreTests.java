@@ -8,8 +8,8 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -326,7 +326,7 @@ class EmbeddedStoreTests {
 
 	private static byte[] bytes(int length) {
 		byte[] bytes = new byte[length];
-		ThreadLocalRandom.current().nextBytes(bytes);
+		new Random(length).nextBytes(bytes);
 		return bytes;
 	}
 

@@ -3,7 +3,6 @@ package io.gobridge.mqtt.topic;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -12,13 +11,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Holds {@link TopicFilter}, {@link TopicTemplate} and {@link TopicTrie} against the
- * plainest possible matcher on random input. Another seed at every run; it is printed and
- * can be given back with {@code -Dtopic.seed}.
+ * plainest possible matcher on random input. Every build has the same input;
+ * {@code -Dtopic.seed} gives another.
  */
 @Tag("slow")
 class TopicMatchingPropertyTests {
 
-	private final long seed = Long.getLong("topic.seed", ThreadLocalRandom.current().nextLong());
+	private final long seed = Long.getLong("topic.seed", 1);
 
 	private final RandomTopics random = new RandomTopics(this.seed);
 
