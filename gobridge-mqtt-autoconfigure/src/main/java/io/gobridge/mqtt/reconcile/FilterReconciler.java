@@ -89,7 +89,8 @@ public final class FilterReconciler implements Reconciler {
 		this.changeDue = true;
 		this.book.plan(plan);
 		this.changeDue = false;
-		refresh();
+		// A filter that is no longer wanted may have a window to end.
+		awake();
 		return applied;
 	}
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 /**
@@ -52,6 +53,13 @@ class RandomInterleavingTests {
 				report(seed, script);
 			}
 		}
+	}
+
+	/** A removed filter, wanted again for a moment, outlasted its grace window. */
+	@Test
+	void messagesAreLateForOneGraceWindowOnly() {
+		long seed = 13282;
+		assertThat(Run.play(seed, Step.script(new Random(~seed), STEPS), false).isEmpty()).isTrue();
 	}
 
 	private static void report(long seed, List<Step> script) {

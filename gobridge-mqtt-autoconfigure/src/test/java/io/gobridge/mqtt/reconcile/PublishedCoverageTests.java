@@ -101,6 +101,21 @@ class PublishedCoverageTests {
 	}
 
 	@Test
+	void theWindowOfARemovalEndsInTimeAlthoughTheFilterWasWantedMeanwhile() {
+		this.fixture.start(plan("a", "b")).answerAll();
+		this.fixture.change(plan("b"));
+		this.fixture.answer(0);
+		this.fixture.loop.advance(GRACE.minusSeconds(1));
+		// The broker takes its time, so "a" is never subscribed again.
+		this.fixture.change(plan("b", "c"));
+		this.fixture.reconciler.plan(plan("a", "b", "c"));
+		this.fixture.loop.advance(Duration.ofSeconds(1));
+		this.fixture.reconciler.plan(plan("b", "c"));
+		this.fixture.loop.runReady();
+		assertThat(this.fixture.coverage().isRemoved("a")).isFalse();
+	}
+
+	@Test
 	void aFilterThatIsRefusedWhenNobodyWantsItAnyMoreIsNotHeld() {
 		this.fixture.start(plan("a"));
 		this.fixture.reconciler.plan(plan());
