@@ -56,6 +56,8 @@ final class Life implements ReconcileListener, InboundFlow {
 
 	static final Duration GRACE = Duration.ofSeconds(30);
 
+	static final Duration QOS_RECHECK = Duration.ofHours(1);
+
 	final SteppedLoop loop;
 
 	final Conversation conversation;
@@ -103,7 +105,7 @@ final class Life implements ReconcileListener, InboundFlow {
 		world.letters.listener = this.rules::deadLetter;
 		Setup setup = world.setup;
 		ReconcileSettings reconcile = new ReconcileSettings("model", true, Conversation.TIMEOUT, 2, GRACE,
-				Duration.ofSeconds(10), Duration.ofHours(1));
+				Duration.ofSeconds(10), QOS_RECHECK);
 		RouterSettings settings = new RouterSettings("model", true, setup.receiveMaximum(), Long.MAX_VALUE,
 				setup.settledOrder() ? AckOrder.SETTLED : AckOrder.RECEIVED, OnFailure.DEAD_LETTER, GRACE,
 				new RouterSettings.Retry(0, Duration.ofMillis(1), 1.0, Duration.ofMillis(1)), Integer.MAX_VALUE, GRACE,

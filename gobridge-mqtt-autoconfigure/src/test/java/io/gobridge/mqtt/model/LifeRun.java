@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.reconcile.ReconcileState;
+import io.gobridge.mqtt.reconcile.SubscriptionState;
 import io.gobridge.mqtt.router.support.InboxSnapshot;
 import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.SessionState;
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class LifeRun {
 
 	private static final int ROUNDS = 300;
+
+	private static final Duration ROUND = Duration.ofSeconds(4);
 
 	/** How many rounds nothing happens until there is rest. */
 	private static final int CALM = 12;
@@ -290,6 +293,7 @@ final class LifeRun {
 		Life current = begin();
 		List<String> unrest;
 		int calm = 0;
+		long limit = ROUNDS;
 		for (int rounds = 0; this.violations.isEmpty() && calm < CALM; rounds++) {
 			if (current.rules.isUndecided()) {
 				current = decide();
@@ -297,7 +301,10 @@ final class LifeRun {
 			calmly(current);
 			unrest = unrest(current);
 			calm = unrest.isEmpty() ? calm + 1 : 0;
-			if (rounds > ROUNDS) {
+			if (awaitsQosRecheck(current)) {
+				limit = ROUNDS + Life.QOS_RECHECK.dividedBy(ROUND);
+			}
+			if (rounds > limit) {
 				this.violations.add("No rest: " + unrest);
 			}
 		}
@@ -311,6 +318,15 @@ final class LifeRun {
 		if (this.world.inbox != null && this.violations.isEmpty()) {
 			this.world.inbox.atRest();
 		}
+	}
+
+	/** Three equal answers are accepted, and not questioned before the next recheck. */
+	private boolean awaitsQosRecheck(Life current) {
+		return current.reconciling.snapshot()
+			.subscriptions()
+			.stream()
+			.anyMatch((status) -> status.state() == SubscriptionState.BEST_EFFORT
+					&& this.world.broker.downgrades(status.filter(), status.grantedQos()) >= 3);
 	}
 
 	/** An operator gives it a dead-letter store. */
@@ -341,7 +357,7 @@ final class LifeRun {
 			finish(current, current.unfinished.get(0));
 		}
 		goOn(current);
-		current.advance(Duration.ofSeconds(4));
+		current.advance(ROUND);
 		current.rules.now(true);
 	}
 

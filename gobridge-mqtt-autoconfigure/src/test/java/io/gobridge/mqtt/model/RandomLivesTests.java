@@ -90,6 +90,13 @@ class RandomLivesTests {
 		assertThat(LifeRun.play(seed, LifeStep.script(new Random(~seed), STEPS), false, false).isEmpty()).isTrue();
 	}
 
+	/** The broker grants the same lower QoS three times, and would then grant all. */
+	@Test
+	void anAcceptedDowngradeEndsWithItsRecheck() {
+		long seed = 1068239050627L;
+		assertThat(LifeRun.play(seed, LifeStep.script(new Random(~seed), STEPS), false, false).isEmpty()).isTrue();
+	}
+
 	private static void report(long seed, List<LifeStep> script, boolean inbox) {
 		List<LifeStep> shrunk = Shrinking.shrink(script,
 				(shorter) -> !LifeRun.play(seed, shorter, inbox, false).isEmpty());

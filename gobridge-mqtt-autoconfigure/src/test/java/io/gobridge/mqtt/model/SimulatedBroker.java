@@ -47,6 +47,9 @@ final class SimulatedBroker implements BrokerConnector {
 
 	private final Map<Integer, Flight> flights = new LinkedHashMap<>();
 
+	/** Every grant of a lower QoS than was asked for. */
+	private final List<Subscription> downgrades = new ArrayList<>();
+
 	/** The process that is its client. */
 	private @Nullable BrokerWatch watch;
 
@@ -174,6 +177,11 @@ final class SimulatedBroker implements BrokerConnector {
 
 	boolean isIdle() {
 		return this.queue.isEmpty() && this.flights.isEmpty();
+	}
+
+	/** How often it has granted a filter at this QoS when a higher one was asked for. */
+	long downgrades(String filter, int qos) {
+		return this.downgrades.stream().filter((grant) -> grant.filter.equals(filter) && grant.qos == qos).count();
 	}
 
 	/** The messages that wait for room in the window. */
@@ -338,7 +346,11 @@ final class SimulatedBroker implements BrokerConnector {
 			// no
 			// rest.
 			int qos = (isBad(2) && !this.setup.isMqtt311()) ? this.random.nextInt(request.qos() + 1) : request.qos();
-			this.subscriptions.put(request.filter(), new Subscription(request.filter(), qos, identifier, true));
+			Subscription granted = new Subscription(request.filter(), qos, identifier, true);
+			this.subscriptions.put(request.filter(), granted);
+			if (qos < request.qos()) {
+				this.downgrades.add(granted);
+			}
 			codes.add(qos);
 		}
 		return silent ? null : codes;
