@@ -164,16 +164,18 @@ class InboxBacklogTests {
 
 	@Test
 	void routeThatReplacesAnotherAtRunTimeInheritsItsBacklog() {
+		// Mosquitto queues a copy for each of the two filters, and only 1,000 in all.
+		int backlog = BACKLOG / 2;
 		run(application(), (engine) -> {
 			MqttRouteRegistry registry = engine.parts().registry();
 			registry.register(paused("old", "a").build()).join();
 			registry.register(route("other", "a/#").build()).join();
-			publish("a", 0, BACKLOG);
-			awaitBacklog(engine, "old", BACKLOG);
+			publish("a", 0, backlog);
+			awaitBacklog(engine, "old", backlog);
 			registry.unregister("old").join();
 			registry.register(route("new", "a").build()).join();
-			publish("a", BACKLOG, BACKLOG + 10);
-			awaitHandled("new", BACKLOG + 10);
+			publish("a", backlog, backlog + 10);
+			awaitHandled("new", backlog + 10);
 		});
 	}
 
