@@ -162,7 +162,7 @@ public final class SessionEngine implements AutoCloseable {
 		openPublishing();
 		try {
 			startRouter();
-			plan(this::apply);
+			plan();
 			if (this.applicationReady) {
 				reconciler().applicationReady();
 			}
@@ -209,19 +209,10 @@ public final class SessionEngine implements AutoCloseable {
 		return applied;
 	}
 
-	/**
-	 * Runs the part of a start that needs no thread, file or connection, on an engine
-	 * that is not started.
-	 */
-	public void rehearse() {
-		router().start();
-		plan(this.assembly.reconciler::plan);
-	}
-
-	private void plan(RoutePlanner.PlanTarget target) {
+	private void plan() {
 		// New for every start: omits routes that were unregistered since the last one.
-		RoutePlanner planner = new RoutePlanner(this.assembly.router, this.assembly.loop, target, this.assembly.callers,
-				settings().declared(), settings().noLocal());
+		RoutePlanner planner = new RoutePlanner(this.assembly.router, this.assembly.loop, this::apply,
+				this.assembly.callers, settings().declared(), settings().noLocal());
 		planner.onSubscribing(this.assembly.messages::sendAfter);
 		this.planner = planner;
 		this.assembly.replies.subscribeThrough(planner);

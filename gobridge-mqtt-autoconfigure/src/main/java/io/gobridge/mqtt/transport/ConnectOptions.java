@@ -26,16 +26,6 @@ final class ConnectOptions {
 	private ConnectOptions() {
 	}
 
-	/** Loads the first class of Paho. */
-	static void preload() {
-		try {
-			Class.forName(PahoClient.class.getName());
-		}
-		catch (ClassNotFoundException ex) {
-			throw new IllegalStateException(ex);
-		}
-	}
-
 	/**
 	 * Creates the options of one attempt, and gives the customizers the last word.
 	 * @param identification adds who we are

@@ -118,14 +118,6 @@ public final class PahoBrokerConnector implements BrokerConnector, AutoCloseable
 	}
 
 	/**
-	 * Verifies Paho's jar and loads the first of its classes, which the first attempt
-	 * would otherwise have to do.
-	 */
-	public static void preload() {
-		ConnectOptions.preload();
-	}
-
-	/**
 	 * Takes no new attempts. The timer thread ends soon after the last connection.
 	 */
 	@Override
