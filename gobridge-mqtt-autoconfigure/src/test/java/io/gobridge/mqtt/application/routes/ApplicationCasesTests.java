@@ -11,6 +11,7 @@ import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.MqttSession;
@@ -78,6 +79,13 @@ class ApplicationCasesTests {
 			at(tap.url()).withBean(Collector.class).run((context) -> {
 				awaitActive(context);
 				awaitReceived(context, "kept");
+				// A cut before the broker has read the PUBACK would rightly repeat it.
+				await().until(() -> context.getBean(SessionEngines.class)
+					.get("default")
+					.router()
+					.snapshot()
+					.unsettled() == 0);
+				context.getBean(MqttTemplate.class).publish("behind/the/puback", "x").join();
 				MqttSession session = context.getBean(MqttSession.class);
 				for (int cut = 1; cut <= 3; cut++) {
 					long epoch = session.snapshot().epoch();
