@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -86,6 +87,9 @@ public final class StoredRetries {
 
 	private final Map<String, StoredRetry> underWay = new ConcurrentHashMap<>();
 
+	/** The decisions and writes that have begun and not ended. */
+	private final Set<CompletableFuture<?>> unfinished = ConcurrentHashMap.newKeySet();
+
 	private final AtomicLong records = new AtomicLong();
 
 	private volatile boolean stopped = true;
@@ -141,6 +145,7 @@ public final class StoredRetries {
 	public void begin() {
 		if (this.stopped) {
 			this.stopped = false;
+			this.unfinished.clear();
 			this.writer.start();
 			this.loop.execute(() -> {
 				// The timers of an earlier life are gone.
@@ -154,6 +159,21 @@ public final class StoredRetries {
 	/** Begins with no further message. */
 	public void stop() {
 		this.stopped = true;
+	}
+
+	/**
+	 * Whether the store is told all that is known. Otherwise a stop would leave a message
+	 * taken: it would wait a minute, and be handled again even if it has succeeded.
+	 */
+	@RunsOn(RunsOn.Kind.SESSION)
+	public boolean isIdle() {
+		boolean taking = this.looking && this.records.get() > 0;
+		return !taking && this.unfinished.isEmpty();
+	}
+
+	private void track(CompletableFuture<?> step) {
+		this.unfinished.add(step);
+		step.whenComplete((none, failure) -> this.unfinished.remove(step));
 	}
 
 	boolean hasRoom() {
@@ -288,7 +308,8 @@ public final class StoredRetries {
 		}
 		Throwable failure = Futures.unwrap(thrown);
 		if (!(failure instanceof RedriveException undecided)) {
-			route.failures().decideLater(message.message(), failure, (decision) -> {
+			CompletableFuture<@Nullable MqttFailureDecision> decided = new CompletableFuture<>();
+			track(decided.thenAccept((decision) -> {
 				if (decision == null) {
 					release(message, Duration.ZERO);
 				}
@@ -300,7 +321,8 @@ public final class StoredRetries {
 				else {
 					failed(message, route.route(), HandlingFailure.of(failure), decision);
 				}
-			});
+			}));
+			route.failures().decideLater(message.message(), failure, decided::complete);
 			return;
 		}
 		switch (undecided.reason()) {
@@ -379,14 +401,14 @@ public final class StoredRetries {
 			release(message, LONGEST_WAIT);
 			return;
 		}
-		writes.write(() -> failed, () -> !this.stopped, null).whenComplete((metadata, unwritten) -> {
+		track(writes.write(() -> failed, () -> !this.stopped, null).whenComplete((metadata, unwritten) -> {
 			if (metadata == null) {
 				release(message, this.later.delays().maxInterval());
 				return;
 			}
 			kept.accept(metadata);
 			remove(message);
-		});
+		}));
 	}
 
 	private void remove(StoredRetry message) {
@@ -403,7 +425,7 @@ public final class StoredRetries {
 	 * what was handled is not handled again.
 	 */
 	private void end(StoredRetry message, Supplier<CompletableFuture<Void>> change) {
-		change.get().whenComplete((none, failure) -> {
+		track(change.get().whenComplete((none, failure) -> {
 			if (failure != null && !this.stopped) {
 				this.statistics.add(Event.STORE_FAILED);
 				this.log.retriesUnread(failure);
@@ -416,7 +438,7 @@ public final class StoredRetries {
 					lookIn(Duration.ZERO);
 				}
 			});
-		});
+		}));
 	}
 
 	/** Never cuts a record to fit, since its message will be handled again. */

@@ -240,8 +240,14 @@ public final class Router implements InboundFlow {
 			// What comes from the inbox is settled there, whatever the connection.
 			return true;
 		}
+		// The lanes first: a retry begins its next step before its lane is idle.
 		return this.dispatcher.running().stream().allMatch(RouteDispatch::isIdle)
-				&& (inbox == null || inbox.isSettled());
+				&& (inbox == null || inbox.isSettled()) && areRetriesStored();
+	}
+
+	/** Stored retries need no connection, so only a stop waits for them. */
+	private boolean areRetriesStored() {
+		return this.retries == null || !this.dispatcher.isQuiesced() || this.retries.isIdle();
 	}
 
 	@Override
