@@ -21,8 +21,7 @@ public interface Acknowledgment {
 	/**
 	 * The message has been handled: acknowledge it. Inside a Spring transaction this
 	 * takes effect after the commit, and a rollback yields
-	 * {@link SettlementResult#FAILED}. If the transaction waits for the result (with
-	 * {@code join}, {@code get}, {@code allOf}, {@code anyOf} or {@code handle}), or
+	 * {@link SettlementResult#FAILED}. If the transaction waits for the result, or
 	 * continues for a second, the future completes early with the result to be expected
 	 * of a commit. A rollback still undoes the acknowledgement.
 	 * @return the outcome

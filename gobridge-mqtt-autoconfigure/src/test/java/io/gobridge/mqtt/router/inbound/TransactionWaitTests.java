@@ -3,6 +3,7 @@ package io.gobridge.mqtt.router.inbound;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.message.Acknowledgment;
@@ -42,18 +43,6 @@ class TransactionWaitTests extends RouterFixture {
 	}
 
 	@Test
-	void joiningADerivedStagePredictsOnTheSpot() {
-		inTransaction((status) -> {
-			CompletableFuture<Thread> completer = this.first.acknowledge()
-				.thenApply(SettlementResult::name)
-				.thenApply((name) -> Thread.currentThread());
-			assertThat(completer.join()).isSameAs(Thread.currentThread());
-			assertThat(this.connection.written).isEmpty();
-		});
-		assertThat(this.connection.written).containsExactly("PUBACK 1");
-	}
-
-	@Test
 	void aPredictionIsNoAcknowledgment() {
 		inTransaction((status) -> {
 			assertThat(Mono.fromFuture(this.first.acknowledge()).block()).isEqualTo(SettlementResult.WRITTEN);
@@ -69,10 +58,9 @@ class TransactionWaitTests extends RouterFixture {
 		// Loads the classes of the wait.
 		wait.accept(CompletableFuture.completedFuture(SettlementResult.WRITTEN));
 		inTransaction((status) -> {
-			CompletableFuture<SettlementResult> observed = this.first.acknowledge().whenComplete((result, failure) -> {
-			});
+			CompletableFuture<SettlementResult> unawaited = this.first.acknowledge();
 			wait.accept(this.acknowledgments.get(1).acknowledge());
-			assertThat(observed).isNotDone();
+			assertThat(unawaited).isNotDone();
 		});
 		assertThat(this.connection.written).containsExactly("PUBACK 1", "PUBACK 2");
 	}
@@ -82,7 +70,24 @@ class TransactionWaitTests extends RouterFixture {
 				Named.of("allOf a stage",
 						(result) -> CompletableFuture.allOf(result.thenApply(String::valueOf)).join()),
 				Named.of("anyOf", (result) -> CompletableFuture.anyOf(result, new CompletableFuture<>()).join()),
-				Named.of("Reactor", (result) -> Mono.fromFuture(result).block()));
+				Named.of("Reactor", (result) -> Mono.fromFuture(result).block()), Named.of("a callback", (result) -> {
+					Semaphore done = new Semaphore(0);
+					result.whenComplete((settled, failure) -> done.release());
+					done.acquireUninterruptibly();
+				}));
+	}
+
+	/** To the future, this is the same as {@code block()}. */
+	@Test
+	void aSubscriberThatDoesNotWaitLearnsOfTheRollback() {
+		List<SettlementResult> results = new CopyOnWriteArrayList<>();
+		// Loading these classes inside the transaction could take its second.
+		Mono.fromFuture(CompletableFuture.completedFuture(SettlementResult.WRITTEN)).subscribe(String::valueOf);
+		inTransaction((status) -> {
+			Mono.fromFuture(this.first.acknowledge()).subscribe(results::add);
+			status.setRollbackOnly();
+		});
+		assertThat(results).containsExactly(SettlementResult.FAILED);
 	}
 
 	@Test
