@@ -27,6 +27,9 @@ final class DeliveryAcknowledgment implements AcknowledgmentCallback {
 
 	private final AtomicBoolean warned;
 
+	/** Only an exception on the thread that calls the flow can reach the route. */
+	private final Thread caller = Thread.currentThread();
+
 	/** Whether the flow has thrown to the route; incomplete while the route calls it. */
 	private final CompletableFuture<Boolean> thrown = new CompletableFuture<>();
 
@@ -36,7 +39,7 @@ final class DeliveryAcknowledgment implements AcknowledgmentCallback {
 	};
 
 	/**
-	 * Creates the callback of one delivery.
+	 * Creates the callback of one delivery, on the thread that will call the flow.
 	 * @param manual whether only the flow settles the delivery
 	 * @param warned whether this route has already logged that its flow settles too late
 	 */
@@ -79,7 +82,7 @@ final class DeliveryAcknowledgment implements AcknowledgmentCallback {
 	 * reached the route. If it has, the route retries the delivery.
 	 */
 	void errorFlowFailed(Throwable failure) {
-		if (this.thrown.isDone()) {
+		if (Thread.currentThread() != this.caller || this.thrown.isDone()) {
 			failed(failure);
 			return;
 		}
