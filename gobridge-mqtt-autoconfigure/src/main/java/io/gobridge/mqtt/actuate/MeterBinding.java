@@ -1,8 +1,8 @@
 package io.gobridge.mqtt.actuate;
 
-import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
+import io.gobridge.mqtt.runtime.TagValue;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -31,7 +31,7 @@ final class MeterBinding {
 
 	/** An enum constant as a tag value. */
 	static String tag(Enum<?> value) {
-		return value.name().toLowerCase(Locale.ROOT).replace('_', '-').intern();
+		return TagValue.of(value.name());
 	}
 
 	/** Thousands of routes have the same meters, and need not have a name each. */

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
@@ -18,6 +17,7 @@ import org.slf4j.LoggerFactory;
 
 import io.gobridge.mqtt.plan.ConflictingDemandsException;
 import io.gobridge.mqtt.plan.Demand;
+import io.gobridge.mqtt.runtime.Mutex;
 
 /**
  * Keeps the routes and notifies the listener of each session of changes. Until a listener
@@ -36,7 +36,7 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	private final RouteConfiguration configuration;
 
 	// Held while a listener is notified, so that it learns of changes in order.
-	private final ReentrantLock lock = new ReentrantLock();
+	private final Mutex lock = new Mutex();
 
 	private final Map<String, RouteRegistration> routes = new LinkedHashMap<>();
 
@@ -121,7 +121,7 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 
 	private CompletableFuture<Void> register(MqttRouteDefinition definition, String session, boolean declared,
 			@Nullable Deduplicator deduplicator) {
-		return locked(() -> {
+		return this.lock.get(() -> {
 			RouteRegistration existing = this.routes.get(definition.id());
 			if (existing != null) {
 				throw new DuplicateRouteException(definition.id(), existing.definition().description(),
@@ -214,8 +214,8 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	public CompletableFuture<Void> narrow(MqttRouteDefinition narrowed) {
 		MqttRouteDefinition definition = narrowed.configured(this.configuration).bind(this.settings);
 		String id = definition.id();
-		String session = locked(() -> route(id).session());
-		CompletableFuture<Void> unsubscribed = locked(() -> {
+		String session = this.lock.get(() -> route(id).session());
+		CompletableFuture<Void> unsubscribed = this.lock.get(() -> {
 			RouteRegistration route = route(id);
 			demands(session).remove(route);
 			route.narrow(definition);
@@ -238,7 +238,7 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 
 	private CompletableFuture<Void> move(String id, RouteState state,
 			BiFunction<RouteRegistryListener, RouteRegistration, CompletableFuture<Void>> how) {
-		return locked(() -> {
+		return this.lock.get(() -> {
 			RouteRegistration route = route(id);
 			if (route.state() == state) {
 				return CompletableFuture.completedFuture(null);
@@ -274,7 +274,7 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 
 	@Override
 	public List<MqttRouteSnapshot> routes() {
-		return locked(() -> this.routes.values().stream().map(RouteRegistration::snapshot).toList());
+		return this.lock.get(() -> this.routes.values().stream().map(RouteRegistration::snapshot).toList());
 	}
 
 	/**
@@ -283,7 +283,7 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	 * @return the route, or {@code null} if it is not registered
 	 */
 	public @Nullable RouteRegistration find(String id) {
-		return locked(() -> this.routes.get(id));
+		return this.lock.get(() -> this.routes.get(id));
 	}
 
 	/**
@@ -292,17 +292,8 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	 * @return the routes in the order of their registration
 	 */
 	public List<RouteRegistration> routes(String session) {
-		return locked(() -> this.routes.values().stream().filter((route) -> route.session().equals(session)).toList());
-	}
-
-	private <T extends @Nullable Object> T locked(Supplier<T> action) {
-		this.lock.lock();
-		try {
-			return action.get();
-		}
-		finally {
-			this.lock.unlock();
-		}
+		return this.lock
+			.get(() -> this.routes.values().stream().filter((route) -> route.session().equals(session)).toList());
 	}
 
 	/**
@@ -315,7 +306,7 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	 * conflicts with the declared filters
 	 */
 	public void configure(String session, List<Demand> declared, boolean noLocal) {
-		runLocked(() -> demands(session).configure(declared, noLocal, routes(session)));
+		this.lock.run(() -> demands(session).configure(declared, noLocal, routes(session)));
 	}
 
 	/**
@@ -326,16 +317,9 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	 * @throws InvalidRouteException if a registered route is refused
 	 */
 	public void limit(String session, RouteLimit limit) {
-		runLocked(() -> {
+		this.lock.run(() -> {
 			this.limits.computeIfAbsent(session, (name) -> new ArrayList<>()).add(limit);
 			routes(session).forEach(this::check);
-		});
-	}
-
-	private void runLocked(Runnable action) {
-		this.<@Nullable Object>locked(() -> {
-			action.run();
-			return null;
 		});
 	}
 
@@ -360,7 +344,7 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 		if (!this.sessions.contains(session)) {
 			throw new IllegalArgumentException("Session '" + session + "' is not one of " + this.sessions);
 		}
-		runLocked(() -> {
+		this.lock.run(() -> {
 			if (this.listeners.putIfAbsent(session, listener) != null) {
 				throw new IllegalStateException("Session '" + session + "' already has a listener");
 			}
@@ -389,7 +373,7 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	 * @param session the name of the session
 	 */
 	public void detach(String session) {
-		locked(() -> this.listeners.remove(session));
+		this.lock.run(() -> this.listeners.remove(session));
 	}
 
 }

@@ -8,9 +8,13 @@ public interface TagValue {
 	/** The name of the constant. */
 	String name();
 
-	/** The name in kebab case; interned, since each route has meters with it. */
 	default String tag() {
-		return name().toLowerCase(Locale.ROOT).replace('_', '-').intern();
+		return of(name());
+	}
+
+	/** A name in kebab case; interned, since each route has meters with it. */
+	static String of(String name) {
+		return name.toLowerCase(Locale.ROOT).replace('_', '-').intern();
 	}
 
 }
