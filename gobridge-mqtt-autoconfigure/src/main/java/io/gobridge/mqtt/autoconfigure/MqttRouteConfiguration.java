@@ -92,6 +92,14 @@ final class MqttRouteConfiguration implements RouteConfiguration {
 	}
 
 	@Override
+	public List<String> formerly(String id) {
+		String configured = find(id);
+		List<String> ids = (configured != null) ? Objects.requireNonNull(this.overrides.get(configured)).formerly()
+				: null;
+		return (ids != null) ? ids : List.of();
+	}
+
+	@Override
 	public MessageKeys.Factory messageKeys() {
 		return this.beanFactory.getBeanProvider(MessageKeys.Factory.class)
 			.getIfAvailable(RouteConfiguration.super::messageKeys);

@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.route;
 
+import java.util.List;
+
 import org.jspecify.annotations.Nullable;
 
 import io.gobridge.mqtt.route.key.MessageKeys;
@@ -23,6 +25,15 @@ public interface RouteConfiguration {
 	 */
 	default @Nullable String configure(String id, MqttRouteDefinitionBuilder route) {
 		return null;
+	}
+
+	/**
+	 * The earlier ids of a route, whose backlog and de-duplication keys it takes over.
+	 * @param id the id of the route
+	 * @return the ids
+	 */
+	default List<String> formerly(String id) {
+		return List.of();
 	}
 
 	/**

@@ -72,6 +72,14 @@ public final class RouteRegistration {
 	}
 
 	/**
+	 * The earlier ids of the route, whose backlog it takes over.
+	 * @return the ids
+	 */
+	public List<String> formerly() {
+		return this.configuration.formerly(id());
+	}
+
+	/**
 	 * The name of the session, even if the definition leaves it to the default.
 	 * @return the name of the session
 	 */

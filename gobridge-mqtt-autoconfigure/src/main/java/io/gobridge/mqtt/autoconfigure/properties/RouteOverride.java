@@ -36,6 +36,7 @@ import io.gobridge.mqtt.topic.RetainHandling;
  * @param batchSize how many messages are handled together at most
  * @param batchTimeout how long the first message of a batch waits for the others
  * @param retry how a failed handler is tried again in place
+ * @param formerly the earlier ids of the route, whose backlog and keys it takes over
  */
 public record RouteOverride(@Nullable String session, @Nullable Integer qos, @Nullable String group,
 		@Nullable Boolean noLocal, @Nullable Boolean retainAsPublished, @Nullable RetainHandling retainHandling,
@@ -43,7 +44,7 @@ public record RouteOverride(@Nullable String session, @Nullable Integer qos, @Nu
 		@Nullable AckMode ackMode, @Nullable OnFailure onFailure, @Nullable OnOutage onOutage,
 		@Nullable String deduplicateBy, @Nullable String failureHandler, @Nullable Boolean autoStartup,
 		@Nullable Integer batchSize, @DurationUnit(ChronoUnit.FOREVER) @Nullable Duration batchTimeout,
-		@Nullable Retry retry) {
+		@Nullable Retry retry, @Nullable List<String> formerly) {
 
 	/**
 	 * The same keys as those of {@code route.retry}.
