@@ -10,6 +10,7 @@ import java.nio.channels.WritableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
+import io.gobridge.mqtt.store.DiskFaults.Operation;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,8 +36,16 @@ final class PowerLossChannel extends FileChannel {
 
 	@Override
 	public void force(boolean metaData) throws IOException {
+		this.disk.faults().before(Operation.SYNC);
+		boolean directory = Files.isDirectory(this.path);
+		if (directory) {
+			this.disk.faults().beforeDirectorySync();
+		}
+		if (!this.disk.losesPower()) {
+			return;
+		}
 		this.delegate.force(metaData);
-		if (Files.isDirectory(this.path)) {
+		if (directory) {
 			this.disk.forced(this.path);
 			return;
 		}
@@ -47,8 +56,12 @@ final class PowerLossChannel extends FileChannel {
 
 	@Override
 	public int write(ByteBuffer source, long position) throws IOException {
-		long room = (this.delegate.size() + 4095) / 4096 * 4096 - position;
-		if (this.disk.isFull() && source.remaining() > room) {
+		this.disk.faults().before(Operation.WRITE);
+		long room = DiskFaults.wholeBlocks(this.delegate.size()) - position;
+		if (source.remaining() > room && !this.disk.isFull()) {
+			room += this.disk.faults().free();
+		}
+		if (source.remaining() > room) {
 			// As on a real disk, the last block is filled first.
 			this.delegate.write(source.slice().limit((int) Math.max(room, 0)), position);
 			throw new IOException("No space left on device");
@@ -60,6 +73,7 @@ final class PowerLossChannel extends FileChannel {
 
 	@Override
 	public FileChannel truncate(long size) throws IOException {
+		this.disk.faults().before(Operation.WRITE);
 		this.delegate.truncate(size);
 		this.disk.written();
 		return this;
@@ -67,11 +81,13 @@ final class PowerLossChannel extends FileChannel {
 
 	@Override
 	public int read(ByteBuffer target, long position) throws IOException {
+		this.disk.faults().beforeRead(this.file, position, target.remaining());
 		return this.delegate.read(target, position);
 	}
 
 	@Override
 	public long size() throws IOException {
+		this.disk.faults().before(Operation.INSPECT);
 		return this.delegate.size();
 	}
 

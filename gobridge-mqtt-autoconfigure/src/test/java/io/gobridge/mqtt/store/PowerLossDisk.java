@@ -29,19 +29,26 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.store.DiskFaults.Operation;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A directory on a disk that keeps only what it was told to keep: of a file what was
  * there when it was last forced, and of the names those that were there when the
  * directory was. It is told before and after everything that changes one of the two, so
- * that a test can pull the plug at each of these moments.
+ * that a test can pull the plug at each of these moments. It can also have other
+ * {@link #faults() faults}.
  */
 public final class PowerLossDisk extends FileSystemProvider {
+
+	private static final Runnable NEVER = () -> {
+	};
 
 	private final Path root;
 
 	private final Runnable moment;
+
+	private final DiskFaults faults;
 
 	private volatile boolean full;
 
@@ -61,6 +68,24 @@ public final class PowerLossDisk extends FileSystemProvider {
 		this.root = root;
 		this.moment = moment;
 		this.fileSystem = new PowerLossFileSystem(this, root.getFileSystem());
+		this.faults = new DiskFaults(root);
+	}
+
+	/**
+	 * Creates a disk that never loses power, and so is quick: it syncs nothing and has no
+	 * {@link #remains()}.
+	 * @param root a directory
+	 */
+	public PowerLossDisk(Path root) {
+		this(root, NEVER);
+	}
+
+	public DiskFaults faults() {
+		return this.faults;
+	}
+
+	boolean losesPower() {
+		return this.moment != NEVER;
 	}
 
 	/**
@@ -150,12 +175,14 @@ public final class PowerLossDisk extends FileSystemProvider {
 	@Override
 	public FileChannel newFileChannel(Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes)
 			throws IOException {
+		this.faults.before(Operation.OPEN);
 		Path real = unwrap(path);
 		return new PowerLossChannel(this, real, provider().newFileChannel(real, options, attributes));
 	}
 
 	@Override
 	public void move(Path source, Path target, CopyOption... options) throws IOException {
+		this.faults.before(Operation.RENAME);
 		pin(unwrap(target));
 		provider().move(unwrap(source), unwrap(target), options);
 		this.moment.run();
@@ -163,6 +190,7 @@ public final class PowerLossDisk extends FileSystemProvider {
 
 	@Override
 	public void delete(Path path) throws IOException {
+		this.faults.before(Operation.DELETE);
 		pin(unwrap(path));
 		provider().delete(unwrap(path));
 		this.moment.run();
@@ -170,7 +198,11 @@ public final class PowerLossDisk extends FileSystemProvider {
 
 	/** Keeps a file's key from being given to another file. */
 	private void pin(Path file) throws IOException {
-		if (Files.isRegularFile(file)) {
+		if (!Files.isRegularFile(file)) {
+			return;
+		}
+		this.faults.forget(key(file));
+		if (losesPower()) {
 			Path pinned = Files.createDirectories(this.root.resolveSibling(this.root.getFileName() + "-deleted"));
 			Files.createLink(pinned.resolve(UUID.randomUUID().toString()), file);
 		}
@@ -187,17 +219,26 @@ public final class PowerLossDisk extends FileSystemProvider {
 
 	@Override
 	public void createDirectory(Path path, FileAttribute<?>... attributes) throws IOException {
+		this.faults.before(Operation.OPEN);
 		provider().createDirectory(unwrap(path), attributes);
 	}
 
 	@Override
+	public void createLink(Path link, Path existing) throws IOException {
+		this.faults.before(Operation.RENAME);
+		provider().createLink(unwrap(link), unwrap(existing));
+	}
+
+	@Override
 	public void checkAccess(Path path, AccessMode... modes) throws IOException {
+		this.faults.before(Operation.INSPECT);
 		provider().checkAccess(unwrap(path), modes);
 	}
 
 	@Override
 	public <A extends BasicFileAttributes> A readAttributes(Path path, Class<A> type, LinkOption... options)
 			throws IOException {
+		this.faults.before(Operation.INSPECT);
 		return provider().readAttributes(unwrap(path), type, options);
 	}
 
@@ -235,6 +276,7 @@ public final class PowerLossDisk extends FileSystemProvider {
 	@Override
 	public DirectoryStream<Path> newDirectoryStream(Path directory, DirectoryStream.Filter<? super Path> filter)
 			throws IOException {
+		this.faults.before(Operation.INSPECT);
 		List<Path> files;
 		try (Stream<Path> real = Files.list(unwrap(directory))) {
 			files = real.map(this::wrap).toList();
@@ -255,6 +297,7 @@ public final class PowerLossDisk extends FileSystemProvider {
 
 	@Override
 	public void copy(Path source, Path target, CopyOption... options) throws IOException {
+		this.faults.beforeRead(key(unwrap(source)), 0, (int) Files.size(source));
 		provider().copy(unwrap(source), unwrap(target), options);
 	}
 
@@ -270,7 +313,7 @@ public final class PowerLossDisk extends FileSystemProvider {
 
 	@Override
 	public FileStore getFileStore(Path path) throws IOException {
-		return provider().getFileStore(unwrap(path));
+		return this.faults.volume();
 	}
 
 	@Override
