@@ -1,0 +1,82 @@
+package io.gobridge.mqtt.runtime;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * Tells the age of a time of day without the steps forward that the clock has made since
+ * this was created. A step shows as a difference to the monotonic clock. In doubt an age
+ * is too low, never too high. Safe for any thread.
+ */
+public final class ClockSteps {
+
+	/** Less may come from reading the two clocks one after the other. */
+	private static final Duration LEAST_STEP = Duration.ofSeconds(1);
+
+	private static final int MAX_STEPS = 16;
+
+	private final SessionClock clock;
+
+	private final Mutex lock = new Mutex();
+
+	private final Deque<Step> steps = new ArrayDeque<>();
+
+	/** The time of day at which the monotonic clock read zero, as of the last step. */
+	private Instant origin;
+
+	public ClockSteps(SessionClock clock) {
+		this.clock = clock;
+		this.origin = clock.now().minusNanos(clock.nanoTime());
+	}
+
+	/** The time that has passed since the clock showed a time of day. */
+	public Duration since(Instant then) {
+		return this.lock.get(() -> {
+			Duration age = Duration.between(then, look());
+			for (Step step : this.steps) {
+				if (!then.isAfter(step.latestBefore)) {
+					age = age.minus(step.length);
+				}
+			}
+			return age;
+		});
+	}
+
+	private Instant look() {
+		// In this order, a pause between the two makes an age lower.
+		long nanos = this.clock.nanoTime();
+		Instant now = this.clock.now();
+		Duration length = Duration.between(this.origin, now.minusNanos(nanos));
+		if (length.abs().compareTo(LEAST_STEP) >= 0) {
+			this.origin = this.origin.plus(length);
+			if (length.isNegative()) {
+				takeBack(length.negated());
+			}
+			else {
+				Duration merged = (this.steps.size() == MAX_STEPS) ? this.steps.removeLast().length : Duration.ZERO;
+				this.steps.add(new Step(now.minus(length), length.plus(merged)));
+			}
+		}
+		return now;
+	}
+
+	/** A step back undoes the last steps forward. */
+	private void takeBack(Duration length) {
+		Duration left = length;
+		while (!this.steps.isEmpty() && left.compareTo(Duration.ZERO) > 0) {
+			Step last = this.steps.removeLast();
+			left = left.minus(last.length);
+			if (left.isNegative()) {
+				this.steps.add(new Step(last.latestBefore, left.negated()));
+			}
+		}
+	}
+
+	/** A step forward, and the latest time that the clock can have shown before it. */
+	private record Step(Instant latestBefore, Duration length) {
+
+	}
+
+}
