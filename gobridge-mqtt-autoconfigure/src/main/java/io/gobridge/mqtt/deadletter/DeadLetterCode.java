@@ -48,7 +48,10 @@ public enum DeadLetterCode {
 	 * The route de-duplicates, and knows the key with another payload. A redrive handles
 	 * the message once.
 	 */
-	KEY_REUSED;
+	KEY_REUSED,
+
+	/** The process crashed twice while the handler had this message. */
+	PROCESS_CRASHED;
 
 	static DeadLetterCode ofStored(String name) {
 		for (DeadLetterCode code : values()) {

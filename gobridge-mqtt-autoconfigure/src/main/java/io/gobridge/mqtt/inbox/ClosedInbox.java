@@ -10,6 +10,7 @@ import io.gobridge.mqtt.inbox.log.InboxRecord;
 import io.gobridge.mqtt.inbox.log.LogRecovery;
 import io.gobridge.mqtt.inbox.log.Segment;
 import io.gobridge.mqtt.inbox.queue.InboxQueue;
+import io.gobridge.mqtt.inbox.queue.JournalReplay;
 import io.gobridge.mqtt.inbox.queue.QueueBacklog;
 import io.gobridge.mqtt.inbox.queue.QueueTable;
 import io.gobridge.mqtt.runtime.SessionClock;
@@ -40,6 +41,7 @@ public final class ClosedInbox implements AutoCloseable {
 		this.health = new InboxHealth(settings.session(), settings.maxSize(), this.directory,
 				new Degradations(settings.session(), SessionClock.SYSTEM));
 		this.log = LogRecovery.open(this.directory, settings.maxSize(), this.queues, this.health);
+		new JournalReplay(this.log, this.queues, settings.session());
 	}
 
 	/** How many unfinished messages it holds, once for each of their routes. */

@@ -27,6 +27,8 @@ import io.gobridge.mqtt.inbox.queue.InboxQueue;
 import io.gobridge.mqtt.inbox.queue.InboxReadScheduler;
 import io.gobridge.mqtt.inbox.queue.InboxReader;
 import io.gobridge.mqtt.inbox.queue.IntakeCallback;
+import io.gobridge.mqtt.inbox.queue.JournalReplay;
+import io.gobridge.mqtt.inbox.queue.ProgressJournal;
 import io.gobridge.mqtt.inbox.queue.QueueBacklog;
 import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.inbox.queue.QueueSweep;
@@ -46,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Inbox {
 
-	/** A crash repeats what was finished in this time. */
+	/** A power cut repeats what was finished in this time. */
 	static final Duration CHECKPOINT_INTERVAL = Duration.ofMillis(500);
 
 	private static final Duration LINGER = Duration.ofMillis(1);
@@ -68,6 +70,8 @@ public final class Inbox {
 	private final InboxLog<InboxQueue> log;
 
 	private final QueueTable queues = new QueueTable();
+
+	private final ProgressJournal journal;
 
 	private final InboxHealth health;
 
@@ -119,6 +123,7 @@ public final class Inbox {
 		this.settings = settings;
 		this.health = new InboxHealth(settings.session(), settings.maxSize(), directory, degradations);
 		this.log = LogRecovery.open(directory, settings.maxSize(), this.queues, this.health);
+		this.journal = new JournalReplay(this.log, this.queues, settings.session()).resume();
 		this.scheduler = new InboxReadScheduler(this.log, this.queues, this.health, settings.session());
 		this.appender = new InboxAppender(this.log, this.queues, this.scheduler, settings.maxSize());
 		this.executor = executor;
@@ -197,7 +202,17 @@ public final class Inbox {
 
 	private void settled(InboxEntry entry) {
 		this.settled.add(entry);
+		this.journal.finished(entry);
 		setTimer();
+	}
+
+	public ProgressJournal journal() {
+		return this.journal;
+	}
+
+	/** Has the journal flushed, for a thread that must not wait for the disk. */
+	public void flushJournalSoon() {
+		signal();
 	}
 
 	/** Whether no message waits to be stored. */
@@ -230,21 +245,28 @@ public final class Inbox {
 
 	private void closeNow() {
 		try {
-			applySettlements();
 			this.failed.clear();
 			attempt(MAINTAINED, () -> {
-				// Both files, so that either is enough.
-				for (int i = 0; i < 2; i++) {
-					this.log.markDirty();
-					this.log.checkpoint(true);
-				}
+				this.journal.around(this::lastCheckpoint);
 				return false;
 			});
 		}
 		finally {
+			this.journal.close();
 			this.log.close();
 			this.health.closed();
 			this.closed.complete(null);
+		}
+	}
+
+	private void lastCheckpoint() throws IOException {
+		this.journal.flush();
+		this.journal.close();
+		applySettlements();
+		// Both files, so that either is enough.
+		for (int i = 0; i < 2; i++) {
+			this.log.markDirty();
+			this.log.checkpoint(true);
 		}
 	}
 
@@ -308,6 +330,7 @@ public final class Inbox {
 			this.appender.close();
 			return false;
 		}
+		this.journal.flush();
 		applySettlements();
 		if (this.due) {
 			this.due = false;
@@ -374,7 +397,10 @@ public final class Inbox {
 
 	private boolean checkpoint() throws IOException {
 		try {
-			this.log.checkpoint(false);
+			this.journal.around(() -> {
+				applySettlements();
+				this.log.checkpoint(false);
+			});
 		}
 		finally {
 			this.health.checkSize(this.log.bytes());

@@ -102,8 +102,10 @@ final class PowerLossChannel extends FileChannel {
 	}
 
 	@Override
-	public int read(ByteBuffer target) {
-		throw new UnsupportedOperationException();
+	public int read(ByteBuffer target) throws IOException {
+		int read = read(target, this.delegate.position());
+		this.delegate.position(this.delegate.position() + Math.max(read, 0));
+		return read;
 	}
 
 	@Override
@@ -112,8 +114,10 @@ final class PowerLossChannel extends FileChannel {
 	}
 
 	@Override
-	public int write(ByteBuffer source) {
-		throw new UnsupportedOperationException();
+	public int write(ByteBuffer source) throws IOException {
+		int written = write(source, this.delegate.position());
+		this.delegate.position(this.delegate.position() + written);
+		return written;
 	}
 
 	@Override

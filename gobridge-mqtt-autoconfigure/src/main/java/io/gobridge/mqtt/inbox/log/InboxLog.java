@@ -71,6 +71,15 @@ public final class InboxLog<O extends RecordOwner> {
 		return this.nextSequence;
 	}
 
+	/** No later record gets this sequence number, or a lower one. */
+	public void neverUse(long sequence) {
+		this.nextSequence = Math.max(this.nextSequence, sequence + 1);
+	}
+
+	public Path path() {
+		return this.directory.path();
+	}
+
 	/** Gives a value its sequence number, for {@link #append}. */
 	public InboxRecord<O> newRecord(long receivedAt, List<O> owners, byte[] value) {
 		return new InboxRecord<>(this.nextSequence++, receivedAt, owners, -1, value.length, FrameFile.checksum(value));

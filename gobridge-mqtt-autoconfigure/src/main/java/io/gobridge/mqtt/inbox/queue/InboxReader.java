@@ -73,7 +73,7 @@ public final class InboxReader {
 		return entry;
 	}
 
-	/** Finishes an entry. That reaches the disk with the next checkpoint. */
+	/** Finishes an entry. That is durable with the next checkpoint. */
 	public void settle(InboxEntry entry) {
 		release(entry);
 		this.inbox.settled().accept(entry);

@@ -82,6 +82,12 @@ class QueueProgress extends RecordOwner {
 		this.next = Math.max(this.next, sequence + 1);
 	}
 
+	/** Moves past an unfinished record that an earlier process has handed out. */
+	void pass(long sequence) {
+		this.returned.add(sequence);
+		this.next = Math.max(this.next, sequence + 1);
+	}
+
 	@Override
 	protected boolean finish(long sequence) {
 		return this.handedOut.remove(sequence) != null || this.returned.remove(sequence);

@@ -69,6 +69,10 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 
 	@Override
 	public @Nullable InboxQueue find(long number, byte[] encodedKey) {
+		return find(number);
+	}
+
+	@Nullable InboxQueue find(long number) {
 		return this.byNumber.get(number);
 	}
 

@@ -51,8 +51,21 @@ final class BatchCalls {
 		return this.batch;
 	}
 
+	/** Handles a batch. A suspect of a crash gets a call of its own. */
 	@RunsOn(RunsOn.Kind.HANDLER)
 	void handle(List<RoutedDelivery> batch) {
+		CallRecorder recorder = this.dispatch.recorder();
+		int from = 0;
+		for (int i = 1; i <= batch.size(); i++) {
+			if (i == batch.size() || recorder.isSuspect(batch.get(i - 1)) || recorder.isSuspect(batch.get(i))) {
+				handleTogether(batch.subList(from, i));
+				from = i;
+			}
+		}
+		recorder.flush();
+	}
+
+	private void handleTogether(List<RoutedDelivery> batch) {
 		Deque<Element> left = read(batch);
 		int together = left.size();
 		while (!left.isEmpty()) {

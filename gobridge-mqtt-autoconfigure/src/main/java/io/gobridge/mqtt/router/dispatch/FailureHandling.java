@@ -40,6 +40,9 @@ public interface FailureHandling {
 	 */
 	boolean turnsAway(RoutedDelivery delivery);
 
+	/** The message has crashed earlier processes, and is given up without a call. */
+	void crashed(RoutedDelivery delivery);
+
 	/** The handler has rejected the message. */
 	CompletableFuture<SettlementResult> rejected(RoutedDelivery delivery, String reason);
 

@@ -61,6 +61,8 @@ public final class RouteDispatch {
 	/** Handlers that returned a stage that has not completed yet, or is being retried. */
 	private final AtomicInteger asynchronous = new AtomicInteger();
 
+	private volatile CallRecorder recorder = CallRecorder.NONE;
+
 	public RouteDispatch(RouterContext context, Route route, HandlerLife life, FailureHandling failures,
 			ReplyHandling replies, AnsweredRequests answered, BatchTiming timing) {
 		this.route = route;
@@ -83,7 +85,7 @@ public final class RouteDispatch {
 		}
 	}
 
-	HandlerLife life() {
+	public HandlerLife life() {
 		return this.life;
 	}
 
@@ -132,6 +134,15 @@ public final class RouteDispatch {
 	/** Replaces the broker's window as the reason why a batch cannot grow. */
 	public void batchesEndWhen(BooleanSupplier full) {
 		this.batches.forEach((batch) -> batch.endWhen(full));
+	}
+
+	/** Set before the route gets its first message from a source that records calls. */
+	public void recordCalls(CallRecorder recorder) {
+		this.recorder = recorder;
+	}
+
+	CallRecorder recorder() {
+		return this.recorder;
 	}
 
 	/** Has each batch check whether it can still grow. */
@@ -261,7 +272,28 @@ public final class RouteDispatch {
 	 * One attempt of the handler, observed. It includes the work that the return value
 	 * stands for, sending the replies, and storing ignored durable publishes.
 	 */
-	@Nullable CompletionStage<?> attempt(HandlerCall delivery) throws Exception {
+	@Nullable CompletionStage<?> attempt(HandlerCall call) throws Exception {
+		CallRecorder recorder = this.recorder;
+		if (recorder == CallRecorder.NONE) {
+			return attemptUnrecorded(call);
+		}
+		List<RoutedDelivery> received = call.received();
+		boolean failed = true;
+		recorder.called(received);
+		try {
+			CompletionStage<?> stage = attemptUnrecorded(call);
+			failed = false;
+			return stage;
+		}
+		finally {
+			recorder.returned(received);
+			if (failed) {
+				recorder.flush();
+			}
+		}
+	}
+
+	private @Nullable CompletionStage<?> attemptUnrecorded(HandlerCall delivery) throws Exception {
 		CompletionStage<?> returned;
 		List<DurablePublishFuture> publishes;
 		IgnoredPublishes ignored = IgnoredPublishes.start();
@@ -311,6 +343,25 @@ public final class RouteDispatch {
 			follow(delivery, sent);
 		}
 		return sent != null;
+	}
+
+	/**
+	 * Gives up a message that has crashed earlier processes.
+	 * @return whether it is such a message
+	 */
+	boolean givesUp(RoutedDelivery delivery) {
+		boolean crashes = this.recorder.crashesProcess(delivery);
+		if (crashes && delivery.begins()) {
+			this.failures.crashed(delivery);
+		}
+		return crashes;
+	}
+
+	/** The lane is done with a message. Its next call, if any, records that. */
+	void ran(RoutedDelivery delivery) {
+		if (this.recorder != CallRecorder.NONE && this.route.lane(delivery.delivery().topic()).size() == 0) {
+			this.recorder.flush();
+		}
 	}
 
 	/** Counts a redrive or stored retry as active, so that a stop waits for it. */

@@ -141,9 +141,10 @@ public final class RoutedDelivery
 	public void run() {
 		try {
 			if (!this.dispatch.resumes(this) && !this.dispatch.failures().turnsAway(this)
-					&& !this.dispatch.collects(this) && begins()) {
+					&& !this.dispatch.givesUp(this) && !this.dispatch.collects(this) && begins()) {
 				this.dispatch.invoke(this);
 			}
+			this.dispatch.ran(this);
 		}
 		catch (Error ex) {
 			// Thrown by the engine, not the handler: nobody else would settle it.

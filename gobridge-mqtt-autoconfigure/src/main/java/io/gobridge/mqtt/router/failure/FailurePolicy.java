@@ -319,6 +319,13 @@ public final class FailurePolicy implements FailureHandling {
 	}
 
 	@Override
+	public void crashed(RoutedDelivery delivery) {
+		if (delivery.takeSettlement()) {
+			this.recoverer.recover(delivery, HandlingFailure.crashed(), MqttFailureDecision.DEAD_LETTER);
+		}
+	}
+
+	@Override
 	public CompletableFuture<SettlementResult> rejected(RoutedDelivery delivery, String reason) {
 		return delivery.takeSettlement()
 				? this.recoverer.recover(delivery, HandlingFailure.rejected(reason), MqttFailureDecision.DEAD_LETTER)

@@ -36,6 +36,11 @@ record HandlingFailure(DeadLetterCode code, String what, @Nullable Throwable cau
 		return new HandlingFailure(DeadLetterCode.REJECTED, "rejected: " + reason, null, reason);
 	}
 
+	static HandlingFailure crashed() {
+		String what = "the process crashed twice while the handler had this message";
+		return new HandlingFailure(DeadLetterCode.PROCESS_CRASHED, what, null, what);
+	}
+
 	static HandlingFailure leftByHandler() {
 		return new HandlingFailure(DeadLetterCode.REJECTED, "left to the broker by the handler", null, null);
 	}

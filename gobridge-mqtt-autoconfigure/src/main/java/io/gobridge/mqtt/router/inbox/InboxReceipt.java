@@ -27,6 +27,9 @@ final class InboxReceipt implements Settlement {
 	/** Whether an earlier message with the same order key was left to the inbox. */
 	boolean overtakes;
 
+	/** Whether its current call has taken a turn; only for the thread of that call. */
+	boolean runsAlone;
+
 	InboxReceipt(RouteFeed feed, InboxEntry entry, MqttDelivery delivery) {
 		this.feed = feed;
 		this.entry = entry;

@@ -38,6 +38,7 @@ import io.gobridge.mqtt.router.support.RouteBacklog;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.router.support.WaitingTopic;
+import io.gobridge.mqtt.runtime.ClockSteps;
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,8 @@ public final class InboxRouting {
 	private final BatchTiming batches;
 
 	private final LogLimit limit;
+
+	private final ClockSteps clock;
 
 	private final boolean enabled;
 
@@ -96,6 +99,7 @@ public final class InboxRouting {
 		this.deadLetters = deadLetters;
 		this.batches = batches;
 		this.limit = limit;
+		this.clock = new ClockSteps(context.clock());
 		this.enabled = settings.inbox().enabled();
 		this.watch = new BacklogWatch(context);
 		this.inbox = Inbox.open(
@@ -130,7 +134,7 @@ public final class InboxRouting {
 
 	/** A route has been added. It begins to read after the next {@link #sort}. */
 	public void add(RouteDispatch route) {
-		RouteFeed feed = new RouteFeed(this.context, this.inbox, route, this.limit, this::isOpen);
+		RouteFeed feed = new RouteFeed(this.context, this.inbox, route, this.limit, this.clock, this::isOpen);
 		for (RouteFeed other : this.feeds.values()) {
 			if (!other.isLeaving() && !Collections.disjoint(feed.key.filters(), other.key.filters())) {
 				other.key.addPeers(List.of(feed.key.route()));

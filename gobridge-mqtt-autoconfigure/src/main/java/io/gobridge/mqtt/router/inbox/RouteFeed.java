@@ -24,6 +24,7 @@ import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
 import io.gobridge.mqtt.router.settlement.Settlement.Participant;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.runtime.Backoff;
+import io.gobridge.mqtt.runtime.ClockSteps;
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.topic.TopicFilter;
@@ -50,7 +51,11 @@ final class RouteFeed {
 
 	private final RouterContext context;
 
+	private final Inbox inbox;
+
 	private final LogLimit limit;
+
+	private final ClockSteps clock;
 
 	private final BooleanSupplier open;
 
@@ -82,12 +87,15 @@ final class RouteFeed {
 	/** Whether the inbox is switched off, and this route has read all of its backlog. */
 	private volatile boolean bypassed;
 
-	RouteFeed(RouterContext context, Inbox inbox, RouteDispatch dispatch, LogLimit limit, BooleanSupplier open) {
+	RouteFeed(RouterContext context, Inbox inbox, RouteDispatch dispatch, LogLimit limit, ClockSteps clock,
+			BooleanSupplier open) {
 		RouteRegistration registration = dispatch.route().registration();
 		this.context = context;
 		this.dispatch = dispatch;
 		this.route = List.of(dispatch);
+		this.inbox = inbox;
 		this.limit = limit;
+		this.clock = clock;
 		this.open = open;
 		this.window = context.settings().receiveMaximum();
 		this.key = QueueKey.ofRoute(registration.id(),
@@ -95,6 +103,7 @@ final class RouteFeed {
 				registration.isDeclared());
 		this.keys = List.of(this.key);
 		dispatch.batchesEndWhen(this::isFull);
+		dispatch.recordCalls(new JournalRecorder(inbox.journal(), SuspectTurns.OF_PROCESS, dispatch.life()::isStopped));
 		// The reader calls nobody before the next sort, which follows this constructor.
 		this.reader = inbox.reader(this.key, this::pump);
 	}
@@ -156,9 +165,8 @@ final class RouteFeed {
 	private boolean expires(InboxReceipt receipt) {
 		Duration expiry = receipt.delivery.messageExpiry();
 		// A broker rounds down, so a message sent with no time left had under a second.
-		if (expiry == null || this.context.clock()
-			.now()
-			.isBefore(receipt.delivery.receivedAt().plus(expiry.isZero() ? Duration.ofSeconds(1) : expiry))) {
+		if (expiry == null || this.clock.since(receipt.delivery.receivedAt())
+			.compareTo(expiry.isZero() ? Duration.ofSeconds(1) : expiry) < 0) {
 			return false;
 		}
 		String id = this.key.route();
@@ -179,6 +187,10 @@ final class RouteFeed {
 				this.unsettled.remove(receipt.entry);
 				this.reader.settle(receipt.entry);
 				pump();
+				// A lane that runs does that itself.
+				if (this.dispatch.route().isIdle()) {
+					this.inbox.flushJournalSoon();
+				}
 			}
 		}
 		finally {

@@ -16,6 +16,7 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.plan.Coverage;
 import io.gobridge.mqtt.plan.SubscriptionPlan;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
+import io.gobridge.mqtt.route.HandlerMethodSettings;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.route.RouteRegistration;
@@ -39,6 +40,8 @@ import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.session.SteppedLoop;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
+
+import org.springframework.core.convert.support.DefaultConversionService;
 
 /**
  * A router that is stepped: lanes and timers run only when the test lets them.
@@ -97,6 +100,8 @@ abstract class RouterFixture {
 
 	long maxHeldBytes = Long.MAX_VALUE;
 
+	RouterSettings.Inbox inbox = RouterSettings.Inbox.OFF;
+
 	Router router = router(AckOrder.RECEIVED, 8);
 
 	Router router(AckOrder order, int receiveMaximum) {
@@ -110,8 +115,8 @@ abstract class RouterFixture {
 		return new RouterContext(
 				new RouterSettings("test", this.durable, receiveMaximum, this.maxHeldBytes, order, OnFailure.DROP,
 						GRACE, new RouterSettings.Retry(2, this.retryInterval, 1.0, this.retryInterval),
-						this.maxRedeliveries, this.stuckAfter, false, false, new InboundMemory(),
-						RouterSettings.Inbox.OFF, RouterSettings.Outages.DEFAULT),
+						this.maxRedeliveries, this.stuckAfter, false, false, new InboundMemory(), this.inbox,
+						RouterSettings.Outages.DEFAULT),
 				new RouterPorts(this::recover, (topic, identifiers) -> this.orphans.add(topic),
 						ReceiveObservations.NONE, this.deadLetters, this.reserve, this.deadLettered::add,
 						this.degradations, (task) -> this.callers.execute(task), ReplyIntake.NONE, ErrorReplies.NONE,
@@ -126,7 +131,9 @@ abstract class RouterFixture {
 	}
 
 	void route(MqttRouteDefinition definition) {
-		DefaultMqttRouteRegistry registry = new DefaultMqttRouteRegistry(List.of("default"), "default");
+		DefaultMqttRouteRegistry registry = new DefaultMqttRouteRegistry(List.of("default"), "default",
+				() -> new HandlerMethodSettings(DefaultConversionService.getSharedInstance(), List.of(), null,
+						List.of(), null, null));
 		registry.register(definition);
 		this.routes.addAll(registry.routes("default"));
 		this.router.dispatcher().routes(this.routes, plan());

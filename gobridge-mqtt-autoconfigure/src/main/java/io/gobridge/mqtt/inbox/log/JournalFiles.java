@@ -1,0 +1,143 @@
+package io.gobridge.mqtt.inbox.log;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Numbered files of checksummed chunks that are never synced: they survive the process,
+ * and a power cut may take any part of them. For one thread at a time.
+ */
+public final class JournalFiles {
+
+	/** The bytes before the content of a chunk: its length and its checksum. */
+	public static final int HEADER = 8;
+
+	private static final String PREFIX = "journal-";
+
+	private final Path directory;
+
+	private final NavigableSet<Long> numbers = new TreeSet<>();
+
+	private final CRC32C checksum = new CRC32C();
+
+	/** A stream, because an interrupt of a writing thread would close a channel. */
+	private @Nullable OutputStream stream;
+
+	private long length;
+
+	public JournalFiles(Path directory) {
+		this.directory = directory;
+	}
+
+	/** Visits the chunks of all files in order, up to the first damaged one of each. */
+	public void read(Consumer<ByteBuffer> visitor) throws IOException {
+		try (Stream<Path> files = Files.list(this.directory)) {
+			files.map((file) -> String.valueOf(file.getFileName()))
+				.filter((name) -> name.matches(PREFIX + "[1-9]\\d{0,17}"))
+				.forEach((name) -> this.numbers.add(Long.valueOf(name.substring(PREFIX.length()))));
+		}
+		for (long number : this.numbers) {
+			ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file(number)));
+			while (bytes.remaining() > HEADER) {
+				int size = bytes.getInt();
+				int expected = bytes.getInt();
+				if (size <= 0 || size > bytes.remaining()
+						|| expected != checksum(number, bytes.array(), bytes.position(), size)) {
+					break;
+				}
+				visitor.accept(bytes.slice(bytes.position(), size));
+				bytes.position(bytes.position() + size);
+			}
+		}
+	}
+
+	/** Later chunks go to a new file. */
+	public void beginFile() throws IOException {
+		close();
+		long number = this.numbers.isEmpty() ? 1 : this.numbers.last() + 1;
+		this.stream = Files.newOutputStream(file(number), StandardOpenOption.CREATE, StandardOpenOption.WRITE,
+				StandardOpenOption.TRUNCATE_EXISTING);
+		this.numbers.add(number);
+		this.length = 0;
+	}
+
+	public boolean isOpen() {
+		return this.stream != null;
+	}
+
+	/** The bytes in the newest file. */
+	public long length() {
+		return this.length;
+	}
+
+	/**
+	 * Hands a chunk to the operating system, unless no file is open. A failure closes the
+	 * file, since nothing behind a torn chunk could be read.
+	 * @param chunk its content lies between {@link #HEADER} and its position
+	 */
+	public void write(ByteBuffer chunk) throws IOException {
+		OutputStream open = this.stream;
+		if (open == null) {
+			return;
+		}
+		int size = chunk.position() - HEADER;
+		chunk.putInt(0, size).putInt(4, checksum(this.numbers.last(), chunk.array(), HEADER, size));
+		try {
+			open.write(chunk.array(), 0, chunk.position());
+			this.length += chunk.position();
+		}
+		catch (IOException ex) {
+			close();
+			throw ex;
+		}
+	}
+
+	/** Includes the number of the file, whose blocks may have held an older one. */
+	private int checksum(long number, byte[] bytes, int from, int size) {
+		this.checksum.reset();
+		this.checksum.update(bytes, from, size);
+		return (int) this.checksum.getValue() ^ Long.hashCode(number);
+	}
+
+	/** Whether there is a file that is not written to. */
+	public boolean hasClosedFiles() {
+		return this.numbers.size() > (isOpen() ? 1 : 0);
+	}
+
+	/** Deletes the files that are not written to, oldest first. */
+	public void deleteClosedFiles() throws IOException {
+		while (hasClosedFiles()) {
+			Files.deleteIfExists(file(this.numbers.first()));
+			this.numbers.pollFirst();
+		}
+	}
+
+	public void close() {
+		OutputStream open = this.stream;
+		this.stream = null;
+		try {
+			if (open != null) {
+				open.close();
+			}
+		}
+		catch (IOException ex) {
+			// The checkpoint is what counts.
+		}
+	}
+
+	private Path file(long number) {
+		return this.directory.resolve(PREFIX + number);
+	}
+
+}

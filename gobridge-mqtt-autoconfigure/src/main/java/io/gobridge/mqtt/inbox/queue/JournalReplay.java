@@ -1,0 +1,185 @@
+package io.gobridge.mqtt.inbox.queue;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import io.gobridge.mqtt.Runbook;
+import io.gobridge.mqtt.inbox.log.InboxLog;
+import io.gobridge.mqtt.inbox.log.InboxRecord;
+import io.gobridge.mqtt.inbox.log.JournalFiles;
+import io.gobridge.mqtt.inbox.log.Segment;
+import io.gobridge.mqtt.inbox.queue.JournalEvent.Subject;
+import io.gobridge.mqtt.runtime.LogText;
+
+/**
+ * Adds what the journal of a crashed process knows to a log that was just recovered. What
+ * cannot be read is left out, which only repeats work. Replaying twice changes nothing.
+ */
+public final class JournalReplay {
+
+	private static final Logger logger = LoggerFactory.getLogger(JournalReplay.class);
+
+	/** How many suspects the log names. */
+	private static final int NAMED = 100;
+
+	private final InboxLog<InboxQueue> log;
+
+	private final QueueTable queues;
+
+	private final String session;
+
+	private final JournalFiles files;
+
+	/** The settlements that the checkpoint lacks. */
+	private final Map<InboxQueue, NavigableSet<Long>> finished = new HashMap<>();
+
+	private final Map<Subject, JournalEvent> running = new HashMap<>();
+
+	private final Map<Subject, Integer> suspects = new HashMap<>();
+
+	/** Finishes the records that the journal says are settled. */
+	public JournalReplay(InboxLog<InboxQueue> log, QueueTable queues, String session) {
+		this.log = log;
+		this.queues = queues;
+		this.session = session;
+		this.files = new JournalFiles(log.path());
+		try {
+			this.files.read(this::read);
+			finishRecords();
+		}
+		catch (IOException ex) {
+			logger.warn("Session '{}': the journal of the inbox cannot be replayed ({}), so the work since the last "
+					+ "checkpoint is repeated", session, ex.toString());
+		}
+	}
+
+	private void read(ByteBuffer chunk) {
+		while (chunk.hasRemaining()) {
+			JournalEvent event = JournalEvent.ofCode(chunk.get());
+			Subject subject = new Subject(chunk.getLong(), chunk.getLong());
+			// Its record may be lost. A later one with this number would be skipped.
+			this.log.neverUse(subject.sequence());
+			switch (event) {
+				case RESTATED -> {
+					this.running.clear();
+					this.suspects.clear();
+				}
+				case CALLED, CALLED_ALONE -> this.running.put(subject, event);
+				case RETURNED -> this.running.remove(subject);
+				case FINISHED -> noteFinished(subject);
+				case SUSPECTED -> this.suspects.putIfAbsent(subject, 0);
+				case CRASHED_ALONE -> this.suspects.merge(subject, 1, Integer::sum);
+			}
+		}
+	}
+
+	private void noteFinished(Subject subject) {
+		InboxQueue queue = this.queues.find(subject.queue());
+		if (queue != null && queue.isUnfinished(subject.sequence())) {
+			this.finished.computeIfAbsent(queue, (absent) -> new TreeSet<>()).add(subject.sequence());
+		}
+	}
+
+	private void finishRecords() throws IOException {
+		for (Segment<InboxQueue> segment : this.log.segments().values()) {
+			if (this.finished.keySet()
+				.stream()
+				.noneMatch((queue) -> segment.lastSequenceOf(queue) >= 0 && wasReached(queue, segment.first))) {
+				continue;
+			}
+			List<InboxRecord<InboxQueue>> records = new ArrayList<>();
+			boolean intact = segment.scan(this.queues, (record) -> {
+				if (record.unfinishedOwners().stream().anyMatch((queue) -> wasReached(queue, record.sequence()))) {
+					records.add(record);
+				}
+			});
+			if (!intact) {
+				// Going on would move a queue past records that were not seen.
+				throw new IOException(segment.path.getFileName() + " is damaged");
+			}
+			records.forEach(this::finish);
+		}
+	}
+
+	/** Whether a queue has settled this record or a later one. */
+	private boolean wasReached(InboxQueue queue, long sequence) {
+		NavigableSet<Long> sequences = this.finished.get(queue);
+		return sequences != null && sequence <= sequences.last();
+	}
+
+	private void finish(InboxRecord<InboxQueue> record) {
+		for (InboxQueue queue : record.unfinishedOwners()) {
+			NavigableSet<Long> sequences = this.finished.get(queue);
+			if (sequences != null && record.sequence() <= sequences.last()) {
+				queue.pass(record.sequence());
+				if (sequences.contains(record.sequence())) {
+					this.log.finish(queue, record.sequence(), record.size(), record.receivedAt());
+				}
+			}
+		}
+	}
+
+	/** Logs the messages that were in a handler, and continues the journal. */
+	public ProgressJournal resume() {
+		this.running.forEach((subject, event) -> this.suspects.merge(subject,
+				(event == JournalEvent.CALLED_ALONE) ? 1 : 0, Integer::sum));
+		this.suspects.keySet().removeIf((subject) -> {
+			InboxQueue queue = this.queues.find(subject.queue());
+			return queue == null || queue.backlog() == 0 || !queue.isUnfinished(subject.sequence());
+		});
+		this.running.keySet().retainAll(this.suspects.keySet());
+		if (!this.running.isEmpty()) {
+			logger.warn(
+					"Session '{}': the last process ended without a stop, while {} in a handler. Such messages are "
+							+ "handled one at a time, and one that crashes the process twice becomes a dead letter: "
+							+ "{}. {}",
+					this.session, (this.running.size() == 1) ? "1 message was" : this.running.size() + " messages were",
+					String.join(", ", describeRunning()), Runbook.CRASH_LOOP);
+		}
+		return new ProgressJournal(this.session, this.files, this.suspects);
+	}
+
+	private List<String> describeRunning() {
+		List<String> named = new ArrayList<>();
+		NavigableSet<Long> sequences = new TreeSet<>();
+		this.running.keySet().forEach((subject) -> sequences.add(subject.sequence()));
+		try {
+			for (Segment<InboxQueue> segment : this.log.segments().values()) {
+				Long next = sequences.ceiling(segment.first);
+				if (next != null && segment.first == this.log.segments().floorKey(next) && named.size() < NAMED) {
+					segment.scan(this.queues, (record) -> describe(segment, record, named));
+				}
+			}
+		}
+		catch (IOException ex) {
+			// The reader that gets there reports it.
+		}
+		if (named.size() < this.running.size()) {
+			named.add((this.running.size() - named.size()) + " not named here");
+		}
+		return named;
+	}
+
+	private void describe(Segment<InboxQueue> segment, InboxRecord<InboxQueue> record, List<String> named)
+			throws IOException {
+		for (InboxQueue queue : record.owners()) {
+			boolean wanted = named.size() < NAMED
+					&& this.running.containsKey(new Subject(queue.number, record.sequence()));
+			byte[] value = wanted ? segment.value(record) : null;
+			if (value != null) {
+				String topic = MessageCodec.decode(value, this.session, record.receivedAt(), false).topic();
+				named.add(LogText.escaped(topic) + " in route '" + queue.key.route() + "'");
+			}
+		}
+	}
+
+}

@@ -1,0 +1,219 @@
+package io.gobridge.mqtt.inbox.queue;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import io.gobridge.mqtt.inbox.log.JournalFiles;
+import io.gobridge.mqtt.inbox.queue.JournalEvent.Subject;
+import io.gobridge.mqtt.runtime.Mutex;
+
+/**
+ * Records which messages are in a handler, and which were settled since the last
+ * checkpoint. Safe for any thread. Recording never waits for the disk; {@link #flush()}
+ * may. A journal that cannot be written stops nothing: the checkpoints remain.
+ */
+public final class ProgressJournal {
+
+	private static final Logger logger = LoggerFactory.getLogger(ProgressJournal.class);
+
+	/** A larger file is replaced at the next checkpoint. */
+	private static final int FILE_BYTES = 256 << 10;
+
+	/** Bounds a file while no checkpoint can be written. */
+	private static final int MAX_FILE_BYTES = 16 << 20;
+
+	private final String session;
+
+	/** The suspects, and how often the process crashed while each ran alone. */
+	private final Map<Subject, Integer> suspects;
+
+	/** Guards the two fields below. */
+	private final Mutex recording = new Mutex();
+
+	private final Map<InboxEntry, JournalEvent> running = new IdentityHashMap<>();
+
+	private ByteBuffer unwritten = newChunk(1024);
+
+	/** Guards the three fields below. Taken before the other lock. */
+	private final Mutex writing = new Mutex();
+
+	private final JournalFiles files;
+
+	private ByteBuffer spare = newChunk(1024);
+
+	private boolean failing;
+
+	ProgressJournal(String session, JournalFiles files, Map<Subject, Integer> suspects) {
+		this.session = session;
+		this.files = files;
+		this.suspects = new ConcurrentHashMap<>(suspects);
+		this.writing.run(this::beginFile);
+	}
+
+	private static ByteBuffer newChunk(int capacity) {
+		return ByteBuffer.allocate(capacity).position(JournalFiles.HEADER);
+	}
+
+	/** Whether a message was in a handler when a process crashed. */
+	public boolean isSuspect(InboxEntry entry) {
+		return !this.suspects.isEmpty() && this.suspects.containsKey(subject(entry));
+	}
+
+	/** How often a process has crashed while a message ran alone. */
+	public int crashes(InboxEntry entry) {
+		return this.suspects.isEmpty() ? 0 : this.suspects.getOrDefault(subject(entry), 0);
+	}
+
+	private static Subject subject(InboxEntry entry) {
+		return new Subject(entry.owner.number, entry.sequence);
+	}
+
+	/**
+	 * A handler has a message.
+	 * @param alone whether a crash counts against the message
+	 */
+	public void called(InboxEntry entry, boolean alone) {
+		record(alone ? JournalEvent.CALLED_ALONE : JournalEvent.CALLED, entry);
+	}
+
+	public void returned(InboxEntry entry) {
+		record(JournalEvent.RETURNED, entry);
+	}
+
+	/** Call it after the settlement is on its way to the next checkpoint. */
+	public void finished(InboxEntry entry) {
+		record(JournalEvent.FINISHED, entry);
+		if (!this.suspects.isEmpty()) {
+			this.suspects.remove(subject(entry));
+		}
+	}
+
+	private void record(JournalEvent event, InboxEntry entry) {
+		this.recording.lock();
+		try {
+			if (event == JournalEvent.RETURNED) {
+				this.running.remove(entry);
+			}
+			else if (event != JournalEvent.FINISHED) {
+				this.running.put(entry, event);
+			}
+			add(event, entry.owner.number, entry.sequence);
+		}
+		finally {
+			this.recording.unlock();
+		}
+	}
+
+	private void add(JournalEvent event, long queue, long sequence) {
+		if (this.unwritten.remaining() < JournalEvent.ENTRY_BYTES) {
+			this.unwritten = ByteBuffer.allocate(2 * this.unwritten.capacity()).put(this.unwritten.flip());
+		}
+		event.write(this.unwritten, queue, sequence);
+	}
+
+	/** Returns when the operating system has all that was recorded. */
+	public void flush() {
+		this.writing.lock();
+		try {
+			ByteBuffer chunk = takeUnwritten();
+			if (chunk.position() > JournalFiles.HEADER) {
+				this.files.write(chunk);
+			}
+			if (this.files.isOpen() && this.files.length() > MAX_FILE_BYTES) {
+				this.files.close();
+			}
+		}
+		catch (IOException ex) {
+			failed(ex);
+		}
+		finally {
+			this.writing.unlock();
+		}
+	}
+
+	private ByteBuffer takeUnwritten() {
+		this.recording.lock();
+		try {
+			ByteBuffer taken = this.unwritten;
+			this.unwritten = this.spare.position(JournalFiles.HEADER);
+			this.spare = taken;
+			return taken;
+		}
+		finally {
+			this.recording.unlock();
+		}
+	}
+
+	/**
+	 * Takes a checkpoint, and deletes the files that it makes unnecessary. Only for the
+	 * thread of the inbox.
+	 * @param checkpoint applies all settlements, and then stores the progress
+	 */
+	public void around(Checkpoint checkpoint) throws IOException {
+		this.writing.run(() -> {
+			// While checkpoints fail, more files would only fill the disk.
+			if (!this.files.hasClosedFiles() && (!this.files.isOpen() || this.files.length() > FILE_BYTES)) {
+				beginFile();
+			}
+		});
+		checkpoint.write();
+		this.writing.lock();
+		try {
+			this.files.deleteClosedFiles();
+		}
+		finally {
+			this.writing.unlock();
+		}
+	}
+
+	private void beginFile() {
+		try {
+			this.files.beginFile();
+		}
+		catch (IOException ex) {
+			failed(ex);
+			return;
+		}
+		this.recording.run(this::restate);
+		flush();
+		this.failing &= !this.files.isOpen();
+	}
+
+	private void restate() {
+		add(JournalEvent.RESTATED, 0, 0);
+		this.suspects.forEach((subject, crashes) -> {
+			add(JournalEvent.SUSPECTED, subject.queue(), subject.sequence());
+			for (int i = 0; i < crashes; i++) {
+				add(JournalEvent.CRASHED_ALONE, subject.queue(), subject.sequence());
+			}
+		});
+		this.running.forEach((entry, event) -> add(event, entry.owner.number, entry.sequence));
+	}
+
+	private void failed(IOException failure) {
+		if (!this.failing) {
+			logger.warn("Session '{}': the journal of the inbox cannot be written ({}). Until it can, a crash repeats "
+					+ "the work since the last checkpoint. Check the disk", this.session, failure.toString());
+		}
+		this.failing = true;
+	}
+
+	/** Records nothing more. Called during a checkpoint, it leaves no file behind. */
+	public void close() {
+		this.writing.run(this.files::close);
+	}
+
+	/** Stores the progress of all queues. */
+	public interface Checkpoint {
+
+		void write() throws IOException;
+
+	}
+
+}

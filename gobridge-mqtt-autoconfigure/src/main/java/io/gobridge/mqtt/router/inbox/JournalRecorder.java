@@ -1,0 +1,107 @@
+package io.gobridge.mqtt.router.inbox;
+
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+import org.jspecify.annotations.Nullable;
+
+import io.gobridge.mqtt.inbox.queue.InboxEntry;
+import io.gobridge.mqtt.inbox.queue.ProgressJournal;
+import io.gobridge.mqtt.router.dispatch.CallRecorder;
+import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
+
+/** Records the calls of a route in the journal of the inbox. */
+final class JournalRecorder implements CallRecorder {
+
+	/** One crash may be somebody's kill, or the work of a message that is no suspect. */
+	private static final int MAX_CRASHES = 2;
+
+	private final ProgressJournal journal;
+
+	private final SuspectTurns turns;
+
+	private final BooleanSupplier stopped;
+
+	JournalRecorder(ProgressJournal journal, SuspectTurns turns, BooleanSupplier stopped) {
+		this.journal = journal;
+		this.turns = turns;
+		this.stopped = stopped;
+	}
+
+	/** Returns {@code null} for a message that has bypassed the inbox. */
+	private static @Nullable InboxEntry entry(RoutedDelivery delivery) {
+		return (delivery.settlement() instanceof InboxReceipt receipt) ? receipt.entry : null;
+	}
+
+	@Override
+	public boolean isSuspect(RoutedDelivery delivery) {
+		InboxEntry entry = entry(delivery);
+		return entry != null && this.journal.isSuspect(entry);
+	}
+
+	@Override
+	public boolean crashesProcess(RoutedDelivery delivery) {
+		InboxEntry entry = entry(delivery);
+		return entry != null && this.journal.crashes(entry) >= MAX_CRASHES;
+	}
+
+	@Override
+	public void called(List<RoutedDelivery> deliveries) {
+		boolean stored = false;
+		for (RoutedDelivery delivery : deliveries) {
+			if (delivery.settlement() instanceof InboxReceipt receipt) {
+				stored = true;
+				// A probe may hang until somebody kills the process.
+				if (delivery.runningProbe() == 0) {
+					called(receipt);
+				}
+			}
+		}
+		if (stored) {
+			this.journal.flush();
+		}
+	}
+
+	private void called(InboxReceipt receipt) {
+		boolean suspect = this.journal.isSuspect(receipt.entry);
+		if (suspect) {
+			// The wait may be long, and the lane's last message is not in a handler.
+			this.journal.flush();
+			this.turns.take(receipt, () -> lostTurn(receipt.entry), this.stopped);
+		}
+		receipt.runsAlone = suspect;
+		this.journal.called(receipt.entry, suspect);
+	}
+
+	private void lostTurn(InboxEntry entry) {
+		this.journal.called(entry, false);
+		this.journal.flush();
+	}
+
+	@Override
+	public void returned(List<RoutedDelivery> deliveries) {
+		for (RoutedDelivery delivery : deliveries) {
+			if (delivery.settlement() instanceof InboxReceipt receipt && delivery.runningProbe() == 0) {
+				returned(receipt);
+			}
+		}
+	}
+
+	private void returned(InboxReceipt receipt) {
+		if (receipt.runsAlone) {
+			this.turns.giveBack(receipt, () -> {
+				this.journal.returned(receipt.entry);
+				this.journal.flush();
+			});
+		}
+		else {
+			this.journal.returned(receipt.entry);
+		}
+	}
+
+	@Override
+	public void flush() {
+		this.journal.flush();
+	}
+
+}

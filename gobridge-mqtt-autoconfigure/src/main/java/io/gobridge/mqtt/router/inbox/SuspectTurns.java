@@ -1,0 +1,92 @@
+package io.gobridge.mqtt.router.inbox;
+
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.function.BooleanSupplier;
+
+import org.jspecify.annotations.Nullable;
+
+import io.gobridge.mqtt.runtime.Mutex;
+import io.gobridge.mqtt.runtime.SessionClock;
+
+/**
+ * Lets the messages that were in a handler at a crash run one at a time, so that the next
+ * crash has one cause. A call that lasts too long loses its turn to one that waits.
+ */
+final class SuspectTurns {
+
+	/** Shared by all sessions, since a crash ends them all. */
+	static final SuspectTurns OF_PROCESS = new SuspectTurns(Duration.ofSeconds(5), SessionClock.SYSTEM);
+
+	/** How soon a wait notices a stop or the end of a turn's time. */
+	private static final long CHECK_MILLIS = 50;
+
+	private final long length;
+
+	private final SessionClock clock;
+
+	private final Mutex lock = new Mutex();
+
+	private final Condition free = this.lock.newCondition();
+
+	private @Nullable Turn current;
+
+	SuspectTurns(Duration length, SessionClock clock) {
+		this.length = length.toNanos();
+		this.clock = clock;
+	}
+
+	/**
+	 * Waits for the turn.
+	 * @param lost runs on the thread that takes the turn before it was given back
+	 * @throws CancellationException if the session stops first
+	 */
+	void take(Object call, Runnable lost, BooleanSupplier stopped) {
+		this.lock.lock();
+		try {
+			while (this.current != null && this.clock.nanoTime() - this.current.since < this.length) {
+				if (stopped.getAsBoolean()) {
+					throw new CancellationException("The session stopped before the handler was called");
+				}
+				awaitChange();
+			}
+			if (this.current != null) {
+				this.current.lost.run();
+			}
+			this.current = new Turn(call, lost, this.clock.nanoTime());
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	private void awaitChange() {
+		try {
+			this.free.await(CHECK_MILLIS, TimeUnit.MILLISECONDS);
+		}
+		catch (InterruptedException ex) {
+			// Only a stop ends the wait, and the caller looks for one.
+		}
+	}
+
+	/**
+	 * Gives the turn back, unless it was lost.
+	 * @param ended runs in any case, before the next turn and never before the loss
+	 */
+	void giveBack(Object call, Runnable ended) {
+		this.lock.run(() -> {
+			ended.run();
+			if (this.current != null && this.current.call == call) {
+				this.current = null;
+				this.free.signal();
+			}
+		});
+	}
+
+	private record Turn(Object call, Runnable lost, long since) {
+
+	}
+
+}

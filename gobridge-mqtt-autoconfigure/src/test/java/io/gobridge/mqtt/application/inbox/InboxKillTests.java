@@ -1,0 +1,168 @@
+package io.gobridge.mqtt.application.inbox;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.store.ChildProcess;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Real processes with an inbox and no de-duplication key, on a stock Mosquitto. */
+@EnabledIfMosquitto
+@Timeout(600)
+@Tag("slow")
+class InboxKillTests {
+
+	private static final int RATE = 200;
+
+	/** Publishing pauses at this lag, so that a slow start cannot overflow the broker. */
+	private static final int MAX_LAG = 900;
+
+	private static final String PROBE = "probe";
+
+	@TempDir(cleanup = CleanupMode.ON_SUCCESS)
+	Path folder;
+
+	private final Queue<String> rows = new ConcurrentLinkedQueue<>();
+
+	private final List<ChildProcess> lives = new ArrayList<>();
+
+	private final AtomicInteger sent = new AtomicInteger();
+
+	private volatile boolean publishing = true;
+
+	private MosquittoBroker broker;
+
+	private TestClient publisher;
+
+	/** Completes when the last process has ended and all its rows are read. */
+	private CompletableFuture<Void> ended;
+
+	@BeforeEach
+	void subscribe() {
+		this.broker = MosquittoBroker.run();
+		this.publisher = TestClient.connect(this.broker.port());
+		start();
+		await().until(() -> {
+			publish("probe", PROBE);
+			return this.rows.contains(PROBE);
+		});
+	}
+
+	@AfterEach
+	void stop() {
+		this.publishing = false;
+		this.lives.forEach(ChildProcess::close);
+		this.publisher.close();
+		this.broker.close();
+	}
+
+	@Test
+	void threeKillsDoubleAtMostTenRows() {
+		CompletableFuture<Void> load = CompletableFuture.runAsync(this::publishSteadily,
+				(task) -> new Thread(task).start());
+		for (int kill = 0; kill < 3; kill++) {
+			awaitLiveTraffic();
+			this.lives.get(kill).kill();
+			this.ended.join();
+			start();
+		}
+		awaitLiveTraffic();
+		this.publishing = false;
+		load.join();
+		await().until(() -> readings().distinct().count() == this.sent.get());
+		long doubled = readings().count() - this.sent.get();
+		System.out.printf("inbox kills: messages=%d doubled=%d%n", this.sent.get(), doubled);
+		assertThat(doubled).isLessThanOrEqualTo(10);
+	}
+
+	@Test
+	void messageThatExhaustsTheHeapIsNamedAndGivenUp() throws IOException {
+		publish("broken", CrashingApplication.FATAL);
+		this.ended.join();
+		publish("good", "1");
+		for (int crash = 0; crash < 2; crash++) {
+			start();
+			this.ended.join();
+		}
+		start();
+		await().until(() -> this.rows.contains("1") && Files.readString(log(3)).contains("is kept as dead letter"));
+		assertThat(this.ended).isNotDone();
+		assertThat(Files.readString(log(1))).contains("readings/broken in route 'readings'");
+	}
+
+	private void start() {
+		ChildProcess process = ChildProcess.start(List.of(),
+				List.of("-Xmx128m", "-XX:+ExitOnOutOfMemoryError", "-XX:+UseSerialGC", "-XX:-UsePerfData",
+						"-XX:+DisplayVMOutputToStderr", "-cp", System.getProperty("java.class.path")),
+				ProcessBuilder.Redirect.to(log(this.lives.size()).toFile()), CrashingApplication.class,
+				"--spring.application.name=meters", "--spring.main.keep-alive=true",
+				"--gobridge.mqtt.url=" + this.broker.url(), "--gobridge.mqtt.inbox.enabled=true",
+				"--gobridge.mqtt.store.path=" + this.folder.resolve("store"));
+		this.lives.add(process);
+		this.ended = CompletableFuture.runAsync(() -> {
+			for (String row = process.line(); row != null; row = process.line()) {
+				this.rows.add(row);
+			}
+		}, (task) -> new Thread(task).start());
+	}
+
+	private Path log(int life) {
+		return this.folder.resolve("life-" + life + ".log");
+	}
+
+	/** Waits until the process has caught up, and has then handled a second's traffic. */
+	private void awaitLiveTraffic() {
+		for (int ahead : new int[] { 1, RATE }) {
+			String later = Integer.toString(this.sent.get() + ahead);
+			await().until(() -> this.rows.contains(later));
+		}
+	}
+
+	private void publishSteadily() {
+		long interval = Duration.ofSeconds(1).dividedBy(RATE).toNanos();
+		for (long due = System.nanoTime(); this.publishing; due += interval) {
+			LockSupport.parkNanos(due - System.nanoTime());
+			if (this.sent.get() - readings().count() < MAX_LAG) {
+				publish("good", Integer.toString(this.sent.incrementAndGet()));
+			}
+		}
+	}
+
+	private Stream<String> readings() {
+		return this.rows.stream().filter((row) -> !row.isEmpty() && Character.isDigit(row.charAt(0)));
+	}
+
+	private void publish(String device, String payload) {
+		this.publisher.publish("readings/" + device, 1, payload.getBytes(StandardCharsets.UTF_8), (message) -> {
+		});
+	}
+
+	private static ConditionFactory await() {
+		return Awaitility.await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofMillis(50));
+	}
+
+}
