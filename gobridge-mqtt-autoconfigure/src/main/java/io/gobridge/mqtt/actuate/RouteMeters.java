@@ -24,6 +24,9 @@ record RouteMeters(MeterBinding meters) {
 			this.meters.counter("route.duplicates", "messages",
 					"Messages that a route settled without a call, because it had handled them before",
 					Tags.of("route", route), (any) -> any.duplicates(route));
+			this.meters.counter("route.skipped", "messages",
+					"Messages that a route settled without a call, because an interceptor skipped them",
+					Tags.of("route", route), (any) -> any.skipped(route));
 		}
 		Tags tags = Tags.of("route", route);
 

@@ -11,10 +11,13 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import io.gobridge.mqtt.autoconfigure.diagnostics.EditDistance;
 import io.gobridge.mqtt.autoconfigure.properties.EntryName;
+import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
 import io.gobridge.mqtt.autoconfigure.properties.RouteOverride;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
+import io.gobridge.mqtt.route.BatchRollback;
 import io.gobridge.mqtt.route.MqttFailureHandler;
+import io.gobridge.mqtt.route.MqttHandlerInterceptor;
 import io.gobridge.mqtt.route.MqttRetry;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.RouteConfiguration;
@@ -27,14 +30,16 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.context.properties.PropertyMapper;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
  * The application's configuration of routes: the keys under {@code gobridge.mqtt.routes}
- * and the bean that decides about failures.
+ * and {@code route.batch-rollback}, the interceptors, and the bean that decides about
+ * failures.
  */
-final class MqttRouteConfiguration implements RouteConfiguration {
+final class MqttRouteConfiguration implements RouteConfiguration, SmartInitializingSingleton {
 
 	private static final Logger logger = LoggerFactory.getLogger(MqttRouteConfiguration.class);
 
@@ -49,15 +54,29 @@ final class MqttRouteConfiguration implements RouteConfiguration {
 
 	private final SingletonSupplier<MqttFailureHandler> failureHandler;
 
+	/** Found late, since they may depend on a template or on the bean of a route. */
+	private final SingletonSupplier<List<MqttHandlerInterceptor>> interceptors;
+
+	private final MqttProperties properties;
+
 	private final Set<String> used = ConcurrentHashMap.newKeySet();
 
-	MqttRouteConfiguration(Map<String, RouteOverride> routes, MqttSessionNames sessions, BeanFactory beanFactory,
+	MqttRouteConfiguration(MqttProperties properties, MqttSessionNames sessions, BeanFactory beanFactory,
 			ObjectProvider<MqttFailureHandler> failureHandler) {
-		this.overrides = new LinkedHashMap<>(routes);
-		routes.forEach((id, route) -> this.retries.put(id, check("routes[" + id + "].", route)));
+		this.properties = properties;
+		this.overrides = new LinkedHashMap<>(properties.getRoutes());
+		this.overrides.forEach((id, route) -> this.retries.put(id, check("routes[" + id + "].", route)));
 		this.sessions = sessions;
 		this.beanFactory = beanFactory;
 		this.failureHandler = SingletonSupplier.ofNullable(failureHandler::getIfUnique);
+		this.interceptors = SingletonSupplier
+			.of(() -> beanFactory.getBeanProvider(MqttHandlerInterceptor.class).orderedStream().toList());
+	}
+
+	/** A lazy interceptor that cannot be created fails the start, not the messages. */
+	@Override
+	public void afterSingletonsInstantiated() {
+		interceptors();
 	}
 
 	/** Checks the configuration of a route, and returns its retries. */
@@ -84,6 +103,16 @@ final class MqttRouteConfiguration implements RouteConfiguration {
 	@Override
 	public @Nullable MqttFailureHandler failureHandler() {
 		return this.failureHandler.get();
+	}
+
+	@Override
+	public List<MqttHandlerInterceptor> interceptors() {
+		return this.interceptors.obtain();
+	}
+
+	@Override
+	public BatchRollback batchRollback(String session) {
+		return this.properties.connection(session).getRoute().getBatchRollback();
 	}
 
 	@Override

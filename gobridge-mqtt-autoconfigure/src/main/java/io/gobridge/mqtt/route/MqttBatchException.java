@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
  * later ones are handed over again.
  * <p>
  * If a Spring transaction has rolled back the work for the earlier messages, they are
- * handed over again too. A rollback that Spring does not manage cannot be detected: throw
- * any other exception then, so that none of the batch counts as handled.
+ * handed over again too, as far as {@link BatchRollback} can tell. A rollback that Spring
+ * does not manage cannot be detected: throw any other exception then, so that none of the
+ * batch counts as handled.
  */
 public class MqttBatchException extends RuntimeException {
 

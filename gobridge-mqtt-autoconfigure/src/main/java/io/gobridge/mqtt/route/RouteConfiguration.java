@@ -54,6 +54,23 @@ public interface RouteConfiguration {
 	}
 
 	/**
+	 * What runs around the handlers of all routes.
+	 * @return the interceptors of the application, in order
+	 */
+	default List<MqttHandlerInterceptor> interceptors() {
+		return List.of();
+	}
+
+	/**
+	 * What a rollback inside a batch handler means.
+	 * @param session the name of the session
+	 * @return the rule for its routes
+	 */
+	default BatchRollback batchRollback(String session) {
+		return BatchRollback.CALL_SITE;
+	}
+
+	/**
 	 * Where routes that de-duplicate keep their keys. Called only for such a route.
 	 * @return the factory of the stores
 	 * @throws InvalidHandlerException if there is none

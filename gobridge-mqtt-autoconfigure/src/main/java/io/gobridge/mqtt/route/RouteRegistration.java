@@ -32,6 +32,8 @@ public final class RouteRegistration {
 
 	private final LongAdder duplicates = new LongAdder();
 
+	private final LongAdder skipped = new LongAdder();
+
 	private final LongAdder failed = new LongAdder();
 
 	private final LongAdder deadLettered = new LongAdder();
@@ -112,6 +114,23 @@ public final class RouteRegistration {
 	public @Nullable MqttFailureHandler failureHandler() {
 		MqttFailureHandler own = this.definition.failureHandler();
 		return (own != null) ? own : this.configuration.failureHandler();
+	}
+
+	/**
+	 * What runs around the handler. May create those beans, so do not call this on a
+	 * thread of the engine.
+	 * @return the interceptors of the application, in order
+	 */
+	public List<MqttHandlerInterceptor> interceptors() {
+		return this.configuration.interceptors();
+	}
+
+	/**
+	 * What a rollback inside the handler of a batch means.
+	 * @return the rule of the session
+	 */
+	public BatchRollback batchRollback() {
+		return this.configuration.batchRollback(this.session);
 	}
 
 	/**
@@ -198,6 +217,22 @@ public final class RouteRegistration {
 	 */
 	public long duplicates() {
 		return this.duplicates.sum();
+	}
+
+	/**
+	 * Counts a delivery that was settled without a call, because an interceptor refused
+	 * it.
+	 */
+	public void countSkipped() {
+		this.skipped.increment();
+	}
+
+	/**
+	 * The deliveries that interceptors have skipped.
+	 * @return their number in this process
+	 */
+	public long skipped() {
+		return this.skipped.sum();
 	}
 
 	/**

@@ -21,6 +21,20 @@ public final class RollbackWatch {
 	/** The call site of the last transaction whose commit the database ignored. */
 	private @Nullable Long aborted;
 
+	/** Whether any work may have been undone, a savepoint's included. */
+	private boolean inDoubt;
+
+	private final boolean byCallSite;
+
+	/**
+	 * Creates a watch.
+	 * @param byCallSite whether repeated commits from one call site are taken for a
+	 * transaction per message; otherwise every rollback may concern all messages
+	 */
+	public RollbackWatch(boolean byCallSite) {
+		this.byCallSite = byCallSite;
+	}
+
 	/** Starts recording on the calling thread. */
 	public void start() {
 		CURRENT.set(this);
@@ -31,14 +45,19 @@ public final class RollbackWatch {
 		CURRENT.set(null);
 	}
 
+	/** The handler has returned work whose transactions may run on other threads. */
+	public void continuesElsewhere() {
+		this.inDoubt = true;
+	}
+
 	/**
 	 * Whether a rollback may have undone the work for messages that the handler reports
-	 * as handled. It has not if each of them had a transaction of its own.
+	 * as handled. By call site, it has not if each of them had a transaction of its own.
 	 * @param handled the number of those messages
 	 * @return whether they must be handled again
 	 */
 	public boolean mayHaveUndone(int handled) {
-		return this.commitsBeforeRollback < handled;
+		return this.byCallSite ? this.commitsBeforeRollback < handled : this.inDoubt;
 	}
 
 	/**
@@ -48,7 +67,11 @@ public final class RollbackWatch {
 	 * @return whether they must be handled again
 	 */
 	public boolean wasAborted(int size) {
-		return this.aborted != null && this.commits.getOrDefault(this.aborted, 1) < size;
+		if (this.aborted == null) {
+			return false;
+		}
+		int transactions = this.byCallSite ? this.commits.getOrDefault(this.aborted, 1) : 1;
+		return transactions < size;
 	}
 
 	static @Nullable RollbackWatch current() {
@@ -60,7 +83,8 @@ public final class RollbackWatch {
 	 * the messages from two calls with the whole batch.
 	 */
 	static long callSite() {
-		return (current() == null) ? 0
+		RollbackWatch watch = current();
+		return (watch == null || !watch.byCallSite) ? 0
 				: StackWalker.getInstance()
 					.walk((frames) -> frames
 						.mapToLong((frame) -> ((long) Objects.hash(frame.getClassName(), frame.getMethodName()) << 16)
@@ -74,6 +98,11 @@ public final class RollbackWatch {
 
 	void rolledBack(long callSite) {
 		this.commitsBeforeRollback = this.commits.getOrDefault(callSite, 0);
+		this.inDoubt = true;
+	}
+
+	void rolledBackToSavepoint() {
+		this.inDoubt = true;
 	}
 
 	void aborted(long callSite) {

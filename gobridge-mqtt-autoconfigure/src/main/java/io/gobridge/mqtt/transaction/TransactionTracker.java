@@ -173,6 +173,10 @@ public final class TransactionTracker implements TransactionExecutionListener {
 
 	@Override
 	public void afterRollback(TransactionExecution execution, @Nullable Throwable failure) {
+		RollbackWatch watch = RollbackWatch.current();
+		if (watch != null && execution.isNested()) {
+			watch.rolledBackToSavepoint();
+		}
 		end(execution, (failure != null) ? TransactionSynchronization.STATUS_UNKNOWN
 				: TransactionSynchronization.STATUS_ROLLED_BACK);
 	}

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.convert.DurationUnit;
 
+import io.gobridge.mqtt.route.BatchRollback;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.route.OnOutage;
 
@@ -54,6 +55,13 @@ public final class RouteProperties {
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration outageTimeout = Duration.ofHours(1);
+
+	/**
+	 * What a rollback inside a batch handler means for the messages before the index of
+	 * its MqttBatchException. 'repeat' hands them over again. 'call-site' acknowledges
+	 * them if the same call site had committed once for each.
+	 */
+	private BatchRollback batchRollback = BatchRollback.CALL_SITE;
 
 	/**
 	 * How long a route that de-duplicates keeps the key of a message. A change applies to
@@ -140,6 +148,14 @@ public final class RouteProperties {
 
 	public void setOutageTimeout(Duration outageTimeout) {
 		this.outageTimeout = outageTimeout;
+	}
+
+	public BatchRollback getBatchRollback() {
+		return this.batchRollback;
+	}
+
+	public void setBatchRollback(BatchRollback batchRollback) {
+		this.batchRollback = batchRollback;
 	}
 
 	public Duration getDeduplicationRetention() {

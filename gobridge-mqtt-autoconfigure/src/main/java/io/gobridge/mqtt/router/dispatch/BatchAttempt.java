@@ -1,6 +1,8 @@
 package io.gobridge.mqtt.router.dispatch;
 
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
@@ -11,6 +13,7 @@ import io.gobridge.mqtt.route.Deduplicator;
 import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.router.AttemptContext;
 import io.gobridge.mqtt.router.lane.Route;
+import io.gobridge.mqtt.transaction.RollbackWatch;
 import io.micrometer.observation.Observation;
 import org.jspecify.annotations.Nullable;
 
@@ -26,10 +29,14 @@ final class BatchAttempt implements HandlerCall {
 
 	private final BatchRouteHandler handler;
 
+	private final RollbackWatch watch;
+
 	/** One for each element once their keys have committed, otherwise none. */
 	private List<MessageKeys.Verdict> verdicts = List.of();
 
-	BatchAttempt(List<BatchCalls.Element> elements, BatchRouteHandler handler, @Nullable Deduplicator deduplicator) {
+	BatchAttempt(List<BatchCalls.Element> elements, BatchRouteHandler handler, @Nullable Deduplicator deduplicator,
+			RollbackWatch watch) {
+		this.watch = watch;
 		this.deduplicator = deduplicator;
 		this.elements = elements;
 		this.handler = handler;
@@ -69,12 +76,57 @@ final class BatchAttempt implements HandlerCall {
 		this.elements.forEach((element) -> element.delivery().observed(observation));
 	}
 
+	/** A skipped message never enters a batch. */
+	@Override
+	public boolean skips() {
+		return false;
+	}
+
 	@Override
 	public @Nullable CompletionStage<?> attempt() throws Exception {
 		this.elements.forEach((element) -> element.delivery().countAttempt());
-		if (this.deduplicator == null) {
-			return this.handler.handle(this.elements.stream().map(BatchCalls.Element::value).toList());
+		Interception interception = first().interception();
+		if (interception == Interception.NONE) {
+			return handle();
 		}
+		return interception.around(routeId(),
+				this.elements.stream().map((element) -> element.delivery().delivery()).toList(), this::readAndHandle);
+	}
+
+	/** Converters need the context of the interceptors as much as the handler does. */
+	private @Nullable CompletionStage<?> readAndHandle() throws Exception {
+		Throwable unreadable = null;
+		for (BatchCalls.Element element : this.elements) {
+			try {
+				element.read(this.handler, this.deduplicator);
+			}
+			catch (Throwable ex) {
+				unreadable = Objects.requireNonNullElse(unreadable, ex);
+			}
+		}
+		if (unreadable != null) {
+			throw (unreadable instanceof Exception exception) ? exception : new CompletionException(unreadable);
+		}
+		try {
+			return handle();
+		}
+		finally {
+			// The transactions of interceptors say nothing about the handler's work.
+			this.watch.stop();
+		}
+	}
+
+	private @Nullable CompletionStage<?> handle() throws Exception {
+		if (this.deduplicator == null) {
+			this.watch.start();
+			CompletionStage<?> stage = this.handler
+				.handle(this.elements.stream().map(BatchCalls.Element::value).toList());
+			if (stage != null) {
+				this.watch.continuesElsewhere();
+			}
+			return stage;
+		}
+		// With de-duplication the transaction is ours, and its outcome is known.
 		Deduplicator.Committed committed = this.deduplicator
 			.handle(this.elements.stream().map((element) -> (Deduplicator.Keyed) element.value()).toList(), false);
 		this.verdicts = committed.verdicts();

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.publish.IgnoredPublishes;
+import io.gobridge.mqtt.route.BatchRollback;
 import io.gobridge.mqtt.route.BatchRouteHandler;
 import io.gobridge.mqtt.route.Deduplicator;
 import io.gobridge.mqtt.route.MqttBatch;
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * succeed, each gets twice as many as the last. So a failure that has passed costs a few
  * calls, and a message that always fails is soon on its own. It is then treated like any
  * other: only it is retried, and only it becomes a dead letter.
+ * <p>
+ * With interceptors, each call gets messages of one group, which are read in their first
+ * attempt.
  */
 final class BatchCalls {
 
@@ -39,12 +43,15 @@ final class BatchCalls {
 
 	private final HandlerLife life;
 
+	private final BatchRollback rollback;
+
 	BatchCalls(RouteDispatch dispatch, BatchRouteHandler handler, HandlerLife life) {
 		this.dispatch = dispatch;
 		this.handler = handler;
 		this.deduplicator = dispatch.deduplicator();
 		this.batch = Objects.requireNonNull(dispatch.route().definition().batch());
 		this.life = life;
+		this.rollback = dispatch.route().registration().batchRollback();
 	}
 
 	MqttBatch batch() {
@@ -66,16 +73,19 @@ final class BatchCalls {
 	}
 
 	private void handleTogether(List<RoutedDelivery> batch) {
-		Deque<Element> left = read(batch);
+		Deque<Element> left = (batch.get(0).interception() == Interception.NONE) ? read(batch) : group(batch);
 		int together = left.size();
 		while (!left.isEmpty()) {
 			List<Element> taken = take(left, together);
 			if (taken.isEmpty()) {
 				continue;
 			}
-			RollbackWatch watch = new RollbackWatch();
-			BatchAttempt attempt = new BatchAttempt(taken, this.handler, this.deduplicator);
+			RollbackWatch watch = new RollbackWatch(this.rollback == BatchRollback.CALL_SITE);
+			BatchAttempt attempt = new BatchAttempt(taken, this.handler, this.deduplicator, watch);
 			Throwable failure = call(attempt, taken.size(), watch);
+			if (failure != null && putsBackIfUnreadable(taken, left)) {
+				continue;
+			}
 			List<Element> part = attempt.elements(MessageKeys.Verdict.NEW);
 			settleKnownKeys(attempt);
 			if (failure == null || part.isEmpty()) {
@@ -100,9 +110,7 @@ final class BatchCalls {
 		for (RoutedDelivery delivery : batch) {
 			if (delivery.begins()) {
 				try {
-					elements.add(new Element(delivery,
-							(this.deduplicator != null) ? this.deduplicator.read(delivery.delivery(), delivery)
-									: this.handler.read(delivery.delivery())));
+					elements.add(new Element(delivery).read(this.handler, this.deduplicator));
 				}
 				catch (Throwable ex) {
 					this.dispatch.failures().failed(delivery, ex);
@@ -112,15 +120,44 @@ final class BatchCalls {
 		return elements;
 	}
 
+	/** Arranges the messages that a handler may begin with by group, still unread. */
+	private static Deque<Element> group(List<RoutedDelivery> batch) {
+		Deque<Element> elements = new ArrayDeque<>(batch.size());
+		BatchGrouper.arrange(batch.stream().filter(RoutedDelivery::begins).toList())
+			.forEach((delivery) -> elements.add(new Element(delivery)));
+		return elements;
+	}
+
 	/**
-	 * Takes the next messages, except those behind one on the same topic that was left to
-	 * the broker since the batch began, and none once the route has ended in an outage.
+	 * Puts back the messages of an attempt that could not read some of them, those first.
+	 * @return whether there were such messages, so that the handler was not called
+	 */
+	private static boolean putsBackIfUnreadable(List<Element> taken, Deque<Element> left) {
+		if (taken.stream().noneMatch(Element::isUnreadable)) {
+			return false;
+		}
+		Deque<Element> again = new ArrayDeque<>(taken.size());
+		taken.stream().filter(Element::isUnreadable).forEach(again::add);
+		taken.stream().filter((element) -> !element.isUnreadable()).forEach(again::add);
+		again.descendingIterator().forEachRemaining(left::addFirst);
+		return true;
+	}
+
+	/**
+	 * Takes the next messages of one group, except those behind one on the same topic
+	 * that was left to the broker since the batch began, and none once the route has
+	 * ended in an outage. An unreadable message fails here, and nothing is taken.
 	 */
 	private List<Element> take(Deque<Element> left, int most) {
 		List<Element> taken = new ArrayList<>(Math.min(most, left.size()));
-		while (taken.size() < most && !left.isEmpty()) {
+		Object group = left.element().group();
+		while (taken.size() < most && !left.isEmpty() && left.element().group().equals(group)) {
 			Element next = left.remove();
 			if (!this.dispatch.failures().turnsAway(next.delivery) && next.delivery.begins()) {
+				if (next.failure != null) {
+					this.dispatch.failures().failed(next.delivery, next.failure);
+					break;
+				}
 				taken.add(next);
 			}
 		}
@@ -137,10 +174,6 @@ final class BatchCalls {
 	}
 
 	private @Nullable Throwable call(BatchAttempt attempt, int size, RollbackWatch watch) {
-		// With de-duplication the transaction is ours, and its outcome is known.
-		if (this.deduplicator == null) {
-			watch.start();
-		}
 		try {
 			CompletionStage<?> stage = this.dispatch.attempt(attempt);
 			if (stage != null) {
@@ -200,7 +233,50 @@ final class BatchCalls {
 	/**
 	 * A message and what was read from it.
 	 */
-	record Element(RoutedDelivery delivery, Object value) {
+	static final class Element {
+
+		private final RoutedDelivery delivery;
+
+		private @Nullable Object value;
+
+		/** Why it cannot be read. */
+		private @Nullable Throwable failure;
+
+		Element(RoutedDelivery delivery) {
+			this.delivery = delivery;
+		}
+
+		/** Reads the message, unless an earlier attempt has. */
+		Element read(BatchRouteHandler handler, @Nullable Deduplicator deduplicator) throws Exception {
+			try {
+				if (this.value == null) {
+					this.value = (deduplicator != null) ? deduplicator.read(this.delivery.delivery(), this.delivery)
+							: handler.read(this.delivery.delivery());
+				}
+				return this;
+			}
+			catch (Throwable ex) {
+				this.failure = ex;
+				throw ex;
+			}
+		}
+
+		boolean isUnreadable() {
+			return this.failure != null;
+		}
+
+		RoutedDelivery delivery() {
+			return this.delivery;
+		}
+
+		Object value() {
+			return Objects.requireNonNull(this.value);
+		}
+
+		Object group() {
+			return this.delivery.interception().group();
+		}
+
 	}
 
 }

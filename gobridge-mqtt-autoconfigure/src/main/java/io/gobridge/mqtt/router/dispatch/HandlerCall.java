@@ -12,6 +12,12 @@ public interface HandlerCall extends HandlerAttempt {
 
 	Route route();
 
+	/**
+	 * Settles a message that an interceptor refuses.
+	 * @return whether it did, so that there is no attempt
+	 */
+	boolean skips();
+
 	/** The context for work that follows the attempt. */
 	AttemptContext context();
 

@@ -1,7 +1,9 @@
 package io.gobridge.mqtt.router.dispatch;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
@@ -17,7 +19,8 @@ import io.gobridge.mqtt.runtime.SessionLoop;
  * <p>
  * The lane itself hands the batch over: when the last message that fits arrives, or when
  * it reaches the task that somebody put behind everything that waits, because there is
- * nothing more to wait for.
+ * nothing more to wait for. With interceptors, each group may reach the size of a batch,
+ * and all are handed over when the first one does.
  */
 final class LaneBatch implements LaneTask {
 
@@ -34,6 +37,9 @@ final class LaneBatch implements LaneTask {
 
 	private SessionLoop.Cancellable timer = () -> {
 	};
+
+	/** How many of the waiting messages each group has; guarded by the lock. */
+	private final Map<Object, Integer> groupSizes = new HashMap<>();
 
 	/** Bytes of the QoS 0 budget that the waiting messages hold; guarded by the lock. */
 	private long charged;
@@ -63,10 +69,18 @@ final class LaneBatch implements LaneTask {
 
 	@RunsOn(RunsOn.Kind.HANDLER)
 	void add(RoutedDelivery delivery) {
+		boolean complete = false;
+		if (delivery.intercept() != Interception.SKIPPED) {
+			// Handled later, the failure of an interceptor might be out of date.
+			complete = isFullWith(delivery) || delivery.interception().hasFailed();
+		}
+		else if (delivery.begins()) {
+			delivery.skips();
+		}
 		// The thread that found the window full may have asked ahead of the last
 		// messages, and a broker that exceeds our Receive Maximum sends no other that
 		// would ask again.
-		if (isFullWith(delivery) || (this.lane.size() == 0 && this.full.getAsBoolean())) {
+		if (complete || (this.lane.size() == 0 && this.full.getAsBoolean())) {
 			handOver();
 		}
 		else if (this.finishing) {
@@ -83,12 +97,19 @@ final class LaneBatch implements LaneTask {
 			}
 			this.charged += delivery.charged();
 			// Leaves room for the messages that arrive while the batch is handled.
-			return this.waiting.size() >= this.calls.batch().size()
+			return countInGroup(delivery) >= this.calls.batch().size()
 					|| (delivery.charged() > 0 && 2 * this.charged >= this.lane.memory().allowance());
 		}
 		finally {
 			this.lock.unlock();
 		}
+	}
+
+	/** Counts a waiting message, and returns the size of its group. */
+	private int countInGroup(RoutedDelivery delivery) {
+		Interception interception = delivery.interception();
+		return (interception == Interception.NONE) ? this.waiting.size()
+				: this.groupSizes.merge(interception.group(), 1, Integer::sum);
 	}
 
 	private void handOver() {
@@ -111,6 +132,7 @@ final class LaneBatch implements LaneTask {
 			this.timer.cancel();
 			this.due = false;
 			this.charged = 0;
+			this.groupSizes.clear();
 			List<RoutedDelivery> taken = this.waiting;
 			this.waiting = new ArrayList<>(taken.size());
 			return taken;
@@ -163,6 +185,8 @@ final class LaneBatch implements LaneTask {
 	void purge() {
 		this.lock.run(() -> {
 			this.waiting.removeIf(RoutedDelivery::stale);
+			this.groupSizes.clear();
+			this.waiting.forEach(this::countInGroup);
 			if (this.waiting.isEmpty()) {
 				this.timer.cancel();
 			}

@@ -47,6 +47,8 @@ public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowled
 
 	private volatile @Nullable Observation observation;
 
+	private Interception interception = Interception.NONE;
+
 	private Redelivery(RouteDispatch dispatch, MqttDelivery delivery, int attempts, boolean byOperator) {
 		this.dispatch = dispatch;
 		this.delivery = delivery;
@@ -114,6 +116,24 @@ public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowled
 		else {
 			returned(null);
 		}
+	}
+
+	@Override
+	public boolean skips() {
+		this.interception = Interception.of(route().registration(), this.delivery);
+		if (this.interception != Interception.SKIPPED) {
+			return false;
+		}
+		if (this.settled.compareAndSet(false, true)) {
+			route().registration().countSkipped();
+			this.handled.complete(null);
+		}
+		return true;
+	}
+
+	@Override
+	public Interception interception() {
+		return this.interception;
 	}
 
 	@Override

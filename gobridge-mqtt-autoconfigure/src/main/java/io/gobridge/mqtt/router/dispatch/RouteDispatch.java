@@ -103,10 +103,19 @@ public final class RouteDispatch {
 	}
 
 	/**
-	 * Calls the handler with one message, unless it is a duplicate.
+	 * Calls the handler with one message between its interceptors, unless it is a
+	 * duplicate.
 	 * @param redriven whether an operator has redriven it
 	 */
 	@Nullable CompletionStage<?> call(SingleCall call, boolean redriven) throws Exception {
+		Interception interception = call.interception();
+		if (interception == Interception.NONE) {
+			return handle(call, redriven);
+		}
+		return interception.around(this.route.id(), List.of(call.delivery()), () -> handle(call, redriven));
+	}
+
+	private @Nullable CompletionStage<?> handle(SingleCall call, boolean redriven) throws Exception {
 		return (this.deduplicator == null) ? this.handler.handle(call.delivery(), call)
 				: this.deduplicator.handle(call.delivery(), call, redriven, call::duplicate);
 	}
@@ -270,7 +279,8 @@ public final class RouteDispatch {
 
 	/**
 	 * One attempt of the handler, observed. It includes the work that the return value
-	 * stands for, sending the replies, and storing ignored durable publishes.
+	 * stands for, sending the replies, and storing ignored durable publishes. A message
+	 * that an interceptor skips is settled instead.
 	 */
 	@Nullable CompletionStage<?> attempt(HandlerCall call) throws Exception {
 		CallRecorder recorder = this.recorder;
@@ -294,6 +304,9 @@ public final class RouteDispatch {
 	}
 
 	private @Nullable CompletionStage<?> attemptUnrecorded(HandlerCall delivery) throws Exception {
+		if (delivery.skips()) {
+			return null;
+		}
 		CompletionStage<?> returned;
 		List<DurablePublishFuture> publishes;
 		IgnoredPublishes ignored = IgnoredPublishes.start();

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.router.dispatch;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -66,6 +67,9 @@ public final class RoutedDelivery
 
 	/** Of the last attempt that was observed, has failed or may still fail. */
 	private volatile @Nullable AttemptContext context;
+
+	/** What the interceptors said; {@code null} until they are asked. */
+	private @Nullable Interception interception;
 
 	/** Attempts run one after the other, each seen by the next. */
 	private int attempts;
@@ -164,6 +168,31 @@ public final class RoutedDelivery
 		stale();
 		discarded();
 		return false;
+	}
+
+	/** Asks the interceptors, unless they have answered before. */
+	Interception intercept() {
+		if (this.interception == null || this.interception.hasFailed()) {
+			this.interception = Interception.of(route().registration(), this.delivery);
+		}
+		return this.interception;
+	}
+
+	@Override
+	public Interception interception() {
+		return Objects.requireNonNull(this.interception);
+	}
+
+	@Override
+	public boolean skips() {
+		if (intercept() != Interception.SKIPPED) {
+			return false;
+		}
+		if (SETTLED.compareAndSet(this, false, true)) {
+			route().registration().countSkipped();
+			release();
+		}
+		return true;
 	}
 
 	@Override

@@ -1,0 +1,69 @@
+package io.gobridge.mqtt.route;
+
+import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.message.MqttDelivery;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Skips messages, or sets up a context such as a tenant for their handlers. Beans of this
+ * type apply to all routes of all sessions, in the order of {@code @Order} or
+ * {@code Ordered}.
+ * <p>
+ * All methods run on the thread of the handler, outside conversion and any transaction
+ * that the engine or the handler begins. They may block, and several threads may call
+ * them at once. An exception from any of them fails the attempt, like one from the
+ * handler: retries, outages and {@code on-failure} apply.
+ */
+public interface MqttHandlerInterceptor {
+
+	/**
+	 * Decides whether a route gets a message. One that any interceptor refuses is
+	 * acknowledged without being converted, also with manual acknowledgement, and counted
+	 * as skipped. A dead letter or stored retry that is skipped is deleted.
+	 * <p>
+	 * The answer holds for retries in place. A redelivery, stored retry or redrive asks
+	 * again.
+	 * @param route the id of the route
+	 * @param delivery the message
+	 * @return {@code false} to skip the message
+	 */
+	@RunsOn(RunsOn.Kind.HANDLER)
+	default boolean accepts(String route, MqttDelivery delivery) {
+		return true;
+	}
+
+	/**
+	 * Names the group of a message that all interceptors have accepted, such as its
+	 * tenant. Messages share a batch only if each interceptor gives them the same group.
+	 * @param route the id of the route
+	 * @param delivery the message
+	 * @return the name that this interceptor gets as {@link MqttAttempt#group()}, or
+	 * {@code null} for none
+	 */
+	@RunsOn(RunsOn.Kind.HANDLER)
+	default @Nullable String group(String route, MqttDelivery delivery) {
+		return null;
+	}
+
+	/**
+	 * Sets up the thread before each attempt. If this throws, neither later interceptors
+	 * nor the handler are called.
+	 * @param attempt the route, the messages and their group
+	 */
+	@RunsOn(RunsOn.Kind.HANDLER)
+	default void beforeAttempt(MqttAttempt attempt) {
+	}
+
+	/**
+	 * Clears the thread. Follows every call of {@link #beforeAttempt}, even one that
+	 * threw, in the reverse order of the interceptors. Runs as soon as the handler
+	 * returns or suspends, so work that it has returned may still run or fail.
+	 * @param attempt what {@link #beforeAttempt} got
+	 * @param failure what conversion, the handler or an interceptor threw, or
+	 * {@code null}
+	 */
+	@RunsOn(RunsOn.Kind.HANDLER)
+	default void afterAttempt(MqttAttempt attempt, @Nullable Throwable failure) {
+	}
+
+}

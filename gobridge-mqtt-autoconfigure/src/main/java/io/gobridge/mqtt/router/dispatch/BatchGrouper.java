@@ -1,0 +1,43 @@
+package io.gobridge.mqtt.router.dispatch;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+/**
+ * Brings the messages of each group together, so that groups that arrive interleaved
+ * still make large batches.
+ */
+final class BatchGrouper {
+
+	private BatchGrouper() {
+	}
+
+	/**
+	 * Orders messages into runs of one group. Each joins the first run of its group that
+	 * does not overtake an earlier message with its order key.
+	 */
+	static List<RoutedDelivery> arrange(List<RoutedDelivery> deliveries) {
+		List<List<RoutedDelivery>> runs = new ArrayList<>();
+		Map<Object, NavigableSet<Integer>> runsByGroup = new HashMap<>();
+		Map<String, Integer> lastRunByKey = new HashMap<>();
+		for (RoutedDelivery delivery : deliveries) {
+			String key = delivery.route().orderKey(delivery.delivery().topic());
+			NavigableSet<Integer> candidates = runsByGroup.computeIfAbsent(delivery.interception().group(),
+					(group) -> new TreeSet<>());
+			Integer run = candidates.ceiling(lastRunByKey.getOrDefault(key, 0));
+			if (run == null) {
+				run = runs.size();
+				runs.add(new ArrayList<>());
+				candidates.add(run);
+			}
+			runs.get(run).add(delivery);
+			lastRunByKey.put(key, run);
+		}
+		return runs.stream().flatMap(List::stream).toList();
+	}
+
+}

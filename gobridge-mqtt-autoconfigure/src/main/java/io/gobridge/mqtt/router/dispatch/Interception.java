@@ -1,0 +1,170 @@
+package io.gobridge.mqtt.router.dispatch;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.MqttAttempt;
+import io.gobridge.mqtt.route.MqttBatchException;
+import io.gobridge.mqtt.route.MqttHandlerInterceptor;
+import io.gobridge.mqtt.route.RouteRegistration;
+import io.gobridge.mqtt.route.result.ReturnValues;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the interceptors have said about a message. Runs its attempts between their
+ * callbacks.
+ */
+final class Interception {
+
+	/** The application has no interceptors. */
+	static final Interception NONE = new Interception(List.of(), List.of(), null);
+
+	/** An interceptor has refused the message. */
+	static final Interception SKIPPED = new Interception(List.of(), List.of(), null);
+
+	private final List<MqttHandlerInterceptor> interceptors;
+
+	/** One for each interceptor. */
+	private final List<@Nullable String> groups;
+
+	/** What an interceptor threw instead of answering. */
+	private final @Nullable Throwable failure;
+
+	private Interception(List<MqttHandlerInterceptor> interceptors, List<@Nullable String> groups,
+			@Nullable Throwable failure) {
+		this.interceptors = interceptors;
+		this.groups = groups;
+		this.failure = failure;
+	}
+
+	/**
+	 * Asks the interceptors about a message. What they throw is kept for {@link #around},
+	 * so that it is counted and observed like any failed attempt.
+	 */
+	static Interception of(RouteRegistration route, MqttDelivery delivery) {
+		try {
+			List<MqttHandlerInterceptor> interceptors = route.interceptors();
+			if (interceptors.isEmpty()) {
+				return NONE;
+			}
+			for (MqttHandlerInterceptor interceptor : interceptors) {
+				if (!interceptor.accepts(route.id(), delivery)) {
+					return SKIPPED;
+				}
+			}
+			List<@Nullable String> groups = new ArrayList<>(interceptors.size());
+			for (MqttHandlerInterceptor interceptor : interceptors) {
+				groups.add(interceptor.group(route.id(), delivery));
+			}
+			return new Interception(interceptors, groups, null);
+		}
+		catch (Throwable ex) {
+			return new Interception(List.of(), List.of(), ex);
+		}
+	}
+
+	boolean hasFailed() {
+		return this.failure != null;
+	}
+
+	/** Equal for messages that may share a batch. After a failure, no other may. */
+	Object group() {
+		return hasFailed() ? this : this.groups;
+	}
+
+	/**
+	 * Runs an attempt with messages of this group.
+	 * @param work converts the messages and calls the handler
+	 * @return completes when the handler has, or {@code null} if it has already
+	 */
+	@Nullable CompletionStage<?> around(String route, List<MqttDelivery> deliveries, Callable<@Nullable CompletionStage<?>> work)
+			throws Exception {
+		List<MqttAttempt> entered = new ArrayList<>(this.interceptors.size());
+		Throwable thrown = hasFailed() ? this.failure : before(route, deliveries, entered);
+		CompletionStage<?> stage = null;
+		if (thrown == null) {
+			try {
+				stage = work.call();
+			}
+			catch (Throwable ex) {
+				thrown = ex;
+			}
+		}
+		Throwable outcome = after(entered, thrown);
+		if (outcome == null) {
+			return stage;
+		}
+		if (stage != null) {
+			return failWhenDone(stage, outcome);
+		}
+		if (outcome instanceof Error error) {
+			throw error;
+		}
+		throw (outcome instanceof Exception exception) ? exception : new CompletionException(outcome);
+	}
+
+	/** Returns the failure of an interceptor, which still counts as entered. */
+	private @Nullable Throwable before(String route, List<MqttDelivery> deliveries, List<MqttAttempt> entered) {
+		try {
+			for (int i = 0; i < this.interceptors.size(); i++) {
+				MqttAttempt attempt = new MqttAttempt(route, this.groups.get(i), deliveries);
+				entered.add(attempt);
+				this.interceptors.get(i).beforeAttempt(attempt);
+			}
+			return null;
+		}
+		catch (Throwable ex) {
+			return withoutIndex(ex);
+		}
+	}
+
+	/**
+	 * Returns the failure of the attempt. An interceptor may finish the handler's work,
+	 * so nothing counts as handled if it throws, not even the start of a batch.
+	 */
+	private @Nullable Throwable after(List<MqttAttempt> entered, @Nullable Throwable thrown) {
+		Throwable outcome = thrown;
+		for (int i = entered.size() - 1; i >= 0; i--) {
+			try {
+				this.interceptors.get(i).afterAttempt(entered.get(i), outcome);
+			}
+			catch (Throwable ex) {
+				if (outcome == null || outcome instanceof MqttBatchException) {
+					outcome = suppressing(withoutIndex(ex), outcome);
+				}
+				else {
+					outcome = suppressing(outcome, ex);
+				}
+			}
+		}
+		return outcome;
+	}
+
+	private static Throwable suppressing(Throwable failure, @Nullable Throwable other) {
+		if (other != null && other != failure) {
+			failure.addSuppressed(other);
+		}
+		return failure;
+	}
+
+	/** The index would acknowledge messages that the handler may never have seen. */
+	private static Throwable withoutIndex(Throwable failure) {
+		return (failure instanceof MqttBatchException) ? new IllegalStateException(
+				"An interceptor threw MqttBatchException, which only a handler may. Throw its cause instead", failure)
+				: failure;
+	}
+
+	/** A retry must not begin while the work of this attempt still runs. */
+	private static CompletionStage<?> failWhenDone(CompletionStage<?> stage, Throwable failure) {
+		CompletableFuture<?> failed = new CompletableFuture<>();
+		ReturnValues.resolve(stage)
+			.whenComplete((result, ex) -> failed.completeExceptionally(suppressing(failure, ex)));
+		return failed;
+	}
+
+}
