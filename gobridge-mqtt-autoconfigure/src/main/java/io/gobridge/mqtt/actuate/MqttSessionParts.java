@@ -83,4 +83,10 @@ public record MqttSessionParts(ManagedSession session, Router router, FilterReco
 		return (registration != null) ? registration.duplicates() : 0;
 	}
 
+	/** How many deliveries of a route interceptors have skipped; 0 once it is gone. */
+	long skipped(String route) {
+		RouteRegistration registration = this.registry.find(route);
+		return (registration != null) ? registration.skipped() : 0;
+	}
+
 }

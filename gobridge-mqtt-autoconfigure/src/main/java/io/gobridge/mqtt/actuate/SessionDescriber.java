@@ -62,7 +62,8 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock) {
 
 	static SessionDescription.RouteDescription describe(MqttRouteSnapshot route, MqttSessionParts parts) {
 		return new SessionDescription.RouteDescription(route.id(), route.topics(), route.state().name(),
-				route.handled(), route.failed(), route.deadLettered(), parts.duplicates(route.id()));
+				route.handled(), route.failed(), route.deadLettered(), parts.duplicates(route.id()),
+				parts.skipped(route.id()));
 	}
 
 	private static SessionDescription.DegradedDescription describe(Degradation degradation) {

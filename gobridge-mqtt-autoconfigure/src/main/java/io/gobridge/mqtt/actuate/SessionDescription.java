@@ -97,7 +97,7 @@ record SessionDescription(String state, @Nullable Boolean leader, List<DegradedD
 	}
 
 	record RouteDescription(String id, List<String> topics, String state, long handled, long failed, long deadLettered,
-			long duplicates) {
+			long duplicates, long skipped) {
 	}
 
 }

@@ -120,7 +120,7 @@ public final class GoBridgeMqttAutoConfiguration {
 	@Bean
 	MqttRouteConfiguration mqttRouteConfiguration(MqttProperties properties, MqttSessionNames mqttSessionNames,
 			ConfigurableBeanFactory beanFactory, ObjectProvider<MqttFailureHandler> failureHandler) {
-		return new MqttRouteConfiguration(properties.getRoutes(), mqttSessionNames, beanFactory, failureHandler);
+		return new MqttRouteConfiguration(properties, mqttSessionNames, beanFactory, failureHandler);
 	}
 
 	@Bean

@@ -138,6 +138,7 @@ class ConfigurationMetadataTests {
 		table.put("route.on-outage", NONE);
 		table.put("route.outage-exceptions", NONE);
 		table.put("route.outage-timeout", "1h");
+		table.put("route.batch-rollback", "call-site");
 		table.put("route.deduplication-retention", "7d");
 		table.put("inbox.enabled", "false");
 		table.put("inbox.max-size", "1GB");
