@@ -24,6 +24,9 @@ public record MqttRouteResult(Outcome outcome, Map<String, Outcome> routes, List
 	 */
 	public enum Outcome {
 
+		/** An interceptor skipped the message: it was acknowledged without a call. */
+		SKIPPED,
+
 		/**
 		 * The route de-duplicates and had handled the message before: it was acknowledged
 		 * without a call.

@@ -200,7 +200,8 @@ public final class MqttRouteTester {
 		this.registry.routes(session.name())
 			.stream()
 			.filter((route) -> route.definition().filters().stream().anyMatch((filter) -> filter.matches(topic)))
-			.forEach((route) -> routes.put(route.id(), new Counts(route.snapshot(), route.duplicates())));
+			.forEach((route) -> routes.put(route.id(),
+					new Counts(route.snapshot(), route.duplicates(), route.skipped())));
 		return routes;
 	}
 
@@ -209,11 +210,17 @@ public final class MqttRouteTester {
 		routes(session, topic).forEach((id, now) -> {
 			Counts then = before.get(id);
 			if (then != null) {
-				outcomes.put(id,
-						(now.duplicates > then.duplicates) ? Outcome.DUPLICATE : outcome(then.snapshot, now.snapshot));
+				outcomes.put(id, outcome(then, now));
 			}
 		});
 		return outcomes;
+	}
+
+	private static Outcome outcome(Counts before, Counts now) {
+		if (now.skipped > before.skipped) {
+			return Outcome.SKIPPED;
+		}
+		return (now.duplicates > before.duplicates) ? Outcome.DUPLICATE : outcome(before.snapshot, now.snapshot);
 	}
 
 	private static Outcome outcome(MqttRouteSnapshot before, MqttRouteSnapshot now) {
@@ -242,7 +249,7 @@ public final class MqttRouteTester {
 		return true;
 	}
 
-	private record Counts(MqttRouteSnapshot snapshot, long duplicates) {
+	private record Counts(MqttRouteSnapshot snapshot, long duplicates, long skipped) {
 	}
 
 }

@@ -7,6 +7,7 @@ import java.util.Set;
 import io.gobridge.mqtt.autoconfigure.MqttSessionCustomizer;
 import io.gobridge.mqtt.route.MqttFailureHandler;
 import io.gobridge.mqtt.route.MqttHandler;
+import io.gobridge.mqtt.route.MqttHandlerInterceptor;
 import io.gobridge.mqtt.route.MqttRoute;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,7 @@ import org.springframework.validation.Validator;
 
 /**
  * Finds the beans for an {@link MqttTest @MqttTest}: those with routes, and those that
- * convert and validate messages.
+ * intercept, convert and validate messages.
  */
 final class MqttTypeExcludeFilter extends StandardAnnotationCustomizableTypeExcludeFilter<MqttTest> {
 
@@ -37,7 +38,7 @@ final class MqttTypeExcludeFilter extends StandardAnnotationCustomizableTypeExcl
 
 	private static final Set<Class<?>> KNOWN = Set.of(MessageConverter.class, HandlerMethodArgumentResolver.class,
 			Converter.class, GenericConverter.class, Validator.class, MqttFailureHandler.class,
-			MqttSessionCustomizer.class);
+			MqttHandlerInterceptor.class, MqttSessionCustomizer.class);
 
 	private final @Nullable ClassLoader classLoader;
 
