@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.router.dispatch;
 
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
@@ -87,7 +86,7 @@ final class BatchAttempt implements HandlerCall {
 		this.elements.forEach((element) -> element.delivery().countAttempt());
 		Interception interception = first().interception();
 		if (interception == Interception.NONE) {
-			return handle();
+			return readAndHandle();
 		}
 		return interception.around(routeId(),
 				this.elements.stream().map((element) -> element.delivery().delivery()).toList(), this::readAndHandle);
@@ -97,12 +96,8 @@ final class BatchAttempt implements HandlerCall {
 	private @Nullable CompletionStage<?> readAndHandle() throws Exception {
 		Throwable unreadable = null;
 		for (BatchCalls.Element element : this.elements) {
-			try {
-				element.read(this.handler, this.deduplicator);
-			}
-			catch (Throwable ex) {
-				unreadable = Objects.requireNonNullElse(unreadable, ex);
-			}
+			Throwable failure = element.read(this.handler, this.deduplicator);
+			unreadable = (unreadable != null) ? unreadable : failure;
 		}
 		if (unreadable != null) {
 			throw (unreadable instanceof Exception exception) ? exception : new CompletionException(unreadable);

@@ -58,22 +58,17 @@ final class BatchCalls {
 		return this.batch;
 	}
 
-	/** Handles a batch. A suspect of a crash gets a call of its own. */
 	@RunsOn(RunsOn.Kind.HANDLER)
 	void handle(List<RoutedDelivery> batch) {
-		CallRecorder recorder = this.dispatch.recorder();
-		int from = 0;
-		for (int i = 1; i <= batch.size(); i++) {
-			if (i == batch.size() || recorder.isSuspect(batch.get(i - 1)) || recorder.isSuspect(batch.get(i))) {
-				handleTogether(batch.subList(from, i));
-				from = i;
-			}
+		boolean intercepted = batch.get(0).interception() != Interception.NONE;
+		List<RoutedDelivery> begun = batch.stream().filter(RoutedDelivery::begins).toList();
+		Deque<Element> left = new ArrayDeque<>(begun.size());
+		for (RoutedDelivery delivery : intercepted ? BatchGrouper.arrange(begun) : begun) {
+			left.add(new Element(delivery, this.dispatch.recorder().isSuspect(delivery)));
 		}
-		recorder.flush();
-	}
-
-	private void handleTogether(List<RoutedDelivery> batch) {
-		Deque<Element> left = (batch.get(0).interception() == Interception.NONE) ? read(batch) : group(batch);
+		if (!intercepted) {
+			readAhead(left);
+		}
 		int together = left.size();
 		while (!left.isEmpty()) {
 			List<Element> taken = take(left, together);
@@ -83,7 +78,8 @@ final class BatchCalls {
 			RollbackWatch watch = new RollbackWatch(this.rollback == BatchRollback.CALL_SITE);
 			BatchAttempt attempt = new BatchAttempt(taken, this.handler, this.deduplicator, watch);
 			Throwable failure = call(attempt, taken.size(), watch);
-			if (failure != null && putsBackIfUnreadable(taken, left)) {
+			if (failure != null && taken.stream().anyMatch(Element::isUnreadable)) {
+				putBackUnreadableFirst(taken, left);
 				continue;
 			}
 			List<Element> part = attempt.elements(MessageKeys.Verdict.NEW);
@@ -100,47 +96,33 @@ final class BatchCalls {
 				together = failed(part, failure, watch, left);
 			}
 		}
+		this.dispatch.recorder().flush();
 	}
 
 	/**
-	 * Reads the messages that a handler may begin with; what cannot be read is settled.
+	 * Reads the messages before the first attempt, so that an unreadable one costs the
+	 * others none. A suspect is read in its own attempt, since that may be what crashes.
 	 */
-	private Deque<Element> read(List<RoutedDelivery> batch) {
-		Deque<Element> elements = new ArrayDeque<>(batch.size());
-		for (RoutedDelivery delivery : batch) {
-			if (delivery.begins()) {
-				try {
-					elements.add(new Element(delivery).read(this.handler, this.deduplicator));
-				}
-				catch (Throwable ex) {
-					this.dispatch.failures().failed(delivery, ex);
-				}
-			}
+	private void readAhead(Deque<Element> left) {
+		List<Element> elements = left.stream().filter((element) -> !element.suspect).toList();
+		List<RoutedDelivery> deliveries = elements.stream().map(Element::delivery).toList();
+		CallRecorder recorder = this.dispatch.recorder();
+		recorder.called(deliveries);
+		elements.forEach((element) -> element.read(this.handler, this.deduplicator));
+		recorder.returned(deliveries);
+		if (elements.stream().anyMatch(Element::isUnreadable)) {
+			recorder.flush();
+			List<Element> all = List.copyOf(left);
+			left.clear();
+			putBackUnreadableFirst(all, left);
 		}
-		return elements;
 	}
 
-	/** Arranges the messages that a handler may begin with by group, still unread. */
-	private static Deque<Element> group(List<RoutedDelivery> batch) {
-		Deque<Element> elements = new ArrayDeque<>(batch.size());
-		BatchGrouper.arrange(batch.stream().filter(RoutedDelivery::begins).toList())
-			.forEach((delivery) -> elements.add(new Element(delivery)));
-		return elements;
-	}
-
-	/**
-	 * Puts back the messages of an attempt that could not read some of them, those first.
-	 * @return whether there were such messages, so that the handler was not called
-	 */
-	private static boolean putsBackIfUnreadable(List<Element> taken, Deque<Element> left) {
-		if (taken.stream().noneMatch(Element::isUnreadable)) {
-			return false;
-		}
+	private static void putBackUnreadableFirst(List<Element> taken, Deque<Element> left) {
 		Deque<Element> again = new ArrayDeque<>(taken.size());
 		taken.stream().filter(Element::isUnreadable).forEach(again::add);
 		taken.stream().filter((element) -> !element.isUnreadable()).forEach(again::add);
 		again.descendingIterator().forEachRemaining(left::addFirst);
-		return true;
 	}
 
 	/**
@@ -237,28 +219,31 @@ final class BatchCalls {
 
 		private final RoutedDelivery delivery;
 
+		/** Whether it was in a handler at a crash, and so gets a call of its own. */
+		private final boolean suspect;
+
 		private @Nullable Object value;
 
 		/** Why it cannot be read. */
 		private @Nullable Throwable failure;
 
-		Element(RoutedDelivery delivery) {
+		Element(RoutedDelivery delivery, boolean suspect) {
 			this.delivery = delivery;
+			this.suspect = suspect;
 		}
 
-		/** Reads the message, unless an earlier attempt has. */
-		Element read(BatchRouteHandler handler, @Nullable Deduplicator deduplicator) throws Exception {
+		/** Reads the message unless that was done, and returns why it cannot be read. */
+		@Nullable Throwable read(BatchRouteHandler handler, @Nullable Deduplicator deduplicator) {
 			try {
 				if (this.value == null) {
 					this.value = (deduplicator != null) ? deduplicator.read(this.delivery.delivery(), this.delivery)
 							: handler.read(this.delivery.delivery());
 				}
-				return this;
 			}
 			catch (Throwable ex) {
 				this.failure = ex;
-				throw ex;
 			}
+			return this.failure;
 		}
 
 		boolean isUnreadable() {
@@ -274,7 +259,7 @@ final class BatchCalls {
 		}
 
 		Object group() {
-			return this.delivery.interception().group();
+			return this.suspect ? this : this.delivery.interception().group();
 		}
 
 	}
