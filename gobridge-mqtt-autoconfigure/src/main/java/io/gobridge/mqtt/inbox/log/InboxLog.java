@@ -214,8 +214,10 @@ public final class InboxLog<O extends RecordOwner> {
 
 	/** Stops keeping a record for an owner, unless it is finished already. */
 	public void finish(RecordOwner owner, long sequence, int size, long receivedAt) {
+		// A record that overtakes others says nothing about their age.
+		long othersSince = owner.isFirstUnfinished(sequence) ? receivedAt : Long.MIN_VALUE;
 		if (owner.finish(sequence)) {
-			Objects.requireNonNull(this.segments.floorEntry(sequence)).getValue().finished(owner, size, receivedAt);
+			Objects.requireNonNull(this.segments.floorEntry(sequence)).getValue().finished(owner, size, othersSince);
 			owner.backlog--;
 			this.dirty = true;
 		}

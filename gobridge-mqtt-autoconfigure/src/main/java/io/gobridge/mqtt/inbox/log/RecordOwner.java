@@ -33,6 +33,9 @@ public abstract class RecordOwner {
 
 	protected abstract boolean isUnfinished(long sequence);
 
+	/** Whether no earlier record is unfinished. */
+	protected abstract boolean isFirstUnfinished(long sequence);
+
 	protected abstract boolean wasHandedOut(long sequence);
 
 	/** Returns whether the record was unfinished. */

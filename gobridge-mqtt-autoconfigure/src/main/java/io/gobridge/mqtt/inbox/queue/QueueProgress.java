@@ -59,6 +59,12 @@ class QueueProgress extends RecordOwner {
 		return isUnread(sequence) || this.handedOut.containsKey(sequence);
 	}
 
+	@Override
+	protected boolean isFirstUnfinished(long sequence) {
+		return sequence <= readPosition()
+				&& (this.handedOut.isEmpty() || sequence <= this.handedOut.keySet().iterator().next());
+	}
+
 	boolean hasUnread() {
 		return backlog() > this.handedOut.size();
 	}

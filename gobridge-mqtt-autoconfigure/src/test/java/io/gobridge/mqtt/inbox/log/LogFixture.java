@@ -163,6 +163,12 @@ final class LogFixture implements OwnerTable<LogFixture.Owner>, AutoCloseable {
 		}
 
 		@Override
+		protected boolean isFirstUnfinished(long sequence) {
+			// It does not know which records are its own.
+			return true;
+		}
+
+		@Override
 		protected boolean wasHandedOut(long sequence) {
 			return this.handedOut.contains(sequence);
 		}
