@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.store.EmbeddedStore;
@@ -27,6 +28,8 @@ public final class EmbeddedRetryStore implements RetryStore {
 	private final String schedule;
 
 	private final String messages;
+
+	private final RetryArrivals arrivals = new RetryArrivals();
 
 	/**
 	 * Creates a store.
@@ -125,6 +128,15 @@ public final class EmbeddedRetryStore implements RetryStore {
 			transaction.remove(this.schedule, id);
 			transaction.remove(this.messages, id);
 		});
+	}
+
+	@Override
+	public CompletableFuture<Optional<Instant>> oldestArrival() {
+		return this.store.inspect((transaction) -> {
+			List<String> ids = new ArrayList<>();
+			transaction.forEachAfter(this.schedule, "", (id, entry) -> ids.add(id));
+			return this.arrivals.oldest(ids, (id) -> Optional.ofNullable(transaction.get(this.messages, id)));
+		}, Optional.empty());
 	}
 
 	@Override

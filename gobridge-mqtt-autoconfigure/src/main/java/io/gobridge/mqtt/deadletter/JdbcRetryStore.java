@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.store.JdbcStore;
@@ -46,6 +47,10 @@ public final class JdbcRetryStore implements RetryStore {
 			+ "WHERE ID = ? AND TAKEN = ?";
 
 	private static final String REMOVE = "DELETE FROM GOBRIDGE_RETRY WHERE ID = ?";
+
+	private static final String IDS = "SELECT ID FROM GOBRIDGE_RETRY WHERE OWNER = ?";
+
+	private final RetryArrivals arrivals = new RetryArrivals();
 
 	private final JdbcStore store;
 
@@ -142,6 +147,16 @@ public final class JdbcRetryStore implements RetryStore {
 	@Override
 	public CompletableFuture<Void> remove(String id) {
 		return this.store.update((template) -> template.update(REMOVE, id));
+	}
+
+	@Override
+	public CompletableFuture<Optional<Instant>> oldestArrival() {
+		return this.store.submit((template) -> {
+			JdbcClient client = JdbcClient.create(template);
+			List<String> ids = client.sql(IDS).param(this.owner).query((row, number) -> row.getString(1)).list();
+			return this.arrivals.oldest(ids,
+					(id) -> client.sql(READ).param(id).query((row, number) -> row.getBytes(1)).optional());
+		});
 	}
 
 	@Override

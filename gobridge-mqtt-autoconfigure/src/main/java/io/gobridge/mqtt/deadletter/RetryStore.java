@@ -3,6 +3,7 @@ package io.gobridge.mqtt.deadletter;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import org.jspecify.annotations.Nullable;
@@ -65,6 +66,12 @@ public interface RetryStore {
 	 * @return completes when it is gone
 	 */
 	CompletableFuture<Void> remove(String id);
+
+	/**
+	 * Finds when the oldest message was received, whether it is taken or not.
+	 * @return that time, or nothing if the store is empty
+	 */
+	CompletableFuture<Optional<Instant>> oldestArrival();
 
 	/**
 	 * Whether other processes use it too, and may leave messages behind to be taken over.

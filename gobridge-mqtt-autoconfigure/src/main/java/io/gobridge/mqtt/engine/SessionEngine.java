@@ -86,6 +86,10 @@ public final class SessionEngine implements AutoCloseable {
 				&& (!settings().declared().isEmpty() || !this.assembly.registry.routes(this.name).isEmpty());
 	}
 
+	boolean wasStarted() {
+		return this.planner != null;
+	}
+
 	public ManagedSession session() {
 		return this.assembly.session;
 	}

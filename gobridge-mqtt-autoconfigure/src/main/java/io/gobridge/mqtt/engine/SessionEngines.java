@@ -47,6 +47,11 @@ public final class SessionEngines implements AutoCloseable {
 		return !this.automatic.isEmpty();
 	}
 
+	/** Whether one that starts with the context has yet to open its stores. */
+	boolean isAwaitingStart() {
+		return !this.automatic.stream().allMatch(SessionEngine::wasStarted);
+	}
+
 	/**
 	 * Whether nothing starts with the context, but a session was started by hand since
 	 * and is still running.

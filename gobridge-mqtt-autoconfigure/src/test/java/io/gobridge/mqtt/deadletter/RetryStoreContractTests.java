@@ -67,6 +67,21 @@ abstract class RetryStoreContractTests {
 	}
 
 	@Test
+	void theOldestArrivalIncludesWhatIsTakenOrWasStoredByAnotherProcess() {
+		assertThat(this.store.oldestArrival().join()).isEmpty();
+		DeadLetter message = DeadLetter.of(DeadLetterFixture.full(), DeadLetterCode.HANDLER_FAILED, DUE)
+			.route("r")
+			.build();
+		this.store.add(message, DUE).join();
+		this.store = reopen("one");
+		assertThat(this.store.oldestArrival().join()).contains(message.metadata().receivedAt());
+		take(DUE);
+		assertThat(this.store.oldestArrival().join()).contains(message.metadata().receivedAt());
+		this.store.remove(message.id()).join();
+		assertThat(this.store.oldestArrival().join()).isEmpty();
+	}
+
+	@Test
 	void whatIsTakenIsForNobodyElseUntilTheTimeIsOver() {
 		this.store.add(DeadLetterFixture.letter(1), DUE).join();
 		StoredRetry first = take(DUE).get(0);

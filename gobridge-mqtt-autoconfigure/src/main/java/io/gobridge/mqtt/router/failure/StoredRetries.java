@@ -5,9 +5,11 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -183,6 +185,18 @@ public final class StoredRetries {
 	/** How many messages wait for another attempt, as far as is known. */
 	public long records() {
 		return this.records.get();
+	}
+
+	/**
+	 * When the oldest stored message was received, or the epoch if there may be one that
+	 * cannot be read. Waits for the store.
+	 */
+	public Optional<Instant> oldestArrival() {
+		return this.store.oldestArrival()
+			.orTimeout(LONGEST_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+			.exceptionally(
+					(failure) -> (this.expected || records() > 0) ? Optional.of(Instant.EPOCH) : Optional.empty())
+			.join();
 	}
 
 	/**

@@ -1,7 +1,10 @@
 package io.gobridge.mqtt.router.inbound;
 
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
@@ -32,6 +35,7 @@ import io.gobridge.mqtt.router.support.RouterPorts;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.router.support.RouterSnapshot;
 import io.gobridge.mqtt.router.support.RouterStatistics;
+import io.gobridge.mqtt.router.support.UnsettledDelivery;
 import io.gobridge.mqtt.router.support.WaitingTopic;
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.SessionClock;
@@ -293,6 +297,19 @@ public final class Router implements InboundFlow {
 	 */
 	public long storedRetries() {
 		return (this.retries != null) ? this.retries.records() : 0;
+	}
+
+	/**
+	 * When the oldest message was received that is unacknowledged, in the inbox, or
+	 * stored for a retry. Waits for the store.
+	 */
+	public Optional<Instant> oldestArrival() {
+		// In the order in which a message moves, so that none is missed on its way.
+		List<Instant> arrivals = new ArrayList<>();
+		Optional.ofNullable(this.watch.oldest()).map(UnsettledDelivery::since).ifPresent(arrivals::add);
+		Optional.ofNullable(this.routes.inbox()).flatMap(InboxRouting::oldestArrival).ifPresent(arrivals::add);
+		Optional.ofNullable(this.retries).flatMap(StoredRetries::oldestArrival).ifPresent(arrivals::add);
+		return arrivals.stream().min(Instant::compareTo);
 	}
 
 	/**

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.router.inbox;
 
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -8,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -279,6 +281,16 @@ public final class InboxRouting {
 	/** Whether wanted messages wait for a route past the grace window. */
 	public boolean hasWaiting() {
 		return this.graceOver && this.open && !waiting().isEmpty();
+	}
+
+	/** No message that may still reach a handler was received before this time. */
+	public Optional<Instant> oldestArrival() {
+		return this.inbox.backlogs()
+			.stream()
+			.filter((backlog) -> backlog.key().kind() != QueueKey.Kind.GIVEN_UP
+					&& backlog.key().kind() != QueueKey.Kind.DEAD_LETTER)
+			.map(QueueBacklog::oldest)
+			.min(Instant::compareTo);
 	}
 
 	public InboxSnapshot snapshot() {

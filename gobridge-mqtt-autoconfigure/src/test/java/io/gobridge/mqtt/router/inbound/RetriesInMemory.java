@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
@@ -64,6 +65,14 @@ final class RetriesInMemory implements RetryStore {
 	@Override
 	public CompletableFuture<Void> remove(String id) {
 		return change(() -> this.entries.remove(id));
+	}
+
+	@Override
+	public CompletableFuture<Optional<Instant>> oldestArrival() {
+		return CompletableFuture.completedFuture(this.entries.values()
+			.stream()
+			.map((entry) -> entry.retry.message().metadata().receivedAt())
+			.min(Comparator.naturalOrder()));
 	}
 
 	private CompletableFuture<Void> change(Runnable change) {

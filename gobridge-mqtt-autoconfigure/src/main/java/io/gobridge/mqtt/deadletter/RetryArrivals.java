@@ -1,0 +1,35 @@
+package io.gobridge.mqtt.deadletter;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * When the stored retries were received. That time is only in their content, so each is
+ * read once and remembered while it is stored.
+ */
+final class RetryArrivals {
+
+	private volatile Map<String, Instant> known = Map.of();
+
+	/**
+	 * Finds the earliest arrival.
+	 * @param ids those of all stored retries
+	 * @param content reads a retry, unless it has been removed
+	 */
+	Optional<Instant> oldest(List<String> ids, Function<String, Optional<byte[]>> content) {
+		Map<String, Instant> arrivals = new HashMap<>();
+		for (String id : ids) {
+			Optional.ofNullable(this.known.get(id))
+				.or(() -> content.apply(id).map((bytes) -> DeadLetterCodec.decode(id, bytes).metadata().receivedAt()))
+				.ifPresent((arrival) -> arrivals.put(id, arrival));
+		}
+		this.known = arrivals;
+		return arrivals.values().stream().min(Comparator.naturalOrder());
+	}
+
+}
