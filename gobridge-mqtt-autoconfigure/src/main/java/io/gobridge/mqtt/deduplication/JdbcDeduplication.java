@@ -2,49 +2,48 @@ package io.gobridge.mqtt.deduplication;
 
 import java.sql.Connection;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 import javax.sql.DataSource;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 import org.springframework.aot.hint.ExecutableMode;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.transaction.CannotCreateTransactionException;
 
 import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.MethodTarget;
 import io.gobridge.mqtt.runtime.SessionClock;
-import io.gobridge.mqtt.runtime.Threads;
-import io.gobridge.mqtt.transaction.DatabaseFailures;
 
 /**
  * The message keys of an application, each in the database of its handler's transaction
- * manager. One thread deletes the expired keys, whoever wrote them.
+ * manager.
  */
 public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(JdbcDeduplication.class);
 
-	private static final Duration LONGEST_INTERVAL = Duration.ofMinutes(1);
-
-	private static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(1);
+	/** How long the start waits for the targets of a routing data source. */
+	private static final Duration TARGET_TIMEOUT = Duration.ofSeconds(5);
 
 	/** Longer than any deployment, and short enough not to overflow. */
 	private static final Duration FOREVER = ChronoUnit.MILLENNIA.getDuration();
@@ -59,15 +58,12 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 
 	private final SessionClock clock;
 
-	private final Map<DataSource, KeyTable> tables = new ConcurrentHashMap<>();
-
-	private final Set<Duration> intervals = ConcurrentHashMap.newKeySet();
+	private final Map<DataSource, KeyDatabases> databases = new ConcurrentHashMap<>();
 
 	/** Databases that could not be reached at startup; asking again would delay it. */
 	private final Set<KeyTable> unreachable = ConcurrentHashMap.newKeySet();
 
-	private final ScheduledExecutorService cleaner = Threads
-		.scheduler((task) -> Threads.daemon("gobridge-mqtt-keys", JdbcDeduplication.class.getClassLoader(), task));
+	private final KeyCleaner cleaner;
 
 	/**
 	 * Creates the stores. Opens no connection.
@@ -76,37 +72,74 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 	 * @param retention how long keys are kept, by the name of the session
 	 * @param creates whether a missing table may be created in a database
 	 * @param clock tells when keys expire
+	 * @param oldestWaiting when the oldest message arrived that waits for a handler;
+	 * {@code null} if none waits, and the epoch if that is unknown
 	 */
 	public JdbcDeduplication(ListableBeanFactory beans, String application, Function<String, Duration> retention,
-			Predicate<Connection> creates, SessionClock clock) {
+			Predicate<Connection> creates, SessionClock clock, Supplier<@Nullable Instant> oldestWaiting) {
 		this.beans = beans;
 		this.application = application;
 		this.retention = retention;
 		this.creates = creates;
 		this.clock = clock;
+		this.cleaner = new KeyCleaner(this.databases.values(), new ExpiryCutoff(clock, oldestWaiting));
 	}
 
 	@Override
 	public MessageKeys open(String session, @Nullable MethodTarget method) {
 		HandlerTransaction transaction = HandlerTransaction.of(this.beans, method);
-		if (this.application.isEmpty() && this.tables.isEmpty()) {
+		if (this.application.isEmpty() && this.databases.isEmpty()) {
 			logger.warn("Set spring.application.name: without it, de-duplication shares its keys with every unnamed "
 					+ "application that has the same database and route id");
 		}
-		KeyTable table = this.tables.computeIfAbsent(transaction.dataSource(),
-				(dataSource) -> new KeyTable(dataSource, this.creates));
-		prepare(table);
-		Duration kept = Collections.min(List.of(this.retention.apply(session), FOREVER));
-		Duration interval = (kept.compareTo(LONGEST_INTERVAL) < 0) ? SHORTEST_INTERVAL : LONGEST_INTERVAL;
-		if (this.intervals.add(interval)) {
-			this.cleaner.scheduleWithFixedDelay(this::deleteExpired, interval.toMillis(), interval.toMillis(),
-					TimeUnit.MILLISECONDS);
+		DataSource dataSource = transaction.dataSource();
+		KeyDatabases created = new KeyDatabases(dataSource, this.creates);
+		KeyDatabases databases = Objects.requireNonNullElse(this.databases.putIfAbsent(dataSource, created), created);
+		prepareCurrent(databases);
+		if (databases == created && databases.isRouted()) {
+			warnOfRouting();
+			prepareTargets(databases);
 		}
-		return new JdbcMessageKeys(table, transaction, this.application,
+		Duration kept = Collections.min(List.of(this.retention.apply(session), FOREVER));
+		this.cleaner.schedule(kept);
+		return new JdbcMessageKeys(databases, transaction, this.application,
 				() -> this.clock.now().plus(kept).toEpochMilli());
 	}
 
-	private void prepare(KeyTable table) {
+	private void warnOfRouting() {
+		logger
+			.warn("deduplicateBy begins its transaction before the handler and its aspects run, and the DataSource is "
+					+ "an AbstractRoutingDataSource. If they choose the database, keys and rows go to the default one. "
+					+ "Choose it in an MqttHandlerInterceptor bean, which runs before the transaction");
+	}
+
+	/** A missing table fails no start here: a target may be a replica, or unused. */
+	private void prepareTargets(KeyDatabases databases) {
+		this.cleaner.inEach(databases.all(), (database) -> {
+			KeySchema schema = database.direct.schema();
+			try {
+				schema.prepare();
+			}
+			catch (CannotCreateTransactionException ex) {
+				logger.warn("{} in {}, so messages for that database count as an outage. {}", KeySchema.UNUSABLE,
+						database.name, schema.remedy());
+			}
+			catch (RuntimeException ex) {
+				logger.warn("The table of de-duplication keys in {} is checked once it can be reached: {}",
+						database.name, NestedExceptionUtils.getMostSpecificCause(ex).getMessage());
+			}
+		}).completeOnTimeout(null, TARGET_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
+	}
+
+	private void prepareCurrent(KeyDatabases databases) {
+		KeyTable table;
+		try {
+			table = databases.current();
+		}
+		catch (RuntimeException ex) {
+			logger.debug("The routing DataSource selects no database outside a handler", ex);
+			return;
+		}
 		try {
 			if (!this.unreachable.contains(table)) {
 				table.schema().prepare();
@@ -122,31 +155,14 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 		}
 	}
 
-	/** Deletes in steps, so that no transaction holds many locks. */
+	/** Deletes now, and waits for it. */
 	void deleteExpired() {
-		long now = this.clock.now().toEpochMilli();
-		for (KeyTable table : this.tables.values()) {
-			try {
-				table.schema().prepare();
-				boolean more = true;
-				while (more && !this.cleaner.isShutdown()) {
-					more = table.deleteExpired(now);
-				}
-			}
-			catch (RuntimeException ex) {
-				// The routes report an outage.
-				boolean quiet = this.cleaner.isShutdown() || DatabaseFailures.isUnavailable(ex);
-				logger.atLevel(quiet ? Level.DEBUG : Level.WARN)
-					.setCause(ex)
-					.log("Expired de-duplication keys cannot be deleted. The database user must be allowed to delete from GOBRIDGE_MESSAGE_KEY");
-			}
-		}
+		this.cleaner.deleteExpired().join();
 	}
 
 	@Override
 	public void close() {
-		// No interrupt, which would close the file of an embedded database.
-		this.cleaner.shutdown();
+		this.cleaner.close();
 	}
 
 	/** What a native image needs. */
@@ -155,6 +171,9 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 		@Override
 		public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
 			hints.resources().registerPattern(KeySchema.SCRIPTS + "*/*.sql");
+			hints.reflection()
+				.registerType(AbstractRoutingDataSource.class,
+						(hint) -> hint.withMethod(KeyDatabases.DETERMINE_TARGET, List.of(), ExecutableMode.INVOKE));
 			for (String type : List.of("org.springframework.jdbc.datasource.DataSourceTransactionManager",
 					"org.springframework.orm.jpa.JpaTransactionManager",
 					"org.springframework.orm.jpa.hibernate.HibernateTransactionManager")) {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
@@ -25,13 +26,16 @@ import io.gobridge.mqtt.transaction.ApplicationTransaction;
  * <p>
  * A redriven message whose key is known with another payload gets a second row, whose key
  * is the digest of both.
+ * <p>
+ * Keys that have aliases are looked up first. A message that is known under an alias is
+ * then judged under that digest, in the same way as any other.
  */
 final class JdbcMessageKeys implements MessageKeys {
 
 	/** For conflicts before the handler is called, which cost the message no retry. */
 	private static final int ATTEMPTS = 8;
 
-	private final KeyTable table;
+	private final KeyDatabases databases;
 
 	private final HandlerTransaction transaction;
 
@@ -43,8 +47,8 @@ final class JdbcMessageKeys implements MessageKeys {
 	 * Creates a store.
 	 * @param expiry when a key that is written now expires, in epoch milliseconds
 	 */
-	JdbcMessageKeys(KeyTable table, HandlerTransaction transaction, String application, LongSupplier expiry) {
-		this.table = table;
+	JdbcMessageKeys(KeyDatabases databases, HandlerTransaction transaction, String application, LongSupplier expiry) {
+		this.databases = databases;
 		this.transaction = transaction;
 		this.application = application.getBytes(StandardCharsets.UTF_8);
 		this.expiry = expiry;
@@ -52,12 +56,11 @@ final class JdbcMessageKeys implements MessageKeys {
 
 	@Override
 	public <T> T transact(List<Key> keys, boolean redriven, Work<T> work) throws Exception {
-		this.table.schema().prepare();
-		List<Key> rows = keys.stream()
-			.map((key) -> new Key(Key.digest(this.application, key.value()), key.payload()))
-			.toList();
+		KeyTable table = this.databases.current();
+		table.schema().prepare();
+		List<Key> rows = resolveAliases(table, keys.stream().map(this::ofApplication).toList());
 		for (int attempt = 1;; attempt++) {
-			Claim claim = new Claim(rows, redriven);
+			Claim claim = new Claim(table, rows, redriven);
 			try {
 				return this.transaction.execute(() -> work.run(claim.make()));
 			}
@@ -67,15 +70,73 @@ final class JdbcMessageKeys implements MessageKeys {
 				}
 			}
 			catch (BadSqlGrammarException ex) {
-				throw claim.made ? ex : this.table.schema().refused(ex);
+				throw claim.made ? ex : table.schema().refused(ex);
 			}
 		}
+	}
+
+	private Key ofApplication(Key key) {
+		List<Alias> aliases = key.aliases()
+			.stream()
+			.map((alias) -> new Alias(Key.digest(this.application, alias.value()), alias.ambiguous()))
+			.toList();
+		return new Key(Key.digest(this.application, key.value()), key.payload(), aliases);
+	}
+
+	/**
+	 * Reads in a transaction of its own. In the handler's, a read before the insert would
+	 * fix MariaDB's snapshot too early, and make serializable transactions conflict.
+	 */
+	private List<Key> resolveAliases(KeyTable table, List<Key> keys) throws Exception {
+		List<byte[]> digests = keys.stream()
+			.filter((key) -> !key.aliases().isEmpty())
+			.flatMap(JdbcMessageKeys::candidates)
+			.flatMap((candidate) -> Stream.of(candidate.value(), withPayload(candidate)))
+			.toList();
+		if (digests.isEmpty()) {
+			return keys;
+		}
+		try {
+			Map<ByteBuffer, KeyTable.Row> rows = this.transaction.execute(() -> table.find(digests));
+			return keys.stream().map((key) -> resolve(key, rows)).toList();
+		}
+		catch (BadSqlGrammarException ex) {
+			throw table.schema().refused(ex);
+		}
+	}
+
+	/** Prefers a digest that knows the payload, and then one that knows the key. */
+	private static Key resolve(Key key, Map<ByteBuffer, KeyTable.Row> rows) {
+		Stream<Key> samePayload = candidates(key).filter((candidate) -> isRecorded(candidate, rows));
+		Stream<Key> sameKey = candidates(key, (alias) -> !alias.ambiguous())
+			.filter((candidate) -> rows.containsKey(ByteBuffer.wrap(candidate.value())));
+		return Stream.concat(samePayload, sameKey).findFirst().orElse(key);
+	}
+
+	private static Stream<Key> candidates(Key key) {
+		return candidates(key, (alias) -> true);
+	}
+
+	private static Stream<Key> candidates(Key key, Predicate<Alias> included) {
+		return Stream.concat(Stream.of(key),
+				key.aliases().stream().filter(included).map((alias) -> new Key(alias.value(), key.payload())));
+	}
+
+	/** Whether a key is known with this payload, as its first or as a redriven one. */
+	private static boolean isRecorded(Key key, Map<ByteBuffer, KeyTable.Row> rows) {
+		KeyTable.Row row = rows.get(ByteBuffer.wrap(key.value()));
+		return row != null
+				&& (Arrays.equals(row.payload(), key.payload()) || rows.containsKey(ByteBuffer.wrap(withPayload(key))));
+	}
+
+	private static byte[] withPayload(Key key) {
+		return Key.digest(key.value(), key.payload());
 	}
 
 	/** The keys of one transaction. */
 	private final class Claim {
 
-		private final KeyTable table = JdbcMessageKeys.this.table;
+		private final KeyTable table;
 
 		private final long id = ThreadLocalRandom.current().nextLong();
 
@@ -90,7 +151,8 @@ final class JdbcMessageKeys implements MessageKeys {
 
 		private boolean made;
 
-		Claim(List<Key> keys, boolean redriven) {
+		Claim(KeyTable table, List<Key> keys, boolean redriven) {
+			this.table = table;
 			this.keys = keys;
 			this.redriven = redriven;
 		}
@@ -128,13 +190,13 @@ final class JdbcMessageKeys implements MessageKeys {
 				this.written = key.value();
 				return Verdict.NEW;
 			}
-			byte[] second = withPayload(key);
-			if (Arrays.equals(row.payload(), key.payload()) || rows.containsKey(ByteBuffer.wrap(second))) {
+			if (isRecorded(key, rows)) {
 				return Verdict.DUPLICATE;
 			}
 			if (!this.redriven) {
 				return Verdict.REUSED;
 			}
+			byte[] second = withPayload(key);
 			// The second row is only found through the first.
 			this.table.keep(key.value(), this.expiresAt);
 			if (this.table.insert(List.of(new Key(second, key.payload())), this.id, this.expiresAt) == 0) {
@@ -142,10 +204,6 @@ final class JdbcMessageKeys implements MessageKeys {
 			}
 			this.written = second;
 			return Verdict.NEW;
-		}
-
-		private static byte[] withPayload(Key key) {
-			return Key.digest(key.value(), key.payload());
 		}
 
 	}

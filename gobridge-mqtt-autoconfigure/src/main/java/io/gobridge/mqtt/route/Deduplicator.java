@@ -22,6 +22,7 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.publish.IgnoredPublishes;
 import io.gobridge.mqtt.route.key.KeyExpression;
+import io.gobridge.mqtt.route.key.KeyScope;
 import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
 import io.gobridge.mqtt.route.key.MissingKeyException;
@@ -64,8 +65,10 @@ public final class Deduplicator {
 		}
 		try {
 			StagedHandler handler = checkedHandler(route);
-			Deduplicator created = new Deduplicator(handler, new KeyExpression(expression, route.id(),
-					route.templates(), handler.payloadType(), () -> documentReader(route, settings.get())));
+			KeyScope scope = new KeyScope(route.id(), configuration.formerly(route.id()), route.templates(),
+					new RouteTemplates(route.templates())::matching);
+			Deduplicator created = new Deduplicator(handler, new KeyExpression(expression, scope, handler.payloadType(),
+					() -> documentReader(route, settings.get())));
 			MessageKeys.Factory factory = configuration.messageKeys();
 			handler.methods().forEach((method) -> created.stores.put(method, factory.open(session, method.target())));
 			if (handler.methods().isEmpty()) {

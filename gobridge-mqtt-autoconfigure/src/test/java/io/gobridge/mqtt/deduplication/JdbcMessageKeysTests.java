@@ -181,7 +181,7 @@ class JdbcMessageKeysTests {
 	private MessageKeys instance(String application) {
 		JdbcDeduplication instance = new JdbcDeduplication(
 				new StaticListableBeanFactory(Map.of("manager", new JdbcTransactionManager(this.pool))), application,
-				(session) -> RETENTION, (connection) -> this.creates, this.clock);
+				(session) -> RETENTION, (connection) -> this.creates, this.clock, () -> null);
 		this.instances.add(instance);
 		return instance.open("default", null);
 	}

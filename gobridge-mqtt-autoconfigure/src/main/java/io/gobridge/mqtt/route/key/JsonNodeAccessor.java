@@ -1,5 +1,8 @@
 package io.gobridge.mqtt.route.key;
 
+import java.util.List;
+import java.util.stream.Stream;
+
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -16,9 +19,10 @@ import org.springframework.expression.spel.support.SimpleEvaluationContext;
  */
 final class JsonNodeAccessor implements PropertyAccessor, IndexAccessor {
 
-	static SimpleEvaluationContext.Builder context(PropertyAccessor entries, PropertyAccessor beans) {
+	static SimpleEvaluationContext.Builder context(List<PropertyAccessor> others) {
 		JsonNodeAccessor nodes = new JsonNodeAccessor();
-		return SimpleEvaluationContext.forPropertyAccessors(entries, nodes, beans).withIndexAccessors(nodes);
+		PropertyAccessor[] all = Stream.concat(Stream.of(nodes), others.stream()).toArray(PropertyAccessor[]::new);
+		return SimpleEvaluationContext.forPropertyAccessors(all).withIndexAccessors(nodes);
 	}
 
 	/** Unwraps a scalar node, so that it gives the same key as a converted value. */

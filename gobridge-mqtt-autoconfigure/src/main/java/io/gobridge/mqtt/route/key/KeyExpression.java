@@ -11,10 +11,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.core.KotlinDetector;
 import org.springframework.expression.AccessException;
 import org.springframework.expression.EvaluationContext;
 import org.springframework.expression.ExpressionException;
@@ -31,29 +34,37 @@ import org.springframework.util.ReflectionUtils;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
-import io.gobridge.mqtt.topic.TopicTemplate;
 
 /**
  * The {@code deduplicateBy} expression of a route. It can read properties and call
  * instance methods, and reaches no types, constructors or beans. Thread-safe.
+ * <p>
+ * The encoding of a value is a stored format. Form 1 has the value as it was converted.
+ * Form 2 adds the digits that the conversion of a JSON decimal has lost, and is used only
+ * if it has lost some.
  */
 public final class KeyExpression {
 
 	private static final boolean JACKSON_PRESENT = ClassUtils.isPresent("tools.jackson.databind.JsonNode",
 			KeyExpression.class.getClassLoader());
 
+	/** Sets the values of form 2 apart. */
+	private static final byte[] FORM_2 = { 2 };
+
 	/** Values may be cyclic. */
 	private static final int MAX_DEPTH = 8;
 
 	private final String text;
 
-	private final SpelExpression expression;
+	private final Evaluator evaluator;
 
-	private final EvaluationContext context;
+	/** Keeps Kotlin's value classes whole, so that their own properties can be read. */
+	private final @Nullable Evaluator boxingEvaluator;
 
-	private final List<TopicTemplate> templates;
+	private final KeyScope scope;
 
-	private final byte[] route;
+	/** The id of the route, and then its earlier ones. */
+	private final List<byte[]> routeIds;
 
 	private final boolean readsPayload;
 
@@ -66,26 +77,25 @@ public final class KeyExpression {
 	 * @param documents called only if properties of an unconverted payload are read
 	 * @throws InvalidHandlerException if it can never find a key
 	 */
-	public KeyExpression(String text, String routeId, List<TopicTemplate> templates, @Nullable Class<?> payloadType,
+	public KeyExpression(String text, KeyScope scope, @Nullable Class<?> payloadType,
 			Supplier<DocumentReader> documents) {
 		this.text = text;
-		this.templates = templates;
-		this.route = bytes(routeId);
-		this.expression = parse(text);
-		KeyReferences references = new KeyReferences(text, this.expression.getAST());
-		references.checkVariables(templates);
+		this.scope = scope;
+		this.routeIds = Stream.concat(Stream.of(scope.id()), scope.formerly().stream())
+			.distinct()
+			.map(KeyExpression::bytes)
+			.toList();
+		this.evaluator = Evaluator.of(text);
+		this.boxingEvaluator = KotlinDetector.isKotlinReflectPresent() ? Evaluator.of(text, ValueClassAccessor.create())
+				: null;
+		KeyReferences references = new KeyReferences(text, this.evaluator.expression.getAST());
+		references.checkVariables(scope.templates());
 		this.readsPayload = references.readsPayload();
 		boolean converted = payloadType != null && !isRaw(payloadType);
 		if (payloadType != null && converted) {
 			references.checkPayload(payloadType);
 		}
 		this.document = (references.readsPayloadProperties() && !converted) ? documents.get() : null;
-		PropertyAccessor beans = DataBindingPropertyAccessor.forReadOnlyAccess();
-		this.context = (JACKSON_PRESENT ? JsonNodeAccessor.context(new Entries(), beans)
-				: SimpleEvaluationContext.forPropertyAccessors(new Entries(), beans))
-			.withInstanceMethods()
-			.withAssignmentDisabled()
-			.build();
 	}
 
 	private static SpelExpression parse(String text) {
@@ -121,19 +131,86 @@ public final class KeyExpression {
 				? this.document.read(delivery) : payload;
 		byte[] value;
 		try {
-			value = encode(evaluate(delivery, readable), 0);
+			value = value(delivery, readable);
 		}
 		catch (MissingKeyException ex) {
 			throw (this.readsPayload && delivery.payload().length == 0)
 					? missing("finds none in an empty payload, such as a deleted retained message") : ex;
 		}
-		return new MessageKeys.Key(MessageKeys.Key.digest(this.route, bytes(delivery.topic()), value),
-				MessageKeys.Key.digest(delivery.payload()));
+		byte[] exact = exactValue(delivery, readable, value);
+		return keyOf(delivery, (exact != null) ? List.of(exact, value) : List.of(value));
 	}
 
-	private @Nullable Object evaluate(MqttDelivery delivery, @Nullable Object payload) {
+	/**
+	 * Makes a digest for each route id and form. The first is stored, and the others are
+	 * its aliases.
+	 * @param forms the encodings of the value, newest first
+	 */
+	private MessageKeys.Key keyOf(MqttDelivery delivery, List<byte[]> forms) {
+		byte[] topic = bytes(delivery.topic());
+		List<MessageKeys.Alias> digests = new ArrayList<>();
+		for (byte[] route : this.routeIds) {
+			for (int i = 0; i < forms.size(); i++) {
+				digests.add(new MessageKeys.Alias(MessageKeys.Key.digest(route, topic, forms.get(i)), i > 0));
+			}
+		}
+		return new MessageKeys.Key(digests.get(0).value(), MessageKeys.Key.digest(delivery.payload()),
+				digests.subList(1, digests.size()));
+	}
+
+	/** The value in form 2, or {@code null} if form 1 has all its digits. */
+	private byte @Nullable [] exactValue(MqttDelivery delivery, @Nullable Object payload, byte[] value)
+			throws ReflectiveOperationException {
+		JsonDecimals json = (JACKSON_PRESENT && this.readsPayload) ? JsonDecimals.of(delivery, payload) : null;
+		if (json == null) {
+			return null;
+		}
 		try {
-			return this.expression.getValue(this.context, new Root(delivery, payload, this.templates));
+			// Unless the JSON gives the same value, the conversion has done more than
+			// round.
+			if (!Arrays.equals(value, value(delivery, json.rounded()))) {
+				return null;
+			}
+			byte[] exact = value(delivery, json.exact());
+			return Arrays.equals(value, exact) ? null : MessageKeys.Key.digest(FORM_2, value, exact);
+		}
+		catch (MissingKeyException ex) {
+			// The expression reads what only the handler's type has.
+			return null;
+		}
+	}
+
+	private byte[] value(MqttDelivery delivery, @Nullable Object payload) throws ReflectiveOperationException {
+		Root root = new Root(delivery, payload, this::variables);
+		Object value;
+		try {
+			value = evaluate(this.evaluator, root);
+		}
+		catch (MissingKeyException ex) {
+			// Only second: stored keys were made from what the getters return.
+			if (this.boxingEvaluator == null) {
+				throw ex;
+			}
+			return encode(evaluate(this.boxingEvaluator, root), true, 0);
+		}
+		return encode(value, false, 0);
+	}
+
+	private Map<String, String> variables(String topic) {
+		try {
+			return this.scope.matching().apply(topic).variables(topic);
+		}
+		catch (RuntimeException ex) {
+			throw missing("cannot be evaluated (" + ex.getMessage() + ")");
+		}
+	}
+
+	private @Nullable Object evaluate(Evaluator evaluator, Root root) {
+		try {
+			return evaluator.expression.getValue(evaluator.context, root);
+		}
+		catch (MissingKeyException ex) {
+			throw ex;
 		}
 		catch (RuntimeException ex) {
 			// Its message may quote the payload.
@@ -143,8 +220,9 @@ public final class KeyExpression {
 	}
 
 	/** Encodes a value so that every instance and every run gets the same bytes. */
-	private byte[] encode(@Nullable Object any, int depth) throws ReflectiveOperationException {
+	private byte[] encode(@Nullable Object any, boolean unwrap, int depth) throws ReflectiveOperationException {
 		Object value = (any instanceof Optional<?> optional) ? optional.orElse(null) : any;
+		value = unwrap ? ValueClassAccessor.unwrap(value) : value;
 		value = JACKSON_PRESENT ? JsonNodeAccessor.plain(value) : value;
 		if (value == null) {
 			throw missing((depth == 0) ? "is null" : "has a part that is null");
@@ -166,7 +244,7 @@ public final class KeyExpression {
 		}
 		byte[][] encoded = new byte[parts.size()][];
 		for (int i = 0; i < encoded.length; i++) {
-			encoded[i] = encode(parts.get(i), depth + 1);
+			encoded[i] = encode(parts.get(i), unwrap, depth + 1);
 		}
 		return MessageKeys.Key.digest(encoded);
 	}
@@ -222,23 +300,30 @@ public final class KeyExpression {
 
 	}
 
-	private record Root(MqttDelivery delivery, @Nullable Object payload, List<TopicTemplate> templates) {
+	/** Has its own parse, since an expression caches the accessors of its context. */
+	private record Evaluator(SpelExpression expression, EvaluationContext context) {
+
+		static Evaluator of(String text, PropertyAccessor... preferred) {
+			List<PropertyAccessor> accessors = new ArrayList<>(List.of(preferred));
+			accessors.add(new Entries());
+			accessors.add(DataBindingPropertyAccessor.forReadOnlyAccess());
+			SimpleEvaluationContext.Builder context = JACKSON_PRESENT ? JsonNodeAccessor.context(accessors)
+					: SimpleEvaluationContext.forPropertyAccessors(accessors.toArray(PropertyAccessor[]::new));
+			return new Evaluator(parse(text), context.withInstanceMethods().withAssignmentDisabled().build());
+		}
+
+	}
+
+	private record Root(MqttDelivery delivery, @Nullable Object payload,
+			Function<String, Map<String, String>> variables) {
 
 		@Nullable Object get(String name) {
 			return switch (name) {
 				case KeyReferences.PAYLOAD -> this.payload;
-				case KeyReferences.VARIABLES -> variables(this.delivery.topic());
+				case KeyReferences.VARIABLES -> this.variables.apply(this.delivery.topic());
 				case KeyReferences.USER_PROPERTIES -> userProperties();
 				default -> null;
 			};
-		}
-
-		private Map<String, String> variables(String topic) {
-			return this.templates.stream()
-				.filter((template) -> template.filter().matches(topic))
-				.findFirst()
-				.orElseThrow()
-				.variables(topic);
 		}
 
 		private Map<String, String> userProperties() {

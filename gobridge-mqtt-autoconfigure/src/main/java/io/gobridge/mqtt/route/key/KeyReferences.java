@@ -10,6 +10,7 @@ import java.util.Set;
 
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.expression.spel.SpelNode;
 import org.springframework.expression.spel.ast.Assign;
@@ -128,17 +129,29 @@ final class KeyReferences {
 			return;
 		}
 		for (String property : this.read.getOrDefault(PAYLOAD, Set.of())) {
-			String suffix = StringUtils.capitalize(property);
-			List<String> getters = List.of(property, "get" + suffix, "is" + suffix, "get" + property);
-			if (Arrays.stream(type.getMethods())
-				.noneMatch((method) -> method.getParameterCount() == 0 && getters.contains(method.getName()))
-					&& Arrays.stream(type.getFields()).noneMatch((field) -> field.getName().equals(property))) {
+			if (!hasProperty(type, property)) {
 				throw new InvalidHandlerException(
 						"deduplicateBy '" + this.text + "' reads '" + property + "', which " + type.getName()
 								+ " does not have",
-						"Name a record component, a property with a public getter, or a public field.");
+						"Name a record component, a property with a public getter, or a public field."
+								+ kotlinHint(type));
 			}
 		}
+	}
+
+	private static boolean hasProperty(Class<?> type, String property) {
+		String suffix = StringUtils.capitalize(property);
+		List<String> getters = List.of(property, "get" + suffix, "is" + suffix, "get" + property);
+		boolean hasGetter = Arrays.stream(type.getMethods())
+			.anyMatch((method) -> method.getParameterCount() == 0 && getters.contains(method.getName()));
+		boolean hasField = Arrays.stream(type.getFields()).anyMatch((field) -> field.getName().equals(property));
+		return hasGetter || hasField
+				|| (KotlinDetector.isKotlinReflectPresent() && ValueClassAccessor.has(type, property));
+	}
+
+	private static String kotlinHint(Class<?> type) {
+		return (KotlinDetector.isKotlinType(type) && !KotlinDetector.isKotlinReflectPresent())
+				? " For an unsigned type or a value class, add org.jetbrains.kotlin:kotlin-reflect." : "";
 	}
 
 }

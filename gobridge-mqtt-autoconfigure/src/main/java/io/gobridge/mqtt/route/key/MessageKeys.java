@@ -31,8 +31,13 @@ public interface MessageKeys {
 	 *
 	 * @param value the SHA-256 digest of route id, topic and the expression's value
 	 * @param payload the SHA-256 digest of the payload
+	 * @param aliases other digests under which the message may have been recorded
 	 */
-	record Key(byte[] value, byte[] payload) {
+	record Key(byte[] value, byte[] payload, List<Alias> aliases) {
+
+		public Key(byte[] value, byte[] payload) {
+			this(value, payload, List.of());
+		}
 
 		/**
 		 * Digests fields, each after its length so that their borders count. This is a
@@ -54,6 +59,16 @@ public interface MessageKeys {
 			}
 		}
 
+	}
+
+	/**
+	 * The digest of a key under an earlier route id, or in an earlier form.
+	 *
+	 * @param value the digest
+	 * @param ambiguous whether other keys have the same digest, so that it only counts
+	 * together with the same payload
+	 */
+	record Alias(byte[] value, boolean ambiguous) {
 	}
 
 	/** What is known of a key. */

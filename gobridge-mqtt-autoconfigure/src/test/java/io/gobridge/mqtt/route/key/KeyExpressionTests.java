@@ -150,8 +150,9 @@ class KeyExpressionTests {
 	private static KeyExpression expression(String text, Class<?> payloadType) {
 		PayloadReader reader = new PayloadReader(DefaultConversionService.getSharedInstance(), List.of(),
 				new JsonPayloadFormat(JSON));
-		return new KeyExpression(text, "meters", List.of(TopicTemplate.of("meters/{device}")), payloadType,
-				() -> (delivery) -> reader.read(delivery, Map.class));
+		TopicTemplate template = TopicTemplate.of("meters/{device}");
+		return new KeyExpression(text, new KeyScope("meters", List.of(), List.of(template), (topic) -> template),
+				payloadType, () -> (delivery) -> reader.read(delivery, Map.class));
 	}
 
 	private record Reading(int id) {

@@ -1,0 +1,122 @@
+package io.gobridge.mqtt.deduplication;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+import io.gobridge.mqtt.deduplication.KeyDatabases.Database;
+import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.transaction.DatabaseFailures;
+
+/**
+ * Deletes the expired keys, whoever wrote them. Each database has its own task, so that
+ * one that does not answer holds up no other.
+ */
+final class KeyCleaner implements AutoCloseable {
+
+	/** One name for all that de-duplication logs. */
+	private static final Logger logger = LoggerFactory.getLogger(JdbcDeduplication.class);
+
+	private static final Duration LONGEST_INTERVAL = Duration.ofMinutes(1);
+
+	private static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(1);
+
+	private static final int MAX_THREADS = 8;
+
+	private static final ThreadFactory THREADS = (task) -> Threads.daemon("gobridge-mqtt-keys",
+			KeyCleaner.class.getClassLoader(), task);
+
+	private final Collection<KeyDatabases> sources;
+
+	private final ExpiryCutoff cutoff;
+
+	private final Set<Duration> intervals = ConcurrentHashMap.newKeySet();
+
+	private final ScheduledExecutorService timer = Threads.scheduler(THREADS);
+
+	private final ExecutorService workers = Threads.pool(MAX_THREADS, SHORTEST_INTERVAL.dividedBy(2), THREADS);
+
+	/**
+	 * Creates a cleaner that is not scheduled yet.
+	 * @param sources a live view
+	 */
+	KeyCleaner(Collection<KeyDatabases> sources, ExpiryCutoff cutoff) {
+		this.sources = sources;
+		this.cutoff = cutoff;
+	}
+
+	/** Deletes often enough for keys that are kept this long. */
+	void schedule(Duration retention) {
+		this.cutoff.retain(retention);
+		Duration interval = (retention.compareTo(LONGEST_INTERVAL) < 0) ? SHORTEST_INTERVAL : LONGEST_INTERVAL;
+		if (this.intervals.add(interval)) {
+			this.timer.scheduleWithFixedDelay(this::deleteExpired, interval.toMillis(), interval.toMillis(),
+					TimeUnit.MILLISECONDS);
+		}
+	}
+
+	CompletableFuture<Void> deleteExpired() {
+		try {
+			long expiredBy = this.cutoff.next();
+			return inEach(this.sources.stream().flatMap((source) -> source.all().stream()).toList(),
+					(database) -> deleteExpired(database, expiredBy));
+		}
+		catch (RuntimeException ex) {
+			// An exception would end the schedule.
+			logger.atLevel(this.timer.isShutdown() ? Level.DEBUG : Level.WARN)
+				.setCause(ex)
+				.log("Expired de-duplication keys are not deleted this time");
+			return CompletableFuture.completedFuture(null);
+		}
+	}
+
+	/** Runs a task for each database that is not busy with an earlier one. */
+	CompletableFuture<Void> inEach(List<Database> databases, Consumer<Database> task) {
+		return CompletableFuture.allOf(databases.stream()
+			.filter((database) -> database.busy.compareAndSet(false, true))
+			.map((database) -> CompletableFuture.runAsync(() -> task.accept(database), this.workers)
+				.whenComplete((none, failure) -> database.busy.set(false)))
+			.toArray(CompletableFuture<?>[]::new));
+	}
+
+	/** Deletes in steps, so that no transaction holds many locks. */
+	private void deleteExpired(Database database, long expiredBy) {
+		try {
+			boolean more = true;
+			while (more && !this.timer.isShutdown()) {
+				database.direct.schema().prepare();
+				more = database.direct.deleteExpired(expiredBy);
+			}
+			database.warned = false;
+		}
+		catch (RuntimeException ex) {
+			// The routes report an outage.
+			boolean quiet = database.warned || this.timer.isShutdown() || DatabaseFailures.isUnavailable(ex);
+			database.warned |= !quiet;
+			logger.atLevel(quiet ? Level.DEBUG : Level.WARN)
+				.setCause(ex)
+				.log("Expired de-duplication keys cannot be deleted in {}. The database user must be allowed to delete from GOBRIDGE_MESSAGE_KEY",
+						database.name);
+		}
+	}
+
+	@Override
+	public void close() {
+		// No interrupt, which would close the file of an embedded database.
+		this.timer.shutdown();
+		this.workers.shutdown();
+	}
+
+}

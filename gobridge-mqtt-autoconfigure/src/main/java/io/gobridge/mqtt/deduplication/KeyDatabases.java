@@ -1,0 +1,151 @@
+package io.gobridge.mqtt.deduplication;
+
+import java.lang.reflect.Method;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+
+import javax.sql.DataSource;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * The databases behind the {@link DataSource} of a transaction manager: one, or the
+ * targets of an {@link AbstractRoutingDataSource}. Each has its own table of keys.
+ */
+final class KeyDatabases {
+
+	/** Protected, and the only way to learn the target without opening a connection. */
+	static final String DETERMINE_TARGET = "determineTargetDataSource";
+
+	private static final Method TARGET = Objects
+		.requireNonNull(ReflectionUtils.findMethod(AbstractRoutingDataSource.class, DETERMINE_TARGET));
+
+	static {
+		ReflectionUtils.makeAccessible(TARGET);
+	}
+
+	private final DataSource dataSource;
+
+	private final @Nullable AbstractRoutingDataSource router;
+
+	private final Predicate<Connection> creates;
+
+	private final Map<DataSource, Database> databases = new ConcurrentHashMap<>();
+
+	KeyDatabases(DataSource dataSource, Predicate<Connection> creates) {
+		this.dataSource = dataSource;
+		this.router = routerIn(dataSource);
+		this.creates = creates;
+	}
+
+	boolean isRouted() {
+		return this.router != null;
+	}
+
+	/**
+	 * The table that a transaction on the calling thread would use.
+	 * @throws IllegalStateException if the thread selects no database
+	 */
+	KeyTable current() {
+		DataSource target = this.dataSource;
+		for (AbstractRoutingDataSource next = this.router; next != null; next = routerIn(target)) {
+			target = (DataSource) Objects.requireNonNull(ReflectionUtils.invokeMethod(TARGET, next));
+		}
+		return database(target, "a routed database").selected;
+	}
+
+	/**
+	 * The databases as of now, since targets may be added and removed. One that the
+	 * router does not list is included if it was used since the last call.
+	 */
+	List<Database> all() {
+		Map<DataSource, String> listed = new LinkedHashMap<>();
+		collect(this.dataSource, "the database", listed);
+		listed.forEach((target, name) -> database(target, name).name = name);
+		List<Database> all = List.copyOf(this.databases.values());
+		this.databases.keySet().retainAll(listed.keySet());
+		return all;
+	}
+
+	private static void collect(DataSource dataSource, String name, Map<DataSource, String> targets) {
+		AbstractRoutingDataSource router = routerIn(dataSource);
+		if (router == null) {
+			targets.putIfAbsent(dataSource, name);
+			return;
+		}
+		try {
+			router.getResolvedDataSources()
+				.forEach((key, target) -> collect(target, "database '" + key + "'", targets));
+		}
+		catch (IllegalStateException ex) {
+			// A subclass that finds its targets by itself need not initialize the list.
+		}
+		DataSource fallback = router.getResolvedDefaultDataSource();
+		if (fallback != null) {
+			collect(fallback, "the default database", targets);
+		}
+	}
+
+	private Database database(DataSource target, String name) {
+		return this.databases.computeIfAbsent(target, (absent) -> {
+			KeyTable selected = new KeyTable(this.dataSource, this.creates);
+			return new Database(name, selected, isRouted() ? new KeyTable(target, this.creates) : selected);
+		});
+	}
+
+	private static @Nullable AbstractRoutingDataSource routerIn(DataSource dataSource) {
+		if (dataSource instanceof AbstractRoutingDataSource router) {
+			return router;
+		}
+		DataSource target = (dataSource instanceof DelegatingDataSource proxy) ? proxy.getTargetDataSource() : null;
+		if (target != null) {
+			return routerIn(target);
+		}
+		try {
+			return dataSource.isWrapperFor(AbstractRoutingDataSource.class)
+					? dataSource.unwrap(AbstractRoutingDataSource.class) : null;
+		}
+		catch (SQLException | RuntimeException ex) {
+			// Some drivers and proxies do not support unwrapping.
+			return null;
+		}
+	}
+
+	/** One database. */
+	static final class Database {
+
+		/** For a thread that selects this database; takes part in its transaction. */
+		final KeyTable selected;
+
+		/** For any thread. */
+		final KeyTable direct;
+
+		/** Whether a task of the cleaner is queued or running for it. */
+		final AtomicBoolean busy = new AtomicBoolean();
+
+		/** Whether the last deletion failed with a warning. */
+		volatile boolean warned;
+
+		/** For the log. */
+		volatile String name;
+
+		Database(String name, KeyTable selected, KeyTable direct) {
+			this.name = name;
+			this.selected = selected;
+			this.direct = direct;
+		}
+
+	}
+
+}

@@ -1,0 +1,91 @@
+package io.gobridge.mqtt.deduplication;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+import javax.sql.DataSource;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+
+import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.broker.Ports;
+import io.gobridge.mqtt.route.Deduplicator;
+import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
+import io.gobridge.mqtt.route.MqttRouteDefinition;
+import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
+import io.gobridge.mqtt.route.MqttRouteRegistry;
+import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
+import io.gobridge.mqtt.route.method.Settled;
+
+/** Calls the routes of an application that de-duplicates, without a broker. */
+final class KeyedRoutes {
+
+	private final ApplicationContext context;
+
+	KeyedRoutes(ApplicationContext context) {
+		this.context = context;
+	}
+
+	static ApplicationContextRunner application() {
+		return new ApplicationContextRunner()
+			.withConfiguration(
+					AutoConfigurations.of(JacksonAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+			.withPropertyValues("spring.application.name=meters", "gobridge.mqtt.url=mqtt://127.0.0.1:" + Ports.free(),
+					"gobridge.mqtt.auto-startup=false", "gobridge.mqtt.jdbc.initialize-schema=always");
+	}
+
+	static ApplicationContextRunner application(DataSource database) {
+		return application().withBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(database));
+	}
+
+	static MqttRouteDefinitionBuilder route(String id) {
+		return MqttRouteDefinition.builder(id).topic("a").deduplicateBy("payload.id");
+	}
+
+	static int keys(DataSource database) {
+		return new JdbcTemplate(database).queryForObject("select count(*) from GOBRIDGE_MESSAGE_KEY", Integer.class);
+	}
+
+	void register(MqttRouteDefinitionBuilder route) {
+		this.context.getBean(MqttRouteRegistry.class).register(route.build());
+	}
+
+	/** Registers batch routes that take the payload as it is. */
+	void registerRaw(String... ids) {
+		for (String id : ids) {
+			register(route(id).batchHandler(byte[].class, (payloads, messages) -> {
+			}));
+		}
+	}
+
+	/** Handles messages in one transaction. */
+	List<Verdict> handle(String route, String... payloads) throws Exception {
+		return handle(route, false, payloads);
+	}
+
+	List<Verdict> redrive(String route, String payload) throws Exception {
+		return handle(route, true, payload);
+	}
+
+	private List<Verdict> handle(String route, boolean redriven, String... payloads) throws Exception {
+		Deduplicator deduplicator = deduplicator(route);
+		List<Deduplicator.Keyed> messages = new ArrayList<>();
+		for (String payload : payloads) {
+			messages.add(deduplicator.read(
+					new DeduplicationStartupTests.Delivery("a", payload.getBytes(StandardCharsets.UTF_8)),
+					Settled.INSTANCE));
+		}
+		return deduplicator.handle(messages, redriven).verdicts();
+	}
+
+	Deduplicator deduplicator(String route) {
+		return this.context.getBean(DefaultMqttRouteRegistry.class).find(route).deduplicator();
+	}
+
+}
