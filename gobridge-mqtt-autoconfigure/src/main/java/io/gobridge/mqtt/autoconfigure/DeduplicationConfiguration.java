@@ -1,8 +1,12 @@
 package io.gobridge.mqtt.autoconfigure;
 
 import java.sql.Connection;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -21,6 +25,8 @@ import org.springframework.util.ClassUtils;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
 import io.gobridge.mqtt.deduplication.JdbcDeduplication;
+import io.gobridge.mqtt.engine.OldestArrival;
+import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.runtime.SessionClock;
 
 /**
@@ -46,7 +52,14 @@ final class DeduplicationConfiguration {
 				|| (modes.contains(DatabaseInitializationMode.EMBEDDED) && isEmbedded(connection));
 		return new JdbcDeduplication(beanFactory, environment.getProperty("spring.application.name", ""),
 				(session) -> properties.connection(session).getRoute().getDeduplicationRetention(), creates,
-				SessionClock.SYSTEM);
+				SessionClock.SYSTEM, oldestWaiting(beanFactory));
+	}
+
+	/** Never creates the engines: routes are registered before they exist. */
+	private static Supplier<@Nullable Instant> oldestWaiting(ConfigurableListableBeanFactory beanFactory) {
+		OldestArrival oldest = new OldestArrival();
+		return () -> beanFactory.containsSingleton(SessionBeans.ENGINES)
+				? oldest.find(beanFactory.getBean(SessionBeans.ENGINES, SessionEngines.class)) : OldestArrival.UNKNOWN;
 	}
 
 	private static boolean isEmbedded(Connection connection) {
