@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.KotlinDetector;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.expression.AccessException;
 import org.springframework.expression.EvaluationContext;
 import org.springframework.expression.ExpressionException;
@@ -209,10 +210,11 @@ public final class KeyExpression {
 		try {
 			return evaluator.expression.getValue(evaluator.context, root);
 		}
-		catch (MissingKeyException ex) {
-			throw ex;
-		}
 		catch (RuntimeException ex) {
+			// SpEL wraps it on some of its paths.
+			if (NestedExceptionUtils.getMostSpecificCause(ex) instanceof MissingKeyException explained) {
+				throw explained;
+			}
 			// Its message may quote the payload.
 			throw missing("cannot be evaluated (" + ((ex instanceof SpelEvaluationException spel)
 					? spel.getMessageCode() : ex.getClass().getSimpleName()) + ")");
