@@ -29,6 +29,7 @@ import org.springframework.core.NestedExceptionUtils;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.transaction.CannotCreateTransactionException;
 
+import io.gobridge.mqtt.route.MqttHandlerInterceptor;
 import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.MethodTarget;
@@ -107,6 +108,9 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 	}
 
 	private void warnOfRouting() {
+		if (this.beans.getBeanNamesForType(MqttHandlerInterceptor.class).length > 0) {
+			return;
+		}
 		logger
 			.warn("deduplicateBy begins its transaction before the handler and its aspects run, and the DataSource is "
 					+ "an AbstractRoutingDataSource. If they choose the database, keys and rows go to the default one. "
