@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.MethodParameter;
 import org.springframework.core.ResolvableType;
+import org.springframework.core.convert.TypeDescriptor;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.messaging.handler.annotation.Payload;
@@ -176,12 +177,13 @@ final class HandlerArguments {
 				null);
 		boolean defaulted = KotlinDefaults.hasDefault(parameter)
 				&& ValueConstants.DEFAULT_NONE.equals(annotation.defaultValue());
+		TypeDescriptor target = new TypeDescriptor(parameter);
 		return (invocation) -> {
 			if (defaulted && invocation.message().getHeaders().get(name) == null) {
 				return null;
 			}
 			try {
-				return resolver.resolveArgument(parameter, invocation.message());
+				return convertElements(resolver.resolveArgument(parameter, invocation.message()), target);
 			}
 			catch (Exception ex) {
 				// Spring's exceptions quote the values of headers here.
@@ -189,6 +191,17 @@ final class HandlerArguments {
 						+ parameter.getParameterType().getTypeName(), ex);
 			}
 		};
+	}
+
+	/** Spring's resolver passes a list to any list parameter, whatever its elements. */
+	private @Nullable Object convertElements(@Nullable Object value, TypeDescriptor target) {
+		TypeDescriptor element = target.isCollection() ? target.getElementTypeDescriptor() : null;
+		if (element == null || !(value instanceof List<?> list) || list.isEmpty() || list.get(0) == null
+				|| element.getType().isInstance(list.get(0))) {
+			return value;
+		}
+		return this.settings.conversionService()
+			.convert(list, TypeDescriptor.collection(List.class, TypeDescriptor.forObject(list.get(0))), target);
 	}
 
 	private @Nullable HandlerArgument ofType(MethodParameter parameter, String description) {
