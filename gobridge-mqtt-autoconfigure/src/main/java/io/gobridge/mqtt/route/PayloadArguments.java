@@ -95,8 +95,8 @@ record PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, 
 	}
 
 	/**
-	 * Creates an argument that reads the payloads of no parameter, which must not be
-	 * empty.
+	 * Creates an argument that reads the payloads of no parameter, which must have a
+	 * value.
 	 */
 	HandlerArgument reader(Type type, @Nullable Object hint) {
 		return reader(new PayloadConversion.Target(hint, ResolvableType.forType(type).resolve(Object.class), type),
@@ -120,7 +120,14 @@ record PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, 
 		}
 		if (raw == String.class || raw == CharSequence.class) {
 			PayloadText text = new PayloadText();
-			return HandlerArgument.of((delivery) -> text(text, delivery));
+			return HandlerArgument.of((delivery) -> {
+				try {
+					return text.decode(delivery);
+				}
+				catch (UnreadablePayloadException ex) {
+					throw translate(ex);
+				}
+			});
 		}
 		PayloadFormat format = this.settings.format();
 		if (format == null && this.settings.converters().isEmpty() && !PayloadConversion.isScalar(raw)) {
@@ -131,21 +138,11 @@ record PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, 
 		}
 		PayloadConversion conversion = new PayloadConversion(this.settings.converters(),
 				(format != null) ? new FormatDecoder(format, target.type(), this.owner) : null,
-				this.settings.conversionService(), target, nullable);
+				this.settings.conversionService(), target, nullable, this.owner);
 		if (this.settings.converters().isEmpty()) {
 			return HandlerArgument.of((delivery) -> convert(conversion, delivery, null));
 		}
-		return (invocation) -> convert(conversion, invocation.delivery(),
-				(invocation.delivery().payload().length > 0) ? invocation.message() : null);
-	}
-
-	private static String text(PayloadText text, MqttDelivery delivery) {
-		try {
-			return text.decode(delivery);
-		}
-		catch (UnreadablePayloadException ex) {
-			throw new MqttConversionException(String.valueOf(ex.getMessage()), ex.reason());
-		}
+		return (invocation) -> convert(conversion, invocation.delivery(), invocation.message());
 	}
 
 	private static @Nullable Object convert(PayloadConversion conversion, MqttDelivery delivery,
@@ -154,8 +151,12 @@ record PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, 
 			return conversion.convert(delivery, message);
 		}
 		catch (UnreadablePayloadException ex) {
-			throw new MqttConversionException(String.valueOf(ex.getMessage()), ex.reason());
+			throw translate(ex);
 		}
+	}
+
+	private static MqttConversionException translate(UnreadablePayloadException failure) {
+		return new MqttConversionException(String.valueOf(failure.getMessage()), failure.reason());
 	}
 
 	private static Type resolved(ResolvableType type, MethodParameter parameter) {

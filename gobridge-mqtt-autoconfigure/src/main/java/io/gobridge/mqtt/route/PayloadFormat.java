@@ -40,7 +40,7 @@ public interface PayloadFormat {
 
 		/**
 		 * Reads a payload.
-		 * @param payload the payload, not empty
+		 * @param payload the payload; empty only if the handler cannot take {@code null}
 		 * @return the value, {@code null} if the payload says so
 		 * @throws Exception if the payload cannot be read
 		 */

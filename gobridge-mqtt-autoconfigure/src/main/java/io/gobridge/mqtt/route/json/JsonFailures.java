@@ -23,7 +23,10 @@ import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
 import tools.jackson.databind.exc.ValueInstantiationException;
 
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
 
 /**
  * Says why Jackson refused a payload. Its messages quote the payload, so they only choose
@@ -39,10 +42,16 @@ final class JsonFailures {
 
 	private static final String MISSING = "a required value is missing or null";
 
-	private static final List<Cause> CAUSES = List.of(
-			new Cause("^(Non-standard|Unrecognized) token '[+-]?(?i:nan|inf|infinity)'",
-					"it has NaN or an infinite number, which JSON does not allow. To read NaN and Infinity, set "
-							+ "spring.jackson.json.read.allow-non-numeric-numbers=true"),
+	private static final List<Cause> CAUSES = List.of(new Cause(
+			"^(Non-standard|Unrecognized) token '[+-]?(?i:nan|inf|infinity)'|^Unexpected character \\('[nNiI]'.* follow minus sign",
+			"it has NaN or an infinite number, which JSON does not allow. To read it into a double or float, set "
+					+ "spring.jackson.json.read.allow-non-numeric-numbers=true"),
+			new Cause(
+					"^(Cannot coerce Floating-point value \\(|Numeric value \\(|Value \")[+-]?(NaN|INF|Infinity)[)\"]",
+					"it has NaN or an infinite number, which its type cannot hold. Declare a double"),
+			new Cause("^raw timestamp|^Failed to deserialize \\S+ from (timestamp|epoch day|decimal)",
+					"a number is not a time of this type. Declare a long and convert it in the publisher's unit, "
+							+ "as in Instant.EPOCH.plus(time, ChronoUnit.MILLIS)"),
 			new Cause("^Trailing token",
 					"it has more than one JSON document. Send each in its own message, or an array"),
 			new Cause("^Unexpected end-of-input", "the JSON is cut off"),
@@ -59,6 +68,9 @@ final class JsonFailures {
 			new Cause("^(Invalid|Unexpected character.* in) numeric value", "a number is not written as JSON requires"),
 			new Cause("^(Cannot map `null`|Missing (required )?creator property)", MISSING),
 			new Cause("^Could not resolve (sub)?type", "its type id is missing or unknown"));
+
+	private static final Pattern NULL_FOR_PRIMITIVE = Pattern
+		.compile("^Cannot (map|coerce) `null` .*FAIL_ON_NULL_FOR_PRIMITIVES");
 
 	private static final Pattern FOUND = Pattern
 		.compile("(?:from|coerce) (Array|Object|String|Number|Boolean|Integer|Floating-point|number) value");
@@ -81,6 +93,9 @@ final class JsonFailures {
 			// The name of the limit and two numbers, nothing of the payload.
 			return message.contains("exceeds the maximum allowed") ? message : "it exceeds a limit of Jackson";
 		}
+		if (failure instanceof MismatchedInputException mismatch && isMissingPrimitive(mismatch, message)) {
+			return missingPrimitive(mismatch.getTargetType());
+		}
 		for (Cause cause : CAUSES) {
 			if (cause.pattern.matcher(message).find()) {
 				return cause.text;
@@ -94,7 +109,7 @@ final class JsonFailures {
 			return NOT_A_TIMESTAMP;
 		}
 		if (failure instanceof InvalidNullException) {
-			return MISSING;
+			return isInKotlinClass(failure) ? MISSING + ". Declare its type as nullable" : MISSING;
 		}
 		if (failure instanceof InputCoercionException) {
 			return "a number is out of range for its type";
@@ -109,6 +124,31 @@ final class JsonFailures {
 			return mismatch(mismatch.getTargetType(), message);
 		}
 		return (failure instanceof StreamReadException) ? "it is not valid JSON" : null;
+	}
+
+	private static boolean isMissingPrimitive(MismatchedInputException failure, String message) {
+		Class<?> type = failure.getTargetType();
+		if (type == null) {
+			return false;
+		}
+		// The Kotlin module makes primitives required as long as null fails for them.
+		return NULL_FOR_PRIMITIVE.matcher(message).find()
+				|| (type.isPrimitive() && message.startsWith("Missing required") && isInKotlinClass(failure));
+	}
+
+	private static boolean isInKotlinClass(JacksonException failure) {
+		List<JacksonException.Reference> path = failure.getPath();
+		Object owner = path.isEmpty() ? null : path.get(path.size() - 1).from();
+		return owner instanceof Class<?> type && KotlinDetector.isKotlinType(type);
+	}
+
+	private static String missingPrimitive(Class<?> target) {
+		Class<?> primitive = target.isArray() ? target.getComponentType() : target;
+		String name = primitive.getSimpleName();
+		String kotlin = KotlinDetector.isKotlinPresent() ? " (" + StringUtils.capitalize(name) + "? in Kotlin)" : "";
+		return MISSING + ". Declare " + ClassUtils.resolvePrimitiveIfNecessary(primitive).getSimpleName() + kotlin
+				+ " instead of " + name + ", or read it as " + ((primitive == boolean.class) ? "false" : "0")
+				+ " with spring.jackson.deserialization.fail-on-null-for-primitives=false";
 	}
 
 	private static String mismatch(Class<?> type, String message) {

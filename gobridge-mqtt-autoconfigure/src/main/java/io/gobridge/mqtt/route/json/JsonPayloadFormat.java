@@ -1,12 +1,15 @@
 package io.gobridge.mqtt.route.json;
 
 import java.lang.reflect.Type;
+import java.util.Arrays;
 import java.util.Locale;
 
 import io.gobridge.mqtt.route.BuiltInPayloadFormat;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.core.json.JsonReadFeature;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -54,7 +57,21 @@ public final class JsonPayloadFormat implements BuiltInPayloadFormat {
 		// Created for the first payload: that takes longer than everything else in a
 		// route, and a reader does not reject a type before it reads.
 		SingletonSupplier<ObjectReader> reader = SingletonSupplier.of(() -> createReader(type, owner));
-		return (payload) -> reader.obtain().readValue(payload);
+		return (payload) -> read(reader.obtain(), payload);
+	}
+
+	private @Nullable Object read(ObjectReader reader, byte[] payload) {
+		try {
+			return reader.readValue(payload);
+		}
+		catch (StreamReadException ex) {
+			byte[] respelled = this.mapper.isEnabled(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
+					? NonFiniteSpelling.normalize(payload) : payload;
+			if (Arrays.equals(respelled, payload)) {
+				throw ex;
+			}
+			return reader.readValue(respelled);
+		}
 	}
 
 	private ObjectReader createReader(Type type, String owner) {

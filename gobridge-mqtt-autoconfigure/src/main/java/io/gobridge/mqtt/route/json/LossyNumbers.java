@@ -34,8 +34,9 @@ import tools.jackson.databind.type.LogicalType;
 
 /**
  * Warns once for each reader when Jackson takes a number for the position of an enum
- * constant, or cuts off a fraction. It only watches: reading strictly first could change
- * the result of a deserializer that catches exceptions.
+ * constant, cuts off a fraction, or reads a time in the wrong unit. It only watches:
+ * reading strictly first could change the result of a deserializer that catches
+ * exceptions. The exception is NaN, which it keeps from becoming the integer 0.
  */
 final class LossyNumbers {
 
@@ -46,6 +47,8 @@ final class LossyNumbers {
 	private final AtomicBoolean position = new AtomicBoolean();
 
 	private final AtomicBoolean fraction = new AtomicBoolean();
+
+	private final AtomicBoolean time = new AtomicBoolean();
 
 	private LossyNumbers(String owner) {
 		this.owner = owner;
@@ -61,7 +64,7 @@ final class LossyNumbers {
 			return mapper;
 		}
 		return builder.deserializationContexts(new Contexts(null, null, null))
-			.addModule(new SimpleModule(LossyNumbers.class.getName()).setDeserializerModifier(new Enums(mapper)))
+			.addModule(new SimpleModule(LossyNumbers.class.getName()).setDeserializerModifier(new Modifier(mapper)))
 			.build();
 	}
 
@@ -86,6 +89,17 @@ final class LossyNumbers {
 			logger.warn("{} cut the fraction off a number to read it as {}. Declare a double or BigDecimal, or refuse "
 					+ "such numbers with spring.jackson.deserialization.accept-float-as-int=false; this is logged once",
 					this.owner, type.getSimpleName());
+		}
+	}
+
+	boolean hasWarnedOfTime() {
+		return this.time.get();
+	}
+
+	void time(Class<?> type, String when, String remedy) {
+		if (this.time.compareAndSet(false, true)) {
+			logger.warn("{} read a number as a time {} ({}), so the publisher probably counts in another unit. {}; "
+					+ "this is logged once", this.owner, when, type.getSimpleName(), remedy);
 		}
 	}
 
@@ -126,6 +140,9 @@ final class LossyNumbers {
 			CoercionAction action = super.findCoercionAction(kind, type, shape);
 			if (action == CoercionAction.TryConvert && kind == LogicalType.Integer && shape == CoercionInputShape.Float
 					&& getAttribute(LossyNumbers.class) instanceof LossyNumbers watcher) {
+				if (getParser().isNaN()) {
+					return CoercionAction.Fail;
+				}
 				watcher.decimal(type, getParser());
 			}
 			return action;
@@ -133,7 +150,7 @@ final class LossyNumbers {
 
 	}
 
-	private static final class Enums extends ValueDeserializerModifier {
+	private static final class Modifier extends ValueDeserializerModifier {
 
 		private static final long serialVersionUID = 1L;
 
@@ -142,7 +159,7 @@ final class LossyNumbers {
 		/** Whether the position of a constant is also its name, code or alias. */
 		private final transient Map<Enum<?>, Boolean> named = new ConcurrentHashMap<>();
 
-		Enums(JsonMapper mapper) {
+		Modifier(JsonMapper mapper) {
 			this.mapper = mapper;
 		}
 
@@ -150,6 +167,13 @@ final class LossyNumbers {
 		public ValueDeserializer<?> modifyEnumDeserializer(DeserializationConfig config, JavaType type,
 				BeanDescription.Supplier description, ValueDeserializer<?> deserializer) {
 			return (deserializer.getClass() == EnumDeserializer.class) ? new Positions(deserializer, this)
+					: deserializer;
+		}
+
+		@Override
+		public ValueDeserializer<?> modifyDeserializer(DeserializationConfig config,
+				BeanDescription.Supplier description, ValueDeserializer<?> deserializer) {
+			return EpochTimeWatch.appliesTo(description.getBeanClass(), deserializer) ? new EpochTimeWatch(deserializer)
 					: deserializer;
 		}
 
@@ -171,9 +195,9 @@ final class LossyNumbers {
 	/** Sees positions with and without quotes. */
 	private static final class Positions extends DelegatingDeserializer {
 
-		private final Enums enums;
+		private final Modifier enums;
 
-		Positions(ValueDeserializer<?> deserializer, Enums enums) {
+		Positions(ValueDeserializer<?> deserializer, Modifier enums) {
 			super(deserializer);
 			this.enums = enums;
 		}

@@ -121,6 +121,16 @@ final class BareValues {
 		return value;
 	}
 
+	/** Names the application's own converter, for a log line. */
+	String describeOwnConverter() {
+		return ((RouteConversionService) this.service).describeOwn(this.target);
+	}
+
+	/** Whether the type is a number, and the text is NaN or infinite. */
+	boolean isNotFiniteNumber(String text) {
+		return Number.class.isAssignableFrom(this.type) && NOT_FINITE.matcher(text).matches();
+	}
+
 	/** Whether {@link #convert} applies to text that is not blank. */
 	boolean supports(String text) {
 		return this.scalar && isBare(text.charAt(0)) && text.length() <= LONGEST;

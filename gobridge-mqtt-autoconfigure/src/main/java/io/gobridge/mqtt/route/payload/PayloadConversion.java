@@ -5,11 +5,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.core.convert.ConversionService;
 import org.springframework.messaging.Message;
@@ -34,6 +38,13 @@ public final class PayloadConversion {
 		.compile("(?is)\\s*(|\\*/\\*|text/plain|(application|binary)/octet-stream"
 				+ "|(application/|text/)?(x-)?(json|text|plain|string)|utf-?8)\\s*(;.*)?");
 
+	/** Spring's converters that read bytes as UTF-8, whatever the content type says. */
+	private static final Set<String> JACKSON_CONVERTERS = Set.of(
+			"org.springframework.messaging.converter.JacksonJsonMessageConverter",
+			"org.springframework.messaging.converter.MappingJackson2MessageConverter");
+
+	private static final Logger logger = LoggerFactory.getLogger(PayloadConversion.class);
+
 	private final MessageConverter[] converters;
 
 	private final @Nullable PayloadDecoder format;
@@ -46,18 +57,24 @@ public final class PayloadConversion {
 
 	private final boolean nullable;
 
+	private final String owner;
+
+	private final AtomicBoolean warnedOfConverter = new AtomicBoolean();
+
 	/**
 	 * Creates the conversion.
 	 * @param format reads payloads that no converter accepts, or {@code null}
 	 * @param nullable whether an empty payload is {@code null}
+	 * @param owner who reads the payloads, as the subject of a log line
 	 */
 	public PayloadConversion(List<MessageConverter> converters, @Nullable PayloadDecoder format,
-			ConversionService conversionService, Target target, boolean nullable) {
+			ConversionService conversionService, Target target, boolean nullable, String owner) {
 		this.converters = converters.toArray(MessageConverter[]::new);
 		this.format = format;
 		this.bare = new BareValues(conversionService, target.type());
 		this.target = target;
 		this.nullable = nullable;
+		this.owner = owner;
 	}
 
 	/** Whether values of a class can be read without a message converter or a format. */
@@ -71,17 +88,40 @@ public final class PayloadConversion {
 	 * @throws UnreadablePayloadException if it cannot
 	 */
 	public @Nullable Object convert(MqttDelivery delivery, @Nullable Message<?> message) {
-		Object value = (message != null) ? convert(message) : null;
-		if (value == null && delivery.payload().length > 0) {
-			value = read(delivery, message);
+		if (delivery.payload().length == 0) {
+			return this.nullable ? null : readEmpty(delivery, message);
+		}
+		byte[] recoded = this.text.recodeJson(delivery);
+		Object value = (message != null) ? convert(message, recoded) : null;
+		if (value == null) {
+			value = read(delivery, message, recoded);
 		}
 		if (value == null && !this.nullable) {
-			throw empty(this.target.raw());
+			throw empty(null);
 		}
 		return value;
 	}
 
-	private @Nullable Object read(MqttDelivery delivery, @Nullable Message<?> declined) {
+	/** In Protocol Buffers, a message with only default values has no bytes. */
+	private Object readEmpty(MqttDelivery delivery, @Nullable Message<?> message) {
+		Object value;
+		try {
+			value = (message != null) ? convert(message, null) : null;
+			if (value == null && this.format != null && !this.format.isJson()
+					&& this.format.accepts(delivery.contentType())) {
+				value = decode(delivery.payload());
+			}
+		}
+		catch (UnreadablePayloadException ex) {
+			throw empty(ex.reason());
+		}
+		if (value == null) {
+			throw empty(null);
+		}
+		return value;
+	}
+
+	private @Nullable Object read(MqttDelivery delivery, @Nullable Message<?> declined, byte @Nullable [] recoded) {
 		byte[] payload = delivery.payload();
 		UnreadablePayloadException refusal = null;
 		if (BareValues.isBare(payload[0]) && this.bare.hasOwnConverter()) {
@@ -100,7 +140,7 @@ public final class PayloadConversion {
 		UnreadablePayloadException failure = null;
 		if (this.format != null && this.format.accepts(contentType)) {
 			try {
-				return decode(payload);
+				return decode((recoded != null && this.format.isJson()) ? recoded : payload);
 			}
 			catch (UnreadablePayloadException ex) {
 				if (!this.format.isJson() || exceedsLimit(ex)) {
@@ -147,12 +187,26 @@ public final class PayloadConversion {
 			return null;
 		}
 		if (this.bare.hasOwnConverter()) {
+			if (last != null && (value.startsWith("{") || value.startsWith("["))) {
+				warnOfConverter(last);
+			}
 			return this.bare.convertWithOwn(value);
 		}
-		if (this.bare.supports(value)) {
+		// Jackson's failure names the switch that allows NaN.
+		if (this.bare.supports(value) && !(json && this.bare.isNotFiniteNumber(value))) {
 			return this.bare.convert(value, json ? (quoted) -> readJson(quoted, declined) : null);
 		}
 		throw (last != null) ? last : noConverter(delivery.contentType());
+	}
+
+	/** A converter that was written for a URL takes any text, also a broken document. */
+	private void warnOfConverter(UnreadablePayloadException refusal) {
+		if (this.warnedOfConverter.compareAndSet(false, true)) {
+			logger.warn("{} passed JSON that Jackson refused to {}, as text. {}. If it is not meant for payloads, "
+					+ "register it in WebMvcConfigurer.addFormatters or WebFluxConfigurer.addFormatters, not as a bean or "
+					+ "with the bean 'conversionService'; this is logged once", this.owner,
+					this.bare.describeOwnConverter(), refusal.getMessage());
+		}
 	}
 
 	/** Firmware in C sends the NUL that ends its string, or the rest of its buffer. */
@@ -168,7 +222,7 @@ public final class PayloadConversion {
 		Object value = (declined != null) ? convert(MessageBuilder.withPayload(payload)
 			.copyHeaders(declined.getHeaders())
 			.setHeader(MessageHeaders.CONTENT_TYPE, MimeTypeUtils.APPLICATION_JSON_VALUE)
-			.build()) : null;
+			.build(), null) : null;
 		return (value != null) ? value : decode(payload);
 	}
 
@@ -186,8 +240,14 @@ public final class PayloadConversion {
 		return this.format != null && reason != null && this.format.exceedsLimit(reason);
 	}
 
-	private @Nullable Object convert(Message<?> message) {
+	/**
+	 * Asks the message converters.
+	 * @param recoded the payload in UTF-8, if it is JSON in another charset
+	 */
+	private @Nullable Object convert(Message<?> received, byte @Nullable [] recoded) {
 		for (MessageConverter converter : this.converters) {
+			Message<?> message = (recoded != null && JACKSON_CONVERTERS.contains(converter.getClass().getName()))
+					? MessageBuilder.createMessage(recoded, received.getHeaders()) : received;
 			Object value;
 			try {
 				value = (converter instanceof SmartMessageConverter smart)
@@ -222,9 +282,11 @@ public final class PayloadConversion {
 				+ this.target.type().getTypeName());
 	}
 
-	private static UnreadablePayloadException empty(Class<?> type) {
-		return new UnreadablePayloadException("The message has an empty payload or null, but a " + type.getTypeName()
-				+ " is required; an Optional or @Nullable parameter would take it");
+	private UnreadablePayloadException empty(@Nullable Exception reason) {
+		return new UnreadablePayloadException(
+				"The message has an empty payload or null, but a " + this.target.raw().getTypeName()
+						+ " is required; an Optional or @Nullable parameter of a handler method would take it",
+				reason);
 	}
 
 	private UnreadablePayloadException failure(String reason, @Nullable Exception ex) {

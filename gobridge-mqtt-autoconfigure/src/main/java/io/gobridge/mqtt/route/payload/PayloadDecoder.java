@@ -10,7 +10,7 @@ public interface PayloadDecoder {
 	/** Whether it reads payloads with this content type, or without one. */
 	boolean accepts(@Nullable String contentType);
 
-	/** Reads a payload that is not empty. */
+	/** Reads a payload. JSON gets no empty one. */
 	@Nullable Object decode(byte[] payload) throws Exception;
 
 	/** Says what was wrong with a payload, without quoting it. */

@@ -4,12 +4,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import org.jspecify.annotations.Nullable;
-
-import org.springframework.util.InvalidMimeTypeException;
-import org.springframework.util.MimeTypeUtils;
 
 /**
  * Decodes payloads as text, without a byte order mark. Strict, unlike
@@ -18,6 +17,9 @@ import org.springframework.util.MimeTypeUtils;
 public final class PayloadText {
 
 	private static final String BYTE_ORDER_MARK = "\uFEFF";
+
+	/** Lenient: neither a label such as JSON nor its other parameters need be valid. */
+	private static final Pattern CHARSET = Pattern.compile("(?i);\\s*+charset\\s*+=\\s*+[\"']?([^\\s;\"']++)");
 
 	/** A route sees few content types. Immutable, so threads may race to replace it. */
 	private Declared last = new Declared("", null, false);
@@ -39,6 +41,29 @@ public final class PayloadText {
 			text = decodeOther(payload, declared);
 		}
 		return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
+	}
+
+	/**
+	 * Converts a JSON object, array or string in a declared charset to UTF-8. Jackson
+	 * would take the bytes for UTF-8, and some are valid in both.
+	 * @return {@code null} if the payload is to be read as it is
+	 */
+	byte @Nullable [] recodeJson(MqttDelivery delivery) {
+		Declared declared = declared(delivery.contentType());
+		if (declared == null || declared.charset == null || declared.charset.equals(StandardCharsets.UTF_8)) {
+			return null;
+		}
+		String json;
+		try {
+			json = decode(delivery);
+		}
+		catch (UnreadablePayloadException ex) {
+			return null;
+		}
+		// UTF-8 that is labelled as UTF-16 decodes too, but not to JSON.
+		String content = json.stripLeading();
+		return (content.isEmpty() || BareValues.isBare(content.charAt(0))) ? null
+				: json.getBytes(StandardCharsets.UTF_8);
 	}
 
 	private static String decodeOther(byte[] payload, @Nullable Declared declared) {
@@ -115,16 +140,18 @@ public final class PayloadText {
 	private record Declared(String contentType, @Nullable Charset charset, boolean multiByte) {
 
 		static Declared of(String contentType) {
+			Charset charset = findCharset(contentType);
+			return new Declared(contentType, charset, charset != null && !charset.equals(StandardCharsets.UTF_8)
+					&& (!charset.canEncode() || charset.newEncoder().maxBytesPerChar() > 1));
+		}
+
+		private static @Nullable Charset findCharset(String contentType) {
+			Matcher parameter = CHARSET.matcher(contentType);
 			try {
-				// A label such as JSON is not a MIME type, but may have its parameters.
-				Charset charset = MimeTypeUtils
-					.parseMimeType(MimeTypeUtils.TEXT_PLAIN_VALUE + contentType.substring(contentType.indexOf(';')))
-					.getCharset();
-				return new Declared(contentType, charset, charset != null && !charset.equals(StandardCharsets.UTF_8)
-						&& (!charset.canEncode() || charset.newEncoder().maxBytesPerChar() > 1));
+				return parameter.find() ? Charset.forName(parameter.group(1)) : null;
 			}
-			catch (InvalidMimeTypeException ex) {
-				return new Declared(contentType, null, false);
+			catch (IllegalArgumentException ex) {
+				return null;
 			}
 		}
 

@@ -6,6 +6,7 @@ import java.util.Calendar;
 import java.util.Date;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -35,6 +36,8 @@ public final class RouteConversionService implements ConversionService {
 
 	private final SingletonSupplier<ConversionService> convertersAndFormatters;
 
+	private final Function<Object, @Nullable String> beanNames;
+
 	private final Map<TypePair, Optional<Class<?>>> formattedTypes = new ConcurrentReferenceHashMap<>();
 
 	/**
@@ -44,13 +47,16 @@ public final class RouteConversionService implements ConversionService {
 	 * @param defaults the service of an application that has registered nothing
 	 * @param converters creates a service that has only the converter beans
 	 * @param convertersAndFormatters creates one that also has the formatter beans
+	 * @param beanNames finds the name of a converter or formatter that is a bean
 	 */
 	public RouteConversionService(ConversionService application, ConversionService defaults,
-			Supplier<ConversionService> converters, Supplier<ConversionService> convertersAndFormatters) {
+			Supplier<ConversionService> converters, Supplier<ConversionService> convertersAndFormatters,
+			Function<Object, @Nullable String> beanNames) {
 		this.application = application;
 		this.defaults = defaults;
 		this.converters = SingletonSupplier.of(converters);
 		this.convertersAndFormatters = SingletonSupplier.of(convertersAndFormatters);
+		this.beanNames = beanNames;
 	}
 
 	/**
@@ -71,6 +77,18 @@ public final class RouteConversionService implements ConversionService {
 			return null;
 		}
 		return (ConverterLookup.isFormatter(chosen) && isJdkTypeOrEnum(target)) ? null : this.application;
+	}
+
+	/** Names the converter that {@link #ownFor} finds, for a log line. */
+	String describeOwn(TypeDescriptor target) {
+		ConversionService own = ownFor(target);
+		Object converter = (own != null) ? ConverterLookup.find(own, STRING, target) : null;
+		if (converter == null) {
+			return "the application's converter from String";
+		}
+		String name = this.beanNames.apply(converter);
+		return (name != null) ? "the bean '" + name + "'"
+				: "the converter " + converter.getClass().getName() + " of the bean 'conversionService'";
 	}
 
 	/** The service for a bare payload that no converter of the application reads. */
