@@ -85,10 +85,10 @@ record HandlerMethodRouteHandler(HandlerMethod method, ReturnValueHandler result
 			return null;
 		}
 		StackTraceElement[] stack = cause.getStackTrace();
-		return new MqttConversionException(
-				"The handler got null for an empty payload or JSON null, and threw a " + "NullPointerException"
-						+ ((stack.length > 0) ? " at " + stack[0] : "")
-						+ ". Check for null or take an Optional: an empty payload also deletes a retained message",
+		return new MqttConversionException("The handler got null for an empty payload or JSON null, and threw a "
+				+ "NullPointerException" + ((stack.length > 0) ? " at " + stack[0] : "")
+				+ ". Check for null or take an Optional: an empty payload also deletes a retained message. "
+				+ "If it stands for a value, as in Protocol Buffers, add @Payload so that your MessageConverter reads it",
 				cause);
 	}
 
