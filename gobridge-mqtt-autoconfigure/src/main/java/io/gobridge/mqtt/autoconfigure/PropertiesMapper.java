@@ -125,6 +125,7 @@ final class PropertiesMapper {
 			boolean durable = settings.mode().isDurable();
 			NetworkSettings network = details.isStandIn() ? NetworkSettings.DIRECT
 					: NetworkMapper.map(this.properties.getProxy(), this.properties.getSsl(), settings);
+			new ConnectTextCheck(SessionSettings.prefix(this.session), settings.protocol()).checkProxy(network.proxy());
 			return new EngineSettings(settings, network, router(settings, durable), reconcile(durable), publish(),
 					replyTopic(settings), this.properties.getRoute().isErrorReplies(), lanes(settings, handlers),
 					declared(), this.properties.getSession().isNoLocal(), stores(settings, builder.clusterId()),
@@ -178,6 +179,9 @@ final class PropertiesMapper {
 		// configured one.
 		try {
 			SessionSettings settings = builder.build();
+			ConnectTextCheck check = new ConnectTextCheck(SessionSettings.prefix(this.session), settings.protocol());
+			check.checkText("client-id", settings.clientId());
+			settings = builder.credentials(check.checked(settings.credentials())).build();
 			if (bundle != null) {
 				checkTls(settings);
 			}

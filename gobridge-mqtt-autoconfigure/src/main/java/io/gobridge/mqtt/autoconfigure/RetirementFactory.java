@@ -27,6 +27,7 @@ import io.gobridge.mqtt.retire.Retirement;
 import io.gobridge.mqtt.retire.Retirements;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.InvalidSettingException;
+import io.gobridge.mqtt.session.MqttCredentials;
 import io.gobridge.mqtt.session.MqttCredentialsProvider;
 import io.gobridge.mqtt.session.SessionProtocol;
 import io.gobridge.mqtt.session.SessionSettings;
@@ -105,6 +106,9 @@ record RetirementFactory(SessionStores stores, List<MqttConnectionOptionsCustomi
 			}
 			SessionSettings.Builder session = connected(EmptyingSettings.connection(used, clientId), used.session(),
 					retired);
+			ConnectTextCheck check = new ConnectTextCheck(key, session.build().protocol());
+			check.checkText("client-id", clientId);
+			check.checkCredentials(new MqttCredentials(retired.getUsername(), retired.getPassword()));
 			identities.retire(key, session.build(), session.clusterId());
 			if (used.stores().deadLetters() == DeadLetterStorage.NONE && !retired.isDiscardMessages()) {
 				throw new InvalidSettingException("discard-messages",
@@ -115,8 +119,12 @@ record RetirementFactory(SessionStores stores, List<MqttConnectionOptionsCustomi
 			}
 			List<TopicFilter> filters = PropertyValues.filters("filters", retired.getFilters(),
 					"Set the exact filter that was subscribed, with $share/<group>/ if it was shared.");
-			return create(engine, session, NetworkMapper.map(retired, used.network(), session.build()), key, filters,
-					false, retired.isDiscardMessages(), "Name its exact filters in " + key + "filters, or set " + key
+			NetworkSettings network = NetworkMapper.map(retired, used.network(), session.build());
+			if (retired.getProxy().getUrl() != null) {
+				check.checkProxy(network.proxy());
+			}
+			return create(engine, session, network, key, filters, false, retired.isDiscardMessages(),
+					"Name its exact filters in " + key + "filters, or set " + key
 							+ "discard-messages=true to lose what waits in it.");
 		}
 		catch (InvalidSettingException ex) {

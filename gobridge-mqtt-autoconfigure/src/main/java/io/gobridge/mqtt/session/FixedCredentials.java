@@ -2,6 +2,8 @@ package io.gobridge.mqtt.session;
 
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.util.StringUtils;
+
 /**
  * Credentials that never change.
  */
@@ -10,8 +12,11 @@ record FixedCredentials(MqttCredentials credentials) implements CredentialsBridg
 	private static final FixedCredentials NONE = new FixedCredentials(MqttCredentials.NONE);
 
 	static FixedCredentials of(@Nullable String username, @Nullable String password) {
-		return (username != null || password != null) ? new FixedCredentials(new MqttCredentials(username, password))
-				: NONE;
+		// Placeholders such as ${MQTT_USER:} leave both empty, which some brokers refuse.
+		if (!StringUtils.hasLength(username) && !StringUtils.hasLength(password)) {
+			return NONE;
+		}
+		return new FixedCredentials(new MqttCredentials(username, password));
 	}
 
 	@Override

@@ -42,7 +42,7 @@ public interface MqttCredentialsProvider {
 	 * Credentials that never change.
 	 * @param username the user name, or {@code null}
 	 * @param password the password, or {@code null}
-	 * @return the provider, {@link #NONE} without either
+	 * @return the provider, {@link #NONE} if both are missing or empty
 	 */
 	static MqttCredentialsProvider of(@Nullable String username, @Nullable String password) {
 		return FixedCredentials.of(username, password);

@@ -35,7 +35,7 @@ public final class NeedsOfMqtt5 {
 	 */
 	public static @Nullable InvalidSettingException of(ConnectionProperties properties, SessionSettings settings) {
 		NeedsOfMqtt5 needs = new NeedsOfMqtt5(properties, settings);
-		if (properties.getPassword() != null && !StringUtils.hasLength(properties.getUsername())) {
+		if (StringUtils.hasLength(properties.getPassword()) && !StringUtils.hasLength(properties.getUsername())) {
 			needs.add("username", "is missing beside a password", "allows no password without a user name", "Set one");
 		}
 		needs.ofSession(properties.getSession());
