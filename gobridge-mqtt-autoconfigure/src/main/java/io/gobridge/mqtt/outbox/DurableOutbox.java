@@ -13,6 +13,7 @@ import io.gobridge.mqtt.publish.DurableResult;
 import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
 import io.gobridge.mqtt.publish.OutboundMessages;
+import io.gobridge.mqtt.publish.OverflowPolicy;
 import io.gobridge.mqtt.publish.PublishResult;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.LogLimit;
@@ -40,6 +41,9 @@ import org.jspecify.annotations.Nullable;
 public final class DurableOutbox implements OutboundFlow, DurablePublishing, OutboxStatistics {
 
 	private static final int ASKED = 500;
+
+	/** A write with its futures and its caller, without message and context. */
+	private static final int WRITE_BYTES = 768;
 
 	private final String session;
 
@@ -97,7 +101,7 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 		this.outbox = outbox;
 		this.settings = settings;
 		this.messages = messages;
-		this.callers = new WaitingCallers(loop, clock, completions, messages::wasOfflineSince);
+		this.callers = new WaitingCallers(loop, clock, completions, messages::wasOfflineSince, settings.callerMemory());
 		this.loop = loop;
 		this.clock = clock;
 		this.handle = handle;
@@ -122,7 +126,7 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 		OutboundPublish traced = result.traced(publish);
 		Duration maxWait = (timeout != null) ? timeout : this.settings.timeout();
 		WaitingCallers.Caller caller = this.callers.add(id, traced, result, maxWait, !this.outbox.storesOnCaller());
-		CompletableFuture<Void> storing = store(new OutboxRecord(id, this.clock.now(), traced), maxWait);
+		CompletableFuture<Void> storing = store(new OutboxRecord(id, this.clock.now(), traced), result, maxWait);
 		// The callback may live until a commit, and must not retain the payload.
 		String topic = publish.topic();
 		boolean atOnce = storing.isDone();
@@ -135,8 +139,14 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 				}
 				if (atOnce) {
 					this.outbox.refused(failure);
+					// On the caller's thread, or refusals could queue up without limit.
+					if (this.callers.forget(id)) {
+						result.refuse(failure);
+					}
 				}
-				this.callers.end(id, (waiting) -> waiting.result.refuse(failure));
+				else {
+					this.callers.end(id, (waiting) -> waiting.result.refuse(failure));
+				}
 				return;
 			}
 			this.callers.stored(id, result);
@@ -150,15 +160,18 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 		}
 	}
 
-	private CompletableFuture<Void> store(OutboxRecord record, Duration maxWait) {
+	private CompletableFuture<Void> store(OutboxRecord record, DurableResult result, Duration maxWait) {
 		if (this.outbox.storesOnCaller()) {
 			return this.outbox.store(record);
 		}
-		long bytes = record.publish().memorySize();
-		if (!this.writeBuffer.reserve(bytes, this.messages.mayWait() ? maxWait : Duration.ZERO)) {
-			return CompletableFuture.failedFuture(new IllegalStateException(
-					"too many messages wait for the disk. Wait for stored() before publishing more, or raise "
-							+ SessionSettings.prefix(this.session) + "publish.buffer-memory"));
+		long bytes = WRITE_BYTES + record.publish().memorySize() + result.contextSize();
+		boolean rejects = this.settings.onOverflow() == OverflowPolicy.REJECT;
+		if (!this.writeBuffer.reserve(bytes, (!rejects && this.messages.mayWait()) ? maxWait : Duration.ZERO)) {
+			return CompletableFuture.failedFuture(MqttPublishException.of(rejects ? Kind.BUFFER_FULL : Kind.NOT_STORED,
+					record.publish().topic(),
+					"was not stored: too many messages wait for the disk. Wait for stored() before publishing more, or raise "
+							+ SessionSettings.prefix(this.session) + "publish.buffer-memory",
+					false, null));
 		}
 		return this.outbox.store(record).whenComplete((none, thrown) -> this.writeBuffer.release(bytes));
 	}
@@ -179,6 +192,9 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 
 	private static MqttPublishException notStored(String topic, Throwable thrown) {
 		Throwable failure = Futures.unwrap(thrown);
+		if (failure instanceof MqttPublishException refusal) {
+			return refusal;
+		}
 		if (failure instanceof OutboxFullException full) {
 			return MqttPublishException.of(Kind.OUTBOX_FULL, topic, "was not stored: the outbox " + full.getMessage(),
 					false, null);

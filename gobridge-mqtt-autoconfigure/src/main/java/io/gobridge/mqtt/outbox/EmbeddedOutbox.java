@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
 import io.gobridge.mqtt.store.EmbeddedStore;
@@ -41,6 +42,12 @@ public final class EmbeddedOutbox implements Outbox {
 	private final String keys;
 
 	private final Place place;
+
+	/** The writes that the store has not finished. */
+	private final AtomicInteger writes = new AtomicInteger();
+
+	/** The last count, which refuses a message before it takes room in the queue. */
+	private volatile long records;
 
 	/**
 	 * Creates an outbox.
@@ -102,9 +109,16 @@ public final class EmbeddedOutbox implements Outbox {
 
 	@Override
 	public CompletableFuture<Void> store(OutboxRecord record) {
+		// One write at a time gets through to a full outbox, so the count cannot go
+		// stale.
+		if (this.writes.get() > 0 && this.records >= this.maxRecords) {
+			return CompletableFuture.failedFuture(new OutboxFullException(this.maxRecords, this.keys));
+		}
 		byte[] bytes = OutboxCodec.encode(record);
+		this.writes.incrementAndGet();
 		return this.store.<@Nullable Void>submit((transaction) -> {
-			if (transaction.size(this.table) >= this.maxRecords) {
+			this.records = transaction.size(this.table);
+			if (this.records >= this.maxRecords) {
 				throw new OutboxFullException(this.maxRecords, this.keys);
 			}
 			if (!checkFormat(transaction)) {
@@ -112,7 +126,7 @@ public final class EmbeddedOutbox implements Outbox {
 			}
 			transaction.put(this.table, key(this.place.next(transaction.lastKey(this.table))), bytes);
 			return null;
-		});
+		}).whenComplete((none, thrown) -> this.writes.decrementAndGet());
 	}
 
 	private static String key(long position) {
@@ -164,8 +178,10 @@ public final class EmbeddedOutbox implements Outbox {
 	@Override
 	public CompletableFuture<Void> remove(Collection<Long> positions) {
 		List<Long> removed = List.copyOf(positions);
-		return this.store
-			.update((transaction) -> removed.forEach((position) -> transaction.remove(this.table, key(position))));
+		return this.store.update((transaction) -> {
+			removed.forEach((position) -> transaction.remove(this.table, key(position)));
+			this.records = transaction.size(this.table);
+		});
 	}
 
 	@Override

@@ -2,6 +2,8 @@ package io.gobridge.mqtt.outbox;
 
 import java.time.Duration;
 
+import io.gobridge.mqtt.publish.OverflowPolicy;
+
 /**
  * How a session uses its outbox.
  *
@@ -9,8 +11,14 @@ import java.time.Duration;
  * otherwise
  * @param timeout how long a caller waits for the broker unless its options say otherwise
  * @param bufferMemory how many bytes may wait to be written to the store
+ * @param onOverflow what happens to a caller beyond that
+ * @param callerMemory how many bytes the callers that wait for the broker may take
  * @param renewableCredentials whether a new connection may have other credentials
  */
-public record OutboxSettings(boolean byDefault, Duration timeout, long bufferMemory, boolean renewableCredentials) {
+public record OutboxSettings(boolean byDefault, Duration timeout, long bufferMemory, OverflowPolicy onOverflow,
+		long callerMemory, boolean renewableCredentials) {
+
+	/** The bytes that the waiting callers of all sessions may take. */
+	public static final long CALLER_MEMORY = Runtime.getRuntime().maxMemory() / 4;
 
 }

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.outbox;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,15 +22,23 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.runtime.TimeoutSweep;
 import io.gobridge.mqtt.session.OutboundPublish;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Callers in this process that wait for the result of a durable publish, by message
  * identifier. Thread-safe. Their futures complete on threads of the application, and
  * never while the lock is held.
+ * <p>
+ * Without a broker, every stored message has a caller here until its timeout. Their
+ * memory is bounded in two steps, and neither delays or loses a message: further callers
+ * give up their observation and context once stored, and then the oldest time out early.
  */
 final class WaitingCallers {
 
 	private static final Duration LONGEST = Duration.ofDays(36500);
+
+	/** A caller with its identifier and futures, without topic and context. */
+	private static final int CALLER_BYTES = 600;
 
 	private final Mutex lock = new Mutex();
 
@@ -44,7 +53,17 @@ final class WaitingCallers {
 
 	private final LongPredicate offlineSince;
 
-	WaitingCallers(SessionLoop loop, SessionClock clock, Executor executor, LongPredicate offlineSince) {
+	private final long maxBytes;
+
+	private final long maxContextBytes;
+
+	private long bytes;
+
+	private long contextBytes;
+
+	WaitingCallers(SessionLoop loop, SessionClock clock, Executor executor, LongPredicate offlineSince, long maxBytes) {
+		this.maxBytes = maxBytes;
+		this.maxContextBytes = maxBytes / 4;
 		this.offlineSince = offlineSince;
 		this.sweep = new TimeoutSweep(loop, clock, this::expire);
 		this.clock = clock;
@@ -55,9 +74,16 @@ final class WaitingCallers {
 	Caller add(String id, OutboundPublish publish, DurableResult result, Duration timeout, boolean timed) {
 		long bound = ((timeout.compareTo(LONGEST) < 0) ? timeout : LONGEST).toNanos();
 		Caller caller = new Caller(id, publish.topic(), publish.qos(), result, this.clock.nanoTime(), bound);
+		long contextSize = result.contextSize();
 		this.lock.lock();
 		try {
 			this.callers.put(id, caller);
+			this.bytes += caller.size();
+			caller.keepsContext = this.contextBytes + contextSize <= this.maxContextBytes;
+			if (caller.keepsContext) {
+				caller.contextSize = contextSize;
+				this.contextBytes += contextSize;
+			}
 			if (timed) {
 				enableTimeout(caller);
 			}
@@ -91,7 +117,49 @@ final class WaitingCallers {
 		if (caller != null) {
 			caller.stored = true;
 		}
-		run(result::stored);
+		if (caller == null || caller.keepsContext) {
+			run(result::stored);
+		}
+		else {
+			// Not left to the executor, whose queue would hold the observations instead.
+			result.endObservation();
+			run(() -> {
+				result.stored();
+				result.dropContext();
+			});
+		}
+		for (Caller oldest : this.lock.get(this::takeExcess)) {
+			run(() -> timeOutStored(oldest, "is stored, but too many callers wait for the broker, so this wait "
+					+ "ends before its timeout; it continues to be sent. A larger heap lets more callers wait"));
+		}
+	}
+
+	/** Removes the oldest callers of stored messages until the rest fits. */
+	private List<Caller> takeExcess() {
+		List<Caller> taken = new ArrayList<>();
+		Iterator<Caller> oldest = this.callers.values().iterator();
+		while (this.bytes > this.maxBytes && oldest.hasNext()) {
+			Caller caller = oldest.next();
+			if (caller.stored) {
+				oldest.remove();
+				release(caller);
+				taken.add(caller);
+			}
+		}
+		return taken;
+	}
+
+	private @Nullable Caller remove(String id) {
+		Caller caller = this.callers.remove(id);
+		if (caller != null) {
+			release(caller);
+		}
+		return caller;
+	}
+
+	private void release(Caller caller) {
+		this.bytes -= caller.size();
+		this.contextBytes -= caller.contextSize;
 	}
 
 	/**
@@ -99,11 +167,19 @@ final class WaitingCallers {
 	 * @return whether anyone was waiting for it here
 	 */
 	boolean end(String id, Consumer<Caller> ending) {
-		Caller caller = this.lock.get(() -> this.callers.remove(id));
+		Caller caller = this.lock.get(() -> remove(id));
 		if (caller != null) {
 			run(() -> ending.accept(caller));
 		}
 		return caller != null;
+	}
+
+	/**
+	 * Removes a caller that learns of its failure on its own thread.
+	 * @return {@code false} if it has timed out already
+	 */
+	boolean forget(String id) {
+		return this.lock.get(() -> remove(id) != null);
 	}
 
 	/**
@@ -131,9 +207,8 @@ final class WaitingCallers {
 		List<Caller> late = take((caller) -> caller.timed && caller.deadline - now <= 0);
 		late.forEach((caller) -> run(() -> {
 			if (caller.stored) {
-				failStored(caller, OfflineFailures.mark(timeout(caller,
-						"is stored, but the broker did not confirm it before the timeout; it continues to be sent"),
-						this.offlineSince.test(caller.since)));
+				timeOutStored(caller,
+						"is stored, but the broker did not confirm it before the timeout; it continues to be sent");
 			}
 			else {
 				// Waiting within the transaction would keep it open forever.
@@ -141,6 +216,10 @@ final class WaitingCallers {
 						+ "later. That takes a commit: do not wait for it within its transaction"));
 			}
 		}));
+	}
+
+	private void timeOutStored(Caller caller, String problem) {
+		failStored(caller, OfflineFailures.mark(timeout(caller, problem), this.offlineSince.test(caller.since)));
 	}
 
 	private void failStored(Caller caller, MqttPublishException failure) {
@@ -155,6 +234,7 @@ final class WaitingCallers {
 		List<Caller> taken = new ArrayList<>();
 		this.lock.run(() -> {
 			this.callers.values().removeIf((caller) -> which.test(caller) && taken.add(caller));
+			taken.forEach(this::release);
 			this.sweep.next(this.callers.values()
 				.stream()
 				.filter((caller) -> caller.timed)
@@ -186,6 +266,11 @@ final class WaitingCallers {
 
 		private boolean timed;
 
+		private boolean keepsContext;
+
+		/** As it was counted, 0 unless it keeps its context. */
+		private long contextSize;
+
 		private volatile boolean stored;
 
 		Caller(String id, String topic, int qos, DurableResult result, long since, long timeout) {
@@ -195,6 +280,10 @@ final class WaitingCallers {
 			this.result = result;
 			this.since = since;
 			this.deadline = since + timeout;
+		}
+
+		private long size() {
+			return CALLER_BYTES + this.topic.length();
 		}
 
 	}

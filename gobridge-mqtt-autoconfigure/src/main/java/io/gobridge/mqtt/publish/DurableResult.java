@@ -23,7 +23,7 @@ public final class DurableResult {
 
 	private final Consumer<PublishOutcome> counter;
 
-	private final @Nullable PublishWatch watch;
+	private volatile @Nullable PublishWatch watch;
 
 	private final AtomicBoolean ended = new AtomicBoolean();
 
@@ -31,8 +31,36 @@ public final class DurableResult {
 		this.counter = counter;
 		this.watch = watch;
 		if (watch != null) {
-			watch.follow(this.published);
+			// The application may complete it. The callback must not retain the watch.
+			this.published.whenComplete(this::observeEnd);
 		}
+	}
+
+	/**
+	 * Estimates what the observation and the context of the caller keep on the heap.
+	 * @return the bytes
+	 */
+	public long contextSize() {
+		PublishWatch watch = this.watch;
+		return (watch != null) ? watch.memorySize() : 0;
+	}
+
+	/**
+	 * Ends the observation as a success, without waiting for the broker. Completes no
+	 * future.
+	 */
+	public void endObservation() {
+		PublishWatch watch = this.watch;
+		if (watch != null) {
+			this.watch = watch.endEarly();
+		}
+	}
+
+	/**
+	 * Lets the remaining dependent stages run without the context of the caller.
+	 */
+	public void dropContext() {
+		this.watch = null;
 	}
 
 	DurablePublish futures() {
@@ -50,8 +78,8 @@ public final class DurableResult {
 	 * @return the message to store
 	 */
 	public OutboundPublish traced(OutboundPublish publish) {
-		return (this.watch != null) ? publish.withUserProperties(this.watch.userProperties(publish.userProperties()))
-				: publish;
+		PublishWatch watch = this.watch;
+		return (watch != null) ? publish.withUserProperties(watch.userProperties(publish.userProperties())) : publish;
 	}
 
 	/**
@@ -106,15 +134,21 @@ public final class DurableResult {
 			return;
 		}
 		this.counter.accept(this.published.isDone() ? PublishOutcome.CANCELLED : outcome);
-		if (this.watch != null) {
-			this.watch.ended(result, failure);
-		}
+		observeEnd(result, failure);
 		inContext(completion);
 	}
 
+	private void observeEnd(@Nullable PublishResult result, @Nullable Throwable failure) {
+		PublishWatch watch = this.watch;
+		if (watch != null) {
+			watch.ended(result, failure);
+		}
+	}
+
 	private void inContext(Runnable completion) {
-		if (this.watch != null) {
-			this.watch.inContext(completion);
+		PublishWatch watch = this.watch;
+		if (watch != null) {
+			watch.inContext(completion);
 		}
 		else {
 			completion.run();

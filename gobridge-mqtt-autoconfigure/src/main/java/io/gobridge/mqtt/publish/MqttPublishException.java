@@ -157,7 +157,10 @@ public final class MqttPublishException extends RuntimeException {
 		 */
 		EXPIRED,
 
-		/** There was no room in the publish buffer. Nothing was sent. */
+		/**
+		 * There was no room in the publish buffer, or in front of the embedded outbox.
+		 * Nothing was sent.
+		 */
 		BUFFER_FULL,
 
 		/**

@@ -16,15 +16,25 @@ final class ObservedPublish implements PublishWatch {
 
 	private static final Logger logger = LoggerFactory.getLogger(ObservedPublish.class);
 
+	/** An observation with a timer takes about 1.5 KiB, and a span adds to that. */
+	private static final int OBSERVATION_BYTES = 2560;
+
 	private final Observation observation;
 
 	private final MqttPublishContext context;
 
 	private final CallerContext caller;
 
+	private final int handledBytes;
+
 	private final AtomicBoolean ended = new AtomicBoolean();
 
-	ObservedPublish(Observation observation, MqttPublishContext context, CallerContext caller) {
+	/**
+	 * Follows a started observation.
+	 * @param handledBytes the size of the inbound payload that its parent refers to
+	 */
+	ObservedPublish(Observation observation, MqttPublishContext context, CallerContext caller, int handledBytes) {
+		this.handledBytes = handledBytes;
 		this.observation = observation;
 		this.context = context;
 		this.caller = caller;
@@ -50,6 +60,17 @@ final class ObservedPublish implements PublishWatch {
 		catch (RuntimeException ex) {
 			logger.warn("The observation of a publish could not be stopped", ex);
 		}
+	}
+
+	@Override
+	public long memorySize() {
+		return OBSERVATION_BYTES + (long) this.handledBytes;
+	}
+
+	@Override
+	public PublishWatch endEarly() {
+		ended(null, null);
+		return this.caller::run;
 	}
 
 	@Override

@@ -46,11 +46,11 @@ final class ObservedPublishes implements PublishObservations {
 				.createNotStarted(this.convention, MqttPublishObservationConvention.DEFAULT, () -> context,
 						this.registry)
 				.start();
-			MqttDelivery handled = context.trace().isEmpty() ? handled() : null;
-			if (handled != null) {
+			MqttDelivery handled = handled();
+			if (handled != null && context.trace().isEmpty()) {
 				context.trace().passOn(handled);
 			}
-			return new ObservedPublish(observation, context, caller);
+			return new ObservedPublish(observation, context, caller, (handled != null) ? handled.payload().length : 0);
 		}
 		catch (RuntimeException ex) {
 			logger.warn("A publish of session '{}' is not observed, because the observation could not be started",

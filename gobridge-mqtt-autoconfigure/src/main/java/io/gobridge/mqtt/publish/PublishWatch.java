@@ -26,6 +26,19 @@ interface PublishWatch {
 	default void ended(@Nullable PublishResult result, @Nullable Throwable failure) {
 	}
 
+	/** Estimates the bytes that this keeps on the heap. */
+	default long memorySize() {
+		return 0;
+	}
+
+	/**
+	 * Ends the observation before the publish has ended.
+	 * @return what is left: the context of the caller
+	 */
+	default PublishWatch endEarly() {
+		return this;
+	}
+
 	/**
 	 * Also notices if the application completes the future itself, for example by
 	 * cancelling it.

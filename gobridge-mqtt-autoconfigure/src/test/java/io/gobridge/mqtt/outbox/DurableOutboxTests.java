@@ -18,6 +18,7 @@ import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.publish.OutboundMessages;
+import io.gobridge.mqtt.publish.OverflowPolicy;
 import io.gobridge.mqtt.publish.PublishObservations;
 import io.gobridge.mqtt.publish.PublishOptions;
 import io.gobridge.mqtt.publish.PublishOutcome;
@@ -79,7 +80,8 @@ class DurableOutboxTests {
 	private long epochs;
 
 	private static OutboxSettings settings(boolean byDefault) {
-		return new OutboxSettings(byDefault, Duration.ofSeconds(30), PublishSettings.DEFAULT_BUFFER_MEMORY, false);
+		return new OutboxSettings(byDefault, Duration.ofSeconds(30), PublishSettings.DEFAULT_BUFFER_MEMORY,
+				OverflowPolicy.WAIT, OutboxSettings.CALLER_MEMORY, false);
 	}
 
 	@BeforeEach

@@ -185,7 +185,9 @@ class ThrottlingBrokerTests {
 			this.outbox.retired(this.epoch);
 			connect();
 		}), () -> this.readerPaused);
-		this.outbox = new DurableOutbox("s", this.store, new OutboxSettings(false, timeout, this.bufferMemory, false),
+		this.outbox = new DurableOutbox(
+				"s", this.store, new OutboxSettings(false, timeout, this.bufferMemory, OverflowPolicy.WAIT,
+						OutboxSettings.CALLER_MEMORY, false),
 				this.messages, new DeadLetters(), this.loop, this.clock, this.handle, Runnable::run);
 		this.outbox.start();
 		this.loop.execute(this::connect);
