@@ -153,8 +153,10 @@ final class SessionAssembly {
 		UnsentMessages unsent = new UnsentDeadLetters(name, () -> this.deadLetters, this.store.reserve(),
 				this::deadLettered, CLOCK, (outcome) -> this.router.statistics().deadLetter(null, outcome));
 		PublishSettings publish = this.settings.publish();
+		long callerMemory = this.settings.router().memory().perSession(OutboxSettings.CALLER_MEMORY);
 		OutboxSettings outboxSettings = new OutboxSettings(this.settings.outbox().byDefault(), publish.timeout(),
-				publish.bufferMemory(), this.settings.session().hasRenewableCredentials());
+				publish.bufferMemory(), publish.onOverflow(), callerMemory,
+				this.settings.session().hasRenewableCredentials());
 		return new DurableOutbox(name, stored, outboxSettings, this.messages, unsent, this.loop, CLOCK, this.handle,
 				this.callers);
 	}

@@ -46,7 +46,8 @@ public final class PublishProperties {
 	private Duration ackTimeout = Duration.ofSeconds(10);
 
 	/**
-	 * What happens to a publish when the buffer is full.
+	 * What happens to a publish when the buffer is full, or buffer-memory bytes wait for
+	 * the embedded outbox.
 	 */
 	private OverflowPolicy onOverflow = OverflowPolicy.WAIT;
 
