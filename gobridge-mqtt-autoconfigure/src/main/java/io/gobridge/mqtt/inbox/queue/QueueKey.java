@@ -1,10 +1,12 @@
 package io.gobridge.mqtt.inbox.queue;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.store.FieldReader;
@@ -17,6 +19,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QueueKey {
 
+	/** Stands where format 1 has the number of peers, and announces the ticks. */
+	private static final int TICKS = -1;
+
+	private static final Predicate<QueueKey> UNCONTESTED = (older) -> false;
+
 	/** How many messages wait to be appended. */
 	final AtomicInteger uncommitted = new AtomicInteger();
 
@@ -28,23 +35,43 @@ public final class QueueKey {
 
 	private final boolean declared;
 
-	private volatile Set<String> peers = Set.of();
+	private final long registeredAt;
+
+	private final long since;
+
+	private final Set<String> earlierOwners;
+
+	private final Predicate<QueueKey> contested;
 
 	private byte @Nullable [] encoded;
 
 	private QueueKey(Kind kind, String route, List<String> filters, boolean declared) {
+		this(kind, route, filters, declared, 0, 0, Set.of(), UNCONTESTED);
+	}
+
+	private QueueKey(Kind kind, String route, List<String> filters, boolean declared, long registeredAt, long since,
+			Set<String> earlierOwners, Predicate<QueueKey> contested) {
 		this.kind = kind;
 		this.route = route;
 		this.filters = List.copyOf(filters);
 		this.declared = declared;
+		this.registeredAt = registeredAt;
+		this.since = since;
+		this.earlierOwners = earlierOwners;
+		this.contested = contested;
 	}
 
 	/**
-	 * The key of a route.
+	 * The key of a route that no {@link RouteHistory} knows.
 	 * @param declared whether it exists from the start, and is not registered at run time
 	 */
 	public static QueueKey ofRoute(String route, List<String> filters, boolean declared) {
 		return new QueueKey(Kind.ROUTE, route, filters, declared);
+	}
+
+	static QueueKey registered(String route, List<String> filters, boolean declared, long tick,
+			Predicate<QueueKey> contested) {
+		return new QueueKey(Kind.ROUTE, route, filters, declared, tick, tick, Set.of(), contested);
 	}
 
 	/** The key of a reader that takes what no route with this id takes. */
@@ -75,31 +102,38 @@ public final class QueueKey {
 		return this.declared;
 	}
 
-	/** Whether another route had one of the filters too, and so got its own copies. */
-	public boolean hasPeer(String route) {
-		return this.peers.contains(route);
+	/** The tick of the {@link RouteHistory} at which its route was registered. */
+	public long registeredAt() {
+		return this.registeredAt;
 	}
 
-	public synchronized void addPeers(Collection<String> routes) {
-		if (!this.peers.containsAll(routes)) {
-			Set<String> all = new TreeSet<>(this.peers);
-			all.addAll(routes);
-			this.peers = all;
-			this.encoded = null;
-		}
+	/** None of its records arrived before this tick. */
+	public long since() {
+		return this.since;
 	}
 
-	/** Forgets earlier peers, which is safe while it has no backlog. */
-	public synchronized void retainPeers(Collection<String> routes) {
-		Set<String> kept = new TreeSet<>(this.peers);
-		if (kept.retainAll(routes)) {
-			this.peers = kept;
-			this.encoded = null;
-		}
+	/** The ids of the routes that left its records unhandled to its route. */
+	public Set<String> earlierOwners() {
+		return this.earlierOwners;
 	}
 
-	Set<String> peers() {
-		return this.peers;
+	/** Whether its reader takes all records of an older key with the same recipient. */
+	public boolean continues(QueueKey older) {
+		return older == this || older.kind != Kind.ROUTE
+				|| (this.filters.containsAll(older.filters) && !this.contested.test(older));
+	}
+
+	QueueKey inheriting(QueueKey source, List<String> earlierIds) {
+		Set<String> owners = new TreeSet<>(source.earlierOwners);
+		owners.add(source.route);
+		owners.addAll(earlierIds);
+		return new QueueKey(this.kind, this.route, this.filters, this.declared, this.registeredAt, source.since, owners,
+				UNCONTESTED);
+	}
+
+	QueueKey at(long registeredAt, long since) {
+		return new QueueKey(this.kind, this.route, this.filters, this.declared, registeredAt, since, this.earlierOwners,
+				UNCONTESTED);
 	}
 
 	/** Equal for keys whose readers take each other's records. */
@@ -113,9 +147,13 @@ public final class QueueKey {
 			FieldWriter fields = new FieldWriter(64).writeByte(this.kind.code)
 				.writeText(this.route)
 				.writeBoolean(this.declared);
-			for (Collection<String> texts : List.of(this.filters, this.peers)) {
-				fields.writeInt(texts.size());
-				texts.forEach(fields::writeText);
+			writeTexts(fields, this.filters);
+			if (this.registeredAt == 0) {
+				fields.writeInt(0);
+			}
+			else {
+				writeTexts(fields.writeInt(TICKS).writeLong(this.registeredAt).writeLong(this.since),
+						this.earlierOwners);
 			}
 			known = fields.toByteArray();
 			this.encoded = known;
@@ -124,16 +162,34 @@ public final class QueueKey {
 	}
 
 	static QueueKey decode(byte[] encoded) {
+		return decode(encoded, new ArrayList<>());
+	}
+
+	/**
+	 * Reads a key of either format.
+	 * @param peers gets the routes that shared a filter with it, which format 1 lists
+	 */
+	static QueueKey decode(byte[] encoded, List<String> peers) {
 		FieldReader fields = new FieldReader(encoded);
 		Kind kind = Kind.ofCode(fields.readByte());
 		String route = fields.readText();
 		boolean declared = fields.readBoolean();
-		QueueKey key = new QueueKey(kind, route, texts(fields), declared);
-		key.addPeers(texts(fields));
-		return key;
+		List<String> filters = readTexts(fields);
+		int count = fields.readInt();
+		if (count == TICKS) {
+			return new QueueKey(kind, route, filters, declared, fields.readLong(), fields.readLong(),
+					new TreeSet<>(readTexts(fields)), UNCONTESTED);
+		}
+		Stream.generate(fields::readText).limit(count).forEach(peers::add);
+		return new QueueKey(kind, route, filters, declared);
 	}
 
-	private static List<String> texts(FieldReader fields) {
+	static void writeTexts(FieldWriter fields, Collection<String> texts) {
+		fields.writeInt(texts.size());
+		texts.forEach(fields::writeText);
+	}
+
+	static List<String> readTexts(FieldReader fields) {
 		return Stream.generate(fields::readText).limit(fields.readInt()).toList();
 	}
 

@@ -73,14 +73,21 @@ public final class QueueSweep {
 		}
 		boolean[] change = { false };
 		boolean intact = segment.scan(this.queues, (record) -> {
-			for (InboxQueue queue : record.owners()) {
-				if (!change[0] && isToBeSorted(record, queue)) {
-					byte[] value = segment.value(record);
-					change[0] = value == null || this.sorter.sort(queue.key, message(record, value)) != null;
-				}
+			List<QueueKey> waiting = change[0] ? List.of() : keysToSort(record);
+			if (!waiting.isEmpty()) {
+				byte[] value = segment.value(record);
+				change[0] = value == null || movesAny(waiting, message(record, value));
 			}
 		});
 		return change[0] || !intact;
+	}
+
+	private boolean movesAny(List<QueueKey> waiting, MqttDelivery message) {
+		return waiting.stream().anyMatch((key) -> this.sorter.sort(key, message, waiting) != null);
+	}
+
+	private List<QueueKey> keysToSort(InboxRecord<InboxQueue> record) {
+		return record.owners().stream().filter((queue) -> isToBeSorted(record, queue)).map(InboxQueue::key).toList();
 	}
 
 	private boolean isToBeSorted(InboxRecord<InboxQueue> record, InboxQueue queue) {
@@ -92,10 +99,14 @@ public final class QueueSweep {
 	}
 
 	private List<InboxQueue> reassign(InboxRecord<InboxQueue> record, byte[] value) {
+		List<QueueKey> waiting = keysToSort(record);
+		if (waiting.isEmpty()) {
+			return record.owners();
+		}
+		MqttDelivery message = message(record, value);
 		Set<InboxQueue> owners = new LinkedHashSet<>();
 		for (InboxQueue queue : record.owners()) {
-			List<QueueKey> keys = isToBeSorted(record, queue) ? this.sorter.sort(queue.key, message(record, value))
-					: null;
+			List<QueueKey> keys = isToBeSorted(record, queue) ? this.sorter.sort(queue.key, message, waiting) : null;
 			if (keys == null) {
 				owners.add(queue);
 			}
@@ -104,7 +115,7 @@ public final class QueueSweep {
 			}
 		}
 		if (owners.isEmpty()) {
-			this.sorter.dropped(message(record, value));
+			this.sorter.dropped(message);
 		}
 		return List.copyOf(owners);
 	}

@@ -20,6 +20,14 @@ public interface RecordSorter {
 	 */
 	@Nullable List<QueueKey> sort(QueueKey key, MqttDelivery message);
 
+	/**
+	 * The same for a record on disk, which may wait for several keys.
+	 * @param waiting all keys for which the record is being sorted
+	 */
+	default @Nullable List<QueueKey> sort(QueueKey key, MqttDelivery message, List<QueueKey> waiting) {
+		return sort(key, message);
+	}
+
 	/** Called when a record is dropped. */
 	void dropped(MqttDelivery message);
 

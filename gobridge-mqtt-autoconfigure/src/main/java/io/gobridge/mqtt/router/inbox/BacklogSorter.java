@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.router.inbox;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -13,10 +14,15 @@ import java.util.stream.Stream;
 import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.inbox.queue.QueueKey.Kind;
 import io.gobridge.mqtt.inbox.queue.RecordSorter;
+import io.gobridge.mqtt.inbox.queue.RouteHistory;
+import io.gobridge.mqtt.inbox.queue.RouteHistory.Period;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.plan.Coverage;
+import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.router.dispatch.RouteTable;
+import io.gobridge.mqtt.router.inbox.BacklogSuccession.Route;
+import io.gobridge.mqtt.router.inbox.BacklogSuccession.Routes;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,23 +51,26 @@ final class BacklogSorter implements RecordSorter {
 
 	private final Consumer<MqttDelivery> orphans;
 
-	/** The single route that is new to each filter of a missing route. */
-	private final Map<QueueKey, Map<TopicFilter, QueueKey>> heirs = new HashMap<>();
+	private final RouteHistory history;
 
-	private final Map<QueueKey, List<TopicFilter>> filters = new HashMap<>();
+	/** Read once, since a sweep must not change its mind halfway. */
+	private final List<Period> periods;
 
-	/** The routes that are not being removed, by id. */
-	private final Map<String, QueueKey> routes = new HashMap<>();
+	private final Routes routes;
+
+	private final Expectations expectations;
 
 	private final Set<QueueKey> known = new HashSet<>();
 
+	private final Map<QueueKey, List<TopicFilter>> filters = new HashMap<>();
+
+	private final Map<QueueKey, TakeoverPlan> plans = new HashMap<>();
+
 	private final Set<List<String>> announced = new HashSet<>();
 
-	/** Whether a missing route is not expected to appear any more. */
-	private final Predicate<QueueKey> gone;
-
 	BacklogSorter(RouteTable table, Map<RouteDispatch, RouteFeed> feeds, Coverage coverage, boolean graceOver,
-			Predicate<QueueKey> gone, WaitingKeyRegistry waiting, boolean deadLetters, Consumer<MqttDelivery> orphans) {
+			RouteHistory history, Expectations expectations, WaitingKeyRegistry waiting, boolean deadLetters,
+			Consumer<MqttDelivery> orphans) {
 		this.table = table;
 		this.feeds = feeds;
 		this.coverage = coverage;
@@ -69,19 +78,25 @@ final class BacklogSorter implements RecordSorter {
 		this.waiting = waiting;
 		this.deadLetters = deadLetters;
 		this.orphans = orphans;
-		this.gone = gone;
+		this.history = history;
+		this.periods = history.periods();
+		this.expectations = expectations;
+		List<Route> routes = new ArrayList<>();
 		for (RouteFeed feed : feeds.values()) {
 			this.known.add(feed.key);
 			if (!feed.isLeaving()) {
-				this.routes.put(feed.key.route(), feed.key);
+				RouteRegistration route = feed.dispatch.route().registration();
+				routes.add(new Route(feed.key, route.routedFilters(), route.formerly(),
+						route.definition().deduplicateBy() != null));
 			}
 		}
+		this.routes = new Routes(routes);
 	}
 
 	@Override
 	public boolean concerns(QueueKey key) {
 		return switch (key.kind()) {
-			case ROUTE -> namesake(key) != null || (this.gone.test(key) && !heirs(key).isEmpty());
+			case ROUTE -> plan(key).isReady();
 			case COVERED, UNMATCHED -> true;
 			case GIVEN_UP, DEAD_LETTER -> false;
 		};
@@ -98,7 +113,7 @@ final class BacklogSorter implements RecordSorter {
 			return false;
 		}
 		return switch (key.kind()) {
-			case ROUTE -> route == namesake(key) || heirs(key).containsValue(route);
+			case ROUTE -> plan(key).takers.contains(route);
 			case COVERED -> key.filters().isEmpty()
 					|| filters(key).anyMatch((covering) -> filters(route).anyMatch(covering::intersects));
 			case UNMATCHED -> true;
@@ -106,73 +121,50 @@ final class BacklogSorter implements RecordSorter {
 		};
 	}
 
-	/** The route that has the id now. */
-	private @Nullable QueueKey namesake(QueueKey key) {
-		return this.routes.get(key.route());
-	}
-
-	private Map<TopicFilter, QueueKey> heirs(QueueKey missing) {
-		return this.heirs.computeIfAbsent(missing, (absent) -> {
-			Map<TopicFilter, QueueKey> heirs = new LinkedHashMap<>();
-			QueueKey namesake = namesake(missing);
-			for (String filter : missing.filters()) {
-				List<QueueKey> candidates = (namesake != null && namesake.filters().contains(filter)) ? List.of()
-						: this.routes.values()
-							.stream()
-							.filter((route) -> route.filters().contains(filter) && !missing.hasPeer(route.route()))
-							.toList();
-				if (candidates.size() == 1) {
-					heirs.put(TopicFilter.of(filter), candidates.get(0));
-				}
-			}
-			return heirs;
-		});
+	private TakeoverPlan plan(QueueKey key) {
+		return this.plans.computeIfAbsent(key, TakeoverPlan::new);
 	}
 
 	private Stream<TopicFilter> filters(QueueKey key) {
-		return this.filters.computeIfAbsent(key, (absent) -> key.filters().stream().map(TopicFilter::of).toList())
-			.stream();
+		return this.filters.computeIfAbsent(key, (absent) -> RoutePeers.parse(key.filters())).stream();
 	}
 
 	@Override
 	public @Nullable List<QueueKey> sort(QueueKey key, MqttDelivery message) {
+		return sort(key, message, List.of(key));
+	}
+
+	@Override
+	public @Nullable List<QueueKey> sort(QueueKey key, MqttDelivery message, List<QueueKey> waiting) {
 		return switch (key.kind()) {
-			case ROUTE -> sortStranded(key, message.topic());
+			case ROUTE -> plan(key).sort(message.topic(), waiting);
 			case COVERED, UNMATCHED -> sortWaiting(key, message);
 			case GIVEN_UP, DEAD_LETTER -> null;
 		};
 	}
 
-	private @Nullable List<QueueKey> sortStranded(QueueKey key, String topic) {
-		QueueKey namesake = namesake(key);
-		if (namesake != null && filters(namesake).anyMatch((filter) -> filter.matches(topic))) {
-			return List.of(namesake);
-		}
-		List<QueueKey> heirs = heirs(key).entrySet()
-			.stream()
-			.filter((heir) -> heir.getKey().matches(topic))
-			.map(Map.Entry::getValue)
-			.distinct()
-			.toList();
-		if (!heirs.isEmpty()) {
-			heirs.forEach((heir) -> announce(key.route(), heir));
-			return heirs;
-		}
-		// An id that is generated at run time may belong to another handler by now.
-		return (namesake != null && key.isDeclared()) ? List.of(namesake) : null;
-	}
-
-	private void announce(String missing, QueueKey heir) {
-		if (!this.announced.add(List.of(missing, heir.route()))) {
+	private void announce(QueueKey backlog, Route heir) {
+		String owner = backlog.route();
+		if (!this.announced.add(List.of(owner, heir.id()))) {
 			return;
 		}
-		boolean deduplicates = this.feeds.values()
-			.stream()
-			.anyMatch((feed) -> feed.key == heir && feed.dispatch.route().definition().deduplicateBy() != null);
-		logger.atLevel(deduplicates ? Level.WARN : Level.INFO)
-			.log("Route '{}' takes over the backlog of route '{}', whose filter it has{}", heir.route(), missing,
-					deduplicates ? ". It does not know that route's de-duplication keys, so what was repeated "
-							+ "after a crash is handled again" : "");
+		if (heir.id().equals(owner)) {
+			logger.info("Route '{}' keeps the part of its backlog that its filters {} match", owner,
+					heir.key().filters());
+		}
+		else if (heir.claims(backlog)) {
+			logger.info("Route '{}' takes over the backlog of route '{}', which it formerly was", heir.id(), owner);
+		}
+		else {
+			logger.atLevel(heir.deduplicates() ? Level.WARN : Level.INFO)
+				.log("Route '{}' takes over the backlog of route '{}', as the only new route for its topics{}",
+						heir.id(), owner,
+						heir.deduplicates()
+								? ". It does not know that route's de-duplication keys, so what was repeated "
+										+ "after a crash is handled again. To prevent that, set gobridge.mqtt.routes["
+										+ heir.id() + "].formerly"
+								: "");
+		}
 	}
 
 	private @Nullable List<QueueKey> sortWaiting(QueueKey key, MqttDelivery message) {
@@ -218,6 +210,75 @@ final class BacklogSorter implements RecordSorter {
 	@Override
 	public void dropped(MqttDelivery message) {
 		this.orphans.accept(message);
+	}
+
+	/**
+	 * What is known about the routes that are missing.
+	 *
+	 * @param awaited whether a route that is registered at run time may still appear
+	 * @param givenUp the ids whose stranded records are becoming dead letters
+	 */
+	record Expectations(Predicate<String> awaited, Set<String> givenUp) {
+	}
+
+	/** The records of one route key, and the routes that may get them. */
+	private final class TakeoverPlan {
+
+		private final QueueKey key;
+
+		/** The keys of the routes that have to wait for these records. */
+		private final Set<QueueKey> takers = new HashSet<>();
+
+		private final Map<QueueKey, QueueKey> targets = new HashMap<>();
+
+		/**
+		 * Absent where nothing is to be decided, as for the backlog of a running route.
+		 */
+		private final @Nullable BacklogSuccession succession;
+
+		private final boolean mayInfer;
+
+		TakeoverPlan(QueueKey key) {
+			this.key = key;
+			Expectations expectations = BacklogSorter.this.expectations;
+			List<Route> claimants = BacklogSorter.this.routes.knownAs(key.route());
+			boolean givenUp = expectations.givenUp.contains(key.route());
+			for (Route route : claimants) {
+				if (!givenUp && route.id().equals(key.route()) && route.key().continues(key)) {
+					this.takers.add(route.key());
+				}
+			}
+			if (givenUp || !this.takers.isEmpty()) {
+				this.succession = null;
+				this.mayInfer = false;
+				return;
+			}
+			this.succession = new BacklogSuccession(key, BacklogSorter.this.history, BacklogSorter.this.periods,
+					BacklogSorter.this.routes);
+			this.succession.candidates().forEach((route) -> this.takers.add(route.key()));
+			boolean ownerMayReturn = !key.isDeclared() && claimants.isEmpty() && expectations.awaited.test(key.route());
+			this.mayInfer = !ownerMayReturn && this.succession.absentRuntimePeers().noneMatch(expectations.awaited);
+		}
+
+		/** Whether a sweep could move anything now. */
+		boolean isReady() {
+			return this.succession != null && this.succession.candidates()
+				.stream()
+				.anyMatch((route) -> this.mayInfer || route.claims(this.key));
+		}
+
+		@Nullable List<QueueKey> sort(String topic, List<QueueKey> waiting) {
+			List<Route> heirs = (this.succession != null) ? this.succession.heirs(topic, waiting, this.mayInfer)
+					: List.of();
+			return heirs.isEmpty() ? null : heirs.stream().map(this::target).toList();
+		}
+
+		private QueueKey target(Route heir) {
+			announce(this.key, heir);
+			return this.targets.computeIfAbsent(heir.key(),
+					(route) -> BacklogSorter.this.history.takeOver(this.key, route, heir.formerly()));
+		}
+
 	}
 
 }

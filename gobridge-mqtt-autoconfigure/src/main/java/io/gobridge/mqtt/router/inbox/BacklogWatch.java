@@ -85,9 +85,11 @@ final class BacklogWatch {
 			.degradations()
 			.begin(Reason.INBOX_STRANDED, id,
 					"the inbox holds " + messages + " messages for route '" + id
-							+ "', which does not exist or no longer has their filter",
-					"Bring the route back, add exactly one new route with its filter, or turn the messages into "
-							+ "dead letters with the mqtt endpoint. " + Runbook.INBOX_STRANDED);
+							+ "', which does not exist or has changed",
+					"Restore the route, set gobridge.mqtt.routes.<id>.formerly=" + id
+							+ " for a route that subscribes to "
+							+ "their topics and has not handled them, or turn them into dead letters with the mqtt endpoint. "
+							+ Runbook.INBOX_STRANDED);
 	}
 
 	static long count(List<QueueBacklog> backlogs, QueueKey.Kind... kinds) {

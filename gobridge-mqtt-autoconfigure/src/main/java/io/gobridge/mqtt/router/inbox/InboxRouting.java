@@ -16,9 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.deadletter.DeadLetter;
@@ -29,6 +27,7 @@ import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.inbox.queue.RecordSorter;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.plan.Coverage;
+import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.router.dispatch.BatchTiming;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.router.dispatch.RouteTable;
@@ -43,6 +42,7 @@ import io.gobridge.mqtt.router.support.WaitingTopic;
 import io.gobridge.mqtt.runtime.ClockSteps;
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,7 +110,7 @@ public final class InboxRouting {
 				executor, context.loop(), context.ports().degradations(), this::changed);
 		if (deadLetters != null) {
 			this.deadLetterFeeds.add(new DeadLetterFeed(context, this.inbox,
-					QueueKey.of(QueueKey.Kind.GIVEN_UP, List.of()), deadLetters, this::isOpen));
+					this.waiting.of(QueueKey.Kind.DEAD_LETTER, List.of()).get(0), deadLetters, limit, this::isOpen));
 		}
 		context.loop().schedule(() -> {
 			this.complete = true;
@@ -121,7 +121,9 @@ public final class InboxRouting {
 
 	private void changed() {
 		if (this.open && this.sorter != null) {
-			this.watch.update(this.inbox.backlogs(), this.graceOver);
+			List<QueueBacklog> backlogs = this.inbox.backlogs();
+			this.watch.update(backlogs, this.graceOver);
+			RoutePeers.prune(this.inbox.history(), backlogs);
 		}
 	}
 
@@ -136,17 +138,30 @@ public final class InboxRouting {
 
 	/** A route has been added. It begins to read after the next {@link #sort}. */
 	public void add(RouteDispatch route) {
-		RouteFeed feed = new RouteFeed(this.context, this.inbox, route, this.limit, this.clock, this::isOpen);
+		RouteRegistration registration = route.route().registration();
+		List<String> filters = registration.definition().filters().stream().map(TopicFilter::value).toList();
 		for (RouteFeed other : this.feeds.values()) {
-			if (!other.isLeaving() && !Collections.disjoint(feed.key.filters(), other.key.filters())) {
-				other.key.addPeers(List.of(feed.key.route()));
-				feed.key.addPeers(List.of(other.key.route()));
+			// It is being replaced, so it is no peer. Until it has left the table, both
+			// get the same records, which a route reads only once.
+			if (other.isLeaving() && other.key.filters().equals(filters)) {
+				this.inbox.history().end(other.key);
 			}
 		}
+		List<String> formerly = registration.formerly();
+		QueueKey key = this.inbox.history()
+			.begin(registration.id(), filters, registration.isDeclared(), (older) -> hasPeerAmong(older, formerly));
+		RouteFeed feed = new RouteFeed(this.context, this.inbox, route, key, this.limit, this.clock, this::isOpen);
 		this.feeds.put(route, feed);
 		if (this.stopping) {
 			feed.stop();
 		}
+	}
+
+	/** If so, a route may have handled some of its own backlog under a former id. */
+	private boolean hasPeerAmong(QueueKey backlog, List<String> ids) {
+		return !ids.isEmpty() && new RoutePeers(backlog, this.inbox.history().periods()).onAnyTopic()
+			.stream()
+			.anyMatch((peer) -> ids.contains(peer.id()));
 	}
 
 	/** A route was resumed. */
@@ -157,6 +172,7 @@ public final class InboxRouting {
 	/** A route was removed; called while its lanes are still paused, if they were. */
 	public void finish(RouteDispatch route) {
 		feed(route).finish();
+		this.inbox.history().end(feed(route).key);
 		if (!this.complete) {
 			this.unregistered.add(route.route().id());
 		}
@@ -171,12 +187,6 @@ public final class InboxRouting {
 	public void remove(RouteDispatch route) {
 		feed(route).close();
 		this.feeds.remove(route);
-		Set<String> ids = this.feeds.keySet().stream().map((other) -> other.route().id()).collect(Collectors.toSet());
-		for (RouteFeed other : this.feeds.values()) {
-			if (other.key.hasPeer(route.route().id()) && other.isEmpty()) {
-				other.key.retainPeers(ids);
-			}
-		}
 	}
 
 	private RouteFeed feed(RouteDispatch route) {
@@ -191,8 +201,8 @@ public final class InboxRouting {
 			Consumer<MqttDelivery> orphans) {
 		this.graceOver = graceOver;
 		Map<RouteDispatch, RouteFeed> feeds = new HashMap<>(this.feeds);
-		this.sorter = () -> new BacklogSorter(table, feeds, coverage, graceOver, gone(), this.waiting,
-				this.deadLetters != null, orphans);
+		this.sorter = () -> new BacklogSorter(table, feeds, coverage, graceOver, this.inbox.history(), expectations(),
+				this.waiting, this.deadLetters != null, orphans);
 		sortAgain();
 	}
 
@@ -204,10 +214,11 @@ public final class InboxRouting {
 	}
 
 	/** Fixed for one sweep, which must not change its mind halfway. */
-	private Predicate<QueueKey> gone() {
+	private BacklogSorter.Expectations expectations() {
 		boolean complete = this.complete;
 		Set<String> unregistered = Set.copyOf(this.unregistered);
-		return (key) -> complete || key.isDeclared() || unregistered.contains(key.route());
+		return new BacklogSorter.Expectations((id) -> !complete && !unregistered.contains(id),
+				Set.copyOf(this.deadLetterFeeds.stream().map(DeadLetterFeed::route).toList()));
 	}
 
 	/**
@@ -227,7 +238,7 @@ public final class InboxRouting {
 				keys = feed.keys;
 			}
 			else {
-				keys = new ArrayList<>(keys);
+				keys = (keys.size() == 1) ? new ArrayList<>(keys) : keys;
 				keys.add(feed.key);
 			}
 		}
@@ -320,12 +331,13 @@ public final class InboxRouting {
 					+ SessionSettings.prefix(this.context.settings().session()) + "dead-letter.store");
 		}
 		DeadLetterFeed feed = new DeadLetterFeed(this.context, this.inbox, QueueKey.givingUp(route), this.deadLetters,
-				this::isOpen);
+				this.limit, this::isOpen);
 		this.deadLetterFeeds.add(feed);
 		sortAgain();
 		return feed.done().whenComplete((count, failure) -> {
 			feed.close();
 			this.deadLetterFeeds.remove(feed);
+			sortAgain();
 		});
 	}
 

@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.inbox.queue;
 
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
@@ -30,25 +31,30 @@ class QueueKeyTests {
 	}
 
 	@Test
-	void routeIsStoredWithItsFiltersInOrderAndItsPeersSorted() {
-		QueueKey key = QueueKey.ofRoute("r", List.of("b", "a"), true);
-		key.addPeers(List.of("q", "p"));
+	void routeOfFormat1IsReadWithItsFiltersInOrderAndItsPeers() {
+		byte[] encoded = HexFormat.of()
+			.parseHex(
+					"00 0000000172 01 00000002 0000000162 0000000161 00000002 0000000170 0000000171".replace(" ", ""));
+		List<String> peers = new ArrayList<>();
 
-		assertThat(HexFormat.of().formatHex(key.encode())).isEqualTo(
-				"00 0000000172 01 00000002 0000000162 0000000161 00000002 0000000170 0000000171".replace(" ", ""));
-		assertThat(QueueKey.decode(key.encode()))
-			.extracting(QueueKey::route, QueueKey::isDeclared, QueueKey::filters, QueueKey::peers)
-			.containsExactly("r", true, List.of("b", "a"), Set.of("p", "q"));
+		assertThat(QueueKey.decode(encoded, peers))
+			.extracting(QueueKey::route, QueueKey::isDeclared, QueueKey::filters, QueueKey::since)
+			.containsExactly("r", true, List.of("b", "a"), 0L);
+		assertThat(peers).containsExactly("p", "q");
 	}
 
 	@Test
-	void changeOfPeersReachesTheStoredForm() {
-		QueueKey key = QueueFixture.route("route");
-		assertThat(QueueKey.decode(key.encode()).peers()).isEmpty();
-		key.addPeers(List.of("stays", "leaves"));
-		assertThat(QueueKey.decode(key.encode()).hasPeer("leaves")).isTrue();
-		key.retainPeers(List.of("stays", "other"));
-		assertThat(QueueKey.decode(key.encode()).peers()).containsExactly("stays");
+	void routeIsStoredWithItsTicksAndEarlierOwners() {
+		QueueKey key = QueueKey.registered("r", List.of("a"), true, 7, (older) -> false)
+			.inheriting(QueueKey.registered("q", List.of("a"), true, 3, (older) -> false), List.of("p"));
+
+		assertThat(HexFormat.of().formatHex(key.encode()))
+			.isEqualTo(("00 0000000172 01 00000001 0000000161 ffffffff 0000000000000007 0000000000000003 "
+					+ "00000002 0000000170 0000000171")
+				.replace(" ", ""));
+		assertThat(QueueKey.decode(key.encode()))
+			.extracting(QueueKey::route, QueueKey::registeredAt, QueueKey::since, QueueKey::earlierOwners)
+			.containsExactly("r", 7L, 3L, Set.of("p", "q"));
 	}
 
 	@Test

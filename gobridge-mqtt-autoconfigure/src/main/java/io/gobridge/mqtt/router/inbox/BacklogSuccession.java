@@ -1,0 +1,206 @@
+package io.gobridge.mqtt.router.inbox;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import io.gobridge.mqtt.inbox.queue.QueueKey;
+import io.gobridge.mqtt.inbox.queue.RouteHistory;
+import io.gobridge.mqtt.inbox.queue.RouteHistory.Period;
+import io.gobridge.mqtt.topic.TopicFilter;
+
+/**
+ * Who may get the records of one key whose route is missing or has changed. A record goes
+ * only to a route that subscribes to its topic, and that none of its ids makes a
+ * {@linkplain RoutePeers peer}. Among those it goes to the first of:
+ * <ol>
+ * <li>the route with its id,
+ * <li>the routes that name its id in {@code formerly},
+ * <li>the only new route with its filter or, if the owner was narrowed, with any filter.
+ * Every peer must still subscribe, or the new route could be that peer under a new id.
+ * </ol>
+ */
+final class BacklogSuccession {
+
+	private final QueueKey backlog;
+
+	private final List<TopicFilter> filters;
+
+	private final RoutePeers peers;
+
+	private final RouteHistory history;
+
+	private final Routes routes;
+
+	/** The routes that subscribe to some of its topics, without being mere peers. */
+	private final List<Route> candidates;
+
+	BacklogSuccession(QueueKey backlog, RouteHistory history, List<Period> periods, Routes routes) {
+		this.backlog = backlog;
+		this.filters = RoutePeers.parse(backlog.filters());
+		this.peers = new RoutePeers(backlog, periods);
+		this.history = history;
+		this.routes = routes;
+		Map<String, List<String>> peerFilters = new HashMap<>();
+		this.peers.certain().forEach((peer) -> peerFilters.put(peer.id(), peer.filters()));
+		this.candidates = routes.all()
+			.stream()
+			.filter((route) -> route.filters.stream().anyMatch(this::mayInherit))
+			.filter((route) -> route.claims(backlog) || !route.key.filters().equals(peerFilters.get(route.id())))
+			.toList();
+	}
+
+	List<Route> candidates() {
+		return this.candidates;
+	}
+
+	/** The peers that are registered at run time, and have not been yet. */
+	Stream<String> absentRuntimePeers() {
+		return this.peers.onAnyTopic()
+			.stream()
+			.filter((peer) -> !peer.declared() && this.routes.knownAs(peer.id()).isEmpty())
+			.map(Period::id);
+	}
+
+	/**
+	 * The routes that get a record; none if it stays stranded.
+	 * @param waiting the keys for which the same record is being sorted
+	 * @param mayInfer whether it may go to a route that does not claim it
+	 */
+	List<Route> heirs(String topic, List<QueueKey> waiting, boolean mayInfer) {
+		List<Route> subscribers = this.candidates.stream().filter((route) -> route.subscribes(topic)).toList();
+		if (subscribers.isEmpty()) {
+			return List.of();
+		}
+		List<Period> peers = this.peers.on(topic);
+		List<Route> claimants = claimants(subscribers);
+		if (claimants.isEmpty()) {
+			return mayInfer ? inferHeir(topic, subscribers, peers) : List.of();
+		}
+		// Ids and formerly are the application's word, which outweighs a suspicion.
+		Set<String> mayHaveHandled = ids(peers.stream().filter((peer) -> !peer.suspected()).toList());
+		for (QueueKey unhandled : waiting) {
+			mayHaveHandled.remove(unhandled.route());
+			mayHaveHandled.removeAll(unhandled.earlierOwners());
+		}
+		return claimants.stream()
+			.filter((route) -> !route.isAnyOf(mayHaveHandled) && !hasSwappedIds(route, peers))
+			.toList();
+	}
+
+	private List<Route> claimants(List<Route> subscribers) {
+		List<Route> namesake = subscribers.stream().filter((route) -> route.id().equals(this.backlog.route())).toList();
+		return namesake.isEmpty() ? subscribers.stream().filter((route) -> route.claims(this.backlog)).toList()
+				: namesake;
+	}
+
+	/** Whether the owner and a peer have each other's filters now. */
+	private boolean hasSwappedIds(Route claimant, List<Period> peers) {
+		if (!claimant.id().equals(this.backlog.route()) || claimant.hasFilters(this.backlog.filters())) {
+			return false;
+		}
+		return peers.stream()
+			.filter((peer) -> claimant.hasFilters(peer.filters()))
+			.flatMap((peer) -> this.routes.knownAs(peer.id()).stream())
+			.anyMatch((other) -> other.hasFilters(this.backlog.filters()));
+	}
+
+	private List<Route> inferHeir(String topic, List<Route> subscribers, List<Period> peers) {
+		Set<String> peerIds = ids(peers);
+		List<Route> newcomers = subscribers.stream().filter((route) -> !route.isAnyOf(peerIds)).toList();
+		List<String> vanished = peerIds.stream().filter((id) -> !this.routes.subscribes(id, topic)).toList();
+		if (!vanished.isEmpty()) {
+			// The doubt has to outlast a return of the peer.
+			newcomers.forEach((route) -> vanished.forEach((id) -> this.history.suspect(route.key, id)));
+			return List.of();
+		}
+		List<Route> sameFilter = newcomers.stream()
+			.filter((route) -> route.matching(topic).anyMatch(this.filters::contains))
+			.toList();
+		if (sameFilter.size() == 1) {
+			return sameFilter;
+		}
+		// Format 1 knew only the peers with the same filter.
+		boolean peersAreKnown = this.backlog.since() > 0;
+		boolean single = newcomers.size() == 1 && newcomers.get(0).matching(topic).anyMatch(this::mayInherit);
+		return (peersAreKnown && single) ? newcomers : List.of();
+	}
+
+	/** Only the same filter links a new route to one that has left no trace. */
+	private boolean mayInherit(TopicFilter filter) {
+		if (this.routes.knownAs(this.backlog.route()).isEmpty()) {
+			return this.filters.contains(filter);
+		}
+		return this.filters.stream().anyMatch(filter::intersects);
+	}
+
+	private static Set<String> ids(List<Period> periods) {
+		Set<String> ids = new HashSet<>();
+		periods.forEach((period) -> ids.add(period.id()));
+		return ids;
+	}
+
+	/** A route that is not being removed. */
+	record Route(QueueKey key, List<TopicFilter> filters, List<String> formerly, boolean deduplicates) {
+
+		String id() {
+			return this.key.route();
+		}
+
+		boolean claims(QueueKey backlog) {
+			return id().equals(backlog.route()) || this.formerly.contains(backlog.route());
+		}
+
+		private boolean isAnyOf(Set<String> ids) {
+			return ids.contains(id()) || this.formerly.stream().anyMatch(ids::contains);
+		}
+
+		private boolean hasFilters(List<String> filters) {
+			return this.key.filters().containsAll(filters);
+		}
+
+		private boolean subscribes(String topic) {
+			return matching(topic).findAny().isPresent();
+		}
+
+		private Stream<TopicFilter> matching(String topic) {
+			return this.filters.stream().filter((filter) -> filter.matches(topic));
+		}
+
+	}
+
+	/** The routes of a session, by their present and former ids. */
+	static final class Routes {
+
+		private final List<Route> all;
+
+		private final Map<String, List<Route>> byId = new HashMap<>();
+
+		Routes(Collection<Route> routes) {
+			this.all = List.copyOf(routes);
+			for (Route route : routes) {
+				Stream.concat(Stream.of(route.id()), route.formerly.stream())
+					.forEach((id) -> this.byId.computeIfAbsent(id, (absent) -> new ArrayList<>(1)).add(route));
+			}
+		}
+
+		List<Route> all() {
+			return this.all;
+		}
+
+		List<Route> knownAs(String id) {
+			return this.byId.getOrDefault(id, List.of());
+		}
+
+		private boolean subscribes(String id, String topic) {
+			return knownAs(id).stream().anyMatch((route) -> route.subscribes(topic));
+		}
+
+	}
+
+}
