@@ -6,10 +6,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
+import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.deadletter.WriteFailure;
+import io.gobridge.mqtt.router.AttemptContext;
+import io.gobridge.mqtt.router.lane.HandlerLife;
 import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterStatistics.DeadLetterOutcome;
@@ -22,6 +25,9 @@ import org.slf4j.LoggerFactory;
  * Writes the dead letters of a session. A record that the store refuses is cut down to
  * what it accepts. If that does not help, the whole record goes to the reserve store. If
  * there is none, or it refuses too, the message is left to the broker.
+ * <p>
+ * With an inbox, a record is durable there first, and the inbox writes it to the store.
+ * So a store that is full or down holds up neither a route nor the acknowledgements.
  */
 public final class DeadLetterWriter extends RetryingWriter {
 
@@ -56,22 +62,49 @@ public final class DeadLetterWriter extends RetryingWriter {
 		this.connection = connection;
 	}
 
-	/** Sets where {@link #writeUnrouted} puts a record on its way to the store. */
+	/** Sets where a record waits on its way to the store, unless it is of QoS 0. */
 	public void bufferIn(@Nullable Buffer buffer) {
 		this.buffer = buffer;
 	}
 
-	/**
-	 * Writes the record of a message that no route has. With an inbox it is durable there
-	 * first, or a store that is down would hold up the acknowledgements of all routes.
-	 * @see #write
-	 */
-	public CompletableFuture<DeadLetterMetadata> writeUnrouted(Supplier<DeadLetter> letter, BooleanSupplier owed) {
+	@Override
+	public CompletableFuture<DeadLetterMetadata> write(Supplier<DeadLetter> letter, BooleanSupplier owed,
+			@Nullable AttemptContext context) {
 		Buffer buffer = this.buffer;
-		return (buffer != null)
-				? CompletableFuture.supplyAsync(letter, Runnable::run)
-					.thenCompose((record) -> buffer.keep(record, owed).thenApply((kept) -> record.metadata()))
-				: write(letter, owed, null);
+		// The inbox takes only what is owed. Anything else gets one attempt at the store.
+		if (buffer == null || !owed.getAsBoolean()) {
+			return writeToStore(letter, owed, context);
+		}
+		return CompletableFuture.supplyAsync(letter, Runnable::run)
+			.thenCompose((record) -> buffer.keep(record, owed).thenApply((kept) -> record.metadata()));
+	}
+
+	@Override
+	CompletableFuture<DeadLetterMetadata> writeUntilStopped(DeadLetter letter, HandlerLife life,
+			AttemptContext context) {
+		if (!isBuffered() || life.isStopped()) {
+			return super.writeUntilStopped(letter, life, context);
+		}
+		return write(() -> letter, () -> true, context)
+			.exceptionallyCompose((closed) -> super.writeUntilStopped(letter, life, context));
+	}
+
+	@Override
+	boolean isBuffered() {
+		return this.buffer != null;
+	}
+
+	@Override
+	String subject() {
+		return "";
+	}
+
+	/** Reports a store that neither takes nor refuses a record, until it takes one. */
+	public void unanswered(Duration time) {
+		if (!isFailing()) {
+			degraded("the store has not answered for " + time.toSeconds() + " s",
+					"They wait in the inbox. Check the dead-letter store. " + Runbook.STORE_FULL);
+		}
 	}
 
 	@Override
@@ -123,7 +156,7 @@ public final class DeadLetterWriter extends RetryingWriter {
 			divert(write, reserve);
 		}
 		else {
-			if (write.owed.getAsBoolean()) {
+			if (!isBuffered() && write.owed.getAsBoolean()) {
 				this.left.set(true);
 			}
 			write.giveUp(failure);

@@ -75,7 +75,7 @@ public final class PoisonMessages {
 			tell(message, "acknowledged and dropped");
 			return CompletableFuture.completedFuture(null);
 		}
-		return writes.writeUnrouted(() -> letter(message), owed)
+		return writes.write(() -> letter(message), owed, null)
 			.thenAccept((letter) -> tell(message, kept(letter) + " and acknowledged"));
 	}
 

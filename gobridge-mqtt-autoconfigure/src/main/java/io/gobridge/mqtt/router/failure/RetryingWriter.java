@@ -39,6 +39,8 @@ public abstract class RetryingWriter {
 
 	private static final Duration LAST_PROBE_DELAY = Duration.ofMinutes(1);
 
+	private static final String WAIT_IN_INBOX = "They wait in the inbox, at QoS 0 they are dropped; the write is tried again.";
+
 	/** QoS 0 has no window to bound it. */
 	private static final int QOS0_AT_A_TIME = 256;
 
@@ -67,6 +69,19 @@ public abstract class RetryingWriter {
 	/** Completes if the store works. */
 	abstract CompletableFuture<?> probe();
 
+	/** Tells its problems from those of another store. */
+	abstract String subject();
+
+	/** Whether its records are durable in the inbox while they wait for the store. */
+	boolean isBuffered() {
+		return false;
+	}
+
+	/** Whether the last write has failed in a way that may pass. */
+	public boolean isFailing() {
+		return this.failing;
+	}
+
 	/** Begins a life of the session: the timers of the previous one are gone. */
 	public void start() {
 		this.probing.set(false);
@@ -81,6 +96,12 @@ public abstract class RetryingWriter {
 	 * given up
 	 */
 	public CompletableFuture<DeadLetterMetadata> write(Supplier<DeadLetter> letter, BooleanSupplier owed,
+			@Nullable AttemptContext context) {
+		return writeToStore(letter, owed, context);
+	}
+
+	/** The same as {@link #write}, never by way of the inbox. */
+	public final CompletableFuture<DeadLetterMetadata> writeToStore(Supplier<DeadLetter> letter, BooleanSupplier owed,
 			@Nullable AttemptContext context) {
 		try {
 			Write write = new Write(letter.get(), owed, null, context);
@@ -121,7 +142,7 @@ public abstract class RetryingWriter {
 			return CompletableFuture
 				.failedFuture(new IllegalStateException("Too many dead letters of QoS 0 messages at a time"));
 		}
-		CompletableFuture<DeadLetterMetadata> written = write(() -> record, () -> false, context);
+		CompletableFuture<DeadLetterMetadata> written = writeToStore(() -> record, () -> false, context);
 		written.whenComplete((metadata, failure) -> this.qos0.release(permits));
 		return written;
 	}
@@ -129,7 +150,7 @@ public abstract class RetryingWriter {
 	/** Called when the store has taken a record or answered a probe. */
 	void succeeded() {
 		this.failing = false;
-		this.context.ports().degradations().end(Degradation.Reason.DEAD_LETTERS, "");
+		this.context.ports().degradations().end(Degradation.Reason.DEAD_LETTERS, subject());
 	}
 
 	/** Called when the store will never take a record, which shows that it works. */
@@ -138,10 +159,13 @@ public abstract class RetryingWriter {
 	}
 
 	void degraded(WriteFailure failure, String meanwhile) {
+		degraded(failure.problem(), meanwhile + " " + failure.remedy());
+	}
+
+	void degraded(String problem, String remedy) {
 		this.context.ports()
 			.degradations()
-			.begin(Degradation.Reason.DEAD_LETTERS, "", "dead letters cannot be written: " + failure.problem(),
-					meanwhile + " " + failure.remedy());
+			.begin(Degradation.Reason.DEAD_LETTERS, subject(), "dead letters cannot be written: " + problem, remedy);
 	}
 
 	private void probeAfter(Backoff backoff) {
@@ -211,14 +235,17 @@ public abstract class RetryingWriter {
 
 		/** Ends a write that no store will take, so that other messages can continue. */
 		void giveUp(WriteFailure failure) {
-			degraded(failure, "These messages are left to the broker, unacknowledged, and all others are handled.");
+			degraded(failure, isBuffered() ? WAIT_IN_INBOX
+					: "These messages are left to the broker, unacknowledged, and all others are handled.");
 			scheduleIf(insists(), failure);
 		}
 
 		/** Schedules another attempt, if the broker still waits. */
 		void retry(WriteFailure failure) {
-			degraded(failure, "Messages that cannot be handled stay unacknowledged, at QoS 0 they are dropped; "
-					+ "the write is tried again.");
+			degraded(failure,
+					isBuffered() ? WAIT_IN_INBOX
+							: "Messages that cannot be handled stay unacknowledged, at QoS 0 they are dropped; "
+									+ "the write is tried again.");
 			RetryingWriter.this.failing = true;
 			if (RetryingWriter.this.probing.compareAndSet(false, true)) {
 				probeAfter(new Backoff(FIRST_DELAY, LAST_PROBE_DELAY));

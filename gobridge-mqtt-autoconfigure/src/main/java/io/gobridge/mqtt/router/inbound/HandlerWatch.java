@@ -177,7 +177,7 @@ public final class HandlerWatch {
 			}
 		}
 		Consumer<Participant> ifBegun = (delivery) -> {
-			if (delivery.attempts() > 0) {
+			if (delivery.attempts() > 0 && !waitsForStore(delivery)) {
 				visitor.accept(delivery);
 			}
 		};
@@ -188,6 +188,17 @@ public final class HandlerWatch {
 		}
 		this.begun = next;
 		return stuck;
+	}
+
+	/** Whether its handler is done, and a store that is reported itself holds it up. */
+	private boolean waitsForStore(Participant delivery) {
+		if (!(delivery instanceof RoutedDelivery routed) || !routed.isSettled()) {
+			return false;
+		}
+		InboxRouting inbox = this.inbox.get();
+		return (inbox != null && inbox.isBlocked()) || this.degradations.current()
+			.stream()
+			.anyMatch((problem) -> problem.reason() == Degradation.Reason.DEAD_LETTERS);
 	}
 
 	private boolean waitsOutOutage(String route) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
@@ -11,6 +12,7 @@ import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.deadletter.DeadLetterCodec;
+import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.inbox.queue.InboxEntry;
@@ -20,13 +22,19 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.router.failure.DeadLetterWriter;
 import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.runtime.LogLimit;
+import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Turns a backlog into dead letters: messages that no route could get, or that of a
- * missing route when an operator asks for it.
+ * Writes a backlog to the dead-letter store: finished dead letters, messages that no
+ * route could get, or those of a missing route when an operator asks for it.
  */
 final class DeadLetterFeed {
+
+	private static final Logger logger = LoggerFactory.getLogger(DeadLetterFeed.class);
 
 	private static final int AT_A_TIME = 64;
 
@@ -38,12 +46,16 @@ final class DeadLetterFeed {
 
 	private final BooleanSupplier open;
 
+	private final LogLimit limit;
+
+	private final String route;
+
 	private final InboxReader reader;
 
 	/** Completes with the number of dead letters once nothing is left. */
 	private final CompletableFuture<Long> done = new CompletableFuture<>();
 
-	/** Only for the session's thread, like the two fields below. */
+	/** Only for the session's thread, like the five fields below. */
 	private int writing;
 
 	private long written;
@@ -51,36 +63,67 @@ final class DeadLetterFeed {
 	/** They keep their places, so that the rest of the backlog stays on disk. */
 	private final List<InboxEntry> refused = new ArrayList<>();
 
-	private volatile boolean idle = true;
+	private boolean watching;
+
+	private long answers;
+
+	private int writtenWhileStopping;
 
 	private volatile boolean stopping;
 
-	DeadLetterFeed(RouterContext context, Inbox inbox, QueueKey key, DeadLetterWriter writer, BooleanSupplier open) {
+	DeadLetterFeed(RouterContext context, Inbox inbox, QueueKey key, DeadLetterWriter writer, LogLimit limit,
+			BooleanSupplier open) {
 		this.context = context;
 		this.writer = writer;
+		this.limit = limit;
+		this.route = key.route();
 		this.open = open;
 		this.reader = inbox.reader(key, () -> context.loop().execute(this::pump));
 	}
 
 	@RunsOn(RunsOn.Kind.SESSION)
 	private void pump() {
-		while (!this.stopping && this.writing + this.refused.size() < AT_A_TIME) {
+		while (mayWrite() && this.writing + this.refused.size() < AT_A_TIME) {
 			InboxEntry entry = this.reader.poll();
 			if (entry == null) {
 				break;
 			}
+			this.writtenWhileStopping += this.stopping ? 1 : 0;
 			write(entry);
 		}
-		this.idle = this.writing == 0;
-		if (this.idle && this.reader.isExhausted()) {
+		if (this.writing == 0 && this.reader.isExhausted()) {
 			this.done.complete(this.written);
 		}
+		watch();
+	}
+
+	/** A stop still stores the dead letters of the last handlers, but no backlog. */
+	private boolean mayWrite() {
+		boolean flushing = this.route.isEmpty() && this.writtenWhileStopping < this.context.settings().receiveMaximum();
+		return !this.stopping || (flushing && this.open.getAsBoolean());
+	}
+
+	/** No route waits for these writes, so nothing else would notice a silent store. */
+	private void watch() {
+		if (this.watching || this.writing == 0) {
+			return;
+		}
+		this.watching = true;
+		long before = this.answers;
+		Duration patience = this.context.settings().stuckAfter();
+		this.context.loop().schedule(() -> {
+			this.watching = false;
+			if (this.answers == before && this.open.getAsBoolean()) {
+				this.writer.unanswered(patience);
+			}
+			watch();
+		}, patience);
 	}
 
 	private void write(InboxEntry entry) {
 		this.writing++;
-		this.writer.write(() -> letter(entry), this.open, null)
-			.whenComplete((metadata, failure) -> this.context.loop().execute(() -> written(entry, failure)));
+		this.writer.writeToStore(() -> letter(entry), this.open, null)
+			.whenComplete((metadata, failure) -> this.context.loop().execute(() -> written(entry, metadata, failure)));
 	}
 
 	private void retryRefused() {
@@ -89,11 +132,15 @@ final class DeadLetterFeed {
 		pump();
 	}
 
-	private void written(InboxEntry entry, @Nullable Throwable failure) {
-		this.writing--;
-		if (failure == null) {
+	private void written(InboxEntry entry, @Nullable DeadLetterMetadata letter, @Nullable Throwable failure) {
+		this.answers++;
+		if (letter != null) {
 			this.written++;
 			this.reader.settle(entry);
+			// A finished dead letter was logged by whoever gave its message up.
+			if (entry.key().kind() != QueueKey.Kind.DEAD_LETTER) {
+				log(letter);
+			}
 		}
 		else {
 			// The writer has reported why.
@@ -101,9 +148,30 @@ final class DeadLetterFeed {
 				this.context.loop().schedule(this::retryRefused, RETRY_DELAY);
 			}
 			this.refused.add(entry);
-			this.done.completeExceptionally(failure);
+			this.done.completeExceptionally(Objects.requireNonNull(failure));
 		}
+		this.writing--;
 		pump();
+	}
+
+	private void log(DeadLetterMetadata letter) {
+		String session = this.context.settings().session();
+		String source = source(letter);
+		this.limit.log(List.of("given up", source),
+				(first) -> logger.warn(
+						"Session '{}': messages of {} become dead letters: the one on {} is {}. "
+								+ "The endpoint 'mqttdeadletters' can give them to a route again",
+						session, source, TopicNames.printable(letter.topic()), letter.id()),
+				(rest) -> logger.warn("Session '{}': {} more messages of {} became dead letters in the last {} s",
+						session, rest, source, LogLimit.WINDOW.toSeconds()));
+	}
+
+	private static String source(DeadLetterMetadata letter) {
+		if (letter.route() != null) {
+			return "the missing route '" + letter.route() + "'";
+		}
+		String filter = letter.removedFilter();
+		return (filter != null) ? "the removed filter '" + filter + "'" : "a removed filter";
 	}
 
 	/** The form in which a finished dead letter passes through the inbox. */
@@ -129,8 +197,18 @@ final class DeadLetterFeed {
 		return this.done;
 	}
 
+	/** The id of the route whose backlog it gives up, or empty. */
+	String route() {
+		return this.route;
+	}
+
+	/**
+	 * Whether a stop has nothing to wait for. What the store lacks stays in the inbox.
+	 */
+	@RunsOn(RunsOn.Kind.SESSION)
 	boolean isIdle() {
-		return this.idle;
+		boolean drained = this.reader.isHeld() || (!this.reader.isExpecting() && this.reader.isExhausted());
+		return this.writer.isFailing() || (this.writing == 0 && (drained || !mayWrite() || !this.refused.isEmpty()));
 	}
 
 	void stop() {
