@@ -3,6 +3,7 @@ package io.gobridge.mqtt.inbox;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 import io.gobridge.mqtt.inbox.log.InboxHealth;
 import io.gobridge.mqtt.inbox.log.InboxLog;
@@ -12,6 +13,7 @@ import io.gobridge.mqtt.inbox.log.Segment;
 import io.gobridge.mqtt.inbox.queue.InboxQueue;
 import io.gobridge.mqtt.inbox.queue.JournalReplay;
 import io.gobridge.mqtt.inbox.queue.QueueBacklog;
+import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.inbox.queue.QueueTable;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.Degradations;
@@ -54,9 +56,13 @@ public final class ClosedInbox implements AutoCloseable {
 	 * deleted after its copy is durable, so a crash repeats at most that one.
 	 */
 	public void moveTo(ClosedInbox target) {
+		UnaryOperator<QueueKey> keys = target.queues.history().append(this.queues.history());
 		try {
+			// Before any record, whose key means nothing without the history.
+			target.log.markDirty();
+			target.log.checkpoint(false);
 			for (Segment<InboxQueue> segment : List.copyOf(this.log.segments().values())) {
-				copy(segment, target);
+				copy(segment, target, keys);
 				target.log.checkpoint(false);
 				this.log.remove(segment);
 				this.log.checkpoint(true);
@@ -68,7 +74,8 @@ public final class ClosedInbox implements AutoCloseable {
 		}
 	}
 
-	private void copy(Segment<InboxQueue> segment, ClosedInbox target) throws IOException {
+	private void copy(Segment<InboxQueue> segment, ClosedInbox target, UnaryOperator<QueueKey> keys)
+			throws IOException {
 		List<InboxRecord<InboxQueue>> records = new ArrayList<>();
 		List<byte[]> values = new ArrayList<>();
 		long[] bytes = { 0 };
@@ -77,7 +84,8 @@ public final class ClosedInbox implements AutoCloseable {
 			byte[] value = queues.isEmpty() ? null : segment.value(record);
 			if (value != null) {
 				records.add(target.log.newRecord(record.receivedAt(),
-						queues.stream().map((queue) -> target.queues.appendingTo(queue.key())).toList(), value));
+						queues.stream().map((queue) -> target.queues.appendingTo(keys.apply(queue.key()))).toList(),
+						value));
 				values.add(value);
 				bytes[0] += record.size();
 			}

@@ -34,6 +34,7 @@ import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.inbox.queue.QueueSweep;
 import io.gobridge.mqtt.inbox.queue.QueueTable;
 import io.gobridge.mqtt.inbox.queue.RecordSorter;
+import io.gobridge.mqtt.inbox.queue.RouteHistory;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.Degradations;
@@ -233,6 +234,11 @@ public final class Inbox {
 	/** The backlogs, oldest queue first. Settlements show within half a second. */
 	public List<QueueBacklog> backlogs() {
 		return this.queues.backlogs();
+	}
+
+	/** A change of it is stored by the checkpoint after the next {@link #sort}. */
+	public RouteHistory history() {
+		return this.queues.history();
 	}
 
 	/** Stores the progress and releases the directory. May be called again. */

@@ -79,7 +79,7 @@ public final class InboxReadScheduler {
 			if (reader.key == key) {
 				return reader;
 			}
-			if (key.kind() != QueueKey.Kind.ROUTE || reader.key.filters().containsAll(key.filters())) {
+			if (reader.key.continues(key)) {
 				found = reader;
 			}
 		}
@@ -115,11 +115,7 @@ public final class InboxReadScheduler {
 		List<InboxQueue> unassigned = new ArrayList<>();
 		for (InboxQueue queue : this.queues.all()) {
 			assign(queue);
-			InboxReader reader = queue.reader;
-			if (reader != null) {
-				queue.key.addPeers(reader.key.peers());
-			}
-			else if (queue.backlog() > 0) {
+			if (queue.reader == null && queue.backlog() > 0) {
 				unassigned.add(queue);
 			}
 		}

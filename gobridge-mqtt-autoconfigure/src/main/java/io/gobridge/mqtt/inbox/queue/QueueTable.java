@@ -16,6 +16,11 @@ import org.jspecify.annotations.Nullable;
 /** The queues of an inbox. Only for its thread, except for {@link #backlogs()}. */
 public final class QueueTable implements OwnerTable<InboxQueue> {
 
+	/** Stands where format 1 has the number of queues, and announces the history. */
+	private static final int HISTORY = -1;
+
+	private final RouteHistory history = new RouteHistory();
+
 	private final Map<Long, InboxQueue> byNumber = new ConcurrentSkipListMap<>();
 
 	/** The queue to which the new records of a key are appended. */
@@ -25,6 +30,10 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 
 	/** The first number that the checkpoint did not know. */
 	private long firstNewNumber = 1;
+
+	public RouteHistory history() {
+		return this.history;
+	}
 
 	Collection<InboxQueue> all() {
 		return this.byNumber.values();
@@ -82,7 +91,7 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 		this.nextNumber = Math.max(this.nextNumber, number + 1);
 		long next = (number < this.firstNewNumber) ? checkpointEnd : 0;
 		return this.byNumber.computeIfAbsent(number,
-				(absent) -> new InboxQueue(number, QueueKey.decode(encodedKey), next));
+				(absent) -> new InboxQueue(number, this.history.restore(encodedKey), next));
 	}
 
 	/** Leaves out an appending queue without a backlog, which recovery can recreate. */
@@ -91,7 +100,8 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 		List<InboxQueue> listed = all().stream()
 			.filter((queue) -> queue.backlog() > 0 || this.appending.get(queue.key) != queue)
 			.toList();
-		checkpoint.writeLong(this.nextNumber).writeInt(listed.size());
+		this.history.write(checkpoint.writeLong(this.nextNumber).writeInt(HISTORY));
+		checkpoint.writeInt(listed.size());
 		for (InboxQueue queue : listed) {
 			queue.writeProgress(checkpoint.writeLong(queue.number).writeBytes(queue.key.encode()));
 		}
@@ -101,8 +111,13 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 	public Map<Long, InboxQueue> read(FieldReader checkpoint) {
 		this.nextNumber = checkpoint.readLong();
 		this.firstNewNumber = this.nextNumber;
-		for (int count = checkpoint.readInt(); count > 0; count--) {
-			InboxQueue queue = new InboxQueue(checkpoint.readLong(), QueueKey.decode(checkpoint.readBytes()), 0);
+		int count = checkpoint.readInt();
+		if (count == HISTORY) {
+			this.history.read(checkpoint);
+			count = checkpoint.readInt();
+		}
+		for (; count > 0; count--) {
+			InboxQueue queue = new InboxQueue(checkpoint.readLong(), this.history.restore(checkpoint.readBytes()), 0);
 			queue.readProgress(checkpoint);
 			this.byNumber.put(queue.number, queue);
 		}

@@ -15,7 +15,6 @@ import io.gobridge.mqtt.inbox.queue.InboxEntry;
 import io.gobridge.mqtt.inbox.queue.InboxReader;
 import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.message.MqttDelivery;
-import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.route.RouteState;
 import io.gobridge.mqtt.router.dispatch.BatchTiming;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
@@ -27,7 +26,6 @@ import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.ClockSteps;
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.Mutex;
-import io.gobridge.mqtt.topic.TopicFilter;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,9 +85,8 @@ final class RouteFeed {
 	/** Whether the inbox is switched off, and this route has read all of its backlog. */
 	private volatile boolean bypassed;
 
-	RouteFeed(RouterContext context, Inbox inbox, RouteDispatch dispatch, LogLimit limit, ClockSteps clock,
+	RouteFeed(RouterContext context, Inbox inbox, RouteDispatch dispatch, QueueKey key, LogLimit limit, ClockSteps clock,
 			BooleanSupplier open) {
-		RouteRegistration registration = dispatch.route().registration();
 		this.context = context;
 		this.dispatch = dispatch;
 		this.route = List.of(dispatch);
@@ -98,9 +95,7 @@ final class RouteFeed {
 		this.clock = clock;
 		this.open = open;
 		this.window = context.settings().receiveMaximum();
-		this.key = QueueKey.ofRoute(registration.id(),
-				registration.definition().filters().stream().map(TopicFilter::value).toList(),
-				registration.isDeclared());
+		this.key = key;
 		this.keys = List.of(this.key);
 		dispatch.batchesEndWhen(this::isFull);
 		dispatch.recordCalls(new JournalRecorder(inbox.journal(), SuspectTurns.OF_PROCESS, dispatch.life()::isStopped));
