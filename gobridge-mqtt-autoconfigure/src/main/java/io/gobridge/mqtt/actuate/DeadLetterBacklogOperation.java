@@ -22,12 +22,12 @@ record DeadLetterBacklogOperation(MqttSessionParts parts, String route) {
 	private static final Logger logger = LoggerFactory.getLogger(DeadLetterBacklogOperation.class);
 
 	WebEndpointResponse<Object> run(boolean routeExists) {
-		if (routeExists) {
+		InboxSnapshot inbox = this.parts.router().inbox();
+		RouteBacklog backlog = (inbox != null) ? inbox.routes().get(this.route) : null;
+		if (routeExists && (backlog == null || !backlog.missing())) {
 			return Responses.conflict("Route '" + this.route + "' exists and handles its own backlog. Resume it if it "
 					+ "is paused, or remove it first");
 		}
-		InboxSnapshot inbox = this.parts.router().inbox();
-		RouteBacklog backlog = (inbox != null) ? inbox.routes().get(this.route) : null;
 		if (backlog == null) {
 			return Responses.notFound();
 		}

@@ -140,6 +140,7 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 
 	private void add(RouteRegistration route) {
 		check(route);
+		FormerIdCheck.check(route, this.routes.values());
 		demands(route.session()).add(route);
 		this.routes.put(route.id(), route);
 	}

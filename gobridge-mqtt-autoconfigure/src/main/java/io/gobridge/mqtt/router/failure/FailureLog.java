@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 
+import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.WriteFailure;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttFailureDecision;
@@ -89,8 +90,19 @@ public final class FailureLog {
 		this.limit.logFirst("unclaimed",
 				() -> logger.warn(
 						"Session '{}': a message on {} waits in the store for route '{}', which is not registered or "
-								+ "no longer wants this topic. It stays there until the route takes it",
+								+ "no longer wants this topic. It stays there until the route takes it. After a "
+								+ "rename, add its id to gobridge.mqtt.routes.<new id>.formerly",
 						this.session, TopicNames.printable(topic), route));
+	}
+
+	/** Logs that a stored message has used up its retries waiting for its route. */
+	void unclaimedGivenUp(DeadLetterMetadata letter) {
+		this.limit.log(List.of(String.valueOf(letter.route()), "unclaimed"), (first) -> logger.error(
+				"Session '{}': route '{}' has not returned for its stored message on {}, which is dead letter {}",
+				this.session, letter.route(), TopicNames.printable(letter.topic()), letter.id()),
+				(rest) -> logger.error(
+						"Session '{}': {} more stored messages for route '{}' became dead letters in the last {} s",
+						this.session, rest, letter.route(), LogLimit.WINDOW.toSeconds()));
 	}
 
 	/**

@@ -289,13 +289,14 @@ public final class StoredRetries {
 
 	private void retry(StoredRetry stored) {
 		DeadLetterMetadata metadata = stored.message().metadata();
-		// It may have been stored under an earlier name of the session.
-		StoredRetry message = new StoredRetry(stored.message().reassign(this.session, metadata.route()),
-				stored.retries(), stored.taken());
 		RouteTable table = this.routes.get();
-		RouteDispatch route = table.matching(metadata.topic())
-			.stream()
-			.filter((matching) -> matching.route().id().equals(metadata.route()))
+		List<RouteDispatch> matching = table.matching(metadata.topic());
+		String id = RouteSuccessor.of(metadata.route(), matching);
+		// It may have been stored under an earlier name of the session or route.
+		StoredRetry message = new StoredRetry(stored.message().reassign(this.session, id), stored.retries(),
+				stored.taken());
+		RouteDispatch route = matching.stream()
+			.filter((subscriber) -> subscriber.route().id().equals(id))
 			.findFirst()
 			.orElse(null);
 		this.underWay.put(message.id(), message);
@@ -381,8 +382,7 @@ public final class StoredRetries {
 	 */
 	private void later(StoredRetry message, DeadLetter failed) {
 		if (isLast(message)) {
-			keep(message, failed, (none) -> {
-			});
+			keep(message, failed, this.log::unclaimedGivenUp);
 			return;
 		}
 		Instant due = this.clock.now().plus(this.later.delays().delayAfter(message.retries() + 2));
@@ -476,6 +476,11 @@ public final class StoredRetries {
 					write.retry(failure);
 				}
 			});
+		}
+
+		@Override
+		String subject() {
+			return "retries";
 		}
 
 		@Override

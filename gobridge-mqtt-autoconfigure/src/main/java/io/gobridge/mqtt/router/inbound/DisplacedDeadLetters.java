@@ -59,9 +59,9 @@ final class DisplacedDeadLetters {
 					this.session, filter, TopicNames.printable(entry.topic()));
 		}
 		this.writes
-			.writeUnrouted(() -> DeadLetter.of(entry.delivery, DeadLetterCode.SUBSCRIPTION_REMOVED, this.clock.now())
+			.write(() -> DeadLetter.of(entry.delivery, DeadLetterCode.SUBSCRIPTION_REMOVED, this.clock.now())
 				.removedFilter(filter)
-				.build(), () -> !entry.isStale())
+				.build(), () -> !entry.isStale(), null)
 			.thenAccept((metadata) -> {
 				logger.debug("Session '{}': a message on '{}' of the removed filter '{}' is dead letter {}",
 						this.session, LogText.escaped(entry.topic()), filter, metadata.id());

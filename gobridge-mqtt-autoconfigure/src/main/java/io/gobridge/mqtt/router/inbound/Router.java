@@ -19,9 +19,11 @@ import io.gobridge.mqtt.router.dispatch.BatchTiming;
 import io.gobridge.mqtt.router.dispatch.BrokerWindow;
 import io.gobridge.mqtt.router.dispatch.Redelivery;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
+import io.gobridge.mqtt.router.dispatch.RouteTable;
 import io.gobridge.mqtt.router.failure.DeadLetterWriter;
 import io.gobridge.mqtt.router.failure.FailureLog;
 import io.gobridge.mqtt.router.failure.PoisonMessages;
+import io.gobridge.mqtt.router.failure.RouteSuccessor;
 import io.gobridge.mqtt.router.failure.StoredRetries;
 import io.gobridge.mqtt.router.inbox.InboxRouting;
 import io.gobridge.mqtt.router.lane.LaneSettings;
@@ -349,8 +351,9 @@ public final class Router implements InboundFlow {
 	 * and otherwise with what the handler threw
 	 */
 	public CompletableFuture<Void> redrive(MqttDelivery delivery, @Nullable String route) {
-		return Redelivery.begin(delivery, route,
-				this.dispatcher.isQuiesced() ? List.of() : this.dispatcher.table().running(delivery.topic()));
+		RouteTable table = this.dispatcher.table();
+		return Redelivery.begin(delivery, RouteSuccessor.of(route, table.matching(delivery.topic())),
+				this.dispatcher.isQuiesced() ? List.of() : table.running(delivery.topic()));
 	}
 
 	@Override

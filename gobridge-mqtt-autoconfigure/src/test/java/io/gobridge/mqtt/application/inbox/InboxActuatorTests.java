@@ -165,6 +165,20 @@ class InboxActuatorTests {
 	}
 
 	@Test
+	void anOperatorGivesUpWhatARouteNoLongerSubscribesTo() {
+		leaveBacklog(5);
+		application().withBean(MovedReadings.class).run((context) -> {
+			awaitStranded(context, 5);
+			assertThat(deadLetter(context, "readings").getStatus()).isEqualTo(202);
+			awaitStranded(context, 0);
+			assertThat(context.getBean(MqttDeadLetters.class).list(DeadLetterFilter.ALL, null, 10))
+				.extracting(DeadLetterMetadata::code)
+				.hasSize(5)
+				.containsOnly(DeadLetterCode.ROUTE_MISSING);
+		});
+	}
+
+	@Test
 	void theRequestDoesNotWaitForAFullDeadLetterStore() {
 		leaveBacklog(20);
 		application().withPropertyValues("gobridge.mqtt.dead-letter.max-records=5").run((context) -> {
@@ -270,6 +284,15 @@ class InboxActuatorTests {
 
 	private static double gauge(MeterRegistry registry, String name) {
 		return registry.get("gobridge.mqtt.inbox." + name).gauge().value();
+	}
+
+	static class MovedReadings {
+
+		@MqttRoute(id = "readings", topic = "v2/readings/+")
+		void handle(String payload) {
+			throw new IllegalStateException("Nothing is published here");
+		}
+
 	}
 
 	/** Handles one message per permit. */

@@ -129,9 +129,12 @@ class InboxBacklogTests {
 	}
 
 	@Test
-	void routeWithAnotherFilterKeepsItsBacklog() {
+	void routeWithAnotherFilterKeepsOnlyTheBacklogThatItSubscribesTo() {
 		leaveBacklog(paused("route", "a"));
-		run(application(route("route", "b")), (engine) -> awaitHandled("route", BACKLOG));
+		run(application(route("route", "b")),
+				(engine) -> awaitProblem(engine, Reason.INBOX_STRANDED, BACKLOG + " messages for route 'route'"));
+		assertThat(this.handled).isEmpty();
+		run(application(route("route", "+")), (engine) -> awaitHandled("route", BACKLOG));
 	}
 
 	@Test
