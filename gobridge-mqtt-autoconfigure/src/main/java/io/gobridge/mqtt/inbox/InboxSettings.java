@@ -1,6 +1,9 @@
 package io.gobridge.mqtt.inbox;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /**
  * Where an inbox is, and what it may use.
@@ -10,6 +13,14 @@ import java.nio.file.Path;
  * @param maxSize the bytes on disk at which it takes no more messages
  * @param window how many messages a route may have unsettled
  * @param memory the bytes that all readers together may hold in memory
+ * @param sleeper lets time pass while a start or an import waits for unreadable bytes
  */
-public record InboxSettings(String session, Path directory, long maxSize, int window, long memory) {
+public record InboxSettings(String session, Path directory, long maxSize, int window, long memory,
+		Consumer<Duration> sleeper) {
+
+	/** Waits in real time. */
+	public InboxSettings(String session, Path directory, long maxSize, int window, long memory) {
+		this(session, directory, maxSize, window, memory, (time) -> LockSupport.parkNanos(time.toNanos()));
+	}
+
 }

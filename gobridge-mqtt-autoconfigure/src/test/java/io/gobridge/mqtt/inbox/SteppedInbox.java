@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.deadletter.StoredDelivery;
@@ -42,6 +43,9 @@ final class SteppedInbox {
 
 	final Inbox inbox;
 
+	/** How long its start has waited. */
+	Duration slept = Duration.ZERO;
+
 	private final SteppedLoop loop = new SteppedLoop(this.clock);
 
 	private final QueueKey unrouted = QueueKey.of(QueueKey.Kind.COVERED, List.of("#"));
@@ -51,10 +55,19 @@ final class SteppedInbox {
 	private final Map<String, QueueKey> keys = new LinkedHashMap<>();
 
 	SteppedInbox(Path directory, long maxSize, String... routes) {
-		this.inbox = Inbox.open(new InboxSettings("test", directory, maxSize, WINDOW, 1 << 20), this.loop, this.loop,
-				this.degradations, () -> {
+		this(directory, maxSize, null, routes);
+	}
+
+	/** Works on its files on the given thread, or with {@code null} when it is run. */
+	SteppedInbox(Path directory, long maxSize, Executor thread, String[] routes) {
+		this.inbox = Inbox.open(new InboxSettings("test", directory, maxSize, WINDOW, 1 << 20, this::sleep),
+				(thread != null) ? thread : this.loop, this.loop, this.degradations, () -> {
 				});
 		register(routes);
+	}
+
+	private void sleep(Duration time) {
+		this.slept = this.slept.plus(time);
 	}
 
 	void register(String... routes) {
@@ -83,6 +96,10 @@ final class SteppedInbox {
 
 	void append(int number, MqttDelivery message, String... routes) {
 		List<QueueKey> keys = has(routes[0]) ? Stream.of(routes).map(this.keys::get).toList() : List.of(this.unrouted);
+		append(message, keys, () -> this.stored.add(number));
+	}
+
+	void append(MqttDelivery message, List<QueueKey> keys, Runnable stored) {
 		int[] identifiers = message.subscriptionIdentifiers().stream().mapToInt(Integer::intValue).toArray();
 		this.inbox.append(message, identifiers, keys, new IntakeCallback() {
 
@@ -98,7 +115,7 @@ final class SteppedInbox {
 
 			@Override
 			public void stored() {
-				SteppedInbox.this.stored.add(number);
+				stored.run();
 			}
 
 			@Override
@@ -106,6 +123,17 @@ final class SteppedInbox {
 			}
 
 		});
+	}
+
+	/** Appends the numbers of a range, ten in a frame. */
+	void appendAll(int from, int to, int size, String route) {
+		for (int number = from; number < to; number++) {
+			append(number, size, route);
+			if (number % 10 == 9) {
+				run();
+			}
+		}
+		run();
 	}
 
 	static int number(InboxEntry entry) {

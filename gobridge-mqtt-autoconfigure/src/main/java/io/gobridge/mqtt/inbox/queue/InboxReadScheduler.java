@@ -1,8 +1,5 @@
 package io.gobridge.mqtt.inbox.queue;
 
-import java.io.EOFException;
-import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -14,19 +11,14 @@ import java.util.function.Predicate;
 import io.gobridge.mqtt.inbox.log.InboxHealth;
 import io.gobridge.mqtt.inbox.log.InboxLog;
 import io.gobridge.mqtt.inbox.log.InboxRecord;
-import io.gobridge.mqtt.inbox.log.Segment;
 import io.gobridge.mqtt.message.MqttDelivery;
-import io.gobridge.mqtt.store.FrameFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assigns the queues of a log to the open readers, and fills these from the disk. Only
- * for the thread of the inbox.
+ * Assigns the queues of a log to the open readers, and has these filled. Only for the
+ * thread of the inbox.
  */
 public final class InboxReadScheduler {
-
-	/** How many frames one reader gets through before other work has its turn. */
-	private static final int FRAMES_AT_A_TIME = 1024;
 
 	private final InboxLog<InboxQueue> log;
 
@@ -34,10 +26,7 @@ public final class InboxReadScheduler {
 
 	private final InboxHealth health;
 
-	private final String session;
-
-	/** A handler of an earlier run may have had the records before this one. */
-	private final long firstSequence;
+	private final ReadAhead readAhead;
 
 	/** By recipient, oldest first: a route may be registered again while it finishes. */
 	private final Map<String, List<InboxReader>> open = new LinkedHashMap<>();
@@ -46,8 +35,7 @@ public final class InboxReadScheduler {
 		this.log = log;
 		this.queues = queues;
 		this.health = health;
-		this.session = session;
-		this.firstSequence = log.nextSequence();
+		this.readAhead = new ReadAhead(log, queues, health, session);
 	}
 
 	public void add(InboxReader reader) {
@@ -58,6 +46,7 @@ public final class InboxReadScheduler {
 		this.open.computeIfPresent(reader.key.recipient(),
 				(recipient, readers) -> (readers.remove(reader) && readers.isEmpty()) ? null : readers);
 		reader.detach();
+		this.readAhead.remove(reader);
 		this.health.succeeded(reader.action);
 	}
 
@@ -69,6 +58,7 @@ public final class InboxReadScheduler {
 			reader.queues.add(queue);
 			reader.segment = null;
 			reader.behind = reader.hasUnread();
+			this.readAhead.track(reader);
 		}
 	}
 
@@ -106,6 +96,7 @@ public final class InboxReadScheduler {
 				reader.behind = reader.hasUnread();
 				reader.held = false;
 				reader.announce();
+				this.readAhead.track(reader);
 			}
 		}
 	}
@@ -136,114 +127,23 @@ public final class InboxReadScheduler {
 	}
 
 	/**
-	 * Returns whether a reader could get more at once. One that fails delays no other.
+	 * Does a bounded amount of reading. A reader that fails delays no other.
+	 * @return whether a reader could get more at once
 	 */
 	public boolean fill() {
-		boolean more = false;
-		for (List<InboxReader> readers : this.open.values()) {
-			InboxReader reader = readers.get(0);
-			if (reader.needsFill()) {
-				try {
-					more |= fill(reader);
-					this.health.succeeded(reader.action);
-				}
-				catch (IOException | RuntimeException | OutOfMemoryError ex) {
-					reader.failed = true;
-					this.health.failed(reader.action, new IOException(
-							((reader.segment != null) ? reader.segment.path.getFileName() + ": " : "") + ex, ex));
-				}
-				reader.announce();
-			}
-		}
-		return more;
+		return this.readAhead.fill();
 	}
 
 	public void retryFailed() {
-		this.open.values().forEach((readers) -> readers.get(0).failed = false);
-	}
-
-	private boolean fill(InboxReader reader) throws IOException {
-		Segment<InboxQueue> segment = nextSegment(reader);
-		if (segment == null) {
-			return false;
-		}
-		if (reader.segment != segment) {
-			reader.segment = segment;
-			reader.offset = FrameFile.START;
-		}
-		try {
-			for (int frames = 0; !segment.isDamaged() && reader.offset < segment.length(); frames++) {
-				if (frames == FRAMES_AT_A_TIME || !readFrame(reader, segment)) {
-					return reader.hasRoom() && !segment.isDamaged();
-				}
+		for (List<InboxReader> readers : this.open.values()) {
+			InboxReader reader = readers.get(0);
+			if (!reader.failed) {
+				// A repair may have left it nothing to read.
+				this.health.succeeded(reader.action);
 			}
+			reader.failed = false;
+			this.readAhead.track(reader);
 		}
-		catch (NoSuchFileException | EOFException ex) {
-			this.log.markDamaged(segment);
-		}
-		if (!segment.isDamaged()) {
-			reader.queues.forEach((queue) -> queue.readUpTo(segment.lastSequenceOf(queue)));
-		}
-		// A damaged segment is read again once it is repaired.
-		return !segment.isDamaged();
-	}
-
-	private @Nullable Segment<InboxQueue> nextSegment(InboxReader reader) {
-		Segment<InboxQueue> next = null;
-		for (QueueProgress queue : reader.queues) {
-			long position = queue.readPosition();
-			Long from = this.log.segments().floorKey(position);
-			for (Segment<InboxQueue> segment : this.log.segments().tailMap((from != null) ? from : 0).values()) {
-				if (segment.lastSequenceOf(queue) >= position) {
-					next = (next == null || segment.first < next.first) ? segment : next;
-					break;
-				}
-			}
-		}
-		return next;
-	}
-
-	/** Returns whether the reader has got through the frame. */
-	private boolean readFrame(InboxReader reader, Segment<InboxQueue> segment) throws IOException {
-		FrameFile.Frame frame = segment.frameAt(reader.offset);
-		if (frame == null) {
-			this.log.markDamaged(segment);
-			return false;
-		}
-		for (InboxRecord<InboxQueue> record : InboxRecord.decode(frame, this.queues)) {
-			if (!read(reader, segment, record)) {
-				return false;
-			}
-		}
-		reader.offset = frame.end();
-		return true;
-	}
-
-	private boolean read(InboxReader reader, Segment<InboxQueue> segment, InboxRecord<InboxQueue> record)
-			throws IOException {
-		MqttDelivery message = null;
-		for (InboxQueue queue : record.owners()) {
-			if (queue.reader != reader || !queue.isUnread(record.sequence())) {
-				continue;
-			}
-			if (message != null) {
-				// A route gets a message once, however many of its queues have it.
-				finish(queue.handOut(record, message));
-				continue;
-			}
-			if (!reader.hasRoom()) {
-				return false;
-			}
-			byte[] value = segment.value(record);
-			if (value == null) {
-				this.log.markDamaged(segment);
-				return false;
-			}
-			message = MessageCodec.decode(value, this.session, record.receivedAt(),
-					record.sequence() < this.firstSequence);
-			reader.add(queue.handOut(record, message));
-		}
-		return true;
 	}
 
 	/**
@@ -272,11 +172,17 @@ public final class InboxReadScheduler {
 			}
 		}
 		readers.forEach(InboxReader::announce);
+		readers.forEach(this.readAhead::track);
 	}
 
 	/** A rewrite may have given records to queues that are being read, or taken some. */
 	public void rewritten() {
-		this.open.values().forEach((readers) -> readers.forEach((reader) -> reader.behind = reader.hasUnread()));
+		for (List<InboxReader> readers : this.open.values()) {
+			for (InboxReader reader : readers) {
+				reader.behind = reader.hasUnread();
+				this.readAhead.track(reader);
+			}
+		}
 	}
 
 	public void finish(InboxEntry entry) {
