@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.inbox;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -40,6 +41,7 @@ public final class ClosedInbox implements AutoCloseable {
 	/** Opens and locks it. */
 	public ClosedInbox(InboxSettings settings) {
 		this.directory = StoreDirectory.lock(settings.directory(), SessionSettings.prefix(settings.session()));
+		this.directory.readErrors().waitWith(settings.sleeper());
 		this.health = new InboxHealth(settings.session(), settings.maxSize(), this.directory,
 				new Degradations(settings.session(), SessionClock.SYSTEM));
 		this.log = LogRecovery.open(this.directory, settings.maxSize(), this.queues, this.health);
@@ -57,6 +59,7 @@ public final class ClosedInbox implements AutoCloseable {
 	 */
 	public void moveTo(ClosedInbox target) {
 		UnaryOperator<QueueKey> keys = target.queues.history().append(this.queues.history());
+		this.log.space().deleteReserveFile();
 		try {
 			// Before any record, whose key means nothing without the history.
 			target.log.markDirty();
@@ -74,8 +77,17 @@ public final class ClosedInbox implements AutoCloseable {
 		}
 	}
 
-	private void copy(Segment<InboxQueue> segment, ClosedInbox target, UnaryOperator<QueueKey> keys)
-			throws IOException {
+	/** Leaves the report of a lost inbox for the session that opens this one. */
+	public void reportLossOf(Path inbox) {
+		try {
+			this.health.lost(inbox);
+		}
+		catch (IOException ex) {
+			throw this.directory.explain("written", ex);
+		}
+	}
+
+	private void copy(Segment<InboxQueue> segment, ClosedInbox target, UnaryOperator<QueueKey> keys) throws IOException {
 		List<InboxRecord<InboxQueue>> records = new ArrayList<>();
 		List<byte[]> values = new ArrayList<>();
 		long[] bytes = { 0 };

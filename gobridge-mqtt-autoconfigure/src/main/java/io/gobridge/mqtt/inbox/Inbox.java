@@ -39,6 +39,7 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.store.ReadErrors;
 import io.gobridge.mqtt.store.StoreDirectory;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +81,10 @@ public final class Inbox {
 
 	private final InboxAppender appender;
 
+	private final ReadErrors readErrors;
+
+	private final StallWatch stalls;
+
 	private final Executor executor;
 
 	private final SessionLoop loop;
@@ -117,20 +122,28 @@ public final class Inbox {
 
 	private int lingered;
 
+	private boolean reserveDue;
+
 	private Inbox(InboxSettings settings, Executor executor, SessionLoop loop, Degradations degradations,
 			Runnable changed) {
 		StoreDirectory directory = StoreDirectory.lock(settings.directory(),
 				SessionSettings.prefix(settings.session()));
 		this.settings = settings;
+		this.readErrors = directory.readErrors();
+		this.readErrors.waitWith(settings.sleeper());
 		this.health = new InboxHealth(settings.session(), settings.maxSize(), directory, degradations);
 		this.log = LogRecovery.open(directory, settings.maxSize(), this.queues, this.health);
 		this.journal = new JournalReplay(this.log, this.queues, settings.session()).resume();
 		this.scheduler = new InboxReadScheduler(this.log, this.queues, this.health, settings.session());
-		this.appender = new InboxAppender(this.log, this.queues, this.scheduler, settings.maxSize());
+		this.appender = new InboxAppender(this.log, this.queues, this.scheduler);
 		this.executor = executor;
 		this.loop = loop;
 		this.changed = changed;
 		this.freeMemory = new AtomicLong(settings.memory());
+		this.stalls = new StallWatch(loop, this.health, () -> this.signals.get() != 0);
+		this.log.space().open(settings.session());
+		// From here on, what fails is retried between other work.
+		this.readErrors.waitWith(null);
 	}
 
 	/**
@@ -156,6 +169,16 @@ public final class Inbox {
 			// Unreadable is not empty.
 			return true;
 		}
+	}
+
+	/** Whether a directory has a backlog, or a loss to report. */
+	public static boolean needsOpening(Path directory) {
+		return hasSegments(directory) || InboxHealth.reportsLoss(directory);
+	}
+
+	/** Whether a directory has neither segments nor the checkpoint of any start. */
+	public static boolean isGone(Path directory) {
+		return !LogRecovery.mayHaveCheckpoint(directory) && !hasSegments(directory);
 	}
 
 	/** Stores a message for some keys. */
@@ -221,9 +244,9 @@ public final class Inbox {
 		return this.uncommitted.get() == 0;
 	}
 
-	/** Whether messages wait because it is full or cannot be written. */
+	/** Whether messages wait because it is full, cannot be written or hangs. */
 	public boolean isBlocked() {
-		return this.blocked;
+		return this.blocked || this.stalls.isStalled();
 	}
 
 	/** The size of its segments. */
@@ -256,6 +279,7 @@ public final class Inbox {
 				this.journal.around(this::lastCheckpoint);
 				return false;
 			});
+			holdReserve();
 		}
 		finally {
 			this.journal.close();
@@ -288,6 +312,7 @@ public final class Inbox {
 	private void signal() {
 		if (this.signals.getAndIncrement() == 0) {
 			try {
+				this.stalls.start();
 				this.executor.execute(this::work);
 			}
 			catch (RuntimeException | Error ex) {
@@ -324,6 +349,7 @@ public final class Inbox {
 
 	/** Returns whether more can be done at once. */
 	private boolean step() {
+		this.stalls.stepped();
 		for (Object task = this.tasks.poll(); task != null; task = this.tasks.poll()) {
 			if (task instanceof InboxAppender.PendingAppend append) {
 				this.appender.add(append);
@@ -347,13 +373,33 @@ public final class Inbox {
 			return true;
 		}
 		if (!this.appender.isEmpty() || this.appender.isFull() || this.blocked) {
-			more |= attempt(WRITTEN, this.appender::commit) && !this.appender.isEmpty();
-			this.blocked = !this.appender.isEmpty() && (this.appender.isFull() || this.failed.contains(WRITTEN));
-			this.health.full(this.appender.isFull());
-			setTimer();
+			more |= commit();
+		}
+		more |= rewrite();
+		if (this.reserveDue) {
+			// After dead letters and compaction have had their chance to use the room.
+			this.reserveDue = false;
+			more |= holdReserve();
 		}
 		// A commit or a rewrite may have left a reader behind that has room.
-		return rewrite() | this.scheduler.fill() | more;
+		return this.scheduler.fill() | more;
+	}
+
+	private boolean commit() {
+		boolean more = attempt(WRITTEN, this.appender::commit) && !this.appender.isEmpty();
+		this.blocked = !this.appender.isEmpty() && (this.appender.isFull() || this.failed.contains(WRITTEN));
+		if (this.appender.isFull() && this.log.space().isLimitedByVolume()) {
+			this.health.volumeFull();
+		}
+		else {
+			this.health.full(this.appender.isFull());
+		}
+		setTimer();
+		return more;
+	}
+
+	private boolean holdReserve() {
+		return this.log.space().holdReserve(this.log.unfinishedBytes());
 	}
 
 	/** Waits a moment for a larger group, as long as messages keep coming. */
@@ -377,15 +423,20 @@ public final class Inbox {
 
 	private void maintain() {
 		this.failed.clear();
+		this.readErrors.elapse(CHECKPOINT_INTERVAL);
+		this.reserveDue = true;
 		this.scheduler.retryFailed();
 		this.appender.dropStale();
-		if (this.appender.isFull()) {
+		if (this.appender.isFull() || this.log.space().isTight()) {
 			// Its finished part can only be reclaimed once it is sealed.
 			this.log.seal();
 		}
 		attempt(MAINTAINED, this::checkpoint);
 		this.sparse = SegmentRewriter.chooseSparse(this.log);
 		// Such work may have become unnecessary since it failed.
+		if (this.appender.isEmpty()) {
+			this.health.succeeded(WRITTEN);
+		}
 		if (this.sparse.isEmpty()) {
 			this.health.succeeded(COMPACTED);
 		}
@@ -409,6 +460,8 @@ public final class Inbox {
 			});
 		}
 		finally {
+			this.log.space().measure(this.log.bytes());
+			this.health.limit(this.log.space().limit());
 			this.health.checkSize(this.log.bytes());
 		}
 		this.health.checkDamage();
@@ -461,10 +514,16 @@ public final class Inbox {
 		}
 		try {
 			boolean more = work.run();
-			this.health.succeeded(action);
+			// While messages are held back, a commit proves nothing.
+			if (!action.equals(WRITTEN) || !this.log.space().isExhausted()) {
+				this.health.succeeded(action);
+			}
 			return more;
 		}
 		catch (IOException | RuntimeException | OutOfMemoryError ex) {
+			if (ex instanceof IOException failure) {
+				this.log.space().failed(failure);
+			}
 			this.failed.add(action);
 			this.health.failed(action, ex);
 			setTimer();

@@ -31,11 +31,18 @@ public final class FrameFile implements Closeable {
 
 	private final long salt;
 
+	private final Source source;
+
 	private byte[] window = new byte[0];
 
 	private long windowAt;
 
 	FrameFile(FileChannel channel, long salt) {
+		this(channel, salt, (bytes, at) -> StoreIo.read(channel, ByteBuffer.wrap(bytes), at));
+	}
+
+	FrameFile(FileChannel channel, long salt, Source source) {
+		this.source = source;
 		this.channel = channel;
 		this.salt = salt;
 	}
@@ -50,11 +57,6 @@ public final class FrameFile implements Closeable {
 			channel.close();
 			throw ex;
 		}
-	}
-
-	/** Opens a file whose salt is known, without reading its preamble. */
-	public static FrameFile open(Path file, long salt) throws IOException {
-		return new FrameFile(FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE), salt);
 	}
 
 	/** The checksum by which {@link #value} recognizes a value. */
@@ -149,13 +151,20 @@ public final class FrameFile implements Closeable {
 
 	private byte[] readFully(long at, int length) throws IOException {
 		byte[] bytes = new byte[length];
-		StoreIo.read(this.channel, ByteBuffer.wrap(bytes), at);
+		this.source.read(bytes, at);
 		return bytes;
 	}
 
 	@Override
 	public void close() throws IOException {
 		this.channel.close();
+	}
+
+	/** Fills an array from a position of the file. */
+	interface Source {
+
+		void read(byte[] bytes, long at) throws IOException;
+
 	}
 
 	/**

@@ -1,15 +1,21 @@
 package io.gobridge.mqtt.store;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A directory of {@link FrameFile}s that this process has locked. Internal.
  */
 public final class StoreDirectory {
+
+	private static final int COPY_PIECE = 1 << 20;
+
+	private final ReadErrors readErrors = new ReadErrors();
 
 	private final StoreFailures failures;
 
@@ -52,6 +58,10 @@ public final class StoreDirectory {
 	 */
 	public @Nullable Long salt(Path file, FrameFile.Format format) throws IOException {
 		try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+			byte[] preamble = new byte[(int) Math.min(FrameFile.START, channel.size())];
+			if (!this.readErrors.read(file, channel, preamble, 0)) {
+				return null;
+			}
 			return StorePreamble.read(channel, format, String.valueOf(file.getFileName()), this.failures).salt();
 		}
 		catch (StoreException ex) {
@@ -62,9 +72,47 @@ public final class StoreDirectory {
 		}
 	}
 
-	/** Renames a file atomically and durably. */
+	/** Opens a file whose salt is known, without reading its preamble. */
+	public FrameFile open(Path file, long salt) throws IOException {
+		FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
+		return new FrameFile(channel, salt, (bytes, at) -> this.readErrors.read(file, channel, bytes, at));
+	}
+
+	/** Decides about the bytes of its files that cannot be read. */
+	public ReadErrors readErrors() {
+		return this.readErrors;
+	}
+
+	/** Copies a file to a new one, with zeros for the sectors that were given up. */
+	public void copy(Path from, Path to) throws IOException {
+		try (FileChannel source = FileChannel.open(from, StandardOpenOption.READ);
+				FileChannel target = FileChannel.open(to,
+						Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), StoreIo.onlyForTheOwner(to))) {
+			long size = source.size();
+			for (long at = 0; at < size; at += COPY_PIECE) {
+				byte[] piece = new byte[(int) Math.min(COPY_PIECE, size - at)];
+				this.readErrors.read(from, source, piece, at);
+				StoreIo.write(target, ByteBuffer.wrap(piece), at);
+			}
+			target.force(false);
+		}
+	}
+
+	/** Renames a file atomically. That is durable after {@link #sync()}. */
+	public void rename(Path from, Path to) throws IOException {
+		StoreIo.rename(from, to);
+		this.readErrors.forget(to);
+	}
+
+	/** Makes the names of its files durable. */
+	public void sync() throws IOException {
+		StoreIo.forceDirectory(path());
+	}
+
+	/** Renames a file atomically and durably. After a failure it may have either name. */
 	public void replace(Path from, Path to) throws IOException {
-		StoreIo.replace(from, to);
+		rename(from, to);
+		sync();
 	}
 
 	/** Says what a failure means and how to fix it; the action is a past participle. */

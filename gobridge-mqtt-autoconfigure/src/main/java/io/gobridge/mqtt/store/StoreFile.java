@@ -77,13 +77,14 @@ final class StoreFile {
 		Path file = directory.resolve(NAME);
 		Path leftover = directory.resolve(NEW_NAME);
 		StoreIo.deleteQuietly(leftover);
-		if (!Files.exists(file)) {
+		// Not the opposite of exists(), which is also false if the disk fails.
+		if (Files.notExists(file)) {
 			// Created under another name first, so that a file with this name is never
 			// incomplete.
 			try (FileChannel channel = create(leftover)) {
 				channel.force(true);
 			}
-			StoreIo.replace(leftover, file);
+			StoreIo.rename(leftover, file);
 		}
 		return read(file, failures);
 	}
@@ -136,6 +137,8 @@ final class StoreFile {
 			return;
 		}
 		if (!this.markedOpen) {
+			// The rename that made this file may not be durable yet.
+			StoreIo.forceDirectory(this.failures.directory());
 			StorePreamble.markOpen(this.channel);
 			this.markedOpen = true;
 		}
@@ -192,7 +195,7 @@ final class StoreFile {
 		}
 		// Closed first, since some operating systems do not replace an open file.
 		this.channel.close();
-		StoreIo.replace(target, directory.resolve(NAME));
+		StoreIo.rename(target, directory.resolve(NAME));
 		return read(directory.resolve(NAME), this.failures);
 	}
 

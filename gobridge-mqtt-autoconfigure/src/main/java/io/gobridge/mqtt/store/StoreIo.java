@@ -4,12 +4,16 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reading and writing completely, and making names durable.
@@ -17,6 +21,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 final class StoreIo {
 
 	private static final int PIECE = 1 << 20;
+
+	private static final List<String> UNSUPPORTED_SYNC = List.of("Invalid argument", "not supported", "not implemented",
+			"Bad file descriptor", "Is a directory");
 
 	private StoreIo() {
 	}
@@ -49,14 +56,36 @@ final class StoreIo {
 	}
 
 	/**
-	 * Makes the names in a directory durable, if the operating system can.
+	 * Makes the names in a directory durable, unless the platform cannot sync one.
 	 */
-	static void forceDirectory(Path directory) {
+	static void forceDirectory(Path directory) throws IOException {
 		try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
 			channel.force(true);
 		}
+		catch (AccessDeniedException ex) {
+			// Windows opens no directory, and does not need it.
+		}
 		catch (IOException ex) {
-			// Not on Windows, which does not need it.
+			if (!isUnsupportedSync(ex)) {
+				throw ex;
+			}
+		}
+	}
+
+	/** Some network file systems answer so. Java tells only the text of the error. */
+	private static boolean isUnsupportedSync(IOException failure) {
+		String text = String.valueOf(failure.getMessage());
+		return UNSUPPORTED_SYNC.stream().anyMatch(text::endsWith) || text.equals(localTextOfUnsupportedSync());
+	}
+
+	/** The text follows the locale, so it is taken from a file that cannot be synced. */
+	private static @Nullable String localTextOfUnsupportedSync() {
+		try (FileChannel channel = FileChannel.open(Path.of("/dev/null"), StandardOpenOption.READ)) {
+			channel.force(true);
+			return null;
+		}
+		catch (IOException ex) {
+			return ex.getMessage();
 		}
 	}
 
@@ -80,10 +109,9 @@ final class StoreIo {
 				: new FileAttribute<?>[0];
 	}
 
-	/** Renames a file atomically and durably. */
-	static void replace(Path from, Path to) throws IOException {
+	/** Renames a file atomically. */
+	static void rename(Path from, Path to) throws IOException {
 		Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-		forceDirectory(to.resolveSibling(".").normalize());
 	}
 
 }

@@ -57,7 +57,14 @@ final class StoreLock {
 		if (parent != null && !Files.isDirectory(directory)) {
 			create(parent);
 			Files.createDirectories(directory);
-			StoreIo.forceDirectory(parent);
+			try {
+				StoreIo.forceDirectory(parent);
+			}
+			catch (IOException ex) {
+				// Or the next attempt would take it for durable.
+				StoreIo.deleteQuietly(directory);
+				throw ex;
+			}
 		}
 	}
 

@@ -7,7 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttributeView;
 import java.nio.file.attribute.FileStoreAttributeView;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -77,9 +79,11 @@ public final class DiskFaults {
 			return UNLIMITED;
 		}
 		try (Stream<Path> files = Files.walk(this.root)) {
-			long used = files.map(Path::toFile)
-				.mapToLong((file) -> file.isFile() ? wholeBlocks(file.length()) : 0)
-				.sum();
+			// By key, since a file may have two names.
+			Map<Object, Long> sizes = new HashMap<>();
+			files.filter(Files::isRegularFile)
+				.forEach((file) -> sizes.put(PowerLossDisk.key(file), wholeBlocks(file.toFile().length())));
+			long used = sizes.values().stream().mapToLong(Long::longValue).sum();
 			return Math.max(0, this.size - this.occupied - used) / BLOCK * BLOCK;
 		}
 		catch (IOException ex) {

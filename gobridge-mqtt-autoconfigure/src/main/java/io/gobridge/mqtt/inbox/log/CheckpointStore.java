@@ -37,21 +37,38 @@ final class CheckpointStore {
 	}
 
 	private Path file(int index) {
-		return this.directory.path().resolve("progress-" + index);
+		return file(this.directory.path(), index);
+	}
+
+	private static Path file(Path directory, int index) {
+		return directory.resolve("progress-" + index);
 	}
 
 	boolean hasFiles() {
-		return Files.exists(file(0)) || Files.exists(file(1));
+		return mayExistIn(this.directory.path());
+	}
+
+	static boolean mayExistIn(Path directory) {
+		return !Files.notExists(file(directory, 0)) || !Files.notExists(file(directory, 1));
 	}
 
 	/** Returns the newest checkpoint that is whole, or {@code null}. */
 	byte @Nullable [] read() throws IOException {
 		byte[] newest = null;
+		IOException failure = null;
 		for (int index = 0; index < 2; index++) {
-			if (!Files.exists(file(index))) {
+			if (Files.notExists(file(index))) {
 				continue;
 			}
-			FrameFile.Frame frame = read(index);
+			FrameFile.Frame frame = null;
+			try {
+				frame = read(index);
+			}
+			catch (IOException ex) {
+				// If the other is whole, the volume works and this one is replaced.
+				this.salts[index] = null;
+				failure = ex;
+			}
 			if (frame == null) {
 				logger.warn("{} is incomplete or damaged, so the inbox may repeat its last second of work",
 						file(index));
@@ -60,6 +77,9 @@ final class CheckpointStore {
 				this.generation = frame.sequence();
 				newest = frame.list();
 			}
+		}
+		if (newest == null && failure != null) {
+			throw failure;
 		}
 		return newest;
 	}
@@ -70,7 +90,7 @@ final class CheckpointStore {
 		if (salt == null) {
 			return null;
 		}
-		try (FrameFile file = FrameFile.open(file(index), salt)) {
+		try (FrameFile file = this.directory.open(file(index), salt)) {
 			// A process that was killed may not have synced it.
 			file.force();
 			return file.read(FrameFile.START, file.size());
@@ -83,10 +103,11 @@ final class CheckpointStore {
 		boolean create = salt == null || !Files.exists(file(index));
 		Path temporary = this.directory.path().resolve("progress" + TEMPORARY);
 		if (create) {
+			this.salts[index] = null;
 			Files.deleteIfExists(temporary);
 		}
 		try (FrameFile file = (salt == null || create) ? FrameFile.create(temporary, FORMAT)
-				: FrameFile.open(file(index), salt)) {
+				: this.directory.open(file(index), salt)) {
 			file.write(FrameFile.START, this.generation + 1, checkpoint, List.of());
 			file.force();
 			salt = file.salt();

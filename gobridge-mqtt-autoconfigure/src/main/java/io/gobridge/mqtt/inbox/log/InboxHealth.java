@@ -3,6 +3,7 @@ package io.gobridge.mqtt.inbox.log;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -16,6 +17,7 @@ import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.store.StoreDirectory;
 import io.gobridge.mqtt.store.StoreException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +31,13 @@ public final class InboxHealth {
 
 	private static final String DAMAGED = ".damaged";
 
+	/** Stands in for a whole inbox that was gone at a start. */
+	private static final String LOST = "directory" + DAMAGED;
+
 	private static final double FILLING = 0.8;
+
+	private static final String MAKE_ROOM_ON_VOLUME = "Find the route with the backlog, or make room on the volume. "
+			+ Runbook.INBOX_FULL;
 
 	private final String session;
 
@@ -45,9 +53,18 @@ public final class InboxHealth {
 
 	private boolean mayBeDamaged = true;
 
+	/** The maximum size, or what the volume allows if that is less. */
+	private long limit;
+
+	private boolean filling;
+
+	/** Many readers may fail at once, for one reason. */
+	private @Nullable Throwable lastLogged;
+
 	public InboxHealth(String session, long maxSize, StoreDirectory directory, Degradations degradations) {
 		this.session = session;
 		this.maxSize = maxSize;
+		this.limit = maxSize;
 		this.directory = directory;
 		this.degradations = degradations;
 		this.makeRoom = "Find the route with the backlog, or raise " + SessionSettings.prefix(session)
@@ -57,12 +74,46 @@ public final class InboxHealth {
 	/** Keeps a copy of a file that is about to be replaced by its readable part. */
 	public void damaged(Path file, String consequence) throws IOException {
 		Path copy = newEvidencePath(file);
+		try {
+			this.directory.copy(file, copy);
+		}
+		catch (IOException ex) {
+			// A second name needs neither room nor readable bytes.
+			Files.deleteIfExists(copy);
+			link(copy, file, ex);
+		}
 		logger.error(
 				"Session '{}': the inbox file {} is damaged: {}. It is kept as {}, and the other messages "
 						+ "are handled. {}",
 				this.session, file, consequence, copy.getFileName(), Runbook.INBOX_DAMAGED);
-		Files.copy(file, copy);
 		checkDamage();
+	}
+
+	private static void link(Path link, Path file, IOException copyFailure) throws IOException {
+		try {
+			Files.createLink(link, file);
+		}
+		catch (IOException | UnsupportedOperationException ex) {
+			copyFailure.addSuppressed(ex);
+			throw copyFailure;
+		}
+	}
+
+	/** An inbox that may have held messages is gone: this one, or that of an old name. */
+	public void lost(Path inbox) throws IOException {
+		logger.error(
+				"Session '{}': the inbox {} is missing or empty, but was not known to be drained, so "
+						+ "acknowledged messages may be lost. Check the volume. {}",
+				this.session, inbox, Runbook.INBOX_DAMAGED);
+		if (!reportsLoss(this.directory.path())) {
+			Files.createFile(this.directory.path().resolve(LOST));
+		}
+		this.directory.sync();
+	}
+
+	/** Whether a directory has the report of a {@link #lost} inbox. */
+	public static boolean reportsLoss(Path directory) {
+		return Files.exists(directory.resolve(LOST));
 	}
 
 	void missing(Path file, String consequence) throws IOException {
@@ -109,9 +160,40 @@ public final class InboxHealth {
 		}
 	}
 
+	/** Sets the size at which the inbox is full. */
+	public void limit(long limit) {
+		this.limit = limit;
+	}
+
 	public void checkSize(long bytes) {
-		report(bytes >= FILLING * this.maxSize, Reason.INBOX_FILLING,
+		this.filling = bytes > 0 && bytes >= FILLING * this.limit;
+		if (this.limit < this.maxSize) {
+			report(this.filling, Reason.INBOX_FILLING, () -> "the inbox holds " + 100 * bytes / Math.max(1, this.limit)
+					+ " % of what its volume has room for", MAKE_ROOM_ON_VOLUME);
+			return;
+		}
+		report(this.filling, Reason.INBOX_FILLING,
 				() -> "the inbox holds " + 100 * bytes / this.maxSize + " % of its maximum size", this.makeRoom);
+	}
+
+	/** Like {@link #full}, which also ends it. */
+	public void volumeFull() {
+		this.degradations.begin(Reason.INBOX_BLOCKED, "full",
+				"the volume of the inbox " + this.directory.path() + " has no room left beyond a reserve for "
+						+ "draining it, so no message is acknowledged and the broker may drop what exceeds its queue",
+				"It continues when there is room. " + MAKE_ROOM_ON_VOLUME);
+	}
+
+	/** Whether work on the files hangs, and for how long. Safe for any thread. */
+	public void stalled(boolean stalled, Duration time) {
+		if (!stalled) {
+			this.degradations.end(Reason.INBOX_BLOCKED, "stalled");
+			return;
+		}
+		this.degradations.begin(Reason.INBOX_BLOCKED, "stalled",
+				"the inbox " + this.directory.path() + " has waited for its disk for " + time.toSeconds()
+						+ " s, so no message is acknowledged and the broker may drop what exceeds its queue",
+				"It continues when the disk answers. Check the volume. " + Runbook.INBOX_FULL);
 	}
 
 	/** Called after every commit, so it builds no text unless the inbox is full. */
@@ -130,7 +212,8 @@ public final class InboxHealth {
 	 * @param action completes "could not be"
 	 */
 	public void failed(String action, Throwable failure) {
-		if (this.failures.add(action)) {
+		if (this.failures.add(action) && failure != this.lastLogged) {
+			this.lastLogged = failure;
 			logger.error("Session '{}': the inbox could not be {}", this.session, action, failure);
 		}
 		StoreException explained = this.directory.explain(action,
@@ -148,7 +231,7 @@ public final class InboxHealth {
 
 	/** Whether something has to be looked at again. */
 	public boolean isTroubled() {
-		return this.mayBeDamaged || !this.failures.isEmpty();
+		return this.mayBeDamaged || this.filling || !this.failures.isEmpty();
 	}
 
 	/** The next start finds out anew what still applies. */

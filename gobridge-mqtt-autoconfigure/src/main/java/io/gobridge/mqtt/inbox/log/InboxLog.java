@@ -38,7 +38,7 @@ public final class InboxLog<O extends RecordOwner> {
 
 	final InboxHealth health;
 
-	final long segmentSize;
+	final InboxSpace space;
 
 	/** Deleted after the next checkpoint, since a missing segment counts as damage. */
 	private final List<Path> obsolete = new ArrayList<>();
@@ -54,10 +54,13 @@ public final class InboxLog<O extends RecordOwner> {
 	/** Whether the last checkpoint is out of date. */
 	private boolean dirty = true;
 
+	/** Whether a rewrite, also of an earlier process, may not be durable yet. */
+	private boolean renamed = true;
+
 	InboxLog(StoreDirectory directory, long maxSize, OwnerTable<O> owners, InboxHealth health) {
 		this.directory = directory;
 		this.checkpoints = new CheckpointStore(directory);
-		this.segmentSize = Math.min(8 << 20, maxSize / 16);
+		this.space = new InboxSpace(directory, maxSize);
 		this.owners = owners;
 		this.health = health;
 	}
@@ -90,6 +93,19 @@ public final class InboxLog<O extends RecordOwner> {
 		return this.bytes;
 	}
 
+	public InboxSpace space() {
+		return this.space;
+	}
+
+	/** About how many of its bytes are still needed. */
+	public long unfinishedBytes() {
+		long unfinished = 0;
+		for (Segment<O> segment : this.segments.values()) {
+			unfinished += Math.min(segment.length, segment.unfinishedBytes());
+		}
+		return unfinished;
+	}
+
 	/**
 	 * Writes records as one frame and syncs it. After a failure none of them counts.
 	 * @return where the frame begins in the last segment
@@ -115,6 +131,7 @@ public final class InboxLog<O extends RecordOwner> {
 			throw ex;
 		}
 		this.bytes += segment.length - at;
+		this.space.appended(segment.length - at);
 		this.dirty = true;
 		for (InboxRecord<O> record : records) {
 			segment.add(record);
@@ -125,7 +142,7 @@ public final class InboxLog<O extends RecordOwner> {
 				owner.backlog++;
 			}
 		}
-		if (segment.length >= this.segmentSize) {
+		if (segment.length >= this.space.segmentSize()) {
 			seal();
 		}
 		return at;
@@ -136,12 +153,25 @@ public final class InboxLog<O extends RecordOwner> {
 		Segment<O> segment;
 		try (FrameFile file = createTemporary()) {
 			file.force();
-			segment = new Segment<>(this.directory.path(), first, file.salt());
+			segment = new Segment<>(this.directory, first, file.salt());
 		}
-		this.directory.replace(temporary(), segment.path);
+		try {
+			this.directory.replace(temporary(), segment.path);
+		}
+		catch (IOException ex) {
+			// Each attempt has another name.
+			Files.deleteIfExists(segment.path);
+			throw ex;
+		}
 		add(segment);
 		this.active = segment;
 		return segment;
+	}
+
+	/** Gives the temporary file the name of a segment; the next checkpoint syncs that. */
+	void install(Segment<O> segment) throws IOException {
+		this.renamed = true;
+		this.directory.rename(temporary(), segment.path);
 	}
 
 	Path temporary() {
@@ -228,8 +258,23 @@ public final class InboxLog<O extends RecordOwner> {
 	 * @param all whether the last segment goes too, however small
 	 */
 	public void checkpoint(boolean all) throws IOException {
+		if (this.renamed) {
+			// Before the checkpoint names a rewritten segment, and its sources are
+			// deleted.
+			this.directory.sync();
+			this.renamed = false;
+		}
+		Segment<O> last = this.active;
+		if (last != null && Files.notExists(last.path)) {
+			// Writes to a deleted file succeed.
+			markDamaged(last);
+			seal();
+		}
 		Set<O> seen = new HashSet<>();
 		for (Segment<O> segment : List.copyOf(this.segments.values())) {
+			if (segment.hasBadSectors()) {
+				markDamaged(segment);
+			}
 			boolean staysOpen = isActive(segment) && !all;
 			boolean finished = segment.shares.isEmpty() && !segment.damaged;
 			if (finished && (!staysOpen || segment.length >= WORTH_DELETING)) {
@@ -290,7 +335,7 @@ public final class InboxLog<O extends RecordOwner> {
 		Map<Long, O> owners = this.owners.read(fields);
 		NavigableMap<Long, Segment<O>> listed = new TreeMap<>();
 		for (int count = fields.readInt(); count > 0; count--) {
-			Segment<O> segment = Segment.read(fields, this.directory.path(), owners);
+			Segment<O> segment = Segment.read(fields, this.directory, owners);
 			listed.put(segment.first, segment);
 		}
 		return listed;

@@ -67,6 +67,11 @@ public final class LogRecovery<O extends RecordOwner> {
 		}
 	}
 
+	/** Whether a directory may have a checkpoint, which an inbox writes at its start. */
+	public static boolean mayHaveCheckpoint(Path directory) {
+		return CheckpointStore.mayExistIn(directory);
+	}
+
 	private void run() throws IOException {
 		Path directory = this.log.directory.path();
 		NavigableSet<Long> files = segmentsIn(directory);
@@ -109,7 +114,7 @@ public final class LogRecovery<O extends RecordOwner> {
 			this.log.discard(file);
 			return null;
 		}
-		Segment<O> segment = new Segment<>(this.log.directory.path(), first,
+		Segment<O> segment = new Segment<>(this.log.directory, first,
 				(salt != null) ? salt : Objects.requireNonNull(known).salt);
 		segment.length = Files.size(file);
 		segment.damaged = salt == null;
@@ -145,6 +150,11 @@ public final class LogRecovery<O extends RecordOwner> {
 				continue;
 			}
 			long nextFrame = segment.file().find(at + 1, segment.length, -1);
+			if (segment.hasBadSectors()) {
+				// What cannot be read may well have been synced and acknowledged.
+				segment.damaged = true;
+				return;
+			}
 			if (nextFrame < 0) {
 				logger.warn("{} bytes at the end of {} are ignored: the process ended before they were synced, "
 						+ "so their messages were not acknowledged", segment.length - at, segment.path);

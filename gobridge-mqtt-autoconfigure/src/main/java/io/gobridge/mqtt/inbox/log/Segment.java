@@ -10,6 +10,7 @@ import java.util.Objects;
 import io.gobridge.mqtt.store.FieldReader;
 import io.gobridge.mqtt.store.FieldWriter;
 import io.gobridge.mqtt.store.FrameFile;
+import io.gobridge.mqtt.store.StoreDirectory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,10 +50,13 @@ public final class Segment<O extends RecordOwner> {
 	/** Whether its damage was reported, by a rewrite that may have failed later. */
 	boolean damageReported;
 
+	private final StoreDirectory directory;
+
 	private @Nullable FrameFile file;
 
-	Segment(Path directory, long first, long salt) {
-		this.path = path(directory, first);
+	Segment(StoreDirectory directory, long first, long salt) {
+		this.directory = directory;
+		this.path = path(directory.path(), first);
 		this.first = first;
 		this.salt = salt;
 	}
@@ -84,7 +88,7 @@ public final class Segment<O extends RecordOwner> {
 	FrameFile file() throws IOException {
 		FrameFile open = this.file;
 		if (open == null) {
-			open = FrameFile.open(this.path, this.salt);
+			open = this.directory.open(this.path, this.salt);
 			this.file = open;
 		}
 		return open;
@@ -163,7 +167,12 @@ public final class Segment<O extends RecordOwner> {
 			}
 			at = frame.end();
 		}
-		return intact;
+		return intact && !hasBadSectors();
+	}
+
+	/** They count as damage even if they held only finished records. */
+	boolean hasBadSectors() {
+		return this.directory.readErrors().hasGivenUp(this.path);
 	}
 
 	void write(FieldWriter fields) {
@@ -180,7 +189,7 @@ public final class Segment<O extends RecordOwner> {
 			.writeLong(share.oldest));
 	}
 
-	static <O extends RecordOwner> Segment<O> read(FieldReader fields, Path directory, Map<Long, O> owners) {
+	static <O extends RecordOwner> Segment<O> read(FieldReader fields, StoreDirectory directory, Map<Long, O> owners) {
 		Segment<O> segment = new Segment<>(directory, fields.readLong(), fields.readLong());
 		segment.length = fields.readLong();
 		segment.last = fields.readLong();

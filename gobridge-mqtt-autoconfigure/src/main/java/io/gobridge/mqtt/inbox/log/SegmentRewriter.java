@@ -3,6 +3,7 @@ package io.gobridge.mqtt.inbox.log;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -44,18 +45,42 @@ public final class SegmentRewriter<O extends RecordOwner> {
 
 	/**
 	 * Chooses segments to be merged: those that are mostly finished and in which nothing
-	 * was finished since the last call, with their small neighbours.
+	 * was finished since the last call, with their small neighbours. With little room on
+	 * the volume, it chooses only the one that needs the least.
 	 */
 	public static <O extends RecordOwner> List<Segment<O>> chooseSparse(InboxLog<O> log) {
+		List<Segment<O>> chosen = log.space.isTight() ? sparsest(log) : sparseRun(log);
+		log.segments.values().forEach((segment) -> segment.advancing = false);
+		return chosen;
+	}
+
+	private static <O extends RecordOwner> List<Segment<O>> sparsest(InboxLog<O> log) {
+		return log.segments.values()
+			.stream()
+			.filter((segment) -> isIdle(log, segment) && isSparse(segment) && !segment.shares.isEmpty())
+			.min(Comparator.comparingLong(Segment::unfinishedBytes))
+			.stream()
+			.toList();
+	}
+
+	private static <O extends RecordOwner> boolean isIdle(InboxLog<O> log, Segment<O> segment) {
+		return !log.isActive(segment) && !segment.advancing;
+	}
+
+	private static boolean isSparse(Segment<?> segment) {
+		return 2 * segment.unfinishedBytes() <= segment.recordBytes;
+	}
+
+	private static <O extends RecordOwner> List<Segment<O>> sparseRun(InboxLog<O> log) {
+		long segmentSize = log.space.segmentSize();
 		List<Segment<O>> run = new ArrayList<>();
 		long bytes = 0;
 		boolean worthwhile = false;
 		for (Segment<O> segment : log.segments.values()) {
 			long unfinished = segment.unfinishedBytes();
-			boolean sparse = 2 * unfinished <= segment.recordBytes;
-			boolean idle = !log.isActive(segment) && !segment.advancing;
-			boolean eligible = idle && (sparse || segment.length < log.segmentSize / 4);
-			boolean runIsFull = bytes + unfinished > log.segmentSize || run.size() == 8;
+			boolean sparse = isSparse(segment);
+			boolean eligible = isIdle(log, segment) && (sparse || segment.length < segmentSize / 4);
+			boolean runIsFull = bytes + unfinished > segmentSize || run.size() == 8;
 			if (!eligible || runIsFull) {
 				if (worthwhile) {
 					break;
@@ -69,14 +94,13 @@ public final class SegmentRewriter<O extends RecordOwner> {
 				worthwhile |= sparse || run.size() > 1;
 			}
 		}
-		log.segments.values().forEach((segment) -> segment.advancing = false);
 		return worthwhile ? run : List.of();
 	}
 
 	public void run(List<Segment<O>> sources) throws IOException {
 		Segment<O> target;
 		try (FrameFile file = this.log.createTemporary()) {
-			target = new Segment<>(this.log.directory.path(), sources.get(0).first, file.salt());
+			target = new Segment<>(this.log.directory, sources.get(0).first, file.salt());
 			for (Segment<O> source : sources) {
 				copy(source, target, file);
 			}
@@ -89,7 +113,7 @@ public final class SegmentRewriter<O extends RecordOwner> {
 		}
 		// Some operating systems do not replace an open file.
 		sources.forEach(Segment::closeFile);
-		this.log.directory.replace(this.log.temporary(), target.path);
+		this.log.install(target);
 		for (Segment<O> source : sources) {
 			this.log.remove(source);
 			source.shares.keySet()
@@ -101,7 +125,7 @@ public final class SegmentRewriter<O extends RecordOwner> {
 
 	private void copy(Segment<O> source, Segment<O> target, FrameFile file) throws IOException {
 		long unfinished = source.unfinishedCount();
-		if (!Files.exists(source.path)) {
+		if (Files.notExists(source.path)) {
 			if (!source.damageReported) {
 				this.log.health.missing(source.path, unfinished + " unhandled messages were in it");
 				source.damageReported = true;

@@ -9,12 +9,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import io.gobridge.mqtt.inbox.log.InboxLog;
 import io.gobridge.mqtt.inbox.log.InboxRecord;
+import io.gobridge.mqtt.inbox.log.InboxSpace;
 import io.gobridge.mqtt.message.MqttDelivery;
 
 /**
  * Commits the messages that have arrived since the last sync as one frame. Those that do
  * not fit, or could not be written, stay unacknowledged in memory; the broker's window
- * bounds them. Only for the thread of the inbox.
+ * bounds them. Dead letters go first and have more room, since each lets a record finish:
+ * behind messages that do not fit, they would keep a full inbox full. Only for the thread
+ * of the inbox.
  */
 public final class InboxAppender {
 
@@ -25,29 +28,32 @@ public final class InboxAppender {
 
 	private final Deque<PendingAppend> pending = new ArrayDeque<>();
 
+	private final Deque<PendingAppend> deadLetters = new ArrayDeque<>();
+
 	private final InboxLog<InboxQueue> log;
 
 	private final QueueTable queues;
 
 	private final InboxReadScheduler scheduler;
 
-	private final long maxSize;
-
 	private boolean full;
 
-	public InboxAppender(InboxLog<InboxQueue> log, QueueTable queues, InboxReadScheduler scheduler, long maxSize) {
+	public InboxAppender(InboxLog<InboxQueue> log, QueueTable queues, InboxReadScheduler scheduler) {
 		this.log = log;
 		this.queues = queues;
 		this.scheduler = scheduler;
-		this.maxSize = maxSize;
 	}
 
 	public void add(PendingAppend append) {
-		this.pending.add(append);
+		lineOf(append).add(append);
+	}
+
+	private Deque<PendingAppend> lineOf(PendingAppend append) {
+		return append.isDeadLetter() ? this.deadLetters : this.pending;
 	}
 
 	public boolean isEmpty() {
-		return this.pending.isEmpty();
+		return this.pending.isEmpty() && this.deadLetters.isEmpty();
 	}
 
 	/** Whether a message found no room, and not all have been stored since. */
@@ -60,7 +66,8 @@ public final class InboxAppender {
 	 * would then only take the disk from the database.
 	 */
 	public boolean mayWaitForMore(int window) {
-		if (this.pending.isEmpty() || this.full || this.pending.size() >= Math.min(GROUP, window / 2)) {
+		boolean urgent = this.full || !this.deadLetters.isEmpty();
+		if (this.pending.isEmpty() || urgent || this.pending.size() >= Math.min(GROUP, window / 2)) {
 			return false;
 		}
 		for (PendingAppend append : this.pending) {
@@ -77,7 +84,7 @@ public final class InboxAppender {
 	public boolean commit() throws IOException {
 		List<PendingAppend> batch = take();
 		if (batch.isEmpty()) {
-			this.full &= !this.pending.isEmpty();
+			this.full &= !isEmpty();
 			return false;
 		}
 		List<InboxRecord<InboxQueue>> records = new ArrayList<>(batch.size());
@@ -95,10 +102,11 @@ public final class InboxAppender {
 		}
 		catch (IOException | RuntimeException | Error ex) {
 			for (int i = batch.size() - 1; i >= 0; i--) {
-				this.pending.addFirst(batch.get(i));
+				lineOf(batch.get(i)).addFirst(batch.get(i));
 			}
 			throw ex;
 		}
+		this.full &= !isEmpty();
 		try {
 			// Backwards, so that the acknowledgements leave together.
 			for (int i = batch.size() - 1; i >= 0; i--) {
@@ -114,15 +122,23 @@ public final class InboxAppender {
 
 	private List<PendingAppend> take() {
 		List<PendingAppend> batch = new ArrayList<>();
-		long bytes = 0;
-		for (PendingAppend next = this.pending.peek(); next != null
-				&& bytes < FRAME_BYTES; next = this.pending.peek()) {
+		InboxSpace space = this.log.space();
+		long bytes = take(this.deadLetters, space.roomForDeadLetters(this.log.bytes()), batch, 0);
+		take(this.pending, space.roomForMessages(this.log.bytes()), batch, bytes);
+		return batch;
+	}
+
+	/** Adds to a batch of some bytes, and returns how many it has then. */
+	private long take(Deque<PendingAppend> line, long room, List<PendingAppend> batch, long batched) {
+		long bytes = batched;
+		for (PendingAppend next = line.peek(); next != null && bytes < FRAME_BYTES; next = line.peek()) {
 			long size = InboxRecord.LIST_BYTES + next.message.estimatedSize();
-			if (!next.keys.isEmpty() && !fits(bytes, size)) {
+			boolean fits = next.keys.isEmpty() || bytes + size <= room;
+			if (!fits && !(bytes == 0 && isTakenAlone(next))) {
 				this.full = true;
 				break;
 			}
-			this.pending.remove();
+			line.remove();
 			if (!next.intake.claim()) {
 				next.done();
 			}
@@ -135,12 +151,12 @@ public final class InboxAppender {
 				bytes += size;
 			}
 		}
-		return batch;
+		return bytes;
 	}
 
 	/** A message larger than the inbox is taken alone, or it would block it forever. */
-	private boolean fits(long batched, long size) {
-		return this.log.bytes() + batched + size <= this.maxSize || (batched == 0 && !this.queues.hasBacklog());
+	private boolean isTakenAlone(PendingAppend append) {
+		return append.isDeadLetter() ? this.queues.backlogOf(append.keys.get(0)) == 0 : !this.queues.hasBacklog();
 	}
 
 	private List<InboxQueue> queuesOf(PendingAppend append) {
@@ -156,13 +172,15 @@ public final class InboxAppender {
 
 	/** Drops stale messages, or each reconnect would add a window to a full inbox. */
 	public void dropStale() {
-		this.pending.removeIf((append) -> {
-			boolean stale = append.intake.isStale();
-			if (stale) {
-				append.done();
-			}
-			return stale;
-		});
+		for (Deque<PendingAppend> line : List.of(this.deadLetters, this.pending)) {
+			line.removeIf((append) -> {
+				boolean stale = append.intake.isStale();
+				if (stale) {
+					append.done();
+				}
+				return stale;
+			});
+		}
 	}
 
 	/** Sorts the messages without a route that are not on the disk yet. */
@@ -182,9 +200,11 @@ public final class InboxAppender {
 	}
 
 	public void close() {
-		for (PendingAppend append = this.pending.poll(); append != null; append = this.pending.poll()) {
-			append.intake.refused();
-			append.done();
+		for (Deque<PendingAppend> line : List.of(this.deadLetters, this.pending)) {
+			for (PendingAppend append = line.poll(); append != null; append = line.poll()) {
+				append.intake.refused();
+				append.done();
+			}
 		}
 	}
 
@@ -209,6 +229,10 @@ public final class InboxAppender {
 			this.uncommitted = uncommitted;
 			uncommitted.incrementAndGet();
 			reassign(keys);
+		}
+
+		private boolean isDeadLetter() {
+			return !this.keys.isEmpty() && this.keys.get(0).kind() == QueueKey.Kind.DEAD_LETTER;
 		}
 
 		private void reassign(List<QueueKey> keys) {

@@ -62,7 +62,7 @@ class SegmentTests {
 		FieldWriter fields = new FieldWriter(64);
 		segment.write(fields);
 
-		Segment<Owner> read = Segment.read(new FieldReader(fields.toByteArray()), this.directory,
+		Segment<Owner> read = Segment.read(new FieldReader(fields.toByteArray()), this.fixture.log.directory,
 				Map.of(1L, this.fixture.owner(1), 2L, this.fixture.owner(2)));
 
 		assertThat(read).usingRecursiveComparison().ignoringFields("file", "advancing").isEqualTo(segment);

@@ -1,0 +1,218 @@
+package io.gobridge.mqtt.inbox.log;
+
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+
+import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.store.StoreDirectory;
+import io.gobridge.mqtt.store.StoreException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides how far a log may grow: to its maximum size, and to a reserve before the end of
+ * its volume. Draining needs that reserve for compaction, checkpoints and dead letters.
+ * Since others can fill the volume too, a {@link ReserveFile} holds a part of it while
+ * there is a backlog.
+ * <p>
+ * The volume is measured with each checkpoint, so that a commit costs no system call.
+ * Only for the thread of the inbox.
+ */
+public final class InboxSpace {
+
+	private static final Logger logger = LoggerFactory.getLogger(InboxSpace.class);
+
+	private static final long MEGABYTE = 1 << 20;
+
+	private static final long LARGEST_SEGMENT = 8 * MEGABYTE;
+
+	private static final long SMALLEST_SEGMENT = 64 << 10;
+
+	/** The part of the reserve for checkpoints, journals and the embedded store. */
+	private static final long OTHER_FILES = 8 * MEGABYTE;
+
+	private static final long RESERVE_FILE_STEP = 16 << 10;
+
+	/** Small enough to be added to without an overflow. */
+	private static final long UNLIMITED = 1L << 60;
+
+	private final StoreDirectory directory;
+
+	private final long maxSize;
+
+	private final ReserveFile reserveFile;
+
+	private @Nullable FileStore volume;
+
+	private long segmentSize;
+
+	private long reserve;
+
+	/** At the last measurement, like the limit. */
+	private long usable = UNLIMITED;
+
+	private long limit;
+
+	/** Since the last measurement. */
+	private long appended;
+
+	private boolean writeRefused;
+
+	/** Whether a write was refused, and the reserve file has not been restored since. */
+	private boolean exhausted;
+
+	InboxSpace(StoreDirectory directory, long maxSize) {
+		this.directory = directory;
+		this.maxSize = Math.min(maxSize, UNLIMITED / 2);
+		this.reserveFile = new ReserveFile(directory.path());
+		divide(0);
+	}
+
+	/** Finds the volume. One that does not tell its size counts as unlimited. */
+	public void open(String session) {
+		this.reserveFile.open();
+		try {
+			FileStore store = Files.getFileStore(this.directory.path());
+			long total = store.getTotalSpace();
+			this.volume = (total > 0) ? store : null;
+			if (total > 0 && total < this.maxSize) {
+				logger.warn(
+						"Session '{}': the volume of the inbox {} has {} MB, less than {}inbox.max-size ({} MB), so "
+								+ "the inbox will be full earlier. Enlarge the volume, or lower that setting",
+						session, this.directory.path(), total / MEGABYTE, SessionSettings.prefix(session),
+						this.maxSize / MEGABYTE);
+			}
+		}
+		catch (IOException ex) {
+			logger.debug("The volume of {} is unknown", this.directory.path(), ex);
+		}
+	}
+
+	/** Asks the volume for its usable space, given the size of the log. */
+	public void measure(long bytes) {
+		this.writeRefused = false;
+		try {
+			this.usable = (this.volume != null) ? Math.min(UNLIMITED, this.volume.getUsableSpace()) : UNLIMITED;
+			this.appended = 0;
+		}
+		catch (IOException ex) {
+			// If the volume fails, so do the writes, which are reported.
+			logger.debug("The usable space of {} is unknown", this.directory.path(), ex);
+			return;
+		}
+		divide(bytes);
+		if (this.usable < this.reserve / 4) {
+			releaseReserveFile();
+		}
+	}
+
+	private void divide(long bytes) {
+		long capacity = bytes + this.usable + this.reserveFile.size();
+		long usualSegment = Math.min(LARGEST_SEGMENT, this.maxSize / 16);
+		this.segmentSize = Math.min(usualSegment, Math.max(SMALLEST_SEGMENT, capacity / 16));
+		// A repair writes a segment and a copy of it, while a third waits to be deleted.
+		this.reserve = Math.min(3 * usualSegment + OTHER_FILES, capacity / 4);
+		this.limit = Math.min(this.maxSize, capacity - this.reserve);
+	}
+
+	long segmentSize() {
+		return this.segmentSize;
+	}
+
+	/** The size at which the log takes no more messages. */
+	public long limit() {
+		return this.limit;
+	}
+
+	void appended(long bytes) {
+		this.appended += bytes;
+	}
+
+	/** How many bytes of messages a log of this size can still take. */
+	public long roomForMessages(long bytes) {
+		if (this.exhausted) {
+			return 0;
+		}
+		return Math.min(this.maxSize - bytes, this.usable + this.reserveFile.size() - this.reserve - this.appended);
+	}
+
+	/**
+	 * The same for dead letters. Each lets a record finish, so they may pass the maximum
+	 * size by an eighth, and leave on the volume only what a compaction needs.
+	 */
+	public long roomForDeadLetters(long bytes) {
+		long forCompaction = Math.min(this.segmentSize, this.usable / 2);
+		return Math.min(this.maxSize + this.maxSize / 8 - bytes, this.usable - this.appended - forCompaction);
+	}
+
+	/** Whether the volume, and not the maximum size, decides when the log is full. */
+	public boolean isLimitedByVolume() {
+		return this.exhausted || this.limit < this.maxSize;
+	}
+
+	/** Whether the reserve is in use. */
+	public boolean isTight() {
+		return this.exhausted || this.usable < this.reserve;
+	}
+
+	public boolean isExhausted() {
+		return this.exhausted;
+	}
+
+	/** Work has failed. If it lacked room, it gets that of the reserve file. */
+	public void failed(IOException failure) {
+		if (this.directory.explain("written", failure).getKind() == StoreException.Kind.FULL) {
+			this.writeRefused = true;
+			this.exhausted = true;
+			releaseReserveFile();
+		}
+	}
+
+	private void releaseReserveFile() {
+		if (this.reserveFile.size() > 0) {
+			deleteReserveFile();
+		}
+	}
+
+	/** Gives the room of the reserve file back to the volume. */
+	public void deleteReserveFile() {
+		this.usable += this.reserveFile.size();
+		this.reserveFile.delete();
+		this.usable -= this.reserveFile.size();
+	}
+
+	/**
+	 * Fits the reserve file to the backlog. A quota does not show in the usable space, so
+	 * after a refused write only this tells whether there is room again.
+	 * @return whether messages are taken again
+	 */
+	public boolean holdReserve(long backlogBytes) {
+		long wanted = Math.min(Math.min(backlogBytes / 8, this.reserve / 4), LARGEST_SEGMENT / 2);
+		wanted -= wanted % RESERVE_FILE_STEP;
+		long held = this.reserveFile.size();
+		boolean grows = wanted > held;
+		if (this.writeRefused || (grows && this.usable - this.appended - (wanted - held) < this.reserve / 2)) {
+			return false;
+		}
+		try {
+			if (wanted == 0) {
+				releaseReserveFile();
+			}
+			else if (grows || held > 2 * wanted) {
+				this.reserveFile.resize(wanted);
+				this.usable -= wanted - held;
+			}
+		}
+		catch (IOException ex) {
+			logger.debug("The reserve of {} could not be written", this.directory.path(), ex);
+			failed(ex);
+			return false;
+		}
+		boolean recovered = this.exhausted;
+		this.exhausted = false;
+		return recovered;
+	}
+
+}

@@ -1,0 +1,97 @@
+package io.gobridge.mqtt.inbox;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+
+import io.gobridge.mqtt.session.Degradation.Reason;
+import io.gobridge.mqtt.store.PowerLossDisk;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** A message counts as stored only in a file that a restart will find by its name. */
+class InboxDirectoryTests {
+
+	private static final Duration SECOND = Duration.ofSeconds(1);
+
+	@TempDir
+	Path root;
+
+	private PowerLossDisk disk;
+
+	private SteppedInbox inbox;
+
+	@BeforeEach
+	void open() {
+		this.disk = new PowerLossDisk(this.root);
+		this.inbox = new SteppedInbox(this.disk.directory(), 1 << 20, "route");
+	}
+
+	@Test
+	void failedSyncOfTheDirectoryIsAFailedWrite() {
+		this.disk.faults().failDirectorySyncs("Input/output error");
+		this.inbox.appendAll(0, 5, 10, "route");
+		this.inbox.advance(SECOND.multipliedBy(5));
+		assertThat(this.inbox.stored).isEmpty();
+		assertThat(this.inbox.problems()).containsOnly(Reason.INBOX_BLOCKED);
+		assertThat(Inbox.hasSegments(this.root)).isFalse();
+
+		this.disk.faults().heal();
+		this.inbox.advance(SECOND);
+		assertDrains("route", 5);
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "Invalid argument", "Operation not supported" })
+	void fileSystemThatCannotSyncDirectoriesIsNoFailure(String error) {
+		this.disk.faults().failDirectorySyncs(error);
+		this.inbox.appendAll(0, 5, 10, "route");
+		assertDrains("route", 5);
+	}
+
+	@Test
+	void rewriteWhoseRenameIsNotDurableLosesNothingAndDeletesNothing() {
+		this.inbox.appendAll(0, 20, 10, "late");
+		this.inbox.advance(SECOND);
+		this.disk.faults().failDirectorySyncs("Input/output error");
+		this.inbox.register("late");
+		this.inbox.run();
+		assertThat(this.inbox.drain("late")).hasSize(20);
+		this.inbox.advance(SECOND);
+		assertThat(this.inbox.problems()).containsOnly(Reason.INBOX_BLOCKED);
+		assertThat(Inbox.hasSegments(this.root)).isTrue();
+
+		this.disk.faults().heal();
+		this.inbox.advance(SECOND);
+		assertDrains("late", 0);
+	}
+
+	@Test
+	void segmentThatIsDeletedWhileInUseIsReportedAndNotAppendedTo() throws IOException {
+		this.inbox.appendAll(0, 5, 10, "route");
+		Files.delete(this.root.resolve("0000000000000000001.inbox"));
+		this.inbox.advance(SECOND);
+		assertThat(this.inbox.problems()).containsExactly(Reason.INBOX_DAMAGED);
+		this.inbox.appendAll(5, 7, 10, "route");
+		this.inbox.close();
+
+		SteppedInbox again = new SteppedInbox(this.root, 1 << 20, "route");
+		assertThat(again.drain("route")).isEqualTo(List.of(5, 6));
+		again.close();
+	}
+
+	private void assertDrains(String route, int count) {
+		assertThat(this.inbox.drain(route)).isEqualTo(IntStream.range(0, count).boxed().toList());
+		assertThat(this.inbox.problems()).isEmpty();
+		this.inbox.close();
+	}
+
+}
