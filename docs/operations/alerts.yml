@@ -117,7 +117,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "Messages queue for session {{ $labels.session }} of {{ $labels.instance }}, and the broker may drop later ones"
+          summary: "Messages queue for session {{ $labels.session }} of {{ $labels.instance }} behind a route or the disk of its inbox, and the broker may drop later ones"
           runbook_url: docs/operations/runbooks.md#broker-queueing
 
       - alert: MqttInboxBacklog
@@ -144,7 +144,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "The inbox of session {{ $labels.session }} of {{ $labels.instance }} is full or cannot be written, and the broker may drop messages"
+          summary: "The inbox of session {{ $labels.session }} of {{ $labels.instance }} is full, or its disk hangs or fails, and the broker may drop messages"
           runbook_url: docs/operations/runbooks.md#inbox-full
 
       - alert: MqttInboxDamaged

@@ -1,6 +1,8 @@
 package io.gobridge.mqtt.router.inbound;
 
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +15,6 @@ import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
 import io.gobridge.mqtt.router.support.RouterContext;
-import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.router.support.UnsettledDelivery;
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.session.Degradation;
@@ -23,11 +24,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns when messages of a session without an inbox have queued for five seconds. Its
- * window may then be full, and a broker silently drops what exceeds its own queue.
+ * Warns when messages of a session have queued for five seconds. Its window may then be
+ * full, and a broker silently drops what exceeds its own queue.
  * <p>
  * A broker does not disclose its window, so this watches the queues on our side: that of
- * each lane, and that of the connection as a whole.
+ * each lane, and that of the connection as a whole. With an inbox, lanes hold up no
+ * acknowledgement, and the queue in front of its disk takes their place.
  */
 public final class BrokerQueueWatch {
 
@@ -42,6 +44,9 @@ public final class BrokerQueueWatch {
 
 	private static final Duration IDLE_INTERVAL = Duration.ofMillis(500);
 
+	/** A slow disk does not show at every check. */
+	private static final Duration SLOW_DISK_MEMORY = Duration.ofSeconds(1);
+
 	private final RouterContext context;
 
 	private final Supplier<List<RouteDispatch>> routes;
@@ -55,7 +60,17 @@ public final class BrokerQueueWatch {
 
 	private volatile boolean enabled;
 
+	private volatile @Nullable Path inbox;
+
 	private volatile @Nullable Degradation warning;
+
+	/**
+	 * When the oldest message of the last check arrived; only for the session's thread.
+	 */
+	private @Nullable Instant lastOldest;
+
+	/** When a message was last found to have waited from one check to the next. */
+	private long lastDiskWait;
 
 	BrokerQueueWatch(RouterContext context, Supplier<List<RouteDispatch>> routes,
 			Supplier<@Nullable UnsettledDelivery> oldest, BooleanSupplier oldestWaits) {
@@ -69,8 +84,12 @@ public final class BrokerQueueWatch {
 
 	/** Switches it on where it applies. Called before the session starts. */
 	public void enable() {
-		RouterSettings settings = this.context.settings();
-		this.enabled = !settings.inbox().enabled() && !settings.emptying();
+		this.enabled = !this.context.settings().emptying();
+	}
+
+	/** Tells it the directory of the inbox, in which all messages are stored. */
+	void storedIn(Path inbox) {
+		this.inbox = inbox;
 	}
 
 	/**
@@ -107,7 +126,9 @@ public final class BrokerQueueWatch {
 		long now = this.context.clock().nanoTime();
 		Map<Object, Long> queues = new HashMap<>();
 		boolean overdue = false;
-		if (connection.pollFull() || this.oldestWaits.getAsBoolean()) {
+		boolean waits = (this.inbox != null) ? waitsForDisk(previous.containsKey(connection), now)
+				: this.oldestWaits.getAsBoolean();
+		if (connection.pollFull() || waits) {
 			long since = previous.getOrDefault(connection, now);
 			queues.put(connection, since);
 			overdue = now - since >= LIMIT.toNanos();
@@ -128,12 +149,31 @@ public final class BrokerQueueWatch {
 		else {
 			this.warning = null;
 		}
-		this.context.loop().schedule(() -> update(connection, queues), queues.isEmpty() ? IDLE_INTERVAL : INTERVAL);
+		boolean idle = queues.isEmpty() && this.lastOldest == null;
+		this.context.loop().schedule(() -> update(connection, queues), idle ? IDLE_INTERVAL : INTERVAL);
+	}
+
+	/**
+	 * Under load, some message always waits for the disk. That is a queue only while
+	 * messages keep waiting from one check to the next, and the disk never catches up.
+	 */
+	private boolean waitsForDisk(boolean queued, long now) {
+		UnsettledDelivery oldest = this.oldest.get();
+		Instant before = this.lastOldest;
+		this.lastOldest = (oldest != null) ? oldest.since() : null;
+		if (oldest == null) {
+			return false;
+		}
+		if (oldest.since().equals(before)) {
+			this.lastDiskWait = now;
+			return true;
+		}
+		return queued && now - this.lastDiskWait < SLOW_DISK_MEMORY.toNanos();
 	}
 
 	private List<Lane> lanes(AcknowledgmentTracker connection) {
-		if (connection.unsettled() == 0) {
-			// Messages at QoS 0 take no room in the window.
+		if (connection.unsettled() == 0 || this.inbox != null) {
+			// Messages at QoS 0, and those from an inbox, take no room in the window.
 			return List.of();
 		}
 		return this.routes.get().stream().flatMap((dispatch) -> dispatch.route().allLanes()).toList();
@@ -148,17 +188,25 @@ public final class BrokerQueueWatch {
 	}
 
 	private Degradation describe(String prefix) {
+		if (this.inbox != null) {
+			return describe(". They wait for the disk of the inbox " + this.inbox + ", which is slow, hangs or is full",
+					"Check that disk, or raise the broker's queue limit (1,000 by default on Mosquitto and HiveMQ CE). ");
+		}
 		UnsettledDelivery oldest = this.oldest.get();
 		String waitsFor = (oldest == null) ? ""
 				: oldest.routes().isEmpty()
 						? ". The oldest message waits for a paused or missing route, or for its dead letter"
 						: ". The oldest message waits for the routes " + oldest.routes();
+		return describe(waitsFor,
+				"Raise the broker's queue limit (1,000 by default on Mosquitto and HiveMQ CE), raise the concurrency of "
+						+ "slow routes, or set " + prefix + "inbox.enabled=true. ");
+	}
+
+	private Degradation describe(String waitsFor, String remedy) {
 		return new Degradation(Degradation.Reason.BROKER_QUEUEING, "",
 				"the window of unacknowledged messages may be full: messages have queued for " + LIMIT.toSeconds()
 						+ " s. The broker then queues later messages, and may drop them at its queue limit" + waitsFor,
-				"Raise the broker's queue limit (1,000 by default on Mosquitto and HiveMQ CE), raise the concurrency of "
-						+ "slow routes, or set " + prefix + "inbox.enabled=true. " + Runbook.BROKER_QUEUEING,
-				this.context.clock().now());
+				remedy + Runbook.BROKER_QUEUEING, this.context.clock().now());
 	}
 
 }

@@ -1,0 +1,113 @@
+package io.gobridge.mqtt.router.inbound;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+
+import io.gobridge.mqtt.deadletter.StoredDelivery;
+import io.gobridge.mqtt.message.UserProperties;
+import io.gobridge.mqtt.router.AckOrder;
+import io.gobridge.mqtt.router.lane.LaneSettings;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.InboundFlow;
+import io.gobridge.mqtt.store.PowerLossDisk;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The warning of a full window with an inbox. The routes never get to run. */
+class InboxQueueWatchTests extends RouterFixture {
+
+	/** That of a broker, far below our Receive Maximum. */
+	private static final int BROKER_WINDOW = 20;
+
+	private static final int STEP_MILLIS = 10;
+
+	private final Queue<Runnable> disk = new ArrayDeque<>();
+
+	@TempDir
+	Path directory;
+
+	private InboundFlow.OfEpoch epoch;
+
+	private int packetId;
+
+	@BeforeEach
+	void start() {
+		RouterContext context = context(AckOrder.RECEIVED, 192);
+		RouterSettings off = context.settings();
+		RouterSettings settings = new RouterSettings("test", true, 192, Long.MAX_VALUE, AckOrder.RECEIVED,
+				off.onFailure(), GRACE, off.retry(), 3, off.stuckAfter(), false, false, off.memory(),
+				new RouterSettings.Inbox(true, 1 << 30, false), off.outages());
+		this.router = new Router(settings, new LaneSettings(this.lanes::add, 192, 4, 1), this.loop, this.clock,
+				context.ports());
+		this.router.watch().brokerQueue().enable();
+		this.router.start(new PowerLossDisk(this.directory).directory(), this.disk::add);
+		route(automatic("route", "a"));
+		this.epoch = open(1, false);
+	}
+
+	@AfterEach
+	void stop() {
+		this.router.closeInbox();
+		sync();
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 20_000, 1000, 300 })
+	void diskThatHangsOrIsSlowIsNamedUntilItKeepsUp(int syncMillis) {
+		assertThat(warningWithin(4, syncMillis)).isNull();
+		assertThat(warningWithin(4, syncMillis).text()).contains("the disk of the inbox " + this.directory)
+			.doesNotContain("inbox.enabled");
+		sync();
+		this.loop.advance(Duration.ofSeconds(1));
+		assertThat(this.router.watch().brokerQueue().warning()).isNull();
+	}
+
+	@Test
+	void backlogOfARouteOnABusyDiskIsNoQueueAtTheBroker() {
+		assertThat(warningWithin(12, 30)).isNull();
+	}
+
+	@Test
+	void separateHiccupsDoNotAddUp() {
+		for (int round = 0; round < 3; round++) {
+			assertThat(warningWithin(1, 1000)).isNull();
+			assertThat(warningWithin(3, 30)).isNull();
+		}
+	}
+
+	/** Sends 100 messages a second, as far as the broker's window allows. */
+	private Degradation warningWithin(int seconds, int syncMillis) {
+		for (int millis = STEP_MILLIS; millis <= 1000 * seconds; millis += STEP_MILLIS) {
+			if (millis % syncMillis == 0) {
+				sync();
+			}
+			if (this.router.snapshot().unsettled() < BROKER_WINDOW) {
+				this.epoch.accept(new StoredDelivery("a", new byte[1], 1, false, false, null, null, null, null, false,
+						UserProperties.empty(), List.of(), "test", this.clock.now()), ++this.packetId, NONE);
+			}
+			this.loop.advance(Duration.ofMillis(STEP_MILLIS));
+			if (this.router.watch().brokerQueue().warning() != null) {
+				break;
+			}
+		}
+		return this.router.watch().brokerQueue().warning();
+	}
+
+	private void sync() {
+		while (!this.disk.isEmpty()) {
+			this.disk.remove().run();
+		}
+	}
+
+}
