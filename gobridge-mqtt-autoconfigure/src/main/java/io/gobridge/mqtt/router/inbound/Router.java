@@ -135,13 +135,17 @@ public final class Router implements InboundFlow {
 	}
 
 	/**
-	 * The same with an inbox, if it is enabled or still has a backlog.
+	 * The same with an inbox, if it is enabled or still has a backlog or a loss to
+	 * report.
 	 * @param directory the directory of the inbox
 	 * @param executor works on its files
 	 * @throws io.gobridge.mqtt.store.StoreException if it is in use or cannot be read
 	 */
 	public void start(Path directory, Executor executor) {
-		boolean needed = this.context.settings().inbox().enabled() || Inbox.hasSegments(directory);
+		boolean needed = isInboxEnabled() || Inbox.needsOpening(directory);
+		if (isInboxEnabled()) {
+			this.watch.brokerQueue().storedIn(directory);
+		}
 		this.dispatcher.start(needed ? this.inboxes.apply(directory, executor) : null);
 		this.watch.reset();
 		if (needed) {
