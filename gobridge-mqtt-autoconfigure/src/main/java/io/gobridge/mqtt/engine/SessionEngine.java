@@ -37,6 +37,8 @@ public final class SessionEngine implements AutoCloseable {
 
 	private final SessionAssembly assembly;
 
+	private final InboxLossCheck inboxLoss;
+
 	/** Of the latest start; used by one thread at a time, to start or stop. */
 	private volatile @Nullable RoutePlanner planner;
 
@@ -49,6 +51,7 @@ public final class SessionEngine implements AutoCloseable {
 	public SessionEngine(EngineSettings settings, SessionStore store, @Nullable Election election, EnginePorts ports) {
 		this.name = settings.session().name();
 		this.assembly = new SessionAssembly(settings, store, election, ports);
+		this.inboxLoss = new InboxLossCheck(this.assembly);
 		this.assembly.session.controlledBy(new SessionSwitch(this, this.assembly.callers));
 	}
 
@@ -96,6 +99,10 @@ public final class SessionEngine implements AutoCloseable {
 
 	public Degradations degradations() {
 		return this.assembly.handle.degradations();
+	}
+
+	public InboxLossCheck inboxLoss() {
+		return this.inboxLoss;
 	}
 
 	public MqttTemplate template() {
@@ -175,6 +182,7 @@ public final class SessionEngine implements AutoCloseable {
 		catch (RuntimeException ex) {
 			this.assembly.registry.detach(this.name);
 			await(router().closeInbox());
+			this.inboxLoss.stopped();
 			throw ex;
 		}
 	}
@@ -187,7 +195,7 @@ public final class SessionEngine implements AutoCloseable {
 		}
 		await(router().closeInbox());
 		Path inbox = settings().stores().inbox(this.name);
-		router().start(inbox, this.assembly.inboxThread);
+		this.inboxLoss.start(() -> router().start(inbox, this.assembly.inboxThread));
 		if (settings().router().inbox().enabled()) {
 			ContainerLayer.warnIfItHoldsInbox(inbox);
 		}
@@ -251,7 +259,9 @@ public final class SessionEngine implements AutoCloseable {
 			if (planner != null) {
 				planner.stopped();
 			}
-			router().closeInbox().whenComplete((closed, failure) -> stopped.complete(null));
+			router().closeInbox()
+				.thenRun(this.inboxLoss::stopped)
+				.whenComplete((closed, failure) -> stopped.complete(null));
 		});
 		return stopped;
 	}

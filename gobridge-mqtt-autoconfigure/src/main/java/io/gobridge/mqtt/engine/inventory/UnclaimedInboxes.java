@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the inboxes of sessions that are no longer configured, before the sessions start.
  * One that {@code store.import-from} names is moved to that session; any other degrades a
- * session until the next start.
+ * session until the next start. One that is gone with its messages is damage.
  */
 public final class UnclaimedInboxes {
 
@@ -53,7 +54,15 @@ public final class UnclaimedInboxes {
 	public void importOrReport() {
 		Set<Path> seen = new HashSet<>();
 		this.engines.forEach((engine) -> seen.add(EmbeddedStores.canonical(inboxOf(engine))));
+		Set<Path> configured = Set.copyOf(seen);
 		for (SessionEngine engine : this.engines) {
+			for (String name : engine.inboxLoss().markedSessions()) {
+				Path inbox = engine.settings().stores().inbox(name);
+				SessionEngine heir = importerOf(name).orElse(engine);
+				if (!configured.contains(EmbeddedStores.canonical(inbox)) && heir.inboxLoss().reportIfGone(inbox)) {
+					unmark(inbox);
+				}
+			}
 			for (Path inbox : neighbours(inboxOf(engine))) {
 				if (seen.add(EmbeddedStores.canonical(inbox)) && Inbox.hasSegments(inbox)) {
 					importOrReport(inbox, engine);
@@ -62,25 +71,45 @@ public final class UnclaimedInboxes {
 		}
 	}
 
-	private void importOrReport(Path inbox, SessionEngine neighbour) {
-		String name = StoreSettings.sessionOf(inbox);
-		SessionEngine importer = this.engines.stream()
+	private Optional<SessionEngine> importerOf(String name) {
+		return this.engines.stream()
 			.filter((engine) -> this.importFrom.apply(nameOf(engine))
 				.stream()
 				.anyMatch((from) -> from.equals(name) || from.endsWith("/" + name)))
-			.findFirst()
-			.orElse(null);
+			.findFirst();
+	}
+
+	private void unmark(Path inbox) {
+		String name = StoreSettings.sessionOf(inbox);
+		for (SessionEngine engine : this.engines) {
+			Path own = engine.settings().stores().inbox(name);
+			if (EmbeddedStores.canonical(own).equals(EmbeddedStores.canonical(inbox))) {
+				engine.inboxLoss().mark(name, false);
+			}
+		}
+	}
+
+	private void importOrReport(Path inbox, SessionEngine neighbour) {
+		String name = StoreSettings.sessionOf(inbox);
+		SessionEngine importer = importerOf(name).orElse(null);
 		try (ClosedInbox source = open(inbox, neighbour)) {
 			long backlog = source.backlog();
 			if (importer != null) {
+				// The import would hide that its own inbox is gone.
+				importer.inboxLoss().checkOwn();
 				try (ClosedInbox target = open(inboxOf(importer), importer)) {
 					source.moveTo(target);
 				}
+				importer.inboxLoss().mark(nameOf(importer), true);
+				unmark(inbox);
 				logger.info("Session '{}': imported {} messages from the inbox of '{}'", nameOf(importer), backlog,
 						name);
 			}
 			else if (backlog > 0) {
 				report(neighbour, inbox, "holds " + backlog + " messages");
+			}
+			else {
+				unmark(inbox);
 			}
 		}
 		catch (StoreException ex) {

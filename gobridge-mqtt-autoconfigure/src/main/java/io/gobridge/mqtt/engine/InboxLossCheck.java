@@ -1,0 +1,126 @@
+package io.gobridge.mqtt.engine;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+
+import io.gobridge.mqtt.inbox.ClosedInbox;
+import io.gobridge.mqtt.inbox.Inbox;
+import io.gobridge.mqtt.inbox.InboxSettings;
+import io.gobridge.mqtt.router.support.InboxSnapshot;
+
+/**
+ * Notices that an inbox which may have held messages is gone, and reports that as damage
+ * of the inbox of one session. An inbox is marked from its start until it is known to be
+ * empty.
+ */
+public final class InboxLossCheck {
+
+	private static final Duration DRAIN_CHECK_INTERVAL = Duration.ofMillis(500);
+
+	private final SessionAssembly assembly;
+
+	private final String session;
+
+	private final StoreSettings stores;
+
+	private final InboxMarks marks;
+
+	/** Counts the starts, so that a timer ends with its own. Guarded by this. */
+	private int run;
+
+	private boolean open;
+
+	InboxLossCheck(SessionAssembly assembly) {
+		this.assembly = assembly;
+		this.session = assembly.settings.session().name();
+		this.stores = assembly.settings.stores();
+		this.marks = new InboxMarks(this.stores, assembly.store.embedded());
+	}
+
+	/** The sessions in the same directory whose inboxes may hold messages. */
+	public Set<String> markedSessions() {
+		return this.marks.sessions();
+	}
+
+	/**
+	 * Reports this session's inbox if it is marked and gone.
+	 * @return whether it is marked
+	 */
+	public boolean checkOwn() {
+		boolean marked = markedSessions().contains(this.session);
+		if (marked) {
+			reportIfGone(this.stores.inbox(this.session));
+		}
+		return marked;
+	}
+
+	/**
+	 * Reports a marked inbox if it is gone. This session's own inbox must be closed.
+	 * @return whether it is gone
+	 * @throws io.gobridge.mqtt.store.StoreException if the report cannot be stored
+	 */
+	public boolean reportIfGone(Path inbox) {
+		if (!Inbox.isGone(inbox)) {
+			return false;
+		}
+		try (ClosedInbox own = new ClosedInbox(new InboxSettings(this.session, this.stores.inbox(this.session),
+				this.assembly.settings.router().inbox().maxSize(), 0, 0))) {
+			own.reportLossOf(inbox);
+		}
+		return true;
+	}
+
+	/** Records whether the inbox of a session in the same directory holds messages. */
+	public void mark(String session, boolean holdsMessages) {
+		this.marks.update(session, holdsMessages).join();
+	}
+
+	/** Runs the start of the router, which opens the inbox if it is needed. */
+	void start(Runnable routerStart) {
+		boolean marked = checkOwn();
+		routerStart.run();
+		boolean opened = this.assembly.router.inbox() != null;
+		// A full disk may have kept a new inbox from writing its first checkpoint.
+		boolean exists = opened && !Inbox.isGone(this.stores.inbox(this.session));
+		if (exists != marked) {
+			mark(this.session, exists);
+		}
+		synchronized (this) {
+			this.open = opened;
+			this.run++;
+			if (opened && !this.assembly.router.isInboxEnabled()) {
+				checkDrainedLater(this.run);
+			}
+		}
+	}
+
+	/** An inbox that is switched off may be deleted as soon as it shows no backlog. */
+	private void checkDrainedLater(int run) {
+		this.assembly.loop.schedule(() -> this.assembly.inboxThread.execute(() -> checkDrained(run)),
+				DRAIN_CHECK_INTERVAL);
+	}
+
+	private synchronized void checkDrained(int run) {
+		InboxSnapshot inbox = this.assembly.router.inbox();
+		if (!this.open || run != this.run || inbox == null) {
+			return;
+		}
+		if (inbox.routes().isEmpty() && inbox.unrouted() == 0) {
+			this.marks.update(this.session, false);
+		}
+		else {
+			checkDrainedLater(run);
+		}
+	}
+
+	/** The inbox is closed. The embedded store finishes the update before it closes. */
+	synchronized void stopped() {
+		Path inbox = this.stores.inbox(this.session);
+		if (this.open && !Inbox.isGone(inbox)) {
+			this.marks.update(this.session, Inbox.hasSegments(inbox));
+		}
+		this.open = false;
+	}
+
+}
