@@ -88,6 +88,17 @@ class InboxDirectoryTests {
 		again.close();
 	}
 
+	@Test
+	void finishedSegmentThatIsDeletedWhileInUseIsNoDamage() throws IOException {
+		this.inbox.appendAll(0, 5, 10, "route");
+		assertThat(this.inbox.drain("route")).hasSize(5);
+		Files.delete(this.root.resolve("0000000000000000001.inbox"));
+		this.inbox.advance(SECOND);
+		this.inbox.appendAll(0, 2, 10, "route");
+		this.inbox.advance(SECOND);
+		assertDrains("route", 2);
+	}
+
 	private void assertDrains(String route, int count) {
 		assertThat(this.inbox.drain(route)).isEqualTo(IntStream.range(0, count).boxed().toList());
 		assertThat(this.inbox.problems()).isEmpty();

@@ -267,8 +267,10 @@ public final class InboxLog<O extends RecordOwner> {
 		Segment<O> last = this.active;
 		if (last != null && Files.notExists(last.path)) {
 			// Writes to a deleted file succeed.
-			markDamaged(last);
 			seal();
+			if (!last.shares.isEmpty()) {
+				markDamaged(last);
+			}
 		}
 		Set<O> seen = new HashSet<>();
 		for (Segment<O> segment : List.copyOf(this.segments.values())) {
