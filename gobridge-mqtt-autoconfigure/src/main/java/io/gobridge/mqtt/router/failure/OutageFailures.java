@@ -1,22 +1,21 @@
 package io.gobridge.mqtt.router.failure;
 
-import java.net.ConnectException;
-import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.publish.OfflineFailures;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
+import io.gobridge.mqtt.transaction.OutageTable;
+import io.gobridge.mqtt.transaction.OutageTable.Sign;
 
 /**
  * The exceptions that mean that a dependency is unavailable, anywhere in a chain of
  * causes.
  */
 final class OutageFailures {
-
-	/** By name, since its module is optional. */
-	private static final String HTTP_CONNECT_TIMEOUT = "java.net.http.HttpConnectTimeoutException";
 
 	private final List<Class<? extends Throwable>> configured;
 
@@ -25,15 +24,23 @@ final class OutageFailures {
 	}
 
 	boolean contains(Throwable failure) {
-		return DatabaseFailures.isOutage(failure) || DatabaseFailures.causes(failure)
-			.stream()
-			.anyMatch((cause) -> isUnreachable(cause) || OfflineFailures.contains(cause)
-					|| this.configured.stream().anyMatch((type) -> type.isInstance(cause)));
+		List<Throwable> causes = DatabaseFailures.causes(failure);
+		return DatabaseFailures.isOutage(failure)
+				|| isOutage(causes.stream().map(OutageTable::signOf).collect(Collectors.toSet()))
+				|| causes.stream().anyMatch((cause) -> OfflineFailures.contains(cause) || isConfigured(cause));
 	}
 
-	private static boolean isUnreachable(Throwable failure) {
-		return failure instanceof ConnectException || failure instanceof NoRouteToHostException
-				|| failure.getClass().getName().equals(HTTP_CONNECT_TIMEOUT);
+	private static boolean isOutage(Set<Sign> signs) {
+		boolean refuses = signs.contains(Sign.NO_SERVICE) && !signs.contains(Sign.BAD_REQUEST);
+		boolean unreachable = signs.contains(Sign.UNREACHABLE) && !signs.contains(Sign.UNKNOWN_HOST);
+		return refuses || unreachable;
+	}
+
+	private boolean isConfigured(Throwable failure) {
+		// The JDK's HTTP client has another exception for an unknown host.
+		boolean unknownHost = OutageTable.signOf(failure) == Sign.UNKNOWN_HOST;
+		return this.configured.stream()
+			.anyMatch((type) -> type.isInstance(failure) || (unknownHost && type == UnknownHostException.class));
 	}
 
 	/**
@@ -50,14 +57,15 @@ final class OutageFailures {
 
 	private static String name(Throwable failure) {
 		String type = failure.getClass().getName();
-		String state = DatabaseFailures.sqlState(failure);
+		String state = OutageTable.sqlState(failure);
 		if (state != null) {
 			return type + " (SQL state " + state + ")";
 		}
 		if (OfflineFailures.contains(failure)) {
 			return type + " (no connection to the broker)";
 		}
-		return (isUnreachable(failure) && failure.getMessage() != null) ? type + ": " + failure.getMessage() : type;
+		boolean namesAddress = OutageTable.signOf(failure) == Sign.UNREACHABLE && failure.getMessage() != null;
+		return namesAddress ? type + ": " + failure.getMessage() : type;
 	}
 
 }

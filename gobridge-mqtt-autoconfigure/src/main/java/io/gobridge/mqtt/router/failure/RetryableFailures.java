@@ -54,7 +54,7 @@ final class RetryableFailures {
 			.stream()
 			.anyMatch((entry) -> entry.getValue() && DatabaseFailures.isUnavailableType(entry.getKey())
 					&& excluded.isAssignableFrom(entry.getKey()))
-				&& DatabaseFailures.isUnavailable(failure);
+				&& DatabaseFailures.isOutage(failure);
 	}
 
 }

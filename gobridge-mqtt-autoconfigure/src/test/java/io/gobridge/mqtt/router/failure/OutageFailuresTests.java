@@ -79,13 +79,14 @@ class OutageFailuresTests {
 	}
 
 	@Test
-	void aServerThatTakesNoWritesCountsButAReadOnlyTransactionDoesNot() {
+	void aServerThatTakesNoWritesCountsButAnotherOptionDoesNot() {
 		assertThat(List.of(new SQLException("running with the --read-only option", "HY000", 1290),
-				new SQLException("read-only mode", "HY000", 1836), new SQLException("disk full", "53100")))
-			.allMatch((failure) -> this.failures.contains(new IllegalStateException(failure)));
-		assertThat(List.of(new SQLException("running with the --secure-file-priv option", "HY000", 1290),
+				new SQLException("read-only mode", "HY000", 1836), new SQLException("disk full", "53100"),
 				new SQLException("read-only transaction", "25006")))
-			.noneMatch((failure) -> this.failures.contains(failure));
+			.allMatch((failure) -> this.failures.contains(new IllegalStateException(failure)));
+		assertThat(
+				this.failures.contains(new SQLException("running with the --secure-file-priv option", "HY000", 1290)))
+			.isFalse();
 	}
 
 	@Test

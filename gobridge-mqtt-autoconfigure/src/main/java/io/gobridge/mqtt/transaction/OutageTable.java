@@ -1,0 +1,237 @@
+package io.gobridge.mqtt.transaction;
+
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * What single exceptions say about a dependency, by class name and SQL state, so that no
+ * client has to be on the class path. A class stands for its subclasses, and the first
+ * row that matches wins. Messages decide only where a client offers nothing else.
+ */
+public final class OutageTable {
+
+	private static final String R2DBC_EXCEPTION = "io.r2dbc.spi.R2dbcException";
+
+	private static final String KAFKA = "org.apache.kafka.common.errors.";
+
+	/** The replies of a Redis server that takes no commands, or no writes. */
+	private static final String REDIS_REFUSALS = "^(LOADING|BUSY|READONLY|MASTERDOWN|CLUSTERDOWN|MISCONF|NOREPLICAS|OOM"
+			+ "|NOAUTH|WRONGPASS|ERR max number of clients) ";
+
+	private static final List<Row> ROWS = List.of(
+			// Any database. 08P01 is a protocol violation, which a statement can cause.
+			row(Sign.NO_DATABASE, state("08(?!P01).*|28.*")), row(Sign.READ_ONLY, state("25006")),
+			row(Sign.NO_DATABASE,
+					state("").and(type("java.sql.", "SQLRecoverableException", "SQLTransientConnectionException",
+							"SQLNonTransientConnectionException"))),
+			// PostgreSQL: shutdown, crash, starting up, idle session ended, too many
+			// connections; disk full.
+			row(Sign.NO_DATABASE, state("57P0[1235]|53300")), row(Sign.NO_WRITES, state("53100")),
+			// MySQL and MariaDB: killed; too many connections, host blocked, offline.
+			row(Sign.NO_DATABASE, state("70100").and(code(1927))),
+			row(Sign.NO_DATABASE, state("HY000|42000").and(code(1040, 1129, 1203, 1226, 3032))),
+			// Disk full, table full, read-only. Other options have the code 1290 too.
+			row(Sign.NO_WRITES, state("HY000").and(code(1021, 1114, 1836))),
+			row(Sign.NO_WRITES, state("HY000").and(code(1290)).and(message("read-only"))),
+			// SQL Server: cannot open the database, shutdown, login failed, and Azure's
+			// failover and limits; no space, read-only, log full, quota reached.
+			row(Sign.NO_DATABASE, state("S\\d+").and(code(4060, 6005, 18456, 10928, 40197, 40501, 40613))),
+			row(Sign.NO_WRITES, state("S\\d+").and(code(1101, 1105, 3906, 9002, 40544))),
+			// Oracle: too many sessions, login failed, starting or shutting down, refused
+			// by the listener; archiver stuck, tablespace full, read-only.
+			row(Sign.NO_DATABASE,
+					state(".*").and(message("^ORA-(00018|00020|01017|0103[34]|01089|01090|1251[469]|12520|12528):"))),
+			row(Sign.NO_WRITES, state(".*").and(message("^ORA-(00257|0165[34]|01688|16000):"))),
+			// H2: connection broken, database closed, shutdown.
+			row(Sign.NO_DATABASE, state("90067|90098|90121")),
+			// Pools. Hikari gives its timeout the state of the last attempt to connect.
+			row(Sign.NO_DATABASE,
+					state(".*").and(message("Connection is not available, request timed out"
+							+ "|^Cannot get a connection, pool error|^Connection acquisition timed out"))),
+			row(Sign.NO_DATABASE,
+					state("").and(message("^(Connection is closed|(Pooled)?Connection has already been closed\\.)$"))),
+			row(Sign.NO_DATABASE,
+					type("", "org.apache.tomcat.jdbc.pool.PoolExhaustedException",
+							"com.alibaba.druid.pool.GetConnectionTimeoutException",
+							"com.mchange.v2.resourcepool.CannotAcquireResourceException",
+							"com.mchange.v2.resourcepool.TimeoutException")),
+			// Spring. The first is a mistake of the application, and extends the next.
+			row(Sign.NONE, type("org.springframework.transaction.", "NestedTransactionNotSupportedException")),
+			row(Sign.NOT_OPENED,
+					type("org.springframework.", "transaction.CannotCreateTransactionException",
+							"jdbc.CannotGetJdbcConnectionException")),
+			row(Sign.NOT_OPENED,
+					type("org.springframework.dao.", "DataAccessResourceFailureException")
+						.and(message("^Failed to obtain R2DBC Connection"))),
+			row(Sign.RESOURCE_FAILURE,
+					type("org.springframework.dao.", "DataAccessResourceFailureException",
+							"RecoverableDataAccessException")),
+			// Redis. Lettuce buffers commands while it reconnects, so they time out.
+			row(Sign.NO_SERVICE, type("io.lettuce.core.", "RedisConnectionException", "RedisCommandTimeoutException")),
+			row(Sign.NO_SERVICE, type("io.lettuce.core.", "RedisException").and(message(REDIS_REFUSALS
+					+ "|^Currently not connected|^Connection (closed|disconnected)|^java\\.net\\.SocketException"))),
+			row(Sign.NO_SERVICE, type("redis.clients.jedis.exceptions.", "JedisConnectionException")),
+			row(Sign.NO_SERVICE,
+					type("redis.clients.jedis.exceptions.", "JedisException")
+						.and(message(REDIS_REFUSALS + "|^Could not get a resource"))),
+			row(Sign.NO_SERVICE, type("org.redisson.client.", "RedisConnectionException", "RedisTimeoutException")),
+			row(Sign.NO_SERVICE, type("org.redisson.client.", "RedisException").and(message(REDIS_REFUSALS))),
+			// Kafka. A send to a topic or partition that does not exist times out too.
+			row(Sign.BAD_REQUEST, type(KAFKA, "UnknownTopicOrPartitionException")),
+			row(Sign.BAD_REQUEST, type(KAFKA, "TimeoutException").and(message("^Partition \\d+ of topic"))),
+			row(Sign.NO_SERVICE, type(KAFKA, "TimeoutException", "NetworkException", "DisconnectException",
+					"BrokerNotAvailableException", "LeaderNotAvailableException", "NotLeaderOrFollowerException",
+					"NotEnoughReplicasException", "NotEnoughReplicasAfterAppendException", "KafkaStorageException",
+					"AuthenticationException")),
+			row(Sign.NO_SERVICE,
+					type("org.apache.kafka.common.config.", "ConfigException")
+						.and(message("^No resolvable bootstrap urls"))),
+			// MongoDB, RabbitMQ, Cassandra, gRPC.
+			row(Sign.NO_SERVICE,
+					type("com.mongodb.", "MongoTimeoutException", "MongoSocketException", "MongoSecurityException",
+							"MongoNotPrimaryException", "MongoNodeIsRecoveringException",
+							"MongoConnectionPoolClearedException")),
+			row(Sign.NO_SERVICE, type("org.springframework.amqp.", "AmqpConnectException")),
+			row(Sign.NO_SERVICE,
+					type("com.rabbitmq.client.", "PossibleAuthenticationFailureException", "MissedHeartbeatException")),
+			row(Sign.NO_SERVICE,
+					type("com.rabbitmq.client.", "ShutdownSignalException")
+						.and(message("^connection (error|is already closed due to connection error)"))),
+			row(Sign.NO_SERVICE,
+					type("com.datastax.oss.driver.api.core.", "AllNodesFailedException",
+							"servererrors.UnavailableException", "servererrors.OverloadedException")),
+			row(Sign.NO_SERVICE,
+					type("io.grpc.", "StatusRuntimeException", "StatusException").and(message("^UNAVAILABLE"))),
+			// An open circuit breaker, which our own probes may have opened.
+			row(Sign.NO_SERVICE, type("io.github.resilience4j.circuitbreaker.", "CallNotPermittedException")),
+			// Sockets and HTTP clients, and the clients that are built on them.
+			row(Sign.UNREACHABLE,
+					type("java.net.", "ConnectException", "NoRouteToHostException",
+							"http.HttpConnectTimeoutException")),
+			row(Sign.UNREACHABLE,
+					type("org.apache.", "hc.client5.http.ConnectTimeoutException",
+							"http.conn.ConnectTimeoutException")),
+			row(Sign.UNREACHABLE, type("java.net.", "SocketTimeoutException").and(message("(?i)^connect time"))),
+			row(Sign.UNREACHABLE, type("java.net.", "SocketException").and(message("^Network is unreachable"))),
+			row(Sign.UNKNOWN_HOST,
+					type("java.", "net.UnknownHostException", "nio.channels.UnresolvedAddressException")));
+
+	private OutageTable() {
+	}
+
+	/**
+	 * Looks up an exception, without its causes.
+	 * @param failure any exception
+	 * @return what it says
+	 */
+	public static Sign signOf(Throwable failure) {
+		return ROWS.stream().filter((row) -> row.test().test(failure)).map(Row::sign).findFirst().orElse(Sign.NONE);
+	}
+
+	/**
+	 * Returns the SQL state of an exception of JDBC or R2DBC, without its causes.
+	 * @param failure any exception
+	 * @return the state, or {@code null} if it has none
+	 */
+	public static @Nullable String sqlState(Throwable failure) {
+		Object state = (failure instanceof SQLException sql) ? sql.getSQLState() : askR2dbc(failure, "getSqlState");
+		return (state instanceof String text && !text.isEmpty()) ? text : null;
+	}
+
+	/** The vendor's code of an exception of JDBC or R2DBC, otherwise 0. */
+	static int errorCode(Throwable failure) {
+		if (failure instanceof SQLException sql) {
+			return sql.getErrorCode();
+		}
+		return (askR2dbc(failure, "getErrorCode") instanceof Integer code) ? code : 0;
+	}
+
+	private static @Nullable Object askR2dbc(Throwable failure, String getter) {
+		// Declared by the SPI, since the classes of drivers are not public.
+		return types(failure).filter((type) -> type.getName().equals(R2DBC_EXCEPTION))
+			.findFirst()
+			.map((type) -> ReflectionUtils.findMethod(type, getter))
+			.map((method) -> ReflectionUtils.invokeMethod(method, failure))
+			.orElse(null);
+	}
+
+	private static Stream<Class<?>> types(Throwable failure) {
+		return Stream.<Class<?>>iterate(failure.getClass(), Objects::nonNull, Class::getSuperclass);
+	}
+
+	private static Row row(Sign sign, Predicate<Throwable> test) {
+		return new Row(sign, test);
+	}
+
+	private static Predicate<Throwable> type(String prefix, String... names) {
+		List<String> qualified = Arrays.stream(names).map(prefix::concat).toList();
+		return (failure) -> types(failure).map(Class::getName).anyMatch(qualified::contains);
+	}
+
+	/** Matches exceptions of JDBC and R2DBC. A missing state is the empty one. */
+	private static Predicate<Throwable> state(String regex) {
+		Pattern pattern = Pattern.compile(regex);
+		return type("", SQLException.class.getName(), R2DBC_EXCEPTION)
+			.and((failure) -> pattern.matcher(Objects.requireNonNullElse(sqlState(failure), "")).matches());
+	}
+
+	private static Predicate<Throwable> code(Integer... codes) {
+		return (failure) -> Arrays.asList(codes).contains(errorCode(failure));
+	}
+
+	private static Predicate<Throwable> message(String regex) {
+		Pattern pattern = Pattern.compile(regex);
+		return (failure) -> pattern.matcher(String.valueOf(failure.getMessage())).find();
+	}
+
+	/** What an exception says about a dependency. */
+	public enum Sign {
+
+		/** A database connection was lost or refused, or the pool had none in time. */
+		NO_DATABASE,
+
+		/** Spring could not open a connection. Counts if it has a cause. */
+		NOT_OPENED,
+
+		/** Spring blames the resource. Counts unless an SQL state says otherwise. */
+		RESOURCE_FAILURE,
+
+		/** The database is full or read-only. */
+		NO_WRITES,
+
+		/** The same, unless the application has asked for a read-only transaction. */
+		READ_ONLY,
+
+		/**
+		 * A service at a configured address refuses everyone. An unknown host counts,
+		 * since a stopped container loses its name.
+		 */
+		NO_SERVICE,
+
+		/** The service works, although its client reports {@link #NO_SERVICE} too. */
+		BAD_REQUEST,
+
+		/** No connection to an address that the message may have named. */
+		UNREACHABLE,
+
+		/** What looks {@link #UNREACHABLE} has no address, as after a typing error. */
+		UNKNOWN_HOST,
+
+		/** Nothing. */
+		NONE
+
+	}
+
+	private record Row(Sign sign, Predicate<Throwable> test) {
+	}
+
+}

@@ -1,0 +1,114 @@
+package io.gobridge.mqtt.transaction;
+
+import java.util.Arrays;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Tells a write in the application's own read-only transaction from one to a read-only
+ * server. Both have the SQL state 25006, so this watches the transactions of a handler's
+ * thread, and adds a note to the exception that one of them has caused.
+ */
+public final class ReadOnlyWatch {
+
+	private static final ThreadLocal<@Nullable ReadOnlyWatch> CURRENT = new ThreadLocal<>();
+
+	/** Whether a read-only transaction was rolled back. */
+	private boolean rolledBack;
+
+	/** Whether a statement may have failed in it. */
+	private boolean aborted;
+
+	/** Whether the transaction that is being rolled back still took statements. */
+	private boolean intact;
+
+	private ReadOnlyWatch() {
+	}
+
+	/**
+	 * Watches one attempt of a handler.
+	 * @param attempt calls the handler
+	 * @return what the attempt returns
+	 * @throws Exception what the attempt throws
+	 */
+	public static @Nullable CompletionStage<?> during(Callable<@Nullable CompletionStage<?>> attempt) throws Exception {
+		ReadOnlyWatch watch = new ReadOnlyWatch();
+		CURRENT.set(watch);
+		try {
+			CompletionStage<?> stage = attempt.call();
+			if (stage != null && watch.rolledBack) {
+				stage.whenComplete((result, failure) -> watch.explain(failure));
+			}
+			return stage;
+		}
+		catch (Exception ex) {
+			watch.explain(ex);
+			throw ex;
+		}
+		finally {
+			CURRENT.set(null);
+		}
+	}
+
+	private void explain(@Nullable Throwable failure) {
+		if (failure == null || !this.rolledBack) {
+			return;
+		}
+		for (Throwable cause : DatabaseFailures.causes(failure)) {
+			// Only PostgreSQL, which has no error codes, aborts the transaction.
+			boolean ours = this.aborted || OutageTable.errorCode(cause) != 0;
+			if (ours && OutageTable.signOf(cause) == OutageTable.Sign.READ_ONLY && !isExplained(cause)) {
+				cause.addSuppressed(new Note());
+			}
+		}
+	}
+
+	/** Whether a read-only transaction of the application has caused an exception. */
+	static boolean isExplained(Throwable failure) {
+		return Arrays.stream(failure.getSuppressed()).anyMatch(Note.class::isInstance);
+	}
+
+	/** Isolates the types of {@code spring-tx}. */
+	static final class Listener implements TransactionExecutionListener {
+
+		@Override
+		public void beforeRollback(TransactionExecution execution) {
+			ReadOnlyWatch watch = CURRENT.get();
+			if (watch != null && execution.isReadOnly()) {
+				watch.intact = TransactionSynchronizationManager.getResourceMap()
+					.values()
+					.stream()
+					.noneMatch(AbortedTransactions::isAborted);
+			}
+		}
+
+		/** A commit that fails is rolled back without {@link #beforeRollback}. */
+		@Override
+		public void afterRollback(TransactionExecution execution, @Nullable Throwable failure) {
+			ReadOnlyWatch watch = CURRENT.get();
+			if (watch != null && execution.isReadOnly()) {
+				watch.rolledBack = true;
+				watch.aborted |= !watch.intact;
+				watch.intact = false;
+			}
+		}
+
+	}
+
+	private static final class Note extends Exception {
+
+		private static final long serialVersionUID = 1L;
+
+		Note() {
+			super("The application's transaction is read-only. Remove readOnly = true from it", null, false, false);
+		}
+
+	}
+
+}
