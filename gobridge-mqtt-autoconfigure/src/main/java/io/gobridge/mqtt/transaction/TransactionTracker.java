@@ -40,6 +40,7 @@ public final class TransactionTracker implements TransactionExecutionListener {
 		List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
 		if (listeners.stream().noneMatch(TransactionTracker.class::isInstance)) {
 			listeners.add(new TransactionTracker(manager instanceof JtaTransactionManager));
+			listeners.add(new ReadOnlyWatch.Listener());
 			manager.setTransactionExecutionListeners(listeners);
 		}
 	}

@@ -26,6 +26,7 @@ import io.gobridge.mqtt.router.settlement.Settlement;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.transaction.ReadOnlyWatch;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -311,7 +312,7 @@ public final class RouteDispatch {
 		List<DurablePublishFuture> publishes;
 		IgnoredPublishes ignored = IgnoredPublishes.start();
 		try {
-			returned = this.observations.attempt(delivery);
+			returned = ReadOnlyWatch.during(() -> this.observations.attempt(delivery));
 		}
 		finally {
 			publishes = ignored.stop();
