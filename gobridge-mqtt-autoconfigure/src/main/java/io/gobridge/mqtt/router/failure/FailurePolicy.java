@@ -1,10 +1,10 @@
 package io.gobridge.mqtt.router.failure;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -15,7 +15,9 @@ import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.router.dispatch.FailureHandling;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
+import io.gobridge.mqtt.router.failure.OutageLine.Outcome;
 import io.gobridge.mqtt.router.lane.HandlerLife;
+import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.settlement.DeferredAcknowledgment;
 import io.gobridge.mqtt.router.settlement.Settlement;
@@ -33,17 +35,16 @@ public final class FailurePolicy implements FailureHandling {
 
 	private static final Logger logger = LoggerFactory.getLogger(FailurePolicy.class);
 
-	/** How soon a wait notices a pause, a removal or the end of the connection. */
-	private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
-
 	private final Route route;
 
 	private final FailureDecisions decisions;
 
 	private final Outages outages;
 
-	/** One for each lane of a route that waits out outages. */
-	private final List<OutageLine> lines = new ArrayList<>(0);
+	private final ProbeScheduler probes;
+
+	/** One for each lane that has had an outage. */
+	private final Map<Lane, OutageLine> lines = new ConcurrentHashMap<>(1);
 
 	private final AtomicLong places = new AtomicLong();
 
@@ -62,8 +63,8 @@ public final class FailurePolicy implements FailureHandling {
 	 * Creates the policy of one route.
 	 * @param retryLater runs the retries of a handler that failed after it had returned
 	 */
-	public FailurePolicy(Route route, FailureDecisions decisions, Outages outages, DeliveryRecoverer recoverer,
-			Executor retryLater, HandlerLife life, FailureLog log) {
+	public FailurePolicy(Route route, FailureDecisions decisions, Outages outages, ProbeScheduler probes,
+			DeliveryRecoverer recoverer, Executor retryLater, HandlerLife life, FailureLog log) {
 		this.route = route;
 		this.decisions = decisions;
 		this.recoverer = recoverer;
@@ -71,64 +72,39 @@ public final class FailurePolicy implements FailureHandling {
 		this.life = life;
 		this.log = log;
 		this.outages = outages;
-		for (int i = 0; outages.waits() && i < route.lanes(); i++) {
-			this.lines.add(new OutageLine(route.lane(i), retryLater, life));
-		}
+		this.probes = probes;
 	}
 
 	@Override
 	public void failed(RoutedDelivery delivery, Throwable failure) {
-		failed(delivery, failure, this.outages.failed(delivery.delivery()), false);
-	}
-
-	/**
-	 * Handles a failure to its end.
-	 * @param old whether it has waited in line, so that the outage may be over by now
-	 */
-	private void failed(RoutedDelivery delivery, Throwable failure, Outages.Wait wait, boolean old) {
-		if (delivery.isSettled()) {
-			delivery.context()
-				.run(() -> logger.warn(
-						"Route '{}': the handler failed after it had settled the message on {}. It is not "
-								+ "tried again",
-						this.route.id(), TopicNames.printable(delivery.delivery().topic()), failure));
-			if (failure instanceof Error) {
-				delivery.settledOrUnwritten(failure);
-			}
-			return;
-		}
-		try {
-			retry(delivery, failure, wait, old);
-		}
-		finally {
-			wait.end();
+		FailedDelivery failed = new FailedDelivery(delivery, nextPlace(), failure, () -> {
+		});
+		if (failed.begin() == Outcome.WAITS) {
+			line(delivery).add(failed, true);
 		}
 	}
 
-	private void retry(RoutedDelivery delivery, Throwable failure, Outages.Wait wait, boolean old) {
-		Throwable last = failure;
-		// Each late rollback enters here anew, and must not restart the count.
-		int first = (failure instanceof DeferredAcknowledgment.RolledBackException) ? delivery.attempts() : 1;
-		for (int attempt = first;; attempt++) {
-			int counted = attempt - delivery.probes();
-			boolean overdue = old && attempt == first;
-			MqttFailureDecision decision = decide(delivery, last, attempt, counted, overdue || wait.excuses(last));
-			boolean probe = decision == MqttFailureDecision.DEFAULT;
-			if (!probe) {
-				wait.end();
-				if (decision != MqttFailureDecision.RETRY) {
-					end(delivery, last, decision);
-					return;
-				}
-			}
-			boolean due = probe ? awaitProbe(delivery, last, wait, overdue) : awaitRetry(delivery, last, counted);
-			if (!due) {
-				return;
-			}
-			last = probe ? probe(delivery) : attempt(delivery);
-			if (last == null) {
-				return;
-			}
+	private Lane lane(RoutedDelivery delivery) {
+		return this.route.lane(delivery.delivery().topic());
+	}
+
+	private OutageLine line(RoutedDelivery delivery) {
+		return this.lines.computeIfAbsent(lane(delivery), (lane) -> new OutageLine(this.route, lane, this.probes));
+	}
+
+	@Override
+	public boolean postpones(RoutedDelivery next, Runnable rest) {
+		OutageLine line = this.lines.isEmpty() ? null : this.lines.get(lane(next));
+		return line != null && line.postpone(rest);
+	}
+
+	private void failedAfterSettling(RoutedDelivery delivery, Throwable failure) {
+		delivery.context()
+			.run(() -> logger.warn(
+					"Route '{}': the handler failed after it had settled the message on {}. It is not tried again",
+					this.route.id(), TopicNames.printable(delivery.delivery().topic()), failure));
+		if (failure instanceof Error) {
+			delivery.settledOrUnwritten(failure);
 		}
 	}
 
@@ -147,34 +123,6 @@ public final class FailurePolicy implements FailureHandling {
 		return !delivery.isSettled();
 	}
 
-	/** Returns whether the handler is to be called again. */
-	private boolean awaitProbe(RoutedDelivery delivery, Throwable failure, Outages.Wait wait, boolean atOnce) {
-		Duration left = atOnce ? Duration.ZERO : wait.nextDelay();
-		boolean reported = false;
-		while (!delivery.isSettled()) {
-			if (wait.mustLeave() || !this.life.mayBegin()) {
-				abandon(delivery, failure);
-				return false;
-			}
-			if (comesAgain(delivery)) {
-				leave(delivery, failure, "its connection has ended");
-				return false;
-			}
-			boolean due = left.compareTo(Duration.ZERO) <= 0 && !this.route.lane(0).isPaused();
-			if (this.route.isRemoved() || (due && !wait.postponesProbe(failure))) {
-				return delivery.begins();
-			}
-			if (!reported && wait.report(failure)) {
-				this.log.log(Level.WARN, delivery, HandlingFailure.of(failure), "waits for the outage to end",
-						"waited for an outage to end");
-			}
-			reported = true;
-			this.life.waitBeforeRetry(CHECK_INTERVAL);
-			left = left.minus(CHECK_INTERVAL);
-		}
-		return false;
-	}
-
 	private void abandon(RoutedDelivery delivery, Throwable failure) {
 		if (this.life.isStopping() || this.route.isRemoved()) {
 			this.abandoned = failure;
@@ -189,7 +137,7 @@ public final class FailurePolicy implements FailureHandling {
 
 	@Override
 	public boolean turnsAway(RoutedDelivery delivery) {
-		Throwable outage = this.outages.waits() ? this.abandoned : null;
+		Throwable outage = this.abandoned;
 		if (outage != null && delivery.begins()) {
 			abandon(delivery, outage);
 		}
@@ -207,19 +155,12 @@ public final class FailurePolicy implements FailureHandling {
 	private @Nullable Throwable probe(RoutedDelivery delivery) {
 		delivery.beginProbe();
 		ProbeInterrupt interrupt = new ProbeInterrupt(this.life);
-		Throwable failure;
 		try (interrupt) {
-			failure = attempt(delivery);
+			return attempt(delivery);
 		}
 		finally {
 			delivery.endProbe();
 		}
-		if (failure != null && this.life.isStopping()) {
-			// Our interrupt may have caused it.
-			abandon(delivery, failure);
-			return null;
-		}
-		return failure;
 	}
 
 	/** Calls the handler again, and returns its failure if there is more to decide. */
@@ -247,24 +188,20 @@ public final class FailurePolicy implements FailureHandling {
 
 	@Override
 	public long nextPlace() {
-		return this.outages.waits() ? this.places.incrementAndGet() : 0;
+		return this.places.incrementAndGet();
 	}
 
 	@Override
 	public void failedLater(RoutedDelivery delivery, long place, Throwable failure, Runnable ended) {
+		FailedDelivery failed = new FailedDelivery(delivery, place, failure, ended);
 		if (this.outages.isOutage(failure)) {
-			// Timed from its turn, or a whole window would be given up at once.
-			this.lines.get(this.route.laneIndex(delivery.delivery().topic()))
-				.add(place, () -> failed(delivery, failure, this.outages.failed(delivery.delivery()), true), ended);
+			line(delivery).add(failed, false);
 			return;
 		}
 		try {
 			this.retryLater.execute(() -> {
-				try {
-					failed(delivery, failure);
-				}
-				finally {
-					ended.run();
+				if (failed.begin() == Outcome.WAITS) {
+					line(delivery).add(failed, false);
 				}
 			});
 		}
@@ -360,6 +297,190 @@ public final class FailurePolicy implements FailureHandling {
 	@Override
 	public void shed() {
 		this.log.shed(this.route);
+	}
+
+	/**
+	 * The attempts of one delivery after its first failure. Retries keep their thread; to
+	 * wait for a probe it returns, and its line resumes it on another.
+	 */
+	private final class FailedDelivery implements OutageLine.Entry {
+
+		private final RoutedDelivery delivery;
+
+		private final long place;
+
+		private final Runnable ended;
+
+		private Throwable failure;
+
+		private int attempt;
+
+		/**
+		 * Missing until a failed future has its first turn, or a whole window would time
+		 * out at once.
+		 */
+		private Outages.@Nullable Wait wait;
+
+		FailedDelivery(RoutedDelivery delivery, long place, Throwable failure, Runnable ended) {
+			this.delivery = delivery;
+			this.place = place;
+			this.failure = failure;
+			this.ended = ended;
+			// Each late rollback enters here anew, and must not restart the count.
+			this.attempt = (failure instanceof DeferredAcknowledgment.RolledBackException) ? delivery.attempts() : 1;
+		}
+
+		/** Handles a failure that has just happened. */
+		Outcome begin() {
+			return proceed(false);
+		}
+
+		@Override
+		public Outcome resume() {
+			try {
+				return proceed(true);
+			}
+			catch (Error ex) {
+				// Thrown by the engine, not the handler: nobody else would settle it.
+				this.delivery.settledOrUnwritten(ex);
+				throw ex;
+			}
+		}
+
+		private Outcome proceed(boolean hasTurn) {
+			Outcome outcome = Outcome.ENDED;
+			boolean decided = this.wait != null;
+			try {
+				if (!decided && this.delivery.isSettled()) {
+					failedAfterSettling(this.delivery, this.failure);
+				}
+				else {
+					// By its first turn, the outage of a failed future may be over.
+					outcome = retry(decided ? MqttFailureDecision.DEFAULT : decision(hasTurn), hasTurn);
+				}
+				return outcome;
+			}
+			finally {
+				if (outcome != Outcome.WAITS) {
+					finish();
+				}
+			}
+		}
+
+		private void finish() {
+			try {
+				if (this.wait != null) {
+					this.wait.end();
+				}
+			}
+			finally {
+				this.ended.run();
+			}
+		}
+
+		private Outcome retry(MqttFailureDecision first, boolean hasTurn) {
+			boolean due = hasTurn;
+			for (MqttFailureDecision decision = first;; decision = decision(false)) {
+				boolean probes = decision == MqttFailureDecision.DEFAULT;
+				Outcome instead = probes ? insteadOfProbe(due) : insteadOfRetry(decision);
+				if (instead != null) {
+					return instead;
+				}
+				Throwable next = probes ? probe(this.delivery) : attempt(this.delivery);
+				if (next == null) {
+					return Outcome.HANDLED;
+				}
+				if (probes && FailurePolicy.this.life.isStopping()) {
+					// Our interrupt may have caused it.
+					abandon(this.delivery, next);
+					return Outcome.ENDED;
+				}
+				this.failure = next;
+				this.attempt++;
+				due = false;
+			}
+		}
+
+		private MqttFailureDecision decision(boolean excused) {
+			Outages.Wait outage = outage();
+			return decide(this.delivery, this.failure, this.attempt, counted(),
+					excused || outage.excuses(this.failure));
+		}
+
+		private int counted() {
+			return this.attempt - this.delivery.probes();
+		}
+
+		private Outages.Wait outage() {
+			if (this.wait == null) {
+				this.wait = FailurePolicy.this.outages.failed(this.delivery.delivery());
+			}
+			return this.wait;
+		}
+
+		/** Returns {@code null} if the handler is to be called now. */
+		private @Nullable Outcome insteadOfRetry(MqttFailureDecision decision) {
+			outage().end();
+			if (decision != MqttFailureDecision.RETRY) {
+				end(this.delivery, this.failure, decision);
+				return Outcome.ENDED;
+			}
+			return awaitRetry(this.delivery, this.failure, counted()) ? null : Outcome.ENDED;
+		}
+
+		/** Returns {@code null} if the handler is to be called now. */
+		private @Nullable Outcome insteadOfProbe(boolean due) {
+			if (this.delivery.isSettled()) {
+				return Outcome.ENDED;
+			}
+			if (outage().mustLeave() || !FailurePolicy.this.life.mayBegin()) {
+				abandon(this.delivery, this.failure);
+				return Outcome.ENDED;
+			}
+			if (comesAgain(this.delivery)) {
+				leave(this.delivery, this.failure, "its connection has ended");
+				return Outcome.ENDED;
+			}
+			if (FailurePolicy.this.route.isRemoved() || (due && mayProbe())) {
+				return this.delivery.begins() ? null : Outcome.ENDED;
+			}
+			if (outage().report(this.failure)) {
+				FailurePolicy.this.log.log(Level.WARN, this.delivery, HandlingFailure.of(this.failure),
+						"waits for the outage to end", "waited for an outage to end");
+			}
+			return Outcome.WAITS;
+		}
+
+		@Override
+		public boolean mustEnd() {
+			HandlerLife life = FailurePolicy.this.life;
+			boolean routeEnds = life.isStopping() || !life.mayBegin() || FailurePolicy.this.route.isRemoved();
+			return routeEnds || this.delivery.isSettled() || comesAgain(this.delivery);
+		}
+
+		@Override
+		public boolean mayProbe() {
+			// A failed future needs its first turn to be decided and reported.
+			return this.wait == null
+					|| !(FailurePolicy.this.route.lane(0).isPaused() || this.wait.postponesProbe(this.failure));
+		}
+
+		@Override
+		public Duration nextDelay() {
+			// Futures fail in any order: gives the earlier ones time to join.
+			return (this.wait != null) ? this.wait.nextDelay() : Outages.FIRST_DELAY;
+		}
+
+		@Override
+		public String cause() {
+			return OutageFailures.describe(this.failure);
+		}
+
+		@Override
+		public long place() {
+			return this.place;
+		}
+
 	}
 
 }

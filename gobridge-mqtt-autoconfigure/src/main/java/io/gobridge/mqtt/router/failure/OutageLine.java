@@ -1,110 +1,210 @@
 package io.gobridge.mqtt.router.failure;
 
+import java.time.Duration;
 import java.util.Comparator;
+import java.util.Objects;
 import java.util.PriorityQueue;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.locks.ReentrantLock;
 
-import io.gobridge.mqtt.router.lane.HandlerLife;
-import io.gobridge.mqtt.router.lane.Lane;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import io.gobridge.mqtt.router.lane.Lane;
+import io.gobridge.mqtt.router.lane.Route;
+import io.gobridge.mqtt.runtime.Mutex;
 
 /**
- * The messages of one lane whose futures have failed in an outage. A whole window of them
- * can fail at once, so one thread takes them in their order, and only the first probes.
- * The lane begins no other message until all are done.
+ * The messages of one lane that wait out an outage. They hold the lane, but no thread. A
+ * whole window of futures can fail at once, so only the oldest message probes, and the
+ * others follow it one at a time.
  */
-final class OutageLine {
+final class OutageLine implements ProbeScheduler.Waiter {
+
+	private static final Logger logger = LoggerFactory.getLogger(OutageLine.class);
+
+	private final Route route;
 
 	private final Lane lane;
 
-	private final Executor executor;
+	private final ProbeScheduler scheduler;
 
-	private final HandlerLife life;
+	private final Mutex lock = new Mutex();
 
-	private final ReentrantLock lock = new ReentrantLock();
-
+	/** Includes the one that probes. Guarded by the lock, like what follows. */
 	private final PriorityQueue<Entry> entries = new PriorityQueue<>(1, Comparator.comparingLong(Entry::place));
 
-	private boolean working;
+	/** What the lane's task has left to do after the entries. */
+	private @Nullable Runnable rest;
 
-	OutageLine(Lane lane, Executor executor, HandlerLife life) {
+	private boolean holding;
+
+	OutageLine(Route route, Lane lane, ProbeScheduler scheduler) {
+		this.route = route;
 		this.lane = lane;
-		this.executor = executor;
-		this.life = life;
+		this.scheduler = scheduler;
 	}
 
 	/**
 	 * Adds a message. Never blocks.
-	 * @param handling handles it to its end
-	 * @param ended runs after that, or instead if the session has no threads any more
+	 * @param onLane whether it belongs to the task that the lane runs
 	 */
-	void add(long place, Runnable handling, Runnable ended) {
-		this.lock.lock();
-		try {
-			this.entries.add(new Entry(place, handling, ended));
-			if (this.working) {
-				return;
+	void add(Entry entry, boolean onLane) {
+		boolean first = this.lock.get(() -> {
+			this.entries.add(entry);
+			if (onLane) {
+				this.lane.suspendTask();
 			}
-			this.working = true;
+			if (this.holding) {
+				return false;
+			}
+			this.holding = true;
 			this.lane.hold();
+			return true;
+		});
+		if (first) {
+			awaitTurn(entry);
 		}
-		finally {
-			this.lock.unlock();
-		}
-		work(() -> {
-			// Futures fail in any order: gives the earlier ones time to join.
-			this.life.waitBeforeRetry(Outages.FIRST_DELAY);
-			handleNext();
+	}
+
+	/**
+	 * Runs the rest of the lane's task after the messages that wait.
+	 * @return {@code false} if none waits, so that the caller has to run it
+	 */
+	boolean postpone(Runnable rest) {
+		return this.lock.get(() -> {
+			if (this.entries.isEmpty()) {
+				return false;
+			}
+			this.rest = rest;
+			this.lane.suspendTask();
+			return true;
 		});
 	}
 
-	private void work(Runnable task) {
-		try {
-			this.executor.execute(task);
-		}
-		catch (RejectedExecutionException ex) {
-			// Stopping: left unsettled.
-			for (Entry next = take(); next != null; next = take()) {
-				next.ended().run();
-			}
-		}
+	private void awaitTurn(Entry entry) {
+		this.route.beginWait();
+		this.scheduler.schedule(this, entry.cause(), entry.nextDelay());
 	}
 
-	private void handleNext() {
-		for (Entry next = take(); next != null; next = take()) {
-			try {
-				next.handling().run();
+	private @Nullable Entry oldest() {
+		return this.lock.get(this.entries::peek);
+	}
+
+	@Override
+	public boolean mustEnd() {
+		Entry oldest = oldest();
+		return oldest != null && oldest.mustEnd();
+	}
+
+	@Override
+	public boolean mayProbe() {
+		Entry oldest = oldest();
+		return oldest != null && oldest.mayProbe();
+	}
+
+	@Override
+	public void resume(ProbeScheduler.Turn turn) {
+		this.route.endWait();
+		this.lane.runBeside(() -> work(turn));
+	}
+
+	private void work(ProbeScheduler.Turn turn) {
+		Entry entry = Objects.requireNonNull(oldest());
+		Outcome outcome = proceed(entry);
+		turn.end(outcome == Outcome.HANDLED);
+		while (outcome != Outcome.WAITS) {
+			entry = next();
+			if (entry == null) {
+				return;
 			}
-			catch (RuntimeException | Error ex) {
-				// The rest would wait forever.
-				work(this::handleNext);
-				throw ex;
+			outcome = proceed(entry);
+		}
+		awaitTurn(entry);
+	}
+
+	private Outcome proceed(Entry entry) {
+		Outcome outcome = Outcome.ENDED;
+		try {
+			outcome = entry.resume();
+		}
+		catch (Throwable ex) {
+			logUnexpected(ex);
+		}
+		if (outcome != Outcome.WAITS) {
+			this.lock.run(() -> this.entries.remove(entry));
+		}
+		return outcome;
+	}
+
+	/** Returns the next entry, or finishes the lane's task and releases the lane. */
+	private @Nullable Entry next() {
+		while (true) {
+			Runnable task;
+			this.lock.lock();
+			try {
+				if (!this.entries.isEmpty()) {
+					return this.entries.peek();
+				}
+				task = this.rest;
+				this.rest = null;
+				if (task == null) {
+					this.holding = false;
+					this.lane.finishTask();
+					break;
+				}
 			}
 			finally {
-				next.ended().run();
+				this.lock.unlock();
+			}
+			try {
+				task.run();
+			}
+			catch (Throwable ex) {
+				logUnexpected(ex);
 			}
 		}
+		this.lane.release();
+		return null;
 	}
 
-	private @Nullable Entry take() {
-		Entry next;
-		this.lock.lock();
-		try {
-			next = this.entries.poll();
-			this.working = next != null;
-		}
-		finally {
-			this.lock.unlock();
-		}
-		if (next == null) {
-			this.lane.release();
-		}
-		return next;
+	private void logUnexpected(Throwable failure) {
+		logger.error("A task of {} failed unexpectedly. The lane continues with the next one", this.lane, failure);
 	}
 
-	private record Entry(long place, Runnable handling, Runnable ended) {
+	/** How far a message has come. */
+	enum Outcome {
+
+		/** It needs another turn. */
+		WAITS,
+
+		/** Its handler has succeeded. */
+		HANDLED,
+
+		/** It was given up, left to its source, or settled by hand. */
+		ENDED
+
+	}
+
+	/** A message that waits. */
+	interface Entry {
+
+		/** Lower for older messages. */
+		long place();
+
+		/** Names its last failure. */
+		String cause();
+
+		Duration nextDelay();
+
+		/** See {@link ProbeScheduler.Waiter#mustEnd()}. */
+		boolean mustEnd();
+
+		/** See {@link ProbeScheduler.Waiter#mayProbe()}. */
+		boolean mayProbe();
+
+		/** Probes if it may, and continues until it has to wait again. */
+		Outcome resume();
+
 	}
 
 }

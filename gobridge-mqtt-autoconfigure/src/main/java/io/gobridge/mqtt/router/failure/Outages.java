@@ -2,6 +2,7 @@ package io.gobridge.mqtt.router.failure;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -40,11 +41,16 @@ public final class Outages {
 	/** Far more than a route has lanes, each of which has one message that waits. */
 	private static final int MAX_FIRST_FAILURES = 1024;
 
+	/** Two clocks are never read at the same moment, so less than this is no step. */
+	private static final Duration LEAST_CLOCK_STEP = Duration.ofSeconds(1);
+
 	private final Route route;
 
 	private final RouterSettings settings;
 
-	private final boolean waits;
+	private final boolean waitsWithoutInbox;
+
+	private final boolean waitsWithInbox;
 
 	private final OutageFailures failures;
 
@@ -67,6 +73,12 @@ public final class Outages {
 
 	private int waiting;
 
+	/** The time of day at which the monotonic clock read zero. Guarded by the lock. */
+	private Instant origin;
+
+	/** When the time of day was last seen to have stepped forward; also guarded. */
+	private @Nullable Long steppedAt;
+
 	/**
 	 * Creates it for one route.
 	 * @param end what follows the route's last retry
@@ -76,19 +88,25 @@ public final class Outages {
 		this.settings = context.settings();
 		OnOutage declared = route.definition().onOutage();
 		OnOutage chosen = (declared != OnOutage.DEFAULT) ? declared : this.settings.outages().onOutage();
-		this.waits = (chosen != OnOutage.DEFAULT) ? chosen == OnOutage.WAIT
-				: (this.settings.inbox().enabled() || this.settings.inbox().bypassed())
-						&& end == MqttFailureDecision.DEAD_LETTER;
+		this.waitsWithInbox = chosen == OnOutage.WAIT
+				|| (chosen == OnOutage.DEFAULT && end == MqttFailureDecision.DEAD_LETTER);
+		this.waitsWithoutInbox = chosen == OnOutage.WAIT || (this.waitsWithInbox && this.settings.inbox().bypassed());
 		this.failures = new OutageFailures(this.settings.outages().exceptions());
 		this.life = life;
 		this.clock = context.clock();
 		this.degradations = context.ports().degradations();
 		this.log = log;
+		this.origin = this.clock.now().minusNanos(this.clock.nanoTime());
 	}
 
 	/** Whether the route waits out outages at all. */
 	boolean waits() {
-		return this.waits;
+		return this.waitsWithoutInbox || (this.waitsWithInbox && readsInbox());
+	}
+
+	/** An inbox that was switched off still feeds the routes that have a backlog. */
+	private boolean readsInbox() {
+		return this.settings.inbox().enabled() || this.route.hasBacklog();
 	}
 
 	boolean deduplicates() {
@@ -98,17 +116,38 @@ public final class Outages {
 	/** Whether a failure is an outage, on a route that waits them out. */
 	boolean isOutage(Throwable failure) {
 		// Its key has committed: a probe would find a duplicate, and hide the loss.
-		return this.waits && this.failures.contains(failure)
+		return waits() && this.failures.contains(failure)
 				&& !(failure instanceof IgnoredPublishes.NotStoredException && deduplicates());
 	}
 
 	/**
 	 * Whether a stored retry waits for the end of an outage. Its record does not say when
-	 * it first failed, so its arrival counts.
+	 * it first failed, so its arrival counts. After a step of the clock its age is
+	 * unknown, so the timeout begins again.
 	 */
 	boolean excuses(DeadLetter stored, Throwable failure) {
-		return isOutage(failure) && Duration.between(stored.metadata().receivedAt(), this.clock.now())
-			.compareTo(this.settings.outages().timeout()) < 0;
+		return isOutage(failure) && (hasClockSteppedLately()
+				|| isWithinTimeout(Duration.between(stored.metadata().receivedAt(), this.clock.now())));
+	}
+
+	private boolean hasClockSteppedLately() {
+		this.lock.lock();
+		try {
+			long now = this.clock.nanoTime();
+			Instant previous = this.origin;
+			this.origin = this.clock.now().minusNanos(now);
+			if (this.origin.isAfter(previous.plus(LEAST_CLOCK_STEP))) {
+				this.steppedAt = now;
+			}
+			return this.steppedAt != null && isWithinTimeout(Duration.ofNanos(now - this.steppedAt));
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	private boolean isWithinTimeout(Duration waited) {
+		return waited.compareTo(this.settings.outages().timeout()) < 0;
 	}
 
 	/** Starts the timeout of a reply that has failed just now. */
@@ -118,13 +157,13 @@ public final class Outages {
 
 	/** Starts the timeout of a message, or continues that of its earlier delivery. */
 	Wait failed(MqttDelivery message) {
-		boolean comesAgain = this.waits && message.qos() > 0 && !this.settings.inbox().enabled();
+		boolean comesAgain = this.waitsWithoutInbox && message.qos() > 0 && !readsInbox();
 		return new Wait(message, comesAgain ? Fingerprint.of(message) : null);
 	}
 
 	/** The message is settled, so an equal one gets a timeout of its own. */
 	void released(MqttDelivery message) {
-		if (this.waits && !this.firstFailures.isEmpty()) {
+		if (!this.firstFailures.isEmpty()) {
 			this.firstFailures.remove(Fingerprint.of(message));
 		}
 	}
@@ -139,14 +178,12 @@ public final class Outages {
 		}
 	}
 
-	private void report(Throwable failure) {
+	private void report(Throwable failure, boolean inInbox) {
 		this.degradations.begin(Degradation.Reason.OUTAGE, this.route.id(),
 				"route '" + this.route.id() + "' waits for a dependency that is unavailable: "
 						+ OutageFailures.describe(failure),
 				"Restore the dependency; the route resumes by itself. Its messages wait "
-						+ (this.settings.inbox().enabled() ? "in the inbox. "
-								: "at the broker, up to its queue limit. ")
-						+ Runbook.OUTAGE);
+						+ (inInbox ? "in the inbox. " : "at the broker, up to its queue limit. ") + Runbook.OUTAGE);
 	}
 
 	/**
@@ -194,8 +231,7 @@ public final class Outages {
 		}
 
 		private boolean isPastTimeout() {
-			return Duration.ofNanos(Outages.this.clock.nanoTime() - this.since)
-				.compareTo(Outages.this.settings.outages().timeout()) >= 0;
+			return !isWithinTimeout(Duration.ofNanos(Outages.this.clock.nanoTime() - this.since));
 		}
 
 		private void remember() {
@@ -212,8 +248,8 @@ public final class Outages {
 
 		/** Whether the message goes back to its source instead of waiting here. */
 		boolean mustLeave() {
-			return Outages.this.life.isStopping() || (Outages.this.route.isRemoved()
-					&& Outages.this.settings.inbox().enabled() && this.message.qos() > 0);
+			return Outages.this.life.isStopping()
+					|| (Outages.this.route.isRemoved() && readsInbox() && this.message.qos() > 0);
 		}
 
 		Duration nextDelay() {
@@ -225,6 +261,7 @@ public final class Outages {
 		 * @return whether the wait begins with this
 		 */
 		boolean report(Throwable failure) {
+			boolean inInbox = readsInbox();
 			Outages.this.lock.lock();
 			try {
 				boolean begins = !this.reported;
@@ -232,9 +269,10 @@ public final class Outages {
 					this.reported = true;
 					remember();
 					Outages.this.waiting++;
+					Outages.this.route.beginWait();
 					Outages.this.route.lane(this.message.topic()).hold();
 				}
-				Outages.this.report(failure);
+				Outages.this.report(failure, inInbox);
 				return begins;
 			}
 			finally {
@@ -244,15 +282,13 @@ public final class Outages {
 
 		/** Does nothing unless it was reported. */
 		void end() {
-			if (!Outages.this.waits) {
-				return;
-			}
 			Outages.this.lock.lock();
 			try {
 				if (!this.reported) {
 					return;
 				}
 				this.reported = false;
+				Outages.this.route.endWait();
 				if (--Outages.this.waiting == 0) {
 					Outages.this.degradations.end(Degradation.Reason.OUTAGE, Outages.this.route.id());
 				}

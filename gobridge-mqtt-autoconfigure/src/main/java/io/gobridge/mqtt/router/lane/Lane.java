@@ -68,6 +68,12 @@ public final class Lane {
 	// has already left for other work.
 	private @Nullable Thread runner;
 
+	// The thread that works for the lane while it is held. Guarded like the runner.
+	private @Nullable Thread beside;
+
+	// A task that has given up its thread, and is not finished.
+	private volatile @Nullable LaneTask suspended;
+
 	public Lane(String name, LaneSettings settings, InboundMemory.Account memory, Executor inContext) {
 		this.inContext = inContext;
 		this.memory = memory;
@@ -305,6 +311,46 @@ public final class Lane {
 	}
 
 	/**
+	 * Counts the running task as running until {@link #finishTask()}, even after it has
+	 * returned. The caller has to {@link #hold()} the lane for that long.
+	 */
+	public void suspendTask() {
+		LaneTask task = this.running.getOpaque();
+		if (task != null) {
+			this.suspended = task;
+		}
+	}
+
+	/** Ends the suspended task, if there is one. */
+	public void finishTask() {
+		this.suspended = null;
+	}
+
+	/**
+	 * Does work of a held lane on the calling thread: in the context of the route, and
+	 * interrupted by a stop.
+	 */
+	@RunsOn(RunsOn.Kind.HANDLER)
+	public void runBeside(Runnable work) {
+		LaneQueue queue = allocate();
+		queue.claim();
+		this.beside = Thread.currentThread();
+		queue.release();
+		try {
+			this.inContext.execute(work);
+		}
+		finally {
+			queue.claim();
+			// The work may have been handed on to another thread already.
+			if (this.beside == Thread.currentThread()) {
+				this.beside = null;
+			}
+			queue.release();
+			Thread.interrupted();
+		}
+	}
+
+	/**
 	 * Whether no task is running, and none is waiting that would run by itself.
 	 * @return whether there is nothing to wait for
 	 */
@@ -312,12 +358,18 @@ public final class Lane {
 		LaneQueue queue = this.queue;
 		// In this order: a task is taken from the queue only after the lane was busy.
 		boolean nothingToTake = queue == null || queue.isEmpty() || (this.control.get() & PAUSED) != 0;
-		return nothingToTake && !this.busy;
+		return nothingToTake && !hasTask();
+	}
+
+	/** In this order: a task is suspended while the lane is still busy. */
+	private boolean hasTask() {
+		return this.busy || this.suspended != null;
 	}
 
 	/** The task that runs, or {@code null}. */
 	@Nullable LaneTask running() {
-		return this.running.getOpaque();
+		LaneTask task = this.running.getOpaque();
+		return (task != null) ? task : this.suspended;
 	}
 
 	/**
@@ -346,9 +398,9 @@ public final class Lane {
 		LaneQueue queue = this.queue;
 		int now = this.control.get();
 		if ((now & STOPPED) != 0) {
-			return !this.busy;
+			return !hasTask();
 		}
-		return (now & SCHEDULED) == 0 && (queue == null || queue.isEmpty())
+		return (now & SCHEDULED) == 0 && !hasTask() && (queue == null || queue.isEmpty())
 				&& this.control.compareAndSet(now, now | STOPPED);
 	}
 
@@ -367,6 +419,9 @@ public final class Lane {
 		try {
 			if (this.runner != null) {
 				this.runner.interrupt();
+			}
+			if (this.beside != null) {
+				this.beside.interrupt();
 			}
 		}
 		finally {

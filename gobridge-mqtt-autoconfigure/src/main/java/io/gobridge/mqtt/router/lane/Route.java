@@ -4,6 +4,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.message.DeliveryContext;
@@ -31,7 +33,11 @@ public final class Route {
 
 	private final long bufferLimit;
 
+	private final AtomicInteger waits = new AtomicInteger();
+
 	private volatile boolean removed;
+
+	private volatile BooleanSupplier backlog = () -> false;
 
 	public Route(RouteRegistration registration, LaneSettings common, InboundMemory memory) {
 		this.registration = registration;
@@ -70,6 +76,28 @@ public final class Route {
 
 	public boolean isRemoved() {
 		return this.removed;
+	}
+
+	/** Sets what tells whether an inbox has messages for the route. */
+	public void hasBacklogWhen(BooleanSupplier backlog) {
+		this.backlog = backlog;
+	}
+
+	public boolean hasBacklog() {
+		return this.backlog.getAsBoolean();
+	}
+
+	/** Something of the route waits out an outage, until {@link #endWait()}. */
+	public void beginWait() {
+		this.waits.incrementAndGet();
+	}
+
+	public void endWait() {
+		this.waits.decrementAndGet();
+	}
+
+	public boolean waitsOutOutage() {
+		return this.waits.get() > 0;
 	}
 
 	/** How many lanes there are. */
