@@ -69,8 +69,29 @@ final class BatchCalls {
 		if (!intercepted) {
 			readAhead(left);
 		}
-		int together = left.size();
+		handle(batch, left, left.size());
+	}
+
+	/** Whether the rest of a batch follows a message that waits out an outage. */
+	private boolean postpones(List<RoutedDelivery> batch, Runnable rest) {
+		return this.dispatch.failures().postpones(batch.get(0), () -> {
+			try {
+				rest.run();
+			}
+			catch (Error ex) {
+				batch.forEach((delivery) -> delivery.settledOrUnwritten(ex));
+				throw ex;
+			}
+		});
+	}
+
+	private void handle(List<RoutedDelivery> batch, Deque<Element> left, int first) {
+		int together = first;
 		while (!left.isEmpty()) {
+			int next = together;
+			if (postpones(batch, () -> handle(batch, left, next))) {
+				break;
+			}
 			List<Element> taken = take(left, together);
 			if (taken.isEmpty()) {
 				continue;

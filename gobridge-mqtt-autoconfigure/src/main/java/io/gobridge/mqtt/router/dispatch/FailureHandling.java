@@ -12,9 +12,19 @@ import org.jspecify.annotations.Nullable;
 /** Decides and carries out what follows when a delivery of one route is not handled. */
 public interface FailureHandling {
 
-	/** A handler threw. Retries on the same thread, so that the lane keeps its order. */
+	/**
+	 * A handler threw. Retries on the same thread, so that the lane keeps its order. In
+	 * an outage it returns early, and holds the lane until the message is done.
+	 */
 	@RunsOn(RunsOn.Kind.HANDLER)
 	void failed(RoutedDelivery delivery, Throwable failure);
+
+	/**
+	 * Runs the rest of a batch later if a message of its lane waits out an outage.
+	 * @param next any message of the rest
+	 * @return {@code false} if none waits, so that the caller has to continue
+	 */
+	boolean postpones(RoutedDelivery next, Runnable rest);
 
 	/**
 	 * The stage that a handler returned has failed. Its lane has moved on, so the retries

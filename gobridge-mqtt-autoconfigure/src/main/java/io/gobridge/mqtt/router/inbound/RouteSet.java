@@ -25,6 +25,7 @@ import io.gobridge.mqtt.router.failure.FailureDecisions;
 import io.gobridge.mqtt.router.failure.FailureLog;
 import io.gobridge.mqtt.router.failure.FailurePolicy;
 import io.gobridge.mqtt.router.failure.Outages;
+import io.gobridge.mqtt.router.failure.ProbeScheduler;
 import io.gobridge.mqtt.router.failure.Redeliveries;
 import io.gobridge.mqtt.router.failure.ReplySender;
 import io.gobridge.mqtt.router.failure.StoredRetries;
@@ -68,6 +69,8 @@ final class RouteSet {
 
 	private volatile HandlerLife life;
 
+	private ProbeScheduler probes;
+
 	private volatile @Nullable InboxRouting inbox;
 
 	/** The number of the epoch with which the broker's session began. */
@@ -82,6 +85,7 @@ final class RouteSet {
 		this.batches = batches;
 		this.log = log;
 		this.life = new HandlerLife(context.ports().ours());
+		this.probes = new ProbeScheduler(lanes.executor(), this.life);
 		this.redeliveries = new Redeliveries(context.settings(), context.clock(), context.ports().degradations());
 		this.recoverer = new DeliveryRecoverer(context, this.redeliveries, deadLetters, retries, log);
 	}
@@ -93,6 +97,7 @@ final class RouteSet {
 		this.paused.clear();
 		this.draining.clear();
 		this.life = new HandlerLife(this.context.ports().ours());
+		this.probes = new ProbeScheduler(this.lanes.executor(), this.life);
 		if (this.deadLetters != null) {
 			this.deadLetters.start();
 			this.deadLetters.bufferIn((inbox != null && inbox.isEnabled()) ? inbox::keep : null);
@@ -155,7 +160,7 @@ final class RouteSet {
 		HandlerLife life = this.life;
 		Outages outages = new Outages(this.context, route, decisions.end(), life, this.log);
 		RouteDispatch dispatch = new RouteDispatch(this.context, route, life,
-				new FailurePolicy(route, decisions, outages, this.recoverer, executor, life, this.log),
+				new FailurePolicy(route, decisions, outages, this.probes, this.recoverer, executor, life, this.log),
 				new ReplySender(this.context, route, decisions.retry(), outages, life, executor, this.deadLetters,
 						this.log),
 				new AnsweredRequests(() -> this.sessionStart), this.batches);
