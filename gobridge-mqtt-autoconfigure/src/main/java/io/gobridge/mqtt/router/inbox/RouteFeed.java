@@ -101,6 +101,7 @@ final class RouteFeed {
 		dispatch.recordCalls(new JournalRecorder(inbox.journal(), SuspectTurns.OF_PROCESS, dispatch.life()::isStopped));
 		// The reader calls nobody before the next sort, which follows this constructor.
 		this.reader = inbox.reader(this.key, this::pump);
+		dispatch.route().hasBacklogWhen(() -> !this.bypassed && !isEmpty());
 	}
 
 	/** Whether nothing more comes before something is settled. */
