@@ -23,7 +23,7 @@ public final class Degradations {
 
 	private static final Logger logger = LoggerFactory.getLogger(MqttSession.class);
 
-	/** More would help nobody; the session is degraded either way. */
+	/** For each reason. More would help nobody; the session is degraded either way. */
 	private static final int CAPACITY = 100;
 
 	private static final LongConsumer UNCOUNTED = (rest) -> {
@@ -82,7 +82,7 @@ public final class Degradations {
 				this.current = List.copyOf(next);
 				return;
 			}
-			if (next.size() == CAPACITY) {
+			if (next.stream().filter((other) -> other.reason() == reason).count() == CAPACITY) {
 				return;
 			}
 			next.add(begun);

@@ -56,9 +56,6 @@ public final class HandlerWatch {
 
 	private final BrokerQueueWatch brokerQueue;
 
-	/** Those that change the state of the session. */
-	private final Degradations degradations;
-
 	/**
 	 * Whether the next look is due; touched by the session's thread, like everything
 	 * below.
@@ -89,7 +86,6 @@ public final class HandlerWatch {
 		this.statistics = context.statistics();
 		this.loop = context.loop();
 		this.clock = context.clock();
-		this.degradations = context.ports().degradations();
 		this.troubles = new Degradations(this.settings.session(), this.clock);
 		this.brokerQueue = new BrokerQueueWatch(context, routes, this::oldest, this::oldestWaits);
 	}
@@ -160,7 +156,7 @@ public final class HandlerWatch {
 		Map<String, Participant> stuck = new HashMap<>();
 		Consumer<Participant> visitor = (delivery) -> {
 			Work work = new Work(delivery, (delivery instanceof RoutedDelivery routed) ? routed.runningProbe() : 0);
-			if (work.probe() == 0 && waitsOutOutage(delivery.routeId())) {
+			if (work.probe() == 0 && delivery instanceof RoutedDelivery routed && routed.route().waitsOutOutage()) {
 				return;
 			}
 			long since = this.begun.getOrDefault(work, now);
@@ -202,9 +198,10 @@ public final class HandlerWatch {
 	}
 
 	private boolean waitsOutOutage(String route) {
-		return this.degradations.current()
+		return this.routes.get()
 			.stream()
-			.anyMatch((problem) -> problem.reason() == Degradation.Reason.OUTAGE && problem.subject().equals(route));
+			.map(RouteDispatch::route)
+			.anyMatch((other) -> other.waitsOutOutage() && other.id().equals(route));
 	}
 
 	private void stuck(String route, Participant delivery) {
@@ -214,8 +211,8 @@ public final class HandlerWatch {
 						+ TopicNames.printable(delivery.delivery().topic()) + " that its handler began more than "
 						+ seconds(this.settings.stuckAfter()) + " ago",
 				"A thread dump shows what the handler waits for; one that acknowledges by hand may have forgotten to. "
-						+ "Raise " + prefix + "route.stuck-after if handlers may take that long. "
-						+ Runbook.STUCK_HANDLER);
+						+ "A JDBC call needs socketTimeout in its URL. " + "Raise " + prefix
+						+ "route.stuck-after if handlers may take that long. " + Runbook.STUCK_HANDLER);
 	}
 
 	private void windowFull(@Nullable AcknowledgmentTracker epoch) {
