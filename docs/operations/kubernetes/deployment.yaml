@@ -12,7 +12,7 @@ data:
     gobridge.mqtt.ledger.store=jdbc
     gobridge.mqtt.dead-letter.store=jdbc
     gobridge.mqtt.shutdown.drain-timeout=25s
-    spring.datasource.url=jdbc:postgresql://database.example.org/telemetry
+    spring.datasource.url=jdbc:postgresql://database.example.org/telemetry?socketTimeout=30
     spring.datasource.username=telemetry
     # The tables of the stores and of the lock. Leave both lines out if your own migrations create them.
     gobridge.mqtt.jdbc.initialize-schema=always

@@ -64,9 +64,9 @@ final class EmbeddedDatabase implements AutoCloseable {
 
 	synchronized String url() {
 		// By default H2 writes commits half a second late, keeps dead pages, and closes
-		// at Ctrl+C before the routes have stopped.
+		// at Ctrl+C before the routes have stopped. NETWORK_TIMEOUT is its socketTimeout.
 		return "jdbc:h2:tcp://" + LOOPBACK + ":" + this.port + "/" + this.key
-				+ ";WRITE_DELAY=0;RETENTION_TIME=0;DB_CLOSE_ON_EXIT=FALSE";
+				+ ";WRITE_DELAY=0;RETENTION_TIME=0;DB_CLOSE_ON_EXIT=FALSE;NETWORK_TIMEOUT=30000";
 	}
 
 	@Override
