@@ -19,7 +19,7 @@ import org.springframework.util.ReflectionUtils;
  */
 public final class OutageTable {
 
-	private static final String R2DBC_EXCEPTION = "io.r2dbc.spi.R2dbcException";
+	static final String R2DBC_EXCEPTION = "io.r2dbc.spi.R2dbcException";
 
 	private static final String KAFKA = "org.apache.kafka.common.errors.";
 

@@ -3,10 +3,16 @@ package io.gobridge.mqtt.transaction;
 import java.sql.SQLException;
 import java.util.List;
 
+import io.r2dbc.spi.R2dbcException;
 import io.r2dbc.spi.R2dbcNonTransientResourceException;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import org.springframework.aot.hint.RuntimeHints;
+import org.springframework.aot.hint.RuntimeHintsRegistrar;
+import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
+import org.springframework.beans.factory.aot.AotServices;
 import org.springframework.dao.DataAccessResourceFailureException;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -44,6 +50,16 @@ class OutageTableTests {
 			.allMatch((cause) -> DatabaseFailures.isOutage(cause) == outage)
 			.allMatch((cause) -> DatabaseFailures
 				.isOutage(new DataAccessResourceFailureException("failed", cause)) == outage);
+	}
+
+	@Test
+	void aNativeImageCanReadTheStateOfR2dbc() {
+		RuntimeHints hints = new RuntimeHints();
+		AotServices.factories()
+			.load(RuntimeHintsRegistrar.class)
+			.forEach((registrar) -> registrar.registerHints(hints, getClass().getClassLoader()));
+		assertThat(RuntimeHintsPredicates.reflection().onMethodInvocation(R2dbcException.class, "getSqlState"))
+			.accepts(hints);
 	}
 
 }
