@@ -87,8 +87,12 @@ public final class HandlerWatch {
 		this.loop = context.loop();
 		this.clock = context.clock();
 		this.troubles = new Degradations(this.settings.session(), this.clock);
+		this.degradations = context.ports().degradations();
 		this.brokerQueue = new BrokerQueueWatch(context, routes, this::oldest, this::oldestWaits);
 	}
+
+	/** Those that change the state of the session. */
+	private final Degradations degradations;
 
 	/** Warns of messages that queue. */
 	public BrokerQueueWatch brokerQueue() {
@@ -211,7 +215,7 @@ public final class HandlerWatch {
 						+ TopicNames.printable(delivery.delivery().topic()) + " that its handler began more than "
 						+ seconds(this.settings.stuckAfter()) + " ago",
 				"A thread dump shows what the handler waits for; one that acknowledges by hand may have forgotten to. "
-						+ "A JDBC call needs socketTimeout in its URL. " + "Raise " + prefix
+						+ "A JDBC call needs socketTimeout in its URL. Raise " + prefix
 						+ "route.stuck-after if handlers may take that long. " + Runbook.STUCK_HANDLER);
 	}
 
