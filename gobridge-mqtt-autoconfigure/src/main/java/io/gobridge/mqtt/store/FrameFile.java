@@ -171,7 +171,7 @@ public final class FrameFile implements Closeable {
 	 * What the preamble says about a file.
 	 *
 	 * @param magic the kind of file
-	 * @param version the number of its format
+	 * @param version the number of its format; files with a lower one are read too
 	 */
 	public record Format(long magic, int version) {
 	}

@@ -57,12 +57,23 @@ public final class StoreDirectory {
 	 * @throws StoreException if a later version wrote it
 	 */
 	public @Nullable Long salt(Path file, FrameFile.Format format) throws IOException {
+		StorePreamble.Identity identity = identity(file, format);
+		return (identity != null) ? identity.salt() : null;
+	}
+
+	/** Whether the preamble of a file is whole, and has this very version. */
+	public boolean hasVersion(Path file, FrameFile.Format format) throws IOException {
+		StorePreamble.Identity identity = identity(file, format);
+		return identity != null && identity.version() == format.version();
+	}
+
+	private StorePreamble.@Nullable Identity identity(Path file, FrameFile.Format format) throws IOException {
 		try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
 			byte[] preamble = new byte[(int) Math.min(FrameFile.START, channel.size())];
 			if (!this.readErrors.read(file, channel, preamble, 0)) {
 				return null;
 			}
-			return StorePreamble.read(channel, format, String.valueOf(file.getFileName()), this.failures).salt();
+			return StorePreamble.read(channel, format, String.valueOf(file.getFileName()), this.failures);
 		}
 		catch (StoreException ex) {
 			if (ex.getKind() != StoreException.Kind.CORRUPT) {

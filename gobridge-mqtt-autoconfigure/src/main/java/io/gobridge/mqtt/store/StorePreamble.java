@@ -41,7 +41,7 @@ final class StorePreamble {
 
 	/**
 	 * Reads the identity of the file.
-	 * @throws StoreException if it is not a store of this format
+	 * @throws StoreException if it is not a store of this format or an earlier one
 	 */
 	static Identity read(FileChannel channel, FrameFile.Format expected, String name, StoreFailures failures)
 			throws IOException {
@@ -53,11 +53,11 @@ final class StorePreamble {
 			throw failures.corrupt(name + " does not begin like a store");
 		}
 		int format = bytes.getInt(8);
-		if (format != expected.version()) {
+		if (format < 1 || format > expected.version()) {
 			throw failures.unknownFormat(format);
 		}
 		boolean closed = bytes.getInt(CLOSED_AT + CLOSED_LENGTH) == checksum(bytes, CLOSED_AT, CLOSED_LENGTH);
-		return new Identity(bytes.getLong(12), closed ? bytes.getLong(CLOSED_AT) : -1);
+		return new Identity(format, bytes.getLong(12), closed ? bytes.getLong(CLOSED_AT) : -1);
 	}
 
 	/**
@@ -87,10 +87,11 @@ final class StorePreamble {
 	/**
 	 * The identity of a file.
 	 *
+	 * @param version the number of its format
 	 * @param salt the salt of the checksums in this file
 	 * @param closedLength its length when it was closed, or -1 if it was not closed
 	 */
-	record Identity(long salt, long closedLength) {
+	record Identity(int version, long salt, long closedLength) {
 	}
 
 }

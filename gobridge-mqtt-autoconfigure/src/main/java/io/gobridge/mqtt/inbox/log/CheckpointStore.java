@@ -23,7 +23,7 @@ final class CheckpointStore {
 
 	private static final Logger logger = LoggerFactory.getLogger(CheckpointStore.class);
 
-	private static final FrameFile.Format FORMAT = new FrameFile.Format(0x474F425245414453L, 1);
+	private static final FrameFile.Format FORMAT = new FrameFile.Format(0x474F425245414453L, 2);
 
 	private final StoreDirectory directory;
 
@@ -86,7 +86,8 @@ final class CheckpointStore {
 
 	private FrameFile.@Nullable Frame read(int index) throws IOException {
 		Long salt = this.directory.salt(file(index), FORMAT);
-		this.salts[index] = salt;
+		// One of an earlier format is replaced, so that its release refuses the new content.
+		this.salts[index] = (salt != null && this.directory.hasVersion(file(index), FORMAT)) ? salt : null;
 		if (salt == null) {
 			return null;
 		}

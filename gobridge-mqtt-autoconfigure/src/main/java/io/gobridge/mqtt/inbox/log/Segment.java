@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Segment<O extends RecordOwner> {
 
-	static final FrameFile.Format FORMAT = new FrameFile.Format(0x474F42494E424F58L, 1);
+	static final FrameFile.Format FORMAT = new FrameFile.Format(0x474F42494E424F58L, 2);
 
 	public static final String SUFFIX = ".inbox";
 
