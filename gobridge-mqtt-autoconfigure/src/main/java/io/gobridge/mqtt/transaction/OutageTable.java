@@ -64,8 +64,11 @@ public final class OutageTable {
 							"com.alibaba.druid.pool.GetConnectionTimeoutException",
 							"com.mchange.v2.resourcepool.CannotAcquireResourceException",
 							"com.mchange.v2.resourcepool.TimeoutException")),
-			// Spring. The first is a mistake of the application, and extends the next.
+			// Spring. The first is a mistake of the application, and extends the third.
+			// The second is an unknown tenant, which says nothing about any database.
 			row(Sign.NONE, type("org.springframework.transaction.", "NestedTransactionNotSupportedException")),
+			row(Sign.BAD_REQUEST,
+					type("java.lang.", "IllegalStateException").and(message("^Cannot determine target (DataSource|ConnectionFactory)"))),
 			row(Sign.NOT_OPENED,
 					type("org.springframework.", "transaction.CannotCreateTransactionException",
 							"jdbc.CannotGetJdbcConnectionException")),
@@ -217,7 +220,7 @@ public final class OutageTable {
 		 */
 		NO_SERVICE,
 
-		/** The service works, although its client reports {@link #NO_SERVICE} too. */
+		/** The request is at fault, although its client also blames the dependency. */
 		BAD_REQUEST,
 
 		/** No connection to an address that the message may have named. */
