@@ -23,16 +23,16 @@ public record OutboxRecord(String id, Instant storedAt, OutboundPublish publish)
 	/**
 	 * The message as it has to be sent now: its expiry interval counts from when it was
 	 * published (MQTT 5, section 3.3.2.3.3), even across restarts.
-	 * @param now the time of day
+	 * @param age the time since it was stored
 	 * @return the message, or {@code null} if it has expired
 	 */
-	@Nullable OutboundPublish publishAt(Instant now) {
+	@Nullable OutboundPublish publishAfter(Duration age) {
 		Long expiry = this.publish.messageExpiry();
 		if (expiry == null) {
 			return this.publish;
 		}
 		// Setting the clock back must not extend its life.
-		Duration waited = now.isAfter(this.storedAt) ? Duration.between(this.storedAt, now) : Duration.ZERO;
+		Duration waited = age.isNegative() ? Duration.ZERO : age;
 		Duration left = Duration.ofSeconds(expiry).minus(waited);
 		if (left.isNegative() || left.isZero()) {
 			return null;

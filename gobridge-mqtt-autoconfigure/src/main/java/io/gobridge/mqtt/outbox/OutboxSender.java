@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.outbox;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,6 +20,7 @@ import io.gobridge.mqtt.publish.MqttPublishException.Kind;
 import io.gobridge.mqtt.publish.OutboundMessages;
 import io.gobridge.mqtt.publish.PublishResult;
 import io.gobridge.mqtt.runtime.Backoff;
+import io.gobridge.mqtt.runtime.ClockSteps;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.runtime.Tenure;
@@ -78,6 +78,8 @@ final class OutboxSender {
 	private final SessionLoop loop;
 
 	private final SessionClock clock;
+
+	private final ClockSteps ages;
 
 	private final OutboxCounts counts;
 
@@ -146,6 +148,7 @@ final class OutboxSender {
 		this.counts = counts;
 		this.loop = loop;
 		this.clock = clock;
+		this.ages = new ClockSteps(clock);
 		this.hold = new OutboxHold(outbox, counts, loop, clock, degradations, this::isReady, this::begun);
 		this.refused = new RefusedMessages(outbox, unsent, callers, counts, loop, degradations, this.hold, this,
 				new CredentialRenewal(settings.renewableCredentials(), clock));
@@ -302,10 +305,9 @@ final class OutboxSender {
 	}
 
 	private void take(Tenure current, List<Outbox.Entry> entries) {
-		Instant now = this.clock.now();
 		List<Sending> sendings = new ArrayList<>(entries.size());
 		for (Outbox.Entry entry : entries) {
-			OutboundPublish publish = entry.record().publishAt(now);
+			OutboundPublish publish = entry.record().publishAfter(this.ages.since(entry.record().storedAt()));
 			Sending sending = new Sending(entry, (publish != null) ? publish : entry.record().publish(), current,
 					this.connections.getOrDefault(entry.position(), 0));
 			this.taken.put(entry.position(), sending);

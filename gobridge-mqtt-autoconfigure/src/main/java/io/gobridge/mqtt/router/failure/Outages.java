@@ -2,7 +2,6 @@ package io.gobridge.mqtt.router.failure;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -22,6 +21,7 @@ import io.gobridge.mqtt.router.settlement.Fingerprint;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.runtime.Backoff;
+import io.gobridge.mqtt.runtime.ClockSteps;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
@@ -40,9 +40,6 @@ public final class Outages {
 
 	/** Far more than a route has lanes, each of which has one message that waits. */
 	private static final int MAX_FIRST_FAILURES = 1024;
-
-	/** Two clocks are never read at the same moment, so less than this is no step. */
-	private static final Duration LEAST_CLOCK_STEP = Duration.ofSeconds(1);
 
 	private final Route route;
 
@@ -73,11 +70,7 @@ public final class Outages {
 
 	private int waiting;
 
-	/** The time of day at which the monotonic clock read zero. Guarded by the lock. */
-	private Instant origin;
-
-	/** When the time of day was last seen to have stepped forward; also guarded. */
-	private @Nullable Long steppedAt;
+	private final ClockSteps ages;
 
 	/**
 	 * Creates it for one route.
@@ -96,7 +89,7 @@ public final class Outages {
 		this.clock = context.clock();
 		this.degradations = context.ports().degradations();
 		this.log = log;
-		this.origin = this.clock.now().minusNanos(this.clock.nanoTime());
+		this.ages = new ClockSteps(this.clock);
 	}
 
 	/** Whether the route waits out outages at all. */
@@ -122,28 +115,10 @@ public final class Outages {
 
 	/**
 	 * Whether a stored retry waits for the end of an outage. Its record does not say when
-	 * it first failed, so its arrival counts. After a step of the clock its age is
-	 * unknown, so the timeout begins again.
+	 * it first failed, so its arrival counts.
 	 */
 	boolean excuses(DeadLetter stored, Throwable failure) {
-		return isOutage(failure) && (hasClockSteppedLately()
-				|| isWithinTimeout(Duration.between(stored.metadata().receivedAt(), this.clock.now())));
-	}
-
-	private boolean hasClockSteppedLately() {
-		this.lock.lock();
-		try {
-			long now = this.clock.nanoTime();
-			Instant previous = this.origin;
-			this.origin = this.clock.now().minusNanos(now);
-			if (this.origin.isAfter(previous.plus(LEAST_CLOCK_STEP))) {
-				this.steppedAt = now;
-			}
-			return this.steppedAt != null && isWithinTimeout(Duration.ofNanos(now - this.steppedAt));
-		}
-		finally {
-			this.lock.unlock();
-		}
+		return isOutage(failure) && isWithinTimeout(this.ages.since(stored.metadata().receivedAt()));
 	}
 
 	private boolean isWithinTimeout(Duration waited) {
