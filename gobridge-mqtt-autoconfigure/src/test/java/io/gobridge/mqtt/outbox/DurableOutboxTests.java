@@ -298,6 +298,15 @@ class DurableOutboxTests {
 	}
 
 	@Test
+	void aStepOfTheClockExpiresNothing() {
+		publish("a", PublishOptions.builder().messageExpiry(Duration.ofSeconds(60)).build());
+		this.loop.advance(Duration.ofSeconds(20));
+		this.clock.setWrong(Duration.ofDays(1));
+		connect();
+		assertThat(this.connection.publishes).extracting(OutboundPublish::messageExpiry).containsExactly(40L);
+	}
+
+	@Test
 	void whatHasExpiredIsNotSentAndReported() {
 		DurablePublish expired = publish("a",
 				PublishOptions.builder().messageExpiry(Duration.ofSeconds(10)).timeout(Duration.ofMinutes(5)).build());

@@ -132,6 +132,28 @@ class InboxCrashTests {
 		assertThat(process.routes.get(0).expired()).isEqualTo(2);
 	}
 
+	@Test
+	void inboxOfFormatTwoOpensWithItsJournalAndHistory() throws IOException {
+		Path directory = this.root.resolve("fixture");
+		FileSystemUtils.copyRecursively(Path.of("src/test/resources/released-data/inbox-2"), directory);
+		Process process = new Process(directory);
+		this.processes.add(process);
+		process.route(process.single().build());
+		for (String id : List.of("peer", "renamed")) {
+			process.route(MqttRouteDefinition.builder(id)
+				.topic("b/#")
+				.handler((delivery) -> process.handled.add(id + ":" + text(delivery)))
+				.build());
+		}
+		process.wanted();
+		process.run().loop.advance(RouterFixture.GRACE);
+		process.run();
+		assertThat(process.handled).containsExactly("3", "renamed:4");
+		assertThat(process.letters.records).singleElement()
+			.extracting((letter) -> letter.metadata().topic(), (letter) -> letter.metadata().code())
+			.containsExactly("a/fatal", DeadLetterCode.PROCESS_CRASHED);
+	}
+
 	private Process start(Function<Process, MqttRouteDefinitionBuilder> route) {
 		Process process = new Process(
 				(this.remains != null) ? this.remains : this.root.resolve("new-" + this.processes.size()));
