@@ -87,7 +87,8 @@ public final class ClosedInbox implements AutoCloseable {
 		}
 	}
 
-	private void copy(Segment<InboxQueue> segment, ClosedInbox target, UnaryOperator<QueueKey> keys) throws IOException {
+	private void copy(Segment<InboxQueue> segment, ClosedInbox target, UnaryOperator<QueueKey> keys)
+			throws IOException {
 		List<InboxRecord<InboxQueue>> records = new ArrayList<>();
 		List<byte[]> values = new ArrayList<>();
 		long[] bytes = { 0 };

@@ -56,7 +56,8 @@ public final class DatabaseFailures {
 	}
 
 	private static boolean isUnavailable(Throwable failure, boolean withSubclasses) {
-		if (isPacketTooLarge(failure) || causes(failure).stream().map(OutageTable::signOf).anyMatch(Sign.BAD_REQUEST::equals)) {
+		if (isPacketTooLarge(failure)
+				|| causes(failure).stream().map(OutageTable::signOf).anyMatch(Sign.BAD_REQUEST::equals)) {
 			return false;
 		}
 		boolean resourceFailure = false;

@@ -68,7 +68,8 @@ public final class OutageTable {
 			// The second is an unknown tenant, which says nothing about any database.
 			row(Sign.NONE, type("org.springframework.transaction.", "NestedTransactionNotSupportedException")),
 			row(Sign.BAD_REQUEST,
-					type("java.lang.", "IllegalStateException").and(message("^Cannot determine target (DataSource|ConnectionFactory)"))),
+					type("java.lang.", "IllegalStateException")
+						.and(message("^Cannot determine target (DataSource|ConnectionFactory)"))),
 			row(Sign.NOT_OPENED,
 					type("org.springframework.", "transaction.CannotCreateTransactionException",
 							"jdbc.CannotGetJdbcConnectionException")),

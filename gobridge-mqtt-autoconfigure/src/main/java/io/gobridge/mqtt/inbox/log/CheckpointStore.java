@@ -86,7 +86,8 @@ final class CheckpointStore {
 
 	private FrameFile.@Nullable Frame read(int index) throws IOException {
 		Long salt = this.directory.salt(file(index), FORMAT);
-		// One of an earlier format is replaced, so that its release refuses the new content.
+		// One of an earlier format is replaced, so that its release refuses the new
+		// content.
 		this.salts[index] = (salt != null && this.directory.hasVersion(file(index), FORMAT)) ? salt : null;
 		if (salt == null) {
 			return null;

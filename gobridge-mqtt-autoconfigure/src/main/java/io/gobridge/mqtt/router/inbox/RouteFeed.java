@@ -85,8 +85,8 @@ final class RouteFeed {
 	/** Whether the inbox is switched off, and this route has read all of its backlog. */
 	private volatile boolean bypassed;
 
-	RouteFeed(RouterContext context, Inbox inbox, RouteDispatch dispatch, QueueKey key, LogLimit limit, ClockSteps clock,
-			BooleanSupplier open) {
+	RouteFeed(RouterContext context, Inbox inbox, RouteDispatch dispatch, QueueKey key, LogLimit limit,
+			ClockSteps clock, BooleanSupplier open) {
 		this.context = context;
 		this.dispatch = dispatch;
 		this.route = List.of(dispatch);
