@@ -80,14 +80,14 @@ final class BrokerProcess implements TestBroker {
 				return;
 			}
 		}
-		throw new IllegalStateException("The broker does not accept connections: " + log());
+		throw new IllegalStateException("The broker does not accept connections:\n" + LogFile.tail(log()));
 	}
 
 	private boolean launch(int candidate) {
 		try {
 			Process started = this.command.of(this.folder, candidate)
 				.redirectErrorStream(true)
-				.redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
+				.redirectOutput(ProcessBuilder.Redirect.appendTo(logFile().toFile()))
 				.start();
 			if (Ports.await(() -> Ports.accepts(candidate), started::isAlive, TIMEOUT)) {
 				this.process = started;
@@ -101,7 +101,12 @@ final class BrokerProcess implements TestBroker {
 		}
 	}
 
-	private Path log() {
+	@Override
+	public String log() {
+		return LogFile.read(logFile());
+	}
+
+	private Path logFile() {
 		return this.folder.path().resolve("log");
 	}
 

@@ -175,6 +175,7 @@ public final class MosquittoBroker implements TestBroker {
 	 * What the broker has logged since it was started for the first time.
 	 * @return the text
 	 */
+	@Override
 	public String log() {
 		Path log = this.folder.path().resolve("mosquitto.log");
 		try {

@@ -128,6 +128,11 @@ public final class RabbitMqBroker implements TestBroker {
 	}
 
 	@Override
+	public String log() {
+		return this.broker.log();
+	}
+
+	@Override
 	public void close() {
 		this.broker.close();
 		this.mapper.destroyForcibly();

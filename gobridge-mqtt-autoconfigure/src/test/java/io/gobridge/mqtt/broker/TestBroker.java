@@ -34,6 +34,14 @@ public interface TestBroker extends AutoCloseable {
 		start();
 	}
 
+	/**
+	 * What the broker has logged since its first start, where it is a process of its own.
+	 * @return the log, or an empty string
+	 */
+	default String log() {
+		return "";
+	}
+
 	@Override
 	void close();
 

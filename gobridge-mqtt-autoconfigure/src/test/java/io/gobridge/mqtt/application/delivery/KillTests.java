@@ -8,12 +8,13 @@ import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
+import java.util.StringJoiner;
 import java.util.function.IntConsumer;
 
 import io.gobridge.mqtt.broker.BrokerKind;
 import io.gobridge.mqtt.broker.BrokerMatrix;
 import io.gobridge.mqtt.broker.Difference;
+import io.gobridge.mqtt.broker.LogFile;
 import io.gobridge.mqtt.broker.NumberedPublisher;
 import io.gobridge.mqtt.broker.PlainClient;
 import io.gobridge.mqtt.broker.TestBroker;
@@ -21,6 +22,8 @@ import io.gobridge.mqtt.session.SessionProtocol;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.util.StringUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -42,6 +45,9 @@ class KillTests {
 	private static final int MESSAGES = Integer.getInteger("kill.messages", 4_000);
 
 	private static final int KILLS = Integer.getInteger("kill.times", 2);
+
+	/** Enough for a start on a busy machine, and for a broker's late redelivery. */
+	private static final Duration SILENCE = Duration.ofSeconds(90);
 
 	private final BrokerKind kind;
 
@@ -84,6 +90,8 @@ class KillTests {
 	private void run(String what, TestBroker broker, List<KilledProcess> lives, IntConsumer kill) throws IOException {
 		lives.add(live(broker, 0));
 		long begin = System.nanoTime();
+		NumberedPublisher publisher = new NumberedPublisher(broker.port(), TOPIC, MESSAGES,
+				this.kind.has(Difference.GRANTS_QOS_1) ? 1 : 2);
 		try {
 			// The subscription must be there before the first message is sent.
 			try (PlainClient probe = PlainClient.connect(broker.port())) {
@@ -93,25 +101,74 @@ class KillTests {
 				});
 			}
 			begin = System.nanoTime();
-			CompletableFuture<Void> published = NumberedPublisher.publish(broker.port(), TOPIC, MESSAGES,
-					this.kind.has(Difference.GRANTS_QOS_1) ? 1 : 2);
+			publisher.start();
 			for (int number = 1; number <= KILLS; number++) {
-				int share = MESSAGES * number / (KILLS + 1);
-				await().atMost(Duration.ofSeconds(300))
-					.pollInterval(Duration.ofMillis(50))
-					.until(() -> distinct(lives) >= share);
+				awaitHandled(MESSAGES * number / (KILLS + 1), lives, publisher);
 				kill.accept(number);
 			}
-			published.join();
-			await().atMost(Duration.ofSeconds(120)).pollInterval(Duration.ofMillis(100)).until(() -> {
-				assertThat(lives.get(lives.size() - 1).isAlive()).isTrue();
-				return distinct(lives) == MESSAGES + 1;
-			});
+			awaitHandled(MESSAGES + 1, lives, publisher);
+			await("the publisher's end").atMost(SILENCE).until(publisher::isFinished);
+		}
+		catch (RuntimeException ex) {
+			throw new AssertionError(explain(ex, broker, lives, publisher), ex);
 		}
 		finally {
+			publisher.close();
 			report(what, lives, System.nanoTime() - begin);
 			lives.forEach(KilledProcess::close);
 		}
+	}
+
+	/** Waits as long as new messages keep coming, however slowly. */
+	private static void awaitHandled(int count, List<KilledProcess> lives, NumberedPublisher publisher) {
+		for (int handled = distinct(lives); handled < count; handled = distinct(lives)) {
+			int before = handled;
+			await("message %d of %d".formatted(before + 1, count)).atMost(SILENCE)
+				.pollInterval(Duration.ofMillis(50))
+				.failFast("The publisher has failed", publisher::hasFailed)
+				.failFast("The application has ended", () -> !lives.get(lives.size() - 1).isAlive())
+				.until(() -> distinct(lives) > before);
+		}
+	}
+
+	private String explain(RuntimeException failure, TestBroker broker, List<KilledProcess> lives,
+			NumberedPublisher publisher) {
+		return """
+				%s
+				Handled, in order and by process: %s
+				Publisher: %s
+				One more message: %s
+				--- The application's log ends with
+				%s
+				--- The broker's log ends with
+				%s""".formatted(failure, lives.stream().map((life) -> ranges(life.handled())).toList(), publisher,
+				probe(broker, lives.get(lives.size() - 1)), LogFile.tail(LogFile.read(this.folder.resolve("log"))),
+				LogFile.tail(broker.log()));
+	}
+
+	/** Tells messages that are gone from deliveries that have stopped. */
+	private static String probe(TestBroker broker, KilledProcess life) {
+		int before = life.handled().size();
+		try (PlainClient client = PlainClient.connect(broker.port())) {
+			client.publish(TOPIC, 1, "0");
+			await().atMost(Duration.ofSeconds(10)).until(() -> life.handled().size() > before);
+			return "handled, so deliveries have not stopped";
+		}
+		catch (RuntimeException ex) {
+			return "not handled: " + ex;
+		}
+	}
+
+	private static String ranges(List<Integer> numbers) {
+		StringJoiner ranges = new StringJoiner(" ");
+		int first = 0;
+		for (int last = 0; last < numbers.size(); last++) {
+			if (last + 1 == numbers.size() || numbers.get(last + 1) != numbers.get(last) + 1) {
+				ranges.add(numbers.get(first) + "-" + numbers.get(last));
+				first = last + 1;
+			}
+		}
+		return StringUtils.truncate(ranges.toString(), 1000);
 	}
 
 	private KilledProcess live(TestBroker broker, int number) {
