@@ -89,7 +89,9 @@ final class SendingLine {
 
 	private void giveUp(PendingPublish pending) {
 		this.results.fail(pending, Kind.UNCERTAIN,
-				pending.connections + " connections ended before the broker answered, and it is not sent again");
+				pending.connections + " connections ended before the broker answered, and it is not sent again. "
+						+ "Some brokers refuse a message by closing the connection: see the broker's log, and check "
+						+ "that it allows this topic, size and QoS");
 	}
 
 	void unblock() {

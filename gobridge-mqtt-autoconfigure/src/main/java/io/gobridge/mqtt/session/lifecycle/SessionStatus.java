@@ -210,7 +210,8 @@ final class SessionStatus {
 		}
 		else if (suspicious) {
 			error = "each connection ends soon after it was made, so client id '" + this.settings.clientId()
-					+ "' may be in use by another client. " + error;
+					+ "' may be in use by another client, or the broker may refuse a publish by closing the connection "
+					+ "(see its log). " + error;
 		}
 		countRejected(reason);
 		recordError(error);
