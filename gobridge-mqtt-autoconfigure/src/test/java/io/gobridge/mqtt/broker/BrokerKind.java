@@ -7,19 +7,24 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import static io.gobridge.mqtt.broker.Difference.ALL_IDENTIFIERS_ON_EACH_COPY;
+import static io.gobridge.mqtt.broker.Difference.CLOSES_ON_QOS_2;
 import static io.gobridge.mqtt.broker.Difference.CONFIRMS_ANY_UNSUBSCRIBE;
 import static io.gobridge.mqtt.broker.Difference.CONFIRMS_BEFORE_IT_WRITES;
+import static io.gobridge.mqtt.broker.Difference.CONFIRMS_WHILE_IT_STOPS;
 import static io.gobridge.mqtt.broker.Difference.COPY_FOR_EACH_FILTER;
 import static io.gobridge.mqtt.broker.Difference.EXCEEDS_RECEIVE_MAXIMUM;
 import static io.gobridge.mqtt.broker.Difference.GRANTS_QOS_1;
 import static io.gobridge.mqtt.broker.Difference.HANGS_ON_A_REPEATED_PUBLISH;
 import static io.gobridge.mqtt.broker.Difference.HIDES_RETAIN;
 import static io.gobridge.mqtt.broker.Difference.HIDES_THE_SESSION;
+import static io.gobridge.mqtt.broker.Difference.LEAKS_DOLLAR_TOPICS;
 import static io.gobridge.mqtt.broker.Difference.NEW_PACKET_IDENTIFIER;
 import static io.gobridge.mqtt.broker.Difference.NO_DUP;
 import static io.gobridge.mqtt.broker.Difference.NO_RETAINED_FOR_WILDCARDS;
 import static io.gobridge.mqtt.broker.Difference.NO_SHARED_SUBSCRIPTIONS;
 import static io.gobridge.mqtt.broker.Difference.OUT_OF_ORDER;
+import static io.gobridge.mqtt.broker.Difference.REFUSES_DOTS;
+import static io.gobridge.mqtt.broker.Difference.RESENDS_ON_A_TIMER;
 import static io.gobridge.mqtt.broker.Difference.REWRITES_DOTS;
 import static io.gobridge.mqtt.broker.Difference.SILENT_TAKE_OVER;
 import static io.gobridge.mqtt.broker.Difference.WILL_WAITS_FOR_THE_SESSION;
@@ -54,7 +59,10 @@ public enum BrokerKind {
 			HIDES_THE_SESSION),
 
 	MOQUETTE("Moquette 0.17", 4, MoquetteBroker::available, MoquetteBroker::run, CONFIRMS_BEFORE_IT_WRITES,
-			HIDES_RETAIN, OUT_OF_ORDER, HANGS_ON_A_REPEATED_PUBLISH);
+			HIDES_RETAIN, OUT_OF_ORDER, HANGS_ON_A_REPEATED_PUBLISH),
+
+	NATS("NATS 2.9.10", 4, NatsBroker::available, NatsBroker::run, GRANTS_QOS_1, COPY_FOR_EACH_FILTER, REFUSES_DOTS,
+			CLOSES_ON_QOS_2, RESENDS_ON_A_TIMER, LEAKS_DOLLAR_TOPICS, CONFIRMS_WHILE_IT_STOPS);
 
 	private final String product;
 

@@ -21,6 +21,9 @@ public enum Difference {
 			"confirms messages before they are on the disk, and loses them when it is killed",
 			"nothing helps: they are gone", null),
 
+	CONFIRMS_WHILE_IT_STOPS("4.1.1", "confirms messages during an orderly shutdown, and loses them",
+			"nothing helps: stop the publishers first", null, true),
+
 	NO_SHARED_SUBSCRIPTIONS("3.2.2.3.13", "has no shared subscriptions",
 			"a route with a `group` is `REFUSED`, and the session `DEGRADED`",
 			"application.delivery.BrokerContractTests#aMessageOfAGroupIsHandledByOneInstance"),
@@ -30,6 +33,23 @@ public enum Difference {
 	REWRITES_DOTS("MQTT-3.3.2-3", "delivers `spBv1.0/g` as `spBv1/0/g`",
 			"the dots that the filter spells out are restored",
 			"application.delivery.BrokerContractTests#aTopicWithDotsReachesItsRoute"),
+
+	REFUSES_DOTS("4.7.3", "refuses a topic or filter with a dot or a space",
+			"the route is `REFUSED`; a publish fails as `UNCERTAIN` after five lost connections",
+			"application.delivery.BrokerContractTests#whatTheBrokerRefusesStopsNothingElse"),
+
+	CLOSES_ON_QOS_2("4.3.3", "closes the connection on a publish at QoS 2",
+			"the publish fails as `UNCERTAIN` after five lost connections",
+			"application.delivery.BrokerContractTests#whatTheBrokerRefusesStopsNothingElse"),
+
+	RESENDS_ON_A_TIMER("MQTT-4.4.0-1",
+			"sends an unacknowledged message again every 30 s, instead of when the session resumes",
+			"a copy on the same connection is ignored; after a reconnect it is handled behind newer messages",
+			"application.delivery.BrokerContractTests#caseB01AndB03WhatWasQueuedWhileTheApplicationWasAwayArrives"),
+
+	LEAKS_DOLLAR_TOPICS("MQTT-4.7.2-1", "delivers its own `$` topics for the filter `#`",
+			"they are dropped as orphans, and reach no handler",
+			"application.delivery.BrokerContractTests#aRouteForEverythingGetsNoTopicsOfTheBroker"),
 
 	HIDES_THE_SESSION("MQTT-3.2.2-2", "never says that it has kept a session (Session Present)",
 			"the session is reported as lost and subscribes anew; what has waited comes all the same",

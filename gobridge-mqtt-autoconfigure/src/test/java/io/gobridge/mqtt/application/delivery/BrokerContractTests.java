@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -40,10 +41,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -56,10 +61,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
  */
 @BrokerMatrix(value = BrokerKind.MOSQUITTO,
 		full = { BrokerKind.HIVEMQ, BrokerKind.ARTEMIS, BrokerKind.MOSQUITTO_311, BrokerKind.RABBITMQ,
-				BrokerKind.RABBITMQ_4, BrokerKind.ACTIVEMQ, BrokerKind.MOQUETTE })
+				BrokerKind.RABBITMQ_4, BrokerKind.ACTIVEMQ, BrokerKind.MOQUETTE, BrokerKind.NATS })
 @Timeout(300)
 @Tag("slow")
 class BrokerContractTests {
+
+	/** NATS delivers a message again only after 30 s. */
+	private static final Duration REDELIVERY = Duration.ofSeconds(90);
 
 	/** One for all tests. */
 	private static @Nullable TestBroker running;
@@ -150,6 +158,7 @@ class BrokerContractTests {
 
 	@Test
 	void aTopicWithDotsReachesItsRoute() {
+		assumeTrue(!this.kind.has(Difference.REFUSES_DOTS), () -> this.kind + " refuses such a topic");
 		List<String> topics = new CopyOnWriteArrayList<>();
 		try (Engines engine = engine("dots", route("spBv1.0/+/v2.1/#", (delivery) -> topics.add(delivery.topic())))) {
 			this.peer.publish("spBv1.0/g/v2.1/node", 1, "x");
@@ -157,6 +166,49 @@ class BrokerContractTests {
 			awaitSettled(engine);
 			assertThat(topics).containsExactly("spBv1.0/g/v2.1/node");
 			differs(Difference.REWRITES_DOTS, deliveries().get(0).topic().equals("spBv1/0/g/v2/1/node"));
+		}
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void whatTheBrokerRefusesStopsNothingElse(CapturedOutput output) {
+		assumeTrue(this.kind.has(Difference.REFUSES_DOTS) && this.kind.has(Difference.CLOSES_ON_QOS_2),
+				() -> this.kind + " refuses none of it");
+		List<String> received = new CopyOnWriteArrayList<>();
+		this.peer.subscribe("refusal/out", 1);
+		try (Engines engine = create("refusal", UnaryOperator.identity(), collect("refusal/v1.0", received),
+				collect("refusal/a b", received), collect("refusal/in", received))) {
+			engine.start();
+			await().untilAsserted(() -> assertThat(engine.engine().reconciler().snapshot().problems()).hasSize(2));
+			await().until(() -> engine.session().state() == SessionState.DEGRADED);
+			Map.of("refusal/out", 2, "refusal/v1.0", 1).forEach((topic, qos) -> {
+				CompletableFuture<?> refused = engine.template()
+					.publish(topic, "refused", PublishOptions.builder().qos(qos).build());
+				engine.template().publish("refusal/out", "behind", PublishOptions.builder().qos(1).build()).join();
+				assertThatThrownBy(refused::join).hasMessageContaining("refuse a message by closing the connection");
+			});
+			assertThat(output).contains("refuse a publish by closing the connection");
+			this.peer.publish("refusal/in", 1, "marker");
+			await().until(() -> received.contains("marker") && this.peer.messages().size() >= 2);
+			assertThat(this.peer.messages()).containsOnly("behind");
+		}
+	}
+
+	@Test
+	void aRouteForEverythingGetsNoTopicsOfTheBroker(@TempDir Path folder) {
+		assumeTrue(this.kind.has(Difference.LEAKS_DOLLAR_TOPICS), () -> this.kind + " sends none");
+		List<String> topics = new CopyOnWriteArrayList<>();
+		try (Installation engine = Installation.version(this.tap.url(), "all", folder)
+			.protocol(protocol())
+			.routes(route("#", (delivery) -> topics.add(delivery.topic())))
+			.build()
+			.active()) {
+			this.peer.publish("all/x", 1, "x");
+			await()
+				.until(() -> topics.contains("all/x") && !engine.engine().reconciler().orphans().orphans().isEmpty());
+			engine.registry().unregister("#").join();
+			assertThat(topics).noneMatch((topic) -> topic.startsWith("$"));
+			assertThat(engine.session().snapshot().reconnects()).isZero();
 		}
 	}
 
@@ -229,7 +281,7 @@ class BrokerContractTests {
 			awaitMarker(engine);
 			differs(Difference.EXCEEDS_RECEIVE_MAXIMUM, mqtt5(), deliveries().size() - before > 20);
 			release.countDown();
-			await().until(() -> received.size() >= 300);
+			await().atMost(REDELIVERY).until(() -> received.size() >= 300);
 			awaitSettled(engine);
 			assertThat(received).containsExactlyInAnyOrderElementsOf(numbers(300));
 		}
@@ -248,6 +300,8 @@ class BrokerContractTests {
 	@ParameterizedTest
 	@ValueSource(ints = { 1, 2 })
 	void whatIsNotSettledComesAgainAfterAReconnect(int qos) {
+		assumeTrue(!this.kind.has(Difference.RESENDS_ON_A_TIMER),
+				() -> this.kind + " takes 30 s for that, which the test of an absent application waits for");
 		String topic = "again/" + qos;
 		List<String> received = new CopyOnWriteArrayList<>();
 		CountDownLatch release = new CountDownLatch(1);
@@ -463,9 +517,13 @@ class BrokerContractTests {
 				published.add(publisher.template().publish("restart/x", text, options));
 			}
 			await().until(() -> received.size() > 100);
+			if (this.kind.has(Difference.CONFIRMS_WHILE_IT_STOPS)) {
+				// Only a kill ends it without loss.
+				this.broker.kill();
+			}
 			this.broker.restart();
 			published.forEach(CompletableFuture::join);
-			await().atMost(Duration.ofMinutes(1)).until(() -> Set.copyOf(received).size() == sent.size());
+			await().atMost(REDELIVERY).until(() -> Set.copyOf(received).size() == sent.size());
 			awaitSettled(engine);
 		}
 	}
@@ -524,7 +582,7 @@ class BrokerContractTests {
 
 	/** A publish above the Maximum QoS that MQTT 5 announces is refused. */
 	private int publishable(int qos) {
-		return mqtt5() ? Math.min(qos, highestQos()) : qos;
+		return (mqtt5() || this.kind.has(Difference.CLOSES_ON_QOS_2)) ? Math.min(qos, highestQos()) : qos;
 	}
 
 	private boolean mqtt5() {
