@@ -2,12 +2,14 @@ package io.gobridge.mqtt.actuate;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.outbox.OutboxStatistics;
 import io.gobridge.mqtt.retire.RetirementState;
 import io.gobridge.mqtt.retire.RetirementStatus;
 import io.gobridge.mqtt.retire.Retirements;
+import io.gobridge.mqtt.retire.StoredWork;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSettings;
@@ -41,21 +43,22 @@ record PurgeOperation(MqttSessionParts parts, Retirements retirements) {
 						here);
 				this.retirements.request(this.parts.session(), discard);
 			}
-			return requested(session, confirm, there);
+			Map<String, Object> body = requested(session, confirm, there);
+			body.put("remaining", SessionDescriber.describe(this.retirements.countStoredWork(session)));
+			return new WebEndpointResponse<>(body, Responses.ACCEPTED);
 		}
 		if (confirm != null && this.retirements.request(session, confirm, there)) {
 			logger.warn("Session '{}' will be ended at {}: an operator has asked for it", session + "/" + confirm,
 					there);
-			return requested(session, confirm, there);
+			return new WebEndpointResponse<>(requested(session, confirm, there), Responses.ACCEPTED);
 		}
 		return new WebEndpointResponse<>(described(settings.clientId(), here, broker),
 				WebEndpointResponse.STATUS_BAD_REQUEST);
 	}
 
-	private static WebEndpointResponse<Object> requested(String session, String clientId, String broker) {
-		return new WebEndpointResponse<>(
-				Map.of("session", session, "clientId", clientId, "broker", broker, "purge", "REQUESTED"),
-				Responses.ACCEPTED);
+	private static Map<String, Object> requested(String session, String clientId, String broker) {
+		return new LinkedHashMap<>(
+				Map.of("session", session, "clientId", clientId, "broker", broker, "purge", "REQUESTED"));
 	}
 
 	private boolean isBeingEnded(String clientId, String broker) {
@@ -80,22 +83,31 @@ record PurgeOperation(MqttSessionParts parts, Retirements retirements) {
 	}
 
 	/** What would be ended, for somebody who has not confirmed it. */
-	private Map<String, Object> described(String clientId, String broker, @Nullable String named) {
-		Map<String, Object> description = new LinkedHashMap<>();
+	private Map<String, @Nullable Object> described(String clientId, String broker, @Nullable String named) {
+		StoredWork stored = this.retirements.countStoredWork(this.parts.name());
+		Map<String, @Nullable Object> description = new LinkedHashMap<>();
 		description.put("message",
 				"Nothing was done. This ends the session at the broker, and stops it here until it is "
 						+ "started again. Confirm it with its client identifier: {\"confirm\": \"" + clientId + "\"}"
 						+ ((named != null && !named.equals(broker))
-								? ". There is none to be ended at the broker " + named + ", only those named here"
-								: ""));
+								? ". There is none to be ended at the broker " + named + ", only those named here" : "")
+						+ (stored.isNone() ? "" : ". " + stored.advice()));
 		description.put("clientId", clientId);
 		description.put("broker", broker);
 		description.put("filters", this.parts.reconciler().snapshot().recorded());
-		OutboxStatistics outbox = this.parts.outbox();
-		description.put("outboxRecords", (outbox != null) ? outbox.records() : 0);
+		description.put("storedRetries", stored.storedRetries());
+		description.put("outboxRecords",
+				Objects.requireNonNullElseGet(stored.outboxRecords(), this::lastKnownOutboxRecords));
+		description.put("inboxMessages", stored.inboxMessages());
 		description.put("retired",
 				statuses().map((status) -> Map.of("clientId", status.clientId(), "broker", status.broker())).toList());
 		return description;
+	}
+
+	/** Clients rely on a number in this field, even if the store does not answer. */
+	private long lastKnownOutboxRecords() {
+		OutboxStatistics outbox = this.parts.outbox();
+		return (outbox != null) ? outbox.records() : 0;
 	}
 
 }

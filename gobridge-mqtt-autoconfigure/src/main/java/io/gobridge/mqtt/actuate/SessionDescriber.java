@@ -10,6 +10,7 @@ import io.gobridge.mqtt.reconcile.Orphan;
 import io.gobridge.mqtt.reconcile.ReconcileSnapshot;
 import io.gobridge.mqtt.reconcile.SubscriptionStatus;
 import io.gobridge.mqtt.retire.RetirementStatus;
+import io.gobridge.mqtt.retire.StoredWork;
 import io.gobridge.mqtt.route.MqttRouteSnapshot;
 import io.gobridge.mqtt.router.support.RouterSnapshot;
 import io.gobridge.mqtt.router.support.RouterStatistics;
@@ -55,9 +56,14 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock) {
 	}
 
 	static SessionDescription.Retired describe(RetirementStatus status) {
+		StoredWork remaining = status.remaining();
 		return new SessionDescription.Retired(status.session(), status.clientId(), status.broker(),
 				status.state().name(), status.since(), status.attempts(), status.filters(), status.deadLetters(),
-				status.problem());
+				status.problem(), (remaining != null) ? describe(remaining) : null);
+	}
+
+	static SessionDescription.Remaining describe(StoredWork stored) {
+		return new SessionDescription.Remaining(stored.storedRetries(), stored.outboxRecords(), stored.inboxMessages());
 	}
 
 	static SessionDescription.RouteDescription describe(MqttRouteSnapshot route, MqttSessionParts parts) {

@@ -38,7 +38,12 @@ record SessionDescription(String state, @Nullable Boolean leader, List<DegradedD
 	/** A session that is ended at its broker, or was. */
 	@JsonInclude(JsonInclude.Include.ALWAYS)
 	record Retired(String session, String clientId, String broker, String state, Instant since, int attempts,
-			List<String> filters, long deadLetters, @Nullable String problem) {
+			List<String> filters, long deadLetters, @Nullable String problem, @Nullable Remaining remaining) {
+	}
+
+	/** What the stores of a purged session keep; {@code null} where one cannot tell. */
+	@JsonInclude(JsonInclude.Include.ALWAYS)
+	record Remaining(@Nullable Long storedRetries, @Nullable Long outboxRecords, @Nullable Long inboxMessages) {
 	}
 
 	/** What an operator has to decide. */

@@ -72,7 +72,8 @@ record RetirementFactory(SessionStores stores, List<MqttConnectionOptionsCustomi
 		}
 		Duration begin = this.clock.realTime(EmptyingSettings.grace(engines.get(names.names().get(0)).settings()));
 		return new Retirements(retirements, engines.isAutoStartup(), begin, EmptyingSettings.FIRST_DELAY,
-				(session, discard) -> create(engines.get(session), discard));
+				(session, discard) -> create(engines.get(session), discard),
+				(session) -> engines.get(session).countStoredWork());
 	}
 
 	/**
@@ -200,7 +201,7 @@ record RetirementFactory(SessionStores stores, List<MqttConnectionOptionsCustomi
 								connection.addresses(address).protocol(SessionProtocol.of(protocol)), filters),
 						protocol, store, connector, this.clock, this.events, own ? null : engine.template()),
 				new PahoBrokerConnector(session.name(), SessionClock.SYSTEM, network, this.customizers), this.clock,
-				this.events);
+				this.events, own ? engine::countStoredWork : () -> null);
 	}
 
 }

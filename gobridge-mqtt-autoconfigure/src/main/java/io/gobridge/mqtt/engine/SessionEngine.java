@@ -10,6 +10,7 @@ import io.gobridge.mqtt.deadletter.Redrive;
 import io.gobridge.mqtt.plan.SubscriptionPlan;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.reconcile.FilterReconciler;
+import io.gobridge.mqtt.retire.StoredWork;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.inbound.RoutePlanner;
 import io.gobridge.mqtt.router.inbound.Router;
@@ -115,6 +116,14 @@ public final class SessionEngine implements AutoCloseable {
 
 	public FilterReconciler reconciler() {
 		return this.assembly.reconciler;
+	}
+
+	/**
+	 * Counts what its stores hold, whether it runs or not. May wait some seconds for
+	 * them.
+	 */
+	public StoredWork countStoredWork() {
+		return new StoredWorkCounter(this.assembly).count();
 	}
 
 	/**

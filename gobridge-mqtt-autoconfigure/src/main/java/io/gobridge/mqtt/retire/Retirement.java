@@ -75,6 +75,8 @@ public final class Retirement {
 
 	private final Consumer<MqttSessionEvent> events;
 
+	private final Supplier<@Nullable StoredWork> storedWork;
+
 	private volatile RetirementStatus status;
 
 	private ProtocolVersion protocol;
@@ -96,10 +98,12 @@ public final class Retirement {
 	 * @param connector connects as it
 	 * @param clock the time
 	 * @param events takes the event of its end, on a thread that may block
+	 * @param storedWork counts what its end leaves waiting; gives {@code null} for an old
+	 * client identifier, whose stores are those of a session that continues
 	 */
 	public Retirement(RetiredSession retired, SubscriptionLedger ledger, Supplier<Claim> claims,
-			Emptying.Factory sessions, BrokerConnector connector, SessionClock clock,
-			Consumer<MqttSessionEvent> events) {
+			Emptying.Factory sessions, BrokerConnector connector, SessionClock clock, Consumer<MqttSessionEvent> events,
+			Supplier<@Nullable StoredWork> storedWork) {
 		this.retired = retired;
 		this.record = new RetirementRecord(ledger, retired, clock);
 		this.claims = claims;
@@ -107,10 +111,11 @@ public final class Retirement {
 		this.connector = connector;
 		this.clock = clock;
 		this.events = events;
+		this.storedWork = storedWork;
 		this.protocol = Objects.requireNonNullElse(retired.settings().protocol().version(), ProtocolVersion.MQTT_5);
 		this.status = new RetirementStatus(retired.session(), retired.settings().clientId(),
 				BrokerAddress.shown(retired.settings().addresses().get(0)), RetirementState.WAITING, clock.now(), 0,
-				List.of(), 0, null);
+				List.of(), 0, null, null);
 	}
 
 	/** What is known about it. Any thread. */
@@ -153,12 +158,20 @@ public final class Retirement {
 			}
 			return claim.isHeld();
 		}
-		move(RetirementState.ENDED, null);
+		reportEnd();
+		return true;
+	}
+
+	private void reportEnd() {
+		StoredWork remaining = this.storedWork.get();
+		this.status = this.status.ended(remaining, this.clock.now());
 		logger.info("Session '{}' has ended: {} does not have it any more, and {} of its messages are dead letters",
 				this.retired.name(), this.status.broker(), this.status.deadLetters());
+		if (remaining != null && !remaining.isNone()) {
+			logger.warn("Session '{}' has ended at the broker only. {}", this.retired.session(), remaining.advice());
+		}
 		this.events.accept(new MqttSessionRetiredEvent(this, this.retired.session(), this.status.clientId(),
 				this.status.broker()));
-		return true;
 	}
 
 	private boolean isTakenBack(LostException ex) {

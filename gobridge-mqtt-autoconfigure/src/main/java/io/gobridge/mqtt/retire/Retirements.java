@@ -9,6 +9,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.Mutex;
@@ -41,6 +42,8 @@ public final class Retirements implements SmartLifecycle {
 
 	private final BiFunction<String, Boolean, Retirement> used;
 
+	private final Function<String, StoredWork> storedWork;
+
 	private final Mutex lock = new Mutex();
 
 	/** Guarded by the lock, like all that follows. */
@@ -57,13 +60,15 @@ public final class Retirements implements SmartLifecycle {
 	 * @param firstDelay how long to wait after the first attempt that fails
 	 * @param used creates what ends a session in use, by its name and whether the
 	 * messages that wait in it may be thrown away
+	 * @param storedWork counts what the stores of a session hold, by its name
 	 */
 	public Retirements(Collection<Retirement> configured, boolean autoStartup, Duration begin, Duration firstDelay,
-			BiFunction<String, Boolean, Retirement> used) {
+			BiFunction<String, Boolean, Retirement> used, Function<String, StoredWork> storedWork) {
 		this.autoStartup = autoStartup;
 		this.begin = begin;
 		this.firstDelay = firstDelay;
 		this.used = used;
+		this.storedWork = storedWork;
 		configured.forEach((retirement) -> this.turns.add(new Turn(retirement, null)));
 	}
 
@@ -74,6 +79,15 @@ public final class Retirements implements SmartLifecycle {
 	 */
 	public List<RetirementStatus> statuses() {
 		return this.lock.get(() -> this.turns.stream().map((turn) -> turn.retirement.status()).toList());
+	}
+
+	/**
+	 * Counts what the end of a session in use leaves alone. May wait some seconds.
+	 * @param session the name of the session
+	 * @return what its stores hold
+	 */
+	public StoredWork countStoredWork(String session) {
+		return this.storedWork.apply(session);
 	}
 
 	/**
