@@ -133,6 +133,8 @@ public final class Inbox {
 		this.readErrors.waitWith(settings.sleeper());
 		this.health = new InboxHealth(settings.session(), settings.maxSize(), directory, degradations);
 		this.log = LogRecovery.open(directory, settings.maxSize(), this.queues, this.health);
+		// From here on, no read holds up intake: it is retried between other work.
+		this.readErrors.waitWith(null);
 		this.journal = new JournalReplay(this.log, this.queues, settings.session()).resume();
 		this.scheduler = new InboxReadScheduler(this.log, this.queues, this.health, settings.session());
 		this.appender = new InboxAppender(this.log, this.queues, this.scheduler);
@@ -142,8 +144,6 @@ public final class Inbox {
 		this.freeMemory = new AtomicLong(settings.memory());
 		this.stalls = new StallWatch(loop, this.health, () -> this.signals.get() != 0);
 		this.log.space().open(settings.session());
-		// From here on, what fails is retried between other work.
-		this.readErrors.waitWith(null);
 	}
 
 	/**
@@ -246,7 +246,12 @@ public final class Inbox {
 
 	/** Whether messages wait because it is full, cannot be written or hangs. */
 	public boolean isBlocked() {
-		return this.blocked || this.stalls.isStalled();
+		return this.blocked || isStalled();
+	}
+
+	/** Whether its disk hangs, which also holds up the lanes that flush the journal. */
+	public boolean isStalled() {
+		return this.stalls.isStalled();
 	}
 
 	/** The size of its segments. */
@@ -387,6 +392,8 @@ public final class Inbox {
 
 	private boolean commit() {
 		boolean more = attempt(WRITTEN, this.appender::commit) && !this.appender.isEmpty();
+		// A dead letter has settled its message, whose lane may be busy for long.
+		this.journal.flush();
 		this.blocked = !this.appender.isEmpty() && (this.appender.isFull() || this.failed.contains(WRITTEN));
 		if (this.appender.isFull() && this.log.space().isLimitedByVolume()) {
 			this.health.volumeFull();
@@ -399,7 +406,7 @@ public final class Inbox {
 	}
 
 	private boolean holdReserve() {
-		return this.log.space().holdReserve(this.log.unfinishedBytes());
+		return this.log.space().holdReserve(this.log.unfinishedBytes((queue) -> true));
 	}
 
 	/** Waits a moment for a larger group, as long as messages keep coming. */
@@ -461,11 +468,17 @@ public final class Inbox {
 		}
 		finally {
 			this.log.space().measure(this.log.bytes());
-			this.health.limit(this.log.space().limit());
+			this.health.measured(this.log.space().limit(), isMostlyDeadLetters());
 			this.health.checkSize(this.log.bytes());
 		}
 		this.health.checkDamage();
 		return false;
+	}
+
+	private boolean isMostlyDeadLetters() {
+		long letters = this.log.unfinishedBytes((queue) -> queue.key().kind() == QueueKey.Kind.DEAD_LETTER
+				|| queue.key().kind() == QueueKey.Kind.GIVEN_UP);
+		return letters > 0 && 2 * letters >= this.log.unfinishedBytes((queue) -> true);
 	}
 
 	/** Rewrites at most one segment: for a repair, a sweep, or to reclaim space. */

@@ -49,7 +49,17 @@ public final class FrameFile implements Closeable {
 
 	/** Creates a file without frames. It is not durable before {@link #force()}. */
 	public static FrameFile create(Path file, Format format) throws IOException {
-		FileChannel channel = FileChannel.open(file, CREATE, StoreIo.onlyForTheOwner(file));
+		return withPreamble(FileChannel.open(file, CREATE, StoreIo.onlyForTheOwner(file)), format);
+	}
+
+	/**
+	 * Like {@link #create}, in the room of an existing file, whose frames become void.
+	 */
+	public static FrameFile overwrite(Path file, Format format) throws IOException {
+		return withPreamble(FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE), format);
+	}
+
+	private static FrameFile withPreamble(FileChannel channel, Format format) throws IOException {
 		try {
 			return new FrameFile(channel, StorePreamble.create(channel, format));
 		}

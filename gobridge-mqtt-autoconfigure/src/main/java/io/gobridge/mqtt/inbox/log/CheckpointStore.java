@@ -30,6 +30,9 @@ final class CheckpointStore {
 	/** The salt of each file, or {@code null} if the file has to be created. */
 	private final @Nullable Long[] salts = new Long[2];
 
+	/** Which files have an earlier format, whose release must refuse the new content. */
+	private final boolean[] outdated = new boolean[2];
+
 	private long generation;
 
 	CheckpointStore(StoreDirectory directory) {
@@ -86,12 +89,11 @@ final class CheckpointStore {
 
 	private FrameFile.@Nullable Frame read(int index) throws IOException {
 		Long salt = this.directory.salt(file(index), FORMAT);
-		// One of an earlier format is replaced, so that its release refuses the new
-		// content.
-		this.salts[index] = (salt != null && this.directory.hasVersion(file(index), FORMAT)) ? salt : null;
+		this.salts[index] = salt;
 		if (salt == null) {
 			return null;
 		}
+		this.outdated[index] = !this.directory.hasVersion(file(index), FORMAT);
 		try (FrameFile file = this.directory.open(file(index), salt)) {
 			// A process that was killed may not have synced it.
 			file.force();
@@ -108,17 +110,21 @@ final class CheckpointStore {
 			this.salts[index] = null;
 			Files.deleteIfExists(temporary);
 		}
-		try (FrameFile file = (salt == null || create) ? FrameFile.create(temporary, FORMAT)
-				: this.directory.open(file(index), salt)) {
+		try (FrameFile file = (salt == null || create) ? FrameFile.create(temporary, FORMAT) : reopen(index, salt)) {
 			file.write(FrameFile.START, this.generation + 1, checkpoint, List.of());
 			file.force();
 			salt = file.salt();
 		}
 		if (create) {
 			this.directory.replace(temporary, file(index));
-			this.salts[index] = salt;
 		}
+		this.salts[index] = salt;
+		this.outdated[index] = false;
 		this.generation++;
+	}
+
+	private FrameFile reopen(int index, long salt) throws IOException {
+		return this.outdated[index] ? FrameFile.overwrite(file(index), FORMAT) : this.directory.open(file(index), salt);
 	}
 
 }

@@ -36,9 +36,6 @@ public final class InboxHealth {
 
 	private static final double FILLING = 0.8;
 
-	private static final String MAKE_ROOM_ON_VOLUME = "Find the route with the backlog, or make room on the volume. "
-			+ Runbook.INBOX_FULL;
-
 	private final String session;
 
 	private final long maxSize;
@@ -47,14 +44,14 @@ public final class InboxHealth {
 
 	private final Degradations degradations;
 
-	private final String makeRoom;
-
 	private final Set<String> failures = new HashSet<>();
 
 	private boolean mayBeDamaged = true;
 
 	/** The maximum size, or what the volume allows if that is less. */
 	private long limit;
+
+	private boolean mostlyDeadLetters;
 
 	private boolean filling;
 
@@ -67,8 +64,6 @@ public final class InboxHealth {
 		this.limit = maxSize;
 		this.directory = directory;
 		this.degradations = degradations;
-		this.makeRoom = "Find the route with the backlog, or raise " + SessionSettings.prefix(session)
-				+ "inbox.max-size. " + Runbook.INBOX_FULL;
 	}
 
 	/** Keeps a copy of a file that is about to be replaced by its readable part. */
@@ -160,20 +155,28 @@ public final class InboxHealth {
 		}
 	}
 
-	/** Sets the size at which the inbox is full. */
-	public void limit(long limit) {
+	/**
+	 * Sets what the next reports of its size say.
+	 * @param limit the size at which the inbox is full
+	 */
+	public void measured(long limit, boolean mostlyDeadLetters) {
 		this.limit = limit;
+		this.mostlyDeadLetters = mostlyDeadLetters;
 	}
 
 	public void checkSize(long bytes) {
 		this.filling = bytes > 0 && bytes >= FILLING * this.limit;
-		if (this.limit < this.maxSize) {
-			report(this.filling, Reason.INBOX_FILLING, () -> "the inbox holds " + 100 * bytes / Math.max(1, this.limit)
-					+ " % of what its volume has room for", MAKE_ROOM_ON_VOLUME);
-			return;
-		}
-		report(this.filling, Reason.INBOX_FILLING,
-				() -> "the inbox holds " + 100 * bytes / this.maxSize + " % of its maximum size", this.makeRoom);
+		boolean byVolume = this.limit < this.maxSize;
+		report(this.filling, Reason.INBOX_FILLING, () -> "the inbox holds " + 100 * bytes / Math.max(1, this.limit)
+				+ " % of " + (byVolume ? "what its volume has room for" : "its maximum size"), howToMakeRoom(byVolume));
+	}
+
+	private String howToMakeRoom(boolean onVolume) {
+		String shrink = this.mostlyDeadLetters ? "Most of it is dead letters: let their store take them"
+				: "Find the route with the backlog";
+		String enlarge = onVolume ? "make room on the volume"
+				: "raise " + SessionSettings.prefix(this.session) + "inbox.max-size";
+		return shrink + ", or " + enlarge + ". " + Runbook.INBOX_FULL;
 	}
 
 	/** Like {@link #full}, which also ends it. */
@@ -181,7 +184,7 @@ public final class InboxHealth {
 		this.degradations.begin(Reason.INBOX_BLOCKED, "full",
 				"the volume of the inbox " + this.directory.path() + " has no room left beyond a reserve for "
 						+ "draining it, so no message is acknowledged and the broker may drop what exceeds its queue",
-				"It continues when there is room. " + MAKE_ROOM_ON_VOLUME);
+				"It continues when there is room. " + howToMakeRoom(true));
 	}
 
 	/** Whether work on the files hangs, and for how long. Safe for any thread. */
@@ -204,7 +207,7 @@ public final class InboxHealth {
 		}
 		this.degradations.begin(Reason.INBOX_BLOCKED, "full",
 				"the inbox is full, so no message is acknowledged and the broker may drop what exceeds its queue",
-				"It continues when the routes have made room. " + this.makeRoom);
+				"It continues when the routes have made room. " + howToMakeRoom(false));
 	}
 
 	/**

@@ -11,6 +11,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 import io.gobridge.mqtt.store.FieldReader;
 import io.gobridge.mqtt.store.FieldWriter;
@@ -97,11 +98,11 @@ public final class InboxLog<O extends RecordOwner> {
 		return this.space;
 	}
 
-	/** About how many of its bytes are still needed. */
-	public long unfinishedBytes() {
+	/** About how many of its bytes are still needed by some owners. */
+	public long unfinishedBytes(Predicate<O> owners) {
 		long unfinished = 0;
 		for (Segment<O> segment : this.segments.values()) {
-			unfinished += Math.min(segment.length, segment.unfinishedBytes());
+			unfinished += Math.min(segment.length, segment.unfinishedBytes(owners));
 		}
 		return unfinished;
 	}

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 
 import io.gobridge.mqtt.store.FieldReader;
 import io.gobridge.mqtt.store.FieldWriter;
@@ -137,9 +138,15 @@ public final class Segment<O extends RecordOwner> {
 	}
 
 	long unfinishedBytes() {
+		return unfinishedBytes((owner) -> true);
+	}
+
+	long unfinishedBytes(Predicate<O> owners) {
 		long bytes = 0;
-		for (Share share : this.shares.values()) {
-			bytes += share.bytes;
+		for (Map.Entry<O, Share> share : this.shares.entrySet()) {
+			if (owners.test(share.getKey())) {
+				bytes += share.getValue().bytes;
+			}
 		}
 		return bytes;
 	}

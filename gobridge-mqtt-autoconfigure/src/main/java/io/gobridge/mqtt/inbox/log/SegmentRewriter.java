@@ -58,7 +58,7 @@ public final class SegmentRewriter<O extends RecordOwner> {
 		return log.segments.values()
 			.stream()
 			.filter((segment) -> isIdle(log, segment) && isSparse(segment) && !segment.shares.isEmpty())
-			.min(Comparator.comparingLong(Segment::unfinishedBytes))
+			.min(Comparator.comparingLong((segment) -> segment.unfinishedBytes()))
 			.stream()
 			.toList();
 	}

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
+import io.gobridge.mqtt.store.FrameFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,12 +55,25 @@ public final class JournalReplay {
 		this.files = new JournalFiles(log.path());
 		try {
 			this.files.read(this::read);
-			finishRecords();
 		}
 		catch (IOException ex) {
-			logger.warn("Session '{}': the journal of the inbox cannot be replayed ({}), so the work since the last "
-					+ "checkpoint is repeated", session, ex.toString());
+			warn(ex);
 		}
+		for (Segment<InboxQueue> segment : log.segments().values()) {
+			try {
+				finishRecords(segment);
+			}
+			catch (IOException ex) {
+				// Going on would move these queues past records that were not seen.
+				this.finished.keySet().removeIf((queue) -> segment.lastSequenceOf(queue) >= 0);
+				warn(ex);
+			}
+		}
+	}
+
+	private void warn(IOException failure) {
+		logger.warn("Session '{}': the journal of the inbox cannot be replayed in full ({}), so work since the last "
+				+ "checkpoint may be repeated", this.session, failure.toString());
 	}
 
 	private void read(ByteBuffer chunk) {
@@ -89,31 +103,24 @@ public final class JournalReplay {
 		}
 	}
 
-	private void finishRecords() throws IOException {
-		for (Segment<InboxQueue> segment : this.log.segments().values()) {
-			if (this.finished.keySet()
-				.stream()
-				.noneMatch((queue) -> segment.lastSequenceOf(queue) >= 0 && wasReached(queue, segment.first))) {
-				continue;
-			}
-			List<InboxRecord<InboxQueue>> records = new ArrayList<>();
-			boolean intact = segment.scan(this.queues, (record) -> {
-				if (record.unfinishedOwners().stream().anyMatch((queue) -> wasReached(queue, record.sequence()))) {
-					records.add(record);
-				}
-			});
-			if (!intact) {
-				// Going on would move a queue past records that were not seen.
+	/** Reads a segment only as far as the journal has settlements. */
+	private void finishRecords(Segment<InboxQueue> segment) throws IOException {
+		long last = -1;
+		for (Map.Entry<InboxQueue, NavigableSet<Long>> queue : this.finished.entrySet()) {
+			last = Math.max(last, Math.min(queue.getValue().last(), segment.lastSequenceOf(queue.getKey())));
+		}
+		long next = segment.first;
+		for (long at = FrameFile.START; next <= last;) {
+			FrameFile.Frame frame = segment.frameAt(at);
+			if (frame == null) {
 				throw new IOException(segment.path.getFileName() + " is damaged");
 			}
-			records.forEach(this::finish);
+			for (InboxRecord<InboxQueue> record : InboxRecord.decode(frame, this.queues)) {
+				finish(record);
+				next = record.sequence() + 1;
+			}
+			at = frame.end();
 		}
-	}
-
-	/** Whether a queue has settled this record or a later one. */
-	private boolean wasReached(InboxQueue queue, long sequence) {
-		NavigableSet<Long> sequences = this.finished.get(queue);
-		return sequences != null && sequence <= sequences.last();
 	}
 
 	private void finish(InboxRecord<InboxQueue> record) {

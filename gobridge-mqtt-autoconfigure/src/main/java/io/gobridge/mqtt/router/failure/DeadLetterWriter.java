@@ -17,6 +17,8 @@ import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterStatistics.DeadLetterOutcome;
 import io.gobridge.mqtt.router.support.RouterStatistics.Event;
+import io.gobridge.mqtt.runtime.Backoff;
+import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * there is none, or it refuses too, the message is left to the broker.
  * <p>
  * With an inbox, a record is durable there first, and the inbox writes it to the store.
- * So a store that is full or down holds up neither a route nor the acknowledgements.
+ * So a store that is full or down holds up neither a route nor the acknowledgements. A
+ * record that the inbox cannot take goes to whichever of the two has room first.
  */
 public final class DeadLetterWriter extends RetryingWriter {
 
@@ -37,6 +40,11 @@ public final class DeadLetterWriter extends RetryingWriter {
 	private static final int REFUSALS = 3;
 
 	private static final Duration AVOIDED = Duration.ofMinutes(1);
+
+	/** How long a record waits for the inbox before each attempt at the store. */
+	private static final Duration FIRST_WAIT = Duration.ofSeconds(1);
+
+	private static final Duration LAST_WAIT = Duration.ofSeconds(30);
 
 	private final DeadLetterStore store;
 
@@ -76,7 +84,7 @@ public final class DeadLetterWriter extends RetryingWriter {
 			return writeToStore(letter, owed, context);
 		}
 		return CompletableFuture.supplyAsync(letter, Runnable::run)
-			.thenCompose((record) -> buffer.keep(record, owed).thenApply((kept) -> record.metadata()));
+			.thenCompose((record) -> new BufferedWrite(buffer, record, owed, context).start());
 	}
 
 	@Override
@@ -188,6 +196,68 @@ public final class DeadLetterWriter extends RetryingWriter {
 		if (connection != null && this.left.compareAndSet(true, false)) {
 			connection.requestRedelivery();
 		}
+	}
+
+	/**
+	 * A record on its way into the inbox. Only settled messages free a full volume, so it
+	 * must not wait there for good. It is never offered to the inbox and the store at
+	 * once, which would write it twice.
+	 */
+	private final class BufferedWrite {
+
+		private final Buffer buffer;
+
+		private final DeadLetter record;
+
+		private final BooleanSupplier owed;
+
+		private final @Nullable AttemptContext handler;
+
+		private final Backoff waits = new Backoff(FIRST_WAIT, LAST_WAIT);
+
+		private final CompletableFuture<DeadLetterMetadata> durable = new CompletableFuture<>();
+
+		BufferedWrite(Buffer buffer, DeadLetter record, BooleanSupplier owed, @Nullable AttemptContext handler) {
+			this.buffer = buffer;
+			this.record = record;
+			this.owed = owed;
+			this.handler = handler;
+		}
+
+		CompletableFuture<DeadLetterMetadata> start() {
+			offerToBuffer();
+			return this.durable;
+		}
+
+		private void offerToBuffer() {
+			SessionClock clock = DeadLetterWriter.this.context.clock();
+			long deadline = clock.nanoTime() + this.waits.next().toNanos();
+			BooleanSupplier waiting = () -> clock.nanoTime() - deadline < 0;
+			this.buffer.keep(this.record, () -> waiting.getAsBoolean() && this.owed.getAsBoolean())
+				.whenComplete((kept, failure) -> {
+					if (failure == null) {
+						this.durable.complete(this.record.metadata());
+					}
+					else if (!waiting.getAsBoolean() && this.owed.getAsBoolean()) {
+						offerToStore();
+					}
+					else {
+						this.durable.completeExceptionally(failure);
+					}
+				});
+		}
+
+		private void offerToStore() {
+			writeToStore(() -> this.record, () -> false, this.handler).whenComplete((metadata, failure) -> {
+				if (failure == null) {
+					this.durable.complete(metadata);
+				}
+				else {
+					offerToBuffer();
+				}
+			});
+		}
+
 	}
 
 	/** Keeps records durably, and has them written later. */

@@ -50,6 +50,8 @@ final class DeadLetterFeed {
 
 	private final String route;
 
+	private final Inbox inbox;
+
 	private final InboxReader reader;
 
 	/** Completes with the number of dead letters once nothing is left. */
@@ -78,6 +80,7 @@ final class DeadLetterFeed {
 		this.limit = limit;
 		this.route = key.route();
 		this.open = open;
+		this.inbox = inbox;
 		this.reader = inbox.reader(key, () -> context.loop().execute(this::pump));
 	}
 
@@ -137,6 +140,7 @@ final class DeadLetterFeed {
 		if (letter != null) {
 			this.written++;
 			this.reader.settle(entry);
+			this.inbox.flushJournalSoon();
 			// A finished dead letter was logged by whoever gave its message up.
 			if (entry.key().kind() != QueueKey.Kind.DEAD_LETTER) {
 				log(letter);
@@ -183,7 +187,9 @@ final class DeadLetterFeed {
 	private DeadLetter letter(InboxEntry entry) {
 		QueueKey key = entry.key();
 		if (key.kind() == QueueKey.Kind.DEAD_LETTER) {
-			return DeadLetterCodec.decode(entry.delivery().topic(), entry.delivery().payload());
+			DeadLetter letter = DeadLetterCodec.decode(entry.delivery().topic(), entry.delivery().payload());
+			// It may have been imported from an earlier name, to which no redrive can go.
+			return letter.reassign(this.context.settings().session(), letter.metadata().route());
 		}
 		Instant now = this.context.clock().now();
 		return (key.kind() == QueueKey.Kind.ROUTE)

@@ -358,6 +358,11 @@ public final class InboxRouting {
 		return this.inbox.isBlocked();
 	}
 
+	/** Whether its disk hangs, so that no lane can begin a call. */
+	public boolean isStalled() {
+		return this.inbox.isStalled();
+	}
+
 	/** Whether no message is on its way to the disk. */
 	public boolean isStored() {
 		return this.inbox.isIdle();

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
@@ -56,8 +57,17 @@ abstract class InboxRouterFixture extends RouterFixture {
 		return new RouterContext(
 				new RouterSettings(plain.session(), true, receiveMaximum, plain.maxHeldBytes(), order,
 						plain.onFailure(), GRACE, plain.retry(), plain.maxRedeliveries(), plain.stuckAfter(), false,
-						false, plain.memory(), new RouterSettings.Inbox(true, 16 << 20, false), plain.outages()),
+						false, plain.memory(), new RouterSettings.Inbox(true, maxSize(), false), plain.outages()),
 				context.ports(), context.statistics(), this.loop, this.clock);
+	}
+
+	long maxSize() {
+		return 16 << 20;
+	}
+
+	/** Works on the files of the inbox. */
+	Executor inboxThread() {
+		return this.loop;
 	}
 
 	Path inbox() {
@@ -76,7 +86,7 @@ abstract class InboxRouterFixture extends RouterFixture {
 		this.registry = newRegistry();
 		Stream.of(declared).forEach((route) -> this.registry.declare(route.build()));
 		this.router = router(AckOrder.RECEIVED, WINDOW);
-		this.router.start(inbox(), this.loop);
+		this.router.start(inbox(), inboxThread());
 		applyRoutes();
 		this.epoch = open(1, true);
 	}
@@ -132,10 +142,15 @@ abstract class InboxRouterFixture extends RouterFixture {
 
 	void publish(String topic, String... texts) {
 		for (String text : texts) {
-			this.packetId = this.packetId % 65_535 + 1;
-			Objects.requireNonNull(this.epoch).accept(delivered(topic, text, 1), this.packetId, NONE);
+			receive(topic, text);
 			work();
 		}
+	}
+
+	/** A message arrives, and nothing runs yet. */
+	void receive(String topic, String text) {
+		this.packetId = this.packetId % 65_535 + 1;
+		Objects.requireNonNull(this.epoch).accept(delivered(topic, text, 1), this.packetId, NONE);
 	}
 
 	/** Runs the inbox and the handlers, without time passing. */
