@@ -3,6 +3,8 @@ package io.gobridge.mqtt.engine;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 import io.gobridge.mqtt.actuate.MqttSessionParts;
 import io.gobridge.mqtt.deadletter.DeadLetterDirection;
@@ -33,6 +35,8 @@ import org.slf4j.LoggerFactory;
 public final class SessionEngine implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(SessionEngine.class);
+
+	private static final long INBOX_CLOSE_SECONDS = 10;
 
 	private final String name;
 
@@ -270,7 +274,16 @@ public final class SessionEngine implements AutoCloseable {
 			}
 			router().closeInbox()
 				.thenRun(this.inboxLoss::stopped)
-				.whenComplete((closed, failure) -> stopped.complete(null));
+				.orTimeout(INBOX_CLOSE_SECONDS, TimeUnit.SECONDS)
+				.whenComplete((closed, failure) -> {
+					if (failure instanceof TimeoutException) {
+						logger.warn(
+								"Session '{}' stops without waiting for its inbox, whose disk has not answered "
+										+ "for {} s. The next start may repeat finished work. Check the volume",
+								this.name, INBOX_CLOSE_SECONDS);
+					}
+					stopped.complete(null);
+				});
 		});
 		return stopped;
 	}

@@ -155,6 +155,12 @@ public final class HandlerWatch {
 
 	/** The delivery of each route that a handler has been working on for too long. */
 	private Map<String, Participant> stuck(@Nullable AcknowledgmentTracker epoch) {
+		InboxRouting inbox = this.inbox.get();
+		if (inbox != null && inbox.isStalled()) {
+			// The lanes wait for the journal, and the disk is reported itself.
+			this.begun = Map.of();
+			return Map.of();
+		}
 		long now = this.clock.nanoTime();
 		Map<Work, Long> next = new HashMap<>();
 		Map<String, Participant> stuck = new HashMap<>();
@@ -182,7 +188,6 @@ public final class HandlerWatch {
 			}
 		};
 		forEachUnsettled(epoch, ifBegun);
-		InboxRouting inbox = this.inbox.get();
 		if (inbox != null) {
 			inbox.claimed().forEach(ifBegun);
 		}
