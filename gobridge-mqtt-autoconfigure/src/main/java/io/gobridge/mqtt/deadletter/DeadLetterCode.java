@@ -50,7 +50,7 @@ public enum DeadLetterCode {
 	 */
 	KEY_REUSED,
 
-	/** The process crashed twice while the handler had this message. */
+	/** It was in a handler at a crash, and at two more while it ran alone. */
 	PROCESS_CRASHED;
 
 	static DeadLetterCode ofStored(String name) {

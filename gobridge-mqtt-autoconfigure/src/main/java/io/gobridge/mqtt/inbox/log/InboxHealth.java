@@ -137,8 +137,9 @@ public final class InboxHealth {
 			.toList();
 		this.mayBeDamaged = !names.isEmpty();
 		report(this.mayBeDamaged, Reason.INBOX_DAMAGED,
-				() -> "the inbox " + this.directory.path() + " was damaged, and acknowledged messages may be lost: "
-						+ names,
+				() -> "the inbox " + this.directory.path()
+						+ (names.contains(LOST) ? " was missing or empty at a start" : " was damaged")
+						+ ", and acknowledged messages may be lost: " + names,
 				"Check the disk. Move these files out of the directory to end this report. " + Runbook.INBOX_DAMAGED);
 	}
 
@@ -167,8 +168,10 @@ public final class InboxHealth {
 	public void checkSize(long bytes) {
 		this.filling = bytes > 0 && bytes >= FILLING * this.limit;
 		boolean byVolume = this.limit < this.maxSize;
-		report(this.filling, Reason.INBOX_FILLING, () -> "the inbox holds " + 100 * bytes / Math.max(1, this.limit)
-				+ " % of " + (byVolume ? "what its volume has room for" : "its maximum size"), howToMakeRoom(byVolume));
+		report(this.filling, Reason.INBOX_FILLING,
+				() -> "the inbox holds " + Math.min(100, 100 * bytes / Math.max(1, this.limit)) + " % of "
+						+ (byVolume ? "what its volume has room for" : "its maximum size"),
+				howToMakeRoom(byVolume));
 	}
 
 	private String howToMakeRoom(boolean onVolume) {

@@ -145,11 +145,10 @@ public final class JournalReplay {
 		});
 		this.running.keySet().retainAll(this.suspects.keySet());
 		if (!this.running.isEmpty()) {
-			logger.warn(
-					"Session '{}': the last process ended without a stop, while {} in a handler. Such messages are "
-							+ "handled one at a time, and one that crashes the process twice becomes a dead letter: "
-							+ "{}. {}",
-					this.session, (this.running.size() == 1) ? "1 message was" : this.running.size() + " messages were",
+			logger.warn("Session '{}': the last process ended without a stop, while {} in a handler. Such messages are "
+					+ "handled one at a time, and one that crashes the process twice more becomes a dead letter: "
+					+ "{}. {}", this.session,
+					(this.running.size() == 1) ? "1 message was" : this.running.size() + " messages were",
 					String.join(", ", describeRunning()), Runbook.CRASH_LOOP);
 		}
 		return new ProgressJournal(this.session, this.files, this.suspects);

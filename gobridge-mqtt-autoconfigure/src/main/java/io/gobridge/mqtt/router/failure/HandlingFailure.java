@@ -37,7 +37,7 @@ record HandlingFailure(DeadLetterCode code, String what, @Nullable Throwable cau
 	}
 
 	static HandlingFailure crashed() {
-		String what = "the process crashed twice while the handler had this message";
+		String what = "the process crashed twice while this message ran alone";
 		return new HandlingFailure(DeadLetterCode.PROCESS_CRASHED, what, null, what);
 	}
 

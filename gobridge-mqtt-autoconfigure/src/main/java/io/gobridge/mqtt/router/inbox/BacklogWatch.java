@@ -16,6 +16,7 @@ import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.router.support.RouteBacklog;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterStatistics;
+import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
@@ -56,8 +57,7 @@ final class BacklogWatch {
 				reportMissing(id,
 						backlogs.stream()
 							.filter((backlog) -> !backlog.read() && backlog.key().route().equals(id))
-							.mapToLong(QueueBacklog::messages)
-							.sum());
+							.toList());
 			}
 		});
 		if (this.context.ports().deadLetters() == null
@@ -80,15 +80,21 @@ final class BacklogWatch {
 		this.retained = graceOver ? covered : Math.min(covered, this.retained);
 	}
 
-	private void reportMissing(String id, long messages) {
+	private void reportMissing(String id, List<QueueBacklog> unread) {
+		long messages = unread.stream().mapToLong(QueueBacklog::messages).sum();
+		List<String> filters = unread.stream()
+			.flatMap((backlog) -> backlog.key().filters().stream())
+			.distinct()
+			.toList();
 		this.context.ports()
 			.degradations()
 			.begin(Reason.INBOX_STRANDED, id,
 					"the inbox holds " + messages + " messages for route '" + id
-							+ "', which does not exist or has changed",
-					"Restore the route, set gobridge.mqtt.routes.<id>.formerly=" + id
-							+ " for a route that subscribes to "
-							+ "their topics and has not handled them, or turn them into dead letters with the mqtt endpoint. "
+							+ "', which does not exist or has changed. They came through " + LogText.some(filters),
+					"Restore the route, or turn them into dead letters with the mqtt endpoint. Or set "
+							+ "gobridge.mqtt.routes.<id>.formerly=" + id
+							+ " for a route that subscribes to their topics, "
+							+ "and add that route's own earlier ids: it then gets those that it cannot have handled. "
 							+ Runbook.INBOX_STRANDED);
 	}
 
@@ -107,8 +113,9 @@ final class BacklogWatch {
 		Map<String, RouteBacklog> routes = new TreeMap<>();
 		queues.forEach((id, own) -> {
 			long messages = own.stream().mapToLong(QueueBacklog::messages).sum();
+			boolean missing = !own.stream().allMatch(QueueBacklog::read);
 			routes.put(id, new RouteBacklog(messages, Collections.min(own.stream().map(QueueBacklog::oldest).toList()),
-					catchUp(id, messages), !own.stream().allMatch(QueueBacklog::read)));
+					missing ? null : catchUp(id, messages), missing));
 		});
 		return routes;
 	}
