@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.publish.OfflineFailures;
+import io.gobridge.mqtt.route.MqttConversionException;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
 import io.gobridge.mqtt.transaction.OutageTable;
@@ -24,10 +25,24 @@ final class OutageFailures {
 	}
 
 	boolean contains(Throwable failure) {
-		List<Throwable> causes = DatabaseFailures.causes(failure);
-		return DatabaseFailures.isOutage(failure)
-				|| isOutage(causes.stream().map(OutageTable::signOf).collect(Collectors.toSet()))
-				|| causes.stream().anyMatch((cause) -> OfflineFailures.contains(cause) || isConfigured(cause));
+		// A configured class such as IOException would also match a bad payload.
+		return isInTable(reasonOf(failure)) || DatabaseFailures.causes(failure)
+			.stream()
+			.anyMatch((cause) -> OfflineFailures.contains(cause) || isConfigured(cause));
+	}
+
+	/**
+	 * A converter may depend on a database too. Its exception is kept out of the causes.
+	 */
+	private static Throwable reasonOf(Throwable failure) {
+		Throwable reason = (Futures.unwrap(failure) instanceof MqttConversionException conversion) ? conversion.reason()
+				: null;
+		return (reason != null) ? reason : failure;
+	}
+
+	private static boolean isInTable(Throwable failure) {
+		return DatabaseFailures.isOutage(failure) || isOutage(
+				DatabaseFailures.causes(failure).stream().map(OutageTable::signOf).collect(Collectors.toSet()));
 	}
 
 	private static boolean isOutage(Set<Sign> signs) {
@@ -48,7 +63,7 @@ final class OutageFailures {
 	 * drivers and HTTP clients can quote a statement's values or a URL with a secret.
 	 */
 	static String describe(Throwable failure) {
-		return DatabaseFailures.causes(Futures.unwrap(failure))
+		return DatabaseFailures.causes(Futures.unwrap(reasonOf(failure)))
 			.stream()
 			.map(OutageFailures::name)
 			.distinct()
