@@ -152,11 +152,16 @@ public final class ProbeScheduler {
 	/** Most end at once, so a few threads serve all. If they block, more follow. */
 	private void resumeEnding() {
 		for (int i = Math.min(this.ending.size(), MAX_RUNNING); i > 0; i--) {
-			execute(() -> {
-				for (Turn turn = this.ending.poll(); turn != null; turn = this.ending.poll()) {
-					turn.waiter.resume(turn);
-				}
-			});
+			if (!execute(this::drainEnding) && this.life.isStopping()) {
+				// The executor may have closed for good.
+				drainEnding();
+			}
+		}
+	}
+
+	private void drainEnding() {
+		for (Turn turn = this.ending.poll(); turn != null; turn = this.ending.poll()) {
+			turn.waiter.resume(turn);
 		}
 	}
 
