@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.deduplication;
 
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.sql.Connection;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
@@ -28,7 +31,9 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.transaction.CannotCreateTransactionException;
+import org.springframework.util.ClassUtils;
 
+import io.gobridge.mqtt.route.MqttAttempt;
 import io.gobridge.mqtt.route.MqttHandlerInterceptor;
 import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
@@ -108,13 +113,26 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 	}
 
 	private void warnOfRouting() {
-		if (this.beans.getBeanNamesForType(MqttHandlerInterceptor.class).length > 0) {
+		if (Stream.of(this.beans.getBeanNamesForType(MqttHandlerInterceptor.class)).anyMatch(this::maySetUpAttempts)) {
 			return;
 		}
 		logger
 			.warn("deduplicateBy begins its transaction before the handler and its aspects run, and the DataSource is "
 					+ "an AbstractRoutingDataSource. If they choose the database, keys and rows go to the default one. "
-					+ "Choose it in an MqttHandlerInterceptor bean, which runs before the transaction");
+					+ "Choose it in beforeAttempt of an MqttHandlerInterceptor bean, which runs before the transaction");
+	}
+
+	/**
+	 * Only the class tells, and that of a bean that does not exist yet may be unknown.
+	 */
+	private boolean maySetUpAttempts(String interceptor) {
+		Class<?> type = this.beans.getType(interceptor);
+		if (type == null || Modifier.isAbstract(type.getModifiers())) {
+			return true;
+		}
+		Method setUp = ClassUtils.getMethodIfAvailable(ClassUtils.getUserClass(type), "beforeAttempt",
+				MqttAttempt.class);
+		return setUp == null || setUp.getDeclaringClass() != MqttHandlerInterceptor.class;
 	}
 
 	/** A missing table fails no start here: a target may be a replica, or unused. */

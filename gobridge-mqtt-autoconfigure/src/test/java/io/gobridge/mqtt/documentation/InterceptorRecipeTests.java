@@ -45,10 +45,8 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
-import org.springframework.core.io.ClassPathResource;
 import org.springframework.integration.channel.QueueChannel;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 
@@ -60,9 +58,6 @@ import static org.awaitility.Awaitility.await;
 @Timeout(120)
 @Tag("slow")
 class InterceptorRecipeTests {
-
-	private static final String KEY_TABLE = "io/gobridge/mqtt/store/jdbc/deduplication/h2/"
-			+ "R__gobridge_deduplication_001.sql";
 
 	private static URLClassLoader recipes;
 
@@ -96,7 +91,8 @@ class InterceptorRecipeTests {
 	@CsvSource({ "single, false", "batch, false", "batch, true" })
 	void rowsAndKeysGoToTheDatabaseOfTheTenant(String route, boolean inbox) throws ClassNotFoundException {
 		AbstractRoutingDataSource routing = routingDataSource();
-		application("TenantInterceptor").withPropertyValues("gobridge.mqtt.inbox.enabled=" + inbox)
+		application("TenantInterceptor")
+			.withPropertyValues("gobridge.mqtt.inbox.enabled=" + inbox, "gobridge.mqtt.jdbc.initialize-schema=always")
 			.withBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(routing))
 			.withBean(TenantRoutes.class, () -> new TenantRoutes(new JdbcTemplate(routing)))
 			.run((context) -> {
@@ -180,7 +176,6 @@ class InterceptorRecipeTests {
 	private AbstractRoutingDataSource routingDataSource() throws ClassNotFoundException {
 		for (String name : List.of("default", "north", "south")) {
 			DataSource database = DatabaseKind.H2.createEmpty();
-			new ResourceDatabasePopulator(new ClassPathResource(KEY_TABLE)).execute(database);
 			new JdbcTemplate(database).execute("create table reading (number int)");
 			this.databases.put(name, database);
 		}
