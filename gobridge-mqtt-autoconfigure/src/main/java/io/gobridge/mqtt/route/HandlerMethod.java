@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
@@ -16,7 +17,9 @@ import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.KotlinDefaults;
 import io.gobridge.mqtt.route.method.MethodTarget;
 import io.gobridge.mqtt.route.method.SuspendingFunction;
+import io.gobridge.mqtt.route.result.ReturnValues;
 import io.gobridge.mqtt.transaction.DeclaredTransaction;
+import io.gobridge.mqtt.transaction.ReadOnlyWatch;
 import jakarta.validation.Validator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,6 +61,8 @@ final class HandlerMethod {
 
 	private final @Nullable DeclaredTransaction transaction;
 
+	private final boolean readOnly;
+
 	private final @Nullable KotlinDefaults defaults;
 
 	private HandlerMethod(MethodTarget target, HandlerArgument[] arguments, @Nullable HandlerConstraints constraints,
@@ -71,6 +76,7 @@ final class HandlerMethod {
 		this.payloadIndex = chosen.payloadIndex();
 		this.userProperty = chosen.userProperty();
 		this.transaction = DeclaredTransaction.of(target.bean(), target.declared(), target.type());
+		this.readOnly = DeclaredTransaction.isReadOnly(target.bean(), target.declared(), target.type());
 		this.defaults = batch ? null : KotlinDefaults.of(target);
 	}
 
@@ -153,6 +159,11 @@ final class HandlerMethod {
 	/** Whether a call passes {@code null} for the payload. */
 	boolean lacksPayload(@Nullable Object[] values) {
 		return this.payloadIndex >= 0 && values[this.payloadIndex] == null;
+	}
+
+	/** Tells the failures of its own read-only transaction from a read-only server. */
+	@Nullable CompletionStage<?> watch(@Nullable CompletionStage<?> work) {
+		return (this.readOnly && work != null) ? ReadOnlyWatch.declared(ReturnValues.resolve(work)) : work;
 	}
 
 	@Nullable DeclaredTransaction transaction() {

@@ -94,7 +94,7 @@ record HandlerMethodRouteHandler(HandlerMethod method, ReturnValueHandler result
 
 	private @Nullable CompletionStage<?> invoke(MqttDelivery delivery, @Nullable Object[] values) throws Exception {
 		Object value = this.method.invoke(values);
-		return (value != null) ? this.result.handle(List.of(delivery), value) : null;
+		return (value != null) ? this.method.watch(this.result.handle(List.of(delivery), value)) : null;
 	}
 
 	@Override
@@ -140,7 +140,8 @@ record HandlerMethodRouteHandler(HandlerMethod method, ReturnValueHandler result
 				lists[i] = Collections.unmodifiableList(list);
 			}
 			Object value = this.method.invoke(lists);
-			return (value != null) ? this.result.handle(rows.stream().map(Row::delivery).toList(), value) : null;
+			return (value != null)
+					? this.method.watch(this.result.handle(rows.stream().map(Row::delivery).toList(), value)) : null;
 		}
 
 		@Override

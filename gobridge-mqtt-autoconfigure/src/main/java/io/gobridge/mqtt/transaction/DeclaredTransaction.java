@@ -38,6 +38,18 @@ public final class DeclaredTransaction {
 	}
 
 	/**
+	 * Whether a proxy puts a read-only transaction around a method.
+	 * @param bean the bean, or its proxy
+	 * @param method the method
+	 * @param type the class of the bean without proxies
+	 * @return {@code false} if it has none, or also one that writes
+	 */
+	public static boolean isReadOnly(Object bean, Method method, Class<?> type) {
+		return TransactionSupport.PRESENT && of(bean, method, type) == null
+				&& Interceptors.beginsAny(bean, method, type);
+	}
+
+	/**
 	 * Whether the work of a call that failed is undone.
 	 * @param failure what the method threw
 	 * @return whether Spring or the database has rolled back
@@ -66,11 +78,15 @@ public final class DeclaredTransaction {
 
 		static @Nullable DeclaredTransaction find(Object bean, Method method, Class<?> type) {
 			for (TransactionAdvice advice : TransactionAdvice.of(bean, method, type)) {
-				if (writes(advice.attribute())) {
+				if (begins(advice.attribute()) && !advice.attribute().isReadOnly()) {
 					return new DeclaredTransaction(advice.attribute()::rollbackOn, rules(advice.attribute()));
 				}
 			}
 			return null;
+		}
+
+		static boolean beginsAny(Object bean, Method method, Class<?> type) {
+			return TransactionAdvice.of(bean, method, type).stream().anyMatch((advice) -> begins(advice.attribute()));
 		}
 
 		private static List<String> rules(TransactionAttribute attribute) {
@@ -79,12 +95,12 @@ public final class DeclaredTransaction {
 					: List.of();
 		}
 
-		private static boolean writes(TransactionAttribute attribute) {
+		private static boolean begins(TransactionAttribute attribute) {
 			return switch (attribute.getPropagationBehavior()) {
 				case TransactionDefinition.PROPAGATION_SUPPORTS, TransactionDefinition.PROPAGATION_NOT_SUPPORTED,
 						TransactionDefinition.PROPAGATION_NEVER ->
 					false;
-				default -> !attribute.isReadOnly();
+				default -> true;
 			};
 		}
 

@@ -1,8 +1,10 @@
 package io.gobridge.mqtt.transaction;
 
+import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +45,7 @@ public final class ReadOnlyWatch {
 		try {
 			CompletionStage<?> stage = attempt.call();
 			if (stage != null && watch.rolledBack) {
-				stage.whenComplete((result, failure) -> watch.explain(failure));
+				return stage.whenComplete((result, failure) -> watch.explain(failure));
 			}
 			return stage;
 		}
@@ -56,14 +58,29 @@ public final class ReadOnlyWatch {
 		}
 	}
 
+	/**
+	 * Follows the work of a handler that is declared read-only. A reactive transaction
+	 * ends on another thread, so only the declaration tells of it.
+	 * @param work completes when the transaction has ended
+	 * @return completes in the same way, once a failure has its note
+	 */
+	public static CompletionStage<?> declared(CompletionStage<?> work) {
+		return work.whenComplete((result, failure) -> explain(failure, (cause) -> !(cause instanceof SQLException)));
+	}
+
 	private void explain(@Nullable Throwable failure) {
-		if (failure == null || !this.rolledBack) {
+		if (this.rolledBack) {
+			// Only PostgreSQL, which has no error codes, aborts the transaction.
+			explain(failure, (cause) -> this.aborted || OutageTable.errorCode(cause) != 0);
+		}
+	}
+
+	private static void explain(@Nullable Throwable failure, Predicate<Throwable> ours) {
+		if (failure == null) {
 			return;
 		}
 		for (Throwable cause : DatabaseFailures.causes(failure)) {
-			// Only PostgreSQL, which has no error codes, aborts the transaction.
-			boolean ours = this.aborted || OutageTable.errorCode(cause) != 0;
-			if (ours && OutageTable.signOf(cause) == OutageTable.Sign.READ_ONLY && !isExplained(cause)) {
+			if (ours.test(cause) && OutageTable.signOf(cause) == OutageTable.Sign.READ_ONLY && !isExplained(cause)) {
 				cause.addSuppressed(new Note());
 			}
 		}
