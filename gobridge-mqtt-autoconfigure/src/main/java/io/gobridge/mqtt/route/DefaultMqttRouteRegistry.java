@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
 
 import io.gobridge.mqtt.plan.ConflictingDemandsException;
 import io.gobridge.mqtt.plan.Demand;
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.Mutex;
 
 /**
@@ -353,19 +354,10 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 				CompletableFuture<Void> registration = listener.registered(route);
 				CompletableFuture<Void> waiting = this.collected.remove(route.id());
 				if (waiting != null) {
-					registration.whenComplete((result, failure) -> complete(waiting, failure));
+					registration.whenComplete((result, failure) -> Futures.complete(waiting, null, failure));
 				}
 			}
 		});
-	}
-
-	private static void complete(CompletableFuture<Void> future, @Nullable Throwable failure) {
-		if (failure != null) {
-			future.completeExceptionally(failure);
-		}
-		else {
-			future.complete(null);
-		}
 	}
 
 	/**
