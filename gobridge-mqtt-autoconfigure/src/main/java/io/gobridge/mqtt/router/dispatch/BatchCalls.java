@@ -3,8 +3,10 @@ package io.gobridge.mqtt.router.dispatch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 import io.gobridge.mqtt.RunsOn;
@@ -58,6 +60,11 @@ final class BatchCalls {
 		return this.batch;
 	}
 
+	/** Records the progress that the lane has left to its next call. */
+	void flushProgress() {
+		this.dispatch.recorder().flush();
+	}
+
 	@RunsOn(RunsOn.Kind.HANDLER)
 	void handle(List<RoutedDelivery> batch) {
 		boolean intercepted = batch.get(0).interception() != Interception.NONE;
@@ -73,10 +80,12 @@ final class BatchCalls {
 	}
 
 	/** Whether the rest of a batch follows a message that waits out an outage. */
-	private boolean postpones(List<RoutedDelivery> batch, Runnable rest) {
+	private boolean postpones(List<RoutedDelivery> batch, Deque<Element> left, int together) {
 		return this.dispatch.failures().postpones(batch.get(0), () -> {
 			try {
-				rest.run();
+				// Or each would wait for a probe of its own.
+				left.stream().filter(this::mayBecomeReadable).forEach((element) -> element.failure = null);
+				handle(batch, left, together);
 			}
 			catch (Error ex) {
 				batch.forEach((delivery) -> delivery.settledOrUnwritten(ex));
@@ -88,8 +97,7 @@ final class BatchCalls {
 	private void handle(List<RoutedDelivery> batch, Deque<Element> left, int first) {
 		int together = first;
 		while (!left.isEmpty()) {
-			int next = together;
-			if (postpones(batch, () -> handle(batch, left, next))) {
+			if (postpones(batch, left, together)) {
 				break;
 			}
 			List<Element> taken = take(left, together);
@@ -139,22 +147,45 @@ final class BatchCalls {
 		}
 	}
 
-	private static void putBackUnreadableFirst(List<Element> taken, Deque<Element> left) {
-		Deque<Element> again = new ArrayDeque<>(taken.size());
-		taken.stream().filter(Element::isUnreadable).forEach(again::add);
-		taken.stream().filter((element) -> !element.isUnreadable()).forEach(again::add);
-		again.descendingIterator().forEachRemaining(left::addFirst);
+	/**
+	 * Unreadable messages go first, so that they do not split the batch. One that may
+	 * still be handled stays behind the earlier messages with its order key.
+	 */
+	private void putBackUnreadableFirst(List<Element> taken, Deque<Element> left) {
+		Deque<Element> first = new ArrayDeque<>(taken.size());
+		List<Element> rest = new ArrayList<>(taken.size());
+		Set<String> keysOfRest = new HashSet<>();
+		for (Element element : taken) {
+			String key = this.dispatch.route().orderKey(element.delivery.delivery().topic());
+			if (!element.isUnreadable() || (keysOfRest.contains(key) && mayBecomeReadable(element))) {
+				rest.add(element);
+				keysOfRest.add(key);
+			}
+			else {
+				first.add(element);
+			}
+		}
+		first.addAll(rest);
+		first.descendingIterator().forEachRemaining(left::addFirst);
+	}
+
+	private boolean mayBecomeReadable(Element element) {
+		return element.failure != null && this.dispatch.failures().mayPass(element.failure);
 	}
 
 	/**
 	 * Takes the next messages of one group, except those behind one on the same topic
 	 * that was left to the broker since the batch began, and none once the route has
-	 * ended in an outage. An unreadable message fails here, and nothing is taken.
+	 * ended in an outage. An unreadable message that is next fails here, and nothing is
+	 * taken.
 	 */
 	private List<Element> take(Deque<Element> left, int most) {
 		List<Element> taken = new ArrayList<>(Math.min(most, left.size()));
 		Object group = left.element().group();
 		while (taken.size() < most && !left.isEmpty() && left.element().group().equals(group)) {
+			if (left.element().isUnreadable() && !taken.isEmpty()) {
+				break;
+			}
 			Element next = left.remove();
 			if (!this.dispatch.failures().turnsAway(next.delivery) && next.delivery.begins()) {
 				if (next.failure != null) {

@@ -19,6 +19,9 @@ public interface FailureHandling {
 	@RunsOn(RunsOn.Kind.HANDLER)
 	void failed(RoutedDelivery delivery, Throwable failure);
 
+	/** Whether the settings follow a failure with a retry or a probe. */
+	boolean mayPass(Throwable failure);
+
 	/**
 	 * Runs the rest of a batch later if a message of its lane waits out an outage.
 	 * @param next any message of the rest

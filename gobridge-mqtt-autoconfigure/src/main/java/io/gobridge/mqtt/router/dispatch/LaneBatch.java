@@ -70,7 +70,7 @@ final class LaneBatch implements LaneTask {
 	@RunsOn(RunsOn.Kind.HANDLER)
 	void add(RoutedDelivery delivery) {
 		boolean complete = false;
-		if (delivery.intercept() != Interception.SKIPPED) {
+		if (delivery.interception() != Interception.SKIPPED) {
 			// Handled later, the failure of an interceptor might be out of date.
 			complete = isFullWith(delivery) || delivery.interception().hasFailed();
 		}
@@ -175,6 +175,7 @@ final class LaneBatch implements LaneTask {
 		if (this.due || this.finishing || this.full.getAsBoolean()) {
 			handOver();
 		}
+		this.calls.flushProgress();
 	}
 
 	int size() {

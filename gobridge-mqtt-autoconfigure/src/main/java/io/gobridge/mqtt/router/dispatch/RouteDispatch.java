@@ -3,6 +3,7 @@ package io.gobridge.mqtt.router.dispatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -137,7 +138,29 @@ public final class RouteDispatch {
 		if (this.batches.isEmpty()) {
 			return false;
 		}
-		this.batches.get(this.route.laneIndex(delivery.delivery().topic())).add(delivery);
+		if (intercept(delivery)) {
+			this.batches.get(this.route.laneIndex(delivery.delivery().topic())).add(delivery);
+		}
+		return true;
+	}
+
+	/**
+	 * Asks the interceptors ahead of a batch. That is recorded like a call, since the
+	 * message may crash them too.
+	 * @return {@code false} if the session stopped before its turn
+	 */
+	private boolean intercept(RoutedDelivery delivery) {
+		CallRecorder recorder = this.route.registration().interceptors().isEmpty() ? CallRecorder.NONE : this.recorder;
+		List<RoutedDelivery> received = delivery.received();
+		try {
+			recorder.called(received);
+		}
+		catch (CancellationException ex) {
+			delivery.discarded();
+			return false;
+		}
+		delivery.intercept();
+		recorder.returned(received);
 		return true;
 	}
 
@@ -289,6 +312,11 @@ public final class RouteDispatch {
 			return attemptUnrecorded(call);
 		}
 		List<RoutedDelivery> received = call.received();
+		if (received.isEmpty()) {
+			// A redrive is not recorded, and its crash is not that of the message before
+			// it.
+			recorder.flush();
+		}
 		boolean failed = true;
 		recorder.called(received);
 		try {
@@ -373,7 +401,7 @@ public final class RouteDispatch {
 
 	/** The lane is done with a message. Its next call, if any, records that. */
 	void ran(RoutedDelivery delivery) {
-		if (this.recorder != CallRecorder.NONE && this.route.lane(delivery.delivery().topic()).size() == 0) {
+		if (this.recorder != CallRecorder.NONE && !this.route.lane(delivery.delivery().topic()).hasNext()) {
 			this.recorder.flush();
 		}
 	}

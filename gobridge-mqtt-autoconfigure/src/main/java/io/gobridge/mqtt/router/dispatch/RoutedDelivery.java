@@ -241,6 +241,11 @@ public final class RoutedDelivery
 		this.runningProbe = 0;
 	}
 
+	/** Lets the next process know how far it has come. May wait for the disk. */
+	public void flushProgress() {
+		this.dispatch.recorder().flush();
+	}
+
 	/** The number of the probe that its handler is working on, or 0. */
 	public int runningProbe() {
 		return this.runningProbe;

@@ -78,6 +78,11 @@ public final class FailureDecisions {
 		return MqttFailureDecision.DEFAULT;
 	}
 
+	/** Whether the settings retry a first failure. */
+	boolean retries(Throwable failure) {
+		return bySettings(failure, 1) == MqttFailureDecision.RETRY;
+	}
+
 	private MqttFailureDecision bySettings(Throwable failure, int attempt) {
 		if (failure instanceof MqttDeduplicationException) {
 			return MqttFailureDecision.DEAD_LETTER;

@@ -93,6 +93,11 @@ public final class FailurePolicy implements FailureHandling {
 	}
 
 	@Override
+	public boolean mayPass(Throwable failure) {
+		return this.decisions.retries(failure) || this.outages.isOutage(failure);
+	}
+
+	@Override
 	public boolean postpones(RoutedDelivery next, Runnable rest) {
 		OutageLine line = this.lines.isEmpty() ? null : this.lines.get(lane(next));
 		return line != null && line.postpone(rest);
@@ -372,6 +377,8 @@ public final class FailurePolicy implements FailureHandling {
 				if (this.wait != null) {
 					this.wait.end();
 				}
+				// Beside its lane, no next call would record the settlement.
+				this.delivery.flushProgress();
 			}
 			finally {
 				this.ended.run();

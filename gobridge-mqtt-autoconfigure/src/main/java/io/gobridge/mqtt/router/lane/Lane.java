@@ -381,6 +381,11 @@ public final class Lane {
 		return (queue != null) ? Math.max(0, queue.size()) : 0;
 	}
 
+	/** For the running task: whether another follows at once. */
+	public boolean hasNext() {
+		return this.control.get() == SCHEDULED && size() > 0;
+	}
+
 	public boolean isPaused() {
 		return (this.control.get() & PAUSED) != 0;
 	}
