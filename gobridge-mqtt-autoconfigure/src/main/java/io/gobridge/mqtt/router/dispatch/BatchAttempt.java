@@ -3,6 +3,7 @@ package io.gobridge.mqtt.router.dispatch;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.message.DeliveryContext;
@@ -24,6 +25,9 @@ final class BatchAttempt implements HandlerCall {
 
 	private final List<BatchCalls.Element> elements;
 
+	/** Reads the elements, and returns why one cannot be read. */
+	private final Function<List<BatchCalls.Element>, @Nullable Throwable> reader;
+
 	private final @Nullable Deduplicator deduplicator;
 
 	private final BatchRouteHandler handler;
@@ -33,8 +37,9 @@ final class BatchAttempt implements HandlerCall {
 	/** One for each element once their keys have committed, otherwise none. */
 	private List<MessageKeys.Verdict> verdicts = List.of();
 
-	BatchAttempt(List<BatchCalls.Element> elements, BatchRouteHandler handler, @Nullable Deduplicator deduplicator,
-			RollbackWatch watch) {
+	BatchAttempt(List<BatchCalls.Element> elements, Function<List<BatchCalls.Element>, @Nullable Throwable> reader,
+			BatchRouteHandler handler, @Nullable Deduplicator deduplicator, RollbackWatch watch) {
+		this.reader = reader;
 		this.watch = watch;
 		this.deduplicator = deduplicator;
 		this.elements = elements;
@@ -94,11 +99,7 @@ final class BatchAttempt implements HandlerCall {
 
 	/** Converters need the context of the interceptors as much as the handler does. */
 	private @Nullable CompletionStage<?> readAndHandle() throws Exception {
-		Throwable unreadable = null;
-		for (BatchCalls.Element element : this.elements) {
-			Throwable failure = element.read(this.handler, this.deduplicator);
-			unreadable = (unreadable != null) ? unreadable : failure;
-		}
+		Throwable unreadable = this.reader.apply(this.elements);
 		if (unreadable != null) {
 			throw (unreadable instanceof Exception exception) ? exception : new CompletionException(unreadable);
 		}

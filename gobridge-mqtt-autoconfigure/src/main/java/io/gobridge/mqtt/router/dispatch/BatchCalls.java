@@ -83,8 +83,6 @@ final class BatchCalls {
 	private boolean postpones(List<RoutedDelivery> batch, Deque<Element> left, int together) {
 		return this.dispatch.failures().postpones(batch.get(0), () -> {
 			try {
-				// Or each would wait for a probe of its own.
-				left.stream().filter(this::mayBecomeReadable).forEach((element) -> element.failure = null);
 				handle(batch, left, together);
 			}
 			catch (Error ex) {
@@ -105,7 +103,7 @@ final class BatchCalls {
 				continue;
 			}
 			RollbackWatch watch = new RollbackWatch(this.rollback == BatchRollback.CALL_SITE);
-			BatchAttempt attempt = new BatchAttempt(taken, this.handler, this.deduplicator, watch);
+			BatchAttempt attempt = new BatchAttempt(taken, this::read, this.handler, this.deduplicator, watch);
 			Throwable failure = call(attempt, taken.size(), watch);
 			if (failure != null && taken.stream().anyMatch(Element::isUnreadable)) {
 				putBackUnreadableFirst(taken, left);
@@ -137,14 +135,30 @@ final class BatchCalls {
 		List<RoutedDelivery> deliveries = elements.stream().map(Element::delivery).toList();
 		CallRecorder recorder = this.dispatch.recorder();
 		recorder.called(deliveries);
-		elements.forEach((element) -> element.read(this.handler, this.deduplicator));
+		Throwable unreadable = read(elements);
 		recorder.returned(deliveries);
-		if (elements.stream().anyMatch(Element::isUnreadable)) {
+		if (unreadable != null) {
 			recorder.flush();
 			List<Element> all = List.copyOf(left);
 			left.clear();
 			putBackUnreadableFirst(all, left);
 		}
+	}
+
+	/**
+	 * Reads messages, and returns the first failure. Stops at one that may pass: in an
+	 * outage, each further message would wait for the same timeout.
+	 */
+	private @Nullable Throwable read(List<Element> elements) {
+		Throwable first = null;
+		for (Element element : elements) {
+			Throwable failure = element.read(this.handler, this.deduplicator);
+			first = (first != null) ? first : failure;
+			if (mayBecomeReadable(element)) {
+				break;
+			}
+		}
+		return first;
 	}
 
 	/**

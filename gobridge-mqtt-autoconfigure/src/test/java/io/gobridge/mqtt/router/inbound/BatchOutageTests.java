@@ -32,6 +32,8 @@ class BatchOutageTests extends ConfiguredRouterFixture implements MqttHandlerInt
 
 	private final List<String> groups = new ArrayList<>();
 
+	private final List<String> converted = new ArrayList<>();
+
 	private boolean intercepted = true;
 
 	private @Nullable String group;
@@ -58,11 +60,12 @@ class BatchOutageTests extends ConfiguredRouterFixture implements MqttHandlerInt
 
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
-	void oneProbeEndsTheOutageForAllThatCouldNotBeRead(boolean intercepted) {
-		start(intercepted, 4);
-		List.of("aX1", "aX2", "aX3", "aX4").forEach((text) -> this.failures.put("convert " + text, outage()));
-		accept("aX1", "aX2", "aX3", "aX4");
-		assertThat(this.handled).containsExactly("aX1", "aX2 aX3 aX4");
+	void nothingIsReadBehindAMessageThatWaits(boolean intercepted) {
+		start(intercepted, 3);
+		this.failures.put("convert aX1", outage());
+		accept("aX1", "aX2", "aX3");
+		assertThat(this.converted).containsExactly("aX1", "aX1", "aX2", "aX3");
+		assertThat(this.handled).containsExactly("aX1", "aX2 aX3");
 	}
 
 	@ParameterizedTest
@@ -136,6 +139,7 @@ class BatchOutageTests extends ConfiguredRouterFixture implements MqttHandlerInt
 
 	@Override
 	void converts(String text) {
+		this.converted.add(text);
 		step("convert " + text);
 	}
 
