@@ -70,10 +70,11 @@ class UnsentReplyTests {
 					.anyMatch((problem) -> problem.reason() == Degradation.Reason.OUTAGE));
 			});
 			tap.welcome();
-			application
-				.run((context) -> assertThat(context.getBean(MqttDeadLetters.class).list(DeadLetterFilter.ALL, null, 9))
-					.extracting(DeadLetterMetadata::topic)
-					.containsExactly("out"));
+			// The stop may have left it in the inbox.
+			application.run((context) -> await().untilAsserted(
+					() -> assertThat(context.getBean(MqttDeadLetters.class).list(DeadLetterFilter.ALL, null, 9))
+						.extracting(DeadLetterMetadata::topic)
+						.containsExactly("out")));
 		}
 	}
 
