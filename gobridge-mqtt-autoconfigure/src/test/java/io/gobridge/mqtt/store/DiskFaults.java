@@ -3,8 +3,11 @@ package io.gobridge.mqtt.store;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileStore;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttributeView;
 import java.nio.file.attribute.FileStoreAttributeView;
 import java.util.HashMap;
@@ -13,7 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 
 /**
  * What goes wrong on a {@link PowerLossDisk} while it has power. At first nothing does.
@@ -32,6 +35,12 @@ public final class DiskFaults {
 	private final AtomicLong bytesRead = new AtomicLong();
 
 	private final AtomicLong spaceQueries = new AtomicLong();
+
+	private final AtomicLong failedReads = new AtomicLong();
+
+	private final AtomicLong refusedWrites = new AtomicLong();
+
+	private volatile Predicate<Operation> failsNext = (operation) -> false;
 
 	private volatile long size = UNLIMITED;
 
@@ -78,20 +87,29 @@ public final class DiskFaults {
 		if (this.size == UNLIMITED) {
 			return UNLIMITED;
 		}
-		try (Stream<Path> files = Files.walk(this.root)) {
-			// By key, since a file may have two names.
-			Map<Object, Long> sizes = new HashMap<>();
-			files.filter(Files::isRegularFile)
-				.forEach((file) -> sizes.put(PowerLossDisk.key(file), wholeBlocks(file.toFile().length())));
+		// By key, since a file may have two names.
+		Map<Object, Long> sizes = new HashMap<>();
+		try {
+			Files.walkFileTree(this.root, new SimpleFileVisitor<>() {
+
+				@Override
+				public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+					sizes.put(attributes.fileKey(), wholeBlocks(attributes.size()));
+					return FileVisitResult.CONTINUE;
+				}
+
+				@Override
+				public FileVisitResult visitFileFailed(Path file, IOException failure) {
+					// Another thread has deleted it.
+					return FileVisitResult.CONTINUE;
+				}
+
+			});
 			long used = sizes.values().stream().mapToLong(Long::longValue).sum();
 			return Math.max(0, this.size - this.occupied - used) / BLOCK * BLOCK;
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
-		}
-		catch (UncheckedIOException ex) {
-			// Another thread has deleted a file.
-			return free();
 		}
 	}
 
@@ -129,6 +147,21 @@ public final class DiskFaults {
 		return this.hang;
 	}
 
+	/** Asked before each operation, also after {@link #heal()}. */
+	public void failWhen(Predicate<Operation> condition) {
+		this.failsNext = condition;
+	}
+
+	/** How many reads met a bad range, or {@link #failAllReads()}. */
+	public long failedReads() {
+		return this.failedReads.get();
+	}
+
+	/** How many writes found no room. */
+	public long refusedWrites() {
+		return this.refusedWrites.get();
+	}
+
 	/** How many bytes were read so far. */
 	public long bytesRead() {
 		return this.bytesRead.get();
@@ -145,7 +178,7 @@ public final class DiskFaults {
 			current.reached().complete(null);
 			current.over().join();
 		}
-		if (this.failing) {
+		if (this.failsNext.test(operation) || this.failing) {
 			throw inputOutputError();
 		}
 	}
@@ -161,6 +194,7 @@ public final class DiskFaults {
 		before(Operation.READ);
 		if (this.readsFailing || this.badRanges.stream()
 			.anyMatch((range) -> range.file().equals(file) && from < range.to() && from + length > range.from())) {
+			this.failedReads.incrementAndGet();
 			throw inputOutputError();
 		}
 		this.bytesRead.addAndGet(length);
@@ -173,6 +207,11 @@ public final class DiskFaults {
 
 	static long wholeBlocks(long bytes) {
 		return (bytes + BLOCK - 1) / BLOCK * BLOCK;
+	}
+
+	IOException refuseWrite() {
+		this.refusedWrites.incrementAndGet();
+		return new IOException("No space left on device");
 	}
 
 	private static IOException inputOutputError() {

@@ -64,7 +64,7 @@ final class PowerLossChannel extends FileChannel {
 		if (source.remaining() > room) {
 			// As on a real disk, the last block is filled first.
 			this.delegate.write(source.slice().limit((int) Math.max(room, 0)), position);
-			throw new IOException("No space left on device");
+			throw this.disk.faults().refuseWrite();
 		}
 		int written = this.delegate.write(source, position);
 		this.disk.written();
