@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -106,7 +107,8 @@ public final class InboxRouting {
 		this.watch = new BacklogWatch(context);
 		this.inbox = Inbox.open(
 				new InboxSettings(settings.session(), directory, settings.inbox().maxSize(), settings.receiveMaximum(),
-						settings.memory().unacknowledgedLimit() / 2),
+						settings.memory().unacknowledgedLimit() / 2,
+						(time) -> LockSupport.parkNanos(context.clock().realTime(time).toNanos())),
 				executor, context.loop(), context.ports().degradations(), this::changed);
 		if (deadLetters != null) {
 			this.deadLetterFeeds.add(new DeadLetterFeed(context, this.inbox,
