@@ -200,6 +200,7 @@ final class RouteSet {
 			return false;
 		}
 		dispatch.route().pauseLanes();
+		withInbox(InboxRouting::pause, dispatch);
 		return true;
 	}
 

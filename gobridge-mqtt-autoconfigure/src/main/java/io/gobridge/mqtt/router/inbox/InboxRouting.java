@@ -166,6 +166,11 @@ public final class InboxRouting {
 			.anyMatch((peer) -> ids.contains(peer.id()));
 	}
 
+	/** A route was paused, so no next call flushes the journal. */
+	public void pause(RouteDispatch route) {
+		this.inbox.flushJournalSoon();
+	}
+
 	/** A route was resumed. */
 	public void resume(RouteDispatch route) {
 		feed(route).pump();
@@ -353,6 +358,7 @@ public final class InboxRouting {
 		this.stopping = true;
 		this.feeds.values().forEach(RouteFeed::stop);
 		this.deadLetterFeeds.forEach(DeadLetterFeed::stop);
+		this.inbox.flushJournalSoon();
 	}
 
 	/** Whether it takes no message, so that waiting for one to be stored is futile. */

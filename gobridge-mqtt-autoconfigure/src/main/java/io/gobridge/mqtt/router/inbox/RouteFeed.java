@@ -109,11 +109,15 @@ final class RouteFeed {
 		return this.unsettledCount >= this.window || this.reader.isStarved();
 	}
 
+	private boolean isPaused() {
+		return this.dispatch.route().lane(0).isPaused();
+	}
+
 	/** Hands the route what is ready and fits its window. */
 	void pump() {
 		this.lock.lock();
 		try {
-			boolean paused = this.dispatch.route().lane(0).isPaused();
+			boolean paused = isPaused();
 			while (!paused && !this.stopping && this.allowance > 0 && this.unsettled.size() < this.window) {
 				InboxEntry entry = this.reader.poll();
 				if (entry == null) {
@@ -183,8 +187,8 @@ final class RouteFeed {
 				this.unsettled.remove(receipt.entry);
 				this.reader.settle(receipt.entry);
 				pump();
-				// A lane that runs does that itself.
-				if (this.dispatch.route().isIdle()) {
+				// Otherwise the next call does that.
+				if (this.dispatch.route().isIdle() || isPaused() || this.stopping) {
 					this.inbox.flushJournalSoon();
 				}
 			}
@@ -268,7 +272,7 @@ final class RouteFeed {
 	 * route that keeps up leaves no backlog.
 	 */
 	void finish() {
-		this.lock.run(() -> this.allowance = this.dispatch.route().lane(0).isPaused() ? 0 : this.window);
+		this.lock.run(() -> this.allowance = isPaused() ? 0 : this.window);
 	}
 
 	/** Whether a removed route gets nothing more. */
