@@ -150,6 +150,12 @@ public final class InboxReader {
 		this.ready.add(entry);
 	}
 
+	/** Journals a copy that its consumer does not get, or a crash would bring it back. */
+	void skipped(InboxEntry copy) {
+		copy.release();
+		this.inbox.settled().accept(copy);
+	}
+
 	/** Tells its consumer to look. */
 	void announce() {
 		this.behind = hasUnread();

@@ -228,12 +228,13 @@ final class ReadAhead {
 				return;
 			}
 			takers.forEach((reader, queues) -> {
-				reader.add(queues.get(0).handOut(record, message));
 				// A route gets a message once, however many of its queues have it.
 				for (InboxQueue queue : queues.subList(1, queues.size())) {
 					InboxEntry copy = queue.handOut(record, message);
 					ReadAhead.this.log.finish(queue, copy.sequence, copy.size, copy.receivedAt);
+					reader.skipped(copy);
 				}
+				reader.add(queues.get(0).handOut(record, message));
 			});
 		}
 
