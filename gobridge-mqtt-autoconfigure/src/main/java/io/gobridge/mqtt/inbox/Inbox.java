@@ -391,7 +391,7 @@ public final class Inbox {
 	}
 
 	private boolean commit() {
-		boolean more = attempt(WRITTEN, this.appender::commit) && !this.appender.isEmpty();
+		boolean more = attempt(WRITTEN, this::writePending) && !this.appender.isEmpty();
 		// A dead letter has settled its message, whose lane may be busy for long.
 		this.journal.flush();
 		this.blocked = !this.appender.isEmpty() && (this.appender.isFull() || this.failed.contains(WRITTEN));
@@ -407,6 +407,13 @@ public final class Inbox {
 
 	private boolean holdReserve() {
 		return this.log.space().holdReserve(this.log.unfinishedBytes((queue) -> true));
+	}
+
+	private boolean writePending() throws IOException {
+		if (!this.log.hasCheckpoint()) {
+			checkpoint();
+		}
+		return this.appender.commit();
 	}
 
 	/** Waits a moment for a larger group, as long as messages keep coming. */
@@ -464,6 +471,10 @@ public final class Inbox {
 			this.journal.around(() -> {
 				applySettlements();
 				this.log.checkpoint(false);
+				if (!this.log.hasBothCheckpointFiles()) {
+					this.log.markDirty();
+					this.log.checkpoint(false);
+				}
 			});
 		}
 		finally {

@@ -47,6 +47,15 @@ final class CheckpointStore {
 		return directory.resolve("progress-" + index);
 	}
 
+	/** Whether a checkpoint was read or written. */
+	boolean hasCheckpoint() {
+		return this.generation > 0;
+	}
+
+	boolean hasBothFiles() {
+		return this.salts[0] != null && this.salts[1] != null;
+	}
+
 	boolean hasFiles() {
 		return mayExistIn(this.directory.path());
 	}
@@ -104,7 +113,8 @@ final class CheckpointStore {
 	void write(byte[] checkpoint) throws IOException {
 		int index = (int) ((this.generation + 1) % 2);
 		Long salt = this.salts[index];
-		boolean create = salt == null || !Files.exists(file(index));
+		// Not !exists, which a failing volume answers too: a new file needs room.
+		boolean create = salt == null || Files.notExists(file(index));
 		Path temporary = this.directory.path().resolve("progress" + TEMPORARY);
 		if (create) {
 			this.salts[index] = null;

@@ -48,6 +48,9 @@ public final class InboxLog<O extends RecordOwner> {
 
 	private @Nullable Segment<O> active;
 
+	/** Ends with a frame whose write has failed, and which may be whole. */
+	private @Nullable Segment<O> untrimmed;
+
 	private volatile long bytes;
 
 	private boolean anyDamaged = true;
@@ -112,6 +115,7 @@ public final class InboxLog<O extends RecordOwner> {
 	 * @return where the frame begins in the last segment
 	 */
 	public long append(List<InboxRecord<O>> records, List<byte[]> values) throws IOException {
+		trimFailedWrite();
 		long first = records.get(0).sequence();
 		Segment<O> segment = (this.active != null) ? this.active : create(first);
 		long at = segment.length;
@@ -123,8 +127,9 @@ public final class InboxLog<O extends RecordOwner> {
 		catch (IOException ex) {
 			// After a failed sync, nobody knows what another would write.
 			seal();
+			this.untrimmed = segment;
 			try {
-				segment.file().truncate(at);
+				trimFailedWrite();
 			}
 			catch (IOException next) {
 				ex.addSuppressed(next);
@@ -147,6 +152,15 @@ public final class InboxLog<O extends RecordOwner> {
 			seal();
 		}
 		return at;
+	}
+
+	/** Its messages are stored again, so the next start would find them twice. */
+	private void trimFailedWrite() throws IOException {
+		Segment<O> segment = this.untrimmed;
+		if (segment != null && this.segments.get(segment.first) == segment && !Files.notExists(segment.path)) {
+			segment.file().truncate(segment.length);
+		}
+		this.untrimmed = null;
 	}
 
 	/** Under another name first, so that a segment never lacks its preamble. */
@@ -306,6 +320,7 @@ public final class InboxLog<O extends RecordOwner> {
 			Files.deleteIfExists(this.obsolete.get(0));
 			Files.deleteIfExists(finishedMarker(this.obsolete.remove(0)));
 		}
+		trimFailedWrite();
 	}
 
 	/** Makes room on the disk while the last checkpoint still lists these segments. */
@@ -342,6 +357,16 @@ public final class InboxLog<O extends RecordOwner> {
 			listed.put(segment.first, segment);
 		}
 		return listed;
+	}
+
+	/** Without one, a start takes segments for a sign that the progress is lost. */
+	public boolean hasCheckpoint() {
+		return this.checkpoints.hasCheckpoint();
+	}
+
+	/** If so, a checkpoint creates no file, for which a full disk has no room. */
+	public boolean hasBothCheckpointFiles() {
+		return this.checkpoints.hasBothFiles();
 	}
 
 	/** Something has changed that only the checkpoint holds. */

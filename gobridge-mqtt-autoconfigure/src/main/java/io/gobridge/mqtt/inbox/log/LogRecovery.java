@@ -129,9 +129,15 @@ public final class LogRecovery<O extends RecordOwner> {
 		}
 		try {
 			cutTornTail(segment, synced);
-			segment.damaged |= segment.length < synced;
-			segment.damaged |= !segment.scan((number, key) -> this.log.owners.recover(number, key, this.checkpointEnd),
+			boolean intact = segment.scan((number, key) -> this.log.owners.recover(number, key, this.checkpointEnd),
 					(record) -> segment.add(record.withOwners(record.unfinishedOwners())));
+			if (!intact || segment.length < synced) {
+				// Not left to the repair: the checkpoint before it forgets what is
+				// missing.
+				this.log.health.damaged(file, "a part is unreadable");
+				segment.damaged = true;
+				segment.damageReported = true;
+			}
 			// A process that was killed may not have synced it.
 			segment.file().force();
 		}
