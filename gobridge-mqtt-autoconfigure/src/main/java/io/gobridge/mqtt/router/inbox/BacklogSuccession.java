@@ -78,6 +78,7 @@ final class BacklogSuccession {
 			return List.of();
 		}
 		List<Period> peers = this.peers.on(topic);
+		rememberRenamedPeers(subscribers, peers);
 		List<Route> claimants = claimants(subscribers);
 		if (claimants.isEmpty()) {
 			return mayInfer ? inferHeir(topic, subscribers, peers) : List.of();
@@ -91,6 +92,19 @@ final class BacklogSuccession {
 		return claimants.stream()
 			.filter((route) -> !route.isAnyOf(mayHaveHandled) && !hasSwappedIds(route, peers))
 			.toList();
+	}
+
+	/**
+	 * Their next ids may lack {@code formerly}, while another route still names the peer.
+	 */
+	private void rememberRenamedPeers(List<Route> subscribers, List<Period> peers) {
+		for (Route route : subscribers) {
+			for (String id : route.formerly) {
+				if (peers.stream().anyMatch((peer) -> peer.id().equals(id))) {
+					this.history.suspect(route.key, id);
+				}
+			}
+		}
 	}
 
 	private List<Route> claimants(List<Route> subscribers) {
