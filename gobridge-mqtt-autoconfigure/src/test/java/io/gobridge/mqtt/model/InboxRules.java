@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.model;
 
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -17,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class InboxRules {
 
-	/** A crash may repeat what was finished in this time. */
-	private static final Duration REPEATABLE = Duration.ofSeconds(1);
-
 	private final Surroundings world;
 
 	private final Violations violations;
@@ -29,8 +25,8 @@ final class InboxRules {
 	/** The newest copy that has begun, by route and topic. */
 	private final Map<List<String>, Integer> newest = new HashMap<>();
 
-	/** What a crash now may repeat, with the time at which it was finished. */
-	private final Map<Work, Long> recent = new HashMap<>();
+	/** What a crash now may repeat, since the journal need not have it yet. */
+	private final Set<Work> recent = new HashSet<>();
 
 	/** What must not come again. */
 	private final Set<Work> finished = new HashSet<>();
@@ -100,7 +96,7 @@ final class InboxRules {
 		this.violations.unless(this.finished.add(work) || this.histories.get(copy).storedAgain, route, " repeats ",
 				copy);
 		this.succeeded.add(work);
-		this.recent.put(work, this.world.clock.nanoTime());
+		this.recent.add(work);
 	}
 
 	/** It becomes a dead letter because its filter is removed. */
@@ -111,16 +107,11 @@ final class InboxRules {
 
 	/** The thread of the inbox has nothing left to do. */
 	void caughtUp() {
-		long limit = this.world.clock.nanoTime() - REPEATABLE.toNanos();
-		this.recent.values().removeIf((time) -> time <= limit);
-	}
-
-	void stopped() {
 		this.recent.clear();
 	}
 
 	void killed() {
-		this.finished.removeAll(this.recent.keySet());
+		this.finished.removeAll(this.recent);
 		this.recent.clear();
 	}
 

@@ -222,7 +222,6 @@ final class LifeRun {
 		this.violations.unless(stopped.isDone(), "The stop does not end");
 		this.world.letters.requests.good = good;
 		current.closeInbox();
-		this.world.inbox.stopped();
 	}
 
 	private void lanesOrDisk(Life current, int which) {

@@ -1,0 +1,73 @@
+package io.gobridge.mqtt.model;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+import io.gobridge.mqtt.topic.TopicFilter;
+import org.jspecify.annotations.Nullable;
+
+/** The code behind a route, which stays the same when its id or filter changes. */
+final class DeployedHandler {
+
+	final boolean redelivers;
+
+	final boolean asynchronous;
+
+	/** Itself and the handlers that were merged into it. */
+	final Set<DeployedHandler> parts = new HashSet<>();
+
+	/** Its parts, and the handlers whose backlogs it may get after a split. */
+	final Set<DeployedHandler> lineage = new HashSet<>();
+
+	/** The handlers that did its work before a split, and have not taken it up again. */
+	final Set<DeployedHandler> splitFrom = new HashSet<>();
+
+	final List<String> earlierIds = new ArrayList<>();
+
+	final Set<String> earlierFilters = new HashSet<>();
+
+	String id;
+
+	String filter;
+
+	List<String> formerly = List.of();
+
+	boolean paused;
+
+	@Nullable DeployedHandler mergedInto;
+
+	/** No change since this deployment could strand its backlog. */
+	int stableSince;
+
+	DeployedHandler(String id, String filter, boolean redelivers, boolean asynchronous) {
+		this.id = id;
+		this.filter = filter;
+		this.redelivers = redelivers;
+		this.asynchronous = asynchronous;
+		this.parts.add(this);
+		this.lineage.add(this);
+	}
+
+	boolean subscribes(String topic) {
+		return TopicFilter.of(this.filter).matches(topic);
+	}
+
+	/** The handler that does its work now. */
+	DeployedHandler successor() {
+		return (this.mergedInto != null) ? this.mergedInto.successor() : this;
+	}
+
+	String describe() {
+		return this.id + " on " + this.filter + (this.formerly.isEmpty() ? "" : " formerly " + this.formerly)
+				+ (this.paused ? " paused" : "") + (this.redelivers ? " redelivers" : "")
+				+ (this.asynchronous ? " asynchronous" : "");
+	}
+
+	@Override
+	public String toString() {
+		return this.id + (this.earlierIds.isEmpty() ? "" : this.earlierIds);
+	}
+
+}

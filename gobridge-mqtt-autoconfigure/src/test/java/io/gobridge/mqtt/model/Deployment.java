@@ -1,0 +1,199 @@
+package io.gobridge.mqtt.model;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+
+import io.gobridge.mqtt.topic.TopicFilter;
+
+/**
+ * The routes of an application from version to version. It knows which handler is behind
+ * each id, which the inbox does not. No id is used again, since nothing could detect
+ * that.
+ */
+final class Deployment {
+
+	static final List<String> TOPICS = List.of("s/1/t", "s/1/h", "s/2/t", "v2/t");
+
+	private static final List<String> FILTERS = List.of("#", "s/+/+", "s/+/t", "s/+/h", "s/1/+", "$share/g/s/+/t",
+			"v2/#");
+
+	final List<DeployedHandler> handlers = new ArrayList<>();
+
+	/** The lineage of the handler behind each id. */
+	private final Map<String, Set<DeployedHandler>> lineages = new HashMap<>();
+
+	private final BiConsumer<InboxEvent, DeployedHandler> changes;
+
+	int number;
+
+	Deployment(Random random, BiConsumer<InboxEvent, DeployedHandler> changes) {
+		this.changes = changes;
+		for (int i = 2 + random.nextInt(2); i > 0; i--) {
+			add(pick(FILTERS, random), random);
+		}
+	}
+
+	static <T> T pick(List<T> choices, Random random) {
+		return choices.get(random.nextInt(choices.size()));
+	}
+
+	Set<DeployedHandler> lineageOf(String id) {
+		return this.lineages.get(id);
+	}
+
+	List<DeployedHandler> subscribers(String topic) {
+		return this.handlers.stream().filter((handler) -> handler.subscribes(topic)).toList();
+	}
+
+	/** Makes the next version, with up to two changes. */
+	void advance(Random random) {
+		this.number++;
+		for (int i = random.nextInt(3); i > 0; i--) {
+			change(random);
+		}
+		for (DeployedHandler handler : this.handlers) {
+			handler.paused = random.nextInt(3) == 0;
+			if (this.handlers.stream().anyMatch((other) -> haveExchangedFilters(handler, other))) {
+				handler.stableSince = this.number;
+			}
+			// The start refuses to name a route that has the same topics.
+			handler.formerly = handler.formerly.stream().filter((id) -> !overlapsRoute(handler, id)).toList();
+			// Beside the original, a part that was split off is a handler like any other.
+			handler.splitFrom.removeIf((original) -> this.handlers.stream()
+				.anyMatch((other) -> other.parts.contains(original) && overlap(handler, other)));
+		}
+	}
+
+	private boolean overlapsRoute(DeployedHandler handler, String id) {
+		return this.handlers.stream().anyMatch((other) -> other.id.equals(id) && overlap(handler, other));
+	}
+
+	private static boolean overlap(DeployedHandler one, DeployedHandler other) {
+		return TopicFilter.of(one.filter).intersects(TopicFilter.of(other.filter));
+	}
+
+	private void change(Random random) {
+		if (this.handlers.isEmpty()) {
+			add(pick(FILTERS, random), random);
+			return;
+		}
+		DeployedHandler handler = pick(this.handlers, random);
+		switch (random.nextInt(9)) {
+			case 0 -> add(pick(FILTERS, random), random);
+			case 1 -> remove(handler, InboxEvent.REMOVE);
+			case 2, 3 -> changeFilter(handler, pick(FILTERS, random));
+			case 4, 5 -> rename(handler, random.nextBoolean());
+			case 6, 7 -> split(handler, random);
+			default -> merge(handler, pick(this.handlers, random), random.nextBoolean());
+		}
+	}
+
+	private DeployedHandler add(String filter, Random random) {
+		DeployedHandler handler = new DeployedHandler(nextId(), filter, random.nextInt(3) == 0, random.nextInt(3) == 0);
+		handler.paused = random.nextInt(3) == 0;
+		this.handlers.add(handler);
+		this.lineages.put(handler.id, handler.lineage);
+		return handler;
+	}
+
+	private String nextId() {
+		return "r" + this.lineages.size();
+	}
+
+	private void remove(DeployedHandler handler, InboxEvent event) {
+		this.changes.accept(event, handler);
+		this.handlers.remove(handler);
+		handler.stableSince = this.number;
+	}
+
+	private void changeFilter(DeployedHandler handler, String filter) {
+		Predicate<String> matchesNext = TopicFilter.of(filter)::matches;
+		boolean loses = TOPICS.stream().filter(handler::subscribes).anyMatch(matchesNext.negate());
+		boolean gains = !TOPICS.stream().filter(matchesNext).allMatch(handler::subscribes);
+		if (loses) {
+			this.changes.accept(gains ? InboxEvent.MOVE : InboxEvent.NARROW, handler);
+			handler.stableSince = this.number;
+		}
+		else if (gains) {
+			this.changes.accept(InboxEvent.WIDEN, handler);
+		}
+		setFilter(handler, filter);
+	}
+
+	private void setFilter(DeployedHandler handler, String filter) {
+		handler.earlierFilters.add(handler.filter);
+		handler.filter = filter;
+	}
+
+	/** Each has an earlier filter of the other, or of the handler it was split from. */
+	private static boolean haveExchangedFilters(DeployedHandler one, DeployedHandler other) {
+		return one != other && one.earlierFilters.contains(other.filter) && other.lineage.stream()
+			.anyMatch((ancestor) -> ancestor.earlierFilters.contains(one.filter) || ancestor.filter.equals(one.filter));
+	}
+
+	private void rename(DeployedHandler handler, boolean declared) {
+		this.changes.accept(declared ? InboxEvent.RENAME_WITH_FORMERLY : InboxEvent.RENAME, handler);
+		assignNewId(handler, declared);
+		if (!declared) {
+			handler.stableSince = this.number;
+		}
+	}
+
+	private void assignNewId(DeployedHandler handler, boolean declared) {
+		handler.earlierIds.add(handler.id);
+		handler.id = nextId();
+		handler.formerly = declared ? List.copyOf(handler.earlierIds) : List.of();
+		this.lineages.put(handler.id, handler.lineage);
+	}
+
+	private void split(DeployedHandler handler, Random random) {
+		if (!handler.subscribes("s/1/t") || !handler.subscribes("s/1/h")) {
+			return;
+		}
+		boolean declared = random.nextBoolean();
+		this.changes.accept(declared ? InboxEvent.SPLIT_WITH_FORMERLY : InboxEvent.SPLIT, handler);
+		setFilter(handler, "s/+/t");
+		handler.stableSince = this.number;
+		DeployedHandler humidity = add("s/+/h", random);
+		humidity.splitFrom.addAll(handler.parts);
+		humidity.lineage.addAll(handler.lineage);
+		if (declared) {
+			List<String> ids = new ArrayList<>(handler.earlierIds);
+			ids.add(handler.id);
+			humidity.formerly = ids;
+		}
+	}
+
+	private void merge(DeployedHandler into, DeployedHandler other, boolean keepsId) {
+		if (into == other) {
+			return;
+		}
+		remove(other, InboxEvent.MERGE);
+		// No setting tells the inbox that a merged route was split off another.
+		into.splitFrom.clear();
+		other.mergedInto = into;
+		into.parts.addAll(other.parts);
+		into.lineage.addAll(other.lineage);
+		into.earlierIds.addAll(other.earlierIds);
+		into.earlierIds.add(other.id);
+		into.stableSince = this.number;
+		if (keepsId) {
+			into.formerly = List.copyOf(into.earlierIds);
+		}
+		else {
+			assignNewId(into, true);
+		}
+	}
+
+	@Override
+	public String toString() {
+		return this.handlers.stream().map(DeployedHandler::describe).toList().toString();
+	}
+
+}

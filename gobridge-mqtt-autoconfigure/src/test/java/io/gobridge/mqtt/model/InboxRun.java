@@ -1,0 +1,562 @@
+package io.gobridge.mqtt.model;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+
+import io.gobridge.mqtt.deadletter.DeadLetter;
+import io.gobridge.mqtt.deadletter.DeadLetterCode;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.router.support.InboxSnapshot;
+import io.gobridge.mqtt.session.Degradation.Reason;
+import io.gobridge.mqtt.session.SteppedClock;
+import io.gobridge.mqtt.store.StoreException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Plays one script of {@link InboxStep steps}, ends the faults, and lets the inbox drain.
+ * A killed process runs until its step ends, but nothing that it does has an effect.
+ */
+final class InboxRun {
+
+	private static final Duration TICK = Duration.ofMillis(500);
+
+	/** Longer than the wait for bad sectors, and than the longest backoff. */
+	private static final int LONG_TICKS = 70;
+
+	private static final int DRAIN_TICKS = 4 * LONG_TICKS;
+
+	/** A failed checkpoint and a closed journal are each made good by the next tick. */
+	private static final int TICKS_TO_RECOVER = 3;
+
+	private final Violations violations;
+
+	private final Map<InboxEvent, Long> counters;
+
+	private final Set<InboxEvent> eventsOfStep = EnumSet.noneOf(InboxEvent.class);
+
+	private final SteppedClock clock = new SteppedClock();
+
+	private final HandlingRules rules;
+
+	private final Deployment deployment;
+
+	private final InboxVolume volume;
+
+	private final FailingLetterStore letters = new FailingLetterStore(this::keep, this.eventsOfStep::add);
+
+	private final List<InboxMessage> messages = new ArrayList<>();
+
+	/** The queue of the broker, and what it has sent, by packet identifier. */
+	private final Deque<InboxMessage> queued = new ArrayDeque<>();
+
+	private final TreeMap<Integer, InboxMessage> inFlight = new TreeMap<>();
+
+	/** Each completes the future of a handler. */
+	private final List<Runnable> openCalls = new ArrayList<>();
+
+	private final int largestPayload;
+
+	private int failurePercent;
+
+	private Random random;
+
+	private @Nullable InboxProcess process;
+
+	private boolean connected;
+
+	private boolean killed;
+
+	/** Moments are disk operations, or the ends of handler calls. */
+	private int momentsUntilKill = -1;
+
+	private InboxEvent nextKill = InboxEvent.KILL_IN_HANDLER;
+
+	private long failedWrites;
+
+	private int healthyTicks;
+
+	private boolean readsBroken;
+
+	private InboxRun(long seed, InboxFiles files, Violations violations, Map<InboxEvent, Long> counters)
+			throws IOException {
+		this.random = new Random(seed * 0x9E3779B97F4A7C15L);
+		this.violations = violations;
+		this.counters = counters;
+		this.rules = new HandlingRules(violations, this::count);
+		this.volume = new InboxVolume(files.directory(), this.random, violations,
+				() -> reachMoment(InboxEvent.KILL_AT_DISK_OPERATION));
+		this.deployment = new Deployment(this.random, this::changed);
+		this.largestPayload = Deployment.pick(List.of(400, 4000, 12_000, 20_000), this.random);
+		this.failurePercent = Deployment.pick(List.of(0, 5, 30), this.random);
+	}
+
+	/** Returns what was violated, and adds what happened to the counters. */
+	static Violations play(long seed, List<InboxStep> script, Map<InboxEvent, Long> counters, boolean tracing) {
+		Violations violations = new Violations(tracing);
+		try (InboxFiles files = new InboxFiles()) {
+			InboxRun run = new InboxRun(seed, files, violations, counters);
+			try {
+				run.play(script);
+			}
+			finally {
+				run.killed = true;
+				run.endProcess();
+			}
+		}
+		catch (IOException | RuntimeException | AssertionError ex) {
+			violations.add(ex + " at " + Arrays.stream(ex.getStackTrace()).limit(12).toList());
+		}
+		return violations;
+	}
+
+	private void play(List<InboxStep> script) {
+		for (InboxStep step : script) {
+			this.violations.trace("-- ", step.action());
+			this.random = new Random(step.seed());
+			observe(() -> take(step.action()));
+			if (!this.violations.isEmpty()) {
+				return;
+			}
+		}
+		this.violations.trace("-- the faults end");
+		observe(this::drain);
+	}
+
+	/** Counts each kind of fault that a step meets once, if there is a backlog. */
+	private void observe(Runnable step) {
+		boolean backlog = this.messages.stream()
+			.anyMatch((message) -> !message.owedTo.isEmpty() && message.outcomes.isEmpty());
+		long refusedWrites = this.volume.faults.refusedWrites();
+		long failedReads = this.volume.faults.failedReads();
+		long failedOperations = this.volume.failedOperations();
+		step.run();
+		noteIf(this.volume.faults.refusedWrites() > refusedWrites, InboxEvent.WRITE_WITHOUT_ROOM);
+		noteIf(this.volume.faults.failedReads() > failedReads,
+				this.readsBroken ? InboxEvent.UNREADABLE_VOLUME : InboxEvent.BAD_RANGE_READ);
+		noteIf(this.volume.failedOperations() > failedOperations, InboxEvent.FAILED_VOLUME);
+		if (this.process != null && this.process.reported(Reason.INBOX_BLOCKED).contains("full")) {
+			InboxSnapshot inbox = this.process.router.inbox();
+			this.eventsOfStep
+				.add((inbox.bytes() > inbox.maxBytes() * 0.9) ? InboxEvent.INBOX_FULL : InboxEvent.VOLUME_FULL);
+		}
+		if (this.killed) {
+			endProcess();
+		}
+		if (backlog) {
+			this.eventsOfStep.forEach(this::count);
+		}
+		this.eventsOfStep.clear();
+	}
+
+	private void noteIf(boolean happened, InboxEvent event) {
+		if (happened) {
+			this.eventsOfStep.add(event);
+		}
+	}
+
+	private void count(InboxEvent event) {
+		this.counters.merge(event, 1L, Long::sum);
+	}
+
+	private void changed(InboxEvent change, DeployedHandler handler) {
+		this.violations.trace(change, " of ", handler);
+		noteIf(this.messages.stream()
+			.anyMatch((message) -> message.owedTo.contains(handler) && !message.servedDirectly.contains(handler)),
+				change);
+	}
+
+	private void take(InboxStep.Action action) {
+		switch (action) {
+			case DEPLOY -> deploy();
+			case KILL -> kill(InboxEvent.KILL_BETWEEN_STEPS);
+			case KILL_LATER -> {
+				boolean inHandler = this.random.nextInt(3) == 0;
+				this.nextKill = inHandler ? InboxEvent.KILL_IN_HANDLER : InboxEvent.KILL_AT_DISK_OPERATION;
+				this.momentsUntilKill = this.random.nextInt(inHandler ? 10 : 100);
+			}
+			case FILL_VOLUME -> this.volume.faults.fillUp();
+			case BREAK_RANGE -> this.volume.breakRange(this.random);
+			case BREAK_READS -> {
+				this.readsBroken = true;
+				this.volume.faults.failAllReads();
+			}
+			case BREAK_VOLUME -> this.volume.failSoon(this.random);
+			case BREAK_LETTERS -> this.letters.fault = this.random.nextBoolean() ? InboxEvent.LETTER_STORE_FULL
+					: InboxEvent.LETTER_STORE_DOWN;
+			case HEAL -> heal(this.random.nextBoolean());
+			default -> {
+				if (start()) {
+					takeInProcess(action);
+				}
+			}
+		}
+	}
+
+	private void takeInProcess(InboxStep.Action action) {
+		switch (action) {
+			case PUBLISH -> publish();
+			case WORK -> runTasks(Integer.MAX_VALUE);
+			case RUN_SOME_TASKS -> runTasks(1 + this.random.nextInt(6));
+			case COMPLETE_CALLS -> completeCalls(1 + this.random.nextInt(12));
+			case PASS_TIME ->
+				pass((this.random.nextInt(10) == 0) ? LONG_TICKS : 1 + this.random.nextInt(4), () -> false);
+			default -> {
+				if (!this.deployment.handlers.isEmpty()) {
+					DeployedHandler handler = Deployment.pick(this.deployment.handlers, this.random);
+					this.process.setPaused(handler, !handler.paused);
+					this.violations.trace(handler.describe());
+				}
+			}
+		}
+	}
+
+	/** Bad ranges may stay, unless the whole volume was unreadable. */
+	private void heal(boolean badRanges) {
+		this.letters.fault = null;
+		this.volume.recover();
+		if (badRanges || this.readsBroken) {
+			this.violations.trace("all bytes can be read");
+			this.volume.heal();
+			this.readsBroken = false;
+		}
+	}
+
+	private void publish() {
+		for (int i = 1 + this.random.nextInt(20); i > 0; i--) {
+			InboxMessage message = new InboxMessage(this.messages.size(),
+					Deployment.pick(Deployment.TOPICS, this.random), this.random.nextInt(this.largestPayload));
+			this.messages.add(message);
+			this.queued.add(message);
+		}
+		runTasks(this.random.nextBoolean() ? Integer.MAX_VALUE : this.random.nextInt(6));
+	}
+
+	/** Messages that no route wants are left to the model of lives. */
+	private void send() {
+		while (this.connected && this.inFlight.size() < InboxProcess.WINDOW && !this.queued.isEmpty()) {
+			InboxMessage message = this.queued.remove();
+			if (!this.deployment.subscribers(message.topic).isEmpty()) {
+				this.inFlight.put(message.number + 1, message);
+				this.process.receive(message.send(), message.number + 1);
+			}
+		}
+	}
+
+	private void acknowledged(int packetId) {
+		if (!this.killed) {
+			InboxMessage message = this.inFlight.remove(packetId);
+			this.violations.trace("acknowledged ", message);
+			message.owedTo.addAll(this.deployment.subscribers(message.topic));
+			message.deployment = this.deployment.number;
+			count(InboxEvent.ACKNOWLEDGED);
+		}
+	}
+
+	private @Nullable CompletionStage<?> call(DeployedHandler handler, MqttDelivery delivery) {
+		if (this.killed) {
+			return new CompletableFuture<>();
+		}
+		InboxMessage message = this.messages.get(InboxMessage.numberOf(delivery));
+		this.rules.begins(handler, message);
+		if (handler.asynchronous) {
+			CompletableFuture<@Nullable Void> result = new CompletableFuture<>();
+			this.eventsOfStep.add(InboxEvent.ASYNCHRONOUS_CALL);
+			this.openCalls.add(() -> {
+				if (succeeds(handler, message)) {
+					result.complete(null);
+				}
+				else {
+					result.completeExceptionally(new IllegalStateException("failed as it should"));
+				}
+			});
+			return result;
+		}
+		if (succeeds(handler, message)) {
+			return null;
+		}
+		if (handler.redelivers) {
+			this.rules.leaves(handler, message);
+		}
+		throw new IllegalStateException("failed as it should");
+	}
+
+	private boolean succeeds(DeployedHandler handler, InboxMessage message) {
+		boolean success = this.random.nextInt(100) >= this.failurePercent;
+		if (success) {
+			this.rules.succeeds(handler, message);
+		}
+		else {
+			this.violations.trace(handler.id, " fails with ", message);
+			this.eventsOfStep.add(InboxEvent.HANDLER_FAILED);
+		}
+		reachMoment(InboxEvent.KILL_IN_HANDLER);
+		return success;
+	}
+
+	private void completeCalls(int count) {
+		for (int i = 0; i < count && !this.killed && !this.openCalls.isEmpty(); i++) {
+			this.openCalls.remove(this.random.nextInt(this.openCalls.size())).run();
+		}
+	}
+
+	private void keep(DeadLetter letter) {
+		if (this.killed) {
+			return;
+		}
+		InboxMessage message = this.messages.get(InboxMessage.numberOf(letter.delivery()));
+		this.violations.trace("dead letter ", letter.metadata().code(), " of ", letter.metadata().route(), ": ",
+				message);
+		Set<DeployedHandler> lineage = Set.copyOf(this.deployment.lineageOf(letter.metadata().route()));
+		message.outcomes.add(lineage);
+		if (letter.metadata().code() == DeadLetterCode.ROUTE_MISSING) {
+			count(InboxEvent.STRANDED);
+		}
+		else {
+			message.servedDirectly.addAll(lineage);
+		}
+	}
+
+	private void runTasks(int limit) {
+		for (int i = 0; i < limit && !this.killed; i++) {
+			send();
+			if (!this.process.runTask(this.random)) {
+				this.rules.idle();
+				return;
+			}
+		}
+	}
+
+	private void pass(int ticks, BooleanSupplier enough) {
+		runTasks(Integer.MAX_VALUE);
+		for (int i = 0; i < ticks && !this.killed && !enough.getAsBoolean(); i++) {
+			int handled = this.rules.recentSuccesses();
+			this.process.loop.advance(TICK);
+			runTasks(Integer.MAX_VALUE);
+			noteFailedWrites();
+			this.healthyTicks++;
+			if (!this.killed && this.healthyTicks >= TICKS_TO_RECOVER && handled == this.rules.recentSuccesses()) {
+				this.rules.checkpointed();
+			}
+		}
+	}
+
+	private void noteFailedWrites() {
+		if (this.volume.failedWrites() > this.failedWrites) {
+			this.failedWrites = this.volume.failedWrites();
+			this.healthyTicks = -1;
+			this.rules.journalFailed();
+		}
+	}
+
+	/** Returns whether the process is dead. */
+	private boolean reachMoment(InboxEvent moment) {
+		if (!this.killed && moment == this.nextKill && this.momentsUntilKill >= 0 && this.momentsUntilKill-- == 0) {
+			kill(this.connected ? moment : InboxEvent.KILL_DURING_START_OR_STOP);
+		}
+		return this.killed;
+	}
+
+	private void kill(InboxEvent moment) {
+		if (this.process != null) {
+			this.violations.trace(moment, ": ", this.volume);
+			this.killed = true;
+			this.eventsOfStep.add(moment);
+			crashed();
+		}
+	}
+
+	private void crashed() {
+		noteFailedWrites();
+		this.rules.crashed();
+		this.inFlight.values().forEach((message) -> message.resends++);
+	}
+
+	private void endProcess() {
+		if (this.process != null) {
+			this.connected = false;
+			this.process.close();
+			this.process = null;
+		}
+		this.killed = false;
+		this.openCalls.clear();
+		this.inFlight.descendingMap().values().forEach(this.queued::addFirst);
+		this.inFlight.clear();
+	}
+
+	/** Returns whether a process runs. */
+	private boolean start() {
+		if (this.process != null) {
+			return true;
+		}
+		this.violations.trace("start of ", this.deployment, " on ", this.volume);
+		this.rules.processStarts();
+		this.healthyTicks = 0;
+		this.process = new InboxProcess(this.clock, this.letters);
+		long failedReads = this.volume.faults.failedReads();
+		long failedOperations = this.volume.failedOperations();
+		try {
+			this.process.start(this.volume.directory, this.deployment, this::call, this::acknowledged);
+			this.connected = true;
+		}
+		catch (StoreException ex) {
+			this.violations.trace("refused: ", ex.getProblem());
+			boolean unreadable = this.volume.faults.failedReads() > failedReads
+					|| this.volume.failedOperations() > failedOperations;
+			this.violations.unless(this.killed || unreadable, "The start fails on a readable volume: ", ex);
+			noteIf(!this.killed, InboxEvent.REFUSED_START);
+			endProcess();
+		}
+		if (this.volume.faults.failedReads() > failedReads) {
+			this.rules.journalFailed();
+		}
+		noteFailedWrites();
+		return this.connected && !this.killed;
+	}
+
+	private void deploy() {
+		if (this.process != null && this.random.nextInt(4) == 0) {
+			kill(InboxEvent.KILL_BETWEEN_STEPS);
+		}
+		else if (this.process != null) {
+			stop();
+		}
+		endProcess();
+		this.deployment.advance(this.random);
+		start();
+	}
+
+	private void stop() {
+		long failedOperations = this.volume.failedOperations();
+		this.connected = false;
+		this.process.quiesce();
+		pass(20, () -> {
+			completeCalls(Integer.MAX_VALUE);
+			runTasks(Integer.MAX_VALUE);
+			return this.process.router.isIdle();
+		});
+		if (this.killed) {
+			return;
+		}
+		this.process.close();
+		this.process = null;
+		if (this.killed) {
+			return;
+		}
+		if (this.volume.failedOperations() > failedOperations) {
+			// Nothing can be recorded, so this is a crash as far as the next start knows.
+			this.eventsOfStep.add(InboxEvent.STOP_ON_FAILED_VOLUME);
+			crashed();
+		}
+		else {
+			this.eventsOfStep.add(InboxEvent.ORDERLY_STOP);
+			noteFailedWrites();
+			this.rules.checkpointed();
+		}
+	}
+
+	private void drain() {
+		this.momentsUntilKill = -1;
+		this.failurePercent = 0;
+		heal(false);
+		// Bad ranges stay, unless they leave nothing of a file that the inbox needs.
+		if (start()) {
+			this.deployment.handlers.forEach((handler) -> this.process.setPaused(handler, false));
+			passUntil(LONG_TICKS, this::isDrained);
+		}
+		heal(true);
+		if (!start()) {
+			return;
+		}
+		this.deployment.handlers.forEach((handler) -> this.process.setPaused(handler, false));
+		passUntil(DRAIN_TICKS, () -> (isDrained() && !isRewriteBlocked()) || needsLargerVolume());
+		if (needsLargerVolume()) {
+			count(InboxEvent.VOLUME_ENLARGED);
+			this.volume.enlarge();
+		}
+		require(this::isDrained, "The backlogs do not drain");
+		require(() -> stranded().equals(this.process.reported(Reason.INBOX_STRANDED)),
+				"The stranded backlogs are not those reported");
+		boolean damageReported = !this.process.reported(Reason.INBOX_DAMAGED).isEmpty();
+		noteIf(damageReported, InboxEvent.DAMAGE_REPORTED);
+		this.violations.unless(!damageReported || this.volume.faults.failedReads() > 0, "Damage without a failed read");
+
+		this.violations.trace("-- an operator gives up what is stranded, and removes damaged copies");
+		this.volume.removeDamagedCopies();
+		stranded().forEach(this.process.router::deadLetterBacklog);
+		require(() -> isDrained() && stranded().isEmpty() && this.queued.isEmpty() && this.inFlight.isEmpty()
+				&& this.process.degradations.current().isEmpty(), "The problems do not clear");
+		this.messages.stream()
+			.filter((message) -> !HandlingRules.isAccountedFor(message))
+			.forEach((message) -> checkLoss(message, damageReported));
+	}
+
+	private void checkLoss(InboxMessage message, boolean damageReported) {
+		count(InboxEvent.LOST_WITH_DAMAGE_REPORT);
+		this.violations.unless(damageReported && this.volume.endangered.contains(message.number), "Lost: ", message,
+				" was owed to ", message.owedTo, " and went to ", message.outcomes);
+	}
+
+	private boolean isRewriteBlocked() {
+		List<String> blocked = this.process.reported(Reason.INBOX_BLOCKED);
+		return blocked.contains("sorted") || blocked.contains("repaired");
+	}
+
+	/** A takeover and a repair each copy a segment, and ask for room if it lacks. */
+	private boolean needsLargerVolume() {
+		return isRewriteBlocked() && !this.volume.hasRoomForSegment();
+	}
+
+	/** Only what is stranded or kept as damaged may still take the room for more. */
+	private boolean isDrained() {
+		InboxSnapshot inbox = this.process.router.inbox();
+		boolean read = inbox.unrouted() == 0 && inbox.routes().size() == stranded().size();
+		boolean needsOperator = !stranded().isEmpty() || !this.process.reported(Reason.INBOX_DAMAGED).isEmpty();
+		boolean blocked = needsOperator && !this.process.reported(Reason.INBOX_BLOCKED).isEmpty();
+		return read && this.openCalls.isEmpty() && (blocked || (this.queued.isEmpty() && this.inFlight.isEmpty()));
+	}
+
+	private List<String> stranded() {
+		return this.process.router.inbox()
+			.routes()
+			.entrySet()
+			.stream()
+			.filter((backlog) -> backlog.getValue().missing())
+			.map(Map.Entry::getKey)
+			.sorted()
+			.toList();
+	}
+
+	private void passUntil(int ticks, BooleanSupplier condition) {
+		int[] calmTicks = { 0 };
+		pass(ticks, () -> {
+			while (!this.openCalls.isEmpty()) {
+				completeCalls(Integer.MAX_VALUE);
+				runTasks(Integer.MAX_VALUE);
+			}
+			calmTicks[0] = condition.getAsBoolean() ? calmTicks[0] + 1 : 0;
+			return calmTicks[0] > 1;
+		});
+	}
+
+	private void require(BooleanSupplier condition, String problem) {
+		passUntil(DRAIN_TICKS, condition);
+		if (!condition.getAsBoolean()) {
+			this.violations.add(problem + ": " + this.process.router.inbox() + ", " + this.inFlight.size()
+					+ " in flight, " + this.process.degradations.current() + ", " + this.volume);
+		}
+	}
+
+}

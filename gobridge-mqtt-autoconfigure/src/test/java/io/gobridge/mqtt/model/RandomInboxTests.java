@@ -1,0 +1,101 @@
+package io.gobridge.mqtt.model;
+
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
+
+/**
+ * Random faults and deployments under a router with an inbox: kills, full and failing
+ * disks, failing handlers and dead-letter stores, and routes that are renamed, split,
+ * merged, changed and removed. {@code -Dmodel.runs} and {@code -Dmodel.seed} choose the
+ * runs.
+ */
+@Tag("slow")
+class RandomInboxTests {
+
+	private static final int RUNS = 300;
+
+	private static final int STEPS = 50;
+
+	private static final Logger logger = (Logger) LoggerFactory.getLogger("io.gobridge.mqtt");
+
+	private @Nullable Level level;
+
+	@BeforeEach
+	void silenceExpectedWarnings() {
+		this.level = logger.getLevel();
+		logger.setLevel(Level.OFF);
+	}
+
+	@AfterEach
+	void restoreLogging() {
+		logger.setLevel(this.level);
+	}
+
+	@Test
+	void noMessageIsLostMisroutedOrRepeated() {
+		int runs = Integer.getInteger("model.runs", RUNS);
+		long first = Long.getLong("model.seed", 1);
+		Map<InboxEvent, Long> counters = new EnumMap<>(InboxEvent.class);
+		Map<Long, String> failures = new TreeMap<>();
+		for (long seed = first; seed < first + runs; seed++) {
+			Violations violations = InboxRun.play(seed, script(seed), counters, false);
+			if (!violations.isEmpty()) {
+				failures.put(seed, violations.first());
+			}
+		}
+		System.out.println("Random inbox: " + runs + " runs from seed " + first + ": " + counters);
+		failures.forEach((seed, violation) -> System.out.println("Run " + seed + ": " + violation));
+		failures.forEach(RandomInboxTests::report);
+		if (runs >= RUNS) {
+			assertThat(InboxEvent.values()).allSatisfy(
+					(event) -> assertThat(counters.getOrDefault(event, 0L)).as("%s", event).isGreaterThanOrEqualTo(5));
+		}
+	}
+
+	@ParameterizedTest(name = "{1}")
+	@CsvSource(textBlock = """
+			124, a checkpoint after a failure of the volume needs no room
+			204, damage that a start finds is reported although a kill prevents its repair
+			665, a frame whose sync has failed is not found after a stop
+			1553, nor after a kill
+			1233, a first start on a full volume reports no damage after a kill
+			1441, a stop flushes the journal
+			1556, a pause flushes the journal
+			""")
+	void faultThatWasFoundStaysFixed(long seed, String rule) {
+		Violations violations = InboxRun.play(seed, script(seed), new EnumMap<>(InboxEvent.class), false);
+		if (!violations.isEmpty()) {
+			report(seed, rule + ": " + violations.first());
+		}
+	}
+
+	private static List<InboxStep> script(long seed) {
+		return InboxStep.script(new Random(~seed * 0x9E3779B97F4A7C15L), STEPS);
+	}
+
+	private static void report(long seed, String violation) {
+		Map<InboxEvent, Long> ignored = new EnumMap<>(InboxEvent.class);
+		List<InboxStep> shrunk = Shrinking.shrink(script(seed),
+				(shorter) -> !InboxRun.play(seed, shorter, ignored, false).isEmpty());
+		InboxRun.play(seed, shrunk, ignored, true).trace.forEach(System.out::println);
+		fail("Run %d (-Dmodel.seed=%d -Dmodel.runs=1): %s", seed, seed, violation);
+	}
+
+}
