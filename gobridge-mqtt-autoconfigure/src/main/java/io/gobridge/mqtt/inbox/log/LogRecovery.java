@@ -137,6 +137,7 @@ public final class LogRecovery<O extends RecordOwner> {
 				this.log.health.damaged(file, "a part is unreadable");
 				segment.damaged = true;
 				segment.damageReported = true;
+				skipUnseenNumbers(segment);
 			}
 			// A process that was killed may not have synced it.
 			segment.file().force();
@@ -145,6 +146,14 @@ public final class LogRecovery<O extends RecordOwner> {
 			segment.closeFile();
 		}
 		return segment;
+	}
+
+	/**
+	 * The unreadable records may return before the repair. Each takes at least a byte.
+	 */
+	private void skipUnseenNumbers(Segment<O> segment) {
+		this.log.neverUse(Math.max(segment.first, segment.last) + segment.length);
+		this.log.owners.skipNumbers(segment.length);
 	}
 
 	private void cutTornTail(Segment<O> segment, long synced) throws IOException {

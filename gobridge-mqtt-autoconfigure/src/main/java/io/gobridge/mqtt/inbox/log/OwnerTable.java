@@ -19,4 +19,8 @@ public interface OwnerTable<O extends RecordOwner> extends InboxRecord.OwnerLook
 	/** Restores the owners that a checkpoint lists, and returns them by number. */
 	Map<Long, O> read(FieldReader checkpoint);
 
+	/** No new owner gets one of the next numbers, which unreadable records may use. */
+	default void skipNumbers(long count) {
+	}
+
 }

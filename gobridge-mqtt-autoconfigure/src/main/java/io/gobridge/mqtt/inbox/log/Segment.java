@@ -183,9 +183,11 @@ public final class Segment<O extends RecordOwner> {
 	}
 
 	void write(FieldWriter fields) {
+		// The shares may lack what was unreadable. With another length, a start counts
+		// again.
 		fields.writeLong(this.first)
 			.writeLong(this.salt)
-			.writeLong(this.length)
+			.writeLong(this.damageReported ? FrameFile.START : this.length)
 			.writeLong(this.last)
 			.writeLong(this.recordBytes)
 			.writeInt(this.shares.size());

@@ -94,6 +94,11 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 				(absent) -> new InboxQueue(number, this.history.restore(encodedKey), next));
 	}
 
+	@Override
+	public void skipNumbers(long count) {
+		this.nextNumber += count;
+	}
+
 	/** Leaves out an appending queue without a backlog, which recovery can recreate. */
 	@Override
 	public void write(FieldWriter checkpoint) {
