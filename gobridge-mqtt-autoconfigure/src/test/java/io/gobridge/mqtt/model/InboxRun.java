@@ -90,6 +90,8 @@ final class InboxRun {
 
 	private boolean readsBroken;
 
+	private boolean damageReported;
+
 	private InboxRun(long seed, InboxFiles files, Violations violations, Map<InboxEvent, Long> counters)
 			throws IOException {
 		this.random = new Random(seed * 0x9E3779B97F4A7C15L);
@@ -489,24 +491,30 @@ final class InboxRun {
 		require(this::isDrained, "The backlogs do not drain");
 		require(() -> stranded().equals(this.process.reported(Reason.INBOX_STRANDED)),
 				"The stranded backlogs are not those reported");
-		boolean damageReported = !this.process.reported(Reason.INBOX_DAMAGED).isEmpty();
-		noteIf(damageReported, InboxEvent.DAMAGE_REPORTED);
-		this.violations.unless(!damageReported || this.volume.faults.failedReads() > 0, "Damage without a failed read");
 
 		this.violations.trace("-- an operator gives up what is stranded, and removes damaged copies");
-		this.volume.removeDamagedCopies();
 		stranded().forEach(this.process.router::deadLetterBacklog);
-		require(() -> isDrained() && stranded().isEmpty() && this.queued.isEmpty() && this.inFlight.isEmpty()
-				&& this.process.degradations.current().isEmpty(), "The problems do not clear");
-		this.messages.stream()
-			.filter((message) -> !HandlingRules.isAccountedFor(message))
-			.forEach((message) -> checkLoss(message, damageReported));
+		require(() -> {
+			answerDamageReport();
+			return isDrained() && stranded().isEmpty() && this.queued.isEmpty() && this.inFlight.isEmpty()
+					&& this.process.degradations.current().isEmpty();
+		}, "The problems do not clear");
+		this.messages.stream().filter((message) -> !HandlingRules.isAccountedFor(message)).forEach(this::checkLoss);
 	}
 
-	private void checkLoss(InboxMessage message, boolean damageReported) {
+	private void answerDamageReport() {
+		if (!this.process.reported(Reason.INBOX_DAMAGED).isEmpty()) {
+			this.violations.unless(this.volume.faults.failedReads() > 0, "Damage without a failed read");
+			this.damageReported = true;
+			this.eventsOfStep.add(InboxEvent.DAMAGE_REPORTED);
+			this.volume.removeDamagedCopies();
+		}
+	}
+
+	private void checkLoss(InboxMessage message) {
 		count(InboxEvent.LOST_WITH_DAMAGE_REPORT);
-		this.violations.unless(damageReported && this.volume.endangered.contains(message.number), "Lost: ", message,
-				" was owed to ", message.owedTo, " and went to ", message.outcomes);
+		this.violations.unless(this.damageReported && this.volume.endangered.contains(message.number), "Lost: ",
+				message, " was owed to ", message.owedTo, " and went to ", message.outcomes);
 	}
 
 	private boolean isRewriteBlocked() {

@@ -77,6 +77,8 @@ class RandomInboxTests {
 			1553, nor after a kill
 			1233, a first start on a full volume reports no damage after a kill
 			1441, a stop flushes the journal
+			8336, records that become readable before a repair share no number with newer ones
+			8545, the same
 			1556, a pause flushes the journal
 			""")
 	void faultThatWasFoundStaysFixed(long seed, String rule) {

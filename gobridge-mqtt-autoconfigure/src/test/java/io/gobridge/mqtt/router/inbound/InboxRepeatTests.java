@@ -49,7 +49,7 @@ class InboxRepeatTests extends InboxRouterFixture {
 	void stopOnAVolumeThatFilledRightAfterTheFirstStartStoresTheProgress() {
 		this.disk = new PowerLossDisk(this.directory);
 		this.disk.faults().limitTo(1 << 20);
-		start(paused("route", "a"));
+		start(paused("route", "a"), paused("behind", "a"));
 		// More settlements than the last block of the journal has room for.
 		for (int i = 0; i < 100; i++) {
 			publish("a", Integer.toString(i));
@@ -60,7 +60,7 @@ class InboxRepeatTests extends InboxRouterFixture {
 		assertThat(this.handled).hasSize(100);
 		stop();
 		this.disk.faults().makeRoom();
-		deploy(running("route", "a"));
+		deploy(running("route", "a"), paused("behind", "a"));
 		assertThat(this.handled).hasSize(100);
 	}
 
