@@ -100,8 +100,13 @@ final class InboxRun {
 		this.rules = new HandlingRules(violations, this::count);
 		this.volume = new InboxVolume(files.directory(), this.random, violations,
 				() -> reachMoment(InboxEvent.KILL_AT_DISK_OPERATION));
+		// Other runs seldom reach the maximum size before the end of their volume.
+		boolean bulky = seed % 20 == 0;
+		if (bulky) {
+			this.volume.enlarge();
+		}
 		this.deployment = new Deployment(this.random, this::changed);
-		this.largestPayload = Deployment.pick(List.of(400, 4000, 12_000, 20_000), this.random);
+		this.largestPayload = bulky ? 60_000 : Deployment.pick(List.of(400, 4000, 12_000, 20_000), this.random);
 		this.failurePercent = Deployment.pick(List.of(0, 5, 30), this.random);
 	}
 

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.model;
 
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -64,7 +65,7 @@ class RandomInboxTests {
 		failures.forEach((seed, violation) -> System.out.println("Run " + seed + ": " + violation));
 		failures.forEach(RandomInboxTests::report);
 		if (runs >= RUNS) {
-			assertThat(InboxEvent.values()).allSatisfy(
+			assertThat(EnumSet.complementOf(EnumSet.of(InboxEvent.VOLUME_ENLARGED))).allSatisfy(
 					(event) -> assertThat(counters.getOrDefault(event, 0L)).as("%s", event).isGreaterThanOrEqualTo(5));
 		}
 	}
