@@ -40,7 +40,8 @@ class KeyAliasTests {
 			.withPropertyValues("gobridge.mqtt.routes.renamed.formerly=readings")
 			.run((context) -> {
 				KeyedRoutes routes = new KeyedRoutes(context);
-				routes.registerRaw("readings", "renamed");
+				routes.registerElsewhere("readings");
+				routes.registerRaw("renamed");
 				load(database, "form-1.csv");
 
 				assertThat(routes.handle("readings", STORED)).containsExactly(Verdict.DUPLICATE);
@@ -69,10 +70,11 @@ class KeyAliasTests {
 	@EnumSource
 	void aRenamedRouteJudgesAsItsPredecessorsWould(DatabaseKind kind) {
 		KeyedRoutes.application(kind.createEmpty())
-			.withPropertyValues("gobridge.mqtt.routes.third.formerly=second,first,third")
+			.withPropertyValues("gobridge.mqtt.routes.third.formerly=second,first")
 			.run((context) -> {
 				KeyedRoutes routes = new KeyedRoutes(context);
-				routes.registerRaw("first", "second", "third", "other");
+				routes.registerElsewhere("first", "second");
+				routes.registerRaw("third", "other");
 				routes.handle("first", reading(1, 0), reading(2, 0));
 				routes.redrive("first", reading(2, 1));
 				routes.handle("second", reading(3, 0));

@@ -2,7 +2,9 @@ package io.gobridge.mqtt.deduplication;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 import javax.sql.DataSource;
 
@@ -27,6 +29,8 @@ import io.gobridge.mqtt.route.method.Settled;
 final class KeyedRoutes {
 
 	private final ApplicationContext context;
+
+	private final Map<String, Deduplicator> elsewhere = new HashMap<>();
 
 	KeyedRoutes(ApplicationContext context) {
 		this.context = context;
@@ -64,6 +68,15 @@ final class KeyedRoutes {
 		}
 	}
 
+	/** Creates routes that only another version of the application still has. */
+	void registerElsewhere(String... ids) {
+		registerRaw(ids);
+		for (String id : ids) {
+			this.elsewhere.put(id, deduplicator(id));
+			this.context.getBean(MqttRouteRegistry.class).unregister(id).join();
+		}
+	}
+
 	/** Handles messages in one transaction. */
 	List<Verdict> handle(String route, String... payloads) throws Exception {
 		return handle(route, false, payloads);
@@ -85,7 +98,8 @@ final class KeyedRoutes {
 	}
 
 	Deduplicator deduplicator(String route) {
-		return this.context.getBean(DefaultMqttRouteRegistry.class).find(route).deduplicator();
+		return this.elsewhere.containsKey(route) ? this.elsewhere.get(route)
+				: this.context.getBean(DefaultMqttRouteRegistry.class).find(route).deduplicator();
 	}
 
 }

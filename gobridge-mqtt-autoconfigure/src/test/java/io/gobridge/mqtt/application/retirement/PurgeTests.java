@@ -63,9 +63,9 @@ class PurgeTests {
 			assertThat(purge(context, null).path("message").asString()).contains(COUNTS);
 			assertThat(counts(purge(context, "billing").path("remaining"))).isEqualTo("5 2 3");
 			await().until(() -> context.getBean(MqttSession.class).state() == SessionState.STOPPED);
-			this.broker.start();
 			await().until(() -> retired(context).path("state").asString().equals("WAITING")
 					&& retired(context).hasNonNull("problem"));
+			this.broker.start();
 			purge(context, "billing");
 			awaitEnd(context);
 			assertThat(counts(retired(context).path("remaining"))).isEqualTo("5 2 3");
