@@ -29,9 +29,6 @@ public enum Runbook {
 	/** A handler does not end. */
 	STUCK_HANDLER,
 
-	/** A message crashes the process at each start. */
-	CRASH_LOOP,
-
 	/** A route waits for a dependency that is unavailable. */
 	OUTAGE,
 

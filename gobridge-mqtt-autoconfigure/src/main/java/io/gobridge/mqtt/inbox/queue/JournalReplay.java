@@ -13,7 +13,6 @@ import io.gobridge.mqtt.store.FrameFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.inbox.log.InboxLog;
 import io.gobridge.mqtt.inbox.log.InboxRecord;
 import io.gobridge.mqtt.inbox.log.JournalFiles;
@@ -147,9 +146,9 @@ public final class JournalReplay {
 		if (!this.running.isEmpty()) {
 			logger.warn("Session '{}': the last process ended without a stop, while {} in a handler. Such messages are "
 					+ "handled one at a time, and one that crashes the process twice more becomes a dead letter: "
-					+ "{}. {}", this.session,
+					+ "{}. docs/inbox.md#crashes", this.session,
 					(this.running.size() == 1) ? "1 message was" : this.running.size() + " messages were",
-					String.join(", ", describeRunning()), Runbook.CRASH_LOOP);
+					String.join(", ", describeRunning()));
 		}
 		return new ProgressJournal(this.session, this.files, this.suspects);
 	}
