@@ -118,7 +118,7 @@ class CallRecordingTests {
 		return process;
 	}
 
-	/** Goes on after its crash, with files that nobody reads. */
+	/** Continues after its crash, with files that nobody reads. */
 	private final class Process extends ConfiguredRouterFixture implements MqttHandlerInterceptor {
 
 		private final HeldDeadLetters letters = new HeldDeadLetters();

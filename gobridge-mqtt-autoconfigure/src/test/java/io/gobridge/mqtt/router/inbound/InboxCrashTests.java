@@ -172,7 +172,7 @@ class InboxCrashTests {
 		return new String(delivery.payload(), StandardCharsets.UTF_8);
 	}
 
-	/** Goes on after its crash, with files that nobody reads. */
+	/** Continues after its crash, with files that nobody reads. */
 	private final class Process extends RouterFixture {
 
 		final HeldDeadLetters letters = new HeldDeadLetters();
