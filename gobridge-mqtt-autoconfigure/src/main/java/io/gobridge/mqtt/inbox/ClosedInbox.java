@@ -45,7 +45,7 @@ public final class ClosedInbox implements AutoCloseable {
 		this.health = new InboxHealth(settings.session(), settings.maxSize(), this.directory,
 				new Degradations(settings.session(), SessionClock.SYSTEM));
 		this.log = LogRecovery.open(this.directory, settings.maxSize(), this.queues, this.health);
-		new JournalReplay(this.log, this.queues, settings.session());
+		JournalReplay.apply(this.log, this.queues, settings.session());
 	}
 
 	/** How many unfinished messages it holds, once for each of their routes. */

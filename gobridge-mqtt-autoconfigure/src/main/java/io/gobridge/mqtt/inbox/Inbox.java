@@ -135,7 +135,7 @@ public final class Inbox {
 		this.log = LogRecovery.open(directory, settings.maxSize(), this.queues, this.health);
 		// From here on, no read holds up intake: it is retried between other work.
 		this.readErrors.waitWith(null);
-		this.journal = new JournalReplay(this.log, this.queues, settings.session()).resume();
+		this.journal = JournalReplay.apply(this.log, this.queues, settings.session()).resume();
 		this.scheduler = new InboxReadScheduler(this.log, this.queues, this.health, settings.session());
 		this.appender = new InboxAppender(this.log, this.queues, this.scheduler);
 		this.executor = executor;

@@ -56,13 +56,13 @@ public final class DatabaseFailures {
 	}
 
 	private static boolean isUnavailable(Throwable failure, boolean withSubclasses) {
-		if (isPacketTooLarge(failure)
-				|| causes(failure).stream().map(OutageTable::signOf).anyMatch(Sign.BAD_REQUEST::equals)) {
+		List<Throwable> causes = causes(failure);
+		if (isPacketTooLarge(failure) || causes.stream().map(OutageTable::signOf).anyMatch(Sign.BAD_REQUEST::equals)) {
 			return false;
 		}
 		boolean resourceFailure = false;
 		boolean otherState = false;
-		for (Throwable cause : causes(failure)) {
+		for (Throwable cause : causes) {
 			Sign sign = OutageTable.signOf(cause);
 			if (sign == Sign.NO_DATABASE) {
 				return true;

@@ -101,7 +101,7 @@ public final class LogRecovery<O extends RecordOwner> {
 			else if (known != null && !known.shares.isEmpty() && !files.contains(first)) {
 				this.log.health.missing(known.path, known.unfinishedCount() + " unhandled messages were in it");
 			}
-			this.log.nextSequence = Math.max(this.log.nextSequence, Math.max(first, last) + 1);
+			this.log.neverUse(Math.max(first, last));
 		}
 		Files.deleteIfExists(this.log.temporary());
 	}

@@ -46,19 +46,28 @@ public final class JournalReplay {
 
 	private final Map<Subject, Integer> suspects = new HashMap<>();
 
-	/** Finishes the records that the journal says are settled. */
-	public JournalReplay(InboxLog<InboxQueue> log, QueueTable queues, String session) {
+	private JournalReplay(InboxLog<InboxQueue> log, QueueTable queues, String session) {
 		this.log = log;
 		this.queues = queues;
 		this.session = session;
 		this.files = new JournalFiles(log.path());
+	}
+
+	/** Finishes the records that the journal says are settled. */
+	public static JournalReplay apply(InboxLog<InboxQueue> log, QueueTable queues, String session) {
+		JournalReplay replay = new JournalReplay(log, queues, session);
+		replay.run();
+		return replay;
+	}
+
+	private void run() {
 		try {
 			this.files.read(this::read);
 		}
 		catch (IOException ex) {
 			warn(ex);
 		}
-		for (Segment<InboxQueue> segment : log.segments().values()) {
+		for (Segment<InboxQueue> segment : this.log.segments().values()) {
 			try {
 				finishRecords(segment);
 			}

@@ -17,7 +17,7 @@ import org.springframework.expression.spel.support.SimpleEvaluationContext;
  * Lets an expression read a {@link JsonNode} like a map or list. Only loaded if Jackson
  * is on the class path.
  */
-final class JsonNodeAccessor implements PropertyAccessor, IndexAccessor {
+final class JsonNodeAccessor implements ReadOnlyAccessor, IndexAccessor {
 
 	static SimpleEvaluationContext.Builder context(List<PropertyAccessor> others) {
 		JsonNodeAccessor nodes = new JsonNodeAccessor();
@@ -69,19 +69,8 @@ final class JsonNodeAccessor implements PropertyAccessor, IndexAccessor {
 	}
 
 	@Override
-	public boolean canWrite(EvaluationContext context, @Nullable Object target, String name) {
-		return false;
-	}
-
-	@Override
 	public boolean canWrite(EvaluationContext context, Object target, Object index) {
 		return false;
-	}
-
-	@Override
-	public void write(EvaluationContext context, @Nullable Object target, String name, @Nullable Object value)
-			throws AccessException {
-		throw new AccessException("Read-only");
 	}
 
 	@Override

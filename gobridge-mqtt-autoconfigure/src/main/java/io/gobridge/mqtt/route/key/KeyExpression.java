@@ -337,7 +337,7 @@ public final class KeyExpression {
 	}
 
 	/** Reads the root and maps. An absent entry is {@code null}. */
-	private static final class Entries implements PropertyAccessor {
+	private static final class Entries implements ReadOnlyAccessor {
 
 		@Override
 		public Class<?>[] getSpecificTargetClasses() {
@@ -357,17 +357,6 @@ public final class KeyExpression {
 			}
 			return new TypedValue((target instanceof Map<?, ?> map) ? map.get(name)
 					: Objects.requireNonNull((Root) target).get(name));
-		}
-
-		@Override
-		public boolean canWrite(EvaluationContext context, @Nullable Object target, String name) {
-			return false;
-		}
-
-		@Override
-		public void write(EvaluationContext context, @Nullable Object target, String name, @Nullable Object value)
-				throws AccessException {
-			throw new AccessException("Read-only");
 		}
 
 	}

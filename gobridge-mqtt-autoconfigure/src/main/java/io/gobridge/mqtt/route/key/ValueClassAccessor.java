@@ -28,7 +28,7 @@ import org.springframework.util.ReflectionUtils;
  * of that class. Their getters have names like {@code getId-pVg5ArA}, and return only the
  * content. Only loaded if {@code kotlin-reflect} is on the class path.
  */
-final class ValueClassAccessor implements PropertyAccessor {
+final class ValueClassAccessor implements ReadOnlyAccessor {
 
 	private static final String UNBOX = "unbox-impl";
 
@@ -118,17 +118,6 @@ final class ValueClassAccessor implements PropertyAccessor {
 		Method box = valueClass.getMethod("box-impl", valueClass.getMethod(UNBOX).getReturnType());
 		ReflectionUtils.makeAccessible(box);
 		return box.invoke(null, content);
-	}
-
-	@Override
-	public boolean canWrite(EvaluationContext context, @Nullable Object target, String name) {
-		return false;
-	}
-
-	@Override
-	public void write(EvaluationContext context, @Nullable Object target, String name, @Nullable Object value)
-			throws AccessException {
-		throw new AccessException("Read-only");
 	}
 
 }

@@ -54,6 +54,9 @@ public final class HandlerWatch {
 
 	private final Degradations troubles;
 
+	/** Those that change the state of the session. */
+	private final Degradations degradations;
+
 	private final BrokerQueueWatch brokerQueue;
 
 	/**
@@ -90,9 +93,6 @@ public final class HandlerWatch {
 		this.degradations = context.ports().degradations();
 		this.brokerQueue = new BrokerQueueWatch(context, routes, this::oldest, this::oldestWaits);
 	}
-
-	/** Those that change the state of the session. */
-	private final Degradations degradations;
 
 	/** Warns of messages that queue. */
 	public BrokerQueueWatch brokerQueue() {
