@@ -77,6 +77,12 @@
 			<optional>true</optional>
 		</dependency>
 		<dependency>
+			<!-- For the status in an exception of WebClient. -->
+			<groupId>org.springframework</groupId>
+			<artifactId>spring-webflux</artifactId>
+			<optional>true</optional>
+		</dependency>
+		<dependency>
 			<groupId>org.springframework.boot</groupId>
 			<artifactId>spring-boot-jdbc</artifactId>
 			<optional>true</optional>

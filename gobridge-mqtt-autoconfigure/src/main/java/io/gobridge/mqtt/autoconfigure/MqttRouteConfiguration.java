@@ -13,6 +13,7 @@ import io.gobridge.mqtt.autoconfigure.diagnostics.EditDistance;
 import io.gobridge.mqtt.autoconfigure.properties.EntryName;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
+import io.gobridge.mqtt.autoconfigure.properties.PresetKeys;
 import io.gobridge.mqtt.autoconfigure.properties.RouteOverride;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.route.BatchRollback;
@@ -112,7 +113,7 @@ final class MqttRouteConfiguration implements RouteConfiguration, SmartInitializ
 
 	@Override
 	public BatchRollback batchRollback(String session) {
-		return this.properties.connection(session).getRoute().getBatchRollback();
+		return PresetKeys.of(this.properties.connection(session)).batchRollback();
 	}
 
 	@Override

@@ -16,10 +16,10 @@ import io.gobridge.mqtt.autoconfigure.properties.ClientIdentifier;
 import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
 import io.gobridge.mqtt.autoconfigure.properties.DeadLetterProperties;
 import io.gobridge.mqtt.autoconfigure.properties.ExclusiveProperties;
-import io.gobridge.mqtt.autoconfigure.properties.InboxProperties;
 import io.gobridge.mqtt.autoconfigure.properties.LedgerProperties;
 import io.gobridge.mqtt.autoconfigure.properties.NeedsOfMqtt5;
 import io.gobridge.mqtt.autoconfigure.properties.OutboxProperties;
+import io.gobridge.mqtt.autoconfigure.properties.PresetKeys;
 import io.gobridge.mqtt.autoconfigure.properties.PublishProperties;
 import io.gobridge.mqtt.autoconfigure.properties.ReconcileProperties;
 import io.gobridge.mqtt.autoconfigure.properties.ReconnectProperties;
@@ -248,23 +248,10 @@ final class PropertiesMapper {
 				this.properties.getSession().getAckOrder(), route.getOnFailure(),
 				this.properties.getRouter().getUnmatchedGrace(), RetryMapper.map(route.getRetry()),
 				route.getMaxRedeliveries(), route.getStuckAfter(), false, route.isAwaitCompletion(), this.memory,
-				inbox(settings),
+				InboxMapper.map(this.properties, settings.mode(), this.bypassesInbox),
 				new RouterSettings.Outages(Objects.requireNonNullElse(route.getOnOutage(), OnOutage.DEFAULT),
 						RetryMapper.exceptions("route.outage-exceptions", route.getOutageExceptions()),
-						route.getOutageTimeout()));
-	}
-
-	private RouterSettings.Inbox inbox(SessionSettings settings) {
-		InboxProperties inbox = this.properties.getInbox();
-		if (inbox.isEnabled() && settings.mode() == SessionMode.EXCLUSIVE) {
-			throw new InvalidSettingException("inbox.enabled",
-					"is true, but the session is exclusive: the inbox is on this instance's disk, so the next leader "
-							+ "could not reach its backlog",
-					"Set it to false for this session. Or use session.mode=persistent with shared subscriptions, and "
-							+ "give each instance its own volume.");
-		}
-		return new RouterSettings.Inbox(inbox.isEnabled() && !this.bypassesInbox, inbox.getMaxSize().toBytes(),
-				inbox.isEnabled() && this.bypassesInbox);
+						route.getOutageTimeout(), PresetKeys.of(this.properties).httpOutages()));
 	}
 
 	/**
@@ -410,7 +397,7 @@ final class PropertiesMapper {
 			PropertyValues.topic("dead-letter.topic", topic);
 		}
 		return new StoreSettings(path, ledger.getStore(), baseline, ledger.getUnknownHistory(), deadLetter.getStore(),
-				topic, deadLetter.getMaxRecords(), clusterId);
+				topic, deadLetter.getMaxRecords(), clusterId, PresetKeys.of(this.properties).onLocked());
 	}
 
 	private Path storePath() {

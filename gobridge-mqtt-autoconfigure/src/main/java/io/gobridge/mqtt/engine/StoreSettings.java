@@ -22,9 +22,18 @@ import org.jspecify.annotations.Nullable;
  * @param deadLetterTopic the topic that they are published to
  * @param maxDeadLetters how many the embedded store keeps
  * @param clusterId by what the ledger knows the broker, or {@code null} for its address
+ * @param onLocked what to do if another process uses the directory
  */
 public record StoreSettings(Path path, LedgerStorage ledger, List<TopicFilter> baseline, UnknownHistory unknownHistory,
-		DeadLetterStorage deadLetters, String deadLetterTopic, int maxDeadLetters, @Nullable String clusterId) {
+		DeadLetterStorage deadLetters, String deadLetterTopic, int maxDeadLetters, @Nullable String clusterId,
+		OnLocked onLocked) {
+
+	/** Fails if another process uses the directory. */
+	public StoreSettings(Path path, LedgerStorage ledger, List<TopicFilter> baseline, UnknownHistory unknownHistory,
+			DeadLetterStorage deadLetters, String deadLetterTopic, int maxDeadLetters, @Nullable String clusterId) {
+		this(path, ledger, baseline, unknownHistory, deadLetters, deadLetterTopic, maxDeadLetters, clusterId,
+				OnLocked.FAIL);
+	}
 
 	public StoreSettings {
 		if (maxDeadLetters < 1) {

@@ -20,6 +20,14 @@ public class ConnectionProperties {
 	private @Nullable List<String> url;
 
 	/**
+	 * A set of defaults; any key that you set wins. 'resilient' stands for
+	 * inbox.enabled=true, inbox.min-qos=0, route.isolate-failures=true,
+	 * route.http-outages=true, route.batch-rollback=repeat, store.on-locked=wait and
+	 * shutdown.keep-receiving=true.
+	 */
+	private Preset preset = Preset.NONE;
+
+	/**
 	 * Declares that all addresses share their sessions, so that a durable session may
 	 * list several. A name of your choice, by which the ledger knows the broker.
 	 */
@@ -121,6 +129,14 @@ public class ConnectionProperties {
 
 	public void setUrl(@Nullable List<String> url) {
 		this.url = url;
+	}
+
+	public Preset getPreset() {
+		return this.preset;
+	}
+
+	public void setPreset(Preset preset) {
+		this.preset = preset;
 	}
 
 	public @Nullable String getClusterId() {

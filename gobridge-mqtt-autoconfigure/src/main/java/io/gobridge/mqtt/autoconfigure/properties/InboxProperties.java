@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.autoconfigure.properties;
 
+import org.jspecify.annotations.Nullable;
+
 import org.springframework.util.unit.DataSize;
 
 /**
@@ -11,7 +13,13 @@ public final class InboxProperties {
 	 * Whether to write QoS 1 and QoS 2 messages to disk, under store.path, and
 	 * acknowledge them before they are handled. Needs a disk that outlives the process.
 	 */
-	private boolean enabled;
+	private @Nullable Boolean enabled;
+
+	/**
+	 * Lowest QoS of the messages that go through the inbox, 0 or 1. With 0, messages that
+	 * were published at QoS 0 survive outages, bursts and crashes too.
+	 */
+	private @Nullable Integer minQos;
 
 	/**
 	 * Maximum disk space of the inbox, 1MB at least. At 80 % the session is DEGRADED; a
@@ -19,12 +27,20 @@ public final class InboxProperties {
 	 */
 	private DataSize maxSize = DataSize.ofGigabytes(1);
 
-	public boolean isEnabled() {
+	public @Nullable Boolean getEnabled() {
 		return this.enabled;
 	}
 
-	public void setEnabled(boolean enabled) {
+	public void setEnabled(@Nullable Boolean enabled) {
 		this.enabled = enabled;
+	}
+
+	public @Nullable Integer getMinQos() {
+		return this.minQos;
+	}
+
+	public void setMinQos(@Nullable Integer minQos) {
+		this.minQos = minQos;
 	}
 
 	public DataSize getMaxSize() {

@@ -50,6 +50,18 @@ public final class RouteProperties {
 	private List<String> outageExceptions = new ArrayList<>();
 
 	/**
+	 * Whether the HTTP statuses 429, 502, 503 and 504 from RestClient, RestTemplate and
+	 * WebClient mean that a dependency is unavailable.
+	 */
+	private @Nullable Boolean httpOutages;
+
+	/**
+	 * Whether a failing message holds back only its own topic or order key, and failures
+	 * of many keys in a row count as an outage. Needs an inbox.
+	 */
+	private @Nullable Boolean isolateFailures;
+
+	/**
 	 * How long one message waits for an outage to end, from its first failed attempt.
 	 * Then retries and on-failure apply to it. Seconds if no unit is given.
 	 */
@@ -61,7 +73,7 @@ public final class RouteProperties {
 	 * its MqttBatchException. 'repeat' hands them over again. 'call-site' acknowledges
 	 * them if the same call site had committed once for each.
 	 */
-	private BatchRollback batchRollback = BatchRollback.CALL_SITE;
+	private @Nullable BatchRollback batchRollback;
 
 	/**
 	 * How long a route that de-duplicates keeps the key of a message. A change applies to
@@ -142,6 +154,22 @@ public final class RouteProperties {
 		this.outageExceptions = outageExceptions;
 	}
 
+	public @Nullable Boolean getHttpOutages() {
+		return this.httpOutages;
+	}
+
+	public void setHttpOutages(@Nullable Boolean httpOutages) {
+		this.httpOutages = httpOutages;
+	}
+
+	public @Nullable Boolean getIsolateFailures() {
+		return this.isolateFailures;
+	}
+
+	public void setIsolateFailures(@Nullable Boolean isolateFailures) {
+		this.isolateFailures = isolateFailures;
+	}
+
 	public Duration getOutageTimeout() {
 		return this.outageTimeout;
 	}
@@ -150,11 +178,11 @@ public final class RouteProperties {
 		this.outageTimeout = outageTimeout;
 	}
 
-	public BatchRollback getBatchRollback() {
+	public @Nullable BatchRollback getBatchRollback() {
 		return this.batchRollback;
 	}
 
-	public void setBatchRollback(BatchRollback batchRollback) {
+	public void setBatchRollback(@Nullable BatchRollback batchRollback) {
 		this.batchRollback = batchRollback;
 	}
 

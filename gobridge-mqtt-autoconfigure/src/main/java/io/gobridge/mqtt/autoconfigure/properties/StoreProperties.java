@@ -3,6 +3,9 @@ package io.gobridge.mqtt.autoconfigure.properties;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.gobridge.mqtt.engine.OnLocked;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The embedded store.
  */
@@ -12,6 +15,12 @@ public final class StoreProperties {
 	 * Directory of the embedded store. Only one process may use it at a time.
 	 */
 	private String path = "./.gobridge";
+
+	/**
+	 * What to do if another process of this application uses the directory. With 'wait',
+	 * this one starts as a standby, and takes over when the other one ends.
+	 */
+	private @Nullable OnLocked onLocked;
 
 	/**
 	 * Names whose stored records this session takes over at startup, after a rename or a
@@ -33,6 +42,14 @@ public final class StoreProperties {
 
 	public void setPath(String path) {
 		this.path = path;
+	}
+
+	public @Nullable OnLocked getOnLocked() {
+		return this.onLocked;
+	}
+
+	public void setOnLocked(@Nullable OnLocked onLocked) {
+		this.onLocked = onLocked;
 	}
 
 }

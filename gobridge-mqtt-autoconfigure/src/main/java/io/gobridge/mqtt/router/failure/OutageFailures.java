@@ -9,6 +9,7 @@ import io.gobridge.mqtt.publish.OfflineFailures;
 import io.gobridge.mqtt.route.MqttConversionException;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
+import io.gobridge.mqtt.transaction.HttpRefusals;
 import io.gobridge.mqtt.transaction.OutageTable;
 import io.gobridge.mqtt.transaction.OutageTable.Sign;
 
@@ -20,15 +21,19 @@ final class OutageFailures {
 
 	private final List<Class<? extends Throwable>> configured;
 
-	OutageFailures(List<Class<? extends Throwable>> configured) {
+	private final boolean http;
+
+	OutageFailures(List<Class<? extends Throwable>> configured, boolean http) {
 		this.configured = configured;
+		this.http = http;
 	}
 
 	boolean contains(Throwable failure) {
 		// A configured class such as IOException would also match a bad payload.
-		return isInTable(reasonOf(failure)) || DatabaseFailures.causes(failure)
-			.stream()
-			.anyMatch((cause) -> OfflineFailures.contains(cause) || isConfigured(cause));
+		return isInTable(reasonOf(failure)) || isHttpRefusal(reasonOf(failure))
+				|| DatabaseFailures.causes(failure)
+					.stream()
+					.anyMatch((cause) -> OfflineFailures.contains(cause) || isConfigured(cause));
 	}
 
 	/**
@@ -49,6 +54,10 @@ final class OutageFailures {
 		boolean refuses = signs.contains(Sign.NO_SERVICE) && !signs.contains(Sign.BAD_REQUEST);
 		boolean unreachable = signs.contains(Sign.UNREACHABLE) && !signs.contains(Sign.UNKNOWN_HOST);
 		return refuses || unreachable;
+	}
+
+	private boolean isHttpRefusal(Throwable failure) {
+		return this.http && DatabaseFailures.causes(failure).stream().anyMatch(HttpRefusals::contains);
 	}
 
 	private boolean isConfigured(Throwable failure) {

@@ -84,7 +84,7 @@ public final class Outages {
 		this.waitsWithInbox = chosen == OnOutage.WAIT
 				|| (chosen == OnOutage.DEFAULT && end == MqttFailureDecision.DEAD_LETTER);
 		this.waitsWithoutInbox = chosen == OnOutage.WAIT || (this.waitsWithInbox && this.settings.inbox().bypassed());
-		this.failures = new OutageFailures(this.settings.outages().exceptions());
+		this.failures = new OutageFailures(this.settings.outages().exceptions(), this.settings.outages().http());
 		this.life = life;
 		this.clock = context.clock();
 		this.degradations = context.ports().degradations();

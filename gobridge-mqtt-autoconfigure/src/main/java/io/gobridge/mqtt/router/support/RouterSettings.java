@@ -59,13 +59,22 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 	 * @param enabled whether new messages are written to it
 	 * @param maxSize how many bytes of disk it may use
 	 * @param bypassed whether it is off only for a test, so that its defaults still apply
+	 * @param minQos the lowest QoS that is written to it, unless the route says otherwise
+	 * @param isolateFailures whether a failing message holds back only its own order key
+	 * @param keepReceiving whether it takes messages while a closing application drains
 	 */
-	public record Inbox(boolean enabled, long maxSize, boolean bypassed) {
+	public record Inbox(boolean enabled, long maxSize, boolean bypassed, int minQos, boolean isolateFailures,
+			boolean keepReceiving) {
 
 		private static final long LEAST_SIZE = 1L << 20;
 
 		/** No inbox, with the default size. */
 		public static final Inbox OFF = new Inbox(false, 1L << 30, false);
+
+		/** With the defaults of the keys that build on it. */
+		public Inbox(boolean enabled, long maxSize, boolean bypassed) {
+			this(enabled, maxSize, bypassed, 1, false, false);
+		}
 
 		public Inbox {
 			if (maxSize < LEAST_SIZE) {
@@ -82,10 +91,12 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 	 * @param onOutage whether they wait, unless the route says otherwise
 	 * @param exceptions what means an outage, besides the built-in failures
 	 * @param timeout how long one message waits, from its first failed attempt
+	 * @param http whether HTTP 429, 502, 503 and 504 mean an outage
 	 */
-	public record Outages(OnOutage onOutage, List<Class<? extends Throwable>> exceptions, Duration timeout) {
+	public record Outages(OnOutage onOutage, List<Class<? extends Throwable>> exceptions, Duration timeout,
+			boolean http) {
 
-		public static final Outages DEFAULT = new Outages(OnOutage.DEFAULT, List.of(), Duration.ofHours(1));
+		public static final Outages DEFAULT = new Outages(OnOutage.DEFAULT, List.of(), Duration.ofHours(1), false);
 
 		public Outages {
 			InvalidSettingException.checkPositive("route.outage-timeout", timeout);

@@ -54,7 +54,7 @@ class ClientOutageTests {
 
 	private static final Duration PATIENCE = Duration.ofMillis(200);
 
-	private final OutageFailures failures = new OutageFailures(List.of());
+	private final OutageFailures failures = new OutageFailures(List.of(), false);
 
 	private final String closed = "127.0.0.1:" + Ports.free();
 
@@ -66,7 +66,7 @@ class ClientOutageTests {
 	@Test
 	void anUnknownHostCountsForNoHttpClientUnlessItIsListed() {
 		assertThat(httpFailures("callback.invalid")).noneMatch(this.failures::contains)
-			.allMatch(new OutageFailures(List.of(UnknownHostException.class))::contains);
+			.allMatch(new OutageFailures(List.of(UnknownHostException.class), false)::contains);
 	}
 
 	@Test

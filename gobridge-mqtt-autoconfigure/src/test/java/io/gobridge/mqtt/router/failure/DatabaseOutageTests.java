@@ -52,7 +52,7 @@ class DatabaseOutageTests {
 
 	private static int port;
 
-	private final OutageFailures failures = new OutageFailures(List.of());
+	private final OutageFailures failures = new OutageFailures(List.of(), false);
 
 	@BeforeAll
 	static void start() {

@@ -42,7 +42,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 @Tag("slow")
 class OutageFailuresTests {
 
-	private final OutageFailures failures = new OutageFailures(List.of());
+	private final OutageFailures failures = new OutageFailures(List.of(), false);
 
 	@Test
 	void aRefusedConnectionCountsBehindEachHttpClient() {
@@ -66,7 +66,7 @@ class OutageFailuresTests {
 	void otherExceptionsCountOnlyIfConfigured() {
 		Exception timeout = new IllegalStateException(new SocketTimeoutException());
 		assertThat(this.failures.contains(timeout)).isFalse();
-		assertThat(new OutageFailures(List.of(InterruptedIOException.class)).contains(timeout)).isTrue();
+		assertThat(new OutageFailures(List.of(InterruptedIOException.class), false).contains(timeout)).isTrue();
 		assertThat(this.failures.contains(new UncheckedIOException(new NoRouteToHostException()))).isTrue();
 	}
 

@@ -38,7 +38,7 @@ class RedisOutageTests {
 
 	private static final Path PROGRAM = Path.of("/usr/bin/redis-server");
 
-	private final OutageFailures failures = new OutageFailures(List.of());
+	private final OutageFailures failures = new OutageFailures(List.of(), false);
 
 	private final int port = Ports.free();
 

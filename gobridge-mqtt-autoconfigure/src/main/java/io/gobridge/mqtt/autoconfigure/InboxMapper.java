@@ -1,0 +1,56 @@
+package io.gobridge.mqtt.autoconfigure;
+
+import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
+import io.gobridge.mqtt.autoconfigure.properties.PresetKeys;
+import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.session.InvalidSettingException;
+import io.gobridge.mqtt.session.SessionMode;
+
+/** Maps and checks the keys of a session's inbox, and those that need one. */
+final class InboxMapper {
+
+	private InboxMapper() {
+	}
+
+	/**
+	 * Creates the settings.
+	 * @param bypassed see {@link io.gobridge.mqtt.engine.InboxBypass}
+	 */
+	static RouterSettings.Inbox map(ConnectionProperties properties, SessionMode mode, boolean bypassed) {
+		PresetKeys keys = PresetKeys.of(properties);
+		long maxSize = properties.getInbox().getMaxSize().toBytes();
+		if (keys.minQos() != 0 && keys.minQos() != 1) {
+			throw new InvalidSettingException("inbox.min-qos", "is " + keys.minQos(),
+					"Set it to 0 to write QoS 0 messages to the inbox too, or to 1.");
+		}
+		if (!keys.inbox()) {
+			refuseIf(keys.minQos() == 0, "inbox.min-qos", "0");
+			refuseIf(keys.isolateFailures(), "route.isolate-failures", "true");
+			refuseIf(keys.keepReceiving(), "shutdown.keep-receiving", "true");
+			return new RouterSettings.Inbox(false, maxSize, false);
+		}
+		if (mode == SessionMode.EXCLUSIVE) {
+			throw exclusive(properties.getInbox().getEnabled() == null);
+		}
+		return bypassed ? new RouterSettings.Inbox(false, maxSize, true) : new RouterSettings.Inbox(true, maxSize,
+				false, keys.minQos(), keys.isolateFailures(), keys.keepReceiving());
+	}
+
+	private static void refuseIf(boolean set, String key, String value) {
+		if (set) {
+			throw new InvalidSettingException(key, "is " + value + ", but the session has no inbox",
+					"Set inbox.enabled=true, or remove it.");
+		}
+	}
+
+	private static InvalidSettingException exclusive(boolean byPreset) {
+		return new InvalidSettingException(byPreset ? "preset" : "inbox.enabled",
+				(byPreset ? "is 'resilient', which switches the inbox on" : "is true")
+						+ ", but the session is exclusive: the inbox is on this instance's disk, so the next leader "
+						+ "could not reach its backlog",
+				(byPreset ? "Set inbox.enabled=false" : "Set it to false")
+						+ " for this session. Or use session.mode=persistent with shared subscriptions, and "
+						+ "give each instance its own volume.");
+	}
+
+}

@@ -1,0 +1,37 @@
+package io.gobridge.mqtt.autoconfigure.properties;
+
+import java.util.Objects;
+
+import io.gobridge.mqtt.engine.OnLocked;
+import io.gobridge.mqtt.route.BatchRollback;
+
+/**
+ * The keys of a session that a {@link Preset} supplies: as the user set them, or else as
+ * the preset says.
+ *
+ * @param inbox {@code inbox.enabled}
+ * @param minQos {@code inbox.min-qos}
+ * @param isolateFailures {@code route.isolate-failures}
+ * @param keepReceiving {@code shutdown.keep-receiving}
+ * @param onLocked {@code store.on-locked}
+ * @param batchRollback {@code route.batch-rollback}
+ * @param httpOutages {@code route.http-outages}
+ */
+public record PresetKeys(boolean inbox, int minQos, boolean isolateFailures, boolean keepReceiving, OnLocked onLocked,
+		BatchRollback batchRollback, boolean httpOutages) {
+
+	public static PresetKeys of(ConnectionProperties session) {
+		RouteProperties route = session.getRoute();
+		boolean resilient = session.getPreset() == Preset.RESILIENT;
+		boolean inbox = Objects.requireNonNullElse(session.getInbox().getEnabled(), resilient);
+		boolean resilientInbox = resilient && inbox;
+		return new PresetKeys(inbox, Objects.requireNonNullElse(session.getInbox().getMinQos(), resilientInbox ? 0 : 1),
+				Objects.requireNonNullElse(route.getIsolateFailures(), resilientInbox),
+				Objects.requireNonNullElse(session.getShutdown().getKeepReceiving(), resilientInbox),
+				Objects.requireNonNullElse(session.getStore().getOnLocked(), resilient ? OnLocked.WAIT : OnLocked.FAIL),
+				Objects.requireNonNullElse(route.getBatchRollback(),
+						resilient ? BatchRollback.REPEAT : BatchRollback.CALL_SITE),
+				Objects.requireNonNullElse(route.getHttpOutages(), resilient));
+	}
+
+}

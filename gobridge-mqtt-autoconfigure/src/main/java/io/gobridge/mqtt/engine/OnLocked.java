@@ -1,0 +1,12 @@
+package io.gobridge.mqtt.engine;
+
+/** What a process does if another one uses its store directory. */
+public enum OnLocked {
+
+	/** The start fails. */
+	FAIL,
+
+	/** It starts as a standby, and takes over when the directory is free. */
+	WAIT
+
+}
