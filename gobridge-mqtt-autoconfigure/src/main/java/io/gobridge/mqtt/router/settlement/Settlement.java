@@ -39,6 +39,28 @@ public interface Settlement {
 	/** Leaves the message to the source, with all that follows it in the same order. */
 	void leave(Participant participant);
 
+	/**
+	 * Puts the message and all later ones of its order key back into the inbox, and lets
+	 * the lane continue with other keys. The message may have failed, on its lane or
+	 * beside it, or may not have begun. Afterwards this delivery is spent: the caller
+	 * must neither attempt nor settle it, and {@link #begin} refuses the later ones that
+	 * wait in a lane or a batch. If several messages of a key are held, the oldest comes
+	 * back first, and each with its own state.
+	 * @param state what {@link #heldState()} returns when the message comes back; it
+	 * stays in memory, so it must be small and must not refer to the delivery
+	 * @return {@code null} if the message cannot be held and has to wait in place: it is
+	 * not from the inbox, failures are not isolated, the route is ending, or its
+	 * bookkeeping is at its bound
+	 */
+	default @Nullable KeyHold hold(Participant participant, Object state) {
+		return null;
+	}
+
+	/** What the message was last held with, or {@code null} if it was not. */
+	default @Nullable Object heldState() {
+		return null;
+	}
+
 	/** Asks the source to deliver again what was left to it. */
 	void requestRedelivery();
 

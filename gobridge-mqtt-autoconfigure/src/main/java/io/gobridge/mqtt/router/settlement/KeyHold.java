@@ -1,0 +1,41 @@
+package io.gobridge.mqtt.router.settlement;
+
+/**
+ * One wait of an order key whose messages stay in the inbox while the route handles other
+ * keys. {@link Settlement#hold} returns the same one for a key until it is resumed or
+ * void. Safe for any thread; no method blocks.
+ */
+public interface KeyHold {
+
+	/** The topic, or the value of {@code orderBy}. */
+	String key();
+
+	/**
+	 * How many messages of the key wait, as far as the route has read its backlog. The
+	 * failed one is included.
+	 */
+	long waiting();
+
+	/**
+	 * Offers the key's oldest message to its lane again, ahead of the unread backlog and
+	 * even if the window is full. It is a new delivery with the attempt and probe counts
+	 * of the held one, and with its {@link Settlement#heldState()}. The key's later
+	 * messages follow once it is settled; it may also be held again, with a new
+	 * {@code KeyHold}. Only the first call has an effect.
+	 */
+	void resume();
+
+	/**
+	 * Whether the message will not reach a handler through this hold, before or after
+	 * {@link #resume()}: it has expired or was lost to damage, an older message of its
+	 * key was held after the resume, the route was removed, or the session has stopped.
+	 */
+	boolean isVoid();
+
+	/**
+	 * Sets what runs once when the hold becomes void, on the session thread. It also runs
+	 * if the hold is void already, but not after the session thread has ended.
+	 */
+	void whenVoid(Runnable action);
+
+}
