@@ -3,14 +3,13 @@ package io.gobridge.mqtt.inbox.queue;
 import java.util.Objects;
 
 import io.gobridge.mqtt.inbox.log.InboxRecord;
-import io.gobridge.mqtt.inbox.log.RecordOwner;
 import io.gobridge.mqtt.message.MqttDelivery;
 import org.jspecify.annotations.Nullable;
 
 /** A message that the inbox has handed to one reader. */
 public final class InboxEntry {
 
-	final RecordOwner owner;
+	final QueueProgress owner;
 
 	final long sequence;
 
@@ -22,14 +21,22 @@ public final class InboxEntry {
 	/** Its bytes in memory. */
 	final int weight;
 
-	private final QueueKey key;
+	final int checksum;
+
+	/** Whether it was parked and has been read again. */
+	final boolean recalled;
+
+	/** Where its value is in its segment. Only for the thread of the inbox. */
+	long at;
 
 	/** Dropped when settled, since the inbox looks at settlements only now and then. */
 	private @Nullable MqttDelivery delivery;
 
-	InboxEntry(RecordOwner owner, QueueKey key, InboxRecord<?> record, MqttDelivery delivery) {
+	InboxEntry(QueueProgress owner, InboxRecord<?> record, MqttDelivery delivery, boolean recalled) {
 		this.owner = owner;
-		this.key = key;
+		this.recalled = recalled;
+		this.at = record.at();
+		this.checksum = record.checksum();
 		this.sequence = record.sequence();
 		this.size = record.size();
 		this.receivedAt = record.receivedAt();
@@ -43,7 +50,12 @@ public final class InboxEntry {
 	}
 
 	public QueueKey key() {
-		return this.key;
+		return this.owner.key;
+	}
+
+	/** Its place in the order of arrival. */
+	public long sequence() {
+		return this.sequence;
 	}
 
 	/** Returns whether it was not released before. */

@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 import io.gobridge.mqtt.inbox.log.InboxHealth;
 import io.gobridge.mqtt.inbox.log.InboxLog;
 import io.gobridge.mqtt.inbox.log.InboxRecord;
+import io.gobridge.mqtt.inbox.log.Segment;
 import io.gobridge.mqtt.message.MqttDelivery;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,8 @@ public final class InboxReadScheduler {
 
 	private final ReadAhead readAhead;
 
+	private final RecordRecall recall;
+
 	/** By recipient, oldest first: a route may be registered again while it finishes. */
 	private final Map<String, List<InboxReader>> open = new LinkedHashMap<>();
 
@@ -36,9 +39,11 @@ public final class InboxReadScheduler {
 		this.queues = queues;
 		this.health = health;
 		this.readAhead = new ReadAhead(log, queues, health, session);
+		this.recall = new RecordRecall(log, queues, health, session);
 	}
 
 	public void add(InboxReader reader) {
+		reader.recall = this.recall;
 		this.open.computeIfAbsent(reader.key.recipient(), (absent) -> new ArrayList<>(1)).add(reader);
 	}
 
@@ -131,7 +136,7 @@ public final class InboxReadScheduler {
 	 * @return whether a reader could get more at once
 	 */
 	public boolean fill() {
-		return this.readAhead.fill();
+		return this.recall.fill() | this.readAhead.fill();
 	}
 
 	public void retryFailed() {
@@ -153,6 +158,12 @@ public final class InboxReadScheduler {
 	 */
 	void appended(List<InboxRecord<InboxQueue>> records, List<MqttDelivery> messages, long at) {
 		Set<InboxReader> readers = new LinkedHashSet<>();
+		Segment<InboxQueue> segment = this.log.segments().lastEntry().getValue();
+		// The values are the end of the frame.
+		long valueAt = segment.length();
+		for (InboxRecord<InboxQueue> record : records) {
+			valueAt -= record.length();
+		}
 		for (int i = 0; i < records.size(); i++) {
 			InboxRecord<InboxQueue> record = records.get(i);
 			for (InboxQueue queue : record.owners()) {
@@ -162,14 +173,17 @@ public final class InboxReadScheduler {
 				}
 				readers.add(reader);
 				if (!reader.behind && !reader.held && reader.hasRoom()) {
-					reader.add(queue.handOut(record, messages.get(i)));
+					InboxEntry entry = queue.handOut(record, messages.get(i));
+					entry.at = valueAt;
+					reader.add(entry);
 				}
 				else if (!reader.behind) {
 					reader.behind = true;
-					reader.segment = this.log.segments().lastEntry().getValue();
+					reader.segment = segment;
 					reader.offset = at;
 				}
 			}
+			valueAt += record.length();
 		}
 		readers.forEach(InboxReader::announce);
 		readers.forEach(this.readAhead::track);

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.inbox.queue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Hands out the records of one recipient in order of arrival. It reads ahead by a bounded
- * number of messages and bytes; the rest of the backlog is only on disk.
+ * number of messages and bytes; the rest of the backlog is only on disk. Its consumer may
+ * park an entry there again, and recall it later by its sequence number.
  */
 public final class InboxReader {
 
@@ -22,7 +24,7 @@ public final class InboxReader {
 	/** Names its work in reports of failures. */
 	final String action;
 
-	/** Only for the thread of the inbox, like the three fields below. */
+	/** Only for the thread of the inbox, like the four fields below. */
 	final List<QueueProgress> queues = new ArrayList<>();
 
 	/** No unread record is before this offset in this segment. */
@@ -32,6 +34,12 @@ public final class InboxReader {
 
 	/** Whether reading has failed, and waits for the timer. */
 	boolean failed;
+
+	/** Whether its queues have been taken from it. */
+	boolean detached;
+
+	/** Set before it gets its first entry. */
+	volatile @Nullable RecordRecall recall;
 
 	/** Whether it waits for older records that may yet become its own. */
 	volatile boolean held = true;
@@ -55,6 +63,13 @@ public final class InboxReader {
 	/** Of the entries that are ready or unsettled. */
 	private final AtomicLong bytes = new AtomicLong();
 
+	private final Queue<Recalled> recalled = new ConcurrentLinkedQueue<>();
+
+	/** Counted apart, since entries that are ready may have to wait for these. */
+	private final AtomicLong recalledBytes = new AtomicLong();
+
+	private volatile boolean recallStarved;
+
 	public InboxReader(Callbacks inbox, QueueKey key, int window, AtomicLong free, Runnable available) {
 		this.inbox = inbox;
 		this.key = key;
@@ -77,15 +92,33 @@ public final class InboxReader {
 	public void settle(InboxEntry entry) {
 		release(entry);
 		this.inbox.settled().accept(entry);
-		if (this.behind && wantsMore()) {
+		if ((this.behind && wantsMore()) || this.recallStarved) {
 			this.inbox.refill().run();
 		}
+	}
+
+	/** Lets go of an entry that stays unfinished until it is recalled and settled. */
+	public void park(InboxEntry entry) {
+		release(entry);
+		Objects.requireNonNull(this.recall).park(entry);
+		this.inbox.refill().run();
+	}
+
+	/** Asks for a parked entry, which {@link #pollRecalled()} then returns. */
+	public void recall(long sequence) {
+		Objects.requireNonNull(this.recall).recall(this, sequence);
+		this.inbox.refill().run();
+	}
+
+	/** Takes the next answer, in the order of the recalls, if one is ready. */
+	public @Nullable Recalled pollRecalled() {
+		return this.recalled.poll();
 	}
 
 	/** Lets go of an entry that stays in the inbox for the next reader. */
 	public void release(InboxEntry entry) {
 		if (entry.release()) {
-			this.bytes.addAndGet(-entry.weight);
+			(entry.recalled ? this.recalledBytes : this.bytes).addAndGet(-entry.weight);
 			this.free.addAndGet(entry.weight);
 		}
 	}
@@ -134,6 +167,23 @@ public final class InboxReader {
 		return held == 0 || held < this.free.get();
 	}
 
+	boolean hasRoomForRecall() {
+		// Before the bytes are read, so that no settlement goes unnoticed.
+		this.recallStarved = true;
+		long held = this.recalledBytes.get();
+		boolean room = held == 0 || held < this.free.get();
+		this.recallStarved = !room;
+		return room;
+	}
+
+	void recalled(long sequence, @Nullable InboxEntry entry) {
+		if (entry != null) {
+			this.recalledBytes.addAndGet(entry.weight);
+			this.free.addAndGet(-entry.weight);
+		}
+		this.recalled.add(new Recalled(sequence, entry));
+	}
+
 	boolean hasUnread() {
 		for (QueueProgress queue : this.queues) {
 			if (queue.hasUnread()) {
@@ -166,7 +216,23 @@ public final class InboxReader {
 		for (InboxEntry entry = this.ready.poll(); entry != null; entry = this.ready.poll()) {
 			release(entry);
 		}
+		for (Recalled answer = pollRecalled(); answer != null; answer = pollRecalled()) {
+			InboxEntry entry = answer.entry();
+			if (entry != null) {
+				release(entry);
+			}
+		}
+		this.detached = true;
 		this.queues.forEach(QueueProgress::detach);
+	}
+
+	/**
+	 * The answer to a recall.
+	 *
+	 * @param sequence what was asked for
+	 * @param entry {@code null} if the record is gone, as after damage
+	 */
+	public record Recalled(long sequence, @Nullable InboxEntry entry) {
 	}
 
 	/** How a reader reaches the thread of the inbox, from any other. */

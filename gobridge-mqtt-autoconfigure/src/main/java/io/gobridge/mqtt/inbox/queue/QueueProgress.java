@@ -1,11 +1,10 @@
 package io.gobridge.mqtt.inbox.queue;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Predicate;
+import java.util.function.LongPredicate;
 
 import io.gobridge.mqtt.inbox.log.InboxRecord;
 import io.gobridge.mqtt.inbox.log.RecordOwner;
@@ -14,10 +13,19 @@ import io.gobridge.mqtt.store.FieldReader;
 import io.gobridge.mqtt.store.FieldWriter;
 
 /**
- * Which records of a queue are unread, handed out or finished. Its size depends on what
- * has been handed out, not on the backlog. Only for the thread of the inbox.
+ * Which records of a queue are unread, handed out, parked or finished. Its size depends
+ * on what has been read, not on the backlog. Only for the thread of the inbox.
  */
 class QueueProgress extends RecordOwner {
+
+	/** In place of the offset of a record whose segment was rewritten. */
+	static final long MOVED = -1;
+
+	/** Stands for the number of unfinished records, and announces packed ones. */
+	private static final int PACKED = -1;
+
+	/** So many unfinished records are worth packing. */
+	private static final int MANY = 1024;
 
 	final QueueKey key;
 
@@ -25,7 +33,13 @@ class QueueProgress extends RecordOwner {
 	private final Map<Long, InboxEntry> handedOut = new LinkedHashMap<>();
 
 	/** Unfinished records before {@link #next} that no reader has. */
-	private final NavigableSet<Long> returned = new TreeSet<>();
+	private final SequenceTable returned = new SequenceTable(0);
+
+	/**
+	 * The records that its reader has put back and will recall, until they are finished.
+	 * Each has its time, its offset, and its length with its checksum.
+	 */
+	private final SequenceTable parked = new SequenceTable(3);
 
 	/** No record from this sequence number on has been handed out. */
 	private long next;
@@ -47,7 +61,14 @@ class QueueProgress extends RecordOwner {
 
 	@Override
 	protected long oldestInUseOr(long estimate) {
+		if (this.parked.first() < firstHandedOut()) {
+			return parked(this.parked.first()).receivedAt();
+		}
 		return this.handedOut.isEmpty() ? estimate : this.handedOut.values().iterator().next().receivedAt;
+	}
+
+	private long firstHandedOut() {
+		return this.handedOut.isEmpty() ? Long.MAX_VALUE : this.handedOut.keySet().iterator().next();
 	}
 
 	boolean isUnread(long sequence) {
@@ -56,17 +77,16 @@ class QueueProgress extends RecordOwner {
 
 	@Override
 	protected boolean isUnfinished(long sequence) {
-		return isUnread(sequence) || this.handedOut.containsKey(sequence);
+		return isUnread(sequence) || this.handedOut.containsKey(sequence) || isParked(sequence);
 	}
 
 	@Override
 	protected boolean isFirstUnfinished(long sequence) {
-		return sequence <= readPosition()
-				&& (this.handedOut.isEmpty() || sequence <= this.handedOut.keySet().iterator().next());
+		return sequence <= readPosition() && sequence <= firstHandedOut() && sequence <= this.parked.first();
 	}
 
 	boolean hasUnread() {
-		return backlog() > this.handedOut.size();
+		return backlog() > this.handedOut.size() + this.parked.size();
 	}
 
 	/** No unread record is before this sequence number. */
@@ -75,7 +95,7 @@ class QueueProgress extends RecordOwner {
 	}
 
 	InboxEntry handOut(InboxRecord<?> record, MqttDelivery message) {
-		InboxEntry entry = new InboxEntry(this, this.key, record, message);
+		InboxEntry entry = new InboxEntry(this, record, message, false);
 		readUpTo(entry.sequence);
 		this.handedOut.put(entry.sequence, entry);
 		return entry;
@@ -83,27 +103,82 @@ class QueueProgress extends RecordOwner {
 
 	void readUpTo(long sequence) {
 		while (!this.returned.isEmpty() && this.returned.first() <= sequence) {
-			this.returned.pollFirst();
+			this.returned.remove(this.returned.first());
 		}
 		this.next = Math.max(this.next, sequence + 1);
 	}
 
+	/** Keeps only the place of an entry, unless it is parked, lost or taken back. */
+	void park(InboxEntry entry) {
+		if (this.handedOut.remove(entry.sequence, entry)) {
+			park(entry.sequence, entry.receivedAt, entry.at, entry.size - InboxRecord.LIST_BYTES, entry.checksum);
+		}
+	}
+
+	private void park(long sequence, long receivedAt, long at, int length, int checksum) {
+		this.parked.put(sequence, receivedAt, at, ((long) length << 32) | Integer.toUnsignedLong(checksum));
+	}
+
+	int parkedCount() {
+		return this.parked.size();
+	}
+
+	boolean isParked(long sequence) {
+		return this.parked.contains(sequence);
+	}
+
+	/** A parked record, without its owners. */
+	InboxRecord<?> parked(long sequence) {
+		long[] values = this.parked.get(sequence);
+		return new InboxRecord<>(sequence, values[0], List.of(), values[1], (int) (values[2] >>> 32), (int) values[2]);
+	}
+
+	/** Notes where a record is, if it is handed out or parked. */
+	void locate(InboxRecord<?> record) {
+		InboxEntry entry = this.handedOut.get(record.sequence());
+		if (entry != null) {
+			entry.at = record.at();
+		}
+		else if (isParked(record.sequence())) {
+			move(record, record.at());
+		}
+	}
+
+	private void move(InboxRecord<?> record, long at) {
+		park(record.sequence(), record.receivedAt(), at, record.length(), record.checksum());
+	}
+
 	/** Moves past an unfinished record that an earlier process has handed out. */
 	void pass(long sequence) {
-		this.returned.add(sequence);
+		this.returned.put(sequence);
 		this.next = Math.max(this.next, sequence + 1);
 	}
 
 	@Override
 	protected boolean finish(long sequence) {
-		return this.handedOut.remove(sequence) != null || this.returned.remove(sequence);
+		return this.handedOut.remove(sequence) != null || this.returned.remove(sequence)
+				|| this.parked.remove(sequence);
 	}
 
 	@Override
 	protected void retain(long first, long last, Set<Long> copied) {
-		Predicate<Long> lost = (sequence) -> sequence >= first && sequence <= last && !copied.contains(sequence);
-		this.handedOut.keySet().removeIf(lost);
-		this.returned.removeIf(lost);
+		LongPredicate rewritten = (sequence) -> sequence >= first && sequence <= last;
+		this.handedOut.keySet().removeIf((sequence) -> rewritten.test(sequence) && !copied.contains(sequence));
+		for (InboxEntry entry : this.handedOut.values()) {
+			if (rewritten.test(entry.sequence)) {
+				entry.at = MOVED;
+			}
+		}
+		for (SequenceTable table : List.of(this.returned, this.parked)) {
+			for (long sequence = table.ceiling(first); sequence <= last; sequence = table.ceiling(sequence + 1)) {
+				if (!copied.contains(sequence)) {
+					table.remove(sequence);
+				}
+				else if (table == this.parked) {
+					move(parked(sequence), MOVED);
+				}
+			}
+		}
 	}
 
 	@Override
@@ -113,21 +188,38 @@ class QueueProgress extends RecordOwner {
 
 	/** The next reader gets what this one has not finished. */
 	void detach() {
-		this.returned.addAll(this.handedOut.keySet());
+		this.parked.forEach(this.returned::put);
+		this.parked.clear();
+		this.handedOut.keySet().forEach(this.returned::put);
 		this.handedOut.clear();
 	}
 
 	/** Writes the position and the unfinished records before it. */
 	void writeProgress(FieldWriter fields) {
-		fields.writeLong(this.next).writeInt(this.returned.size() + this.handedOut.size());
-		this.returned.forEach(fields::writeLong);
+		fields.writeLong(this.next);
+		int putBack = this.returned.size() + this.parked.size();
+		if (putBack > MANY) {
+			fields.writeInt(PACKED).writeBytes(this.returned.pack()).writeBytes(this.parked.pack());
+			fields.writeInt(this.handedOut.size());
+		}
+		else {
+			fields.writeInt(putBack + this.handedOut.size());
+			this.returned.forEach(fields::writeLong);
+			this.parked.forEach(fields::writeLong);
+		}
 		this.handedOut.keySet().forEach(fields::writeLong);
 	}
 
 	void readProgress(FieldReader fields) {
 		this.next = fields.readLong();
-		for (int count = fields.readInt(); count > 0; count--) {
-			this.returned.add(fields.readLong());
+		int count = fields.readInt();
+		if (count == PACKED) {
+			this.returned.addPacked(fields.readBytes());
+			this.returned.addPacked(fields.readBytes());
+			count = fields.readInt();
+		}
+		for (; count > 0; count--) {
+			this.returned.put(fields.readLong());
 		}
 	}
 

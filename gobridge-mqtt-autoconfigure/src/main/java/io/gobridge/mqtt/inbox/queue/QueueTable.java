@@ -59,9 +59,10 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 		return all().stream().anyMatch((queue) -> queue.backlog() > 0);
 	}
 
+	/** Without parked records, which are not ahead of a new one. */
 	long backlogOf(QueueKey key) {
 		InboxQueue queue = this.appending.get(key);
-		return (queue != null) ? queue.backlog() : 0;
+		return (queue != null) ? queue.backlog() - queue.parkedCount() : 0;
 	}
 
 	public List<QueueBacklog> backlogs() {

@@ -1,0 +1,155 @@
+package io.gobridge.mqtt.inbox.queue;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+import io.gobridge.mqtt.inbox.log.InboxHealth;
+import io.gobridge.mqtt.inbox.log.InboxLog;
+import io.gobridge.mqtt.inbox.log.InboxRecord;
+import io.gobridge.mqtt.inbox.log.Segment;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parks the records that readers put back, and reads each from its place in its segment
+ * when it is recalled. Any thread may make a request; the rest is for the thread of the
+ * inbox.
+ */
+final class RecordRecall {
+
+	/** The bytes that all readers together get before other work has its turn. */
+	private static final int BUDGET = 1 << 20;
+
+	/** What a record counts for besides its value, since each may take a read. */
+	private static final int RECORD_COST = 4096;
+
+	private final InboxLog<InboxQueue> log;
+
+	private final QueueTable queues;
+
+	private final InboxHealth health;
+
+	private final String session;
+
+	/** A handler of an earlier run may have had the records before this one. */
+	private final long firstSequence;
+
+	/** One queue for both kinds, so that a record is parked before it is recalled. */
+	private final Queue<Runnable> requests = new ConcurrentLinkedQueue<>();
+
+	/** What each reader has recalled, in the order of their turns. */
+	private final Map<InboxReader, Deque<Long>> wanted = new LinkedHashMap<>();
+
+	private long budget;
+
+	RecordRecall(InboxLog<InboxQueue> log, QueueTable queues, InboxHealth health, String session) {
+		this.log = log;
+		this.queues = queues;
+		this.health = health;
+		this.session = session;
+		this.firstSequence = log.nextSequence();
+	}
+
+	void park(InboxEntry entry) {
+		this.requests.add(() -> entry.owner.park(entry));
+	}
+
+	void recall(InboxReader reader, long sequence) {
+		this.requests.add(() -> this.wanted.computeIfAbsent(reader, (absent) -> new ArrayDeque<>()).add(sequence));
+	}
+
+	/** Returns whether a reader could get more at once. */
+	boolean fill() {
+		for (Runnable request = this.requests.poll(); request != null; request = this.requests.poll()) {
+			request.run();
+		}
+		if (this.wanted.isEmpty()) {
+			return false;
+		}
+		this.budget = BUDGET;
+		for (InboxReader reader : List.copyOf(this.wanted.keySet())) {
+			Deque<Long> sequences = Objects.requireNonNull(this.wanted.remove(reader));
+			if (!reader.detached && !serve(reader, sequences)) {
+				this.wanted.put(reader, sequences);
+			}
+			if (this.budget <= 0) {
+				return true;
+			}
+		}
+		return false;
+	}
+
+	/** Answers in the order of the requests, and returns whether none is left. */
+	private boolean serve(InboxReader reader, Deque<Long> sequences) {
+		int before = sequences.size();
+		while (!sequences.isEmpty() && this.budget > 0 && answer(reader, sequences.element())) {
+			sequences.remove();
+		}
+		if (sequences.size() < before) {
+			reader.announce();
+		}
+		return sequences.isEmpty();
+	}
+
+	/** Returns {@code false} if it has to wait for memory, a repair or the timer. */
+	private boolean answer(InboxReader reader, long sequence) {
+		if (reader.failed || !reader.hasRoomForRecall()) {
+			return false;
+		}
+		for (QueueProgress queue : reader.queues) {
+			if (queue.isParked(sequence)) {
+				InboxEntry entry = read(reader, queue, sequence);
+				if (entry != null) {
+					reader.recalled(sequence, entry);
+				}
+				return entry != null;
+			}
+		}
+		reader.recalled(sequence, null);
+		return true;
+	}
+
+	private @Nullable InboxEntry read(InboxReader reader, QueueProgress queue, long sequence) {
+		Segment<InboxQueue> segment = Objects.requireNonNull(this.log.segments().floorEntry(sequence)).getValue();
+		if (segment.isDamaged()) {
+			return null;
+		}
+		try {
+			if (queue.parked(sequence).at() == QueueProgress.MOVED) {
+				locate(segment);
+			}
+			InboxRecord<?> record = queue.parked(sequence);
+			this.budget -= RECORD_COST + record.length();
+			byte[] value = (record.at() != QueueProgress.MOVED) ? segment.value(record) : null;
+			if (value != null) {
+				return new InboxEntry(queue, record,
+						MessageCodec.decode(value, this.session, record.receivedAt(), sequence < this.firstSequence),
+						true);
+			}
+			this.log.markDamaged(segment);
+		}
+		catch (NoSuchFileException | EOFException ex) {
+			this.log.markDamaged(segment);
+		}
+		catch (IOException | RuntimeException | OutOfMemoryError ex) {
+			reader.failed = true;
+			this.health.failed(reader.action, new IOException(segment.path.getFileName() + ": " + ex, ex));
+		}
+		return null;
+	}
+
+	/** Finds all records that a rewrite has moved, so this happens once for each. */
+	private void locate(Segment<InboxQueue> segment) throws IOException {
+		this.budget -= segment.length();
+		segment.scan(this.queues, (record) -> record.owners().forEach((queue) -> queue.locate(record)));
+	}
+
+}
