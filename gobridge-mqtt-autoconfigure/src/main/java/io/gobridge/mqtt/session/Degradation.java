@@ -77,7 +77,13 @@ public record Degradation(Reason reason, String subject, String problem, String 
 		INBOX_DAMAGED,
 
 		/** An inbox holds a backlog that no route reads. */
-		INBOX_STRANDED;
+		INBOX_STRANDED,
+
+		/**
+		 * A route holds back as many messages as it can keep track of, so all of its keys
+		 * wait.
+		 */
+		HOLD_LIMIT;
 
 		/**
 		 * The value of the {@code reason} tag of the meter.
