@@ -10,6 +10,7 @@ import java.util.function.BooleanSupplier;
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.lane.LaneTask;
+import io.gobridge.mqtt.router.settlement.Settlement;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionLoop;
 
@@ -72,7 +73,7 @@ final class LaneBatch implements LaneTask {
 		boolean complete = false;
 		if (delivery.interception() != Interception.SKIPPED) {
 			// Handled later, the failure of an interceptor might be out of date.
-			complete = isFullWith(delivery) || delivery.interception().hasFailed();
+			complete = isFullWith(delivery) || delivery.interception().hasFailed() || wasHeld(delivery);
 		}
 		else if (delivery.begins()) {
 			delivery.skips();
@@ -86,6 +87,12 @@ final class LaneBatch implements LaneTask {
 		else if (this.finishing) {
 			ask();
 		}
+	}
+
+	/** Such a message has had its wait, and gets a call of its own. */
+	private static boolean wasHeld(RoutedDelivery delivery) {
+		Settlement settlement = delivery.settlement();
+		return settlement != null && settlement.heldState() != null;
 	}
 
 	private boolean isFullWith(RoutedDelivery delivery) {

@@ -86,6 +86,10 @@ public final class RoutedDelivery
 		this.dispatch = dispatch;
 		this.delivery = delivery;
 		this.settlement = settlement;
+		if (settlement != null) {
+			this.attempts = settlement.earlierAttempts();
+			this.probes = settlement.earlierProbes();
+		}
 		this.sibling = (settlement != null) ? settlement.join(this) : null;
 	}
 
@@ -251,6 +255,7 @@ public final class RoutedDelivery
 		return this.runningProbe;
 	}
 
+	@Override
 	public int probes() {
 		return this.probes;
 	}
@@ -359,6 +364,9 @@ public final class RoutedDelivery
 		}
 		releaseCharge();
 		if (!this.settled) {
+			if (this.settlement != null && !needsRetry()) {
+				this.settlement.handlerReturned();
+			}
 			this.returned = true;
 			retryIfRolledBack();
 		}

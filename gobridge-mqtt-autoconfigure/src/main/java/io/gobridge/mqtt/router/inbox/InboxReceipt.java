@@ -1,10 +1,13 @@
 package io.gobridge.mqtt.router.inbox;
 
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
+import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.inbox.queue.InboxEntry;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
+import io.gobridge.mqtt.router.settlement.KeyHold;
 import io.gobridge.mqtt.router.settlement.Settlement;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +21,8 @@ final class InboxReceipt implements Settlement {
 
 	final MqttDelivery delivery;
 
+	final DeliveryHistory history;
+
 	private final RouteFeed feed;
 
 	volatile State state = State.WAITING;
@@ -27,13 +32,38 @@ final class InboxReceipt implements Settlement {
 	/** Whether an earlier message with the same order key was left to the inbox. */
 	boolean overtakes;
 
+	/** Whether its handler was allowed to begin. */
+	boolean begun;
+
 	/** Whether its current call has taken a turn; only for the thread of that call. */
 	boolean runsAlone;
 
-	InboxReceipt(RouteFeed feed, InboxEntry entry, MqttDelivery delivery) {
+	/** Set while it is a parked message that has come back and has not passed. */
+	HeldKeys.@Nullable Recall recall;
+
+	InboxReceipt(RouteFeed feed, InboxEntry entry, DeliveryHistory history, HeldKeys.@Nullable Recall recall) {
 		this.feed = feed;
 		this.entry = entry;
-		this.delivery = delivery;
+		this.history = history;
+		this.recall = recall;
+		this.delivery = history.repeated() ? StoredDelivery.of(entry.delivery()).asDuplicate() : entry.delivery();
+	}
+
+	/** What the next delivery takes over if this one is parked. */
+	DeliveryHistory historyWith(@Nullable Object heldState) {
+		Participant participant = Objects.requireNonNull(this.participant);
+		return new DeliveryHistory(heldState, participant.attempts(), participant.probes(), this.history.repeated());
+	}
+
+	/** What the next round takes over. A held message that has not begun keeps all. */
+	DeliveryHistory historyAfterLeaving() {
+		return (heldState() != null && !this.begun) ? this.history : DeliveryHistory.REPEATED;
+	}
+
+	/** Whether its route has it, and has not decided about it. */
+	boolean isPending() {
+		State state = this.state;
+		return state == State.WAITING || state == State.CLAIMED;
 	}
 
 	@Override
@@ -79,6 +109,31 @@ final class InboxReceipt implements Settlement {
 	}
 
 	@Override
+	public @Nullable KeyHold hold(Participant participant, Object state) {
+		return participant.isSettled() ? null : this.feed.hold(this, state);
+	}
+
+	@Override
+	public @Nullable Object heldState() {
+		return this.history.state();
+	}
+
+	@Override
+	public int earlierAttempts() {
+		return this.history.attempts();
+	}
+
+	@Override
+	public int earlierProbes() {
+		return this.history.probes();
+	}
+
+	@Override
+	public void handlerReturned() {
+		this.feed.handlerReturned(this);
+	}
+
+	@Override
 	public void requestRedelivery() {
 		// Leaving it has scheduled that.
 	}
@@ -106,7 +161,7 @@ final class InboxReceipt implements Settlement {
 		/** To be delivered again in the next round. */
 		LEFT,
 
-		/** Delivered again, with another receipt. */
+		/** Delivered again or parked; either way, it continues with another receipt. */
 		REPLACED
 
 	}

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -77,6 +78,9 @@ public final class InboxRouting {
 
 	private final BacklogWatch watch;
 
+	/** The bytes that the routes may still take to keep track of held messages. */
+	private final AtomicLong holdPool;
+
 	/** The routes that were unregistered while others could still be expected. */
 	private final Set<String> unregistered = ConcurrentHashMap.newKeySet();
 
@@ -105,6 +109,7 @@ public final class InboxRouting {
 		this.clock = new ClockSteps(context.clock());
 		this.enabled = settings.inbox().enabled();
 		this.watch = new BacklogWatch(context);
+		this.holdPool = HoldAccount.newPool(context);
 		this.inbox = Inbox.open(
 				new InboxSettings(settings.session(), directory, settings.inbox().maxSize(), settings.receiveMaximum(),
 						settings.memory().unacknowledgedLimit() / 2,
@@ -152,7 +157,8 @@ public final class InboxRouting {
 		List<String> formerly = registration.formerly();
 		QueueKey key = this.inbox.history()
 			.begin(registration.id(), filters, registration.isDeclared(), (older) -> hasPeerAmong(older, formerly));
-		RouteFeed feed = new RouteFeed(this.context, this.inbox, route, key, this.limit, this.clock, this::isOpen);
+		RouteFeed feed = new RouteFeed(this.context, this.inbox, route, key, this.limit, this.clock, this::isOpen,
+				this.holdPool);
 		this.feeds.put(route, feed);
 		if (this.stopping) {
 			feed.stop();

@@ -35,8 +35,9 @@ final class JournalRecorder implements CallRecorder {
 
 	@Override
 	public boolean isSuspect(RoutedDelivery delivery) {
-		InboxEntry entry = entry(delivery);
-		return entry != null && this.journal.isSuspect(entry);
+		// A held message gets a call of its own too, but takes no turn.
+		return delivery.settlement() instanceof InboxReceipt receipt
+				&& (receipt.heldState() != null || this.journal.isSuspect(receipt.entry));
 	}
 
 	@Override

@@ -1,25 +1,28 @@
 package io.gobridge.mqtt.router.inbox;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
-import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.inbox.queue.InboxEntry;
 import io.gobridge.mqtt.inbox.queue.InboxReader;
 import io.gobridge.mqtt.inbox.queue.QueueKey;
-import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.MqttBatch;
 import io.gobridge.mqtt.route.RouteState;
 import io.gobridge.mqtt.router.dispatch.BatchTiming;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.router.inbox.InboxReceipt.State;
 import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
+import io.gobridge.mqtt.router.settlement.KeyHold;
 import io.gobridge.mqtt.router.settlement.Settlement.Participant;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.runtime.Backoff;
@@ -27,18 +30,23 @@ import io.gobridge.mqtt.runtime.ClockSteps;
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.topic.TopicNames;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Feeds one route from the inbox as a broker would: in order, within a window of
- * unsettled deliveries, and again in a later round if the route leaves one.
+ * unsettled deliveries, and again in a later round if the route leaves one. The messages
+ * of a key that is held leave the window, and are up to {@link HeldKeys}.
  */
 final class RouteFeed {
 
 	private static final Logger logger = LoggerFactory.getLogger(RouteFeed.class);
 
 	private static final Duration FIRST_ROUND = Duration.ofSeconds(1);
+
+	/** So many recalled messages keep a lane busy while the next are read. */
+	private static final int RECALLS = 128;
 
 	final RouteDispatch dispatch;
 
@@ -65,6 +73,13 @@ final class RouteFeed {
 
 	private final InboxReader reader;
 
+	private final HoldAccount holdAccount;
+
+	private final HeldKeys held;
+
+	/** How many recalled messages may be under way, on top of the window. */
+	private final int recallShare;
+
 	/** In order of arrival. Guarded by the lock, like the fields below. */
 	private final Map<InboxEntry, InboxReceipt> unsettled = new LinkedHashMap<>();
 
@@ -78,6 +93,9 @@ final class RouteFeed {
 
 	private volatile int unsettledCount;
 
+	/** Whether the bookkeeping of held messages is at its bound. */
+	private volatile boolean atHoldLimit;
+
 	private volatile long round;
 
 	private volatile boolean stopping;
@@ -86,7 +104,7 @@ final class RouteFeed {
 	private volatile boolean bypassed;
 
 	RouteFeed(RouterContext context, Inbox inbox, RouteDispatch dispatch, QueueKey key, LogLimit limit,
-			ClockSteps clock, BooleanSupplier open) {
+			ClockSteps clock, BooleanSupplier open, AtomicLong holdPool) {
 		this.context = context;
 		this.dispatch = dispatch;
 		this.route = List.of(dispatch);
@@ -97,16 +115,32 @@ final class RouteFeed {
 		this.window = context.settings().receiveMaximum();
 		this.key = key;
 		this.keys = List.of(this.key);
-		dispatch.batchesEndWhen(this::isFull);
 		dispatch.recordCalls(new JournalRecorder(inbox.journal(), SuspectTurns.OF_PROCESS, dispatch.life()::isStopped));
-		// The reader calls nobody before the next sort, which follows this constructor.
-		this.reader = inbox.reader(this.key, this::pump);
+		MqttBatch batch = dispatch.route().definition().batch();
+		long wanted = Math.max(RECALLS, (batch != null) ? 2L * batch.size() : 0);
+		this.recallShare = (int) Math.max(1, Math.min(this.window / 2, wanted));
+		this.holdAccount = new HoldAccount(context, key.route(), holdPool, this.lock, this::pump);
+		// The reader may call back before these are assigned.
+		this.lock.lock();
+		try {
+			this.reader = inbox.reader(this.key, this::pump);
+			this.held = new HeldKeys(dispatch.route(), this.reader, this.holdAccount, this.lock, context.loop(),
+					this.recallShare);
+		}
+		finally {
+			this.lock.unlock();
+		}
+		dispatch.batchesEndWhen(this::endsBatches);
 		dispatch.route().hasBacklogWhen(() -> !this.bypassed && !isEmpty());
 	}
 
 	/** Whether nothing more comes before something is settled. */
 	private boolean isFull() {
-		return this.unsettledCount >= this.window || this.reader.isStarved();
+		return this.unsettledCount >= this.window || this.reader.isStarved() || this.atHoldLimit;
+	}
+
+	private boolean endsBatches() {
+		return isFull() || this.held.awaitsRoute();
 	}
 
 	private boolean isPaused() {
@@ -118,16 +152,22 @@ final class RouteFeed {
 		this.lock.lock();
 		try {
 			boolean paused = isPaused();
-			while (!paused && !this.stopping && this.allowance > 0 && this.unsettled.size() < this.window) {
+			if (!this.held.isEmpty() && !this.stopping) {
+				offerRecalled(paused);
+			}
+			while (!paused && !this.stopping && this.allowance > 0 && hasRoom()) {
 				InboxEntry entry = this.reader.poll();
 				if (entry == null) {
 					break;
 				}
 				this.allowance--;
-				offer(entry, entry.delivery());
+				if (!this.held.parks(entry)) {
+					offer(new InboxReceipt(this, entry, DeliveryHistory.NONE, null));
+				}
 			}
 			this.unsettledCount = this.unsettled.size();
-			if (isFull()) {
+			this.atHoldLimit = this.holdAccount.isFull();
+			if (endsBatches()) {
 				this.dispatch.endBatches();
 			}
 		}
@@ -136,10 +176,22 @@ final class RouteFeed {
 		}
 	}
 
-	private void offer(InboxEntry entry, MqttDelivery delivery) {
-		InboxReceipt receipt = new InboxReceipt(this, entry, delivery);
-		this.unsettled.put(entry, receipt);
-		if (RouteDispatch.offer(this.route, delivery, receipt) > 0) {
+	private boolean hasRoom() {
+		return this.unsettled.size() < this.window && !this.holdAccount.isFull();
+	}
+
+	private void offerRecalled(boolean paused) {
+		for (InboxReceipt receipt = this.held.poll(this); receipt != null; receipt = this.held.poll(this)) {
+			offer(receipt);
+		}
+		if (!paused) {
+			this.held.flow(this.window + this.recallShare - this.unsettled.size());
+		}
+	}
+
+	private void offer(InboxReceipt receipt) {
+		this.unsettled.put(receipt.entry, receipt);
+		if (RouteDispatch.offer(this.route, receipt.delivery, receipt) > 0) {
 			this.stopping = true;
 		}
 	}
@@ -154,12 +206,48 @@ final class RouteFeed {
 				leave(receipt);
 				return false;
 			}
+			if (this.held.parks(receipt)) {
+				parked(receipt);
+				return false;
+			}
 			receipt.state = State.CLAIMED;
+			receipt.begun = true;
 		}
 		finally {
 			this.lock.unlock();
 		}
 		return !expires(receipt);
+	}
+
+	@Nullable KeyHold hold(InboxReceipt receipt, Object state) {
+		if (!this.context.settings().inbox().isolateFailures()) {
+			return null;
+		}
+		return this.lock.<@Nullable KeyHold>get(() -> {
+			KeyHold hold = (receipt.isPending() && !this.stopping) ? this.held.hold(receipt, state) : null;
+			if (hold != null) {
+				parked(receipt);
+			}
+			return hold;
+		});
+	}
+
+	private void parked(InboxReceipt receipt) {
+		receipt.state = State.REPLACED;
+		this.unsettled.remove(receipt.entry);
+		pump();
+	}
+
+	/** The key's next messages follow, since the handler may wait for them to settle. */
+	void handlerReturned(InboxReceipt receipt) {
+		if (this.held.awaitsRoute()) {
+			this.lock.run(() -> {
+				if (receipt.state == State.CLAIMED) {
+					this.held.passed(receipt, false);
+					pump();
+				}
+			});
+		}
 	}
 
 	private boolean expires(InboxReceipt receipt) {
@@ -175,17 +263,22 @@ final class RouteFeed {
 				(first) -> logger.warn("Route '{}': a message on {} has expired in the inbox, and is not handled", id,
 						TopicNames.printable(receipt.delivery.topic())),
 				(rest) -> logger.warn("Route '{}': {} more messages have expired in the inbox", id, rest));
-		settle(receipt);
+		settle(receipt, true);
 		return true;
 	}
 
 	void settle(InboxReceipt receipt) {
+		settle(receipt, false);
+	}
+
+	private void settle(InboxReceipt receipt, boolean expired) {
 		this.lock.lock();
 		try {
-			if ((receipt.state == State.WAITING || receipt.state == State.CLAIMED) && isOpen()) {
+			if (receipt.isPending() && isOpen()) {
 				receipt.state = State.SETTLED;
 				this.unsettled.remove(receipt.entry);
 				this.reader.settle(receipt.entry);
+				this.held.passed(receipt, expired);
 				pump();
 				// Otherwise the next call does that.
 				if (this.dispatch.route().isIdle() || isPaused() || this.stopping) {
@@ -202,7 +295,7 @@ final class RouteFeed {
 		this.lock.lock();
 		try {
 			Participant participant = receipt.participant;
-			if (participant == null || (receipt.state != State.WAITING && receipt.state != State.CLAIMED)) {
+			if (participant == null || !receipt.isPending()) {
 				return;
 			}
 			receipt.state = State.LEFT;
@@ -239,11 +332,15 @@ final class RouteFeed {
 			this.heldBack.clear();
 			begun = this.round + 1;
 			this.round = begun;
-			for (InboxReceipt receipt : List.copyOf(this.unsettled.values())) {
+			List<InboxReceipt> receipts = new ArrayList<>(this.unsettled.values());
+			// Recalled messages have joined out of order.
+			receipts.sort(Comparator.comparingLong((receipt) -> receipt.entry.sequence()));
+			for (InboxReceipt receipt : receipts) {
 				if (!this.stopping && receipt.state != State.CLAIMED) {
-					boolean left = receipt.state == State.LEFT;
+					DeliveryHistory history = (receipt.state == State.LEFT) ? receipt.historyAfterLeaving()
+							: receipt.history;
 					receipt.state = State.REPLACED;
-					offer(receipt.entry, left ? StoredDelivery.of(receipt.delivery).asDuplicate() : receipt.delivery);
+					offer(new InboxReceipt(this, receipt.entry, history, receipt.recall));
 				}
 			}
 		}
@@ -268,11 +365,14 @@ final class RouteFeed {
 	}
 
 	/**
-	 * The route was removed. Unless it was paused, it gets one more window, so that a
-	 * route that keeps up leaves no backlog.
+	 * The route was removed. Unless it was paused or waits, it gets one more window, so
+	 * that a route that keeps up leaves no backlog.
 	 */
 	void finish() {
-		this.lock.run(() -> this.allowance = isPaused() ? 0 : this.window);
+		this.lock.run(() -> {
+			this.allowance = (isPaused() || this.atHoldLimit) ? 0 : this.window;
+			this.held.end();
+		});
 	}
 
 	/** Whether a removed route gets nothing more. */
@@ -296,7 +396,8 @@ final class RouteFeed {
 	boolean isEmpty() {
 		this.lock.lock();
 		try {
-			return !this.reader.isExpecting() && this.reader.isExhausted() && this.unsettled.isEmpty();
+			return !this.reader.isExpecting() && this.reader.isExhausted() && this.unsettled.isEmpty()
+					&& this.held.isEmpty();
 		}
 		finally {
 			this.lock.unlock();
@@ -310,7 +411,10 @@ final class RouteFeed {
 
 	/** No further handler begins; the backlog stays in the inbox. */
 	void stop() {
-		this.lock.run(() -> this.stopping = true);
+		this.lock.run(() -> {
+			this.stopping = true;
+			this.held.end();
+		});
 	}
 
 	boolean isStopping() {
@@ -324,7 +428,7 @@ final class RouteFeed {
 	/** Ends a removed route's feed. A settlement that comes later still counts. */
 	void close() {
 		this.lock.run(() -> {
-			this.stopping = true;
+			stop();
 			this.unsettled.keySet().forEach(this.reader::release);
 		});
 		this.reader.close();

@@ -49,8 +49,8 @@ public interface Settlement {
 	 * @param state what {@link #heldState()} returns when the message comes back; it
 	 * stays in memory, so it must be small and must not refer to the delivery
 	 * @return {@code null} if the message cannot be held and has to wait in place: it is
-	 * not from the inbox, failures are not isolated, the route is ending, or its
-	 * bookkeeping is at its bound
+	 * not from the inbox, failures are not isolated, or the route is ending. At the bound
+	 * of the bookkeeping it is still held, and the route reads no further instead
 	 */
 	default @Nullable KeyHold hold(Participant participant, Object state) {
 		return null;
@@ -59,6 +59,20 @@ public interface Settlement {
 	/** What the message was last held with, or {@code null} if it was not. */
 	default @Nullable Object heldState() {
 		return null;
+	}
+
+	/** How often the handler was called before the message was put back. */
+	default int earlierAttempts() {
+		return 0;
+	}
+
+	/** How many of those attempts were probes. */
+	default int earlierProbes() {
+		return 0;
+	}
+
+	/** The handler has returned without a failure, and settles the message later. */
+	default void handlerReturned() {
 	}
 
 	/** Asks the source to deliver again what was left to it. */
@@ -85,6 +99,11 @@ public interface Settlement {
 
 		/** How often its handler has been called. */
 		int attempts();
+
+		/** How many of those calls were probes. */
+		default int probes() {
+			return 0;
+		}
 
 		boolean isSettled();
 

@@ -1,0 +1,125 @@
+package io.gobridge.mqtt.router.inbox;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+import io.gobridge.mqtt.inbox.queue.SequenceTable;
+import io.gobridge.mqtt.router.inbox.HeldKeys.Hold;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The messages of one order key, from its first hold until they have all come back.
+ * Guarded by the lock of the feed.
+ * <p>
+ * A message that was held comes back alone, as the <i>trial</i>. Those that only waited
+ * behind it <i>flow</i>: several are under way, more with each that passes.
+ */
+final class HeldKey {
+
+	/** In place of a sequence number. */
+	static final long NONE = Long.MAX_VALUE;
+
+	final String name;
+
+	/** The messages that have been recalled and have not begun. */
+	final NavigableSet<Long> returning = new TreeSet<>();
+
+	/** The wait that has not been resumed. */
+	@Nullable Hold waiting;
+
+	/** The wait that has been resumed, until its message is the trial. */
+	@Nullable Hold resumed;
+
+	/** The wait that the trial belongs to. */
+	@Nullable Hold onTrial;
+
+	long trial = NONE;
+
+	/** How many messages have been recalled and have not passed. */
+	int underWay;
+
+	/**
+	 * How many may be under way. A key that fails again has then read few for nothing.
+	 */
+	int credit = 1;
+
+	private final HoldAccount account;
+
+	/** The messages that are only on disk. */
+	private final SequenceTable parked = new SequenceTable(0);
+
+	/** Of the parked messages that have one. */
+	private final Map<Long, DeliveryHistory> histories = new HashMap<>(2);
+
+	HeldKey(String name, HoldAccount account) {
+		this.name = name;
+		this.account = account;
+	}
+
+	/** What it takes without any message. */
+	long bytes() {
+		return HoldAccount.OBJECT_BYTES + 2L * this.name.length();
+	}
+
+	long size() {
+		return this.parked.size() + this.returning.size();
+	}
+
+	/** Whether a message would overtake another if it began now. */
+	boolean blocks(long sequence) {
+		return this.parked.first() < sequence || this.trial < sequence || this.returning.lower(sequence) != null;
+	}
+
+	void park(long sequence, DeliveryHistory history) {
+		this.parked.put(sequence);
+		this.account.charge(HoldAccount.MESSAGE_BYTES);
+		if (!history.equals(DeliveryHistory.NONE)) {
+			this.histories.put(sequence, history);
+			this.account.charge(bytes(history));
+		}
+	}
+
+	private static int bytes(DeliveryHistory history) {
+		return (history.state() != null) ? HoldAccount.OBJECT_BYTES : 2 * HoldAccount.MESSAGE_BYTES;
+	}
+
+	long oldestParked() {
+		return this.parked.first();
+	}
+
+	/** Counts the oldest parked message as under way, and returns its history. */
+	DeliveryHistory takeOldest() {
+		long sequence = this.parked.first();
+		this.parked.remove(sequence);
+		this.returning.add(sequence);
+		this.underWay++;
+		DeliveryHistory history = this.histories.remove(sequence);
+		this.account.charge(-HoldAccount.MESSAGE_BYTES - ((history != null) ? bytes(history) : 0));
+		return (history != null) ? history : DeliveryHistory.NONE;
+	}
+
+	boolean mayBeginTrial() {
+		return mayRecall() && isOldestHeld() && this.returning.isEmpty();
+	}
+
+	boolean mayFlow() {
+		// Those behind a message that was parked again have to come back first.
+		return mayRecall() && !isOldestHeld() && this.underWay < this.credit
+				&& this.returning.higher(this.parked.first()) == null;
+	}
+
+	private boolean mayRecall() {
+		return this.waiting == null && this.trial == NONE && !this.parked.isEmpty();
+	}
+
+	private boolean isOldestHeld() {
+		return this.histories.getOrDefault(this.parked.first(), DeliveryHistory.NONE).state() != null;
+	}
+
+	boolean isEmpty() {
+		return this.parked.isEmpty() && this.underWay == 0;
+	}
+
+}

@@ -1,0 +1,332 @@
+package io.gobridge.mqtt.router.inbox;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+
+import io.gobridge.mqtt.inbox.queue.InboxEntry;
+import io.gobridge.mqtt.inbox.queue.InboxReader;
+import io.gobridge.mqtt.router.lane.Route;
+import io.gobridge.mqtt.router.settlement.KeyHold;
+import io.gobridge.mqtt.runtime.Mutex;
+import io.gobridge.mqtt.runtime.SessionLoop;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys of one route whose messages are parked in the inbox. It parks what would
+ * overtake them, and recalls them in order, the keys taking turns. Guarded by the lock of
+ * the feed, which only a {@link Hold} takes itself.
+ */
+final class HeldKeys {
+
+	private final Route route;
+
+	private final InboxReader reader;
+
+	private final HoldAccount account;
+
+	private final Mutex lock;
+
+	private final SessionLoop loop;
+
+	/** How many messages may flow at once, which leaves the window to live traffic. */
+	private final int share;
+
+	private final Map<String, HeldKey> keys = new HashMap<>();
+
+	/** The keys whose messages may flow, in the order of their turns. */
+	private final Set<HeldKey> due = new LinkedHashSet<>();
+
+	/** What the reader has yet to answer, in its order. */
+	private final Queue<Recall> recalls = new ArrayDeque<>();
+
+	/** How many messages of all keys are under way, trials aside. */
+	private int flowing;
+
+	/** How many recalled messages the route has, and has not passed. */
+	private volatile int offered;
+
+	private boolean ended;
+
+	HeldKeys(Route route, InboxReader reader, HoldAccount account, Mutex lock, SessionLoop loop, int share) {
+		this.route = route;
+		this.reader = reader;
+		this.account = account;
+		this.lock = lock;
+		this.loop = loop;
+		this.share = share;
+	}
+
+	boolean isEmpty() {
+		return this.keys.isEmpty();
+	}
+
+	/** Whether further messages come only when some that the route has have passed. */
+	boolean awaitsRoute() {
+		return this.offered > 0;
+	}
+
+	/** Parks a message until its key is resumed; {@code null} after {@link #end()}. */
+	@Nullable KeyHold hold(InboxReceipt receipt, Object state) {
+		if (this.ended) {
+			return null;
+		}
+		String name = this.route.orderKey(receipt.delivery.topic());
+		HeldKey key = this.keys.get(name);
+		if (key == null) {
+			key = new HeldKey(name, this.account);
+			this.keys.put(name, key);
+			this.account.charge(key.bytes());
+		}
+		if (key.waiting == null) {
+			key.waiting = new Hold(key);
+			this.account.beginWait();
+			cancel(key.resumed);
+			key.resumed = null;
+		}
+		Hold hold = key.waiting;
+		key.credit = 1;
+		park(key, receipt.entry, receipt.historyWith(state));
+		release(receipt, false);
+		return hold;
+	}
+
+	/** Parks a message that was just read, if its key has older ones waiting. */
+	boolean parks(InboxEntry entry) {
+		HeldKey key = keyBlocking(entry);
+		if (key != null) {
+			park(key, entry, DeliveryHistory.NONE);
+			advance(key);
+		}
+		return key != null;
+	}
+
+	/** The same for a message that is about to begin. */
+	boolean parks(InboxReceipt receipt) {
+		HeldKey key = keyBlocking(receipt.entry);
+		if (key != null) {
+			park(key, receipt.entry, receipt.historyWith(receipt.heldState()));
+			release(receipt, true);
+			advance(key);
+			return true;
+		}
+		Recall recall = receipt.recall;
+		if (recall != null && recall.key.returning.remove(recall.sequence)) {
+			advance(recall.key);
+		}
+		return false;
+	}
+
+	private @Nullable HeldKey keyBlocking(InboxEntry entry) {
+		HeldKey key = isEmpty() ? null : this.keys.get(this.route.orderKey(entry.delivery().topic()));
+		return (key != null && key.blocks(entry.sequence())) ? key : null;
+	}
+
+	private void park(HeldKey key, InboxEntry entry, DeliveryHistory history) {
+		key.park(entry.sequence(), history);
+		this.reader.park(entry);
+	}
+
+	/**
+	 * A message is settled, or its handler has returned without a failure.
+	 * @param expired whether it ended without reaching the handler
+	 */
+	void passed(InboxReceipt receipt, boolean expired) {
+		Recall recall = receipt.recall;
+		if (recall != null) {
+			if (!recall.isTrial()) {
+				recall.key.credit = Math.min(this.share, recall.key.credit + 1);
+			}
+			release(receipt, expired);
+		}
+	}
+
+	private void release(InboxReceipt receipt, boolean unhandled) {
+		Recall recall = receipt.recall;
+		if (recall != null) {
+			receipt.recall = null;
+			this.offered = this.offered - 1;
+			release(recall, unhandled);
+		}
+	}
+
+	/** A message is no longer under way. */
+	private void release(Recall recall, boolean unhandled) {
+		HeldKey key = recall.key;
+		key.returning.remove(recall.sequence);
+		key.underWay--;
+		if (recall.isTrial()) {
+			if (unhandled) {
+				cancel(key.onTrial);
+			}
+			key.onTrial = null;
+			key.trial = HeldKey.NONE;
+		}
+		else {
+			this.flowing--;
+		}
+		advance(key);
+	}
+
+	/** Does what a change of a key allows. */
+	private void advance(HeldKey key) {
+		if (this.ended) {
+			return;
+		}
+		if (key.isEmpty()) {
+			this.keys.remove(key.name);
+			this.due.remove(key);
+			this.account.charge(-key.bytes());
+		}
+		else if (key.mayBeginTrial()) {
+			key.trial = key.oldestParked();
+			key.onTrial = key.resumed;
+			key.resumed = null;
+			recall(key);
+		}
+		else if (key.mayFlow()) {
+			this.due.add(key);
+		}
+	}
+
+	/**
+	 * Recalls the messages that may flow.
+	 * @param room how many more unsettled messages the route may have
+	 */
+	void flow(int room) {
+		// Several at a time, since each request wakes the thread of the inbox.
+		if (this.due.isEmpty() || 2 * this.flowing > this.share) {
+			return;
+		}
+		while (!this.due.isEmpty() && this.flowing < this.share && this.recalls.size() < room) {
+			HeldKey key = this.due.iterator().next();
+			this.due.remove(key);
+			if (key.mayFlow()) {
+				this.flowing++;
+				recall(key);
+				advance(key);
+			}
+		}
+	}
+
+	private void recall(HeldKey key) {
+		long sequence = key.oldestParked();
+		this.recalls.add(new Recall(key, sequence, key.takeOldest()));
+		this.reader.recall(sequence);
+	}
+
+	/** Takes the next message that has come back, as a receipt of the feed. */
+	@Nullable InboxReceipt poll(RouteFeed feed) {
+		while (!this.recalls.isEmpty() && !this.ended) {
+			InboxReader.Recalled answer = this.reader.pollRecalled();
+			if (answer == null) {
+				break;
+			}
+			Recall recall = this.recalls.remove();
+			InboxEntry entry = answer.entry();
+			if (entry != null) {
+				this.offered = this.offered + 1;
+				return new InboxReceipt(feed, entry, recall.history, recall);
+			}
+			release(recall, true);
+		}
+		return null;
+	}
+
+	/** Nothing more is held or recalled. What would overtake is still parked. */
+	void end() {
+		this.ended = true;
+		this.due.clear();
+		this.account.close();
+		for (HeldKey key : this.keys.values()) {
+			cancel(key.waiting);
+			cancel(key.resumed);
+			cancel(key.onTrial);
+		}
+	}
+
+	private static void cancel(@Nullable Hold hold) {
+		if (hold != null && !hold.cancelled) {
+			hold.cancelled = true;
+			hold.announce();
+		}
+	}
+
+	/**
+	 * A message that is under way.
+	 *
+	 * @param key whose it is
+	 * @param sequence which it is
+	 * @param history what its delivery takes over
+	 */
+	record Recall(HeldKey key, long sequence, DeliveryHistory history) {
+
+		boolean isTrial() {
+			return this.history.state() != null;
+		}
+
+	}
+
+	final class Hold implements KeyHold {
+
+		private final HeldKey key;
+
+		private volatile boolean cancelled;
+
+		private @Nullable Runnable whenVoid;
+
+		private Hold(HeldKey key) {
+			this.key = key;
+		}
+
+		@Override
+		public String key() {
+			return this.key.name;
+		}
+
+		@Override
+		public long waiting() {
+			return HeldKeys.this.lock.get(this.key::size);
+		}
+
+		@Override
+		public void resume() {
+			HeldKeys.this.lock.run(() -> {
+				if (this.key.waiting == this && !this.cancelled) {
+					this.key.waiting = null;
+					this.key.resumed = this;
+					HeldKeys.this.account.endWait();
+					advance(this.key);
+					flow(HeldKeys.this.share);
+				}
+			});
+		}
+
+		@Override
+		public boolean isVoid() {
+			return this.cancelled;
+		}
+
+		@Override
+		public void whenVoid(Runnable action) {
+			HeldKeys.this.lock.run(() -> {
+				this.whenVoid = action;
+				if (this.cancelled) {
+					announce();
+				}
+			});
+		}
+
+		private void announce() {
+			if (this.whenVoid != null) {
+				HeldKeys.this.loop.schedule(this.whenVoid, Duration.ZERO);
+			}
+		}
+
+	}
+
+}
