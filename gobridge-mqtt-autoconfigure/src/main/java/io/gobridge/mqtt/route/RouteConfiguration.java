@@ -37,6 +37,16 @@ public interface RouteConfiguration {
 	}
 
 	/**
+	 * The lowest QoS at which the messages of a route go through the inbox.
+	 * @param id the id of the route
+	 * @param session the name of its session
+	 * @return 0 or 1, or {@code null} if the setting of the session applies
+	 */
+	default @Nullable Integer inboxMinQos(String id, String session) {
+		return null;
+	}
+
+	/**
 	 * The session that a route means.
 	 * @param name the name as the route spells it
 	 * @return the name as it is configured

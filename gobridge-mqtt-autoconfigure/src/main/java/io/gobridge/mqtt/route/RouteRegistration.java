@@ -28,6 +28,8 @@ public final class RouteRegistration {
 
 	private final @Nullable Deduplicator deduplicator;
 
+	private final @Nullable Integer inboxMinQos;
+
 	private final LongAdder handled = new LongAdder();
 
 	private final LongAdder duplicates = new LongAdder();
@@ -62,6 +64,7 @@ public final class RouteRegistration {
 		this.session = session;
 		this.declared = declared;
 		this.configuration = configuration;
+		this.inboxMinQos = configuration.inboxMinQos(definition.id(), session);
 		this.state = definition.autoStartup() ? RouteState.RUNNING : RouteState.PAUSED;
 	}
 
@@ -79,6 +82,14 @@ public final class RouteRegistration {
 	 */
 	public List<String> formerly() {
 		return this.configuration.formerly(id());
+	}
+
+	/**
+	 * The lowest QoS at which its messages go through the inbox.
+	 * @return 0 or 1, or {@code null} if the setting of the session applies
+	 */
+	public @Nullable Integer inboxMinQos() {
+		return this.inboxMinQos;
 	}
 
 	/**
