@@ -144,11 +144,16 @@ public final class FailureLog {
 	 * begins, and later how many there were.
 	 */
 	void shed(Route route) {
+		String prefix = SessionSettings.prefix(this.session);
 		this.limit.logFirst(route, () -> logger.warn(
 				"Session '{}', route '{}': QoS 0 messages come faster than they are handled and are dropped. "
-						+ "Raise {}route.queue-capacity or the concurrency of the route, or subscribe at QoS 1. "
-						+ "Large messages may need a larger heap",
-				this.session, route.id(), SessionSettings.prefix(this.session)),
+						+ "To keep them on disk, set {}. Otherwise raise {}route.queue-capacity or the concurrency "
+						+ "of the route. Large messages may need a larger heap",
+				this.session, route.id(),
+				(route.registration().inboxMinQos() != null)
+						? "gobridge.mqtt.routes[" + route.id() + "].inbox-min-qos=0"
+						: prefix + "inbox.min-qos=0, with " + prefix + "inbox.enabled=true",
+				prefix),
 				(rest) -> logger.warn("Session '{}', route '{}': {} QoS 0 messages were dropped in the last {} s",
 						this.session, route.id(), rest + LogLimit.LINES, LogLimit.WINDOW.toSeconds()));
 	}
@@ -162,8 +167,10 @@ public final class FailureLog {
 				() -> logger.warn(
 						"Session '{}': {} messages wait for a route, and QoS 0 messages beyond that "
 								+ "are dropped, the first of them on {}. Register or resume its route, or raise "
-								+ "{}session.receive-maximum, which is how many may wait if the heap allows",
-						this.session, room, TopicNames.printable(topic), SessionSettings.prefix(this.session)),
+								+ "{}session.receive-maximum, which is how many may wait if the heap allows. "
+								+ "With {}inbox.min-qos=0 they wait on disk",
+						this.session, room, TopicNames.printable(topic), SessionSettings.prefix(this.session),
+						SessionSettings.prefix(this.session)),
 				(rest) -> logger.warn(
 						"Session '{}': {} QoS 0 messages that waited for a route were dropped in the last {} s",
 						this.session, rest + LogLimit.LINES, LogLimit.WINDOW.toSeconds()));
