@@ -112,7 +112,8 @@ public final class RoutedDelivery
 
 	@Override
 	public int redeliverableBytes() {
-		return (qos() == 1 && this.settlement != null && !isOwed()) ? InboundMemory.weight(this.delivery) : 0;
+		return (this.delivery.qos() == 1 && this.settlement != null && !isOwed()) ? InboundMemory.weight(this.delivery)
+				: 0;
 	}
 
 	@Override
@@ -125,9 +126,10 @@ public final class RoutedDelivery
 		return this.delivery;
 	}
 
+	/** Whether neither broker nor inbox has a copy. Its QoS does not tell. */
 	@Override
-	public int qos() {
-		return this.delivery.qos();
+	public boolean isAtMostOnce() {
+		return this.settlement == null;
 	}
 
 	@Override

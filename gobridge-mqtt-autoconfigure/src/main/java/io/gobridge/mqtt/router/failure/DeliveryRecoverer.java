@@ -68,7 +68,7 @@ public final class DeliveryRecoverer {
 		}
 		return write(this.deadLetters, delivery, failure).handle((metadata, unwritten) -> {
 			if (metadata == null) {
-				return (delivery.qos() == 0) ? drop(delivery, failure) : delivery.leaveAndTell();
+				return delivery.isAtMostOnce() ? drop(delivery, failure) : delivery.leaveAndTell();
 			}
 			this.log.log(Level.ERROR, delivery, failure,
 					"is kept as dead letter " + metadata.id() + ". " + Runbook.DEAD_LETTERS_GROWING,
@@ -92,7 +92,7 @@ public final class DeliveryRecoverer {
 		}
 		return write(this.retries.writer(), delivery, failure).handle((metadata, unwritten) -> {
 			if (metadata == null) {
-				return (delivery.qos() == 0 || delivery.isOwed()) ? deadLetter(delivery, failure)
+				return (delivery.isAtMostOnce() || delivery.isOwed()) ? deadLetter(delivery, failure)
 						: delivery.leaveAndTell();
 			}
 			this.log.log(Level.WARN, delivery, failure, "is stored and tried again later",
@@ -127,7 +127,7 @@ public final class DeliveryRecoverer {
 	private CompletableFuture<DeadLetterMetadata> write(RetryingWriter writer, RoutedDelivery delivery,
 			HandlingFailure failure) {
 		Supplier<DeadLetter> letter = () -> letter(delivery, failure);
-		return (delivery.qos() == 0) ? writer.writeOnce(letter, delivery.context())
+		return delivery.isAtMostOnce() ? writer.writeOnce(letter, delivery.context())
 				: writer.write(letter, delivery::isOwed, delivery.context());
 	}
 

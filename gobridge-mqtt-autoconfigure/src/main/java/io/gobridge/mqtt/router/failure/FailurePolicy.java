@@ -132,7 +132,7 @@ public final class FailurePolicy implements FailureHandling {
 		if (this.life.isStopping() || this.route.isRemoved()) {
 			this.abandoned = failure;
 		}
-		if (this.route.isRemoved() && delivery.qos() > 0) {
+		if (this.route.isRemoved() && !delivery.isAtMostOnce()) {
 			leave(delivery, failure, "its route was removed");
 		}
 		else {
@@ -219,7 +219,7 @@ public final class FailurePolicy implements FailureHandling {
 
 	@Override
 	public void leave(RoutedDelivery delivery, Throwable failure) {
-		if (delivery.qos() == 0 && !this.life.isStopped()) {
+		if (delivery.isAtMostOnce() && !this.life.isStopped()) {
 			end(delivery, failure, this.decisions.end());
 		}
 		else {
@@ -420,7 +420,7 @@ public final class FailurePolicy implements FailureHandling {
 
 		private Outages.Wait outage() {
 			if (this.wait == null) {
-				this.wait = FailurePolicy.this.outages.failed(this.delivery.delivery());
+				this.wait = FailurePolicy.this.outages.failed(this.delivery);
 			}
 			return this.wait;
 		}

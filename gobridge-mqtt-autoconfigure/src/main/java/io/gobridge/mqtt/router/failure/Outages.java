@@ -15,6 +15,7 @@ import io.gobridge.mqtt.publish.IgnoredPublishes;
 import io.gobridge.mqtt.publish.OfflineFailures;
 import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.route.OnOutage;
+import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.lane.HandlerLife;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.settlement.Fingerprint;
@@ -127,13 +128,14 @@ public final class Outages {
 
 	/** Starts the timeout of a reply that has failed just now. */
 	Wait replyFailed(MqttDelivery request) {
-		return new Wait(request, null);
+		return new Wait(request, null, false);
 	}
 
 	/** Starts the timeout of a message, or continues that of its earlier delivery. */
-	Wait failed(MqttDelivery message) {
-		boolean comesAgain = this.waitsWithoutInbox && message.qos() > 0 && !readsInbox();
-		return new Wait(message, comesAgain ? Fingerprint.of(message) : null);
+	Wait failed(RoutedDelivery delivery) {
+		MqttDelivery message = delivery.delivery();
+		boolean comesAgain = this.waitsWithoutInbox && !delivery.isAtMostOnce() && !readsInbox();
+		return new Wait(message, comesAgain ? Fingerprint.of(message) : null, delivery.isAtMostOnce());
 	}
 
 	/** The message is settled, so an equal one gets a timeout of its own. */
@@ -171,6 +173,8 @@ public final class Outages {
 
 		private final @Nullable ByteBuffer fingerprint;
 
+		private final boolean atMostOnce;
+
 		private final long since;
 
 		private final Backoff delays = new Backoff(FIRST_DELAY, LONGEST_DELAY);
@@ -180,8 +184,9 @@ public final class Outages {
 
 		private volatile boolean timedOut;
 
-		private Wait(MqttDelivery message, @Nullable ByteBuffer fingerprint) {
+		private Wait(MqttDelivery message, @Nullable ByteBuffer fingerprint, boolean atMostOnce) {
 			this.message = message;
+			this.atMostOnce = atMostOnce;
 			this.fingerprint = fingerprint;
 			Long first = (fingerprint != null && message.duplicate()) ? Outages.this.firstFailures.get(fingerprint)
 					: null;
@@ -224,7 +229,7 @@ public final class Outages {
 		/** Whether the message goes back to its source instead of waiting here. */
 		boolean mustLeave() {
 			return Outages.this.life.isStopping()
-					|| (Outages.this.route.isRemoved() && readsInbox() && this.message.qos() > 0);
+					|| (Outages.this.route.isRemoved() && readsInbox() && !this.atMostOnce);
 		}
 
 		Duration nextDelay() {

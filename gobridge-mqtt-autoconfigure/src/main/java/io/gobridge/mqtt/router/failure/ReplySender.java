@@ -106,17 +106,20 @@ public final class ReplySender implements ReplyHandling {
 			// The replies may wait for an outage of their own.
 			call.received().forEach(RoutedDelivery::endProbe);
 		}
-		return sendPart(result, call.context());
+		boolean stored = call.received()
+			.stream()
+			.anyMatch((request) -> request.delivery().qos() == 0 && !request.isAtMostOnce());
+		return sendPart(result, call.context(), stored);
 	}
 
-	private CompletableFuture<Void> sendPart(@Nullable Object result, AttemptContext context) {
+	private CompletableFuture<Void> sendPart(@Nullable Object result, AttemptContext context, boolean stored) {
 		if (result instanceof StreamedReplies stream) {
 			// The handler's code produces the next part, so it needs a handler thread.
 			stream.sender()
-				.complete((part) -> sendPart(part, context).thenRunAsync(
+				.complete((part) -> sendPart(part, context, stored).thenRunAsync(
 						() -> Assert.state(!this.life.isStopped(), "The session stopped before the handler completed"),
 						this.executor));
-			return stream.rest().thenCompose((last) -> sendPart(last, context));
+			return stream.rest().thenCompose((last) -> sendPart(last, context, stored));
 		}
 		if (!(result instanceof PendingReplies pending)) {
 			return CompletableFuture.completedFuture(null);
@@ -129,7 +132,7 @@ public final class ReplySender implements ReplyHandling {
 			Executor thread = (from == 0 && PreparedPublish.mayWait(pending.template())) ? Runnable::run
 					: this.executor;
 			sent = sent.thenComposeAsync((previous) -> CompletableFuture.allOf(chunk.stream()
-				.map((reply) -> new Send(pending.template(), reply, context).start())
+				.map((reply) -> new Send(pending.template(), reply, context, stored).start())
 				.toArray(CompletableFuture[]::new)), thread);
 		}
 		return sent;
@@ -180,6 +183,9 @@ public final class ReplySender implements ReplyHandling {
 
 		private final AttemptContext context;
 
+		/** Whether a request at QoS 0 has come through the inbox. */
+		private final boolean stored;
+
 		/** A stop can overtake an attempt, and both may want to keep the reply. */
 		private final AtomicBoolean kept = new AtomicBoolean();
 
@@ -193,7 +199,8 @@ public final class ReplySender implements ReplyHandling {
 		/** Exists from the first failure on; the steps of a reply never overlap. */
 		private Outages.@Nullable Wait wait;
 
-		Send(MqttTemplate template, Reply reply, AttemptContext context) {
+		Send(MqttTemplate template, Reply reply, AttemptContext context, boolean stored) {
+			this.stored = stored;
 			this.template = template;
 			this.reply = reply;
 			this.context = context;
@@ -339,7 +346,7 @@ public final class ReplySender implements ReplyHandling {
 		 * wait.
 		 */
 		private boolean isAtMostOnce() {
-			return this.reply.request().qos() == 0;
+			return this.reply.request().qos() == 0 && !this.stored;
 		}
 
 		private int maxRetries(Throwable failure) {

@@ -39,7 +39,8 @@ public abstract class RetryingWriter {
 
 	private static final Duration LAST_PROBE_DELAY = Duration.ofMinutes(1);
 
-	private static final String WAIT_IN_INBOX = "They wait in the inbox, at QoS 0 they are dropped; the write is tried again.";
+	private static final String WAIT_IN_INBOX = "They wait in the inbox, and QoS 0 messages that bypass it are dropped; "
+			+ "the write is tried again.";
 
 	/** QoS 0 has no window to bound it. */
 	private static final int QOS0_AT_A_TIME = 256;

@@ -63,7 +63,7 @@ final class LaneQueue {
 	 * @return whether there was room for it; always true at QoS 1 and QoS 2
 	 */
 	boolean offer(LaneTask task) {
-		return (task.qos() == 0) ? offer(task, QOS0_LIMIT) : offer(task, LIMIT);
+		return task.isAtMostOnce() ? offer(task, QOS0_LIMIT) : offer(task, LIMIT);
 	}
 
 	private boolean offer(LaneTask task, int limitCell) {

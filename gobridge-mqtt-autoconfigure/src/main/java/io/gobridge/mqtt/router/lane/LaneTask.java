@@ -22,12 +22,11 @@ public interface LaneTask {
 	void discarded();
 
 	/**
-	 * The quality of service of the delivery. Only 0 may be shed, so a task that does not
-	 * come from the broker has 1.
-	 * @return 0, 1 or 2
+	 * Whether it came at QoS 0 and not through the inbox. No window bounds such tasks, so
+	 * only they may be shed.
 	 */
-	default int qos() {
-		return 1;
+	default boolean isAtMostOnce() {
+		return false;
 	}
 
 	/**

@@ -42,8 +42,8 @@ public class TestTask implements LaneTask {
 	}
 
 	@Override
-	public int qos() {
-		return this.qos;
+	public boolean isAtMostOnce() {
+		return this.qos == 0;
 	}
 
 	@Override
