@@ -44,6 +44,9 @@ public enum Runbook {
 	/** The inbox is nearly full, full, or cannot be written. */
 	INBOX_FULL,
 
+	/** QoS 0 messages are dropped on their way to the inbox. */
+	INBOX_DROPPING,
+
 	/** A file of the inbox is damaged or missing. */
 	INBOX_DAMAGED,
 

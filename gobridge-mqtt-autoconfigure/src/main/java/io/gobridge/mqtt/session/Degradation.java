@@ -83,7 +83,10 @@ public record Degradation(Reason reason, String subject, String problem, String 
 		 * A route holds back as many messages as it can keep track of, so all of its keys
 		 * wait.
 		 */
-		HOLD_LIMIT;
+		HOLD_LIMIT,
+
+		/** QoS 0 messages are dropped, because the inbox is too full or too slow. */
+		INBOX_DROPPING;
 
 		/**
 		 * The value of the {@code reason} tag of the meter.

@@ -257,6 +257,12 @@ public final class RouterStatistics {
 		 */
 		EVICTED,
 
+		/** The inbox had no room for QoS 0. */
+		INBOX_FULL,
+
+		/** The queue in front of the inbox's disk was full. */
+		INBOX_QUEUE_FULL,
+
 		/** The session was stopping. */
 		CLOSING;
 
