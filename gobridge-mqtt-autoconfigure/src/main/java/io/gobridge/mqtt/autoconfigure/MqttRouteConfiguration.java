@@ -24,6 +24,7 @@ import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.RouteConfiguration;
 import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.session.InvalidSettingException;
+import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,6 +87,12 @@ final class MqttRouteConfiguration implements RouteConfiguration, SmartInitializ
 			if (route.qos() != null) {
 				PropertyValues.qos(keys + "qos", route.qos());
 			}
+			Integer minQos = route.inboxMinQos();
+			if (minQos != null && minQos != 0 && minQos != 1) {
+				throw new InvalidSettingException(keys + "inbox-min-qos", "is " + minQos,
+						"Set it to 0, which sends the route's QoS 0 messages through the inbox, or to 1, which "
+								+ "keeps them live.");
+			}
 			atLeastOne(keys + "concurrency", route.concurrency());
 			atLeastOne(keys + "batch-size", route.batchSize());
 			return RetryMapper.map(keys + "retry.", route.retry());
@@ -127,6 +134,21 @@ final class MqttRouteConfiguration implements RouteConfiguration, SmartInitializ
 		List<String> ids = (configured != null) ? Objects.requireNonNull(this.overrides.get(configured)).formerly()
 				: null;
 		return (ids != null) ? ids : List.of();
+	}
+
+	@Override
+	public @Nullable Integer inboxMinQos(String id, String session) {
+		String configured = find(id);
+		if (configured == null) {
+			return null;
+		}
+		Integer minQos = Objects.requireNonNull(this.overrides.get(configured)).inboxMinQos();
+		if (minQos != null && minQos == 0 && !PresetKeys.of(this.properties.connection(session)).inbox()) {
+			throw new MqttConfigurationException(keys(configured) + ".inbox-min-qos",
+					"is 0, but the session '" + session + "' has no inbox",
+					"Set " + SessionSettings.prefix(session) + "inbox.enabled=true, or remove the key.");
+		}
+		return minQos;
 	}
 
 	@Override

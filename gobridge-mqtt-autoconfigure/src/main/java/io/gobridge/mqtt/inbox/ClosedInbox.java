@@ -60,6 +60,10 @@ public final class ClosedInbox implements AutoCloseable {
 	public void moveTo(ClosedInbox target) {
 		UnaryOperator<QueueKey> keys = target.queues.history().append(this.queues.history());
 		this.log.space().deleteReserveFile();
+		Qos0Mark mark = new Qos0Mark(this.directory.path());
+		if (mark.isSet()) {
+			new Qos0Mark(target.directory.path()).set(true);
+		}
 		try {
 			// Before any record, whose key means nothing without the history.
 			target.log.markDirty();
@@ -70,6 +74,7 @@ public final class ClosedInbox implements AutoCloseable {
 				this.log.remove(segment);
 				this.log.checkpoint(true);
 			}
+			mark.set(false);
 			this.health.moveEvidenceTo(target.directory.path());
 		}
 		catch (IOException ex) {

@@ -85,6 +85,10 @@ public final class Inbox {
 
 	private final StallWatch stalls;
 
+	private final Qos0Mark qos0Mark;
+
+	private final boolean beganWithQos0;
+
 	private final Executor executor;
 
 	private final SessionLoop loop;
@@ -110,6 +114,8 @@ public final class Inbox {
 	private volatile boolean due;
 
 	private volatile boolean blocked;
+
+	private volatile boolean fullForQos0;
 
 	/** The kinds of work that have failed, and wait for the timer. */
 	private final Set<String> failed = new HashSet<>();
@@ -138,6 +144,9 @@ public final class Inbox {
 		this.journal = JournalReplay.apply(this.log, this.queues, settings.session()).resume();
 		this.scheduler = new InboxReadScheduler(this.log, this.queues, this.health, settings.session());
 		this.appender = new InboxAppender(this.log, this.queues, this.scheduler);
+		this.qos0Mark = new Qos0Mark(directory.path());
+		this.beganWithQos0 = this.qos0Mark.isSet() && this.queues.hasBacklog();
+		this.qos0Mark.set(this.beganWithQos0);
 		this.executor = executor;
 		this.loop = loop;
 		this.changed = changed;
@@ -239,7 +248,20 @@ public final class Inbox {
 		signal();
 	}
 
-	/** Whether no message waits to be stored. */
+	/** Whether the backlog that it was opened with may hold QoS 0 messages. */
+	public boolean beganWithQos0() {
+		return this.beganWithQos0;
+	}
+
+	/** Whether it has dropped a QoS 0 message, and has had no room for them since. */
+	public boolean isFullForQos0() {
+		return this.fullForQos0;
+	}
+
+	/**
+	 * Whether no message waits to be stored and acknowledged. Those at QoS 0 may never
+	 * cease, and {@link #close} stores them.
+	 */
 	public boolean isIdle() {
 		return this.uncommitted.get() == 0;
 	}
@@ -280,18 +302,29 @@ public final class Inbox {
 	private void closeNow() {
 		try {
 			this.failed.clear();
+			attempt(WRITTEN, this::writeQos0);
 			attempt(MAINTAINED, () -> {
 				this.journal.around(this::lastCheckpoint);
 				return false;
 			});
+			this.qos0Mark.set(this.qos0Mark.isSet() && this.queues.hasBacklog());
 			holdReserve();
 		}
 		finally {
+			this.appender.close();
 			this.journal.close();
 			this.log.close();
 			this.health.closed();
 			this.closed.complete(null);
 		}
+	}
+
+	private boolean writeQos0() throws IOException {
+		this.appender.keepOnlyQos0();
+		while (!this.appender.isEmpty()) {
+			writePending();
+		}
+		return false;
 	}
 
 	private void lastCheckpoint() throws IOException {
@@ -357,14 +390,13 @@ public final class Inbox {
 		this.stalls.stepped();
 		for (Object task = this.tasks.poll(); task != null; task = this.tasks.poll()) {
 			if (task instanceof InboxAppender.PendingAppend append) {
-				this.appender.add(append);
+				add(append);
 			}
 			else if (!this.closed.isDone()) {
 				((Runnable) task).run();
 			}
 		}
 		if (this.closed.isDone()) {
-			this.appender.close();
 			return false;
 		}
 		this.journal.flush();
@@ -380,6 +412,7 @@ public final class Inbox {
 		if (!this.appender.isEmpty() || this.appender.isFull() || this.blocked) {
 			more |= commit();
 		}
+		checkRoomForQos0();
 		more |= rewrite();
 		if (this.reserveDue) {
 			// After dead letters and compaction have had their chance to use the room.
@@ -388,6 +421,25 @@ public final class Inbox {
 		}
 		// A commit or a rewrite may have left a reader behind that has room.
 		return this.scheduler.fill() | more;
+	}
+
+	private void add(InboxAppender.PendingAppend append) {
+		if (this.closed.isDone()) {
+			this.appender.refuse(append);
+			return;
+		}
+		if (append.isQos0()) {
+			this.qos0Mark.set(true);
+		}
+		this.appender.add(append);
+	}
+
+	private void checkRoomForQos0() {
+		this.fullForQos0 = this.appender.isDropping();
+		if (this.fullForQos0) {
+			// Only a checkpoint measures the volume, even if there is no backlog.
+			setTimer();
+		}
 	}
 
 	private boolean commit() {

@@ -37,6 +37,7 @@ import io.gobridge.mqtt.topic.RetainHandling;
  * @param batchTimeout how long the first message of a batch waits for the others
  * @param retry how a failed handler is tried again in place
  * @param formerly the earlier ids of the route, whose backlog and keys it takes over
+ * @param inboxMinQos the lowest quality of service that goes through the inbox, 0 or 1
  */
 public record RouteOverride(@Nullable String session, @Nullable Integer qos, @Nullable String group,
 		@Nullable Boolean noLocal, @Nullable Boolean retainAsPublished, @Nullable RetainHandling retainHandling,
@@ -44,7 +45,7 @@ public record RouteOverride(@Nullable String session, @Nullable Integer qos, @Nu
 		@Nullable AckMode ackMode, @Nullable OnFailure onFailure, @Nullable OnOutage onOutage,
 		@Nullable String deduplicateBy, @Nullable String failureHandler, @Nullable Boolean autoStartup,
 		@Nullable Integer batchSize, @DurationUnit(ChronoUnit.FOREVER) @Nullable Duration batchTimeout,
-		@Nullable Retry retry, @Nullable List<String> formerly) {
+		@Nullable Retry retry, @Nullable List<String> formerly, @Nullable Integer inboxMinQos) {
 
 	/**
 	 * The same keys as those of {@code route.retry}.

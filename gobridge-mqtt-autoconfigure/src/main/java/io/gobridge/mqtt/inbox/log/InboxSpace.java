@@ -138,6 +138,11 @@ public final class InboxSpace {
 		return Math.min(this.maxSize - bytes, this.usable + this.reserveFile.size() - this.reserve - this.appended);
 	}
 
+	/** The same for QoS 0, which leaves the last fifth to the other messages. */
+	public long roomForQos0(long bytes) {
+		return roomForMessages(bytes) - this.limit / 5;
+	}
+
 	/**
 	 * The same for dead letters. Each lets a record finish, so they may pass the maximum
 	 * size by an eighth, and leave on the volume only what a compaction needs.

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 import io.gobridge.mqtt.inbox.log.InboxLog;
 import io.gobridge.mqtt.inbox.log.InboxRecord;
@@ -16,7 +17,10 @@ import io.gobridge.mqtt.message.MqttDelivery;
  * Commits the messages that have arrived since the last sync as one frame. Those that do
  * not fit, or could not be written, stay unacknowledged in memory; the broker's window
  * bounds them. Dead letters go first and have more room, since each lets a record finish:
- * behind messages that do not fit, they would keep a full inbox full. Only for the thread
+ * behind messages that do not fit, they would keep a full inbox full.
+ * <p>
+ * QoS 0 messages share the line of the others, which keeps the order. They have less room
+ * and never wait for it, since they would hold up messages that fit. Only for the thread
  * of the inbox.
  */
 public final class InboxAppender {
@@ -25,6 +29,9 @@ public final class InboxAppender {
 
 	/** Below the smallest usual window of a broker, 20, so that a burst never waits. */
 	private static final int GROUP = 16;
+
+	/** For the header and the keys of a frame, which no estimate of a record includes. */
+	private static final int FRAME_OVERHEAD = 1024;
 
 	private final Deque<PendingAppend> pending = new ArrayDeque<>();
 
@@ -38,6 +45,8 @@ public final class InboxAppender {
 
 	private boolean full;
 
+	private boolean dropping;
+
 	public InboxAppender(InboxLog<InboxQueue> log, QueueTable queues, InboxReadScheduler scheduler) {
 		this.log = log;
 		this.queues = queues;
@@ -45,7 +54,32 @@ public final class InboxAppender {
 	}
 
 	public void add(PendingAppend append) {
-		lineOf(append).add(append);
+		// Also here, since it may not reach the head of the line for long.
+		if (!dropsForRoom(append, 0)) {
+			lineOf(append).add(append);
+		}
+	}
+
+	/** Drops a QoS 0 message that does not fit behind some bytes of its batch. */
+	private boolean dropsForRoom(PendingAppend append, long batched) {
+		if (!(append.intake instanceof Qos0Callback intake) || append.keys.isEmpty()
+				|| FRAME_OVERHEAD + batched + append.size() <= this.log.space().roomForQos0(this.log.bytes())) {
+			return false;
+		}
+		this.dropping = true;
+		intake.dropped();
+		append.done();
+		return true;
+	}
+
+	/**
+	 * Whether a QoS 0 message was dropped, and less than a hundredth of the inbox is free
+	 * for them since.
+	 */
+	public boolean isDropping() {
+		InboxSpace space = this.log.space();
+		this.dropping = this.dropping && space.roomForQos0(this.log.bytes()) <= space.limit() / 100;
+		return this.dropping;
 	}
 
 	private Deque<PendingAppend> lineOf(PendingAppend append) {
@@ -132,7 +166,11 @@ public final class InboxAppender {
 	private long take(Deque<PendingAppend> line, long room, List<PendingAppend> batch, long batched) {
 		long bytes = batched;
 		for (PendingAppend next = line.peek(); next != null && bytes < FRAME_BYTES; next = line.peek()) {
-			long size = InboxRecord.LIST_BYTES + next.message.estimatedSize();
+			if (dropsForRoom(next, bytes)) {
+				line.remove();
+				continue;
+			}
+			long size = next.size();
 			boolean fits = next.keys.isEmpty() || bytes + size <= room;
 			if (!fits && !(bytes == 0 && isTakenAlone(next))) {
 				this.full = true;
@@ -199,13 +237,27 @@ public final class InboxAppender {
 		}
 	}
 
+	/** Refuses all that has another copy, which leaves the QoS 0 messages. */
+	public void keepOnlyQos0() {
+		refuseIf((append) -> !append.isQos0());
+	}
+
 	public void close() {
+		refuseIf((append) -> true);
+	}
+
+	private void refuseIf(Predicate<PendingAppend> condition) {
 		for (Deque<PendingAppend> line : List.of(this.deadLetters, this.pending)) {
-			for (PendingAppend append = line.poll(); append != null; append = line.poll()) {
-				append.intake.refused();
-				append.done();
-			}
+			List<PendingAppend> refused = line.stream().filter(condition).toList();
+			line.removeIf(condition);
+			refused.forEach(this::refuse);
 		}
+	}
+
+	/** Ends a message that is in no line, because the inbox closes. */
+	public void refuse(PendingAppend append) {
+		append.intake.refused();
+		append.done();
 	}
 
 	/** A message on its way to the disk. */
@@ -227,8 +279,22 @@ public final class InboxAppender {
 			this.identifiers = identifiers;
 			this.intake = intake;
 			this.uncommitted = uncommitted;
-			uncommitted.incrementAndGet();
+			if (!isQos0()) {
+				uncommitted.incrementAndGet();
+			}
 			reassign(keys);
+		}
+
+		public boolean isQos0() {
+			return this.intake instanceof Qos0Callback;
+		}
+
+		/**
+		 * About its bytes on disk; at QoS 0 rather more, since that limit is promised.
+		 */
+		private long size() {
+			int lists = isQos0() ? 1 + this.keys.size() : 1;
+			return (long) lists * InboxRecord.LIST_BYTES + this.message.estimatedSize();
 		}
 
 		private boolean isDeadLetter() {
@@ -243,7 +309,9 @@ public final class InboxAppender {
 
 		private void done() {
 			reassign(List.of());
-			this.uncommitted.decrementAndGet();
+			if (!isQos0()) {
+				this.uncommitted.decrementAndGet();
+			}
 		}
 
 	}

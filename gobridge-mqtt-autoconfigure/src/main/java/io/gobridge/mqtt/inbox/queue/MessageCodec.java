@@ -12,7 +12,7 @@ import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.store.FieldReader;
 import io.gobridge.mqtt.store.FieldWriter;
 
-/** The stored form of a message, in format 1 of the inbox. */
+/** The stored form of a message, in the inbox. Format 1 has no QoS 0. */
 final class MessageCodec {
 
 	private static final int QOS_2 = 1;
@@ -25,6 +25,8 @@ final class MessageCodec {
 
 	private static final int PROPERTIES = 16;
 
+	private static final int QOS_0 = 32;
+
 	private MessageCodec() {
 	}
 
@@ -32,9 +34,9 @@ final class MessageCodec {
 		Duration expiry = message.messageExpiry();
 		boolean properties = expiry != null || message.contentType() != null || message.responseTopic() != null
 				|| message.correlationData() != null || !message.userProperties().isEmpty();
-		int flags = ((message.qos() == 2) ? QOS_2 : 0) | (message.retained() ? RETAINED : 0)
-				| (message.duplicate() ? DUPLICATE : 0) | (message.payloadIsUtf8() ? UTF_8 : 0)
-				| (properties ? PROPERTIES : 0);
+		int flags = ((message.qos() == 2) ? QOS_2 : 0) | ((message.qos() == 0) ? QOS_0 : 0)
+				| (message.retained() ? RETAINED : 0) | (message.duplicate() ? DUPLICATE : 0)
+				| (message.payloadIsUtf8() ? UTF_8 : 0) | (properties ? PROPERTIES : 0);
 		byte[] topic = message.topic().getBytes(StandardCharsets.UTF_8);
 		byte[] payload = message.payload();
 		FieldWriter fields = new FieldWriter(
@@ -71,7 +73,8 @@ final class MessageCodec {
 		byte[] correlationData = properties ? fields.readOptionalBytes() : null;
 		long expiry = properties ? fields.readLong() : -1;
 		UserProperties userProperties = properties ? fields.readUserProperties() : UserProperties.empty();
-		return new StoredDelivery(topic, fields.readRest(), ((flags & QOS_2) != 0) ? 2 : 1, (flags & RETAINED) != 0,
+		int qos = ((flags & QOS_0) != 0) ? 0 : ((flags & QOS_2) != 0) ? 2 : 1;
+		return new StoredDelivery(topic, fields.readRest(), qos, (flags & RETAINED) != 0,
 				repeated || (flags & DUPLICATE) != 0, contentType, responseTopic, correlationData,
 				(expiry >= 0) ? Duration.ofMillis(expiry) : null, (flags & UTF_8) != 0, userProperties,
 				List.of(identifiers), session, Instant.ofEpochMilli(receivedAt));

@@ -263,7 +263,7 @@ final class InboundMessageDispatcher {
 	void dispatch(MqttDelivery delivery, @Nullable Receipt receipt, int[] identifiers) {
 		boolean taken = this.replies.take(delivery);
 		if (this.quiesced && !taken) {
-			refuse(delivery.qos());
+			storeOrRefuse(delivery, identifiers);
 			return;
 		}
 		RouteTable table = this.table;
@@ -277,6 +277,27 @@ final class InboundMessageDispatcher {
 		else {
 			offer(delivery, receipt, identifiers, routes, 0);
 		}
+	}
+
+	/**
+	 * A message has come while the connection or the session ends. At QoS 0 it does not
+	 * come again, so it is stored for the routes that get it through the inbox.
+	 */
+	void storeOrRefuse(MqttDelivery delivery, int[] identifiers) {
+		InboxRouting inbox = this.routes.inbox();
+		if (delivery.qos() > 0 || inbox == null || !this.lock.get(() -> storesForAll(inbox, delivery, identifiers))) {
+			refuse(delivery.qos());
+		}
+	}
+
+	private boolean storesForAll(InboxRouting inbox, MqttDelivery delivery, int[] identifiers) {
+		List<RouteDispatch> routes = withoutAskers(delivery, this.table.wanting(delivery, identifiers));
+		if (routes.isEmpty()) {
+			return !this.replies.isReply(delivery)
+					&& this.unmatched.holdWantedInInbox(new PendingBuffer.Entry(delivery, null, identifiers));
+		}
+		List<RouteDispatch> stored = routes.stream().filter(inbox::storesQos0).toList();
+		return inbox.offer(stored, delivery, null, identifiers) == 0 && stored.size() == routes.size();
 	}
 
 	/** Leaves a message to the broker, or drops it at QoS 0. */
@@ -299,11 +320,11 @@ final class InboundMessageDispatcher {
 				everyFilterIsNamed();
 			}
 			// The inbox holds the backlog of a paused route like that of any other.
-			boolean stored = receipt != null && this.routes.inbox() != null;
-			List<RouteDispatch> routes = stored ? this.table.wanting(delivery, identifiers)
+			List<RouteDispatch> wanting = this.table.wanting(delivery, identifiers);
+			List<RouteDispatch> routes = (inboxOf(wanting, receipt) != null) ? wanting
 					: this.table.takers(delivery, identifiers);
 			if (routes.isEmpty()) {
-				this.unmatched.take(new PendingBuffer.Entry(delivery, receipt, identifiers));
+				this.unmatched.take(new PendingBuffer.Entry(delivery, receipt, identifiers), !wanting.isEmpty());
 				return;
 			}
 			if (this.table.isAnyPaused(routes)) {
@@ -428,9 +449,15 @@ final class InboundMessageDispatcher {
 	/** Returns how many routes have been stopped and have not taken the delivery. */
 	private int deliver(List<RouteDispatch> routes, MqttDelivery delivery, @Nullable Receipt receipt,
 			int[] identifiers) {
-		InboxRouting inbox = this.routes.inbox();
-		return (inbox != null && receipt != null) ? inbox.offer(routes, delivery, receipt, identifiers)
+		InboxRouting inbox = inboxOf(routes, receipt);
+		return (inbox != null) ? inbox.offer(routes, delivery, receipt, identifiers)
 				: RouteDispatch.offer(routes, delivery, receipt);
+	}
+
+	/** The inbox, unless a delivery bypasses it for all of these routes. */
+	private @Nullable InboxRouting inboxOf(List<RouteDispatch> routes, @Nullable Receipt receipt) {
+		InboxRouting inbox = this.routes.inbox();
+		return (inbox != null && (receipt != null || inbox.storesQos0(routes))) ? inbox : null;
 	}
 
 	/**

@@ -66,7 +66,7 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 		if (this.tracker.isQuiesced()) {
 			// The reconnect waits for handlers, which may wait for this reply.
 			this.replies.take(delivery);
-			this.dispatcher.refuse(delivery.qos());
+			this.dispatcher.storeOrRefuse(delivery, identifiers);
 		}
 		else if (delivery.qos() == 0) {
 			this.dispatcher.dispatch(delivery, null, identifiers);

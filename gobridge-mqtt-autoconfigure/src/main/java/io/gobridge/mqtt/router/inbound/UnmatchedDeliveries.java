@@ -66,17 +66,18 @@ final class UnmatchedDeliveries {
 		this.lines = new UnmatchedLog(this.settings);
 	}
 
-	/** Sets where QoS 1 and QoS 2 deliveries wait instead of in memory. */
+	/** Sets where deliveries wait instead of in memory. */
 	void waitIn(@Nullable InboxRouting inbox) {
 		this.inbox = inbox;
 	}
 
 	/**
 	 * A delivery that no running route takes has come.
+	 * @param paused whether it is for paused routes that do not get it through the inbox
 	 */
-	void take(PendingBuffer.Entry entry) {
+	void take(PendingBuffer.Entry entry, boolean paused) {
 		if (this.coverage.covers(entry.topic())) {
-			if (!holdInInbox(entry, true)) {
+			if (paused || !holdInInbox(entry, true)) {
 				hold(entry, PACKET_IDENTIFIERS);
 			}
 		}
@@ -88,7 +89,7 @@ final class UnmatchedDeliveries {
 			giveUp(entry, displacedBy(entry));
 		}
 		else if (this.grace.isOpen() && !this.coverage.isRemoved(entry.topic()) && displacedBy(entry) == null) {
-			if (!holdInInbox(entry, false)) {
+			if (paused || !holdInInbox(entry, false)) {
 				hold(entry, uncoveredLimit(entry));
 			}
 		}
@@ -97,8 +98,13 @@ final class UnmatchedDeliveries {
 		}
 	}
 
+	/** Returns whether a delivery without a route is wanted, and waits in the inbox. */
+	boolean holdWantedInInbox(PendingBuffer.Entry entry) {
+		return this.coverage.covers(entry.topic()) && holdInInbox(entry, true);
+	}
+
 	private boolean holdInInbox(PendingBuffer.Entry entry, boolean covered) {
-		if (this.inbox == null || !this.inbox.isEnabled() || entry.receipt == null) {
+		if (this.inbox == null || !this.inbox.holds(entry.delivery.qos())) {
 			return false;
 		}
 		List<String> filters = covered ? this.coverage.coveredBy(entry.topic()) : null;

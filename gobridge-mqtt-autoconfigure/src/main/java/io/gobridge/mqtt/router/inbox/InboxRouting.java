@@ -81,6 +81,11 @@ public final class InboxRouting {
 	/** The bytes that the routes may still take to keep track of held messages. */
 	private final AtomicLong holdPool;
 
+	private final Qos0Intake qos0;
+
+	/** The routes that may still have QoS 0 messages from before the start. */
+	private final Set<RouteFeed> behindOnQos0 = ConcurrentHashMap.newKeySet();
+
 	/** The routes that were unregistered while others could still be expected. */
 	private final Set<String> unregistered = ConcurrentHashMap.newKeySet();
 
@@ -115,6 +120,7 @@ public final class InboxRouting {
 						settings.memory().unacknowledgedLimit() / 2,
 						(time) -> LockSupport.parkNanos(context.clock().realTime(time).toNanos())),
 				executor, context.loop(), context.ports().degradations(), this::changed);
+		this.qos0 = new Qos0Intake(context, this.inbox);
 		if (deadLetters != null) {
 			this.deadLetterFeeds.add(new DeadLetterFeed(context, this.inbox,
 					this.waiting.of(QueueKey.Kind.DEAD_LETTER, List.of()).get(0), deadLetters, limit, this::isOpen));
@@ -138,9 +144,47 @@ public final class InboxRouting {
 		return this.open;
 	}
 
-	/** Whether messages without a route wait in the inbox. */
+	/** Whether it takes new messages, and does not only drain. */
 	public boolean isEnabled() {
 		return this.enabled;
+	}
+
+	/** Whether messages of a QoS wait in the inbox if they have no route. */
+	public boolean holds(int qos) {
+		return this.enabled && qos >= this.context.settings().inbox().minQos();
+	}
+
+	/** Whether one of these routes gets its QoS 0 messages through the inbox. */
+	public boolean storesQos0(List<RouteDispatch> routes) {
+		for (int i = 0; i < routes.size(); i++) {
+			if (storesQos0(routes.get(i))) {
+				return true;
+			}
+		}
+		return false;
+	}
+
+	/**
+	 * Whether a route gets its QoS 0 messages through the inbox. After the session's
+	 * setting was taken back, it does until it has caught up, which keeps their order.
+	 */
+	public boolean storesQos0(RouteDispatch route) {
+		Integer own = route.route().registration().inboxMinQos();
+		if (own != null) {
+			return this.enabled && own == 0;
+		}
+		if (holds(0)) {
+			return true;
+		}
+		RouteFeed feed = this.behindOnQos0.isEmpty() ? null : this.feeds.get(route);
+		if (feed == null || !this.behindOnQos0.contains(feed)) {
+			return false;
+		}
+		if (feed.isEmpty()) {
+			this.behindOnQos0.remove(feed);
+			return false;
+		}
+		return true;
 	}
 
 	/** A route has been added. It begins to read after the next {@link #sort}. */
@@ -159,6 +203,9 @@ public final class InboxRouting {
 			.begin(registration.id(), filters, registration.isDeclared(), (older) -> hasPeerAmong(older, formerly));
 		RouteFeed feed = new RouteFeed(this.context, this.inbox, route, key, this.limit, this.clock, this::isOpen,
 				this.holdPool);
+		if (this.inbox.beganWithQos0()) {
+			this.behindOnQos0.add(feed);
+		}
 		this.feeds.put(route, feed);
 		if (this.stopping) {
 			feed.stop();
@@ -199,6 +246,7 @@ public final class InboxRouting {
 	/** A removed route has ended. What it has not read stays in the inbox. */
 	public void remove(RouteDispatch route) {
 		feed(route).close();
+		this.behindOnQos0.remove(feed(route));
 		this.feeds.remove(route);
 	}
 
@@ -236,15 +284,17 @@ public final class InboxRouting {
 
 	/**
 	 * Stores a message for its routes, and settles it for them once it is synced.
+	 * @param receipt {@code null} at QoS 0
 	 * @return how many routes have ended and have not taken it
 	 */
 	@RunsOn({ RunsOn.Kind.WIRE, RunsOn.Kind.SESSION })
-	public int offer(List<RouteDispatch> routes, MqttDelivery delivery, Receipt receipt, int[] identifiers) {
+	public int offer(List<RouteDispatch> routes, MqttDelivery delivery, @Nullable Receipt receipt, int[] identifiers) {
 		List<QueueKey> keys = List.of();
 		int gone = 0;
 		for (int i = 0; i < routes.size(); i++) {
 			RouteFeed feed = this.feeds.get(routes.get(i));
-			if (feed == null || (!this.enabled && feed.isBypassed(this.batches))) {
+			if (feed == null || (receipt == null && !storesQos0(routes.get(i)))
+					|| (!this.enabled && feed.isBypassed(this.batches))) {
 				gone += RouteDispatch.offer(List.of(routes.get(i)), delivery, receipt);
 			}
 			else if (keys.isEmpty()) {
@@ -256,19 +306,31 @@ public final class InboxRouting {
 			}
 		}
 		if (!keys.isEmpty()) {
-			this.inbox.append(delivery, identifiers, keys, new BrokerIntake(receipt, keys.size()));
+			append(delivery, receipt, identifiers, keys);
 		}
 		return gone;
+	}
+
+	private void append(MqttDelivery delivery, @Nullable Receipt receipt, int[] identifiers, List<QueueKey> keys) {
+		if (receipt != null) {
+			this.inbox.append(delivery, identifiers, keys, new BrokerIntake(receipt, keys.size()));
+		}
+		else {
+			this.qos0.append(delivery, identifiers, keys);
+		}
 	}
 
 	/**
 	 * Stores a message that no route takes yet.
 	 * @param coveredBy the filters that want it, or {@code null} if it is not covered
 	 */
-	public void hold(MqttDelivery delivery, Receipt receipt, int[] identifiers, @Nullable List<String> coveredBy) {
-		receipt.expect(1);
-		this.inbox.append(delivery, identifiers, (coveredBy != null) ? this.waiting.of(QueueKey.Kind.COVERED, coveredBy)
-				: this.waiting.of(QueueKey.Kind.UNMATCHED, List.of()), new BrokerIntake(receipt, 1));
+	public void hold(MqttDelivery delivery, @Nullable Receipt receipt, int[] identifiers,
+			@Nullable List<String> coveredBy) {
+		if (receipt != null) {
+			receipt.expect(1);
+		}
+		append(delivery, receipt, identifiers, (coveredBy != null) ? this.waiting.of(QueueKey.Kind.COVERED, coveredBy)
+				: this.waiting.of(QueueKey.Kind.UNMATCHED, List.of()));
 	}
 
 	/** Stores a dead letter, which is then written to its store like any backlog. */
@@ -377,7 +439,7 @@ public final class InboxRouting {
 		return this.inbox.isStalled();
 	}
 
-	/** Whether no message is on its way to the disk. */
+	/** Whether no message waits for the disk to be acknowledged. */
 	public boolean isStored() {
 		return this.inbox.isIdle();
 	}
@@ -393,7 +455,10 @@ public final class InboxRouting {
 		quiesce();
 		this.deadLetterFeeds
 			.forEach((feed) -> feed.done().completeExceptionally(new IllegalStateException("The session was stopped")));
-		return this.inbox.close().thenRun(() -> this.watch.update(List.of(), false));
+		return this.inbox.close().thenRun(() -> {
+			this.watch.update(List.of(), false);
+			this.qos0.close();
+		});
 	}
 
 }

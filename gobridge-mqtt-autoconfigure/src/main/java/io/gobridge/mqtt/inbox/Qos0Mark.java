@@ -1,0 +1,49 @@
+package io.gobridge.mqtt.inbox;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An empty file that says that a backlog may hold QoS 0 messages. Only their order after
+ * a change of settings depends on it, so it is not synced, and may fail to be written.
+ */
+final class Qos0Mark {
+
+	private static final Logger logger = LoggerFactory.getLogger(Qos0Mark.class);
+
+	private final Path file;
+
+	private boolean set;
+
+	Qos0Mark(Path inbox) {
+		this.file = inbox.resolve("has-qos0");
+		this.set = Files.exists(this.file);
+	}
+
+	boolean isSet() {
+		return this.set;
+	}
+
+	void set(boolean set) {
+		if (this.set == set) {
+			return;
+		}
+		this.set = set;
+		try {
+			if (set) {
+				Files.write(this.file, new byte[0]);
+			}
+			else {
+				Files.deleteIfExists(this.file);
+			}
+		}
+		catch (IOException ex) {
+			logger.debug("{} could not be changed", this.file, ex);
+		}
+	}
+
+}

@@ -1,0 +1,173 @@
+package io.gobridge.mqtt.router.inbox;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+import io.gobridge.mqtt.Runbook;
+import io.gobridge.mqtt.inbox.Inbox;
+import io.gobridge.mqtt.inbox.queue.Qos0Callback;
+import io.gobridge.mqtt.inbox.queue.QueueKey;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.router.support.InboundMemory;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.router.support.RouterStatistics.Shed;
+import io.gobridge.mqtt.runtime.Mutex;
+import io.gobridge.mqtt.session.Degradation.Reason;
+import io.gobridge.mqtt.session.SessionSettings;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes QoS 0 messages into the inbox, and reports those that it drops. No window bounds
+ * them, so they are charged to the heap budget for QoS 0 until they are on the disk. It
+ * never waits, since a broker drops QoS 0 messages for a slow reader.
+ */
+final class Qos0Intake {
+
+	private static final Logger logger = LoggerFactory.getLogger(Qos0Intake.class);
+
+	/** A report ends after this long without a drop, if its cause is gone. */
+	private static final Duration QUIET = Duration.ofSeconds(5);
+
+	private final RouterContext context;
+
+	private final Inbox inbox;
+
+	private final InboundMemory.Account memory;
+
+	private final DropReport full;
+
+	private final DropReport behind;
+
+	/** Keeps the end of a report from hiding the beginning of the next. */
+	private final Mutex lock = new Mutex();
+
+	private boolean closed;
+
+	Qos0Intake(RouterContext context, Inbox inbox) {
+		this.context = context;
+		this.inbox = inbox;
+		this.memory = context.settings().memory().newAccount();
+		this.full = new DropReport(Shed.INBOX_FULL, "the inbox has no room for them; they may fill four fifths of it",
+				"Find the route with the backlog, make room on the volume, or raise "
+						+ SessionSettings.prefix(context.settings().session()) + "inbox.max-size.",
+				inbox::isFullForQos0);
+		this.behind = new DropReport(Shed.INBOX_QUEUE_FULL,
+				"they come faster than the inbox writes them, and their share of the heap is used up",
+				"Check the disk, or raise the heap.", inbox::isBlocked);
+	}
+
+	void append(MqttDelivery message, int[] identifiers, List<QueueKey> keys) {
+		int charge = this.memory.charge(message);
+		if (charge == InboundMemory.Account.REFUSED) {
+			this.behind.dropped();
+		}
+		else {
+			this.inbox.append(message, identifiers, keys, new Charge(charge));
+		}
+	}
+
+	/** Ends the reports, which the next start begins anew. */
+	void close() {
+		this.lock.run(() -> {
+			this.closed = true;
+			this.full.end();
+			this.behind.end();
+		});
+	}
+
+	/** The heap that one message holds on its way to the disk. */
+	private final class Charge implements Qos0Callback {
+
+		private final int bytes;
+
+		Charge(int bytes) {
+			this.bytes = bytes;
+		}
+
+		@Override
+		public void stored() {
+			release();
+		}
+
+		@Override
+		public void dropped() {
+			release();
+			Qos0Intake.this.full.dropped();
+		}
+
+		@Override
+		public void refused() {
+			release();
+			Qos0Intake.this.context.statistics().shed(Shed.CLOSING);
+		}
+
+		private void release() {
+			if (this.bytes != 0) {
+				Qos0Intake.this.memory.release(this.bytes);
+			}
+		}
+
+	}
+
+	/** Degrades the session while messages are dropped for one cause. */
+	private final class DropReport {
+
+		private final Shed cause;
+
+		private final String problem;
+
+		private final String remedy;
+
+		private final BooleanSupplier persists;
+
+		/** Since the report began; 0 without one. Guarded by the lock. */
+		private long dropped;
+
+		DropReport(Shed cause, String problem, String remedy, BooleanSupplier persists) {
+			this.cause = cause;
+			this.problem = "QoS 0 messages are dropped, because " + problem;
+			this.remedy = remedy + " " + Runbook.INBOX_DROPPING;
+			this.persists = persists;
+		}
+
+		void dropped() {
+			RouterContext context = Qos0Intake.this.context;
+			Qos0Intake.this.lock.run(() -> {
+				if (!Qos0Intake.this.closed && this.dropped++ == 0) {
+					context.ports()
+						.degradations()
+						.begin(Reason.INBOX_DROPPING, this.cause.tag(), this.problem, this.remedy);
+					checkLater(this.dropped);
+				}
+			});
+			context.statistics().shed(this.cause);
+		}
+
+		private void checkLater(long seen) {
+			Qos0Intake.this.context.loop().schedule(() -> Qos0Intake.this.lock.run(() -> check(seen)), QUIET);
+		}
+
+		private void check(long seen) {
+			if (this.dropped == 0 || (this.dropped == seen && !this.persists.getAsBoolean())) {
+				end();
+			}
+			else {
+				checkLater(this.dropped);
+			}
+		}
+
+		private void end() {
+			if (this.dropped > 0) {
+				RouterContext context = Qos0Intake.this.context;
+				logger.warn("Session '{}': {} QoS 0 messages were dropped on their way to the inbox ({})",
+						context.settings().session(), this.dropped, this.cause.tag());
+				context.ports().degradations().end(Reason.INBOX_DROPPING, this.cause.tag());
+				this.dropped = 0;
+			}
+		}
+
+	}
+
+}
