@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 
 import io.gobridge.mqtt.outbox.EmbeddedOutbox;
+import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.store.EmbeddedStore;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +72,9 @@ public final class EmbeddedStores {
 		/** By outbox name. */
 		private final Map<String, EmbeddedOutbox.Place> outboxes = new ConcurrentHashMap<>();
 
+		/** Lets one context at a time take the directory over. */
+		private final Mutex takeovers = new Mutex();
+
 		private int users;
 
 		Shared(EmbeddedStore store) {
@@ -88,11 +92,14 @@ public final class EmbeddedStores {
 
 		private final Shared shared;
 
+		private final EmbeddedStore store;
+
 		private final AtomicBoolean closed = new AtomicBoolean();
 
 		private Use(Path path, Shared shared) {
 			this.path = path;
 			this.shared = shared;
+			this.store = shared.store.view();
 		}
 
 		/** The canonical directory. */
@@ -101,7 +108,11 @@ public final class EmbeddedStores {
 		}
 
 		public EmbeddedStore store() {
-			return this.shared.store;
+			return this.store;
+		}
+
+		Mutex takeovers() {
+			return this.shared.takeovers;
 		}
 
 		/** The state shared by the outboxes with this name. */
@@ -114,6 +125,7 @@ public final class EmbeddedStores {
 			if (!this.closed.compareAndSet(false, true)) {
 				return;
 			}
+			this.store.close();
 			lock.lock();
 			try {
 				this.shared.users--;

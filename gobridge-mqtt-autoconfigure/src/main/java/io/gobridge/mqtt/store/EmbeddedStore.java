@@ -3,20 +3,14 @@ package io.gobridge.mqtt.store;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 import io.gobridge.mqtt.runtime.Futures;
-import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.runtime.Mutex;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A small transactional store in one file, for one process at a time. Opened by the first
@@ -33,34 +27,23 @@ import org.slf4j.LoggerFactory;
  */
 public final class EmbeddedStore implements AutoCloseable {
 
-	private static final Logger logger = LoggerFactory.getLogger(EmbeddedStore.class);
-
-	private static final int MAX_GROUP = 1024;
-
-	private static final long MAX_GROUP_BYTES = 8 << 20;
-
-	private static final long COMPACT_FROM = 4 << 20;
-
-	private final ReentrantLock lock = new ReentrantLock();
-
-	private final LinkedBlockingQueue<Request<?>> requests = new LinkedBlockingQueue<>();
-
 	private final Path directory;
 
 	private final StoreFailures failures;
 
-	private @Nullable Thread thread;
+	private final StoreWorker worker;
+
+	private final boolean view;
+
+	/** Guards the changes of the three fields below it. */
+	private final Mutex mutex = new Mutex();
+
+	/** Why operations fail at once, if they do. */
+	private volatile @Nullable Supplier<StoreException> refusal;
+
+	private volatile boolean claimed;
 
 	private boolean closed;
-
-	/** Whether the file stays open: it was used for more than an inspection. */
-	private volatile boolean keepOpen;
-
-	private @Nullable StoreLock held;
-
-	private @Nullable StoreFile file;
-
-	private long compactAt = COMPACT_FROM;
 
 	/**
 	 * Creates a store. Touches no file.
@@ -78,6 +61,91 @@ public final class EmbeddedStore implements AutoCloseable {
 	public EmbeddedStore(Path directory, String keys) {
 		this.directory = directory.toAbsolutePath().normalize();
 		this.failures = new StoreFailures(this.directory, keys);
+		this.worker = new StoreWorker(this.failures);
+		this.view = false;
+	}
+
+	private EmbeddedStore(EmbeddedStore shared) {
+		this.directory = shared.directory;
+		this.failures = shared.failures;
+		this.worker = shared.worker;
+		this.view = true;
+	}
+
+	/**
+	 * Gives another application context access to the same records.
+	 * @return a store that stands by and closes without affecting this one
+	 */
+	public EmbeddedStore view() {
+		return new EmbeddedStore(this);
+	}
+
+	/**
+	 * Sets whom the lock file names when the store is opened.
+	 * @param owner whose messages the directory holds
+	 */
+	public void ownedBy(StoreOwner owner) {
+		this.worker.owner(owner);
+	}
+
+	/**
+	 * Says why operations are refused without an attempt, as they are in a standby.
+	 * @return what they fail with, or {@code null} if they are attempted
+	 */
+	public @Nullable StoreException refusal() {
+		Supplier<StoreException> refusal = this.refusal;
+		return (refusal != null) ? refusal.get() : null;
+	}
+
+	/**
+	 * Returns whether there is a {@link #refusal()}.
+	 * @return whether operations are refused
+	 */
+	public boolean isRefusing() {
+		return this.refusal != null;
+	}
+
+	SharedLock lock() {
+		return this.worker.directoryLock();
+	}
+
+	boolean isClaimed() {
+		return this.claimed;
+	}
+
+	/** Keeps the lock, which the caller holds, and admits operations. */
+	void claim() throws IOException {
+		this.mutex.lock();
+		try {
+			if (this.closed) {
+				throw this.failures.closed();
+			}
+			if (!this.claimed) {
+				lock().tryAcquire().orThrow(this.failures);
+				this.claimed = true;
+			}
+			this.refusal = null;
+		}
+		finally {
+			this.mutex.unlock();
+		}
+	}
+
+	/**
+	 * Finishes what was submitted, lets go of file and lock, and refuses what follows.
+	 */
+	void refuse(Supplier<StoreException> refusal) {
+		this.mutex.run(() -> {
+			if (this.closed) {
+				return;
+			}
+			this.refusal = refusal;
+			this.worker.release(this);
+			if (this.claimed) {
+				this.claimed = false;
+				lock().release();
+			}
+		});
 	}
 
 	/**
@@ -97,10 +165,16 @@ public final class EmbeddedStore implements AutoCloseable {
 	 * be blocked
 	 */
 	public <T extends @Nullable Object> CompletableFuture<T> submit(Function<StoreTransaction, T> operation) {
-		if (!this.keepOpen) {
-			this.keepOpen = true;
+		StoreException refusal = refusal();
+		if (refusal != null) {
+			return CompletableFuture.failedFuture(refusal);
 		}
-		return enqueue(operation);
+		this.worker.keepOpenFor(this);
+		if (isRefusing()) {
+			// It began to refuse meanwhile, and must not be left with the lock.
+			this.worker.release(this);
+		}
+		return this.worker.enqueue(operation);
 	}
 
 	/** Like {@link #submit}, for an operation without a result. */
@@ -120,28 +194,12 @@ public final class EmbeddedStore implements AutoCloseable {
 	 * @return completes like {@link #submit}
 	 */
 	public <T> CompletableFuture<T> inspect(Function<StoreTransaction, T> operation, T absent) {
-		return Files.exists(this.directory.resolve(StoreFile.NAME)) ? enqueue(operation)
+		StoreException refusal = refusal();
+		if (refusal != null) {
+			return CompletableFuture.failedFuture(refusal);
+		}
+		return Files.exists(this.directory.resolve(StoreFile.NAME)) ? this.worker.enqueue(operation)
 				: CompletableFuture.completedFuture(absent);
-	}
-
-	private <T extends @Nullable Object> CompletableFuture<T> enqueue(Function<StoreTransaction, T> operation) {
-		Request<T> request = new Request<>(operation);
-		this.lock.lock();
-		try {
-			if (this.closed) {
-				return CompletableFuture.failedFuture(this.failures.closed());
-			}
-			if (this.thread == null) {
-				Thread worker = Threads.daemon("gobridge-mqtt-store", null, this::run);
-				worker.start();
-				this.thread = worker;
-			}
-			this.requests.add(request);
-		}
-		finally {
-			this.lock.unlock();
-		}
-		return request.result;
 	}
 
 	/**
@@ -160,248 +218,13 @@ public final class EmbeddedStore implements AutoCloseable {
 	 */
 	@Override
 	public void close() {
-		Thread running;
-		this.lock.lock();
-		try {
-			running = this.thread;
-			if (!this.closed && running != null) {
-				this.requests.add(new Request<>(null));
-			}
+		this.mutex.run(() -> {
+			refuse(this.failures::closed);
 			this.closed = true;
+		});
+		if (!this.view) {
+			this.worker.close();
 		}
-		finally {
-			this.lock.unlock();
-		}
-		if (running != null && running != Thread.currentThread()) {
-			joinUninterruptibly(running);
-		}
-	}
-
-	private static void joinUninterruptibly(Thread thread) {
-		boolean interrupted = false;
-		while (true) {
-			try {
-				thread.join();
-				break;
-			}
-			catch (InterruptedException ex) {
-				interrupted = true;
-			}
-		}
-		if (interrupted) {
-			Thread.currentThread().interrupt();
-		}
-	}
-
-	private void run() {
-		// At full size, so that adding a request cannot fail.
-		List<Request<?>> group = new ArrayList<>(MAX_GROUP);
-		Throwable aborted = null;
-		boolean last = false;
-		while (!last) {
-			try {
-				if (aborted != null) {
-					fail(group, this.failures.unexpected(aborted));
-					last = group.stream().anyMatch((request) -> request.operation == null);
-					aborted = null;
-				}
-				else {
-					group.add(this.requests.take());
-					last = serve(group);
-				}
-				group.clear();
-				if (!this.keepOpen && this.requests.isEmpty()) {
-					closeFile();
-				}
-				compactIfWorthwhile();
-			}
-			catch (InterruptedException ex) {
-				// Only the store owns this thread, and ends it with a request.
-			}
-			catch (RuntimeException | Error ex) {
-				// Reported in the next round: without memory, reporting may fail too.
-				aborted = ex;
-				LockSupport.parkNanos(10_000_000);
-			}
-		}
-		closeFile();
-	}
-
-	/**
-	 * Runs a group of operations and commits it.
-	 * @return whether to close the store
-	 */
-	private boolean serve(List<Request<?>> group) {
-		if (group.get(0).operation == null) {
-			return true;
-		}
-		boolean last = false;
-		long bytes = 0;
-		try {
-			StoreFile open = open();
-			Request<?> next = group.get(0);
-			while (next != null) {
-				last |= next.operation == null;
-				bytes += next.run(open);
-				next = (group.size() < MAX_GROUP && bytes < MAX_GROUP_BYTES) ? this.requests.poll() : null;
-				if (next != null) {
-					group.add(next);
-				}
-			}
-			open.commit();
-			if (group.stream().anyMatch((request) -> request.sawDamage)) {
-				// The next operation reads it again, since the file may have been
-				// repaired by then.
-				abandonFile();
-			}
-			group.forEach(Request::complete);
-			return last;
-		}
-		catch (IOException ex) {
-			fail(group, this.failures.io("written", ex));
-		}
-		catch (StoreException ex) {
-			fail(group, ex);
-		}
-
-		return last;
-	}
-
-	/**
-	 * Memory may be ahead of the disk, so the file is read again.
-	 */
-	private void fail(List<Request<?>> group, StoreException failure) {
-		abandonFile();
-		group.forEach((request) -> request.fail(failure));
-	}
-
-	private StoreFile open() throws IOException {
-		StoreFile open = this.file;
-		if (open == null) {
-			StoreLock acquired = StoreLock.acquire(this.directory, this.failures);
-			try {
-				open = StoreFile.open(this.directory, this.failures);
-			}
-			catch (IOException | RuntimeException | Error ex) {
-				acquired.release();
-				throw ex;
-			}
-			this.held = acquired;
-			this.file = open;
-		}
-		return open;
-	}
-
-	/**
-	 * Compacts the file when most of it is garbage. Failing to do so is not a failure of
-	 * the store.
-	 */
-	private void compactIfWorthwhile() {
-		StoreFile open = this.file;
-		if (open == null || open.length() < this.compactAt || open.length() < 2 * open.index().liveBytes()) {
-			return;
-		}
-		try {
-			this.file = open.compact(this.directory);
-			this.compactAt = COMPACT_FROM;
-		}
-		catch (IOException | RuntimeException | Error ex) {
-			this.compactAt = 2 * open.length();
-			logger.warn("The store {} could not be compacted and keeps growing. Check that its disk has room for a "
-					+ "copy of it", this.directory, ex);
-			// Reopening finds out whether the new file has replaced the old one.
-			abandonFile();
-		}
-	}
-
-	private void abandonFile() {
-		if (this.file != null) {
-			this.file.abandon();
-			this.file = null;
-		}
-		releaseLock();
-	}
-
-	private void closeFile() {
-		try {
-			if (this.file != null) {
-				this.file.close();
-				this.file = null;
-			}
-		}
-		catch (IOException ex) {
-			logger.warn("The store {} could not be closed properly. Nothing is lost", this.directory, ex);
-		}
-		finally {
-			releaseLock();
-		}
-	}
-
-	private void releaseLock() {
-		if (this.held != null) {
-			this.held.release();
-			this.held = null;
-		}
-	}
-
-	/**
-	 * An operation and its result.
-	 */
-	private static final class Request<T extends @Nullable Object> {
-
-		private final @Nullable Function<StoreTransaction, T> operation;
-
-		private final CompletableFuture<T> result = new CompletableFuture<>();
-
-		private @Nullable Runnable completion;
-
-		private boolean sawDamage;
-
-		Request(@Nullable Function<StoreTransaction, T> operation) {
-			this.operation = operation;
-		}
-
-		/**
-		 * Runs the operation.
-		 * @return how many bytes it adds to the batch
-		 */
-		long run(StoreFile file) {
-			if (this.operation == null) {
-				return 0;
-			}
-			StoreTransaction transaction = new StoreTransaction(file.index());
-			try {
-				T value = this.operation.apply(transaction);
-				this.completion = () -> this.result.complete(value);
-			}
-			catch (RuntimeException | Error ex) {
-				// Its own failure, which does not affect the rest of the group.
-				this.completion = () -> this.result.completeExceptionally(ex);
-				this.sawDamage = isDamage(ex);
-				return 0;
-			}
-			file.apply(transaction.changes());
-			return transaction.changes()
-				.stream()
-				.mapToLong((change) -> (change.value() != null) ? change.value().length + 64L : 64L)
-				.sum();
-		}
-
-		private static boolean isDamage(Throwable ex) {
-			return ex instanceof StoreException failure && (failure.getKind() == StoreException.Kind.CORRUPT
-					|| failure.getKind() == StoreException.Kind.IO);
-		}
-
-		void complete() {
-			if (this.completion != null) {
-				this.completion.run();
-			}
-		}
-
-		void fail(StoreException failure) {
-			this.result.completeExceptionally(failure);
-		}
-
 	}
 
 }

@@ -43,6 +43,11 @@ public final class StoreDirectory {
 		}
 	}
 
+	/** Names the owner in the lock file of a directory that this process has locked. */
+	public static void sign(Path directory, StoreOwner owner) {
+		StoreLock.sign(directory, owner);
+	}
+
 	/** Where it is. */
 	public Path path() {
 		return this.failures.directory();

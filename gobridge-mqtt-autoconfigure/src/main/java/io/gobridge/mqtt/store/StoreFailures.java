@@ -37,12 +37,31 @@ final class StoreFailures {
 		return this.directory;
 	}
 
-	StoreException inUse(String owner) {
-		return failure(Kind.IN_USE, "is in use by " + owner,
-				"Stop the other one, or give each a directory of its own with " + this.keys + "store.path. Several "
-						+ "instances that must share one history need a database: " + this.keys
-						+ "ledger.store=jdbc and " + this.keys + "dead-letter.store=jdbc.",
+	StoreException inUse(LockHolder holder) {
+		return failure(Kind.IN_USE, "is in use by " + holder,
+				"Stop the other one. If this one is to replace it, set " + this.keys + "store.on-locked=wait: it then "
+						+ "starts, and takes over when the other one stops. To run both, give each a directory of its "
+						+ "own with " + this.keys + "store.path. Several instances that must share one history need a "
+						+ "database: " + this.keys + "ledger.store=jdbc and " + this.keys + "dead-letter.store=jdbc.",
 				null);
+	}
+
+	StoreException stranger(LockHolder holder, StoreOwner own) {
+		return failure(Kind.IN_USE, "is in use by " + holder,
+				"Stop the other one first, or give each a directory of its own with " + this.keys + "store.path. "
+						+ this.keys + "store.on-locked=wait takes over only from the same application with the same "
+						+ "client identifiers, and this is " + own + ".",
+				null);
+	}
+
+	StoreException standingBy(LockHolder holder) {
+		return failure(Kind.IN_USE, "is in use by " + holder + ", and this instance stands by",
+				"Ask the active instance, or try again after the takeover.", null);
+	}
+
+	StoreException notTakenOver() {
+		return failure(Kind.IN_USE, "was not taken over by this instance",
+				"The session's health and the log say why. Correct that, and restart the application.", null);
 	}
 
 	StoreException corrupt(String what) {

@@ -8,8 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps other processes out of a directory, with a lock on a separate file, because
@@ -25,7 +27,18 @@ final class StoreLock {
 	 * because closing any channel of a file releases all locks that the process has on
 	 * it.
 	 */
-	private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
+	private static final Map<Path, LockHolder> HELD = new ConcurrentHashMap<>();
+
+	/**
+	 * The locked byte lies behind the content, which some systems would otherwise hide
+	 * from other processes. It is part of the range that locks of format 1 take.
+	 */
+	private static final long LOCKED_BYTE = 1 << 30;
+
+	private static final int MAX_CONTENT = 1 << 20;
+
+	/** The locks that are held for more than a check. */
+	private static final Map<Path, StoreLock> SIGNED = new ConcurrentHashMap<>();
 
 	private final Path directory;
 
@@ -36,18 +49,58 @@ final class StoreLock {
 		this.channel = channel;
 	}
 
+	/** Locks a directory in the name of this process, creating it if necessary. */
 	static StoreLock acquire(Path directory, StoreFailures failures) throws IOException {
+		StoreLock lock = tryAcquire(directory).orThrow(failures);
+		lock.sign(null);
+		return lock;
+	}
+
+	/** Locks a directory if it is free, and leaves the content of the file as it is. */
+	static Attempt tryAcquire(Path directory) throws IOException {
 		create(directory.toAbsolutePath());
 		Path real = directory.toRealPath();
-		if (!HELD.add(real)) {
-			throw failures.inUse("another context of this process");
+		LockHolder here = HELD.putIfAbsent(real, LockHolder.inThisProcess(null));
+		if (here != null) {
+			return new Attempt(null, here);
 		}
+		StoreLock lock = null;
 		try {
-			return lock(real, failures);
+			Attempt attempt = lock(real);
+			lock = attempt.lock();
+			return attempt;
 		}
-		catch (IOException | RuntimeException ex) {
-			HELD.remove(real);
-			throw ex;
+		finally {
+			if (lock == null) {
+				HELD.remove(real);
+			}
+		}
+	}
+
+	/** Who has locked a directory, or {@code null} if it is free. Creates nothing. */
+	static @Nullable LockHolder holderOf(Path directory) throws IOException {
+		if (!Files.exists(directory.resolve(NAME))) {
+			return null;
+		}
+		Attempt attempt = tryAcquire(directory);
+		StoreLock lock = attempt.lock();
+		if (lock == null) {
+			return attempt.named();
+		}
+		lock.release();
+		return null;
+	}
+
+	/** Names the owner in the lock of a directory, if this process holds that. */
+	static void sign(Path directory, StoreOwner owner) {
+		try {
+			StoreLock lock = SIGNED.get(directory.toRealPath());
+			if (lock != null) {
+				lock.sign(owner);
+			}
+		}
+		catch (IOException ex) {
+			// A directory that is gone has no lock to sign.
 		}
 	}
 
@@ -68,56 +121,61 @@ final class StoreLock {
 		}
 	}
 
-	private static StoreLock lock(Path directory, StoreFailures failures) throws IOException {
+	private static Attempt lock(Path directory) throws IOException {
 		FileChannel channel = FileChannel.open(directory.resolve(NAME), StandardOpenOption.CREATE,
 				StandardOpenOption.READ, StandardOpenOption.WRITE);
+		boolean locked = false;
 		try {
-			if (!isLocked(channel)) {
-				throw failures.inUse(owner(channel));
-			}
-			StoreLock lock = new StoreLock(directory, channel);
-			lock.signIn();
-			return lock;
+			locked = isLocked(channel);
+			return new Attempt(locked ? new StoreLock(directory, channel) : null, read(channel));
 		}
-		catch (IOException | RuntimeException ex) {
-			channel.close();
-			throw ex;
+		finally {
+			if (!locked) {
+				channel.close();
+			}
 		}
 	}
 
 	private static boolean isLocked(FileChannel channel) throws IOException {
 		try {
-			return channel.tryLock() != null;
+			return channel.tryLock(LOCKED_BYTE, 1, false) != null;
 		}
 		catch (OverlappingFileLockException ex) {
 			return false;
 		}
 	}
 
-	/**
-	 * Records who has the lock, for the error message of the next process.
-	 */
-	private void signIn() {
+	private static LockHolder read(FileChannel channel) {
 		try {
-			byte[] pid = Long.toString(ProcessHandle.current().pid()).getBytes(StandardCharsets.US_ASCII);
-			this.channel.truncate(0);
-			this.channel.write(ByteBuffer.wrap(pid), 0);
+			ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(channel.size(), MAX_CONTENT));
+			channel.read(bytes, 0);
+			return LockHolder.decode(new String(bytes.array(), 0, bytes.position(), StandardCharsets.US_ASCII));
 		}
 		catch (IOException ex) {
-			// Only for the message: a full disk must not keep the store from opening.
+			return LockHolder.UNKNOWN;
 		}
 	}
 
-	private static String owner(FileChannel channel) {
+	/** Records who has the lock, for the next process. */
+	void sign(@Nullable StoreOwner owner) {
+		LockHolder holder = LockHolder.inThisProcess(owner);
+		if (SIGNED.put(this.directory, this) == this && holder.equals(HELD.get(this.directory))) {
+			return;
+		}
+		HELD.put(this.directory, holder);
+		// An interrupt would close the channel, and so release the lock.
+		boolean interrupted = Thread.interrupted();
 		try {
-			ByteBuffer bytes = ByteBuffer.allocate(20);
-			channel.read(bytes, 0);
-			return (bytes.position() > 0)
-					? "process " + new String(bytes.array(), 0, bytes.position(), StandardCharsets.US_ASCII)
-					: "another process";
+			this.channel.truncate(0);
+			this.channel.write(ByteBuffer.wrap(LockHolder.encode(ProcessHandle.current().pid(), owner)), 0);
 		}
 		catch (IOException ex) {
-			return "another process";
+			// A full disk must not keep the store from opening.
+		}
+		finally {
+			if (interrupted) {
+				Thread.currentThread().interrupt();
+			}
 		}
 	}
 
@@ -128,7 +186,25 @@ final class StoreLock {
 		catch (IOException ex) {
 			// The operating system has released it in any case.
 		}
+		SIGNED.remove(this.directory);
 		HELD.remove(this.directory);
+	}
+
+	/**
+	 * The result of an attempt to lock.
+	 *
+	 * @param lock the lock, or {@code null} if it is in use
+	 * @param named who holds it, or else who held it last
+	 */
+	record Attempt(@Nullable StoreLock lock, LockHolder named) {
+
+		StoreLock orThrow(StoreFailures failures) {
+			if (this.lock == null) {
+				throw failures.inUse(this.named);
+			}
+			return this.lock;
+		}
+
 	}
 
 }

@@ -1,0 +1,146 @@
+package io.gobridge.mqtt.store;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The claim of one application context to a store directory. While it is held, the
+ * directory stays locked, whether the store's file is open or not. While somebody else is
+ * in the way, the context's store refuses all operations.
+ * <p>
+ * A process that makes no claim, and has its ledger and dead letters elsewhere, locks
+ * only its inboxes. So those are checked too, but only under the directory's lock:
+ * otherwise a check could get in the way of the process that has just won. Used by one
+ * thread at a time. Internal.
+ */
+public final class DirectoryClaim {
+
+	private final EmbeddedStore store;
+
+	private final StoreOwner owner;
+
+	private final Set<Path> inboxes;
+
+	private final StoreFailures failures;
+
+	/** What the lock file said at the previous attempt, if that had to wait. */
+	private @Nullable LockHolder lastRead;
+
+	private @Nullable LockHolder awaited;
+
+	/**
+	 * Creates a claim that is not held. Touches no file.
+	 * @param inboxes the inboxes of the context's sessions, which need not exist
+	 * @param keys the prefix of the session's property keys, for messages
+	 */
+	public DirectoryClaim(EmbeddedStore store, StoreOwner owner, Set<Path> inboxes, String keys) {
+		this.store = store;
+		this.owner = owner;
+		this.inboxes = Set.copyOf(inboxes);
+		this.failures = new StoreFailures(store.directory(), keys);
+	}
+
+	public boolean isHeld() {
+		return this.store.isClaimed();
+	}
+
+	/** Who was in the way of the last attempt, in words. */
+	public String awaited() {
+		return String.valueOf(this.awaited);
+	}
+
+	/**
+	 * Takes the directory if it is free. Otherwise only lock files are read.
+	 * @return whether the claim is held
+	 * @throws StoreException if a stranger uses the directory or has used it since the
+	 * previous attempt, or if it cannot be locked
+	 */
+	public boolean attempt() {
+		try {
+			LockHolder obstacle = lock();
+			if (obstacle == null) {
+				this.lastRead = null;
+				return true;
+			}
+			if (obstacle.isStrangerTo(this.owner)) {
+				throw this.failures.stranger(obstacle, this.owner);
+			}
+			if (!obstacle.equals(this.awaited) || !this.store.isRefusing()) {
+				this.awaited = obstacle;
+				this.store.refuse(() -> this.failures.standingBy(obstacle));
+			}
+			return false;
+		}
+		catch (IOException ex) {
+			throw this.failures.io("opened", ex);
+		}
+		catch (UncheckedIOException ex) {
+			throw this.failures.io("opened", ex.getCause());
+		}
+	}
+
+	/** Returns who is in the way. */
+	private @Nullable LockHolder lock() throws IOException {
+		SharedLock shared = this.store.lock();
+		StoreLock.Attempt attempt = shared.tryAcquire();
+		LockHolder named = attempt.named();
+		boolean usedMeanwhile = this.lastRead != null && !this.lastRead.equals(named);
+		this.lastRead = named;
+		StoreLock lock = attempt.lock();
+		if (lock == null) {
+			return named;
+		}
+		try {
+			LockHolder obstacle = (usedMeanwhile && named.isStrangerTo(this.owner)) ? named : inboxHolder();
+			if (obstacle == null) {
+				lock.sign(this.owner);
+				this.store.claim();
+			}
+			return obstacle;
+		}
+		finally {
+			shared.release();
+		}
+	}
+
+	private @Nullable LockHolder inboxHolder() throws IOException {
+		for (Path inbox : existingInboxes()) {
+			LockHolder holder = StoreLock.holderOf(inbox);
+			// An inbox of another name may be that of a session which we have renamed.
+			if (holder != null && (this.inboxes.contains(inbox) || !holder.isStrangerTo(this.owner))) {
+				return holder;
+			}
+		}
+		return null;
+	}
+
+	private List<Path> existingInboxes() throws IOException {
+		Path parent = this.inboxes.iterator().next().getParent();
+		if (parent == null || !Files.isDirectory(parent)) {
+			return List.of();
+		}
+		try (Stream<Path> files = Files.list(parent)) {
+			return files.toList();
+		}
+	}
+
+	/** Stops waiting. What happens from now on is not held against the next attempt. */
+	public void withdraw() {
+		this.lastRead = null;
+	}
+
+	/** Closes the store and frees the lock, until the next attempt succeeds. */
+	public void abandon() {
+		withdraw();
+		this.awaited = null;
+		this.store.refuse(this.failures::notTakenOver);
+	}
+
+}

@@ -1,0 +1,375 @@
+package io.gobridge.mqtt.store;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+
+import io.gobridge.mqtt.runtime.Threads;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The thread and the file behind an {@link EmbeddedStore} and its views.
+ */
+final class StoreWorker {
+
+	private static final Logger logger = LoggerFactory.getLogger(EmbeddedStore.class);
+
+	private static final int MAX_GROUP = 1024;
+
+	private static final long MAX_GROUP_BYTES = 8 << 20;
+
+	private static final long COMPACT_FROM = 4 << 20;
+
+	private final ReentrantLock lock = new ReentrantLock();
+
+	private final LinkedBlockingQueue<Request<?>> requests = new LinkedBlockingQueue<>();
+
+	private final Path directory;
+
+	private final StoreFailures failures;
+
+	private volatile @Nullable Thread thread;
+
+	private boolean closed;
+
+	/** The views that have used it for more than an inspection keep the file open. */
+	private final Set<EmbeddedStore> keepers = ConcurrentHashMap.newKeySet();
+
+	private final SharedLock directoryLock;
+
+	private volatile @Nullable StoreOwner owner;
+
+	private boolean locked;
+
+	private @Nullable StoreFile file;
+
+	private long compactAt = COMPACT_FROM;
+
+	StoreWorker(StoreFailures failures) {
+		this.directory = failures.directory();
+		this.failures = failures;
+		this.directoryLock = new SharedLock(this.directory);
+	}
+
+	SharedLock directoryLock() {
+		return this.directoryLock;
+	}
+
+	/** Sets the name in which the directory is locked from now on. */
+	void owner(StoreOwner owner) {
+		this.owner = owner;
+	}
+
+	void keepOpenFor(EmbeddedStore view) {
+		if (!this.keepers.contains(view)) {
+			this.keepers.add(view);
+		}
+	}
+
+	/** Waits for what was submitted, and closes the file unless another view keeps it. */
+	void release(EmbeddedStore view) {
+		if (this.keepers.remove(view)) {
+			// It has no result, so it is cancelled once it was served.
+			CompletableFuture<Boolean> released = enqueue(new Request<>(null, false));
+			if (Thread.currentThread() != this.thread) {
+				released.exceptionally((served) -> true).join();
+			}
+		}
+	}
+
+	<T extends @Nullable Object> CompletableFuture<T> enqueue(Function<StoreTransaction, T> operation) {
+		return enqueue(new Request<>(operation, false));
+	}
+
+	private <T extends @Nullable Object> CompletableFuture<T> enqueue(Request<T> request) {
+		this.lock.lock();
+		try {
+			if (this.closed) {
+				return CompletableFuture.failedFuture(this.failures.closed());
+			}
+			if (this.thread == null) {
+				Thread worker = Threads.daemon("gobridge-mqtt-store", null, this::run);
+				worker.start();
+				this.thread = worker;
+			}
+			this.requests.add(request);
+		}
+		finally {
+			this.lock.unlock();
+		}
+		return request.result;
+	}
+
+	/** Finishes what was submitted and closes the file. Further operations fail. */
+	void close() {
+		Thread running;
+		this.lock.lock();
+		try {
+			running = this.thread;
+			if (!this.closed && running != null) {
+				this.requests.add(new Request<>(null, true));
+			}
+			this.closed = true;
+		}
+		finally {
+			this.lock.unlock();
+		}
+		if (running != null && running != Thread.currentThread()) {
+			joinUninterruptibly(running);
+		}
+	}
+
+	private static void joinUninterruptibly(Thread thread) {
+		boolean interrupted = false;
+		while (true) {
+			try {
+				thread.join();
+				break;
+			}
+			catch (InterruptedException ex) {
+				interrupted = true;
+			}
+		}
+		if (interrupted) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+	private void run() {
+		// At full size, so that adding a request cannot fail.
+		List<Request<?>> group = new ArrayList<>(MAX_GROUP);
+		Throwable aborted = null;
+		boolean last = false;
+		while (!last) {
+			try {
+				if (aborted != null) {
+					fail(group, this.failures.unexpected(aborted));
+					last = group.stream().anyMatch((request) -> request.last);
+					aborted = null;
+				}
+				else {
+					group.add(this.requests.take());
+					last = serve(group);
+				}
+				group.clear();
+				if (this.keepers.isEmpty() && this.requests.isEmpty()) {
+					closeFile();
+				}
+				compactIfWorthwhile();
+			}
+			catch (InterruptedException ex) {
+				// Only the store owns this thread, and ends it with a request.
+			}
+			catch (RuntimeException | Error ex) {
+				// Reported in the next round: without memory, reporting may fail too.
+				aborted = ex;
+				LockSupport.parkNanos(10_000_000);
+			}
+		}
+		closeFile();
+	}
+
+	/**
+	 * Runs a group of operations and commits it.
+	 * @return whether to close the store
+	 */
+	private boolean serve(List<Request<?>> group) {
+		Request<?> first = group.get(0);
+		if (first.operation == null) {
+			if (this.keepers.isEmpty()) {
+				closeFile();
+			}
+			first.complete();
+			return first.last;
+		}
+		long bytes = 0;
+		try {
+			StoreFile open = open();
+			Request<?> next = first;
+			while (next != null) {
+				bytes += next.run(open);
+				next = (group.size() < MAX_GROUP && bytes < MAX_GROUP_BYTES) ? pollOperation() : null;
+				if (next != null) {
+					group.add(next);
+				}
+			}
+			open.commit();
+			if (group.stream().anyMatch((request) -> request.sawDamage)) {
+				// The next operation reads it again, since the file may have been
+				// repaired by then.
+				abandonFile();
+			}
+			group.forEach(Request::complete);
+		}
+		catch (IOException ex) {
+			fail(group, this.failures.io("written", ex));
+		}
+		catch (StoreException ex) {
+			fail(group, ex);
+		}
+
+		return false;
+	}
+
+	/** A request to close begins a group of its own. */
+	private @Nullable Request<?> pollOperation() {
+		Request<?> next = this.requests.peek();
+		return (next != null && next.operation != null) ? this.requests.poll() : null;
+	}
+
+	/**
+	 * Memory may be ahead of the disk, so the file is read again.
+	 */
+	private void fail(List<Request<?>> group, StoreException failure) {
+		abandonFile();
+		group.forEach((request) -> request.fail(failure));
+	}
+
+	private StoreFile open() throws IOException {
+		StoreFile open = this.file;
+		if (open == null) {
+			StoreLock acquired = this.directoryLock.tryAcquire().orThrow(this.failures);
+			this.locked = true;
+			try {
+				acquired.sign(this.owner);
+				open = StoreFile.open(this.directory, this.failures);
+			}
+			catch (IOException | RuntimeException | Error ex) {
+				releaseLock();
+				throw ex;
+			}
+			this.file = open;
+		}
+		return open;
+	}
+
+	/**
+	 * Compacts the file when most of it is garbage. Failing to do so is not a failure of
+	 * the store.
+	 */
+	private void compactIfWorthwhile() {
+		StoreFile open = this.file;
+		if (open == null || open.length() < this.compactAt || open.length() < 2 * open.index().liveBytes()) {
+			return;
+		}
+		try {
+			this.file = open.compact(this.directory);
+			this.compactAt = COMPACT_FROM;
+		}
+		catch (IOException | RuntimeException | Error ex) {
+			this.compactAt = 2 * open.length();
+			logger.warn("The store {} could not be compacted and keeps growing. Check that its disk has room for a "
+					+ "copy of it", this.directory, ex);
+			// Reopening finds out whether the new file has replaced the old one.
+			abandonFile();
+		}
+	}
+
+	private void abandonFile() {
+		if (this.file != null) {
+			this.file.abandon();
+			this.file = null;
+		}
+		releaseLock();
+	}
+
+	private void closeFile() {
+		try {
+			if (this.file != null) {
+				this.file.close();
+				this.file = null;
+			}
+		}
+		catch (IOException ex) {
+			logger.warn("The store {} could not be closed properly. Nothing is lost", this.directory, ex);
+		}
+		finally {
+			releaseLock();
+		}
+	}
+
+	private void releaseLock() {
+		if (this.locked) {
+			this.locked = false;
+			this.directoryLock.release();
+		}
+	}
+
+	/**
+	 * An operation and its result. Without an operation, it asks to close the file.
+	 */
+	private static final class Request<T extends @Nullable Object> {
+
+		private final @Nullable Function<StoreTransaction, T> operation;
+
+		private final CompletableFuture<T> result = new CompletableFuture<>();
+
+		private @Nullable Runnable completion;
+
+		private boolean sawDamage;
+
+		/** Whether the thread ends after it. */
+		private final boolean last;
+
+		Request(@Nullable Function<StoreTransaction, T> operation, boolean last) {
+			this.operation = operation;
+			this.last = last;
+		}
+
+		/**
+		 * Runs the operation.
+		 * @return how many bytes it adds to the batch
+		 */
+		long run(StoreFile file) {
+			if (this.operation == null) {
+				return 0;
+			}
+			StoreTransaction transaction = new StoreTransaction(file.index());
+			try {
+				T value = this.operation.apply(transaction);
+				this.completion = () -> this.result.complete(value);
+			}
+			catch (RuntimeException | Error ex) {
+				// Its own failure, which does not affect the rest of the group.
+				this.completion = () -> this.result.completeExceptionally(ex);
+				this.sawDamage = isDamage(ex);
+				return 0;
+			}
+			file.apply(transaction.changes());
+			return transaction.changes()
+				.stream()
+				.mapToLong((change) -> (change.value() != null) ? change.value().length + 64L : 64L)
+				.sum();
+		}
+
+		private static boolean isDamage(Throwable ex) {
+			return ex instanceof StoreException failure && (failure.getKind() == StoreException.Kind.CORRUPT
+					|| failure.getKind() == StoreException.Kind.IO);
+		}
+
+		void complete() {
+			if (this.completion != null) {
+				this.completion.run();
+			}
+			else {
+				this.result.cancel(false);
+			}
+		}
+
+		void fail(StoreException failure) {
+			this.result.completeExceptionally(failure);
+		}
+
+	}
+
+}
