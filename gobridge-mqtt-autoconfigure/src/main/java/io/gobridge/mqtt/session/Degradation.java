@@ -86,7 +86,10 @@ public record Degradation(Reason reason, String subject, String problem, String 
 		HOLD_LIMIT,
 
 		/** QoS 0 messages are dropped, because the inbox is too full or too slow. */
-		INBOX_DROPPING;
+		INBOX_DROPPING,
+
+		/** A standby could not take the store directory over. */
+		TAKEOVER_FAILED;
 
 		/**
 		 * The value of the {@code reason} tag of the meter.

@@ -8,7 +8,9 @@ public enum SessionState {
 	/** Not started, or stopped. */
 	STOPPED,
 
-	/** Waiting to become the leader; exclusive sessions only. */
+	/**
+	 * Waiting to become the leader of an exclusive session, or for the store directory.
+	 */
 	STANDBY,
 
 	/** Connecting for the first time since it was started. */

@@ -38,6 +38,11 @@ public record ClientIdentifier(String session, @Nullable String applicationName)
 		};
 	}
 
+	/** Whether the next process of the same instance may have another identifier. */
+	public static boolean varies(ConnectionProperties properties) {
+		return !properties.getSession().getMode().isDurable() && properties.getClientIdSuffix() != ClientIdSuffix.NONE;
+	}
+
 	private String base(ConnectionProperties properties) {
 		if (properties.getClientId() != null) {
 			return properties.getClientId();

@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
  * Lets a session connect when it may: at once or, if it is exclusive, while this instance
  * is elected. When leadership is given up, the session ends as in a stop: first the
  * handlers, then the connection, and only then may another instance win. When leadership
- * is lost, the connection is cut first.
+ * is lost, the connection is cut first. Before all that, a session may have to stand by
+ * for the takeover of its store directory.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class Candidacy implements Election.Candidate {
@@ -51,6 +52,9 @@ final class Candidacy implements Election.Candidate {
 
 	private boolean stopping;
 
+	/** Of the current start, until it has completed. */
+	private @Nullable CompletableFuture<Void> takeover;
+
 	private volatile boolean answered;
 
 	private SessionLoop.Cancellable listening = () -> {
@@ -69,19 +73,54 @@ final class Candidacy implements Election.Candidate {
 		this.status = status;
 	}
 
-	void start() {
+	/**
+	 * Starts the session.
+	 * @param takeover completes when the stores are open, or fails with the reason
+	 */
+	void start(CompletableFuture<Void> takeover) {
 		this.stopping = false;
 		this.elected = false;
 		this.leaving = new ArrayList<>();
+		this.takeover = null;
+		if (takeover.isDone() && !takeover.isCompletedExceptionally()) {
+			stand();
+			return;
+		}
+		this.takeover = takeover;
+		stayDisconnected();
+		this.status.awaitingTakeover();
+		takeover.whenComplete((none, failure) -> this.loop.execute(() -> takenOver(takeover, failure)));
+	}
+
+	private void takenOver(CompletableFuture<Void> takeover, @Nullable Throwable failure) {
+		if (this.stopping || takeover != this.takeover) {
+			return;
+		}
+		if (failure == null) {
+			this.takeover = null;
+			stand();
+			return;
+		}
+		String problem = (failure.getMessage() != null) ? failure.getMessage() : failure.toString();
+		this.status.failed(problem);
+		this.handle.degradations()
+			.begin(Degradation.Reason.TAKEOVER_FAILED, "", "the store directory was not taken over", problem);
+	}
+
+	private void stayDisconnected() {
+		this.cycle.stopDialling(() -> {
+		}, true);
+		// There is one only if the previous stop was abandoned halfway.
+		this.cycle.cut();
+	}
+
+	private void stand() {
 		Election election = this.handle.election();
 		if (election == null) {
 			this.cycle.start(true);
 			return;
 		}
-		this.cycle.stopDialling(() -> {
-		}, true);
-		// There is one only if the previous stop was abandoned halfway.
-		this.cycle.cut();
+		stayDisconnected();
 		this.status.standingBy();
 		election.begin(this);
 		listen();
@@ -220,6 +259,7 @@ final class Candidacy implements Election.Candidate {
 
 	void stop(GracefulStop stop) {
 		this.stopping = true;
+		this.handle.degradations().end(Degradation.Reason.TAKEOVER_FAILED, "");
 		stop.begin();
 	}
 
@@ -228,7 +268,7 @@ final class Candidacy implements Election.Candidate {
 	 */
 	void end(Runnable then) {
 		Election election = this.handle.election();
-		if (election == null) {
+		if (election == null || this.takeover != null) {
 			then.run();
 			return;
 		}

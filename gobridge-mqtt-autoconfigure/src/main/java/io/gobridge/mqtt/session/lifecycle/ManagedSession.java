@@ -272,6 +272,14 @@ public final class ManagedSession implements MqttSession {
 	 * @throws IllegalStateException while the session is being stopped
 	 */
 	public void begin() {
+		begin(CompletableFuture.completedFuture(null));
+	}
+
+	/**
+	 * Like {@link #begin()}, but stands by until the store directory is taken over.
+	 * @param takeover completes then; its failure is that of the session
+	 */
+	public void begin(CompletableFuture<Void> takeover) {
 		this.lifeLock.lock();
 		try {
 			if (this.life == Life.STOPPING) {
@@ -287,7 +295,7 @@ public final class ManagedSession implements MqttSession {
 			this.requests.open();
 			// Within the lock, or a stop that follows at once could reach the session
 			// thread before the start that it ends.
-			this.loop.execute(this.candidacy::start);
+			this.loop.execute(() -> this.candidacy.start(takeover));
 		}
 		finally {
 			this.lifeLock.unlock();

@@ -317,6 +317,19 @@ final class SessionStatus {
 		}
 	}
 
+	/** Another process uses the store directory. A fail-fast start does not wait. */
+	void awaitingTakeover() {
+		disconnectTo(SessionState.STANDBY);
+		this.callbacks.publish(new MqttSessionStandbyEvent(this.session, this.name));
+		this.requests.completeFirstConnection();
+	}
+
+	/** Only a stop ends this state. */
+	void failed(String error) {
+		recordError(error);
+		disconnectTo(SessionState.FAILED);
+	}
+
 	/** A connection has ended because the session stops, or another instance uses it. */
 	void closed(Disconnection reason) {
 		disconnectTo(this.machine.state());
