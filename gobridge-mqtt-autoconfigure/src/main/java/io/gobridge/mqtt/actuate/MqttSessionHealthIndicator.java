@@ -9,6 +9,8 @@ import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.MigrationRequired;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSnapshot;
+import io.gobridge.mqtt.session.SessionState;
+import io.gobridge.mqtt.store.StoreException;
 
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
@@ -54,6 +56,10 @@ public final class MqttSessionHealthIndicator implements HealthIndicator {
 		}
 		if (snapshot.mode() == SessionMode.EXCLUSIVE) {
 			health.withDetail("leader", snapshot.isLeader());
+		}
+		StoreException refusal = this.parts.storeRefusal().get();
+		if (refusal != null && snapshot.state() == SessionState.STANDBY) {
+			health.withDetail("standby", refusal.getProblem());
 		}
 		if (snapshot.lastError() != null) {
 			health.withDetail("lastError", snapshot.lastError());

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.actuate;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 import io.gobridge.mqtt.outbox.OutboxStatistics;
 import io.gobridge.mqtt.publish.PublishStatistics;
@@ -17,6 +18,7 @@ import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.SessionSnapshot;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
+import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,10 +34,13 @@ import org.jspecify.annotations.Nullable;
  * @param ledger the recorded subscriptions, or {@code null} for an ephemeral session
  * @param outbox its durable messages, or {@code null} if there is no outbox
  * @param deadLetters how many dead letters there are, or {@code null} if none are kept
+ * @param storeRefusal why a standby cannot use its store directory; gives {@code null} if
+ * it is no standby
  */
 public record MqttSessionParts(ManagedSession session, Router router, FilterReconciler reconciler,
 		PublishStatistics publish, RequestStatistics requests, DefaultMqttRouteRegistry registry,
-		@Nullable RecordedHistory ledger, @Nullable OutboxStatistics outbox, @Nullable DeadLetterLevel deadLetters) {
+		@Nullable RecordedHistory ledger, @Nullable OutboxStatistics outbox, @Nullable DeadLetterLevel deadLetters,
+		Supplier<@Nullable StoreException> storeRefusal) {
 
 	String name() {
 		return this.session.name();

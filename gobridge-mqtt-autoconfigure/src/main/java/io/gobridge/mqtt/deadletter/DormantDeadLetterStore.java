@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.gobridge.mqtt.store.StoreException;
@@ -15,8 +16,11 @@ import org.jspecify.annotations.Nullable;
  * Dead letters in an embedded store that is not needed for anything else. Until there is
  * a dead letter, there is no directory either, and looking for dead letters does not
  * create one. A store that another process has open contains none of ours.
+ *
+ * @param standingBy whether it does contain ours, since we wait to take it over
  */
-public record DormantDeadLetterStore(DeadLetterStore store, Path directory) implements DeadLetterStore {
+public record DormantDeadLetterStore(DeadLetterStore store, Path directory,
+		BooleanSupplier standingBy) implements DeadLetterStore {
 
 	@Override
 	public CompletableFuture<Void> write(DeadLetter deadLetter) {
@@ -71,7 +75,7 @@ public record DormantDeadLetterStore(DeadLetterStore store, Path directory) impl
 			return operation.get();
 		}
 		catch (StoreException ex) {
-			if (ex.getKind() == StoreException.Kind.IN_USE) {
+			if (ex.getKind() == StoreException.Kind.IN_USE && !this.standingBy.getAsBoolean()) {
 				return nothing;
 			}
 			throw ex;

@@ -35,7 +35,9 @@ public final class OldestArrival {
 	private static Optional<Instant> of(SessionEngine engine) {
 		boolean unopened = engine.router().inbox() == null
 				&& Inbox.hasSegments(engine.settings().stores().inbox(engine.session().name()));
-		return unopened ? Optional.of(UNKNOWN) : engine.router().oldestArrival();
+		// The active instance may have a backlog, which needs its keys.
+		boolean standby = engine.isStandingBy() || engine.storeRefusal() != null;
+		return (unopened || standby) ? Optional.of(UNKNOWN) : engine.router().oldestArrival();
 	}
 
 }

@@ -60,6 +60,12 @@ final class RequestReplies implements ReplySubscription, ReplyIntake {
 	/** Called at each start, which has a new planner. */
 	void subscribeThrough(RoutePlanner planner) {
 		this.planner = planner;
+		// For requests that were sent while the session stood by.
+		this.loop.execute(() -> {
+			if (this.wanted != null) {
+				want(this.wanted);
+			}
+		});
 	}
 
 	/** Called before any session starts. */

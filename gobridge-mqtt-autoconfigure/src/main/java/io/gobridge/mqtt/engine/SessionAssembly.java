@@ -3,6 +3,7 @@ package io.gobridge.mqtt.engine;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Supplier;
 
 import io.gobridge.mqtt.actuate.DeadLetterLevel;
 import io.gobridge.mqtt.actuate.MqttSessionParts;
@@ -46,6 +47,7 @@ import io.gobridge.mqtt.session.event.MqttDeadLetteredEvent;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.gobridge.mqtt.session.lifecycle.RecoveryReconnect;
 import io.gobridge.mqtt.session.lifecycle.SessionHandle;
+import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.transport.PahoBrokerConnector;
 import org.jspecify.annotations.Nullable;
 
@@ -98,7 +100,8 @@ final class SessionAssembly {
 
 	final SessionHandle handle;
 
-	SessionAssembly(EngineSettings settings, SessionStore store, @Nullable Election election, EnginePorts ports) {
+	SessionAssembly(EngineSettings settings, SessionStore store, @Nullable Election election, EnginePorts ports,
+			Supplier<@Nullable StoreException> storeRefusal) {
 		String name = settings.session().name();
 		PacketIdentifiers identifiers = new PacketIdentifiers();
 		this.settings = settings;
@@ -140,8 +143,12 @@ final class SessionAssembly {
 				this.messages.sendingAfter(this.reconciler), CLOCK, this.loop, ports.events(), this.callers);
 		limitRoutes(name);
 		this.parts = new MqttSessionParts(this.session, this.router, this.reconciler, this.template.statistics(),
-				this.template.requestStatistics(), this.registry, this.history, this.outbox, (this.deadLetters != null)
-						? new DeadLetterLevel(this.deadLetters, this.session::isRunning, this.callers, CLOCK) : null);
+				this.template.requestStatistics(), this.registry, this.history, this.outbox,
+				(this.deadLetters != null)
+						? new DeadLetterLevel(this.deadLetters,
+								() -> this.session.isRunning() && storeRefusal.get() == null, this.callers, CLOCK)
+						: null,
+				storeRefusal);
 	}
 
 	private @Nullable DurableOutbox createOutbox(String name) {

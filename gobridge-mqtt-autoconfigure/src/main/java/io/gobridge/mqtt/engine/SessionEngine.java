@@ -23,6 +23,9 @@ import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.gobridge.mqtt.store.ContainerLayer;
+import io.gobridge.mqtt.store.StoreDirectory;
+import io.gobridge.mqtt.store.StoreException;
+import io.gobridge.mqtt.store.StoreOwner;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,15 +52,55 @@ public final class SessionEngine implements AutoCloseable {
 
 	private volatile boolean applicationReady;
 
+	private volatile @Nullable StoreOwner owner;
+
+	/** Only if its directory is waited for. */
+	private volatile @Nullable Takeover takeover;
+
+	/** From a start in standby until the stores are open, or the stop. */
+	private volatile boolean standingBy;
+
+	/** From the opening of its stores until they are closed again. */
+	private volatile boolean open;
+
 	/**
 	 * Assembles an engine.
 	 * @param election decides who uses an exclusive session; {@code null} for others
 	 */
 	public SessionEngine(EngineSettings settings, SessionStore store, @Nullable Election election, EnginePorts ports) {
 		this.name = settings.session().name();
-		this.assembly = new SessionAssembly(settings, store, election, ports);
+		this.assembly = new SessionAssembly(settings, store, election, ports, this::storeRefusal);
 		this.inboxLoss = new InboxLossCheck(this.assembly);
 		this.assembly.session.controlledBy(new SessionSwitch(this, this.assembly.callers));
+	}
+
+	/** Called before the start, for a session that is configured. */
+	void join(StoreOwner owner, @Nullable Takeover takeover) {
+		this.owner = owner;
+		this.takeover = takeover;
+	}
+
+	/** The takeover of its directory, or {@code null} if that is never waited for. */
+	public @Nullable Takeover takeover() {
+		return this.takeover;
+	}
+
+	/** Why its store directory cannot be used yet, or {@code null}. */
+	public @Nullable StoreException storeRefusal() {
+		Takeover takeover = this.takeover;
+		return (takeover != null) ? takeover.refusal() : null;
+	}
+
+	SessionStore store() {
+		return this.assembly.store;
+	}
+
+	boolean isOpen() {
+		return this.open;
+	}
+
+	boolean isStandingBy() {
+		return this.standingBy;
 	}
 
 	RequestReplies replies() {
@@ -90,7 +133,7 @@ public final class SessionEngine implements AutoCloseable {
 	 * Whether it was started and messages may arrive, including those for paused routes.
 	 */
 	public boolean isConsuming() {
-		return this.planner != null
+		return (this.planner != null || this.standingBy)
 				&& (!settings().declared().isEmpty() || !this.assembly.registry.routes(this.name).isEmpty());
 	}
 
@@ -161,7 +204,8 @@ public final class SessionEngine implements AutoCloseable {
 	}
 
 	/**
-	 * Opens the store, activates the routes, then dials.
+	 * Opens the store, activates the routes, then dials. With a {@link Takeover}, all
+	 * that waits while the directory is in use, and the session stands by.
 	 * @throws io.gobridge.mqtt.store.StoreException if a durable session cannot open its
 	 * embedded store, or a session its inbox
 	 * @throws io.gobridge.mqtt.transport.CustomizerFailedException if a customizer of the
@@ -177,6 +221,54 @@ public final class SessionEngine implements AutoCloseable {
 			// Only its handlers were stopped.
 			await(stop());
 		}
+		Takeover takeover = this.takeover;
+		if (takeover != null) {
+			takeover.start(this);
+		}
+		else {
+			startNow();
+		}
+	}
+
+	void startNow() {
+		try {
+			open();
+			activateRoutes();
+			session().begin();
+		}
+		catch (RuntimeException ex) {
+			undoStart();
+			throw ex;
+		}
+		finally {
+			releaseDurableWrites();
+		}
+	}
+
+	/** Starts without stores, routes or a connection. */
+	void standBy(CompletableFuture<Void> takenOver) {
+		this.standingBy = true;
+		holdDurableWrites();
+		openPublishing();
+		session().begin(takenOver);
+	}
+
+	/** Durable publishes wait for the embedded outbox. */
+	void holdDurableWrites() {
+		if (this.assembly.outbox != null && settings().outbox().isEmbedded()) {
+			this.assembly.outbox.holdWrites();
+		}
+	}
+
+	/** The store takes the durable publishes that have waited, or refuses them. */
+	void releaseDurableWrites() {
+		if (this.assembly.outbox != null) {
+			this.assembly.outbox.releaseWrites();
+		}
+	}
+
+	/** Opens the stores and the inbox. No handler runs yet. */
+	void open() {
 		this.assembly.store.open();
 		warnIfDeadLettersAreDropped();
 		if (this.assembly.history != null) {
@@ -184,19 +276,31 @@ public final class SessionEngine implements AutoCloseable {
 		}
 		this.assembly.recovery.started();
 		openPublishing();
-		try {
-			startRouter();
-			plan();
-			if (this.applicationReady) {
-				reconciler().applicationReady();
-			}
-			session().begin();
+		startRouter();
+		this.open = true;
+	}
+
+	void activateRoutes() {
+		plan();
+		this.standingBy = false;
+		if (this.applicationReady) {
+			reconciler().applicationReady();
 		}
-		catch (RuntimeException ex) {
-			this.assembly.registry.detach(this.name);
-			await(router().closeInbox());
-			this.inboxLoss.stopped();
-			throw ex;
+	}
+
+	/** Closes what a start that failed has opened. */
+	void undoStart() {
+		this.assembly.registry.detach(this.name);
+		await(router().closeInbox());
+		this.inboxLoss.stopped();
+		this.open = false;
+	}
+
+	/** Waits for a takeover that is under way, and takes no part in a later one. */
+	private void withdraw() {
+		Takeover takeover = this.takeover;
+		if (takeover != null) {
+			takeover.withdraw(this);
 		}
 	}
 
@@ -209,6 +313,10 @@ public final class SessionEngine implements AutoCloseable {
 		await(router().closeInbox());
 		Path inbox = settings().stores().inbox(this.name);
 		this.inboxLoss.start(() -> router().start(inbox, this.assembly.inboxThread));
+		StoreOwner owner = this.owner;
+		if (owner != null && router().inbox() != null) {
+			StoreDirectory.sign(inbox, owner);
+		}
 		if (settings().router().inbox().enabled()) {
 			ContainerLayer.warnIfItHoldsInbox(inbox);
 		}
@@ -251,6 +359,7 @@ public final class SessionEngine implements AutoCloseable {
 	 * @return completes when there is no handler left to wait for
 	 */
 	CompletableFuture<Void> quiesce() {
+		withdraw();
 		CompletableFuture<Void> handled = new CompletableFuture<>();
 		this.assembly.registry.detach(this.name);
 		session().quiesce(() -> handled.complete(null));
@@ -262,11 +371,14 @@ public final class SessionEngine implements AutoCloseable {
 	 * @return completes when the session has stopped
 	 */
 	public CompletableFuture<Void> stop() {
+		withdraw();
 		CompletableFuture<Void> stopped = new CompletableFuture<>();
 		this.assembly.registry.detach(this.name);
 		session().stop(() -> {
 			// Also for a session that was never started.
 			this.assembly.replies.requests().stop();
+			releaseDurableWrites();
+			this.standingBy = false;
 			reconciler().stopped();
 			RoutePlanner planner = this.planner;
 			if (planner != null) {
@@ -282,6 +394,7 @@ public final class SessionEngine implements AutoCloseable {
 										+ "for {} s. The next start may repeat finished work. Check the volume",
 								this.name, INBOX_CLOSE_SECONDS);
 					}
+					this.open = false;
 					stopped.complete(null);
 				});
 		});

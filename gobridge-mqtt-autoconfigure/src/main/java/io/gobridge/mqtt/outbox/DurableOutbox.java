@@ -61,6 +61,8 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 
 	private final WriteBuffer writeBuffer;
 
+	private final HeldWrites held;
+
 	private final SessionLoop loop;
 
 	private final SessionClock clock;
@@ -98,6 +100,7 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 		this.session = session;
 		this.counts = new OutboxCounts(session, new LogLimit(clock, loop::schedule));
 		this.writeBuffer = new WriteBuffer(settings.bufferMemory());
+		this.held = new HeldWrites(session, outbox, loop, clock);
 		this.outbox = outbox;
 		this.settings = settings;
 		this.messages = messages;
@@ -125,8 +128,11 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 		String id = this.instance + "-" + Long.toHexString(this.number.incrementAndGet());
 		OutboundPublish traced = result.traced(publish);
 		Duration maxWait = (timeout != null) ? timeout : this.settings.timeout();
-		WaitingCallers.Caller caller = this.callers.add(id, traced, result, maxWait, !this.outbox.storesOnCaller());
-		CompletableFuture<Void> storing = store(new OutboxRecord(id, this.clock.now(), traced), result, maxWait);
+		// A held write has its own timeout, after which it is certain that it is not
+		// sent.
+		boolean timed = !this.outbox.storesOnCaller() && !this.held.isHolding();
+		WaitingCallers.Caller caller = this.callers.add(id, traced, result, maxWait, timed);
+		CompletableFuture<Void> storing = store(new OutboxRecord(id, this.clock.now(), traced), caller, maxWait);
 		// The callback may live until a commit, and must not retain the payload.
 		String topic = publish.topic();
 		boolean atOnce = storing.isDone();
@@ -160,11 +166,11 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 		}
 	}
 
-	private CompletableFuture<Void> store(OutboxRecord record, DurableResult result, Duration maxWait) {
+	private CompletableFuture<Void> store(OutboxRecord record, WaitingCallers.Caller caller, Duration maxWait) {
 		if (this.outbox.storesOnCaller()) {
 			return this.outbox.store(record);
 		}
-		long bytes = WRITE_BYTES + record.publish().memorySize() + result.contextSize();
+		long bytes = WRITE_BYTES + record.publish().memorySize() + caller.result.contextSize();
 		boolean rejects = this.settings.onOverflow() == OverflowPolicy.REJECT;
 		if (!this.writeBuffer.reserve(bytes, (!rejects && this.messages.mayWait()) ? maxWait : Duration.ZERO)) {
 			return CompletableFuture.failedFuture(MqttPublishException.of(rejects ? Kind.BUFFER_FULL : Kind.NOT_STORED,
@@ -173,7 +179,18 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 							+ SessionSettings.prefix(this.session) + "publish.buffer-memory",
 					false, null));
 		}
-		return this.outbox.store(record).whenComplete((none, thrown) -> this.writeBuffer.release(bytes));
+		return this.held.store(record, caller.deadline, () -> this.callers.enableTimeout(caller))
+			.whenComplete((none, thrown) -> this.writeBuffer.release(bytes));
+	}
+
+	/** Lets messages wait within their timeout, since the store is not ours yet. */
+	public void holdWrites() {
+		this.held.hold();
+	}
+
+	/** Gives the messages that have waited to the store, in order. */
+	public void releaseWrites() {
+		this.held.release();
 	}
 
 	private @Nullable MqttPublishException refusal(OutboundPublish publish) {

@@ -99,6 +99,9 @@ final class WaitingCallers {
 	 * nobody, and hide the store's own failure.
 	 */
 	void enableTimeout(Caller caller) {
+		if (caller.timed) {
+			return;
+		}
 		this.lock.lock();
 		try {
 			caller.timed = true;
@@ -262,9 +265,9 @@ final class WaitingCallers {
 
 		private final long since;
 
-		private final long deadline;
+		final long deadline;
 
-		private boolean timed;
+		private volatile boolean timed;
 
 		private boolean keepsContext;
 

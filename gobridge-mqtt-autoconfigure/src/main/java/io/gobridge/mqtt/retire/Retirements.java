@@ -10,6 +10,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.Mutex;
@@ -32,6 +33,8 @@ public final class Retirements implements SmartLifecycle {
 
 	private static final int AT_A_TIME = 4;
 
+	private static final Duration STANDBY_CHECK = Duration.ofSeconds(1);
+
 	private static final Duration MAX_DELAY = Duration.ofHours(1);
 
 	private final boolean autoStartup;
@@ -43,6 +46,8 @@ public final class Retirements implements SmartLifecycle {
 	private final BiFunction<String, Boolean, Retirement> used;
 
 	private final Function<String, StoredWork> storedWork;
+
+	private volatile Predicate<String> standingBy = (session) -> false;
 
 	private final Mutex lock = new Mutex();
 
@@ -70,6 +75,15 @@ public final class Retirements implements SmartLifecycle {
 		this.used = used;
 		this.storedWork = storedWork;
 		configured.forEach((retirement) -> this.turns.add(new Turn(retirement, null)));
+	}
+
+	/**
+	 * Postpones retirements while the session that they belong to has not taken over its
+	 * store directory: the active instance may still use what is to be ended.
+	 * @param standingBy tells that by the name of the session
+	 */
+	public void postponeWhile(Predicate<String> standingBy) {
+		this.standingBy = standingBy;
 	}
 
 	/**
@@ -263,6 +277,10 @@ public final class Retirements implements SmartLifecycle {
 			if (this.used != null && this.used.isRunning()) {
 				logger.warn("Session '{}' was started again, so it is not ended", this.used.name());
 				Retirements.this.turns.remove(this);
+				return false;
+			}
+			if (Retirements.this.standingBy.test(this.retirement.status().session())) {
+				schedule(STANDBY_CHECK);
 				return false;
 			}
 			boolean first = !this.running;

@@ -1,12 +1,17 @@
 package io.gobridge.mqtt.autoconfigure.stores;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
@@ -22,8 +27,10 @@ import io.gobridge.mqtt.engine.LedgerStorage;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.engine.OutboxChoice;
 import io.gobridge.mqtt.engine.RetryChoice;
+import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionStore;
 import io.gobridge.mqtt.engine.StoreSettings;
+import io.gobridge.mqtt.engine.Takeover;
 import io.gobridge.mqtt.engine.inventory.StoreAssignment;
 import io.gobridge.mqtt.ledger.ClusterLedger;
 import io.gobridge.mqtt.ledger.EmbeddedSubscriptionLedger;
@@ -36,6 +43,7 @@ import io.gobridge.mqtt.router.support.RetryLater;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.store.StoreOwner;
 import io.gobridge.mqtt.store.StoreThreads;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +59,8 @@ public final class SessionStores implements AutoCloseable {
 
 	private final ReentrantLock lock = new ReentrantLock();
 
-	private final List<EmbeddedStores.Use> uses = new ArrayList<>();
+	/** By canonical directory. */
+	private final Map<Path, EmbeddedStores.Use> uses = new LinkedHashMap<>();
 
 	/** By location, so that a store shared by several sessions is listed once. */
 	private final Map<String, DeadLetterStore> deadLetters = new LinkedHashMap<>();
@@ -80,6 +89,28 @@ public final class SessionStores implements AutoCloseable {
 			StoreAssignment assignment = new Selection(settings).assign();
 			this.assignments.add(assignment);
 			return assignment.store();
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	/**
+	 * Tells the sessions which of them share a directory, and starts opening the stores
+	 * of those that start with the context.
+	 * @param owners whose directory it is, given the sessions that share it
+	 */
+	public void share(Collection<SessionEngine> engines, Predicate<SessionEngine> automatic,
+			Function<List<SessionEngine>, StoreOwner> owners) {
+		Map<Path, List<SessionEngine>> byDirectory = new LinkedHashMap<>();
+		for (SessionEngine engine : engines) {
+			Path directory = EmbeddedStores.canonical(engine.settings().stores().path());
+			byDirectory.computeIfAbsent(directory, (path) -> new ArrayList<>()).add(engine);
+		}
+		this.lock.lock();
+		try {
+			byDirectory.forEach((path, sessions) -> Takeover.arrange(Objects.requireNonNull(this.uses.get(path)),
+					owners.apply(sessions), sessions, automatic));
 		}
 		finally {
 			this.lock.unlock();
@@ -129,7 +160,7 @@ public final class SessionStores implements AutoCloseable {
 		}
 		this.lock.lock();
 		try {
-			this.uses.forEach(EmbeddedStores.Use::close);
+			this.uses.values().forEach(EmbeddedStores.Use::close);
 		}
 		finally {
 			this.lock.unlock();
@@ -196,8 +227,8 @@ public final class SessionStores implements AutoCloseable {
 			this.deadLetterBean = (beans != null && this.stores.deadLetters().isStore()) ? beans.deadLetters(configured)
 					: null;
 			this.ledgerBean = (beans != null && this.durable) ? beans.ledger(configured) : null;
-			this.directory = EmbeddedStores.use(this.stores.path(), this.prefix);
-			SessionStores.this.uses.add(this.directory);
+			this.directory = SessionStores.this.uses.computeIfAbsent(EmbeddedStores.canonical(this.stores.path()),
+					(path) -> EmbeddedStores.use(path, this.prefix));
 		}
 
 		StoreAssignment assign() {
@@ -278,7 +309,10 @@ public final class SessionStores implements AutoCloseable {
 			DeadLetterStore store = new EmbeddedDeadLetterStore(this.directory.store(), this.stores.maxDeadLetters(),
 					this.prefix);
 			if (!needsEmbedded()) {
-				store = new DormantDeadLetterStore(store, this.directory.path());
+				boolean primary = this.deadLetterBean == null
+						&& this.stores.deadLetters() == DeadLetterStorage.EMBEDDED;
+				store = new DormantDeadLetterStore(store, this.directory.path(),
+						() -> primary && this.directory.store().isRefusing());
 			}
 			SessionStores.this.deadLetters.putIfAbsent("embedded:" + this.directory.path(), store);
 			return store;

@@ -102,6 +102,11 @@ final class EmbeddedRecordStore implements RecordStore {
 	}
 
 	@Override
+	public boolean isAwaited() {
+		return this.use.store().isRefusing();
+	}
+
+	@Override
 	public String toString() {
 		return "embedded store " + this.use.path();
 	}

@@ -58,4 +58,9 @@ public interface RecordStore {
 		return false;
 	}
 
+	/** Whether this instance has yet to take it over from another one. */
+	default boolean isAwaited() {
+		return false;
+	}
+
 }

@@ -49,6 +49,10 @@ public final class StoreImporter {
 	public void importFrom(List<String> names) {
 		try {
 			for (RecordStore source : this.inventory.stores()) {
+				if (source.isAwaited()) {
+					// The directory of other sessions. It is reported after its takeover.
+					continue;
+				}
 				this.inventory.unclaimedHistories(source).forEach((history) -> moveHistory(source, history));
 				for (RecordGroup group : this.inventory.unclaimed(source)) {
 					if (names.contains(group.name()) && this.inventory.accepts(this.session, group.type())) {

@@ -67,11 +67,12 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 	private void report() {
 		List<BooleanSupplier> checks = new ArrayList<>();
 		for (RecordStore store : this.inventory.stores()) {
-			checks.add(once(() -> this.inventory.unclaimed(store)
-				.stream()
-				.collect(Collectors.groupingBy(RecordGroup::name, TreeMap::new, Collectors.toList()))
-				.forEach((name, groups) -> reportMessages(store, name, groups))));
-			checks.add(once(() -> reportHistories(store)));
+			checks.add(once(store,
+					() -> this.inventory.unclaimed(store)
+						.stream()
+						.collect(Collectors.groupingBy(RecordGroup::name, TreeMap::new, Collectors.toList()))
+						.forEach((name, groups) -> reportMessages(store, name, groups))));
+			checks.add(once(store, () -> reportHistories(store)));
 			if (this.inventory.isShared(store)) {
 				AbandonedSessionDetector detector = new AbandonedSessionDetector(this.inventory, store);
 				checks.add(() -> detector.check(SessionClock.SYSTEM.now()));
@@ -88,8 +89,11 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 		}
 	}
 
-	private static BooleanSupplier once(Runnable check) {
+	private static BooleanSupplier once(RecordStore store, Runnable check) {
 		return () -> {
+			if (store.isAwaited()) {
+				return false;
+			}
 			check.run();
 			return true;
 		};
