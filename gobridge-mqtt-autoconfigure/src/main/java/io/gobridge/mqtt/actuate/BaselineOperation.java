@@ -33,6 +33,10 @@ record BaselineOperation(MqttSessionParts parts) {
 			+ "with WebFlux or Jersey, that array as a string, as in {\"filters\": \"[\\\"a/#\\\"]\"}";
 
 	WebEndpointResponse<Object> run(String filters) {
+		return Responses.withStore(this.parts, () -> perform(filters));
+	}
+
+	private WebEndpointResponse<Object> perform(String filters) {
 		List<TopicFilter> baseline;
 		try {
 			baseline = parse(filters).stream().map(TopicFilter::of).distinct().toList();

@@ -22,6 +22,10 @@ record DeadLetterBacklogOperation(MqttSessionParts parts, String route) {
 	private static final Logger logger = LoggerFactory.getLogger(DeadLetterBacklogOperation.class);
 
 	WebEndpointResponse<Object> run(boolean routeExists) {
+		return Responses.withStore(this.parts, () -> perform(routeExists));
+	}
+
+	private WebEndpointResponse<Object> perform(boolean routeExists) {
 		InboxSnapshot inbox = this.parts.router().inbox();
 		RouteBacklog backlog = (inbox != null) ? inbox.routes().get(this.route) : null;
 		if (routeExists && (backlog == null || !backlog.missing())) {

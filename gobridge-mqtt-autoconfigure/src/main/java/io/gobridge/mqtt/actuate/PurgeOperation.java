@@ -28,6 +28,10 @@ record PurgeOperation(MqttSessionParts parts, Retirements retirements) {
 	private static final Logger logger = LoggerFactory.getLogger(PurgeOperation.class);
 
 	WebEndpointResponse<Object> run(@Nullable String confirm, @Nullable String broker, boolean discard) {
+		return Responses.withStore(this.parts, () -> perform(confirm, broker, discard));
+	}
+
+	private WebEndpointResponse<Object> perform(@Nullable String confirm, @Nullable String broker, boolean discard) {
 		String session = this.parts.name();
 		SessionSettings settings = this.parts.session().settings();
 		String here = BrokerAddress.shown(settings.addresses().get(0));

@@ -1,7 +1,9 @@
 package io.gobridge.mqtt.actuate;
 
 import java.util.Map;
+import java.util.function.Supplier;
 
+import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
@@ -32,6 +34,13 @@ final class Responses {
 
 	static WebEndpointResponse<Object> unavailable(@Nullable String message) {
 		return message(WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE, message);
+	}
+
+	/** Runs an operation that needs the store directory, which a standby lacks. */
+	static WebEndpointResponse<Object> withStore(MqttSessionParts parts,
+			Supplier<WebEndpointResponse<Object>> operation) {
+		StoreException refusal = parts.storeRefusal().get();
+		return (refusal != null) ? unavailable(refusal.getMessage()) : operation.get();
 	}
 
 	private static WebEndpointResponse<Object> message(int status, @Nullable String message) {

@@ -178,7 +178,6 @@ public final class GoBridgeMqttAutoConfiguration {
 			SessionStore store = mqttSessionStores.of(each).decorate(name, outboxDecorator.getIfAvailable());
 			boolean autoStartup = properties.connection(name).isAutoStartup();
 			if (autoStartup) {
-				store.beginToOpen();
 				automatic.add(name);
 			}
 			EnginePorts ports = new EnginePorts(mqttRouteRegistry, mqttPayloadConverters.outbound(), replies::read,
@@ -195,6 +194,8 @@ public final class GoBridgeMqttAutoConfiguration {
 			}
 			engines.put(name, engine);
 		}
+		mqttSessionStores.share(engines.values(), (engine) -> automatic.contains(engine.session().name()),
+				new StoreOwners(properties, environment)::of);
 		return new SessionEngines(engines, automatic);
 	}
 

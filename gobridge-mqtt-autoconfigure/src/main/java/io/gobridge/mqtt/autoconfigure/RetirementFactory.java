@@ -71,9 +71,11 @@ record RetirementFactory(SessionStores stores, List<MqttConnectionOptionsCustomi
 			retirements.add(create(engines.get(session), retired.get(i), key, identities));
 		}
 		Duration begin = this.clock.realTime(EmptyingSettings.grace(engines.get(names.names().get(0)).settings()));
-		return new Retirements(retirements, engines.isAutoStartup(), begin, EmptyingSettings.FIRST_DELAY,
+		Retirements all = new Retirements(retirements, engines.isAutoStartup(), begin, EmptyingSettings.FIRST_DELAY,
 				(session, discard) -> create(engines.get(session), discard),
 				(session) -> engines.get(session).countStoredWork());
+		all.postponeWhile((session) -> engines.get(session).storeRefusal() != null);
+		return all;
 	}
 
 	/**

@@ -1,14 +1,18 @@
 package io.gobridge.mqtt.autoconfigure;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
-import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
 import io.gobridge.mqtt.autoconfigure.stores.DatabaseStores;
 import io.gobridge.mqtt.autoconfigure.stores.SessionStores;
+import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.engine.Takeover;
 import io.gobridge.mqtt.engine.inventory.JdbcRecordStore;
 import io.gobridge.mqtt.engine.inventory.StoreImporter;
 import io.gobridge.mqtt.engine.inventory.StoreInventory;
@@ -26,7 +30,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Imports and reports unclaimed records, after schema migrations have run and before the
- * sessions start.
+ * sessions start. A standby does so when it takes over.
  */
 @Configuration(proxyBeanMethods = false)
 final class StoreInventoryConfiguration {
@@ -57,20 +61,30 @@ final class StoreInventoryConfiguration {
 	@Bean
 	SmartInitializingSingleton mqttStoreImport(StoreInventory mqttStoreInventory,
 			UnclaimedRecordsReporter mqttUnclaimedRecordsReporter, SessionEngines mqttSessionEngines,
-			MqttSessionNames mqttSessionNames, MqttProperties properties, Environment environment) {
-		return () -> {
-			new UnclaimedInboxes(applicationName(environment), mqttSessionEngines.all(),
-					(session) -> properties.connection(session).getStore().getImportFrom())
-				.importOrReport();
-			boolean imported = false;
-			for (String session : mqttSessionNames.names()) {
-				List<String> names = properties.connection(session).getStore().getImportFrom();
-				if (!names.isEmpty()) {
-					new StoreImporter(mqttStoreInventory, session).importFrom(names);
-					imported = true;
+			MqttProperties properties, Environment environment) {
+		Function<String, List<String>> importFrom = (
+				session) -> properties.connection(session).getStore().getImportFrom();
+		Consumer<List<SessionEngine>> importer = (engines) -> {
+			new UnclaimedInboxes(applicationName(environment), engines, importFrom).importOrReport();
+			for (SessionEngine engine : engines) {
+				String session = engine.session().name();
+				if (!importFrom.apply(session).isEmpty()) {
+					new StoreImporter(mqttStoreInventory, session).importFrom(importFrom.apply(session));
 				}
 			}
-			if (imported || mqttSessionEngines.isAutoStartup()) {
+		};
+		return () -> {
+			List<SessionEngine> now = new ArrayList<>();
+			for (SessionEngine engine : mqttSessionEngines.all()) {
+				Takeover takeover = engine.takeover();
+				if (takeover == null || !takeover.defer(importer)) {
+					now.add(engine);
+				}
+			}
+			importer.accept(now);
+			boolean imported = now.stream().anyMatch((engine) -> !importFrom.apply(engine.session().name()).isEmpty());
+			// Otherwise the first connection starts it.
+			if (now.size() == mqttSessionEngines.all().size() && (imported || mqttSessionEngines.isAutoStartup())) {
 				mqttUnclaimedRecordsReporter.start();
 			}
 		};

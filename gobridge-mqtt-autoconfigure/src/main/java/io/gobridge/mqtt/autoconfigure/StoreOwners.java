@@ -1,0 +1,30 @@
+package io.gobridge.mqtt.autoconfigure;
+
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+import io.gobridge.mqtt.autoconfigure.properties.ClientIdentifier;
+import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
+import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.store.StoreOwner;
+
+import org.springframework.core.env.Environment;
+
+/** Works out whom the lock file of a store directory names. */
+record StoreOwners(MqttProperties properties, Environment environment) {
+
+	/** Omits identifiers that the next process could not have as well. */
+	StoreOwner of(List<SessionEngine> sessions) {
+		Set<String> clientIds = new TreeSet<>();
+		for (SessionEngine engine : sessions) {
+			SessionSettings session = engine.settings().session();
+			if (!session.clientId().isEmpty() && !ClientIdentifier.varies(this.properties.connection(session.name()))) {
+				clientIds.add(session.clientId());
+			}
+		}
+		return new StoreOwner(StoreInventoryConfiguration.applicationName(this.environment), clientIds);
+	}
+
+}
