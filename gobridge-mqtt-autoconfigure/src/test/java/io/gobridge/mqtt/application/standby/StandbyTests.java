@@ -1,0 +1,377 @@
+package io.gobridge.mqtt.application.standby;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.gobridge.mqtt.actuate.MqttDeadLettersEndpoint;
+import io.gobridge.mqtt.actuate.MqttEndpoint;
+import io.gobridge.mqtt.actuate.ReconcileJournal;
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.engine.OldestArrival;
+import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.publish.DurablePublish;
+import io.gobridge.mqtt.publish.MqttPublishException;
+import io.gobridge.mqtt.publish.MqttTemplate;
+import io.gobridge.mqtt.publish.PublishOptions;
+import io.gobridge.mqtt.retire.RetirementState;
+import io.gobridge.mqtt.retire.Retirements;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.session.SessionState;
+import io.gobridge.mqtt.store.StoreException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.actuate.endpoint.SecurityContext;
+import org.springframework.boot.actuate.endpoint.Show;
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+import static io.gobridge.mqtt.application.standby.Instance.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** An application with {@code store.on-locked=wait} whose directory is in use. */
+@Timeout(180)
+@EnabledIfMosquitto
+@ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
+class StandbyTests {
+
+	private static final PublishOptions PATIENT = PublishOptions.builder().timeout(Duration.ofMinutes(2)).build();
+
+	private static MosquittoBroker broker;
+
+	private final String id = UUID.randomUUID().toString();
+
+	private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+
+	@TempDir
+	Path store;
+
+	@BeforeAll
+	static void startBroker() {
+		broker = MosquittoBroker.run();
+	}
+
+	@AfterAll
+	static void stopBroker() {
+		broker.close();
+	}
+
+	@AfterEach
+	void close() throws Exception {
+		for (AutoCloseable resource : this.resources) {
+			resource.close();
+		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "session.fail-fast=true", "session.mode=ephemeral", "session.protocol=3.1.1",
+			"inbox.enabled=false" })
+	void standbyIsHealthyAndTouchesOnlyTheLock(String setting, CapturedOutput output) throws IOException {
+		DirectoryHolder holder = hold(this.store);
+		Instance standby = start(setting).route(this.id, true).reach(SessionState.STANDBY);
+		assertThat(standby.health().getStatus()).isEqualTo(Status.UP);
+		assertThat(standby.health().getDetails().get("standby")).asString().contains("process " + holder.pid());
+		assertThat(standby.engine().isConsuming()).isTrue();
+		assertThat(new OldestArrival().find(standby.bean(SessionEngines.class))).isEqualTo(OldestArrival.UNKNOWN);
+		assertStoreIsUnavailable(standby);
+		try (Stream<Path> files = Files.list(this.store)) {
+			assertThat(files).containsExactly(this.store.resolve("gobridge.lock"));
+		}
+		assertThat(broker.log()).doesNotContain(this.id);
+		holder.kill();
+		standby.reach(SessionState.ACTIVE);
+		publish("1");
+		await().until(() -> standby.handled.contains("1"));
+		assertThat(standby.bean(MqttDeadLetters.class).count()).isZero();
+		assertThat(output.getAll()).containsOnlyOnce("stands by")
+			.contains("is in use by process " + holder.pid())
+			.doesNotContain("WARN", "ERROR");
+		assertThat(DirectoryHolder.canLock(this.store)).isFalse();
+	}
+
+	private static void assertStoreIsUnavailable(Instance standby) {
+		MqttDeadLetters deadLetters = standby.bean(MqttDeadLetters.class);
+		assertThatExceptionOfType(StoreException.class).isThrownBy(deadLetters::count)
+			.withMessageContaining("this instance stands by");
+		MqttDeadLettersEndpoint letters = new MqttDeadLettersEndpoint(deadLetters, Duration.ofMinutes(1), List.of(),
+				Show.NEVER, Set.of());
+		MqttEndpoint sessions = new MqttEndpoint(standby.bean(SessionEngines.class).parts(), new ReconcileJournal(),
+				SessionClock.SYSTEM, standby.bean(Retirements.class));
+		assertThat(sessions.session("default")).isNotNull();
+		assertThat(List.of(letters.list(SecurityContext.NONE, null, null, null, null, null, null, null, null, null),
+				letters.list(SecurityContext.NONE, null, null, null, null, null, null, null, null, "lines"),
+				letters.show(SecurityContext.NONE, "a"), letters.delete("a"), letters.act("a", "redrive"),
+				letters.actOnMany(SecurityContext.NONE, "redrive", null, null, null, null, null, null, null),
+				sessions.act("default", "purge"), sessions.actOnLedger("default", "ledger", "baseline", "[]"),
+				sessions.actOnRoute("default", "routes", "gone", "dead-letter")))
+			.extracting((response) -> response.getStatus())
+			.containsOnly(503);
+	}
+
+	@Test
+	@Tag("smoke")
+	void secondContextContinuesWithTheBacklogOfTheFirst() {
+		Instance first = leaveBacklog(start());
+		Instance second = start().route(this.id, true).reach(SessionState.STANDBY);
+		assertStoreIsUnavailable(second);
+		assertThat(first.bean(MqttDeadLetters.class).count()).isZero();
+		first.close();
+		await().until(() -> second.handled.contains("backlog"));
+	}
+
+	@Test
+	void pausedContextLetsAnotherRunAndThenStandsBy() {
+		Instance first = start().reach(SessionState.ACTIVE);
+		first.context.pause();
+		Instance second = start().reach(SessionState.ACTIVE);
+		first.context.restart();
+		first.reach(SessionState.STANDBY);
+		second.context.pause();
+		first.reach(SessionState.ACTIVE);
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "default", "renamed" })
+	void processThatLocksOnlyAnInboxIsWaitedFor(String session) {
+		DirectoryHolder holder = hold(this.store.resolve("inbox").resolve(session));
+		Instance standby = start().reach(SessionState.STANDBY);
+		assertThat(this.store.resolve("gobridge.store")).doesNotExist();
+		holder.kill();
+		standby.reach(SessionState.ACTIVE);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "billing, true", "meters, false" })
+	void strangerFailsTheStart(String application, boolean sameClientId) {
+		hold(this.store).signAs(application, sameClientId ? this.id : "other");
+		assertThatThrownBy(this::start).rootCause()
+			.isInstanceOf(StoreException.class)
+			.hasMessageContainingAll("application '" + application + "'", "Stop the other one first", "store.path");
+	}
+
+	@Test
+	void strangerInThisProcessFailsTheStart() {
+		start("store.on-locked=fail").reach(SessionState.ACTIVE);
+		assertThatThrownBy(() -> start("client-id=other")).rootCause()
+			.hasMessageContainingAll("another context of this process", this.id);
+	}
+
+	@Test
+	void strangerThatArrivesLaterFailsTheStandby() {
+		DirectoryHolder holder = hold(this.store).signAs("meters", this.id);
+		Instance standby = start().reach(SessionState.STANDBY);
+		holder.signAs("billing", "billing").kill();
+		standby.reach(SessionState.FAILED);
+		assertThat(standby.health().getStatus()).isEqualTo(Status.DOWN);
+		assertThat(standby.engine().session().snapshot().lastError()).contains("application 'billing'");
+		assertThat(this.store.resolve("gobridge.store")).doesNotExist();
+	}
+
+	@Test
+	void withoutTheKeyTheMessageNamesIt() {
+		hold(this.store);
+		assertThatThrownBy(() -> start("store.on-locked=fail")).rootCause()
+			.hasMessageContainingAll("Stop the other one.", "gobridge.mqtt.store.on-locked=wait");
+	}
+
+	@Test
+	void randomClientIdentifierIsNoStranger() {
+		String[] settings = { "session.mode=ephemeral", "client-id-suffix=random" };
+		Instance first = start(settings).reach(SessionState.ACTIVE);
+		Instance second = start(settings).reach(SessionState.STANDBY);
+		first.close();
+		second.reach(SessionState.ACTIVE);
+	}
+
+	@Test
+	void sessionThatKeepsNothingThereDoesNotWait() {
+		hold(this.store);
+		start("session.mode=ephemeral", "inbox.enabled=false").reach(SessionState.ACTIVE);
+	}
+
+	@Test
+	void publishesWaitForTheTakeoverWithinTheirTimeout() {
+		DirectoryHolder holder = hold(this.store);
+		TestClient peer = keep(TestClient.connect(broker.port()));
+		peer.subscribe(this.id + "/#", 1);
+		MqttTemplate template = start("publish.outbox.store=embedded").reach(SessionState.STANDBY).engine().template();
+		DurablePublish late = template.publishDurably(this.id + "/durable", "late",
+				PublishOptions.builder().timeout(Duration.ofMillis(50)).build());
+		assertThatThrownBy(late.stored()::join).cause().isInstanceOfSatisfying(MqttPublishException.class, (ex) -> {
+			assertThat(ex.getKind()).isEqualTo(MqttPublishException.Kind.TIMEOUT);
+			assertThat(ex.isOutcomeUnknown()).isFalse();
+		});
+		List<String> payloads = IntStream.range(0, 20).mapToObj(Integer::toString).toList();
+		List<DurablePublish> durable = payloads.stream()
+			.map((payload) -> template.publishDurably(this.id + "/durable", payload, PATIENT))
+			.toList();
+		CompletableFuture<?> plain = template.publish(this.id + "/plain", "plain", PATIENT);
+		CompletableFuture<String> reply = template.request(this.id + "/request", "ping", String.class, PATIENT);
+		assertThat(durable.get(0).stored()).isNotDone();
+		holder.kill();
+		plain.join();
+		durable.forEach((publish) -> publish.published().join());
+		await().until(() -> peer.count() >= payloads.size() + 2);
+		assertThat(received(peer, "/durable").map(TestClient.Received::payload)).isEqualTo(payloads);
+		var request = received(peer, "/request").findFirst().orElseThrow().publish();
+		peer.publish(request.getResponseTopic().orElseThrow().toString(), 1, new byte[] { 'p' },
+				(answer) -> answer.correlationData(request.getCorrelationData().orElseThrow()));
+		assertThat(reply.join()).isEqualTo("p");
+	}
+
+	private Stream<TestClient.Received> received(TestClient peer, String suffix) {
+		return peer.messages().stream().filter((message) -> message.topic().equals(this.id + suffix));
+	}
+
+	@Test
+	void standbyThatIsClosedFailsItsPublishesAndNeverTakesOver() {
+		DirectoryHolder holder = hold(this.store);
+		Instance standby = start("publish.outbox.store=embedded").route(this.id, true).reach(SessionState.STANDBY);
+		CompletableFuture<?> plain = standby.engine().template().publish(this.id, "1", PATIENT);
+		CompletableFuture<?> durable = standby.engine().template().publishDurably(this.id, "2", PATIENT).stored();
+		standby.close();
+		await().until(() -> plain.isCompletedExceptionally() && durable.isCompletedExceptionally());
+		holder.kill();
+		await().until(() -> Thread.getAllStackTraces()
+			.keySet()
+			.stream()
+			.noneMatch((thread) -> thread.getName().equals("gobridge-mqtt-standby")));
+		assertThat(DirectoryHolder.canLock(this.store)).isTrue();
+		assertThat(this.store.resolve("gobridge.store")).doesNotExist();
+	}
+
+	@Test
+	void sessionThatIsStartedByHandWaitsOnlyWhileItIsStarted() {
+		DirectoryHolder holder = hold(this.store);
+		Instance standby = start("auto-startup=false").reach(SessionState.STOPPED);
+		standby.engine().session().start().join();
+		standby.reach(SessionState.STANDBY).engine().session().stop().join();
+		holder.kill();
+		DirectoryHolder next = hold(this.store);
+		standby.engine().session().start().join();
+		standby.reach(SessionState.STANDBY);
+		next.kill();
+		standby.reach(SessionState.ACTIVE).engine().session().stop().join();
+		assertThat(DirectoryHolder.canLock(this.store)).as("a stopped session keeps its directory").isFalse();
+		standby.engine().session().start().join();
+		standby.reach(SessionState.ACTIVE);
+	}
+
+	@Test
+	void sessionsOfADirectoryTakeOverTogetherWhateverTheirSettings() {
+		DirectoryHolder holder = hold(this.store).signAs("meters", this.id);
+		Instance standby = start("sessions.b.url=" + broker.url(), "sessions.b.client-id=" + this.id + "-b",
+				"sessions.b.store.on-locked=fail", "sessions.c.url=" + broker.url(),
+				"sessions.c.client-id=" + this.id + "-c", "sessions.c.store.path=" + this.store.resolve("own"));
+		SessionEngines engines = standby.bean(SessionEngines.class);
+		await().until(() -> engines.states().toList(),
+				List.of(SessionState.STANDBY, SessionState.STANDBY, SessionState.ACTIVE)::equals);
+		holder.kill();
+		standby.reach(SessionState.ACTIVE);
+	}
+
+	@Test
+	void failureToOpenFailsAllSessionsAndFreesTheLocks() throws IOException {
+		DirectoryHolder holder = hold(this.store);
+		Instance standby = start("sessions.b.url=" + broker.url(), "sessions.b.client-id=" + this.id + "-b")
+			.route(this.id, true)
+			.reach(SessionState.STANDBY);
+		Path obstacle = Files.createFile(Files.createDirectory(this.store.resolve("inbox")).resolve("b"));
+		holder.kill();
+		standby.reach(SessionState.FAILED);
+		assertThat(standby.engine().session().snapshot().lastError()).contains("a file where the directory should be");
+		assertThat(DirectoryHolder.canLock(this.store)).isTrue();
+		assertThat(DirectoryHolder.canLock(this.store.resolve("inbox/default"))).isTrue();
+		assertThat(broker.log()).doesNotContain(this.id);
+		Files.delete(obstacle);
+		standby.context.stop();
+		standby.context.start();
+		standby.reach(SessionState.ACTIVE);
+	}
+
+	@Test
+	void importTakesEffectAtTheTakeover() {
+		Instance old = leaveBacklog(start());
+		Instance renamed = keep(new Instance(List.of("spring.application.name=meters", "gobridge.mqtt.preset=resilient",
+				"gobridge.mqtt.store.path=" + this.store, "gobridge.mqtt.sessions.plant.url=" + broker.url(),
+				"gobridge.mqtt.sessions.plant.client-id=" + this.id,
+				"gobridge.mqtt.sessions.plant.store.import-from=meters/default")));
+		renamed.route(this.id, true).reach(SessionState.STANDBY);
+		assertThat(this.store.resolve("inbox/plant")).doesNotExist();
+		old.close();
+		await().until(() -> renamed.handled.contains("backlog"));
+	}
+
+	@Test
+	void retirementWaitsForTheTakeover() {
+		DirectoryHolder holder = hold(this.store);
+		Instance standby = start("retired[0].client-id=" + this.id + "-old", "retired[0].discard-messages=true")
+			.reach(SessionState.STANDBY);
+		Retirements retirements = standby.bean(Retirements.class);
+		assertThat(retirements.request("default", this.id + "-old", retirements.statuses().get(0).broker())).isTrue();
+		RetirementState before = retirements.statuses().get(0).state();
+		await().during(Duration.ofMillis(300)).until(() -> retirements.statuses().get(0).state() == before);
+		holder.kill();
+		await().until(() -> broker.log().contains(this.id + "-old"));
+	}
+
+	private Instance leaveBacklog(Instance instance) {
+		instance.route(this.id, false).reach(SessionState.ACTIVE);
+		await().until(() -> instance.health().getDetails().get("subscriptionsActive").equals(1L));
+		publish("backlog");
+		await().until(() -> instance.engine().router().inbox().routes().containsKey("route"));
+		return instance;
+	}
+
+	private void publish(String payload) {
+		try (TestClient publisher = TestClient.connect(broker.port())) {
+			publisher.publish(this.id, 1, payload);
+		}
+	}
+
+	private DirectoryHolder hold(Path directory) {
+		return keep(DirectoryHolder.of(directory));
+	}
+
+	private Instance start(String... settings) {
+		List<String> properties = new ArrayList<>(List.of("spring.application.name=meters"));
+		Stream
+			.concat(Stream.of("preset=resilient", "url=" + broker.url(), "client-id=" + this.id,
+					"store.path=" + this.store), Stream.of(settings))
+			.forEach((setting) -> properties.add("gobridge.mqtt." + setting));
+		return keep(new Instance(properties));
+	}
+
+	private <T extends AutoCloseable> T keep(T resource) {
+		this.resources.push(resource);
+		return resource;
+	}
+
+}
