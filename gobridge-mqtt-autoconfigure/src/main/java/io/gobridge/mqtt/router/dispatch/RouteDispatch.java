@@ -257,6 +257,10 @@ public final class RouteDispatch {
 	 */
 	@RunsOn({ RunsOn.Kind.WIRE, RunsOn.Kind.SESSION })
 	private boolean offer(MqttDelivery delivery, @Nullable Settlement settlement) {
+		if (settlement == null && this.life.isStopping()) {
+			// The session still receives, but only for its inbox.
+			return false;
+		}
 		Lane lane = this.route.lane(delivery.topic());
 		RoutedDelivery routed = new RoutedDelivery(this, delivery, settlement);
 		boolean fits = settlement != null || routed.charge(lane.memory());
