@@ -441,12 +441,6 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 	}
 
 	@Override
-	public void finished() {
-		// Closing it now could reset it, and take the last packets from the broker.
-		this.timer.after(LAST_WORDS, this.end::cut);
-	}
-
-	@Override
 	public void failed(Throwable cause) {
 		if (!(cause instanceof IOException)) {
 			logger.error("Packets could not be written. The connection is closed", cause);

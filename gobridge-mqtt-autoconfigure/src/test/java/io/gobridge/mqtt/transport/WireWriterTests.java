@@ -65,10 +65,6 @@ class WireWriterTests {
 		}
 
 		@Override
-		public void finished() {
-		}
-
-		@Override
 		public void failed(Throwable cause) {
 			throw new AssertionError(cause);
 		}
