@@ -60,6 +60,7 @@ import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
@@ -248,8 +249,10 @@ public final class GoBridgeMqttAutoConfiguration {
 	}
 
 	@Bean
-	SessionLifecycle mqttPublishingLifecycle(SessionEngines mqttSessionEngines, MqttProperties properties) {
-		return SessionLifecycle.publishing(mqttSessionEngines, properties.getLifecycle().getPublisherPhase());
+	SessionLifecycle mqttPublishingLifecycle(SessionEngines mqttSessionEngines, MqttProperties properties,
+			SessionStores mqttSessionStores, ConfigurableApplicationContext context) {
+		return SessionLifecycle.publishing(mqttSessionEngines, properties.getLifecycle().getPublisherPhase(),
+				mqttSessionStores, context);
 	}
 
 	@Bean

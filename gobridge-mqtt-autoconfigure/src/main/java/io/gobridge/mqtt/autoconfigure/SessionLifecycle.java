@@ -1,11 +1,16 @@
 package io.gobridge.mqtt.autoconfigure;
 
+import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
+import io.gobridge.mqtt.autoconfigure.stores.SessionStores;
+import io.gobridge.mqtt.engine.EmbeddedStores;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.engine.inventory.StoreAssignment;
 
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 
 /**
@@ -43,9 +48,23 @@ final class SessionLifecycle implements SmartLifecycle {
 	/**
 	 * Accepts publishes before anything that may publish starts, and disconnects after it
 	 * has stopped: web server, listener containers, schedulers and our own handlers.
+	 * <p>
+	 * A context that closes then frees the directories of the sessions that kept
+	 * receiving: their successor must not wait until the beans are destroyed. One that is
+	 * only stopped or paused keeps its stores.
 	 */
-	static SessionLifecycle publishing(SessionEngines engines, int phase) {
-		return new SessionLifecycle(engines, phase, engines::openPublishing, engines::stop);
+	static SessionLifecycle publishing(SessionEngines engines, int phase, SessionStores stores,
+			ConfigurableApplicationContext context) {
+		return new SessionLifecycle(engines, phase, engines::openPublishing,
+				() -> context.isClosed() ? engines.stop((directory) -> close(stores, directory)) : engines.stop());
+	}
+
+	private static void close(SessionStores stores, Path directory) {
+		stores.assignments()
+			.stream()
+			.map(StoreAssignment::directory)
+			.filter((use) -> use.path().equals(directory))
+			.forEach(EmbeddedStores.Use::close);
 	}
 
 	@Override

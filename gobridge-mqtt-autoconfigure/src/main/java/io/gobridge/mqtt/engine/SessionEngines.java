@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.engine;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,19 +12,26 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.actuate.MqttSessionParts;
 import io.gobridge.mqtt.publish.MqttTemplate;
+import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The engines of all sessions by the names of the sessions.
  */
 public final class SessionEngines implements AutoCloseable {
+
+	private static final Logger logger = LoggerFactory.getLogger(SessionEngines.class);
 
 	private final Map<String, SessionEngine> engines;
 
@@ -147,7 +155,49 @@ public final class SessionEngines implements AutoCloseable {
 	}
 
 	public CompletableFuture<Void> stop() {
-		return inParallel(all(), SessionEngine::stop);
+		return stop((directory) -> {
+		});
+	}
+
+	/**
+	 * Stops all sessions.
+	 * @param handedOver gets each canonical store directory in which a session kept
+	 * receiving, once all its sessions have stopped; may block
+	 */
+	public CompletableFuture<Void> stop(Consumer<Path> handedOver) {
+		Map<Path, List<SessionEngine>> byDirectory = all().stream()
+			.collect(Collectors.groupingBy((engine) -> EmbeddedStores.canonical(engine.settings().stores().path())));
+		List<CompletableFuture<Void>> stops = new ArrayList<>();
+		byDirectory.forEach((directory, engines) -> {
+			boolean keepsReceiving = engines.stream().anyMatch((engine) -> engine.router().keepsReceiving());
+			stops.add(keepsReceiving ? handOver(engines, () -> handedOver.accept(directory))
+					: inParallel(engines, SessionEngine::stop));
+		});
+		return CompletableFuture.allOf(stops.toArray(CompletableFuture[]::new));
+	}
+
+	/**
+	 * The next process connects only when the directory is free, so its sessions receive
+	 * until the slowest is ready to disconnect.
+	 */
+	private static CompletableFuture<Void> handOver(List<SessionEngine> engines, Runnable release) {
+		return inParallel(engines, SessionEngines::windDown)
+			.thenCompose((none) -> inParallel(engines, SessionEngine::stop))
+			.thenRunAsync(() -> {
+				// An inbox whose disk hangs still has a lock, on which a successor fails.
+				if (engines.stream().allMatch((engine) -> engine.router().closeInbox().isDone())) {
+					release.run();
+				}
+			}, (task) -> Threads.daemon("gobridge-mqtt-handover", null, task).start())
+			.exceptionally((failure) -> {
+				logger.warn("The store directory could not be released early. It is released with the beans", failure);
+				return null;
+			});
+	}
+
+	private static CompletableFuture<Void> windDown(SessionEngine engine) {
+		return engine.router().keepsReceiving() ? engine.quiesce().thenCompose((none) -> engine.session().windDown())
+				: engine.stop();
 	}
 
 	private static CompletableFuture<Void> inParallel(Collection<SessionEngine> engines,

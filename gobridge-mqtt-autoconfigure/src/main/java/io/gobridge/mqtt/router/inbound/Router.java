@@ -4,7 +4,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
@@ -32,6 +34,7 @@ import io.gobridge.mqtt.router.settlement.Qos2Exchanges;
 import io.gobridge.mqtt.router.support.InboundActivity;
 import io.gobridge.mqtt.router.support.InboxSnapshot;
 import io.gobridge.mqtt.router.support.RetryLater;
+import io.gobridge.mqtt.router.support.RouteBacklog;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterPorts;
 import io.gobridge.mqtt.router.support.RouterSettings;
@@ -43,15 +46,20 @@ import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.ConnectionEpoch;
+import io.gobridge.mqtt.session.ContinuedIntake;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.InboundFlow;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Assembles the inbound side of a session, and starts and stops it. Lives as long as the
  * session object; each connection gets its own {@link InboundPacketHandler}.
  */
-public final class Router implements InboundFlow {
+public final class Router implements InboundFlow, ContinuedIntake {
+
+	private static final Logger logger = LoggerFactory.getLogger(Router.class);
 
 	/** How many waiting topics are reported as problems. */
 	private static final int NAMED_TOPICS = 5;
@@ -73,6 +81,14 @@ public final class Router implements InboundFlow {
 	private final HandlerWatch watch;
 
 	private final BiFunction<Path, Executor, InboxRouting> inboxes;
+
+	/** Of the newest connection, if the session keeps receiving. */
+	private volatile @Nullable IntakeGate gate;
+
+	private volatile boolean intakeClosed;
+
+	/** Whether the previous check found every acknowledgement released. */
+	private boolean released;
 
 	/**
 	 * Creates a router without routes.
@@ -146,6 +162,7 @@ public final class Router implements InboundFlow {
 		if (isInboxEnabled()) {
 			this.watch.brokerQueue().storedIn(directory);
 		}
+		this.intakeClosed = false;
 		this.dispatcher.start(needed ? this.inboxes.apply(directory, executor) : null);
 		this.watch.reset();
 		if (needed) {
@@ -213,22 +230,42 @@ public final class Router implements InboundFlow {
 				this.dispatcher::isQuiesced);
 		this.dispatcher.connected(tracker);
 		this.watch.begin();
-		if (this.retries != null) {
+		if (this.retries != null && !isStopping()) {
 			this.retries.begin();
 		}
-		return new InboundPacketHandler(this.context, tracker, this.dispatcher, this.surplus, this.poisons);
+		OfEpoch packets = new InboundPacketHandler(this.context, tracker, this.dispatcher, this.surplus, this.poisons);
+		if (!keepsReceiving()) {
+			return packets;
+		}
+		IntakeGate gate = new IntakeGate(packets, this.dispatcher, () -> this.intakeClosed);
+		this.gate = gate;
+		return gate;
+	}
+
+	private boolean isStopping() {
+		return this.dispatcher.isQuiesced() || this.routes.life().isStopping();
 	}
 
 	@Override
 	public void quiesce() {
-		stopIntake();
+		this.dispatcher.quiesce();
 		this.dispatcher.leaveDoubtful();
+		finishHandlers();
+	}
+
+	@Override
+	public boolean keepsReceiving() {
+		return isInboxEnabled() && this.context.settings().inbox().keepReceiving();
+	}
+
+	@Override
+	public void finishHandlers() {
+		stopFeeding();
 		this.routes.life().beginStop();
 		this.dispatcher.running().forEach(RouteDispatch::finish);
 	}
 
-	private void stopIntake() {
-		this.dispatcher.quiesce();
+	private void stopFeeding() {
 		InboxRouting inbox = this.routes.inbox();
 		if (inbox != null) {
 			inbox.quiesce();
@@ -250,6 +287,12 @@ public final class Router implements InboundFlow {
 			// What comes from the inbox is settled there, whatever the connection.
 			return true;
 		}
+		return areHandlersIdle();
+	}
+
+	@Override
+	public boolean areHandlersIdle() {
+		InboxRouting inbox = this.routes.inbox();
 		// The lanes first: a retry begins its next step before its lane is idle.
 		return this.dispatcher.running().stream().allMatch(RouteDispatch::isIdle)
 				&& (inbox == null || inbox.isSettled()) && areRetriesStored();
@@ -257,7 +300,42 @@ public final class Router implements InboundFlow {
 
 	/** Stored retries need no connection, so only a stop waits for them. */
 	private boolean areRetriesStored() {
-		return this.retries == null || !this.dispatcher.isQuiesced() || this.retries.isIdle();
+		return this.retries == null || !isStopping() || this.retries.isIdle();
+	}
+
+	@Override
+	public void interruptHandlers() {
+		this.routes.life().stop();
+		this.dispatcher.running().forEach((dispatch) -> dispatch.route().stopLanes());
+	}
+
+	@Override
+	public void closeIntake() {
+		this.intakeClosed = true;
+		this.released = false;
+		this.dispatcher.leaveDoubtful();
+	}
+
+	@Override
+	public boolean isIntakeIdle() {
+		InboxRouting inbox = this.routes.inbox();
+		IntakeGate gate = this.gate;
+		if (inbox == null || inbox.isStalled()) {
+			return true;
+		}
+		if (gate != null && gate.isPassing()) {
+			return false;
+		}
+		boolean stored = inbox.isStored() || inbox.isBlocked();
+		AcknowledgmentTracker epoch = connection();
+		if (epoch == null) {
+			return stored;
+		}
+		// A stream of QoS 0 keeps the inbox busy, so the acknowledgements count too.
+		// Twice, because one is released just before it is written.
+		boolean before = this.released;
+		this.released = epoch.unreleased() == 0;
+		return (stored || (before && this.released)) && epoch.isIdle();
 	}
 
 	@Override
@@ -267,11 +345,27 @@ public final class Router implements InboundFlow {
 
 	@Override
 	public void stop() {
-		stopIntake();
-		this.routes.life().stop();
+		this.dispatcher.quiesce();
+		stopFeeding();
+		interruptHandlers();
 		this.watch.brokerQueue().stop();
-		this.dispatcher.running().forEach((dispatch) -> dispatch.route().stopLanes());
-		closeInbox();
+		closeInbox().thenRun(this::reportBacklog);
+	}
+
+	private void reportBacklog() {
+		InboxSnapshot inbox = inbox();
+		if (inbox == null) {
+			return;
+		}
+		Map<String, Long> byRoute = new TreeMap<>();
+		inbox.routes().forEach((route, backlog) -> byRoute.put(route, backlog.messages()));
+		long messages = inbox.unrouted() + inbox.routes().values().stream().mapToLong(RouteBacklog::messages).sum();
+		if (messages > 0) {
+			logger.warn("Session '{}' stops with a backlog of {} messages in its inbox (by route: {}). The next "
+					+ "process on this store directory handles them. If none follows, start this instance again "
+					+ "and drain it before you delete the directory", this.context.settings().session(), messages,
+					byRoute);
+		}
 	}
 
 	/** What the routes have to do. */
@@ -357,7 +451,7 @@ public final class Router implements InboundFlow {
 	public CompletableFuture<Void> redrive(MqttDelivery delivery, @Nullable String route) {
 		RouteTable table = this.dispatcher.table();
 		return Redelivery.begin(delivery, RouteSuccessor.of(route, table.matching(delivery.topic())),
-				this.dispatcher.isQuiesced() ? List.of() : table.running(delivery.topic()));
+				isStopping() ? List.of() : table.running(delivery.topic()));
 	}
 
 	@Override

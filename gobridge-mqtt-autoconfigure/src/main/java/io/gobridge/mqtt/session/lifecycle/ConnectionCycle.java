@@ -500,12 +500,13 @@ final class ConnectionCycle implements Attempt.Handlers {
 
 	/**
 	 * Ends the connection or the attempt at one, if there is one.
+	 * @param bound how long the broker may take to read the last packets
 	 * @return whether there is an end to wait for
 	 */
-	boolean close() {
+	boolean close(Duration bound) {
 		Attempt attempt = this.current;
 		if (attempt != null && this.up) {
-			close(attempt, Attempt.CLOSE_BOUND);
+			close(attempt, bound);
 		}
 		else {
 			giveUpAttempt();

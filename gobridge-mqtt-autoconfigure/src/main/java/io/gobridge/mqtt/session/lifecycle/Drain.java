@@ -48,10 +48,19 @@ final class Drain {
 	 * that brought it, and does not come again on the next.
 	 */
 	static Drain ofHandlers(InboundFlow inbound, SessionClock clock, SessionLoop loop) {
-		return new Drain(inbound::isIdle, (bound) -> {
+		return ofHandlers(inbound, inbound::isIdle, "are left to the broker", clock, loop);
+	}
+
+	/**
+	 * For running handlers.
+	 * @param fate what happens to the messages of those that take too long, for the log
+	 */
+	static Drain ofHandlers(InboundFlow inbound, BooleanSupplier idle, String fate, SessionClock clock,
+			SessionLoop loop) {
+		return new Drain(idle, (bound) -> {
 			String oldest = inbound.waitsFor();
-			logger.warn("Handlers still run after {}{}. Their messages are left to the broker", LogText.duration(bound),
-					(oldest != null) ? ", the oldest for " + oldest : "");
+			logger.warn("Handlers still run after {}{}. Their messages {}", LogText.duration(bound),
+					(oldest != null) ? ", the oldest for " + oldest : "", fate);
 		}, clock, loop);
 	}
 

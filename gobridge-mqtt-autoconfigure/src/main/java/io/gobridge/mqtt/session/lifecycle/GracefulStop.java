@@ -1,12 +1,16 @@
 package io.gobridge.mqtt.session.lifecycle;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
+import io.gobridge.mqtt.session.ContinuedIntake;
 import io.gobridge.mqtt.session.InboundFlow;
 import io.gobridge.mqtt.session.OutboundFlow;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One stop of a session, as steps on the session thread, none of which waits. First, no
@@ -16,14 +20,28 @@ import io.gobridge.mqtt.session.OutboundFlow;
  * settlements, without UNSUBSCRIBE and with the session expiry kept, and everything ends.
  * Each step has a bound of its own, so the whole stop is bounded even if the broker is
  * dead, silent or was never reached.
+ * <p>
+ * A session that keeps receiving stays connected, and reconnects, until just before the
+ * DISCONNECT. Whatever may take long happens before that, because from then on the broker
+ * has to keep the messages.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class GracefulStop {
 
 	private static final Duration FLUSH = Duration.ofSeconds(1);
 
-	/** What a stop may take beyond the drain timeout. */
-	static final Duration OVERHEAD = Attempt.CLOSE_BOUND.plus(ConnectionCycle.LATENESS).plus(FLUSH);
+	/** How long an interrupted handler may take to return. */
+	private static final Duration INTERRUPT_BOUND = Duration.ofSeconds(2);
+
+	/**
+	 * How long the disk may take for the last messages, and the broker for their
+	 * acknowledgements. Giving up on either makes the next process handle them twice.
+	 */
+	private static final Duration HANDOVER_BOUND = Duration.ofSeconds(5);
+
+	private final @Nullable ContinuedIntake intake;
+
+	private final CompletableFuture<Void> woundDown = new CompletableFuture<>();
 
 	private final Drain handlers;
 
@@ -52,6 +70,8 @@ final class GracefulStop {
 	/** What the handlers have left of the drain timeout. */
 	private Duration left;
 
+	private boolean toWindDown;
+
 	private boolean toEnd;
 
 	/**
@@ -64,7 +84,12 @@ final class GracefulStop {
 			SessionLoop loop, ConnectionCycle cycle, SessionStatus status, UserCallbacks callbacks,
 			Runnable whenHandled, Runnable whenEnded) {
 		this.left = drainTimeout;
-		this.handlers = Drain.ofHandlers(inbound, clock, loop);
+		ContinuedIntake intake = continuedIntake(inbound);
+		this.intake = intake;
+		this.handlers = (intake != null)
+				? Drain.ofHandlers(inbound, intake::areHandlersIdle,
+						"stay in the inbox unless they finish before the session ends", clock, loop)
+				: Drain.ofHandlers(inbound, clock, loop);
 		this.publishes = new Drain(outbound::isIdle, (bound) -> {
 		}, clock, loop);
 		this.inbound = inbound;
@@ -78,19 +103,52 @@ final class GracefulStop {
 		this.whenEnded = whenEnded;
 	}
 
+	private static @Nullable ContinuedIntake continuedIntake(InboundFlow inbound) {
+		return (inbound instanceof ContinuedIntake intake && intake.keepsReceiving()) ? intake : null;
+	}
+
+	/** What a stop may take beyond the drain timeout. */
+	static Duration overhead(InboundFlow inbound) {
+		Duration closing = (continuedIntake(inbound) != null) ? INTERRUPT_BOUND.plus(HANDOVER_BOUND.multipliedBy(3))
+				: Attempt.CLOSE_BOUND;
+		return closing.plus(ConnectionCycle.LATENESS).plus(FLUSH);
+	}
+
 	void begin() {
-		// A process that lives only to publish may stop before its first CONNACK.
-		this.cycle.stopDialling(this::connectionEnded, this.publishes.isIdle());
-		Guard.run("take no more messages", this.inbound::quiesce);
+		if (this.intake != null) {
+			Guard.run("begin no more handlers", this.intake::finishHandlers);
+		}
+		else {
+			stopDialling();
+			Guard.run("take no more messages", this.inbound::quiesce);
+		}
 		long begun = this.clock.nanoTime();
 		this.handlers.begin(this.left, () -> true, () -> handled(begun));
+	}
+
+	private void stopDialling() {
+		// A process that lives only to publish may stop before its first CONNACK.
+		this.cycle.stopDialling(this::connectionEnded, this.publishes.isIdle());
 	}
 
 	private void handled(long begun) {
 		this.left = this.left.minusNanos(this.clock.nanoTime() - begun);
 		this.phase = Phase.HANDLED;
 		this.whenHandled.run();
-		if (this.toEnd) {
+		if (this.toWindDown) {
+			endPublishing();
+		}
+	}
+
+	/** Completes when only the connection is left to end. */
+	CompletableFuture<Void> woundDown() {
+		return this.woundDown;
+	}
+
+	/** Ends all but the connection, when the handlers have ended. */
+	void windDown() {
+		this.toWindDown = true;
+		if (this.phase == Phase.HANDLED) {
 			endPublishing();
 		}
 	}
@@ -100,25 +158,75 @@ final class GracefulStop {
 	 */
 	void end() {
 		this.toEnd = true;
-		if (this.phase == Phase.HANDLED) {
-			endPublishing();
+		if (this.phase == Phase.WOUND_DOWN) {
+			endIntake();
+		}
+		else {
+			windDown();
 		}
 	}
 
 	private void endPublishing() {
 		this.phase = Phase.PUBLISHING;
+		if (this.intake != null) {
+			stopDialling();
+		}
 		Guard.run("take no more publishes", this.outbound::quiesce);
-		this.publishes.begin(this.left, () -> this.phase == Phase.PUBLISHING, this::close);
+		this.publishes.begin(this.left, () -> this.phase == Phase.PUBLISHING, this::published);
 		if (this.phase == Phase.PUBLISHING) {
 			connectionEnded();
 		}
 	}
 
-	private void close() {
-		this.phase = Phase.CLOSING;
-		if (!this.cycle.close()) {
-			finish();
+	/** A handler that ends after the inbox has closed would be repeated. */
+	private void published() {
+		if (this.intake == null) {
+			rest();
+			return;
 		}
+		this.phase = Phase.INTERRUPTING;
+		Guard.run("interrupt the handlers", this.intake::interruptHandlers);
+		await(this.intake::areHandlersIdle, INTERRUPT_BOUND, this::rest);
+	}
+
+	private void rest() {
+		this.phase = Phase.WOUND_DOWN;
+		if (this.toEnd) {
+			endIntake();
+		}
+		this.woundDown.complete(null);
+	}
+
+	private void endIntake() {
+		if (this.intake == null) {
+			close(Attempt.CLOSE_BOUND);
+			return;
+		}
+		this.phase = Phase.ACKNOWLEDGING;
+		Guard.run("take no more messages", this.intake::closeIntake);
+		await(this.intake::isIntakeIdle, HANDOVER_BOUND, () -> close(HANDOVER_BOUND));
+	}
+
+	private void close(Duration bound) {
+		this.phase = Phase.CLOSING;
+		if (!this.cycle.close(bound)) {
+			closed();
+		}
+	}
+
+	private void closed() {
+		if (this.intake == null) {
+			finish();
+			return;
+		}
+		// QoS 0 was taken until the end.
+		this.phase = Phase.STORING;
+		await(this.intake::isIntakeIdle, HANDOVER_BOUND, this::finish);
+	}
+
+	private void await(BooleanSupplier idle, Duration bound, Runnable next) {
+		new Drain(idle, (late) -> {
+		}, this.clock, this.loop).begin(bound, () -> true, next);
 	}
 
 	/**
@@ -128,10 +236,10 @@ final class GracefulStop {
 	 */
 	private void connectionEnded() {
 		if (this.phase == Phase.PUBLISHING && !this.cycle.isConnecting()) {
-			close();
+			published();
 		}
 		else if (this.phase == Phase.CLOSING) {
-			finish();
+			closed();
 		}
 	}
 
@@ -155,7 +263,7 @@ final class GracefulStop {
 
 	private enum Phase {
 
-		HANDLING, HANDLED, PUBLISHING, CLOSING, FLUSHING, ENDED
+		HANDLING, HANDLED, PUBLISHING, INTERRUPTING, WOUND_DOWN, ACKNOWLEDGING, CLOSING, STORING, FLUSHING, ENDED
 
 	}
 

@@ -50,7 +50,8 @@ import org.slf4j.LoggerFactory;
  * <p>
  * Whatever the state of the broker, stop takes at most the drain timeout plus three
  * seconds, four if a lock is given up, and sends DISCONNECT without UNSUBSCRIBE (MQTT 5,
- * section 3.14): a durable session stays at the broker. It can be started again.
+ * section 3.14): a durable session stays at the broker. It can be started again. One that
+ * keeps receiving waits up to sixteen seconds longer for handlers, disk and broker.
  * <p>
  * Not guaranteed: that the broker has received what was written before the end of a
  * connection.
@@ -345,6 +346,26 @@ public final class ManagedSession implements MqttSession {
 	}
 
 	/**
+	 * Ends handlers and publishing without waiting, so that {@link #stop(Runnable)} only
+	 * has to disconnect.
+	 * @return completes by any thread when that is all that is left
+	 */
+	public CompletableFuture<Void> windDown() {
+		CompletableFuture<Void> result = new CompletableFuture<>();
+		this.lifeLock.run(() -> {
+			GracefulStop stop = beginStop();
+			this.stopped.thenRun(() -> result.complete(null));
+			if (stop != null) {
+				stop.woundDown().thenRun(() -> result.complete(null));
+				this.loop.execute(stop::windDown);
+			}
+		});
+		// If the session thread is blocked, the stop that follows reports it.
+		Duration bound = this.settings.drainTimeout().plus(GracefulStop.overhead(this.inbound));
+		return result.completeOnTimeout(null, bound.toMillis(), TimeUnit.MILLISECONDS);
+	}
+
+	/**
 	 * Stops without waiting.
 	 * @param callback run by any thread when the session is stopped; at once if it
 	 * already is
@@ -362,7 +383,7 @@ public final class ManagedSession implements MqttSession {
 		finally {
 			this.lifeLock.unlock();
 		}
-		whenDone(result, GracefulStop.OVERHEAD.plusSeconds(2), this::ended, callback);
+		whenDone(result, GracefulStop.overhead(this.inbound).plusSeconds(2), this::ended, callback);
 	}
 
 	private @Nullable GracefulStop beginStop() {

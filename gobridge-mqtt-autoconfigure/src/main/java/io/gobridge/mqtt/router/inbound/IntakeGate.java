@@ -1,0 +1,92 @@
+package io.gobridge.mqtt.router.inbound;
+
+import java.util.function.BooleanSupplier;
+
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.session.InboundFlow;
+import io.gobridge.mqtt.session.PoisonMessage;
+
+/**
+ * Ends the intake of QoS 1 and QoS 2 on one connection at a known point. A message that
+ * the reader passed on unnoticed could be stored too late for its acknowledgement, and
+ * would be handled twice.
+ */
+final class IntakeGate implements InboundFlow.OfEpoch {
+
+	private final InboundFlow.OfEpoch packets;
+
+	private final InboundMessageDispatcher dispatcher;
+
+	private final BooleanSupplier closed;
+
+	/** Set before the gate is looked at, so that whoever closed it sees the reader. */
+	private volatile boolean passing;
+
+	IntakeGate(InboundFlow.OfEpoch packets, InboundMessageDispatcher dispatcher, BooleanSupplier closed) {
+		this.packets = packets;
+		this.dispatcher = dispatcher;
+		this.closed = closed;
+	}
+
+	/** Whether the reader may be passing on a message that needs an acknowledgement. */
+	boolean isPassing() {
+		return this.passing;
+	}
+
+	@Override
+	public void accept(MqttDelivery delivery, int packetId, int[] subscriptionIdentifiers) {
+		try {
+			if (enter(delivery.qos())) {
+				this.packets.accept(delivery, packetId, subscriptionIdentifiers);
+			}
+		}
+		finally {
+			this.passing = false;
+		}
+	}
+
+	@Override
+	public void poison(PoisonMessage message) {
+		try {
+			if (enter(message.delivery().qos())) {
+				this.packets.poison(message);
+			}
+		}
+		finally {
+			this.passing = false;
+		}
+	}
+
+	private boolean enter(int qos) {
+		if (qos == 0) {
+			return true;
+		}
+		this.passing = true;
+		if (this.closed.getAsBoolean()) {
+			this.dispatcher.refuse(qos);
+			return false;
+		}
+		return true;
+	}
+
+	@Override
+	public void released(int packetId) {
+		this.packets.released(packetId);
+	}
+
+	@Override
+	public void quiesce() {
+		this.packets.quiesce();
+	}
+
+	@Override
+	public void giveBack() {
+		this.packets.giveBack();
+	}
+
+	@Override
+	public void retired() {
+		this.packets.retired();
+	}
+
+}
