@@ -73,11 +73,26 @@ public final class MqttEndpoint {
 	}
 
 	/**
-	 * Requests a reconciliation. A session that waits for a decision about its migration
-	 * tries again.
+	 * Shows how far a session has drained.
 	 * @param session the name of the session
-	 * @param action {@code reconcile}; {@code purge} needs a confirmation
-	 * @return 202, 409 without a connection, 404 if there is no such session or action
+	 * @param action {@code drain}
+	 * @return its state and what is left, or {@code null} if there is no such session or
+	 * action
+	 */
+	@ReadOperation
+	public @Nullable Object progress(@Selector String session, @Selector String action) {
+		MqttSessionParts parts = this.sessions.get(session);
+		return (parts != null && "drain".equals(action)) ? new DrainOperation(parts).progress() : null;
+	}
+
+	/**
+	 * Requests a reconciliation. A session that waits for a decision about its migration
+	 * tries again. Also drains a session for scaling in, and resumes its intake.
+	 * @param session the name of the session
+	 * @param action {@code reconcile}, {@code drain} or {@code resume}; {@code purge}
+	 * needs a confirmation
+	 * @return 202, 200 once drained or resumed, 409 if it is not possible, 404 if there
+	 * is no such session or action
 	 */
 	@WriteOperation
 	public WebEndpointResponse<Object> act(@Selector String session, @Selector String action) {
@@ -85,11 +100,12 @@ public final class MqttEndpoint {
 	}
 
 	/**
-	 * Ends a session at its broker. Also takes what needs no confirmation. It is an
-	 * operation of its own because one with parameters refuses requests without a body.
+	 * Ends a session at its broker, or drains one whose filters are not all shared. Also
+	 * takes what needs no confirmation. It is an operation of its own because one with
+	 * parameters refuses requests without a body.
 	 * @param session the name of the session
-	 * @param action {@code purge}
-	 * @param confirm the client identifier of the session to be ended
+	 * @param action {@code purge} or {@code drain}
+	 * @param confirm the client identifier of the session to be ended or drained
 	 * @param broker the address of its broker, if it is not that of the named session
 	 * @param discardMessages whether the messages that wait in it may be thrown away
 	 * @return 202, 400 if it is not confirmed, 409 if it is not possible, 404 if there is
@@ -99,11 +115,19 @@ public final class MqttEndpoint {
 	public WebEndpointResponse<Object> confirm(@Selector String session, @Selector String action,
 			@Nullable String confirm, @Nullable String broker, @Nullable Boolean discardMessages) {
 		MqttSessionParts parts = this.sessions.get(session);
-		if (parts != null && "purge".equals(action) && this.retirements != null) {
+		if (parts == null) {
+			return Responses.notFound();
+		}
+		if ("purge".equals(action) && this.retirements != null) {
 			return new PurgeOperation(parts, this.retirements).run(confirm, broker,
 					Boolean.TRUE.equals(discardMessages));
 		}
-		return (parts != null && "reconcile".equals(action)) ? reconcile(parts) : Responses.notFound();
+		return switch (action) {
+			case "reconcile" -> reconcile(parts);
+			case "drain" -> new DrainOperation(parts).begin(confirm);
+			case "resume" -> new DrainOperation(parts).cancel();
+			default -> Responses.notFound();
+		};
 	}
 
 	private static WebEndpointResponse<Object> reconcile(MqttSessionParts parts) {

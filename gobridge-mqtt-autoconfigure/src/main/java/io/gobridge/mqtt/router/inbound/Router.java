@@ -13,6 +13,7 @@ import java.util.function.BiFunction;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.deadletter.EmbeddedRetryStore;
 import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.plan.Coverage;
@@ -80,6 +81,8 @@ public final class Router implements InboundFlow, ContinuedIntake {
 
 	private final HandlerWatch watch;
 
+	private final ScaleInDrain scaleIn;
+
 	private final BiFunction<Path, Executor, InboxRouting> inboxes;
 
 	/** Of the newest connection, if the session keeps receiving. */
@@ -115,6 +118,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		this.poisons = new PoisonMessages(settings.session(), deadLetters, clock, statistics(), log.limit());
 		this.inboxes = (directory, executor) -> new InboxRouting(this.context, directory, executor, deadLetters,
 				batches, log.limit());
+		this.scaleIn = new ScaleInDrain(loop, this::activity);
 		this.surplus = new Surplus(settings, loop, clock, ports.recovery());
 		this.watch = new HandlerWatch(this.context, this.dispatcher::running, this::connection, this.routes::inbox);
 	}
@@ -205,7 +209,10 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	 * @param coverage what is wanted from now on
 	 */
 	public void coverage(Coverage coverage) {
-		this.dispatcher.coverage(coverage);
+		// A drain unsubscribes, but what the broker has queued is still wanted.
+		if (!this.scaleIn.isRequested()) {
+			this.dispatcher.coverage(coverage);
+		}
 	}
 
 	/**
@@ -354,18 +361,28 @@ public final class Router implements InboundFlow, ContinuedIntake {
 
 	private void reportBacklog() {
 		InboxSnapshot inbox = inbox();
-		if (inbox == null) {
-			return;
-		}
-		Map<String, Long> byRoute = new TreeMap<>();
-		inbox.routes().forEach((route, backlog) -> byRoute.put(route, backlog.messages()));
-		long messages = inbox.unrouted() + inbox.routes().values().stream().mapToLong(RouteBacklog::messages).sum();
-		if (messages > 0) {
+		if (inbox != null && backlog(inbox) > 0) {
+			Map<String, Long> byRoute = new TreeMap<>();
+			inbox.routes().forEach((route, backlog) -> byRoute.put(route, backlog.messages()));
 			logger.warn("Session '{}' stops with a backlog of {} messages in its inbox (by route: {}). The next "
 					+ "process on this store directory handles them. If none follows, start this instance again "
-					+ "and drain it before you delete the directory", this.context.settings().session(), messages,
+					+ "and drain it before you delete the directory", this.context.settings().session(), backlog(inbox),
 					byRoute);
 		}
+	}
+
+	/** How many messages the inbox holds, counted once for each of their routes. */
+	public long backlog() {
+		InboxSnapshot inbox = inbox();
+		return (inbox != null) ? backlog(inbox) : 0;
+	}
+
+	private static long backlog(InboxSnapshot inbox) {
+		return inbox.unrouted() + inbox.routes().values().stream().mapToLong(RouteBacklog::messages).sum();
+	}
+
+	public ScaleInDrain scaleIn() {
+		return this.scaleIn;
 	}
 
 	/** What the routes have to do. */
@@ -397,6 +414,12 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	 */
 	public long storedRetries() {
 		return (this.retries != null) ? this.retries.records() : 0;
+	}
+
+	/** The stored retries that only this instance can handle. */
+	public long embeddedRetries() {
+		RetryLater later = this.context.ports().retryLater();
+		return (later != null && later.store() instanceof EmbeddedRetryStore) ? storedRetries() : 0;
 	}
 
 	/**

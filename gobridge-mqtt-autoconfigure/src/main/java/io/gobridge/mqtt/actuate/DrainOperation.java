@@ -1,0 +1,106 @@
+package io.gobridge.mqtt.actuate;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.gobridge.mqtt.outbox.OutboxStatistics;
+import io.gobridge.mqtt.plan.Demand;
+import io.gobridge.mqtt.reconcile.ReconcileSnapshot;
+import io.gobridge.mqtt.router.inbound.Router;
+import io.gobridge.mqtt.router.inbound.ScaleInDrain;
+import io.gobridge.mqtt.session.SessionMode;
+import io.gobridge.mqtt.session.SessionState;
+import io.gobridge.mqtt.topic.TopicFilter;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+
+/**
+ * Empties an instance before it is scaled in: stops its intake, and shows what it has
+ * left to do. Asking again changes nothing, so a script can repeat the request.
+ */
+record DrainOperation(MqttSessionParts parts) {
+
+	private static final Logger logger = LoggerFactory.getLogger(DrainOperation.class);
+
+	private static final String DRAINED = "DRAINED";
+
+	WebEndpointResponse<Object> begin(@Nullable String confirm) {
+		if (this.parts.session().settings().mode() == SessionMode.EXCLUSIVE) {
+			return Responses.conflict("An exclusive session belongs to all instances, and the next leader continues "
+					+ "it. Stop this instance without draining it");
+		}
+		if (this.parts.session().state() == SessionState.STANDBY) {
+			return Responses.unavailable("The session stands by. Drain the process that has its store directory");
+		}
+		if (!this.parts.session().isRunning()) {
+			return Responses.conflict("The session is stopped. Start it first");
+		}
+		String clientId = this.parts.session().settings().clientId();
+		List<String> unshared = unsharedFilters();
+		if (!drain().isRequested() && !unshared.isEmpty() && !clientId.equals(confirm)) {
+			return Responses.badRequest("The filters " + unshared + " are not shared, so no other instance gets their "
+					+ "messages in place of this one. To unsubscribe anyway, send {\"confirm\": \"" + clientId + "\"}");
+		}
+		if (drain().begin()) {
+			logger.warn("Session '{}' unsubscribes and drains: an operator has asked for it. It gets no new messages "
+					+ "until it is resumed or restarted", this.parts.name());
+		}
+		Map<String, Object> progress = progress();
+		return new WebEndpointResponse<>(progress,
+				DRAINED.equals(progress.get("drain")) ? WebEndpointResponse.STATUS_OK : Responses.ACCEPTED);
+	}
+
+	private List<String> unsharedFilters() {
+		return this.parts.registry()
+			.routes(this.parts.name())
+			.stream()
+			.flatMap((route) -> route.demands(false).stream())
+			.map(Demand::filter)
+			.filter((filter) -> !filter.isShared())
+			.map(TopicFilter::value)
+			.distinct()
+			.toList();
+	}
+
+	WebEndpointResponse<Object> cancel() {
+		if (drain().cancel()) {
+			logger.info("Session '{}' subscribes again: an operator has asked for it", this.parts.name());
+		}
+		return new WebEndpointResponse<>(progress());
+	}
+
+	/**
+	 * Counts in the order in which a message moves, so that none is missed on its way.
+	 */
+	Map<String, Object> progress() {
+		Router router = this.parts.router();
+		ReconcileSnapshot filters = this.parts.reconciler().snapshot();
+		boolean quiet = drain().isBrokerQuiet() && filters.removing().isEmpty()
+				&& this.parts.session().snapshot().connAck() != null && router.snapshot().unsettled() == 0;
+		long backlog = router.backlog();
+		long retries = router.embeddedRetries();
+		OutboxStatistics outbox = this.parts.outbox();
+		long unsent = (outbox != null) ? outbox.records() : 0;
+		String state = "RECEIVING";
+		if (drain().isRequested()) {
+			state = (quiet && backlog == 0 && retries == 0 && unsent == 0) ? DRAINED : "DRAINING";
+		}
+		Map<String, Object> body = new LinkedHashMap<>();
+		body.put("session", this.parts.name());
+		body.put("drain", state);
+		body.put("brokerEmpty", quiet);
+		body.put("backlog", backlog);
+		body.put("retries", retries);
+		body.put("outbox", unsent);
+		return body;
+	}
+
+	private ScaleInDrain drain() {
+		return this.parts.router().scaleIn();
+	}
+
+}
