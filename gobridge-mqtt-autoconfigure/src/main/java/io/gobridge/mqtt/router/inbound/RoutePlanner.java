@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.plan.Demand;
@@ -35,6 +36,8 @@ public final class RoutePlanner implements RouteRegistryListener {
 	private static final Duration DRAIN_CHECK = Duration.ofMillis(10);
 
 	private final InboundMessageDispatcher dispatcher;
+
+	private final ScaleInDrain scaleIn;
 
 	private final SessionLoop loop;
 
@@ -86,6 +89,7 @@ public final class RoutePlanner implements RouteRegistryListener {
 	public RoutePlanner(Router router, SessionLoop loop, PlanTarget target, Executor callers, List<Demand> declared,
 			boolean noLocal) {
 		this.dispatcher = router.dispatcher();
+		this.scaleIn = router.scaleIn();
 		this.loop = loop;
 		this.target = target;
 		this.callers = callers;
@@ -108,6 +112,8 @@ public final class RoutePlanner implements RouteRegistryListener {
 	 * each other
 	 */
 	public void start() {
+		this.scaleIn.plannedBy(() -> change(() -> {
+		}));
 		List<RouteRegistration> current;
 		this.lock.lock();
 		try {
@@ -231,11 +237,17 @@ public final class RoutePlanner implements RouteRegistryListener {
 			current.forEach(removed::remove);
 			this.routed.addAll(current);
 			this.dispatcher.routes(this.routed, plan);
-			this.target.plan(plan).whenComplete((done, failure) -> answered(removed, leaving, plan, future, failure));
+			this.target.plan(subscribed(plan))
+				.whenComplete((done, failure) -> answered(removed, leaving, plan, future, failure));
 		}
 		catch (RuntimeException ex) {
 			complete(future, ex);
 		}
+	}
+
+	/** A session that drains keeps only the subscription for its replies. */
+	private SubscriptionPlan subscribed(SubscriptionPlan plan) {
+		return this.scaleIn.isRequested() ? SubscriptionPlan.of(Stream.ofNullable(this.replies).toList()) : plan;
 	}
 
 	private static Map<RouteRegistration, List<TopicFilter>> leaving(List<RouteRegistration> routes) {
