@@ -2,6 +2,8 @@ package io.gobridge.mqtt.runtime;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The engine's only source of time, so that tests can advance it.
@@ -41,6 +43,14 @@ public interface SessionClock {
 	 */
 	default Duration realTime(Duration duration) {
 		return duration;
+	}
+
+	/**
+	 * Blocks until a latch is open or a time has passed.
+	 * @return whether the latch is open
+	 */
+	default boolean await(CountDownLatch latch, Duration timeout) throws InterruptedException {
+		return latch.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
 	}
 
 }

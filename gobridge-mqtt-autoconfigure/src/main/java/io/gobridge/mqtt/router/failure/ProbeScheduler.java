@@ -11,7 +11,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.LockSupport;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -120,7 +119,7 @@ public final class ProbeScheduler {
 			boolean stopping = false;
 			while (hasWaiters()) {
 				if (stopping) {
-					LockSupport.parkNanos(TICK.toNanos());
+					this.life.sleep(TICK);
 				}
 				else {
 					this.life.waitBeforeRetry(TICK);

@@ -84,7 +84,7 @@ final class RouteSet {
 		this.retries = retries;
 		this.batches = batches;
 		this.log = log;
-		this.life = new HandlerLife(context.ports().ours());
+		this.life = new HandlerLife(context.ports().ours(), context.clock());
 		this.probes = new ProbeScheduler(lanes.executor(), this.life);
 		this.redeliveries = new Redeliveries(context.settings(), context.clock(), context.ports().degradations());
 		this.recoverer = new DeliveryRecoverer(context, this.redeliveries, deadLetters, retries, log);
@@ -96,7 +96,7 @@ final class RouteSet {
 		this.dispatches.clear();
 		this.paused.clear();
 		this.draining.clear();
-		this.life = new HandlerLife(this.context.ports().ours());
+		this.life = new HandlerLife(this.context.ports().ours(), this.context.clock());
 		this.probes = new ProbeScheduler(this.lanes.executor(), this.life);
 		if (this.deadLetters != null) {
 			this.deadLetters.start();

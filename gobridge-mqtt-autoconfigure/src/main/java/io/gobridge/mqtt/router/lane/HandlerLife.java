@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 
 /**
@@ -26,6 +27,8 @@ public final class HandlerLife {
 
 	private final BooleanSupplier ours;
 
+	private final SessionClock clock;
+
 	private final Set<CompletableFuture<Boolean>> delays = ConcurrentHashMap.newKeySet();
 
 	private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -37,7 +40,13 @@ public final class HandlerLife {
 	 * @param ours whether this instance may use the session
 	 */
 	public HandlerLife(BooleanSupplier ours) {
+		this(ours, SessionClock.SYSTEM);
+	}
+
+	/** Begins one whose threads wait on the given clock. */
+	public HandlerLife(BooleanSupplier ours, SessionClock clock) {
 		this.ours = ours;
+		this.clock = clock;
 	}
 
 	/**
@@ -86,13 +95,23 @@ public final class HandlerLife {
 	public boolean waitBeforeRetry(Duration delay) {
 		while (!this.stopped) {
 			try {
-				return !this.stopping.await(delay.toNanos(), TimeUnit.NANOSECONDS) && mayBegin();
+				return !this.clock.await(this.stopping, delay) && mayBegin();
 			}
 			catch (InterruptedException ex) {
 				// By somebody else, and not meant for this wait, which starts over.
 			}
 		}
 		return false;
+	}
+
+	/** Waits even while the session stops. An interrupt ends the wait, and stays set. */
+	public void sleep(Duration duration) {
+		try {
+			this.clock.await(new CountDownLatch(1), duration);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
 	}
 
 	/** Completes after a delay, or as soon as the session begins to stop. */
