@@ -195,7 +195,8 @@ class Application {
 	@Bean
 	Publisher publisher(Environment environment, MqttOperations operations) {
 		return new Publisher(Path.of(environment.getRequiredProperty("chaos.given")),
-				new Numbers(Path.of(environment.getRequiredProperty("chaos.stored"))), operations);
+				new Numbers(Path.of(environment.getRequiredProperty("chaos.stored"))), operations,
+				environment.getProperty("chaos.quiet", Boolean.class, false));
 	}
 
 	/**
@@ -282,10 +283,13 @@ class Application {
 
 		private volatile boolean quiet;
 
+		private final Path givenFile;
+
 		private int number;
 
-		Publisher(Path given, Numbers stored, MqttOperations operations) {
-			this.number = Numbers.read(given).size();
+		Publisher(Path given, Numbers stored, MqttOperations operations, boolean quiet) {
+			this.quiet = quiet;
+			this.givenFile = given;
 			this.given = new Numbers(given);
 			this.stored = stored;
 			this.operations = operations;
@@ -300,6 +304,10 @@ class Application {
 		private void publish() {
 			if (this.quiet) {
 				return;
+			}
+			if (this.number == 0) {
+				// Not at the start, since a standby begins while another process counts.
+				this.number = Numbers.read(this.givenFile).size();
 			}
 			int next = ++this.number;
 			this.given.add(next);

@@ -25,7 +25,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
  * Whatever breaks, no message is lost, and everything continues by itself once nothing is
  * broken any more. The same {@code -Dchaos.seed} brings the same faults in the same
  * order; what they hit depends on the machine. {@code -Dchaos.minutes} says for how long:
- * half of it without the inbox and half with it, unless {@code -Dchaos.inbox} chooses.
+ * half of it without the inbox and half with the preset, unless {@code -Dchaos.inbox} or
+ * {@code -Dchaos.preset} chooses.
  */
 @Tag("slow")
 @Timeout(7200)
@@ -38,8 +39,7 @@ class ChaosTests {
 	private static final String PROTOCOL = System.getProperty("chaos.protocol", "5");
 
 	/** Of each run. */
-	private static final double MINUTES = Double.parseDouble(System.getProperty("chaos.minutes", "2"))
-			/ inboxes().size();
+	private static final double MINUTES = Double.parseDouble(System.getProperty("chaos.minutes", "2")) / modes().size();
 
 	private static final long SEED = Long.getLong("chaos.seed", new Random().nextInt(1_000_000));
 
@@ -56,25 +56,29 @@ class ChaosTests {
 	@TempDir(cleanup = CleanupMode.ON_SUCCESS)
 	Path folder;
 
-	static List<Boolean> inboxes() {
-		String chosen = System.getProperty("chaos.inbox");
-		return (chosen != null) ? List.of(Boolean.valueOf(chosen)) : List.of(false, true);
+	static List<Mode> modes() {
+		if (Boolean.getBoolean("chaos.preset")) {
+			return List.of(Mode.PRESET);
+		}
+		if (System.getProperty("chaos.inbox") != null) {
+			return List.of(Boolean.getBoolean("chaos.inbox") ? Mode.INBOX : Mode.BROKER);
+		}
+		return List.of(Mode.BROKER, (System.getProperty("chaos.preset") != null) ? Mode.INBOX : Mode.PRESET);
 	}
 
-	@ParameterizedTest(name = "inbox = {0}")
-	@MethodSource("inboxes")
-	void nothingIsLost(boolean inbox) {
+	@ParameterizedTest(name = "{0}")
+	@MethodSource("modes")
+	void nothingIsLost(Mode mode) {
 		assumeTrue(BROKER.available(), () -> BROKER + " is not installed");
 		String run = "-Dchaos.broker=%s -Dchaos.protocol=%s -Dchaos.seed=%d -Dchaos.minutes=%s -Dchaos.database=%s"
-			.formatted(BROKER.name().toLowerCase(Locale.ROOT), PROTOCOL, SEED, MINUTES, DATABASE) + " -Dchaos.inbox="
-				+ inbox;
+			.formatted(BROKER.name().toLowerCase(Locale.ROOT), PROTOCOL, SEED, MINUTES, DATABASE) + " " + mode.option;
 		System.out.println("chaos: " + run);
 		try {
 			if (DATABASE) {
-				runWithDatabase(inbox);
+				runWithDatabase(mode);
 			}
 			else {
-				run(inbox, null, null);
+				run(mode, null, null);
 			}
 		}
 		catch (AssertionError | RuntimeException ex) {
@@ -83,17 +87,17 @@ class ChaosTests {
 		}
 	}
 
-	private void runWithDatabase(boolean inbox) {
+	private void runWithDatabase(Mode mode) {
 		try (PostgreSql database = PostgreSql.start()) {
 			PGSimpleDataSource dataSource = (PGSimpleDataSource) database.dataSource();
 			TestDatabase.create(dataSource, "postgresql");
-			run(inbox, database, dataSource.getUrl());
+			run(mode, database, dataSource.getUrl());
 		}
 	}
 
-	private void run(boolean inbox, @Nullable PostgreSql database, @Nullable String url) {
+	private void run(Mode mode, @Nullable PostgreSql database, @Nullable String url) {
 		Random random = new Random(SEED);
-		try (World world = new World(this.folder, BROKER, PROTOCOL, RATE, url, inbox)) {
+		try (World world = new World(this.folder, BROKER, PROTOCOL, RATE, url, mode)) {
 			world.start();
 			Faults faults = new Faults(world, random, FAULTS, this.folder.resolve("store"), database);
 			long end = System.nanoTime() + (long) (MINUTES * TimeUnit.MINUTES.toNanos(1));

@@ -56,6 +56,10 @@ final class Faults {
 		});
 		add("the application is killed", world::restartApplication);
 		add("the application is deployed", world::redeploy);
+		if (world.mode == Mode.PRESET) {
+			add("a standby takes over from a deployed application", () -> world.handOver(true));
+			add("a standby takes over from a killed application", () -> world.handOver(false));
+		}
 		add("the application is suspended", () -> during(() -> world.application().signal("STOP"),
 				() -> world.application().signal("CONT"), 500, 3_000 * World.KEEP_ALIVE_SECONDS));
 		add("no file descriptors are left", () -> {

@@ -29,6 +29,8 @@ final class Traffic implements AutoCloseable {
 
 	private final int perTick;
 
+	private final boolean mixesQos0;
+
 	private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
 
 	/** The topics by number, of all that were published. */
@@ -57,7 +59,8 @@ final class Traffic implements AutoCloseable {
 
 	private int number;
 
-	Traffic(int port, int rate) {
+	Traffic(int port, int rate, boolean mixesQos0) {
+		this.mixesQos0 = mixesQos0;
 		this.port = port;
 		this.perTick = Math.max(1, rate / TICKS_PER_SECOND);
 		consume();
@@ -125,14 +128,24 @@ final class Traffic implements AutoCloseable {
 		}
 	}
 
+	/**
+	 * Nobody promises a QoS 0 message, but it has its place in the order of its topic.
+	 */
+	int qos(int number) {
+		if (number < 0) {
+			return 1;
+		}
+		return (this.mixesQos0 && number / Kind.TOPICS % 7 == 2) ? 0 : Kind.qos(number);
+	}
+
 	private void publish(TestClient client, int number, String topic) {
 		this.topics.put(number, topic);
 		this.underWay.incrementAndGet();
-		client.publishAsync(topic, (number > 0) ? Kind.qos(number) : 1,
-				Integer.toString(number).getBytes(StandardCharsets.UTF_8), (options) -> {
-				})
+		client
+			.publishAsync(topic, qos(number), Integer.toString(number).getBytes(StandardCharsets.UTF_8), (options) -> {
+			})
 			.whenComplete((result, failure) -> {
-				if (failure == null && result.getError().isEmpty()) {
+				if (failure == null && result.getError().isEmpty() && qos(number) > 0) {
 					boolean twice = result.getPublish().getQos() == MqttQos.EXACTLY_ONCE;
 					(twice ? this.halfway : this.promised).put(number, topic);
 				}

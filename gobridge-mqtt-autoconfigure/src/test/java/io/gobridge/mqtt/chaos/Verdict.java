@@ -44,8 +44,8 @@ record Verdict(List<Integer> handled, Map<Integer, Boolean> exactlyOnce, Traffic
 			}
 			int number = this.handled.get(i);
 			String payload = Integer.toString(number);
-			if (number > 0 && Kind.qos(number) == 2 && Kind.of(number) != Kind.LATER && !seen.add(number) && once
-					&& this.line.begun(payload) < 2) {
+			if (number > 0 && this.traffic.qos(number) == 2 && Kind.of(number) != Kind.LATER && !seen.add(number)
+					&& once && this.line.begun(payload) < 2) {
 				wrong.add("handled " + number + " twice:\n" + String.join("\n", this.line.story(payload)));
 			}
 		}

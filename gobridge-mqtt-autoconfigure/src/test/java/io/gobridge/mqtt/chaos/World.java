@@ -63,6 +63,8 @@ final class World implements AutoCloseable {
 
 	final boolean clock = Files.exists(FAKETIME);
 
+	final Mode mode;
+
 	final boolean inbox;
 
 	private final @Nullable String database;
@@ -80,15 +82,16 @@ final class World implements AutoCloseable {
 
 	private int guests;
 
-	World(Path folder, BrokerKind kind, String protocol, int rate, @Nullable String database, boolean inbox) {
-		this.inbox = inbox;
+	World(Path folder, BrokerKind kind, String protocol, int rate, @Nullable String database, Mode mode) {
+		this.mode = mode;
+		this.inbox = mode != Mode.BROKER;
 		this.folder = folder;
 		this.database = database;
 		this.kind = kind;
 		this.protocol = protocol;
 		this.broker = kind.start();
 		this.tap = TcpTap.noisy(this.broker.port());
-		this.traffic = new Traffic(this.broker.port(), rate);
+		this.traffic = new Traffic(this.broker.port(), rate, mode == Mode.PRESET);
 		this.disk = mount(store());
 		setClock("+0");
 	}
@@ -134,7 +137,7 @@ final class World implements AutoCloseable {
 		}
 	}
 
-	private Child startApplication() {
+	private Child startApplication(String... further) {
 		// The inbox and the broker may both have what the last process had stored.
 		this.exactlyOnce.put(handled().size(), !this.inbox);
 		List<String> prefix = this.clock ? List.of("/usr/bin/env", "LD_PRELOAD=" + FAKETIME,
@@ -145,7 +148,7 @@ final class World implements AutoCloseable {
 				"--chaos.given=" + this.folder.resolve("given"), "--chaos.stored=" + this.folder.resolve("stored"),
 				"--gobridge.mqtt.url=" + this.tap.url(), "--gobridge.mqtt.client-id=chaos",
 				"--gobridge.mqtt.session.protocol=" + this.protocol, "--gobridge.mqtt.store.path=" + store(),
-				"--gobridge.mqtt.dead-letter.max-records=1000000", "--gobridge.mqtt.inbox.enabled=" + this.inbox,
+				"--gobridge.mqtt.dead-letter.max-records=1000000", "--gobridge.mqtt." + this.mode.property,
 				// Small segments, so that they are sealed, compacted and deleted.
 				"--gobridge.mqtt.inbox.max-size=1MB", "--gobridge.mqtt.session.keep-alive=" + KEEP_ALIVE_SECONDS + "s",
 				"--gobridge.mqtt.session.connect-timeout=5s", "--gobridge.mqtt.reconnect.initial-delay=100ms",
@@ -164,6 +167,7 @@ final class World implements AutoCloseable {
 		}
 		properties.addAll(List.of("--gobridge.mqtt.ledger.store=" + store, "--gobridge.mqtt.dead-letter.store=" + store,
 				"--gobridge.mqtt.publish.outbox.store=" + store));
+		properties.addAll(List.of(further));
 		return Child.start(prefix, "192m", this.folder.resolve("application.log"), Application.class,
 				properties.toArray(String[]::new));
 	}
@@ -187,6 +191,28 @@ final class World implements AutoCloseable {
 	void redeploy() {
 		application().ask("end");
 		restartApplication();
+	}
+
+	/**
+	 * Starts a standby, which takes over when the active process ends.
+	 * @param orderly whether that is told to end, or killed
+	 */
+	void handOver(boolean orderly) {
+		Child former = application();
+		try (former) {
+			this.application = startApplication("--chaos.quiet=true");
+			String status = application().ask("status");
+			if (!status.startsWith("SessionDescription[state=STANDBY,")) {
+				throw new AssertionError("The second process is no standby: " + status);
+			}
+			if (this.guest != null) {
+				application().ask("register " + this.guest);
+			}
+			if (orderly) {
+				former.ask("end");
+			}
+		}
+		application().ask("loud");
 	}
 
 	/**
