@@ -43,12 +43,12 @@ final class ContractApplication implements AutoCloseable {
 
 	private final ConfigurableApplicationContext context;
 
-	ContractApplication(boolean inbox, Path store) {
+	ContractApplication(String property, Path store) {
 		this.context = new SpringApplicationBuilder(Beans.class).web(WebApplicationType.NONE)
 			.logStartupInfo(false)
 			.properties("spring.main.banner-mode=off", "spring.docker.compose.enabled=false",
 					"management.tracing.sampling.probability=1.0", "gobridge.mqtt.url=" + this.line.url(),
-					"gobridge.mqtt.client-id=contract", "gobridge.mqtt.inbox.enabled=" + inbox,
+					"gobridge.mqtt.client-id=contract", "gobridge.mqtt." + property,
 					// These only shorten the waits.
 					"gobridge.mqtt.route.retry.initial-interval=1ms", "gobridge.mqtt.route.max-redeliveries=1",
 					"gobridge.mqtt.route.retry-later.initial-interval=50ms",

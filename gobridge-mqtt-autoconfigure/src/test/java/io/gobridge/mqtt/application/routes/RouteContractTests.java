@@ -3,6 +3,8 @@ package io.gobridge.mqtt.application.routes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -19,6 +21,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -76,7 +79,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * What a route can rely on, whether its deliveries come from the broker or from the
- * inbox. Each test has a route and topics named after it.
+ * inbox, and with the preset. Each test has a route and topics named after it.
  */
 @Timeout(120)
 @EnabledIfMosquitto
@@ -103,7 +106,7 @@ class RouteContractTests {
 
 	@BeforeParameterizedClassInvocation
 	static void start(Source source, @TempDir Path store) {
-		application = new ContractApplication(source == Source.INBOX, store);
+		application = new ContractApplication(source.property, store);
 	}
 
 	@AfterParameterizedClassInvocation
@@ -313,7 +316,7 @@ class RouteContractTests {
 		application.routes().unregister(this.id).join();
 		assertThat(this.handled).isEqualTo(numbers(0, 4 * RECEIVE_MAXIMUM));
 		// Mosquitto may send more than it was told.
-		int largest = (this.source == Source.INBOX) ? RECEIVE_MAXIMUM : 500;
+		int largest = this.source.hasInbox() ? RECEIVE_MAXIMUM : 500;
 		assertThat(sizes).allMatch((size) -> size <= largest).hasSizeLessThan(20);
 	}
 
@@ -394,7 +397,7 @@ class RouteContractTests {
 			return this.handled.size() >= BACKLOG && open.get() == 0;
 		});
 		// Mosquitto may send more than it was told.
-		assertThat(most).hasValueBetween(RECEIVE_MAXIMUM, (this.source == Source.INBOX) ? RECEIVE_MAXIMUM : BACKLOG);
+		assertThat(most).hasValueBetween(RECEIVE_MAXIMUM, this.source.hasInbox() ? RECEIVE_MAXIMUM : BACKLOG);
 		assertInOrder(BACKLOG, 7);
 	}
 
@@ -451,7 +454,7 @@ class RouteContractTests {
 		awaitHandled(1);
 		awaitAcknowledgementsAtTheBroker();
 		application.loseConnection();
-		boolean inbox = this.source == Source.INBOX;
+		boolean inbox = this.source.hasInbox();
 		assertThat(open.get(0).acknowledge().join())
 			.isEqualTo(inbox ? SettlementResult.WRITTEN : SettlementResult.STALE);
 		application.peer.publish(topic("a"), 1, "behind");
@@ -491,7 +494,7 @@ class RouteContractTests {
 
 	@Test
 	void handlersRunWithoutTheBrokerAndTheirRepliesFollow() {
-		assumeTrue(this.source == Source.INBOX, "Without an inbox, the broker takes its messages back");
+		assumeTrue(this.source.hasInbox(), "Without an inbox, the broker takes its messages back");
 		String answers = "answers/" + this.id;
 		application.peer.subscribe(answers, 1);
 		Answering answering = new Answering();
@@ -669,6 +672,77 @@ class RouteContractTests {
 		assertThat(this.handled).isEqualTo(numbers(0, BACKLOG));
 	}
 
+	@Test
+	void qos0KeepsItsPlaceInABacklogAndThroughARestart() {
+		assumePreset();
+		register(route().autoStartup(false)
+			.handler((delivery) -> this.handled.add(text(delivery) + " " + delivery.qos())));
+		IntStream.range(0, 20).forEach((number) -> application.peer.publish(topic("a"), number % 2, "" + number));
+		awaitStored(20);
+		application.restart();
+		application.routes().resume(this.id).join();
+		awaitHandled(20);
+		assertThat(this.handled)
+			.isEqualTo(IntStream.range(0, 20).mapToObj((number) -> number + " " + number % 2).toList());
+	}
+
+	@Test
+	void qos0IsRedeliveredAndThenADeadLetter() {
+		assumePreset();
+		register(redelivering().handler(failing("0", Integer.MAX_VALUE)));
+		numbers(0, 2).forEach((number) -> application.peer.publish(topic("a"), 0, number));
+		assertThat(awaitDeadLetter("0", DeadLetterCode.HANDLER_FAILED).delivery().qos()).isZero();
+		awaitHandled(1);
+		assertThat(this.calls).containsEntry("0", 2);
+	}
+
+	@Test
+	void outageHoldsBackOnlyItsOrderKey() {
+		assertOutageHoldsBackOnlyItsSite((route, handler) -> route.handler(handler));
+	}
+
+	@Test
+	void outageOfABatchHoldsBackOnlyItsOrderKey() {
+		assertOutageHoldsBackOnlyItsSite((route, handler) -> route.batchSize(20)
+			.batchTimeout(Duration.ofMillis(50))
+			.batchHandler(String.class, (texts, contexts) -> {
+				for (int i = 0; i < contexts.size(); i++) {
+					try {
+						handler.handle(contexts.get(i).delivery());
+					}
+					catch (SQLException ex) {
+						throw new MqttBatchException(i, ex);
+					}
+				}
+			}));
+	}
+
+	/** Site 0 has more messages than the window, and they wait through a restart. */
+	private void assertOutageHoldsBackOnlyItsSite(
+			BiFunction<MqttRouteDefinitionBuilder, DeliveryHandler, MqttRouteDefinitionBuilder> handling) {
+		assumePreset();
+		AtomicBoolean down = new AtomicBoolean(true);
+		register(handling.apply(MqttRouteDefinition.builder(this.id).topic(topic("{site}/{sensor}")).orderBy("{site}"),
+				(delivery) -> {
+					if (down.get() && delivery.topic().startsWith(topic("site0/"))) {
+						throw new SQLTransientConnectionException("No connection", "08001");
+					}
+					this.handled.add(text(delivery));
+				}));
+		publish(0, BACKLOG, (number) -> "site" + number % 2 + "/sensor" + number % 13, String::valueOf);
+		awaitHandled(BACKLOG / 2);
+		application.restart();
+		down.set(false);
+		awaitHandled(BACKLOG);
+		application.awaitActive();
+		assertInOrder(BACKLOG, 2);
+		assertThat(application.deadLetters(this.id)).isEmpty();
+	}
+
+	private void assumePreset() {
+		assumeTrue(this.source == Source.PRESET, "Only the preset promises this");
+	}
+
 	private MqttRouteDefinitionBuilder route() {
 		return MqttRouteDefinition.builder(this.id).topic(topic("{key}"));
 	}
@@ -717,7 +791,7 @@ class RouteContractTests {
 
 	/** Until the inbox, if there is one, has that backlog for the route. */
 	private void awaitStored(int count) {
-		if (this.source == Source.INBOX) {
+		if (this.source.hasInbox()) {
 			await().until(() -> application.router().inbox().routes().get(this.id),
 					(backlog) -> backlog != null && backlog.messages() == count);
 		}
@@ -725,7 +799,7 @@ class RouteContractTests {
 
 	/** What is still on the line when it is cut comes again, even with an inbox. */
 	private void awaitAcknowledgementsAtTheBroker() {
-		if (this.source == Source.INBOX) {
+		if (this.source.hasInbox()) {
 			application.awaitAcknowledged();
 			application.bean(MqttOperations.class).publish("behind", "").join();
 		}
@@ -760,7 +834,17 @@ class RouteContractTests {
 
 	enum Source {
 
-		BROKER, INBOX
+		BROKER("inbox.enabled=false"), INBOX("inbox.enabled=true"), PRESET("preset=resilient");
+
+		private final String property;
+
+		Source(String property) {
+			this.property = property;
+		}
+
+		boolean hasInbox() {
+			return this != BROKER;
+		}
 
 	}
 
