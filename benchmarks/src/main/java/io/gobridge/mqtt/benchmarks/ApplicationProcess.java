@@ -78,7 +78,8 @@ final class ApplicationProcess {
 	}
 
 	private long await(CompletableFuture<Long> report) throws Exception {
-		Await.until("the application to start", () -> isAliveAnd(report.isDone()));
+		CompletableFuture.anyOf(report, this.process.onExit()).get(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+		isAliveAnd(true);
 		return report.join();
 	}
 

@@ -14,19 +14,19 @@ import org.springframework.util.function.ThrowingConsumer;
 final class Await {
 
 	/** Generous, since many JVMs may be starting on few processors. */
-	private static final Duration TIMEOUT = Duration.ofMinutes(5);
+	static final Duration TIMEOUT = Duration.ofMinutes(5);
 
 	private Await() {
 	}
 
-	/** Checks the condition at intervals that grow to a second. */
+	/** Checks the condition at intervals that grow to a quarter of a second. */
 	static void until(String what, Callable<Boolean> condition) throws Exception {
 		until(what, TIMEOUT, condition);
 	}
 
 	static void until(String what, Duration timeout, Callable<Boolean> condition) throws Exception {
 		long end = System.nanoTime() + timeout.toNanos();
-		for (long pause = 10; !condition.call(); pause = Math.min(pause * 3 / 2, 1000)) {
+		for (long pause = 10; !condition.call(); pause = Math.min(pause * 3 / 2, 250)) {
 			if (System.nanoTime() > end) {
 				throw new TimeoutException("Waited " + timeout.toSeconds() + " s for " + what);
 			}

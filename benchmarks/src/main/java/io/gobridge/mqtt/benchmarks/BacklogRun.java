@@ -28,16 +28,19 @@ final class BacklogRun {
 
 	private final long readings;
 
+	private final Setup setup;
+
 	private final List<String> rows = new ArrayList<>();
 
-	BacklogRun(Testbed testbed) {
+	BacklogRun(Testbed testbed, Setup setup) {
+		this.setup = setup;
 		this.testbed = testbed;
 		this.ingest = testbed.options().backlogIngest();
 		this.readings = RATE * testbed.options().backlog().toMillis() / 1000;
 	}
 
 	void run() throws Exception {
-		this.testbed.deploy(List.of(Setup.INBOX), JVM, (all) -> {
+		this.testbed.deploy(List.of(this.setup), JVM, (all) -> {
 			for (Deployment deployment : all) {
 				run(deployment);
 			}
@@ -52,8 +55,8 @@ final class BacklogRun {
 		this.testbed.database().start();
 		drain(deployment);
 		this.testbed.print(
-				"%n**Backlog of %,d s at %,d messages/s**, %s route, `-Xmx128m`%n%n| Measure | Result |%n|---|---|",
-				this.readings / RATE, RATE, this.ingest.id());
+				"%n**Backlog of %,d s at %,d messages/s**, `%s`, %s route, `-Xmx128m`%n%n| Measure | Result |%n|---|---|",
+				this.readings / RATE, RATE, this.setup.name(), this.ingest.id());
 		this.rows.forEach((row) -> this.testbed.print("%s", row));
 	}
 
@@ -79,7 +82,9 @@ final class BacklogRun {
 
 	private List<Long> publish(Deployment deployment, long firstId, long count) throws Exception {
 		this.testbed.note("Backlog: publishing for %d s", count / RATE);
-		List<Long> alarms = Traffic.start(List.of(deployment), this.ingest, RATE, firstId, count).await().alarms();
+		List<Long> alarms = Traffic.start(List.of(deployment), Fleet.healthy(this.ingest, 1), RATE, firstId, count)
+			.await()
+			.alarms();
 		deployment.awaitAlarms();
 		return alarms;
 	}

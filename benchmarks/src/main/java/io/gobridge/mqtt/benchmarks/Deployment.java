@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One contender of the end-to-end benchmark with all that it has to itself: a Mosquitto,
- * a publisher, a database, a directory and a JVM.
+ * a publisher, a database, a directory and a JVM. For a shared subscription, it gets a
+ * second JVM.
  */
 final class Deployment implements AutoCloseable {
 
@@ -30,11 +31,15 @@ final class Deployment implements AutoCloseable {
 
 	private final Mosquitto broker;
 
+	private final BrokerLog brokerLog;
+
 	private final ReadingPublisher publisher;
 
 	private final Map<Long, Long> alarms = new ConcurrentHashMap<>();
 
 	private ApplicationProcess application;
+
+	private final List<ApplicationProcess> otherMembers = new ArrayList<>();
 
 	/** Markers are readings with negative ids, which no count includes. */
 	private long lastMarker;
@@ -51,27 +56,63 @@ final class Deployment implements AutoCloseable {
 		this.stored = new SharedCounter(this.directory);
 		this.broker = Mosquitto.start(
 				setup.raisedQueue() ? List.of("max_queued_messages " + Setup.RAISED_QUEUE) : List.of(),
-				ProcessBuilder.Redirect.to(this.directory.resolve("mosquitto.log").toFile()));
+				ProcessBuilder.Redirect.PIPE);
+		this.brokerLog = BrokerLog.follow(this.broker, this.directory.resolve("mosquitto.log"));
 		this.publisher = new ReadingPublisher(this.broker.port());
 		this.application = launch();
 	}
 
 	private ApplicationProcess launch() throws IOException {
+		return launch("readings", store());
+	}
+
+	/** The name is also the client identifier, and the one that the database sees. */
+	private ApplicationProcess launch(String name, Path store) throws IOException {
 		List<String> properties = new ArrayList<>(this.setup.properties());
-		properties.addAll(List.of("spring.application.name=readings", "spring.profiles.active=" + this.setup.client(),
-				"spring.autoconfigure.exclude=", "spring.datasource.url=" + this.table.url(),
+		properties.addAll(List.of("spring.application.name=" + name, "spring.profiles.active=" + this.setup.client(),
+				"spring.autoconfigure.exclude=",
+				"spring.datasource.url=" + this.table.url() + "&ApplicationName=" + name,
 				"directory=" + this.directory));
 		properties.addAll(this.setup.isGoBridge()
 				? List.of("gobridge.mqtt.url=mqtt://127.0.0.1:" + this.broker.port(),
-						"gobridge.mqtt.store.path=" + store())
+						"gobridge.mqtt.store.path=" + store)
 				: List.of("gobridge.mqtt.enabled=false", "peer.port=" + this.broker.port()));
-		return new ApplicationProcess(this.jvmArguments, properties, this.directory.resolve("application.log"),
+		return new ApplicationProcess(this.jvmArguments, properties, this.directory.resolve(name + ".log"),
 				this.alarms);
 	}
 
 	/** Launches the application again after it was stopped or killed. */
 	void relaunch() throws IOException {
 		this.application = launch();
+	}
+
+	/** Stops the application in order, and then starts its successor. */
+	void stopThenStart() throws Exception {
+		this.application.stop();
+		relaunch();
+		this.application.startedAt();
+	}
+
+	/** Starts the successor, and then stops the application in order. */
+	void startThenStop() throws Exception {
+		ApplicationProcess old = this.application;
+		try {
+			relaunch();
+			this.application.startedAt();
+		}
+		finally {
+			old.stop();
+		}
+	}
+
+	/**
+	 * Starts another member of the shared subscription, with its own session and store.
+	 */
+	void addMember() throws Exception {
+		String name = "member-" + (this.otherMembers.size() + 2);
+		ApplicationProcess member = launch(name, this.directory.resolve(name));
+		this.otherMembers.add(member);
+		member.startedAt();
 	}
 
 	/** Returns once the application stores readings and handles alarms. */
@@ -81,22 +122,34 @@ final class Deployment implements AutoCloseable {
 		awaitAlarms();
 	}
 
-	/**
-	 * Returns once every reading so far is stored or will never be. A route keeps its
-	 * order, so a marker behind them proves that. Markers are repeated, since a full
-	 * broker drops them too.
-	 */
 	void awaitRows(Ingest ingest, Duration timeout) throws Exception {
+		awaitRows(Fleet.healthy(ingest, 1), timeout);
+	}
+
+	/**
+	 * Returns once every reading so far is stored or will never be. A route keeps the
+	 * order of each topic, so a marker behind them on each proves that. Markers are
+	 * repeated, since a full broker drops them too.
+	 */
+	void awaitRows(Fleet fleet, Duration timeout) throws Exception {
+		// Mosquitto serves the members in turn, so each gets one of the copies.
+		int copies = 1 + this.otherMembers.size();
 		long first = this.lastMarker - 1;
 		long[] before = { -1 };
 		Await.until("the rows of " + this.setup.name() + "; see " + this.directory, timeout, () -> {
-			this.publisher.reading(ingest, --this.lastMarker);
+			for (int device = 0; device < fleet.devices(); device++) {
+				this.lastMarker--;
+				for (int copy = 0; copy < copies; copy++) {
+					this.publisher.reading(fleet, this.lastMarker);
+				}
+			}
 			this.publisher.flush();
 			// The query scans the table, so it waits until only markers are being stored.
 			long stored = this.stored.get();
-			boolean quiet = stored - before[0] < 10;
+			boolean quiet = stored - before[0] < 10 + fleet.devices() * copies;
 			before[0] = stored;
-			return this.application.isAliveAnd(quiet) && this.table.hasAny(this.lastMarker, first);
+			return this.application.isAliveAnd(quiet)
+					&& this.table.countSites(this.lastMarker, first, copies) == fleet.devices();
 		});
 	}
 
@@ -151,6 +204,10 @@ final class Deployment implements AutoCloseable {
 		return this.stored.get();
 	}
 
+	BrokerLog brokerLog() {
+		return this.brokerLog;
+	}
+
 	ReadingPublisher publisher() {
 		return this.publisher;
 	}
@@ -162,6 +219,7 @@ final class Deployment implements AutoCloseable {
 	@Override
 	public void close() throws IOException {
 		try (this.broker; this.publisher) {
+			this.otherMembers.forEach(ApplicationProcess::kill);
 			this.application.stop();
 		}
 	}

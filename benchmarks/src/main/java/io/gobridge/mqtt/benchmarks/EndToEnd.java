@@ -42,9 +42,12 @@ final class EndToEnd {
 			testbed.print("%s, %s", SideBySide.jar(Mqttv5PahoMessageDrivenChannelAdapter.class),
 					SideBySide.jar(MqttClient.class));
 			new EventComparison(testbed).run();
+			new RolloutComparison(testbed).run();
+			new BrokenDeviceComparison(testbed).run();
 			new RateComparison(testbed).run();
 			if (options.parts().contains(Part.BACKLOG)) {
-				new BacklogRun(testbed).run();
+				new BacklogRun(testbed, Setup.INBOX).run();
+				new BacklogRun(testbed, Setup.PRESET).run();
 			}
 			testbed.note("Done");
 		}

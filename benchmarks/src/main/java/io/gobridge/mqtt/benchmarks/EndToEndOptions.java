@@ -1,7 +1,7 @@
 package io.gobridge.mqtt.benchmarks;
 
+import java.math.BigDecimal;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -20,6 +20,7 @@ import org.springframework.util.StringUtils;
  * @param contenders the names of those that take part
  * @param scale the factor for the durations of the events
  * @param kills how often each application is killed
+ * @param deployments how many deployments in a row the gaps are measured in
  * @param routeWindow GoBridge's Receive Maximum while rows a second are measured
  * @param backlog how long the backlog grows
  * @param backlogIngest the route that gets the backlog
@@ -27,7 +28,8 @@ import org.springframework.util.StringUtils;
  * @param keep whether logs and stores are kept after a successful run
  */
 record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders, double scale, int kills,
-		int routeWindow, Duration backlog, Ingest backlogIngest, List<String> applicationArguments, boolean keep) {
+		int deployments, int routeWindow, Duration backlog, Ingest backlogIngest, List<String> applicationArguments,
+		boolean keep) {
 
 	static EndToEndOptions from(Properties properties) {
 		Options common = Options.from(properties);
@@ -41,7 +43,7 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 			.toList();
 		return new EndToEndOptions(common, parts, common.choose(names, Function.identity()),
 				Double.parseDouble(reader.text("scale", "1")), reader.number("kills", 3),
-				reader.number("rows.receive-maximum", RateComparison.RECEIVE_MAXIMUM),
+				reader.number("deployments", 20), reader.number("rows.receive-maximum", RateComparison.RECEIVE_MAXIMUM),
 				reader.seconds("backlog.seconds", 600),
 				Ingest.valueOf(reader.text("backlog.route", "batch").toUpperCase(Locale.ROOT)),
 				List.of(StringUtils.tokenizeToStringArray(reader.text("app.args", ""), " ")),
@@ -52,11 +54,22 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 		return this.contenders.contains(contender);
 	}
 
+	/** Applies the scale to the duration of an event. */
+	long scaledMillis(int seconds) {
+		return Math.round(seconds * 1000 * this.scale);
+	}
+
+	/** The same in seconds, for a title. */
+	String scaledSeconds(int seconds) {
+		return BigDecimal.valueOf(scaledMillis(seconds), 3).stripTrailingZeros().toPlainString();
+	}
+
 	/** The parts, each with the group that also selects it. */
 	enum Part {
 
-		OUTAGE("events"), BURST("events"), PAUSE("events"), KILLS("events"), ROW("rates"), BATCH("rates"),
-		INTAKE("rates"), BACKLOG("backlog");
+		OUTAGE("events"), BURST("events"), PAUSE("events"), KILLS("events"), QOS0("events"), DEPLOYMENT("events"),
+		METERS("events"), GAP("gaps"), SHARED_GAP("gaps"), FLEET_CONSTRAINT("fleet"), FLEET_EXCEPTION("fleet"),
+		ROW("rates"), BATCH("rates"), INTAKE("rates"), BACKLOG("backlog");
 
 		private final String group;
 
@@ -64,14 +77,18 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 			this.group = group;
 		}
 
+		private String id() {
+			return name().toLowerCase(Locale.ROOT).replace('_', '-');
+		}
+
 		private static List<Part> named(String name) {
 			List<Part> parts = Stream.of(values())
-				.filter((part) -> name.equals("all") || name.equals(part.group) || name.equalsIgnoreCase(part.name()))
+				.filter((part) -> name.equals("all") || name.equals(part.group) || name.equalsIgnoreCase(part.id()))
 				.toList();
 			if (parts.isEmpty()) {
 				throw new IllegalArgumentException(
-						"There is no part '%s'. Set bench.parts to all, events, rates or some of %s".formatted(name,
-								Arrays.toString(values()).toLowerCase(Locale.ROOT)));
+						"There is no part '%s'. Set bench.parts to all, events, gaps, fleet, rates or some of %s"
+							.formatted(name, Stream.of(values()).map(Part::id).toList()));
 			}
 			return parts;
 		}

@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.benchmarks;
 
 import java.lang.management.ManagementFactory;
-import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -11,8 +10,8 @@ import java.util.stream.Stream;
 import com.sun.management.OperatingSystemMXBean;
 import io.gobridge.mqtt.benchmarks.EndToEndOptions.Part;
 
+import org.springframework.util.function.ThrowingBiFunction;
 import org.springframework.util.function.ThrowingConsumer;
-import org.springframework.util.function.ThrowingFunction;
 
 /**
  * Puts all contenders through the same events at the same time, and counts what each has
@@ -20,25 +19,32 @@ import org.springframework.util.function.ThrowingFunction;
  */
 final class EventComparison {
 
-	private static final List<Setup> BLOCKED = List.of(Setup.INBOX, Setup.GOBRIDGE, Setup.SPRING_INTEGRATION,
-			Setup.HIVEMQ, Setup.GOBRIDGE_WIDE, Setup.HIVEMQ_WIDE, Setup.INBOX.withRaisedQueue(),
-			Setup.GOBRIDGE.withRaisedQueue(), Setup.SPRING_INTEGRATION.withRaisedQueue(),
+	private static final List<Setup> BLOCKED = List.of(Setup.PRESET, Setup.INBOX, Setup.GOBRIDGE,
+			Setup.SPRING_INTEGRATION, Setup.HIVEMQ, Setup.GOBRIDGE_WIDE, Setup.HIVEMQ_WIDE,
+			Setup.INBOX.withRaisedQueue(), Setup.GOBRIDGE.withRaisedQueue(), Setup.SPRING_INTEGRATION.withRaisedQueue(),
 			Setup.HIVEMQ.withRaisedQueue());
 
 	/** No client can help while it is down, so the brokers must hold the downtime. */
 	private static final List<Setup> KILLED = Stream
-		.of(Setup.INBOX_DEDUP, Setup.DEDUP, Setup.INBOX, Setup.GOBRIDGE, Setup.SPRING_INTEGRATION, Setup.HIVEMQ)
+		.of(Setup.INBOX_DEDUP, Setup.DEDUP, Setup.PRESET, Setup.INBOX, Setup.GOBRIDGE, Setup.SPRING_INTEGRATION,
+				Setup.HIVEMQ)
 		.map(Setup::withRaisedQueue)
 		.toList();
+
+	/** The peers' queues are unbounded, and hold QoS 0 messages on the heap. */
+	static final List<Setup> DEFAULT_QUEUE = List.of(Setup.PRESET, Setup.INBOX, Setup.GOBRIDGE,
+			Setup.SPRING_INTEGRATION, Setup.HIVEMQ);
 
 	/**
 	 * The load is light, and the optimizing compilers of so many JVMs would be most of
 	 * it.
 	 */
-	private static final List<String> JVM = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1");
+	static final List<String> JVM = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1");
 
 	/** The default of ten each would come close to PostgreSQL's 100 connections. */
 	private static final String POOL = "spring.datasource.hikari.maximum-pool-size=4";
+
+	private static final Fleet READINGS = Fleet.healthy(Ingest.ROW, 1);
 
 	private static final int RATE = 200;
 
@@ -61,35 +67,38 @@ final class EventComparison {
 		if (!Collections.disjoint(parts, Set.of(Part.OUTAGE, Part.BURST, Part.PAUSE))) {
 			deploy(BLOCKED, (all) -> {
 				if (parts.contains(Part.OUTAGE)) {
-					measure(all, "Database down for %s s, 200 messages/s".formatted(seconds(45)), this::outage);
+					measure(all, "Database down for %s s, 200 messages/s".formatted(seconds(45)), READINGS,
+							this::outage);
 				}
 				if (parts.contains(Part.BURST)) {
-					measure(all, "1,000 messages/s for %s s, 5 ms handler".formatted(seconds(10)), this::burst);
+					measure(all, "1,000 messages/s for %s s, 5 ms handler".formatted(seconds(10)), READINGS,
+							this::burst);
 				}
 				if (parts.contains(Part.PAUSE)) {
-					measure(all, "Route paused for %s s, 200 messages/s".formatted(seconds(20)), this::pause);
+					measure(all, "Route paused for %s s, 200 messages/s".formatted(seconds(20)), READINGS, this::pause);
 				}
 			});
 		}
+		if (parts.contains(Part.QOS0)) {
+			deploy(DEFAULT_QUEUE,
+					(all) -> measure(all, "Database down for %s s, 200 messages/s at QoS 0".formatted(seconds(45)),
+							Fleet.healthy(Ingest.ROW, 0), this::outage));
+		}
 		if (parts.contains(Part.KILLS)) {
 			deploy(KILLED, (all) -> measure(all, "%d kills, 200 messages/s".formatted(this.testbed.options().kills()),
-					this::kills));
+					READINGS, this::kills));
 		}
 	}
 
 	private void deploy(List<Setup> setups, ThrowingConsumer<List<Deployment>> events) throws Exception {
-		this.testbed.deploy(setups.stream().map((setup) -> setup.with(POOL)).toList(), JVM, (all) -> {
-			if (!all.isEmpty()) {
-				events.acceptWithException(all);
-			}
-		});
+		this.testbed.deploy(setups.stream().map((setup) -> setup.with(POOL)).toList(), JVM, events);
 	}
 
 	/**
 	 * The sleeps are the event: five seconds of traffic, then 45 without the database.
 	 */
-	private Traffic.Confirmed outage(List<Deployment> all) throws Exception {
-		Traffic traffic = traffic(all, RATE, 55);
+	private Traffic.Confirmed outage(List<Deployment> all, Fleet fleet) throws Exception {
+		Traffic traffic = traffic(all, fleet, RATE, 55);
 		Thread.sleep(millis(5));
 		this.testbed.database().stop();
 		Thread.sleep(millis(45));
@@ -97,23 +106,23 @@ final class EventComparison {
 		return traffic.await();
 	}
 
-	private Traffic.Confirmed burst(List<Deployment> all) throws Exception {
+	private Traffic.Confirmed burst(List<Deployment> all, Fleet fleet) throws Exception {
 		tell(all, "delay 5");
-		Traffic.Confirmed confirmed = traffic(all, BURST_RATE, 10).await();
+		Traffic.Confirmed confirmed = traffic(all, fleet, BURST_RATE, 10).await();
 		Await.all(all, (deployment) -> deployment.awaitRows(Ingest.ROW, DRAIN_TIMEOUT));
 		tell(all, "delay 0");
 		return confirmed;
 	}
 
-	private Traffic.Confirmed pause(List<Deployment> all) throws Exception {
+	private Traffic.Confirmed pause(List<Deployment> all, Fleet fleet) throws Exception {
 		tell(all, "pause");
-		Traffic.Confirmed confirmed = traffic(all, RATE, 20).await();
+		Traffic.Confirmed confirmed = traffic(all, fleet, RATE, 20).await();
 		tell(all, "resume");
 		return confirmed;
 	}
 
-	private Traffic.Confirmed kills(List<Deployment> all) throws Exception {
-		Traffic traffic = Traffic.start(all, Ingest.ROW, RATE, this.nextId, Long.MAX_VALUE);
+	private Traffic.Confirmed kills(List<Deployment> all, Fleet fleet) throws Exception {
+		Traffic traffic = Traffic.start(all, fleet, RATE, this.nextId, Long.MAX_VALUE);
 		try {
 			Await.all(all, (deployment) -> {
 				for (int kill = 0; kill < this.testbed.options().kills(); kill++) {
@@ -132,8 +141,8 @@ final class EventComparison {
 		return traffic.await();
 	}
 
-	private void measure(List<Deployment> all, String title,
-			ThrowingFunction<List<Deployment>, Traffic.Confirmed> event) throws Exception {
+	private void measure(List<Deployment> all, String title, Fleet fleet,
+			ThrowingBiFunction<List<Deployment>, Fleet, Traffic.Confirmed> event) throws Exception {
 		this.testbed.note("%s", title);
 		long[] deadLetters = new long[all.size()];
 		for (int i = 0; i < all.size(); i++) {
@@ -141,11 +150,11 @@ final class EventComparison {
 		}
 		OperatingSystemMXBean machine = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
 		machine.getCpuLoad();
-		Traffic.Confirmed confirmed = event.applyWithException(all);
+		Traffic.Confirmed confirmed = event.applyWithException(all, fleet);
 		double load = machine.getCpuLoad();
 		this.nextId += confirmed.readings();
 		Await.all(all, (deployment) -> {
-			deployment.awaitRows(Ingest.ROW, DRAIN_TIMEOUT);
+			deployment.awaitRows(fleet, DRAIN_TIMEOUT);
 			deployment.awaitAlarms();
 		});
 		this.testbed.print("%n**%s** (processors %.0f %% busy)%n", title, load * 100);
@@ -162,8 +171,8 @@ final class EventComparison {
 		}
 	}
 
-	private Traffic traffic(List<Deployment> all, int perSecond, int seconds) {
-		return Traffic.start(all, Ingest.ROW, perSecond, this.nextId, perSecond * millis(seconds) / 1000);
+	private Traffic traffic(List<Deployment> all, Fleet fleet, int perSecond, int seconds) {
+		return Traffic.start(all, fleet, perSecond, this.nextId, perSecond * millis(seconds) / 1000);
 	}
 
 	private static void tell(List<Deployment> all, String command) {
@@ -171,11 +180,11 @@ final class EventComparison {
 	}
 
 	private long millis(int seconds) {
-		return Math.round(seconds * 1000 * this.testbed.options().scale());
+		return this.testbed.options().scaledMillis(seconds);
 	}
 
 	private String seconds(int seconds) {
-		return BigDecimal.valueOf(millis(seconds), 3).stripTrailingZeros().toPlainString();
+		return this.testbed.options().scaledSeconds(seconds);
 	}
 
 }

@@ -64,10 +64,15 @@ final class GoBridgeContender implements Contender {
 		return new GoBridgeContender("gobridge-json", JsonRoute.class);
 	}
 
-	/** The method that takes the bytes, behind an inbox in the given directory. */
-	static Contender inbox(Path store) {
-		return new GoBridgeContender("gobridge-inbox", BytesRoute.class, List.of("--gobridge.mqtt.store.path=" + store,
-				"--gobridge.mqtt.inbox.enabled=true", "--spring.autoconfigure.exclude=" + DATA_SOURCE));
+	/**
+	 * The method that takes the bytes, behind the inbox of a setup, in the given
+	 * directory.
+	 */
+	static Contender inbox(Setup setup, Path store) {
+		List<String> arguments = new ArrayList<>(
+				List.of("--gobridge.mqtt.store.path=" + store, "--spring.autoconfigure.exclude=" + DATA_SOURCE));
+		setup.properties().forEach((property) -> arguments.add("--" + property));
+		return new GoBridgeContender(setup.name(), BytesRoute.class, arguments);
 	}
 
 	@Override

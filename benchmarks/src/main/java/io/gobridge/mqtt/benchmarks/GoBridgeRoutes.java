@@ -27,7 +27,7 @@ final class GoBridgeRoutes implements ReadingsApplication.Routes {
 		this.deadLetters = deadLetters;
 	}
 
-	@MqttRoute(id = "row", topic = "sensors/{site}/temperature")
+	@MqttRoute(id = "row", topic = "sensors/{site}/temperature", group = "${group:}")
 	void row(@TopicVariable String site, Readings.Reading reading) throws InterruptedException {
 		this.readings.store(site, reading);
 	}

@@ -4,6 +4,7 @@ import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,14 +25,21 @@ final class HiveMqPeer {
 
 	@Bean(destroyMethod = "disconnect")
 	Mqtt5AsyncClient client(PeerRoutes routes, @Value("${peer.port}") int port,
-			@Value("${peer.receive-maximum:65535}") int receiveMaximum) {
-		Mqtt5AsyncClient client = Mqtt5Client.builder()
+			@Value("${peer.receive-maximum:65535}") int receiveMaximum,
+			@Value("${peer.takeover:false}") boolean takeover) {
+		Mqtt5ClientBuilder builder = Mqtt5Client.builder()
 			.identifier("readings")
 			.serverHost("127.0.0.1")
 			.serverPort(port)
-			.automaticReconnectWithDefaultConfig()
-			.addDisconnectedListener((context) -> logger.warn("Disconnected: {}", context.getCause().toString()))
-			.buildAsync();
+			.addDisconnectedListener((context) -> logger.warn("Disconnected: {}", context.getCause().toString()));
+		if (takeover) {
+			// Reconnecting would take the session back from the successor.
+			builder = builder.addDisconnectedListener((context) -> routes.stop());
+		}
+		else {
+			builder = builder.automaticReconnectWithDefaultConfig();
+		}
+		Mqtt5AsyncClient client = builder.buildAsync();
 		// Before connecting, since a resumed session delivers at once.
 		client.publishes(MqttGlobalPublishFilter.ALL, (publish) -> routes.receive(publish.getTopic().toString(),
 				publish.getPayloadAsBytes(), publish::acknowledge), true);

@@ -18,7 +18,7 @@ enum Ingest {
 
 	static final int BATCH_TIMEOUT_MILLIS = 200;
 
-	private static final int SITES = 10;
+	static final int SITES = 10;
 
 	private final String prefix;
 
@@ -36,7 +36,11 @@ enum Ingest {
 	}
 
 	String topic(long reading) {
-		return this.prefix + "/" + site(reading) + "/temperature";
+		return topic(site(reading));
+	}
+
+	String topic(String site) {
+		return this.prefix + "/" + site + "/temperature";
 	}
 
 	static String site(long reading) {

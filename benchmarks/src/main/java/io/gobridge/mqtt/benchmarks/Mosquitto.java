@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.benchmarks;
 
+import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -79,6 +80,13 @@ final class Mosquitto implements AutoCloseable {
 		catch (IOException ex) {
 			return false;
 		}
+	}
+
+	/**
+	 * What the broker logs, if it was started with {@link ProcessBuilder.Redirect#PIPE}.
+	 */
+	BufferedReader log() {
+		return this.process.inputReader();
 	}
 
 	int port() {

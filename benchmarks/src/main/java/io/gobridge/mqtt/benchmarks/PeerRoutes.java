@@ -6,20 +6,27 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
 
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.dao.DataAccessException;
+import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.transaction.TransactionException;
 
 /**
  * What a careful user would write around a plain client: a thread per route, so that a
- * blocked insert holds up neither the client nor alarms; unlimited retries; and the
- * acknowledgement after the commit.
+ * blocked insert holds up neither the client nor alarms; unlimited retries, but none for
+ * a row that breaks a constraint; the acknowledgement after the commit; and a drain
+ * before the client disconnects.
  */
-final class PeerRoutes implements ReadingsApplication.Routes {
+final class PeerRoutes implements ReadingsApplication.Routes, ApplicationListener<ContextClosedEvent> {
 
 	static final List<String> FILTERS = List.of(Ingest.ROW.filter(), Ingest.BATCH.filter(), "alarms/+");
 
@@ -29,7 +36,9 @@ final class PeerRoutes implements ReadingsApplication.Routes {
 
 	private static final long RETRY_MILLIS = 500;
 
-	// Bounded by what the broker sends without an acknowledgement
+	private static final long DRAIN_SECONDS = 25;
+
+	// At QoS 1, bounded by what the broker sends without an acknowledgement
 	private final BlockingQueue<Received> rows = new LinkedBlockingQueue<>();
 
 	private final BlockingQueue<Received> batches = new LinkedBlockingQueue<>();
@@ -37,6 +46,11 @@ final class PeerRoutes implements ReadingsApplication.Routes {
 	private final Readings readings;
 
 	private final JsonMapper json;
+
+	/** Handlers share the read lock. A stop takes the write lock, and keeps it. */
+	private final ReadWriteLock running = new ReentrantReadWriteLock(true);
+
+	private final AtomicBoolean stopped = new AtomicBoolean();
 
 	private volatile CountDownLatch resumed = new CountDownLatch(0);
 
@@ -63,8 +77,14 @@ final class PeerRoutes implements ReadingsApplication.Routes {
 	private void storeRow() throws InterruptedException {
 		Received row = this.rows.take();
 		this.resumed.await();
-		retry(() -> this.readings.store(row.site(), row.reading()));
-		row.acknowledgment().run();
+		handle(List.of(row), () -> {
+			try {
+				this.readings.store(row.site(), row.reading());
+			}
+			catch (DataIntegrityViolationException ex) {
+				this.readings.storeDeadLetter(row.site(), row.reading(), ex);
+			}
+		});
 	}
 
 	private void storeBatch() throws InterruptedException {
@@ -77,9 +97,39 @@ final class PeerRoutes implements ReadingsApplication.Routes {
 			}
 			batch.add(next);
 		}
-		retry(() -> this.readings.store(batch.stream().map(Received::site).toList(),
+		handle(batch, () -> this.readings.store(batch.stream().map(Received::site).toList(),
 				batch.stream().map(Received::reading).toList()));
-		batch.forEach((received) -> received.acknowledgment().run());
+	}
+
+	private void handle(List<Received> messages, Step insert) throws InterruptedException {
+		this.running.readLock().lockInterruptibly();
+		try {
+			retry(insert);
+			messages.forEach((received) -> received.acknowledgment().run());
+		}
+		finally {
+			this.running.readLock().unlock();
+		}
+	}
+
+	/** Comes before the client is stopped. */
+	@Override
+	public void onApplicationEvent(ContextClosedEvent event) {
+		stop();
+	}
+
+	/**
+	 * Lets running handlers finish and acknowledge, and leaves the rest to the broker.
+	 */
+	void stop() {
+		try {
+			if (!this.stopped.getAndSet(true) && !this.running.writeLock().tryLock(DRAIN_SECONDS, TimeUnit.SECONDS)) {
+				logger.warn("A handler is still running");
+			}
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
 	}
 
 	private static void retry(Step insert) throws InterruptedException {
@@ -125,7 +175,7 @@ final class PeerRoutes implements ReadingsApplication.Routes {
 
 	@Override
 	public long deadLetters() {
-		return 0;
+		return this.readings.countDeadLetters();
 	}
 
 	private record Received(String site, Readings.Reading reading, Runnable acknowledgment) {

@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +24,7 @@ import org.springframework.util.function.ThrowingFunction;
 final class RateComparison {
 
 	private static final List<Setup> SETUPS = List.of(Setup.SPRING_INTEGRATION, Setup.HIVEMQ, Setup.GOBRIDGE,
-			Setup.INBOX, Setup.INBOX_DEDUP);
+			Setup.INBOX, Setup.PRESET, Setup.INBOX_DEDUP);
 
 	/**
 	 * The default, and never reached. Mosquitto 2.0 exceeds a window once it is full, and
@@ -46,7 +45,11 @@ final class RateComparison {
 			new Target(ROW, Setup.INBOX.name(), Setup.GOBRIDGE.name(), 90),
 			new Target(BATCH, Setup.INBOX_DEDUP.name(), JdbcLoop.WITH_KEYS, 70),
 			new Target(BATCH, Setup.GOBRIDGE.name(), Setup.SPRING_INTEGRATION.name(), 100),
-			new Target(BATCH, Setup.GOBRIDGE.name(), Setup.HIVEMQ.name(), 100));
+			new Target(BATCH, Setup.GOBRIDGE.name(), Setup.HIVEMQ.name(), 100),
+			new Target(STUB, Setup.PRESET.name(), Setup.INBOX.name(), 90),
+			new Target(BROKER, Setup.PRESET.name(), Setup.INBOX.name(), 90),
+			new Target(ROW, Setup.PRESET.name(), Setup.INBOX.name(), 90),
+			new Target(BATCH, Setup.PRESET.name(), Setup.INBOX.name(), 90));
 
 	private final Testbed testbed;
 
@@ -106,7 +109,8 @@ final class RateComparison {
 	private List<Track> intake(ThrowingFunction<Contender, Track> track) throws IOException {
 		Path directory = this.testbed.newDirectory("intake");
 		return Stream
-			.of(GoBridgeContender.inbox(directory.resolve("store")),
+			.of(GoBridgeContender.inbox(Setup.INBOX, directory.resolve("inbox")),
+					GoBridgeContender.inbox(Setup.PRESET, directory.resolve("preset")),
 					new BareSocketContender(directory.resolve("journal")))
 			.map(track)
 			.toList();
@@ -170,16 +174,6 @@ final class RateComparison {
 	}
 
 	private record Target(String comparison, String contender, String yardstick, int percent) {
-	}
-
-	private record Spread(double median, double min, double max) {
-
-		static Spread of(double[] values) {
-			double[] sorted = Arrays.stream(values).sorted().toArray();
-			int last = sorted.length - 1;
-			return new Spread((sorted[last / 2] + sorted[(last + 1) / 2]) / 2, sorted[0], sorted[last]);
-		}
-
 	}
 
 }

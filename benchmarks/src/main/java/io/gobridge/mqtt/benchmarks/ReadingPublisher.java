@@ -14,9 +14,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 /**
- * Publishes numbered readings and alarms at QoS 1, and counts the broker's confirmations.
- * It is a bare socket speaking MQTT 3.1.1, so it shares no code with a contender. For one
- * thread at a time.
+ * Publishes numbered readings and alarms, and counts the broker's confirmations of those
+ * at QoS 1. It is a bare socket speaking MQTT 3.1.1, so it shares no code with a
+ * contender. For one thread at a time.
  */
 final class ReadingPublisher implements AutoCloseable {
 
@@ -62,23 +62,29 @@ final class ReadingPublisher implements AutoCloseable {
 	}
 
 	void reading(Ingest ingest, long id) throws IOException {
-		publish(ingest.topic(id), payload(id));
+		publish(ingest.topic(id), 1, payload(id));
+	}
+
+	void reading(Fleet fleet, long id) throws IOException {
+		publish(fleet.topic(id), fleet.qos(), payload(id));
 	}
 
 	/** Publishes an alarm that carries its {@link System#nanoTime() time}. */
 	void alarm(long time) throws IOException {
-		publish("alarms/fire", Long.toString(time).getBytes(StandardCharsets.US_ASCII));
+		publish("alarms/fire", 1, Long.toString(time).getBytes(StandardCharsets.US_ASCII));
 	}
 
-	private void publish(String topic, byte[] payload) throws IOException {
-		this.output.write(0x32);
-		int rest = 2 + topic.length() + 2 + payload.length;
+	private void publish(String topic, int qos, byte[] payload) throws IOException {
+		this.output.write(0x30 | qos << 1);
+		int rest = 2 + topic.length() + 2 * qos + payload.length;
 		for (; rest > 127; rest >>>= 7) {
 			this.output.write(rest | 128);
 		}
 		this.output.write(rest);
 		this.output.writeUTF(topic);
-		this.output.writeShort((int) (this.sent++ % 65535 + 1));
+		if (qos > 0) {
+			this.output.writeShort((int) (this.sent++ % 65535 + 1));
+		}
 		this.output.write(payload);
 	}
 

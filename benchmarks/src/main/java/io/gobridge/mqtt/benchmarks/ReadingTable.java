@@ -17,15 +17,29 @@ final class ReadingTable {
 		this.url = server.createDatabase();
 		this.sql = PostgreSql.sql(this.url);
 		this.sql.execute(Readings.TABLE);
+		this.sql.execute(Readings.DEAD_LETTER_TABLE);
 	}
 
 	String url() {
 		return this.url;
 	}
 
-	/** Whether there is a reading with an id in this range. */
-	boolean hasAny(long from, long to) {
-		return !this.sql.queryForList("select id from reading where id between ? and ? limit 1", from, to).isEmpty();
+	/** Adds a foreign key that allows only the first so many sites. */
+	void requireRegisteredSites(int sites) {
+		this.sql.execute("create table site (name text primary key)");
+		this.sql.update("insert into site select 'site-' || (n - 1) from generate_series(1, ?) as n", sites);
+		this.sql.execute("alter table reading add foreign key (site) references site");
+	}
+
+	/**
+	 * Counts the sites with a reading in this range of ids that is there so many times.
+	 */
+	int countSites(long from, long to, int copies) {
+		return this.sql
+			.queryForList(
+					"select distinct site from reading where id between ? and ? group by id, site having count(*) >= ?",
+					from, to, copies)
+			.size();
 	}
 
 	Count count(long firstId, long readings) {
@@ -39,7 +53,7 @@ final class ReadingTable {
 	 */
 	void verifyAndClear(long readings) throws Exception {
 		// A de-duplicating route commits after its handler has counted.
-		Await.until(readings + " rows", Duration.ofSeconds(10), () -> hasAny(readings, readings));
+		Await.until(readings + " rows", Duration.ofSeconds(10), () -> countSites(readings, readings, 1) > 0);
 		Count count = count(1, readings);
 		if (count.missing() > 0 || count.doubled() > 0) {
 			throw new IllegalStateException("Of " + readings + " rows: " + count);

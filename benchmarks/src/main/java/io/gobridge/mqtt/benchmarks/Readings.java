@@ -3,6 +3,7 @@ package io.gobridge.mqtt.benchmarks;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -16,6 +17,9 @@ final class Readings {
 
 	/** A plain insert into a table without a key, so that doubled rows show. */
 	static final String INSERT = "insert into reading (id, site, celsius) values (?, ?, ?)";
+
+	/** Where the peers keep what the database refuses. */
+	static final String DEAD_LETTER_TABLE = "create table dead_letter (id bigint not null, site text not null, celsius double precision not null, cause text not null)";
 
 	private final JdbcTemplate jdbc;
 
@@ -40,6 +44,9 @@ final class Readings {
 		if (this.delayMillis > 0) {
 			Thread.sleep(this.delayMillis);
 		}
+		if (Fleet.Defect.EXCEPTION.affects(site)) {
+			throw new NullPointerException("No calibration for " + site);
+		}
 		this.jdbc.update(INSERT, reading.id(), site, reading.celsius());
 		this.stored.add(1);
 	}
@@ -51,6 +58,15 @@ final class Readings {
 		}
 		this.transactions.executeWithoutResult((transaction) -> this.jdbc.batchUpdate(INSERT, rows));
 		this.stored.add(rows.size());
+	}
+
+	void storeDeadLetter(String site, Reading reading, Exception cause) {
+		this.jdbc.update("insert into dead_letter values (?, ?, ?, ?)", reading.id(), site, reading.celsius(),
+				cause.toString());
+	}
+
+	long countDeadLetters() {
+		return Objects.requireNonNull(this.jdbc.queryForObject("select count(*) from dead_letter", Long.class));
 	}
 
 	/** Alarms need no database. */

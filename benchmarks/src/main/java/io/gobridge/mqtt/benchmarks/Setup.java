@@ -15,6 +15,8 @@ record Setup(String name, String client, List<String> properties, boolean raised
 
 	static final int RAISED_QUEUE = 100_000;
 
+	static final int WIDE_WINDOW = 60_000;
+
 	static final Setup SPRING_INTEGRATION = of("spring-integration");
 
 	static final Setup HIVEMQ = of("hivemq");
@@ -22,20 +24,22 @@ record Setup(String name, String client, List<String> properties, boolean raised
 	/**
 	 * Holds the backlog on its heap, unacknowledged, instead of in the broker's queue.
 	 */
-	static final Setup HIVEMQ_WIDE = HIVEMQ.withReceiveMaximum(60_000).variant("wide");
+	static final Setup HIVEMQ_WIDE = HIVEMQ.withReceiveMaximum(WIDE_WINDOW).variant("wide");
 
 	static final Setup GOBRIDGE = of("gobridge");
 
-	static final Setup GOBRIDGE_WIDE = GOBRIDGE.withReceiveMaximum(60_000).variant("wide");
+	static final Setup GOBRIDGE_WIDE = GOBRIDGE.withReceiveMaximum(WIDE_WINDOW).variant("wide");
 
 	static final Setup INBOX = GOBRIDGE.variant("inbox", "gobridge.mqtt.inbox.enabled=true");
+
+	static final Setup PRESET = GOBRIDGE.variant("preset", "gobridge.mqtt.preset=resilient");
 
 	static final Setup DEDUP = GOBRIDGE.deduplicating();
 
 	static final Setup INBOX_DEDUP = INBOX.deduplicating();
 
 	static final List<Setup> ALL = List.of(SPRING_INTEGRATION, HIVEMQ, HIVEMQ_WIDE, GOBRIDGE, GOBRIDGE_WIDE, INBOX,
-			DEDUP, INBOX_DEDUP);
+			PRESET, DEDUP, INBOX_DEDUP);
 
 	private static Setup of(String client) {
 		return new Setup(client, client, List.of(), false);

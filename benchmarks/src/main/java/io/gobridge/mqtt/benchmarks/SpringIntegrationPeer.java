@@ -6,6 +6,8 @@ import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
 import org.eclipse.paho.mqttv5.client.persist.MemoryPersistence;
 
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Profile;
@@ -13,6 +15,7 @@ import org.springframework.integration.IntegrationMessageHeaderAccessor;
 import org.springframework.integration.acks.SimpleAcknowledgment;
 import org.springframework.integration.channel.DirectChannel;
 import org.springframework.integration.config.EnableIntegration;
+import org.springframework.integration.mqtt.event.MqttConnectionFailedEvent;
 import org.springframework.integration.mqtt.inbound.Mqttv5PahoMessageDrivenChannelAdapter;
 import org.springframework.integration.mqtt.support.MqttHeaders;
 import org.springframework.messaging.Message;
@@ -40,13 +43,20 @@ final class SpringIntegrationPeer {
 	}
 
 	@Bean
+	@ConditionalOnBooleanProperty("peer.takeover")
+	ApplicationListener<MqttConnectionFailedEvent> stopAtTakeover(PeerRoutes routes) {
+		return (event) -> routes.stop();
+	}
+
+	@Bean
 	Mqttv5PahoMessageDrivenChannelAdapter adapter(DirectChannel received, @Value("${peer.port}") int port,
-			@Value("${peer.receive-maximum:0}") int receiveMaximum) {
+			@Value("${peer.receive-maximum:0}") int receiveMaximum, @Value("${peer.takeover:false}") boolean takeover) {
 		MqttConnectionOptions options = new MqttConnectionOptions();
 		options.setServerURIs(new String[] { "tcp://127.0.0.1:" + port });
 		options.setCleanStart(false);
 		options.setSessionExpiryInterval(PeerRoutes.SESSION_EXPIRY_SECONDS);
-		options.setAutomaticReconnect(true);
+		// Reconnecting would take the session back from the successor.
+		options.setAutomaticReconnect(!takeover);
 		if (receiveMaximum > 0) {
 			options.setReceiveMaximum(receiveMaximum);
 		}

@@ -36,6 +36,9 @@ record Testbed(EndToEndOptions options, PostgreSql database, Path directory, Pri
 					deployments.add(new Deployment(this, setup, jvmArguments.toArray(String[]::new)));
 				}
 			}
+			if (deployments.isEmpty()) {
+				return;
+			}
 			note("Starting %d application(s)", deployments.size());
 			Await.all(deployments, (deployment) -> deployment.awaitReady(Ingest.ROW));
 			action.acceptWithException(deployments);

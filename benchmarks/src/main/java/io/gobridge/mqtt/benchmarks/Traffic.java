@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.benchmarks;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -25,11 +26,17 @@ final class Traffic {
 
 	private final List<ReadingPublisher> publishers;
 
-	private final Ingest ingest;
+	private final Fleet fleet;
 
 	private final int perSecond;
 
 	private final long firstId;
+
+	private final long maxLagNanos;
+
+	private final Instant start = Instant.now();
+
+	private final long startNanos = System.nanoTime();
 
 	private final List<Long> alarms = new ArrayList<>();
 
@@ -39,27 +46,40 @@ final class Traffic {
 
 	private long sent;
 
-	private Traffic(List<Deployment> deployments, Ingest ingest, int perSecond, long firstId, long readings) {
+	private Traffic(List<Deployment> deployments, Fleet fleet, int perSecond, long firstId, long readings,
+			long maxLagNanos) {
+		this.maxLagNanos = maxLagNanos;
 		this.publishers = deployments.stream().map(Deployment::publisher).toList();
-		this.ingest = ingest;
+		this.fleet = fleet;
 		this.perSecond = perSecond;
 		this.firstId = firstId;
 		this.limit = readings;
 	}
 
-	static Traffic start(List<Deployment> deployments, Ingest ingest, int perSecond, long firstId, long readings) {
-		Traffic traffic = new Traffic(deployments, ingest, perSecond, firstId, readings);
-		Thread thread = new Thread(traffic.task, "traffic");
+	static Traffic start(List<Deployment> deployments, Fleet fleet, int perSecond, long firstId, long readings) {
+		return new Traffic(deployments, fleet, perSecond, firstId, readings, MAX_LAG_NANOS).launch();
+	}
+
+	/**
+	 * Starts traffic that catches up after any delay, so that latency can count from the
+	 * schedule.
+	 */
+	static Traffic startOnSchedule(List<Deployment> deployments, Fleet fleet, int perSecond, long readings) {
+		return new Traffic(deployments, fleet, perSecond, 1, readings, Await.TIMEOUT.toNanos()).launch();
+	}
+
+	private Traffic launch() {
+		Thread thread = new Thread(this.task, "traffic");
 		thread.setDaemon(true);
 		thread.start();
-		return traffic;
+		return this;
 	}
 
 	private Void publish() throws Exception {
-		long due = System.nanoTime();
+		long due = this.startNanos;
 		while (this.sent < this.limit) {
 			long now = System.nanoTime();
-			due = Math.max(due, now - MAX_LAG_NANOS);
+			due = Math.max(due, now - this.maxLagNanos);
 			for (; due <= now && this.sent < this.limit; due += 1_000_000_000L / this.perSecond) {
 				next();
 			}
@@ -76,9 +96,9 @@ final class Traffic {
 
 	private void next() throws IOException {
 		for (ReadingPublisher publisher : this.publishers) {
-			publisher.reading(this.ingest, this.firstId + this.sent);
+			publisher.reading(this.fleet, this.firstId + this.sent);
 		}
-		if (++this.sent % (this.perSecond / ALARMS_PER_SECOND) == 0) {
+		if (++this.sent % Math.max(1, this.perSecond / ALARMS_PER_SECOND) == 0) {
 			long time = System.nanoTime();
 			this.alarms.add(time);
 			for (ReadingPublisher publisher : this.publishers) {
@@ -95,17 +115,18 @@ final class Traffic {
 	/** Waits until the traffic has ended and every broker has confirmed all of it. */
 	Confirmed await() throws InterruptedException, ExecutionException {
 		this.task.get();
-		return new Confirmed(this.firstId, this.sent, List.copyOf(this.alarms));
+		return new Confirmed(this.start, this.firstId, this.sent, List.copyOf(this.alarms));
 	}
 
 	/**
 	 * What each broker has confirmed.
 	 *
+	 * @param start when the first reading was due
 	 * @param firstId the first reading; the others follow without a gap
 	 * @param readings how many readings
 	 * @param alarms the times that the alarms carry
 	 */
-	record Confirmed(long firstId, long readings, List<Long> alarms) {
+	record Confirmed(Instant start, long firstId, long readings, List<Long> alarms) {
 	}
 
 }

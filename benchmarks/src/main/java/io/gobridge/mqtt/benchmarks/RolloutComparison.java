@@ -1,0 +1,142 @@
+package io.gobridge.mqtt.benchmarks;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+import io.gobridge.mqtt.benchmarks.EndToEndOptions.Part;
+
+import org.springframework.util.function.ThrowingConsumer;
+
+/**
+ * Replaces applications under traffic, and measures what that loses and how long no
+ * process is connected. Contenders take turns, since starting JVMs slow each other down.
+ */
+final class RolloutComparison {
+
+	/** For each member of a shared subscription. */
+	private static final int RATE = 500;
+
+	private static final int SECONDS_AROUND = 2;
+
+	private static final int TARGET_MILLIS = 500;
+
+	private static final Setup SPRING_INTEGRATION = Setup.SPRING_INTEGRATION.withReceiveMaximum(Setup.WIDE_WINDOW);
+
+	private static final Setup HIVEMQ = Setup.HIVEMQ.withReceiveMaximum(Setup.WIDE_WINDOW);
+
+	private static final String TAKEOVER = "peer.takeover=true";
+
+	private static final List<Setup> STARTED_FIRST = List.of(Setup.PRESET, SPRING_INTEGRATION.with(TAKEOVER),
+			HIVEMQ.with(TAKEOVER));
+
+	/** Without the preset, a second process cannot start on the same store. */
+	private static final List<Setup> STOPPED_FIRST = List.of(Setup.INBOX, Setup.GOBRIDGE, SPRING_INTEGRATION, HIVEMQ);
+
+	private final Testbed testbed;
+
+	/** A table is printed in one piece, at its end. */
+	private final List<String> rows = new ArrayList<>();
+
+	RolloutComparison(Testbed testbed) {
+		this.testbed = testbed;
+	}
+
+	void run() throws Exception {
+		Set<Part> parts = this.testbed.options().parts();
+		if (parts.contains(Part.DEPLOYMENT)) {
+			compare(STARTED_FIRST, new Rollout("start, then stop", Deployment::startThenStop, 1, 1));
+			compare(STOPPED_FIRST, new Rollout("stop, then start", Deployment::stopThenStart, 1, 1));
+			print("**One deployment, 500 messages/s**");
+		}
+		int times = this.testbed.options().deployments();
+		if (parts.contains(Part.GAP)) {
+			repeat(Setup.PRESET, new Rollout("the only instance", Deployment::startThenStop, times, 1));
+		}
+		if (parts.contains(Part.SHARED_GAP)) {
+			repeat(Setup.PRESET.with("group=readings"),
+					new Rollout("one of two members", Deployment::startThenStop, times, 2));
+		}
+		print("**%d deployments in a row, 500 messages/s per instance** (target: gaps under %d ms)".formatted(times,
+				TARGET_MILLIS));
+	}
+
+	private void compare(List<Setup> setups, Rollout rollout) throws Exception {
+		this.testbed.deploy(setups, EventComparison.JVM, (all) -> measure(all, rollout));
+	}
+
+	private void repeat(Setup setup, Rollout rollout) throws Exception {
+		this.testbed.deploy(List.of(setup), List.of("-Xmx256m"), (all) -> measure(all, rollout));
+	}
+
+	private void measure(List<Deployment> all, Rollout rollout) throws Exception {
+		for (Deployment deployment : all) {
+			this.testbed.note("Deploying %s: %s", deployment.setup().name(), rollout.name());
+			for (int member = 1; member < rollout.members(); member++) {
+				deployment.addMember();
+				deployment.awaitRows(Ingest.ROW, Await.TIMEOUT);
+			}
+			RowTrace trace = new RowTrace(deployment.table());
+			Traffic.Confirmed confirmed = replaceUnderTraffic(deployment, rollout);
+			double seconds = Duration.between(confirmed.start(), Instant.now()).toNanos() / 1e9;
+			deployment.awaitRows(Ingest.ROW, Await.TIMEOUT);
+			ReadingTable.Count count = deployment.table().count(1, confirmed.readings());
+			double[] gaps = deployment.brokerLog().gaps().stream().mapToDouble((nanos) -> nanos / 1e6).toArray();
+			Spread gap = Spread.of(gaps);
+			this.rows.add(String.format(Locale.ROOT,
+					"| `%s` | %s | %,d in %.1f s | %,d | %,d | %,d | %d | %,.0f ms | %,.0f ms |",
+					deployment.setup().name(), rollout.name(), confirmed.readings(), seconds, count.missing(),
+					count.doubled(), trace.countOutOfOrder(), gaps.length, gap.median(), gap.max()));
+		}
+	}
+
+	/** The sleeps are the traffic before, between and after the deployments. */
+	private Traffic.Confirmed replaceUnderTraffic(Deployment deployment, Rollout rollout) throws Exception {
+		Traffic traffic = Traffic.start(List.of(deployment), Fleet.healthy(Ingest.ROW, 1), RATE * rollout.members(), 1,
+				Long.MAX_VALUE);
+		try {
+			Thread.sleep(this.testbed.options().scaledMillis(SECONDS_AROUND));
+			for (int time = 1; time <= rollout.times(); time++) {
+				int gaps = deployment.brokerLog().gaps().size();
+				rollout.step().acceptWithException(deployment);
+				Await.until("the successor to connect", Track.TIMEOUT,
+						() -> deployment.application().isAliveAnd(deployment.brokerLog().gaps().size() > gaps));
+				this.testbed.note("Deployment %d of %d: a gap of %,d ms", time, rollout.times(),
+						deployment.brokerLog().gaps().get(gaps) / 1_000_000);
+				Thread.sleep(this.testbed.options().scaledMillis((time < rollout.times()) ? 1 : SECONDS_AROUND));
+			}
+		}
+		finally {
+			traffic.stop();
+		}
+		return traffic.await();
+	}
+
+	private void print(String title) {
+		if (this.rows.isEmpty()) {
+			return;
+		}
+		this.testbed.print("%n%s%n", title);
+		this.testbed.print(
+				"| Client | Deployment | Confirmed | Rows missing | Rows doubled | Out of order | Gaps | Median gap | Longest gap |");
+		this.testbed.print("|---|---|---|---|---|---|---|---|---|");
+		this.rows.forEach((row) -> this.testbed.print("%s", row));
+		this.rows.clear();
+	}
+
+	/**
+	 * How an application is replaced.
+	 *
+	 * @param name what the table calls it
+	 * @param step replaces it once
+	 * @param times how often in a row
+	 * @param members how many applications share the subscription; the others keep
+	 * running
+	 */
+	private record Rollout(String name, ThrowingConsumer<Deployment> step, int times, int members) {
+	}
+
+}
