@@ -21,6 +21,7 @@ import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -41,7 +42,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 class KubernetesManifestsTests {
 
 	private static final Map<String, Class<? extends HasMetadata>> KINDS = Stream
-		.of(ConfigMap.class, Service.class, StatefulSet.class, Deployment.class, PodDisruptionBudget.class)
+		.of(ConfigMap.class, Service.class, StatefulSet.class, Deployment.class, PodDisruptionBudget.class,
+				PersistentVolumeClaim.class)
 		.collect(Collectors.toMap(Class::getSimpleName, (type) -> type));
 
 	/** The model collects what it does not know; without that place it refuses it. */
@@ -56,7 +58,7 @@ class KubernetesManifestsTests {
 		});
 
 	@ParameterizedTest
-	@ValueSource(strings = { "stateful-set.yaml", "deployment.yaml" })
+	@ValueSource(strings = { "stateful-set.yaml", "deployment.yaml", "surge.yaml" })
 	void everyFieldAndPropertyIsKnown(String file) throws IOException {
 		List<HasMetadata> resources = parse(
 				Files.readString(Path.of("../../docs/operations/kubernetes").resolve(file)));
