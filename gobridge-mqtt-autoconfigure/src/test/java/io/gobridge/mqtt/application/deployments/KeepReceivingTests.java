@@ -140,6 +140,19 @@ class KeepReceivingTests {
 	}
 
 	@Test
+	void storesQos0WhileItCloses() {
+		AnnotationConfigApplicationContext old = start();
+		this.webServer.shut();
+		CompletableFuture<Void> closed = close(old);
+		await().until(this.webServer::isReached);
+		publish(200, 0);
+		await().until(() -> router().backlog() == 200);
+		this.webServer.open();
+		closed.join();
+		assertThatSuccessorCompletes();
+	}
+
+	@Test
 	void beginsNoHandlerForLiveQos0() {
 		AnnotationConfigApplicationContext old = start("gobridge.mqtt.inbox.min-qos=1");
 		this.webServer.shut();
