@@ -1,0 +1,119 @@
+package io.gobridge.mqtt.autoconfigure;
+
+import java.util.List;
+
+import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
+import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
+import io.gobridge.mqtt.autoconfigure.properties.PresetKeys;
+import io.gobridge.mqtt.autoconfigure.properties.SessionInheritance;
+import io.gobridge.mqtt.engine.EngineSettings;
+import io.gobridge.mqtt.engine.MqttConfigurationException;
+import io.gobridge.mqtt.engine.OnLocked;
+import io.gobridge.mqtt.route.BatchRollback;
+import io.gobridge.mqtt.router.support.RouterSettings;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.mock.env.MockEnvironment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+/** What {@code gobridge.mqtt.preset} stands for. Once released, it never changes. */
+class PresetTests {
+
+	private static final PresetKeys RELEASED = new PresetKeys(false, 1, false, false, OnLocked.FAIL,
+			BatchRollback.CALL_SITE, false);
+
+	private static final PresetKeys RESILIENT = new PresetKeys(true, 0, true, true, OnLocked.WAIT, BatchRollback.REPEAT,
+			true);
+
+	@Test
+	void withoutItTheDefaultsAreTheReleasedOnes() {
+		assertThat(PresetKeys.of(bind())).isEqualTo(RELEASED);
+		assertThat(map(bind("inbox.enabled=true")).router().inbox())
+			.isEqualTo(new RouterSettings.Inbox(true, 1 << 30, false, 1, false, false));
+	}
+
+	@Test
+	void reachesTheEngineAsSingleKeys() {
+		MqttProperties properties = bind("preset=resilient");
+		assertThat(PresetKeys.of(properties)).isEqualTo(RESILIENT);
+		EngineSettings settings = map(properties);
+		assertThat(settings.router().inbox()).isEqualTo(new RouterSettings.Inbox(true, 1 << 30, false, 0, true, true));
+		assertThat(settings.router().outages().http()).isTrue();
+		assertThat(settings.stores().onLocked()).isEqualTo(OnLocked.WAIT);
+	}
+
+	@Test
+	void aKeyThatIsSetWinsEvenWithItsDefaultValue() {
+		assertThat(PresetKeys.of(bind("preset=resilient", "inbox.min-qos=1", "route.isolate-failures=false",
+				"shutdown.keep-receiving=false", "store.on-locked=fail", "route.batch-rollback=call-site",
+				"route.http-outages=false")))
+			.isEqualTo(new PresetKeys(true, 1, false, false, OnLocked.FAIL, BatchRollback.CALL_SITE, false));
+	}
+
+	@Test
+	void namedSessionsInheritItAndCanOptOut() {
+		MqttProperties properties = bind("preset=resilient", "sessions.a.url=mqtt://localhost",
+				"sessions.b.preset=none", "sessions.c.inbox.enabled=false");
+		assertThat(PresetKeys.of(properties.connection("a"))).isEqualTo(RESILIENT);
+		assertThat(PresetKeys.of(properties.connection("b"))).isEqualTo(RELEASED);
+		assertThat(PresetKeys.of(properties.connection("c")))
+			.isEqualTo(new PresetKeys(false, 1, false, false, OnLocked.WAIT, BatchRollback.REPEAT, true));
+	}
+
+	@Test
+	void anInheritedKeyWinsOverThePresetOfOneSession() {
+		MqttProperties properties = bind("inbox.min-qos=1", "sessions.a.preset=resilient");
+		assertThat(PresetKeys.of(properties)).isEqualTo(RELEASED);
+		assertThat(PresetKeys.of(properties.connection("a")).minQos()).isOne();
+		assertThat(PresetKeys.of(properties.connection("a")).isolateFailures()).isTrue();
+	}
+
+	@ParameterizedTest
+	@CsvSource(delimiter = '|', textBlock = """
+			inbox.min-qos           | 0    | inbox.enabled=true
+			route.isolate-failures  | true | inbox.enabled=true
+			shutdown.keep-receiving | true | inbox.enabled=true
+			inbox.min-qos           | 2    | Set it to 0
+			inbox.min-qos           | -1   | Set it to 0
+			""")
+	void refusesAKeyThatCannotWork(String key, String value, String remedy) {
+		MqttConfigurationException refused = catchThrowableOfType(MqttConfigurationException.class,
+				() -> map(bind("preset=resilient", "inbox.enabled=false", key + "=" + value)));
+		assertThat(refused.key()).isEqualTo("gobridge.mqtt." + key);
+		assertThat(refused.action()).contains(remedy);
+	}
+
+	@Test
+	void anExclusiveSessionHasToSwitchTheInboxOff() {
+		MqttConfigurationException refused = catchThrowableOfType(MqttConfigurationException.class,
+				() -> map(bind("preset=resilient", "session.mode=exclusive")));
+		assertThat(refused.key()).isEqualTo("gobridge.mqtt.preset");
+		assertThat(refused.action()).contains("inbox.enabled=false");
+		assertThat(map(bind("preset=resilient", "session.mode=exclusive", "inbox.enabled=false")).router().inbox())
+			.isEqualTo(RouterSettings.Inbox.OFF);
+	}
+
+	private static MqttProperties bind(String... keys) {
+		MockEnvironment environment = new MockEnvironment();
+		TestPropertyValues.of(List.of(keys).stream().map("gobridge.mqtt."::concat)).applyTo(environment);
+		return Binder.get(environment)
+			.bindOrCreate("gobridge.mqtt", Bindable.of(MqttProperties.class),
+					new SessionInheritance().apply(BindHandler.DEFAULT));
+	}
+
+	private static EngineSettings map(ConnectionProperties session) {
+		return new PropertiesMapper("default", session, "app").map(new PropertiesMqttConnectionDetails("default",
+				session, new DefaultListableBeanFactory().getBeanProvider(SslBundles.class)), List.of(), Runnable::run);
+	}
+
+}
