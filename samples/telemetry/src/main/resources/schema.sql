@@ -5,3 +5,6 @@ create table if not exists reading (
 	celsius double precision not null,
 	received_at timestamp(6) with time zone not null
 );
+
+-- Apart from the table, so that the table of an earlier run gets it too.
+alter table reading add constraint if not exists above_absolute_zero check (celsius >= -273.15) nocheck;

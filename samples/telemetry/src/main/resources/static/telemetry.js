@@ -5,6 +5,7 @@
 
 import { draw, swatch } from "./chart.js";
 import { showDatabase, showInbox } from "./database.js";
+import { startDevice } from "./device.js";
 import { showDeadLetters, showWaiting } from "./letters.js";
 import { $, count, element, get, keep, notice, reason, say, send, serverTime, time } from "./page.js";
 
@@ -221,6 +222,7 @@ async function repeat(task) {
 
 new ResizeObserver(showChart).observe($("chart-frame"));
 document.querySelector("details").addEventListener("toggle", showTable);
+startDevice();
 repeat(readings);
 repeat(session);
 repeat(showDatabase);

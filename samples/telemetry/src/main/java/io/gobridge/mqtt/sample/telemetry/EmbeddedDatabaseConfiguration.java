@@ -18,7 +18,7 @@ class EmbeddedDatabaseConfiguration {
 	@Bean
 	EmbeddedDatabase embeddedDatabase(Environment environment) throws SQLException {
 		EmbeddedDatabase database = new EmbeddedDatabase(
-				Path.of(environment.getRequiredProperty("gobridge.mqtt.store.path"), "database"));
+				Path.of(environment.getProperty("gobridge.mqtt.store.path", "./.gobridge"), "database"));
 		database.start();
 		return database;
 	}

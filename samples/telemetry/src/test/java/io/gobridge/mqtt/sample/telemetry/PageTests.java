@@ -165,6 +165,25 @@ class PageTests {
 	}
 
 	@Test
+	void theOtherSitesStayLiveBesideABrokenDevice(@Autowired JdbcClient jdbc, @Autowired MqttDeadLetters deadLetters) {
+		press("#device-switch");
+		await().atMost(PATIENCE).until(() -> text("#device-notice").contains("quarry"));
+		await().atMost(PATIENCE)
+			.until(() -> deadLetters.list(DeadLetterFilter.ALL, null, 1000)
+				.stream()
+				.filter((letter) -> letter.metadata().topic().equals("sensors/quarry/temperature"))
+				.count() > 1);
+		long sent = number("#sent");
+		await().atMost(PATIENCE).until(() -> number("#stored") > sent);
+		assertThat(text("#state-name")).isEqualTo("ACTIVE");
+		press("#device-switch");
+		await().atMost(PATIENCE).until(() -> text("#device-notice").isEmpty());
+		// Other tests count the dead letters.
+		await().atMost(PATIENCE).until(() -> number("#backlog") == 0);
+		assertThat(jdbc.sql("select count(*) from reading where site = 'quarry'").query(Long.class).single()).isZero();
+	}
+
+	@Test
 	void saysSoWhenTheApplicationDoesNotAnswer() {
 		await().atMost(PATIENCE).until(() -> text("#state-name").equals("ACTIVE"));
 		offline(true);
