@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -181,14 +182,16 @@ public final class SessionEngines implements AutoCloseable {
 	 * until the slowest is ready to disconnect.
 	 */
 	private static CompletableFuture<Void> handOver(List<SessionEngine> engines, Runnable release) {
+		// Both steps may block, which the threads of the sessions must not.
+		Executor thread = (task) -> Threads.daemon("gobridge-mqtt-handover", null, task).start();
 		return inParallel(engines, SessionEngines::windDown)
-			.thenCompose((none) -> inParallel(engines, SessionEngine::stop))
+			.thenComposeAsync((none) -> inParallel(engines, SessionEngine::stop), thread)
 			.thenRunAsync(() -> {
 				// An inbox whose disk hangs still has a lock, on which a successor fails.
 				if (engines.stream().allMatch((engine) -> engine.router().closeInbox().isDone())) {
 					release.run();
 				}
-			}, (task) -> Threads.daemon("gobridge-mqtt-handover", null, task).start())
+			}, thread)
 			.exceptionally((failure) -> {
 				logger.warn("The store directory could not be released early. It is released with the beans", failure);
 				return null;

@@ -28,8 +28,8 @@ public interface ContinuedIntake {
 	void closeIntake();
 
 	/**
-	 * Whether all that was taken is stored and acknowledged, as far as the inbox can
-	 * store it.
+	 * Whether the QoS 1 and QoS 2 messages that were taken are stored and acknowledged,
+	 * as far as the inbox can store it.
 	 */
 	boolean isIntakeIdle();
 

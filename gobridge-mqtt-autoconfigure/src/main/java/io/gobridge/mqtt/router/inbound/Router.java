@@ -90,9 +90,6 @@ public final class Router implements InboundFlow, ContinuedIntake {
 
 	private volatile boolean intakeClosed;
 
-	/** Whether the previous check found every acknowledgement released. */
-	private boolean released;
-
 	/**
 	 * Creates a router without routes.
 	 * @param settings how to route and settle
@@ -319,7 +316,6 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	@Override
 	public void closeIntake() {
 		this.intakeClosed = true;
-		this.released = false;
 		this.dispatcher.leaveDoubtful();
 	}
 
@@ -333,16 +329,8 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		if (gate != null && gate.isPassing()) {
 			return false;
 		}
-		boolean stored = inbox.isStored() || inbox.isBlocked();
 		AcknowledgmentTracker epoch = connection();
-		if (epoch == null) {
-			return stored;
-		}
-		// A stream of QoS 0 keeps the inbox busy, so the acknowledgements count too.
-		// Twice, because one is released just before it is written.
-		boolean before = this.released;
-		this.released = epoch.unreleased() == 0;
-		return (stored || (before && this.released)) && epoch.isIdle();
+		return epoch == null || ((inbox.isStored() || inbox.isBlocked()) && epoch.isIdle());
 	}
 
 	@Override

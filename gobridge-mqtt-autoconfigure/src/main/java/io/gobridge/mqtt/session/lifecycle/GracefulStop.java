@@ -109,7 +109,7 @@ final class GracefulStop {
 
 	/** What a stop may take beyond the drain timeout. */
 	static Duration overhead(InboundFlow inbound) {
-		Duration closing = (continuedIntake(inbound) != null) ? INTERRUPT_BOUND.plus(HANDOVER_BOUND.multipliedBy(3))
+		Duration closing = (continuedIntake(inbound) != null) ? INTERRUPT_BOUND.plus(HANDOVER_BOUND.multipliedBy(2))
 				: Attempt.CLOSE_BOUND;
 		return closing.plus(ConnectionCycle.LATENESS).plus(FLUSH);
 	}
@@ -210,18 +210,8 @@ final class GracefulStop {
 	private void close(Duration bound) {
 		this.phase = Phase.CLOSING;
 		if (!this.cycle.close(bound)) {
-			closed();
-		}
-	}
-
-	private void closed() {
-		if (this.intake == null) {
 			finish();
-			return;
 		}
-		// QoS 0 was taken until the end.
-		this.phase = Phase.STORING;
-		await(this.intake::isIntakeIdle, HANDOVER_BOUND, this::finish);
 	}
 
 	private void await(BooleanSupplier idle, Duration bound, Runnable next) {
@@ -239,7 +229,7 @@ final class GracefulStop {
 			published();
 		}
 		else if (this.phase == Phase.CLOSING) {
-			closed();
+			finish();
 		}
 	}
 
@@ -263,7 +253,7 @@ final class GracefulStop {
 
 	private enum Phase {
 
-		HANDLING, HANDLED, PUBLISHING, INTERRUPTING, WOUND_DOWN, ACKNOWLEDGING, CLOSING, STORING, FLUSHING, ENDED
+		HANDLING, HANDLED, PUBLISHING, INTERRUPTING, WOUND_DOWN, ACKNOWLEDGING, CLOSING, FLUSHING, ENDED
 
 	}
 
