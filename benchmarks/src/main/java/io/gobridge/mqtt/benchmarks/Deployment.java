@@ -54,8 +54,7 @@ final class Deployment implements AutoCloseable {
 			.forEach((argument) -> this.jvmArguments.add(argument.replace("{dir}", this.directory.toString())));
 		this.table = new ReadingTable(testbed.database());
 		this.stored = new SharedCounter(this.directory);
-		this.broker = Mosquitto.start(
-				setup.raisedQueue() ? List.of("max_queued_messages " + Setup.RAISED_QUEUE) : List.of(),
+		this.broker = Mosquitto.start(setup.raisedQueue() ? List.of(Setup.RAISED_QUEUE) : List.of(),
 				ProcessBuilder.Redirect.PIPE);
 		this.brokerLog = BrokerLog.follow(this.broker, this.directory.resolve("mosquitto.log"));
 		this.publisher = new ReadingPublisher(this.broker.port());

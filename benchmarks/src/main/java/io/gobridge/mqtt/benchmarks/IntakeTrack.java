@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A contender that only counts, fed through a default Mosquitto of its own.
+ * A contender that only counts, fed through a Mosquitto of its own.
  */
 final class IntakeTrack extends RateTrack {
 
@@ -19,7 +19,7 @@ final class IntakeTrack extends RateTrack {
 
 	IntakeTrack(Contender contender, int receiveMaximum) throws Exception {
 		super(contender.id());
-		this.broker = Mosquitto.start(List.of(), ProcessBuilder.Redirect.DISCARD);
+		this.broker = Mosquitto.start(List.of(Setup.RAISED_QUEUE), ProcessBuilder.Redirect.DISCARD);
 		try {
 			this.publisher = new ReadingPublisher(this.broker.port());
 			this.connection = contender.start(new Contender.Broker(this.broker.port(), 1, receiveMaximum), this.tally);

@@ -66,8 +66,8 @@ final class RateComparison {
 	void run() throws Exception {
 		Set<Part> parts = this.testbed.options().parts();
 		if (parts.contains(Part.ROW) || parts.contains(Part.BATCH)) {
-			this.testbed.deploy(SETUPS.stream().map(this::withWindow).toList(), List.of("-Xms512m", "-Xmx512m"),
-					(all) -> {
+			this.testbed.deploy(SETUPS.stream().map(this::withWindow).map(Setup::withRaisedQueue).toList(),
+					List.of("-Xms512m", "-Xmx512m"), (all) -> {
 						this.testbed.note("Warming up the applications");
 						// Only batches pass enough messages for the compiler to finish in
 						// time.

@@ -8,8 +8,9 @@ import java.util.concurrent.ExecutionException;
 abstract class RateTrack extends Track {
 
 	/**
-	 * How far the publisher runs ahead of the handler. With the acknowledgements still on
-	 * their way, this stays within the queue of a default Mosquitto.
+	 * How far the publisher runs ahead of the handler. Mosquitto also keeps what is
+	 * handled but not yet acknowledged, which it does not limit to the Receive Maximum.
+	 * So the brokers need the {@link Setup#RAISED_QUEUE}.
 	 */
 	static final int AHEAD = 800;
 

@@ -9,11 +9,11 @@ import java.util.stream.Stream;
  * @param name what it is called in options and tables
  * @param client the MQTT library, as {@link ReadingsApplication} knows it
  * @param properties its Spring properties beyond addresses and paths
- * @param raisedQueue whether its broker keeps {@link #RAISED_QUEUE} messages, not 1,000
+ * @param raisedQueue whether its broker has the {@link #RAISED_QUEUE}, not that of 1,000
  */
 record Setup(String name, String client, List<String> properties, boolean raisedQueue) {
 
-	static final int RAISED_QUEUE = 100_000;
+	static final String RAISED_QUEUE = "max_queued_messages 100000";
 
 	static final int WIDE_WINDOW = 60_000;
 
