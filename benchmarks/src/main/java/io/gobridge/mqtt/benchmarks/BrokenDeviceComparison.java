@@ -15,9 +15,6 @@ import io.gobridge.mqtt.benchmarks.Fleet.Defect;
  */
 final class BrokenDeviceComparison {
 
-	/** How long after the last reading the rows are counted, at the latest. */
-	private static final int PATIENCE_SECONDS = 5;
-
 	private final Testbed testbed;
 
 	private final EndToEndOptions options;
@@ -81,8 +78,8 @@ final class BrokenDeviceComparison {
 
 	/** A contender that is still behind at the deadline has a result, too. */
 	private void awaitOutcome(Deployment deployment, long total, long bad) throws Exception {
-		long deadline = System.nanoTime() + this.options.scaledMillis(PATIENCE_SECONDS) * 1_000_000;
-		Await.until("the outcome of " + deployment.setup().name(),
+		long deadline = System.nanoTime() + this.options.patience().toNanos();
+		Await.until("the outcome of " + deployment.setup().name(), this.options.patience().plus(Await.TIMEOUT),
 				() -> System.nanoTime() > deadline || deployment.application().ask("dead-letters") >= bad
 						&& deployment.table().count(1, total).missing() <= bad);
 	}

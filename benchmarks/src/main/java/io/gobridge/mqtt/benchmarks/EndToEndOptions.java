@@ -21,6 +21,7 @@ import org.springframework.util.StringUtils;
  * @param scale the factor for the durations of the events
  * @param kills how often each application is killed
  * @param deployments how many deployments in a row the gaps are measured in
+ * @param patience how long rows are awaited behind the readings of broken devices
  * @param routeWindow GoBridge's Receive Maximum while rows a second are measured
  * @param backlog how long the backlog grows
  * @param backlogIngest the route that gets the backlog
@@ -28,8 +29,8 @@ import org.springframework.util.StringUtils;
  * @param keep whether logs and stores are kept after a successful run
  */
 record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders, double scale, int kills,
-		int deployments, int routeWindow, Duration backlog, Ingest backlogIngest, List<String> applicationArguments,
-		boolean keep) {
+		int deployments, Duration patience, int routeWindow, Duration backlog, Ingest backlogIngest,
+		List<String> applicationArguments, boolean keep) {
 
 	static EndToEndOptions from(Properties properties) {
 		Options common = Options.from(properties);
@@ -43,7 +44,8 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 			.toList();
 		return new EndToEndOptions(common, parts, common.choose(names, Function.identity()),
 				Double.parseDouble(reader.text("scale", "1")), reader.number("kills", 3),
-				reader.number("deployments", 20), reader.number("rows.receive-maximum", RateComparison.RECEIVE_MAXIMUM),
+				reader.number("deployments", 20), reader.seconds("patience", 5),
+				reader.number("rows.receive-maximum", RateComparison.RECEIVE_MAXIMUM),
 				reader.seconds("backlog.seconds", 600),
 				Ingest.valueOf(reader.text("backlog.route", "batch").toUpperCase(Locale.ROOT)),
 				List.of(StringUtils.tokenizeToStringArray(reader.text("app.args", ""), " ")),

@@ -40,6 +40,12 @@ class EndToEndTests {
 	}
 
 	@Test
+	void aPeerKeepsARefusedRowAsADeadLetterAndStoresTheOthers() throws Exception {
+		assertThat(run("parts=meters", "scale=0.05", "patience=120", "contenders=hivemq"))
+			.contains("| `hivemq` | 2 of 2 | 0 | 2 of 2 |");
+	}
+
+	@Test
 	void anUnknownPartIsRefusedWithTheKnownOnes() {
 		assertThatIllegalArgumentException().isThrownBy(() -> options("parts=storm"))
 			.withMessageContainingAll("storm", "bench.parts", "outage");
