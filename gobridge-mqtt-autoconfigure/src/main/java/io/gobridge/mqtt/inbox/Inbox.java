@@ -399,7 +399,7 @@ public final class Inbox {
 		if (this.closed.isDone()) {
 			return false;
 		}
-		this.journal.flush();
+		this.journal.flushWithoutQueueing();
 		applySettlements();
 		if (this.due) {
 			this.due = false;
@@ -445,7 +445,7 @@ public final class Inbox {
 	private boolean commit() {
 		boolean more = attempt(WRITTEN, this::writePending) && !this.appender.isEmpty();
 		// A dead letter has settled its message, whose lane may be busy for long.
-		this.journal.flush();
+		this.journal.flushWithoutQueueing();
 		this.blocked = !this.appender.isEmpty() && (this.appender.isFull() || this.failed.contains(WRITTEN));
 		if (this.appender.isFull() && this.log.space().isLimitedByVolume()) {
 			this.health.volumeFull();

@@ -49,6 +49,9 @@ public final class ProgressJournal {
 
 	private boolean failing;
 
+	/** Whether the thread that has the write lock is to write again before it leaves. */
+	private volatile boolean due;
+
 	ProgressJournal(String session, JournalFiles files, Map<Subject, Integer> suspects) {
 		this.session = session;
 		this.files = files;
@@ -120,6 +123,27 @@ public final class ProgressJournal {
 	/** Returns when the operating system has all that was recorded. */
 	public void flush() {
 		this.writing.lock();
+		writeAndUnlock();
+		writeIfDue();
+	}
+
+	/**
+	 * Has all that was recorded written, by another thread if that is writing now. A busy
+	 * lane takes the lock for each message, so waiting for it would hold up intake.
+	 */
+	public void flushWithoutQueueing() {
+		this.due = true;
+		writeIfDue();
+	}
+
+	private void writeIfDue() {
+		while (this.due && this.writing.tryLock()) {
+			this.due = false;
+			writeAndUnlock();
+		}
+	}
+
+	private void writeAndUnlock() {
 		try {
 			ByteBuffer chunk = takeUnwritten();
 			if (chunk.position() > JournalFiles.HEADER) {
