@@ -36,10 +36,10 @@ final class HeldKeys {
 	/** How many messages may flow at once, which leaves the window to live traffic. */
 	private final int share;
 
-	private final Map<String, HeldKey> keys = new HashMap<>();
+	private final Map<String, KeyBacklog> keys = new HashMap<>();
 
 	/** The keys whose messages may flow, in the order of their turns. */
-	private final Set<HeldKey> due = new LinkedHashSet<>();
+	private final Set<KeyBacklog> due = new LinkedHashSet<>();
 
 	/** What the reader has yet to answer, in its order. */
 	private final Queue<Recall> recalls = new ArrayDeque<>();
@@ -76,9 +76,9 @@ final class HeldKeys {
 			return null;
 		}
 		String name = this.route.orderKey(receipt.delivery.topic());
-		HeldKey key = this.keys.get(name);
+		KeyBacklog key = this.keys.get(name);
 		if (key == null) {
-			key = new HeldKey(name, this.account);
+			key = new KeyBacklog(name, this.account);
 			this.keys.put(name, key);
 			this.account.charge(key.bytes());
 		}
@@ -97,7 +97,7 @@ final class HeldKeys {
 
 	/** Parks a message that was just read, if its key has older ones waiting. */
 	boolean parks(InboxEntry entry) {
-		HeldKey key = keyBlocking(entry);
+		KeyBacklog key = keyBlocking(entry);
 		if (key != null) {
 			park(key, entry, DeliveryHistory.NONE);
 			advance(key);
@@ -107,7 +107,7 @@ final class HeldKeys {
 
 	/** The same for a message that is about to begin. */
 	boolean parks(InboxReceipt receipt) {
-		HeldKey key = keyBlocking(receipt.entry);
+		KeyBacklog key = keyBlocking(receipt.entry);
 		if (key != null) {
 			park(key, receipt.entry, receipt.historyWith(receipt.heldState()));
 			release(receipt, true);
@@ -121,12 +121,12 @@ final class HeldKeys {
 		return false;
 	}
 
-	private @Nullable HeldKey keyBlocking(InboxEntry entry) {
-		HeldKey key = isEmpty() ? null : this.keys.get(this.route.orderKey(entry.delivery().topic()));
+	private @Nullable KeyBacklog keyBlocking(InboxEntry entry) {
+		KeyBacklog key = isEmpty() ? null : this.keys.get(this.route.orderKey(entry.delivery().topic()));
 		return (key != null && key.blocks(entry.sequence())) ? key : null;
 	}
 
-	private void park(HeldKey key, InboxEntry entry, DeliveryHistory history) {
+	private void park(KeyBacklog key, InboxEntry entry, DeliveryHistory history) {
 		key.park(entry.sequence(), history);
 		this.reader.park(entry);
 	}
@@ -156,7 +156,7 @@ final class HeldKeys {
 
 	/** A message is no longer under way. */
 	private void release(Recall recall, boolean unhandled) {
-		HeldKey key = recall.key;
+		KeyBacklog key = recall.key;
 		key.returning.remove(recall.sequence);
 		key.underWay--;
 		if (recall.isTrial()) {
@@ -164,7 +164,7 @@ final class HeldKeys {
 				cancel(key.onTrial);
 			}
 			key.onTrial = null;
-			key.trial = HeldKey.NONE;
+			key.trial = KeyBacklog.NONE;
 		}
 		else {
 			this.flowing--;
@@ -173,7 +173,7 @@ final class HeldKeys {
 	}
 
 	/** Does what a change of a key allows. */
-	private void advance(HeldKey key) {
+	private void advance(KeyBacklog key) {
 		if (this.ended) {
 			return;
 		}
@@ -203,7 +203,7 @@ final class HeldKeys {
 			return;
 		}
 		while (!this.due.isEmpty() && this.flowing < this.share && this.recalls.size() < room) {
-			HeldKey key = this.due.iterator().next();
+			KeyBacklog key = this.due.iterator().next();
 			this.due.remove(key);
 			if (key.mayFlow()) {
 				this.flowing++;
@@ -213,7 +213,7 @@ final class HeldKeys {
 		}
 	}
 
-	private void recall(HeldKey key) {
+	private void recall(KeyBacklog key) {
 		long sequence = key.oldestParked();
 		this.recalls.add(new Recall(key, sequence, key.takeOldest()));
 		this.reader.recall(sequence);
@@ -242,7 +242,7 @@ final class HeldKeys {
 		this.ended = true;
 		this.due.clear();
 		this.account.close();
-		for (HeldKey key : this.keys.values()) {
+		for (KeyBacklog key : this.keys.values()) {
 			cancel(key.waiting);
 			cancel(key.resumed);
 			cancel(key.onTrial);
@@ -263,7 +263,7 @@ final class HeldKeys {
 	 * @param sequence which it is
 	 * @param history what its delivery takes over
 	 */
-	record Recall(HeldKey key, long sequence, DeliveryHistory history) {
+	record Recall(KeyBacklog key, long sequence, DeliveryHistory history) {
 
 		boolean isTrial() {
 			return this.history.state() != null;
@@ -273,13 +273,13 @@ final class HeldKeys {
 
 	final class Hold implements KeyHold {
 
-		private final HeldKey key;
+		private final KeyBacklog key;
 
 		private volatile boolean cancelled;
 
 		private @Nullable Runnable whenVoid;
 
-		private Hold(HeldKey key) {
+		private Hold(KeyBacklog key) {
 			this.key = key;
 		}
 

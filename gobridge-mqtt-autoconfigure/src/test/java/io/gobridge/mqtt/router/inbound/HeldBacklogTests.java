@@ -52,6 +52,9 @@ class HeldBacklogTests extends KeyHoldFixture {
 			receive("live", Integer.toString(i));
 			if (i % 250 == 0) {
 				work();
+				// These lists are copied for each acknowledgement.
+				this.connection.written.clear();
+				this.connection.attempts.clear();
 			}
 			if (i % 5000 == 0) {
 				settle();

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A message that was held comes back alone, as the <i>trial</i>. Those that only waited
  * behind it <i>flow</i>: several are under way, more with each that passes.
  */
-final class HeldKey {
+final class KeyBacklog {
 
 	/** In place of a sequence number. */
 	static final long NONE = Long.MAX_VALUE;
@@ -53,7 +53,7 @@ final class HeldKey {
 	/** Of the parked messages that have one. */
 	private final Map<Long, DeliveryHistory> histories = new HashMap<>(2);
 
-	HeldKey(String name, HoldAccount account) {
+	KeyBacklog(String name, HoldAccount account) {
 		this.name = name;
 		this.account = account;
 	}
