@@ -176,6 +176,7 @@ public final class Takeover {
 			thread.start();
 			this.watcher = thread;
 		}
+		WarmUp.begin(engine.settings().session());
 	}
 
 	/** Returns once the session has either taken over, or never will. */

@@ -1,0 +1,104 @@
+package io.gobridge.mqtt.engine;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.util.List;
+import java.util.Locale;
+import java.util.ResourceBundle;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
+
+import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.session.BrokerAddress;
+import io.gobridge.mqtt.session.SessionSettings;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.core.io.Resource;
+import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
+
+/**
+ * Loads the classes of a takeover while a session stands by. Otherwise that takes most of
+ * the time without a connection: the signature of Paho's jar alone is verified for longer
+ * than the stores take to open. Opens no store and no connection.
+ */
+final class WarmUp {
+
+	private static final Logger logger = LoggerFactory.getLogger(WarmUp.class);
+
+	private static final List<String> PACKAGES = List.of("org/eclipse/paho/mqttv5/", "io/gobridge/mqtt/transport/",
+			"io/gobridge/mqtt/store/", "io/gobridge/mqtt/inbox/", "io/gobridge/mqtt/router/",
+			"io/gobridge/mqtt/ledger/", "io/gobridge/mqtt/reconcile/", "io/gobridge/mqtt/session/",
+			"io/gobridge/mqtt/plan/", "io/gobridge/mqtt/engine/");
+
+	private static final String SUFFIX = ".class";
+
+	private static final AtomicBoolean classesLoaded = new AtomicBoolean();
+
+	private static final AtomicBoolean tlsLoaded = new AtomicBoolean();
+
+	private WarmUp() {
+	}
+
+	/** Returns at once, so that it never delays a takeover. */
+	static void begin(SessionSettings session) {
+		once(classesLoaded, WarmUp::loadClasses);
+		if (session.addresses().stream().anyMatch((address) -> BrokerAddress.parse(address).tls())) {
+			once(tlsLoaded, WarmUp::beginHandshake);
+		}
+	}
+
+	private static void once(AtomicBoolean done, Step step) {
+		if (done.compareAndSet(false, true)) {
+			Threads.daemon("gobridge-mqtt-warm-up", null, () -> attempt(step)).start();
+		}
+	}
+
+	private static void loadClasses() throws IOException {
+		ClassLoader loader = WarmUp.class.getClassLoader();
+		PathMatchingResourcePatternResolver resolver = new PathMatchingResourcePatternResolver(loader);
+		for (String root : PACKAGES) {
+			for (Resource resource : resolver.getResources("classpath*:" + root + "**/*" + SUFFIX)) {
+				String url = resource.getURL().toString();
+				String name = url.substring(url.lastIndexOf(root), url.length() - SUFFIX.length()).replace('/', '.');
+				// Asking for members links a class, but does not initialize it.
+				attempt(() -> Class.forName(name, false, loader).getDeclaredConstructors());
+			}
+		}
+		try (Socket unconnected = new Socket()) {
+			unconnected.setTcpNoDelay(true);
+		}
+		ResourceBundle.getBundle("org.eclipse.paho.mqttv5.client.internal.nls.logcat", Locale.getDefault(), loader);
+	}
+
+	/** Writes a ClientHello to memory. */
+	private static void beginHandshake() throws IOException, GeneralSecurityException {
+		SSLContext context = SSLContext.getInstance("TLS");
+		context.init(null, new TrustManager[0], null);
+		SSLEngine engine = context.createSSLEngine();
+		engine.setUseClientMode(true);
+		engine.wrap(ByteBuffer.allocate(0), ByteBuffer.allocate(engine.getSession().getPacketBufferSize()));
+	}
+
+	private static void attempt(Step step) {
+		try {
+			step.run();
+		}
+		catch (Exception | LinkageError ex) {
+			// Such as a class for an optional library. What is needed is loaded later.
+			logger.trace("A step of the warm-up failed", ex);
+		}
+	}
+
+	private interface Step {
+
+		void run() throws Exception;
+
+	}
+
+}
