@@ -37,6 +37,10 @@ final class PahoClient extends MqttAsyncClient implements MqttActionListener {
 
 	private static final Duration RELEASE_INTERVAL = Duration.ofMillis(100);
 
+	private static final Duration WAKE_INTERVAL = Duration.ofMillis(1);
+
+	private static final int MAX_WAKES = 1000;
+
 	private static final int PATIENT_RELEASES = 10;
 
 	private static final int MAX_RELEASES = 300;
@@ -77,6 +81,22 @@ final class PahoClient extends MqttAsyncClient implements MqttActionListener {
 	 */
 	void onConnectThread() {
 		this.connector = named("connect");
+	}
+
+	/**
+	 * The socket is open. Paho now starts three threads, and after each sleeps 100 ms at
+	 * a time until it runs. An interrupt only makes it look again, so the CONNECT is sent
+	 * that much earlier.
+	 */
+	void wakeUntilStarted(WireTimer timer, int wakes) {
+		Thread thread = this.connector;
+		if (thread == null || !thread.isAlive() || hasStarted() || wakes == MAX_WAKES) {
+			return;
+		}
+		if (thread.getState() == Thread.State.TIMED_WAITING) {
+			thread.interrupt();
+		}
+		timer.after(WAKE_INTERVAL, () -> wakeUntilStarted(timer, wakes + 1));
 	}
 
 	/**

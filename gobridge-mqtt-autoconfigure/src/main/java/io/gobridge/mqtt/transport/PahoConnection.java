@@ -230,6 +230,7 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 				new WireWriter(this.queue, transport, this, LAST_WORDS));
 		thread.start();
 		this.threadCheck = this.timer.every(THREAD_CHECK.toNanos(), () -> checkThreads(thread));
+		paho().wakeUntilStarted(this.timer, 0);
 	}
 
 	/**
