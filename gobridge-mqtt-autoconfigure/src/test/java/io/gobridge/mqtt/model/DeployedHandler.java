@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /** The code behind a route, which stays the same when its id or filter changes. */
 final class DeployedHandler {
 
+	static final String ALL_SENSORS = "s/+/+";
+
 	final boolean redelivers;
 
 	final boolean asynchronous;
@@ -36,6 +38,15 @@ final class DeployedHandler {
 
 	boolean paused;
 
+	int concurrency = 1;
+
+	boolean batches;
+
+	boolean awaitsCompletion;
+
+	/** Applies while its filter is {@link #ALL_SENSORS}. */
+	boolean ordersBySite;
+
 	@Nullable DeployedHandler mergedInto;
 
 	/** No change since this deployment could strand its backlog. */
@@ -54,6 +65,19 @@ final class DeployedHandler {
 		return TopicFilter.of(this.filter).matches(topic);
 	}
 
+	/** Whether a message ends before the next one of its key begins. */
+	boolean keepsOrder() {
+		return !this.asynchronous || this.awaitsCompletion;
+	}
+
+	boolean hasOrderKey() {
+		return this.ordersBySite && this.filter.equals(ALL_SENSORS);
+	}
+
+	String keyOf(String topic) {
+		return hasOrderKey() ? topic.split("/")[1] : topic;
+	}
+
 	/** The handler that does its work now. */
 	DeployedHandler successor() {
 		return (this.mergedInto != null) ? this.mergedInto.successor() : this;
@@ -62,7 +86,8 @@ final class DeployedHandler {
 	String describe() {
 		return this.id + " on " + this.filter + (this.formerly.isEmpty() ? "" : " formerly " + this.formerly)
 				+ (this.paused ? " paused" : "") + (this.redelivers ? " redelivers" : "")
-				+ (this.asynchronous ? " asynchronous" : "");
+				+ (this.asynchronous ? " asynchronous" : "") + (this.awaitsCompletion ? " awaited" : "")
+				+ (this.batches ? " batches" : "") + (hasOrderKey() ? " by site" : "") + " x" + this.concurrency;
 	}
 
 	@Override

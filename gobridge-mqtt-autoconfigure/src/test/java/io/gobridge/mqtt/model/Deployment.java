@@ -20,6 +20,10 @@ final class Deployment {
 
 	static final List<String> TOPICS = List.of("s/1/t", "s/1/h", "s/2/t", "v2/t");
 
+	/** Enough keys for an outage. The further ones match the same filters as s/2/t. */
+	static final List<String> MANY_TOPICS = List.of("s/1/t", "s/1/h", "s/2/t", "v2/t", "s/3/t", "s/4/t", "s/5/t",
+			"s/6/t", "s/7/t", "s/8/t", "s/9/t", "s/10/t");
+
 	private static final List<String> FILTERS = List.of("#", "s/+/+", "s/+/t", "s/+/h", "s/1/+", "$share/g/s/+/t",
 			"v2/#");
 
@@ -30,9 +34,12 @@ final class Deployment {
 
 	private final BiConsumer<InboxEvent, DeployedHandler> changes;
 
+	private final boolean preset;
+
 	int number;
 
-	Deployment(Random random, BiConsumer<InboxEvent, DeployedHandler> changes) {
+	Deployment(Random random, boolean preset, BiConsumer<InboxEvent, DeployedHandler> changes) {
+		this.preset = preset;
 		this.changes = changes;
 		for (int i = 2 + random.nextInt(2); i > 0; i--) {
 			add(pick(FILTERS, random), random);
@@ -97,6 +104,12 @@ final class Deployment {
 	private DeployedHandler add(String filter, Random random) {
 		DeployedHandler handler = new DeployedHandler(nextId(), filter, random.nextInt(3) == 0, random.nextInt(3) == 0);
 		handler.paused = random.nextInt(3) == 0;
+		if (this.preset) {
+			handler.concurrency = pick(List.of(1, 1, 3), random);
+			handler.batches = !handler.asynchronous && random.nextBoolean();
+			handler.awaitsCompletion = handler.asynchronous && random.nextBoolean();
+			handler.ordersBySite = random.nextBoolean();
+		}
 		this.handlers.add(handler);
 		this.lineages.put(handler.id, handler.lineage);
 		return handler;

@@ -62,7 +62,7 @@ final class HandlingRules {
 				message);
 		// The journal is flushed before each call. A future is settled by another thread.
 		this.inProgress.removeIf((work) -> !work.handler.asynchronous);
-		if (message.resends == 0) {
+		if (message.keepsItsPlace()) {
 			checkOrder(new Work(handler, message), new Line(handler, message.topic));
 		}
 	}
@@ -86,12 +86,12 @@ final class HandlingRules {
 	}
 
 	/** Whether nothing could have kept a message from a handler. */
-	private static boolean isEntitled(DeployedHandler handler, InboxMessage message) {
+	static boolean isEntitled(DeployedHandler handler, InboxMessage message) {
 		return message.owedTo.contains(handler) && message.deployment >= handler.stableSince;
 	}
 
 	void leaves(DeployedHandler handler, InboxMessage message) {
-		if (message.resends == 0) {
+		if (message.keepsItsPlace()) {
 			this.left.merge(new Line(handler, message.topic), message.number, Math::min);
 		}
 	}

@@ -1,6 +1,8 @@
 package io.gobridge.mqtt.model;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -11,6 +13,7 @@ import java.util.regex.Pattern;
 
 import io.gobridge.mqtt.message.BareDelivery;
 import io.gobridge.mqtt.message.MqttDelivery;
+import org.jspecify.annotations.Nullable;
 
 /** A published message, and what has become of it. */
 final class InboxMessage {
@@ -22,6 +25,8 @@ final class InboxMessage {
 	final int number;
 
 	final String topic;
+
+	final int qos;
 
 	private final int size;
 
@@ -42,15 +47,42 @@ final class InboxMessage {
 
 	boolean sent;
 
-	InboxMessage(int number, String topic, int size) {
+	/** Whether a stop with the preset has left it unacknowledged. */
+	boolean leftToBroker;
+
+	/** The number of the process that it was first sent to. */
+	int firstProcess;
+
+	private @Nullable Duration expiry;
+
+	private Instant receivedAt = Instant.EPOCH;
+
+	InboxMessage(int number, String topic, int qos, int size) {
 		this.number = number;
 		this.topic = topic;
+		this.qos = qos;
 		this.size = size;
+	}
+
+	void expireSoon(Instant now) {
+		this.expiry = Duration.ofSeconds(2);
+		this.receivedAt = now;
+	}
+
+	/** If so, it is owed to nobody, and may end at any time. */
+	boolean expires() {
+		return this.expiry != null;
+	}
+
+	/** Whether it is stored once, and ahead of all later messages. */
+	boolean keepsItsPlace() {
+		return this.resends == 0 && !this.leftToBroker;
 	}
 
 	MqttDelivery send() {
 		byte[] marker = ("<message " + this.number + ">").getBytes(StandardCharsets.ISO_8859_1);
-		Delivery delivery = new Delivery(this.topic, Arrays.copyOf(marker, MARKER_BYTES + this.size), this.sent);
+		Delivery delivery = new Delivery(this.topic, Arrays.copyOf(marker, MARKER_BYTES + this.size), this.qos,
+				this.sent, this.expiry, this.receivedAt);
 		this.sent = true;
 		return delivery;
 	}
@@ -70,15 +102,11 @@ final class InboxMessage {
 
 	@Override
 	public String toString() {
-		return this.topic + "@" + this.number;
+		return this.topic + "@" + this.number + ((this.qos == 0) ? " (QoS 0)" : "") + (expires() ? " (expires)" : "");
 	}
 
-	private record Delivery(String topic, byte[] payload, boolean duplicate) implements BareDelivery {
-
-		@Override
-		public int qos() {
-			return 1;
-		}
+	private record Delivery(String topic, byte[] payload, int qos, boolean duplicate, @Nullable Duration messageExpiry,
+			Instant receivedAt) implements BareDelivery {
 
 		@Override
 		public String session() {

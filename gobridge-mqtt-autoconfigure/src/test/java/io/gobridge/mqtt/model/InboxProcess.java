@@ -10,12 +10,16 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.plan.Coverage;
+import io.gobridge.mqtt.route.BatchRouteHandler;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
@@ -27,10 +31,10 @@ import io.gobridge.mqtt.router.inbound.RoutePlanner;
 import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.support.ErrorReplies;
-import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.ReplyIntake;
 import io.gobridge.mqtt.router.support.RouterPorts;
 import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.BareConnection;
 import io.gobridge.mqtt.session.ConnAck;
@@ -60,6 +64,11 @@ final class InboxProcess {
 
 	private final Deque<Runnable> lanes = new ArrayDeque<>();
 
+	/** Runs the lanes with the preset, where they wait for retries and probes. */
+	private final SteppedThreads threads;
+
+	private final boolean preset;
+
 	private final Deque<Runnable> disk = new ArrayDeque<>();
 
 	private @Nullable DefaultMqttRouteRegistry registry;
@@ -68,38 +77,39 @@ final class InboxProcess {
 
 	private InboundFlow.@Nullable OfEpoch inbound;
 
-	InboxProcess(SteppedClock clock, DeadLetterStore letters) {
+	InboxProcess(SteppedClock clock, DeadLetterStore letters, InboxSetup setup) {
+		this.preset = setup.preset();
+		this.threads = new SteppedThreads(clock);
 		this.loop = new SteppedLoop(clock);
 		this.degradations = new Degradations("model", clock);
+		RouterSettings.Retry retry = new RouterSettings.Retry(setup.maxRetries(), Duration.ofMillis(500), 2.0, GRACE,
+				List.of(HandlerFaults.NotRetryableException.class), List.of());
+		RouterSettings.Inbox inbox = this.preset ? new RouterSettings.Inbox(true, 1 << 20, false, 0, true, true)
+				: new RouterSettings.Inbox(true, 1 << 20, false);
 		RouterSettings settings = new RouterSettings("model", true, WINDOW, Long.MAX_VALUE, AckOrder.RECEIVED,
-				OnFailure.DEAD_LETTER, GRACE, new RouterSettings.Retry(0, GRACE, 1.0, GRACE), Integer.MAX_VALUE, GRACE,
-				false, false, new InboundMemory(), new RouterSettings.Inbox(true, 1 << 20, false),
+				OnFailure.DEAD_LETTER, GRACE, retry, Integer.MAX_VALUE, GRACE, false, false, setup.newMemory(), inbox,
 				RouterSettings.Outages.DEFAULT);
 		RouterPorts ports = new RouterPorts((ended, spacing) -> {
 		}, (topic, identifiers) -> {
 		}, ReceiveObservations.NONE, letters, null, (letter) -> {
 		}, this.degradations, Runnable::run, ReplyIntake.NONE, ErrorReplies.NONE, null, () -> true);
-		this.router = new Router(settings, new LaneSettings(this.lanes::add, WINDOW, 4, 1), this.loop,
-				new SleeplessClock(clock), ports);
+		Executor executor = this.preset ? this.threads : this.lanes::add;
+		this.router = new Router(settings, new LaneSettings(executor, WINDOW, 4, 1), this.loop,
+				new SleeplessClock(clock, this.threads), ports);
 	}
 
 	/**
 	 * Opens the inbox, declares the routes and connects.
 	 * @param acknowledged gets packet identifiers
 	 */
-	void start(Path directory, Deployment deployment,
-			BiFunction<DeployedHandler, MqttDelivery, @Nullable CompletionStage<?>> calls, IntConsumer acknowledged) {
+	void start(Path directory, Deployment deployment, HandlerCalls calls, Function<MqttDelivery, InboxMessage> messages,
+			IntConsumer acknowledged) {
 		this.router.start(directory, this.disk::add);
 		this.registry = new DefaultMqttRouteRegistry(List.of("model"), "model", () -> {
 			throw new IllegalStateException("No route converts payloads");
 		}, new FormerIds(deployment));
 		for (DeployedHandler handler : deployment.handlers) {
-			this.registry.declare(MqttRouteDefinition.builder(handler.id)
-				.topic(handler.filter)
-				.autoStartup(!handler.paused)
-				.onFailure(handler.redelivers ? OnFailure.REDELIVER : OnFailure.DEAD_LETTER)
-				.asyncHandler((delivery, acknowledgment) -> calls.apply(handler, delivery))
-				.build());
+			this.registry.declare(define(handler, calls, messages));
 		}
 		RoutePlanner planner = new RoutePlanner(this.router, this.loop,
 				(plan) -> CompletableFuture.completedFuture(null), Runnable::run, List.of(), false);
@@ -122,6 +132,47 @@ final class InboxProcess {
 		this.inbound = this.router.open(this.epoch);
 	}
 
+	private static MqttRouteDefinition define(DeployedHandler handler, HandlerCalls calls,
+			Function<MqttDelivery, InboxMessage> messages) {
+		MqttRouteDefinitionBuilder route = MqttRouteDefinition.builder(handler.id)
+			.autoStartup(!handler.paused)
+			.concurrency(handler.concurrency)
+			.awaitCompletion(handler.awaitsCompletion)
+			.onFailure(handler.redelivers ? OnFailure.REDELIVER : OnFailure.DEAD_LETTER);
+		if (handler.hasOrderKey()) {
+			route.topic("s/{site}/+").orderBy("{site}");
+		}
+		else {
+			route.topic(handler.filter);
+		}
+		if (handler.batches) {
+			route.batchSize(5).batchTimeout(Duration.ofMillis(200)).asyncHandler(new Batches(handler, calls, messages));
+		}
+		else {
+			route.asyncHandler((delivery, acknowledgment) -> calls.call(handler, messages.apply(delivery)));
+		}
+		return route.build();
+	}
+
+	<T> CompletableFuture<T> newFuture() {
+		return this.threads.newFuture();
+	}
+
+	/** Lets the other threads run, from a handler. */
+	void sleep(Duration duration) {
+		this.threads.await(() -> false, duration);
+	}
+
+	/** Whether a lane or the scheduler of probes waits for the clock. */
+	boolean hasWaitingThreads() {
+		return this.threads.hasTasks();
+	}
+
+	/** How many QoS 0 messages were counted as dropped. */
+	long dropped() {
+		return Stream.of(RouterStatistics.Shed.values()).mapToLong(this.router.statistics()::shedCount).sum();
+	}
+
 	void receive(MqttDelivery delivery, int packetId) {
 		this.inbound.accept(delivery, packetId, new int[0]);
 	}
@@ -142,7 +193,7 @@ final class InboxProcess {
 		for (int thread = first; thread < first + 3; thread++) {
 			boolean ran = switch (thread % 3) {
 				case 0 -> this.loop.runOne();
-				case 1 -> runNext(this.lanes);
+				case 1 -> this.preset ? this.threads.runOne() : runNext(this.lanes);
 				default -> runNext(this.disk);
 			};
 			if (ran) {
@@ -172,6 +223,7 @@ final class InboxProcess {
 			this.inbound.retired();
 		}
 		this.router.stop();
+		this.threads.end();
 		while (!this.disk.isEmpty()) {
 			runNext(this.disk);
 		}
@@ -185,6 +237,22 @@ final class InboxProcess {
 			.map(Degradation::subject)
 			.sorted()
 			.toList();
+	}
+
+	private record Batches(DeployedHandler handler, HandlerCalls calls,
+			Function<MqttDelivery, InboxMessage> messages) implements BatchRouteHandler {
+
+		@Override
+		public Object read(MqttDelivery delivery) {
+			return this.messages.apply(delivery);
+		}
+
+		@Override
+		public @Nullable CompletionStage<?> handle(List<Object> elements) {
+			this.calls.callBatch(this.handler, elements.stream().map(InboxMessage.class::cast).toList());
+			return null;
+		}
+
 	}
 
 	private record FormerIds(Deployment deployment) implements RouteConfiguration {
@@ -205,7 +273,7 @@ final class InboxProcess {
 	}
 
 	/** A start waits for unreadable bytes in no time. */
-	private record SleeplessClock(SteppedClock clock) implements SessionClock {
+	private record SleeplessClock(SteppedClock clock, SteppedThreads threads) implements SessionClock {
 
 		@Override
 		public long nanoTime() {
@@ -220,6 +288,11 @@ final class InboxProcess {
 		@Override
 		public Duration realTime(Duration duration) {
 			return Duration.ZERO;
+		}
+
+		@Override
+		public boolean await(CountDownLatch latch, Duration timeout) {
+			return latch.getCount() == 0 || this.threads.await(() -> latch.getCount() == 0, timeout);
 		}
 
 	}

@@ -12,13 +12,13 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.model.HandlerFaults.Failure;
+import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.router.support.InboxSnapshot;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.SteppedClock;
@@ -29,9 +29,17 @@ import org.jspecify.annotations.Nullable;
  * Plays one script of {@link InboxStep steps}, ends the faults, and lets the inbox drain.
  * A killed process runs until its step ends, but nothing that it does has an effect.
  */
-final class InboxRun {
+final class InboxRun implements HandlerCalls.Host {
 
 	private static final Duration TICK = Duration.ofMillis(500);
+
+	/** A tick has this many parts while a thread waits, since probes count in those. */
+	private static final int PARTS_OF_TICK = 5;
+
+	/** Longer than an inferred outage goes unquestioned. */
+	private static final int SIX_MINUTES = 720;
+
+	private static final int ENDLESS = 200_000;
 
 	/** Longer than the wait for bad sectors, and than the longest backoff. */
 	private static final int LONG_TICKS = 70;
@@ -64,12 +72,23 @@ final class InboxRun {
 
 	private final TreeMap<Integer, InboxMessage> inFlight = new TreeMap<>();
 
-	/** Each completes the future of a handler. */
-	private final List<Runnable> openCalls = new ArrayList<>();
+	private final HandlerFaults faults = new HandlerFaults();
+
+	private final HandlerCalls calls;
+
+	private final Qos0Expectation qos0 = new Qos0Expectation();
+
+	private final boolean preset;
+
+	private final InboxSetup setup;
+
+	private final IsolationRules isolation;
 
 	private final int largestPayload;
 
-	private int failurePercent;
+	private int processNumber;
+
+	private int acknowledged;
 
 	private Random random;
 
@@ -92,11 +111,12 @@ final class InboxRun {
 
 	private boolean damageReported;
 
-	private InboxRun(long seed, InboxFiles files, Violations violations, Map<InboxEvent, Long> counters)
+	private InboxRun(long seed, boolean preset, InboxFiles files, Violations violations, Map<InboxEvent, Long> counters)
 			throws IOException {
 		this.random = new Random(seed * 0x9E3779B97F4A7C15L);
 		this.violations = violations;
 		this.counters = counters;
+		this.preset = preset;
 		this.rules = new HandlingRules(violations, this::count);
 		this.volume = new InboxVolume(files.directory(), this.random, violations,
 				() -> reachMoment(InboxEvent.KILL_AT_DISK_OPERATION));
@@ -105,16 +125,21 @@ final class InboxRun {
 		if (bulky) {
 			this.volume.enlarge();
 		}
-		this.deployment = new Deployment(this.random, this::changed);
+		this.deployment = new Deployment(this.random, preset, this::changed);
 		this.largestPayload = bulky ? 60_000 : Deployment.pick(List.of(400, 4000, 12_000, 20_000), this.random);
-		this.failurePercent = Deployment.pick(List.of(0, 5, 30), this.random);
+		this.faults.percent = Deployment.pick(List.of(0, 5, 30), this.random);
+		this.setup = preset ? InboxSetup.withPreset(this.random, this.largestPayload <= 400) : InboxSetup.PLAIN;
+		this.isolation = new IsolationRules(violations, this::count, this.clock, this.setup.maxRetries());
+		this.calls = new HandlerCalls(this, violations, this.rules, preset ? this.isolation : null, this.faults);
+		violations.trace(this.setup);
 	}
 
 	/** Returns what was violated, and adds what happened to the counters. */
-	static Violations play(long seed, List<InboxStep> script, Map<InboxEvent, Long> counters, boolean tracing) {
+	static Violations play(long seed, boolean preset, List<InboxStep> script, Map<InboxEvent, Long> counters,
+			boolean tracing) {
 		Violations violations = new Violations(tracing);
 		try (InboxFiles files = new InboxFiles()) {
-			InboxRun run = new InboxRun(seed, files, violations, counters);
+			InboxRun run = new InboxRun(seed, preset, files, violations, counters);
 			try {
 				run.play(script);
 			}
@@ -159,6 +184,7 @@ final class InboxRun {
 			this.eventsOfStep
 				.add((inbox.bytes() > inbox.maxBytes() * 0.9) ? InboxEvent.INBOX_FULL : InboxEvent.VOLUME_FULL);
 		}
+		noteIf(this.process != null && !this.process.reported(Reason.HOLD_LIMIT).isEmpty(), InboxEvent.HOLD_LIMIT);
 		if (this.killed) {
 			endProcess();
 		}
@@ -204,6 +230,11 @@ final class InboxRun {
 			case BREAK_LETTERS -> this.letters.fault = this.random.nextBoolean() ? InboxEvent.LETTER_STORE_FULL
 					: InboxEvent.LETTER_STORE_DOWN;
 			case HEAL -> heal(this.random.nextBoolean());
+			case BREAK_DEVICE -> breakTopics(Failure.UNKNOWN);
+			case BREAK_TENANT -> breakTopics(Failure.OUTAGE);
+			case BREAK_DEPENDENCY ->
+				this.faults.breakAll((this.random.nextInt(4) == 0) ? Failure.OUTAGE : Failure.UNKNOWN);
+			case MEND_HANDLERS -> this.faults.mendSome(this.random);
 			default -> {
 				if (start()) {
 					takeInProcess(action);
@@ -217,9 +248,11 @@ final class InboxRun {
 			case PUBLISH -> publish();
 			case WORK -> runTasks(Integer.MAX_VALUE);
 			case RUN_SOME_TASKS -> runTasks(1 + this.random.nextInt(6));
-			case COMPLETE_CALLS -> completeCalls(1 + this.random.nextInt(12));
+			case COMPLETE_CALLS -> this.calls.complete(1 + this.random.nextInt(12));
 			case PASS_TIME ->
 				pass((this.random.nextInt(10) == 0) ? LONG_TICKS : 1 + this.random.nextInt(4), () -> false);
+			case PASS_MINUTES -> pass(this.faults.failsForAll() ? SIX_MINUTES : 1, () -> false);
+			case AWAIT_HEALTHY_KEYS -> awaitHealthyKeys();
 			default -> {
 				if (!this.deployment.handlers.isEmpty()) {
 					DeployedHandler handler = Deployment.pick(this.deployment.handlers, this.random);
@@ -228,6 +261,57 @@ final class InboxRun {
 				}
 			}
 		}
+	}
+
+	/** Sometimes more of them than the window has room for. */
+	private void breakTopics(Failure failure) {
+		for (int i = (this.random.nextInt(4) == 0) ? 16 : 1; i > 0; i--) {
+			String topic = Deployment.pick(Deployment.MANY_TOPICS, this.random);
+			this.violations.trace(topic, " fails: ", failure);
+			this.faults.breakTopic(topic, failure);
+		}
+	}
+
+	/** With nothing broken but some keys, the others are served. */
+	private void awaitHealthyKeys() {
+		int percent = this.faults.percent;
+		this.faults.percent = 0;
+		heal(true);
+		if (this.random.nextInt(4) > 0) {
+			this.faults.mendDependency();
+		}
+		publishSometimes();
+		// Probes take turns among the keys, so there is time as long as some are served.
+		List<String> before;
+		List<String> waiting = waitingOnHealthyKeys();
+		do {
+			before = waiting;
+			passUntil(DRAIN_TICKS, () -> waitingOnHealthyKeys().isEmpty());
+			waiting = waitingOnHealthyKeys();
+		}
+		while (!this.killed && !waiting.isEmpty() && !waiting.equals(before));
+		this.faults.percent = percent;
+		if (!this.killed && !isRewriteBlocked() && this.process.reported(Reason.HOLD_LIMIT).isEmpty()) {
+			count(InboxEvent.HEALTHY_KEYS_CHECKED);
+			this.violations.unless(waiting.isEmpty(), "Held back: ", waiting, ", ",
+					this.process.degradations.current());
+		}
+	}
+
+	/** What is left to the inbox stays in the window, so such routes are not asked. */
+	private List<String> waitingOnHealthyKeys() {
+		return this.deployment.handlers.stream()
+			.filter((handler) -> !handler.paused && !handler.redelivers)
+			.flatMap((handler) -> this.messages.stream()
+				.filter((message) -> isAwaitedBy(handler, message) && this.faults.lastingFailure(message) == null
+						&& !this.isolation.isBehindLastingFailure(handler, message, this.faults))
+				.map((message) -> message + " for " + handler))
+			.toList();
+	}
+
+	private boolean isAwaitedBy(DeployedHandler handler, InboxMessage message) {
+		boolean mayBeGone = this.qos0.mayBeDropped(message) || this.volume.endangered.contains(message.number);
+		return !mayBeGone && HandlingRules.isEntitled(handler, message) && !message.servedDirectly.contains(handler);
 	}
 
 	/** Bad ranges may stay, unless the whole volume was unreadable. */
@@ -243,8 +327,16 @@ final class InboxRun {
 
 	private void publish() {
 		for (int i = 1 + this.random.nextInt(20); i > 0; i--) {
-			InboxMessage message = new InboxMessage(this.messages.size(),
-					Deployment.pick(Deployment.TOPICS, this.random), this.random.nextInt(this.largestPayload));
+			String topic = Deployment.pick(this.preset ? Deployment.MANY_TOPICS : Deployment.TOPICS, this.random);
+			int qos = (this.preset && this.random.nextInt(3) == 0) ? 0 : 1;
+			InboxMessage message = new InboxMessage(this.messages.size(), topic, qos,
+					this.random.nextInt(this.largestPayload));
+			if (this.preset && this.random.nextInt(40) == 0) {
+				this.faults.breakMessage(message, this.random.nextBoolean() ? Failure.UNKNOWN : Failure.NOT_RETRYABLE);
+			}
+			if (this.preset && this.random.nextInt(20) == 0) {
+				message.expireSoon(this.clock.now());
+			}
 			this.messages.add(message);
 			this.queued.add(message);
 		}
@@ -255,7 +347,18 @@ final class InboxRun {
 	private void send() {
 		while (this.connected && this.inFlight.size() < InboxProcess.WINDOW && !this.queued.isEmpty()) {
 			InboxMessage message = this.queued.remove();
-			if (!this.deployment.subscribers(message.topic).isEmpty()) {
+			if (this.deployment.subscribers(message.topic).isEmpty()) {
+				continue;
+			}
+			if (!message.sent) {
+				message.firstProcess = this.processNumber;
+			}
+			if (message.qos == 0) {
+				this.violations.trace("sent ", message);
+				this.qos0.sent(message);
+				this.process.receive(message.send(), 0);
+			}
+			else {
 				this.inFlight.put(message.number + 1, message);
 				this.process.receive(message.send(), message.number + 1);
 			}
@@ -266,64 +369,65 @@ final class InboxRun {
 		if (!this.killed) {
 			InboxMessage message = this.inFlight.remove(packetId);
 			this.violations.trace("acknowledged ", message);
-			message.owedTo.addAll(this.deployment.subscribers(message.topic));
-			message.deployment = this.deployment.number;
+			owe(message);
+			this.acknowledged++;
 			count(InboxEvent.ACKNOWLEDGED);
 		}
 	}
 
-	private @Nullable CompletionStage<?> call(DeployedHandler handler, MqttDelivery delivery) {
-		if (this.killed) {
-			return new CompletableFuture<>();
+	private void owe(InboxMessage message) {
+		if (!message.expires()) {
+			message.owedTo.addAll(this.deployment.subscribers(message.topic));
 		}
-		InboxMessage message = this.messages.get(InboxMessage.numberOf(delivery));
-		this.rules.begins(handler, message);
-		if (handler.asynchronous) {
-			CompletableFuture<@Nullable Void> result = new CompletableFuture<>();
-			this.eventsOfStep.add(InboxEvent.ASYNCHRONOUS_CALL);
-			this.openCalls.add(() -> {
-				if (succeeds(handler, message)) {
-					result.complete(null);
-				}
-				else {
-					result.completeExceptionally(new IllegalStateException("failed as it should"));
-				}
-			});
-			return result;
-		}
-		if (succeeds(handler, message)) {
-			return null;
-		}
-		if (handler.redelivers) {
-			this.rules.leaves(handler, message);
-		}
-		throw new IllegalStateException("failed as it should");
+		message.deployment = this.deployment.number;
 	}
 
-	private boolean succeeds(DeployedHandler handler, InboxMessage message) {
-		boolean success = this.random.nextInt(100) >= this.failurePercent;
-		if (success) {
-			this.rules.succeeds(handler, message);
+	private void confirmQos0(InboxProcess receiver) {
+		for (InboxMessage message : this.qos0.confirm(receiver.dropped())) {
+			owe(message);
+			count(InboxEvent.QOS_0_STORED);
 		}
-		else {
-			this.violations.trace(handler.id, " fails with ", message);
-			this.eventsOfStep.add(InboxEvent.HANDLER_FAILED);
-		}
+	}
+
+	private InboxMessage messageOf(MqttDelivery delivery) {
+		return this.messages.get(InboxMessage.numberOf(delivery));
+	}
+
+	@Override
+	public InboxProcess process() {
+		return this.process;
+	}
+
+	@Override
+	public Random random() {
+		return this.random;
+	}
+
+	@Override
+	public boolean isKilled() {
+		return this.killed;
+	}
+
+	@Override
+	public boolean mayWait(InboxMessage message) {
+		return message.firstProcess == this.processNumber;
+	}
+
+	@Override
+	public void reachEndOfCall() {
 		reachMoment(InboxEvent.KILL_IN_HANDLER);
-		return success;
 	}
 
-	private void completeCalls(int count) {
-		for (int i = 0; i < count && !this.killed && !this.openCalls.isEmpty(); i++) {
-			this.openCalls.remove(this.random.nextInt(this.openCalls.size())).run();
-		}
+	@Override
+	public void note(InboxEvent event) {
+		this.eventsOfStep.add(event);
 	}
 
 	private void keep(DeadLetter letter) {
 		if (this.killed) {
 			return;
 		}
-		InboxMessage message = this.messages.get(InboxMessage.numberOf(letter.delivery()));
+		InboxMessage message = messageOf(letter.delivery());
 		this.violations.trace("dead letter ", letter.metadata().code(), " of ", letter.metadata().route(), ": ",
 				message);
 		Set<DeployedHandler> lineage = Set.copyOf(this.deployment.lineageOf(letter.metadata().route()));
@@ -334,15 +438,39 @@ final class InboxRun {
 		else {
 			message.servedDirectly.addAll(lineage);
 		}
+		if (this.preset && letter.metadata().code() == DeadLetterCode.HANDLER_FAILED) {
+			this.isolation.givenUp(lineage, message);
+		}
 	}
 
 	private void runTasks(int limit) {
 		for (int i = 0; i < limit && !this.killed; i++) {
 			send();
 			if (!this.process.runTask(this.random)) {
-				this.rules.idle();
+				idle();
 				return;
 			}
+			if (i == ENDLESS) {
+				throw new AssertionError("The process spins without time passing");
+			}
+		}
+	}
+
+	private void idle() {
+		if (!this.calls.isBusy()) {
+			this.rules.idle();
+		}
+		boolean writes = this.healthyTicks >= 0 && this.volume.failedWrites() == this.failedWrites;
+		if (this.preset && writes && this.process.reported(Reason.INBOX_BLOCKED).isEmpty()) {
+			confirmQos0(this.process);
+		}
+	}
+
+	private void tick() {
+		int parts = this.process.hasWaitingThreads() ? PARTS_OF_TICK : 1;
+		for (int i = 0; i < parts && !this.killed; i++) {
+			this.process.loop.advance(TICK.dividedBy(parts));
+			runTasks(Integer.MAX_VALUE);
 		}
 	}
 
@@ -350,8 +478,7 @@ final class InboxRun {
 		runTasks(Integer.MAX_VALUE);
 		for (int i = 0; i < ticks && !this.killed && !enough.getAsBoolean(); i++) {
 			int handled = this.rules.recentSuccesses();
-			this.process.loop.advance(TICK);
-			runTasks(Integer.MAX_VALUE);
+			tick();
 			noteFailedWrites();
 			this.healthyTicks++;
 			if (!this.killed && this.healthyTicks >= TICKS_TO_RECOVER && handled == this.rules.recentSuccesses()) {
@@ -398,7 +525,7 @@ final class InboxRun {
 			this.process = null;
 		}
 		this.killed = false;
-		this.openCalls.clear();
+		this.calls.processEnded();
 		this.inFlight.descendingMap().values().forEach(this.queued::addFirst);
 		this.inFlight.clear();
 	}
@@ -410,12 +537,15 @@ final class InboxRun {
 		}
 		this.violations.trace("start of ", this.deployment, " on ", this.volume);
 		this.rules.processStarts();
+		this.isolation.processStarts(this.deployment.handlers);
+		this.qos0.processStarts();
+		this.processNumber++;
 		this.healthyTicks = 0;
-		this.process = new InboxProcess(this.clock, this.letters);
+		this.process = new InboxProcess(this.clock, this.letters, this.setup);
 		long failedReads = this.volume.faults.failedReads();
 		long failedOperations = this.volume.failedOperations();
 		try {
-			this.process.start(this.volume.directory, this.deployment, this::call, this::acknowledged);
+			this.process.start(this.volume.directory, this.deployment, this.calls, this::messageOf, this::acknowledged);
 			this.connected = true;
 		}
 		catch (StoreException ex) {
@@ -447,17 +577,19 @@ final class InboxRun {
 
 	private void stop() {
 		long failedOperations = this.volume.failedOperations();
-		this.connected = false;
-		this.process.quiesce();
-		pass(20, () -> {
-			completeCalls(Integer.MAX_VALUE);
-			runTasks(Integer.MAX_VALUE);
-			return this.process.router.isIdle();
-		});
+		if (this.preset) {
+			windDownWhileReceiving();
+		}
+		else {
+			this.connected = false;
+			this.process.quiesce();
+			finishCalls(this.process.router::isIdle);
+		}
 		if (this.killed) {
 			return;
 		}
-		this.process.close();
+		InboxProcess stopped = this.process;
+		stopped.close();
 		this.process = null;
 		if (this.killed) {
 			return;
@@ -469,14 +601,46 @@ final class InboxRun {
 		}
 		else {
 			this.eventsOfStep.add(InboxEvent.ORDERLY_STOP);
+			confirmQos0(stopped);
 			noteFailedWrites();
 			this.rules.checkpointed();
 		}
 	}
 
+	/** Takes the steps of {@code shutdown.keep-receiving}, with traffic between them. */
+	private void windDownWhileReceiving() {
+		Router router = this.process.router;
+		int acknowledged = this.acknowledged;
+		router.finishHandlers();
+		publishSometimes();
+		finishCalls(router::areHandlersIdle);
+		router.interruptHandlers();
+		publishSometimes();
+		this.connected = false;
+		router.closeIntake();
+		pass(10, router::isIntakeIdle);
+		noteIf(this.acknowledged > acknowledged, InboxEvent.RECEIVED_WHILE_STOPPING);
+		// The QoS 0 messages behind them are stored, since nobody would send those again.
+		this.inFlight.values().forEach((message) -> message.leftToBroker = true);
+	}
+
+	private void publishSometimes() {
+		if (this.random.nextBoolean()) {
+			publish();
+		}
+	}
+
+	private void finishCalls(BooleanSupplier idle) {
+		pass(20, () -> {
+			this.calls.complete(Integer.MAX_VALUE);
+			runTasks(Integer.MAX_VALUE);
+			return idle.getAsBoolean();
+		});
+	}
+
 	private void drain() {
 		this.momentsUntilKill = -1;
-		this.failurePercent = 0;
+		this.faults.end();
 		heal(false);
 		// Bad ranges stay, unless they leave nothing of a file that the inbox needs.
 		if (start()) {
@@ -517,9 +681,14 @@ final class InboxRun {
 	}
 
 	private void checkLoss(InboxMessage message) {
+		boolean damaged = this.damageReported && this.volume.endangered.contains(message.number);
+		if (!damaged && this.qos0.explainsLossOf(message)) {
+			count(InboxEvent.QOS_0_DROPPED);
+			return;
+		}
 		count(InboxEvent.LOST_WITH_DAMAGE_REPORT);
-		this.violations.unless(this.damageReported && this.volume.endangered.contains(message.number), "Lost: ",
-				message, " was owed to ", message.owedTo, " and went to ", message.outcomes);
+		this.violations.unless(damaged, "Lost: ", message, " was owed to ", message.owedTo, " and went to ",
+				message.outcomes);
 	}
 
 	private boolean isRewriteBlocked() {
@@ -538,7 +707,7 @@ final class InboxRun {
 		boolean read = inbox.unrouted() == 0 && inbox.routes().size() == stranded().size();
 		boolean needsOperator = !stranded().isEmpty() || !this.process.reported(Reason.INBOX_DAMAGED).isEmpty();
 		boolean blocked = needsOperator && !this.process.reported(Reason.INBOX_BLOCKED).isEmpty();
-		return read && this.openCalls.isEmpty() && (blocked || (this.queued.isEmpty() && this.inFlight.isEmpty()));
+		return read && !this.calls.hasOpenFutures() && (blocked || (this.queued.isEmpty() && this.inFlight.isEmpty()));
 	}
 
 	private List<String> stranded() {
@@ -555,8 +724,8 @@ final class InboxRun {
 	private void passUntil(int ticks, BooleanSupplier condition) {
 		int[] calmTicks = { 0 };
 		pass(ticks, () -> {
-			while (!this.openCalls.isEmpty()) {
-				completeCalls(Integer.MAX_VALUE);
+			while (!this.killed && this.calls.hasOpenFutures()) {
+				this.calls.complete(Integer.MAX_VALUE);
 				runTasks(Integer.MAX_VALUE);
 			}
 			calmTicks[0] = condition.getAsBoolean() ? calmTicks[0] + 1 : 0;

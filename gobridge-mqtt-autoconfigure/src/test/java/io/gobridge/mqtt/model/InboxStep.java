@@ -1,8 +1,10 @@
 package io.gobridge.mqtt.model;
 
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -14,9 +16,13 @@ import java.util.stream.Stream;
  */
 record InboxStep(Action action, int seed) {
 
-	static List<InboxStep> script(Random random, int length) {
+	static List<InboxStep> script(Random random, int length, boolean preset) {
+		// Faults of the disk leave little time for those of handlers.
+		boolean healthyDisk = preset && random.nextBoolean();
 		// Each run lacks some faults, or they would hide each other.
 		List<Action> weighted = Stream.of(Action.values())
+			.filter((action) -> preset || action.ordinal() < Action.BREAK_DEVICE.ordinal())
+			.filter((action) -> !healthyDisk || !Action.OF_DISK.contains(action))
 			.filter((action) -> action.ordinal() <= Action.DEPLOY.ordinal() || random.nextInt(3) > 0)
 			.flatMap((action) -> Collections.nCopies(action.weight, action).stream())
 			.toList();
@@ -30,7 +36,13 @@ record InboxStep(Action action, int seed) {
 		PUBLISH(14), WORK(8), RUN_SOME_TASKS(8), COMPLETE_CALLS(4), PASS_TIME(8), PAUSE_OR_RESUME(3), HEAL(4),
 		DEPLOY(6),
 
-		KILL(2), KILL_LATER(4), FILL_VOLUME(2), BREAK_RANGE(3), BREAK_READS(1), BREAK_VOLUME(2), BREAK_LETTERS(2);
+		KILL(2), KILL_LATER(4), FILL_VOLUME(2), BREAK_RANGE(3), BREAK_READS(1), BREAK_VOLUME(2), BREAK_LETTERS(2),
+
+		// These need the preset.
+
+		BREAK_DEVICE(4), BREAK_TENANT(4), BREAK_DEPENDENCY(3), MEND_HANDLERS(3), AWAIT_HEALTHY_KEYS(4), PASS_MINUTES(1);
+
+		private static final Set<Action> OF_DISK = EnumSet.range(FILL_VOLUME, BREAK_VOLUME);
 
 		private final int weight;
 

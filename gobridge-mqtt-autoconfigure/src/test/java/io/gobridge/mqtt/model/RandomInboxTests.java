@@ -5,6 +5,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 
 import ch.qos.logback.classic.Level;
@@ -24,13 +25,16 @@ import static org.assertj.core.api.Assertions.fail;
 /**
  * Random faults and deployments under a router with an inbox: kills, full and failing
  * disks, failing handlers and dead-letter stores, and routes that are renamed, split,
- * merged, changed and removed. {@code -Dmodel.runs} and {@code -Dmodel.seed} choose the
- * runs.
+ * merged, changed and removed. The runs with the preset add QoS 0, batches, retries, and
+ * failures of single keys and of all. {@code -Dmodel.runs} and {@code -Dmodel.seed}
+ * choose the runs.
  */
 @Tag("slow")
 class RandomInboxTests {
 
 	private static final int RUNS = 300;
+
+	private static final int PRESET_RUNS = 100;
 
 	private static final int STEPS = 50;
 
@@ -51,22 +55,32 @@ class RandomInboxTests {
 
 	@Test
 	void noMessageIsLostMisroutedOrRepeated() {
-		int runs = Integer.getInteger("model.runs", RUNS);
+		search(false, RUNS, EnumSet.range(InboxEvent.KILL_BETWEEN_STEPS, InboxEvent.LOST_WITH_DAMAGE_REPORT));
+	}
+
+	@Test
+	void withThePresetAFailureHoldsBackOnlyItsKey() {
+		search(true, PRESET_RUNS, EnumSet.range(InboxEvent.QOS_0_STORED, InboxEvent.RECEIVED_WHILE_STOPPING));
+	}
+
+	private static void search(boolean preset, int defaultRuns, Set<InboxEvent> expected) {
+		int runs = Integer.getInteger("model.runs", defaultRuns);
 		long first = Long.getLong("model.seed", 1);
 		Map<InboxEvent, Long> counters = new EnumMap<>(InboxEvent.class);
 		Map<Long, String> failures = new TreeMap<>();
 		for (long seed = first; seed < first + runs; seed++) {
-			Violations violations = InboxRun.play(seed, script(seed), counters, false);
+			Violations violations = InboxRun.play(seed, preset, script(seed, preset), counters, false);
 			if (!violations.isEmpty()) {
 				failures.put(seed, violations.first());
 			}
 		}
 		System.out.println("Random inbox: " + runs + " runs from seed " + first + ": " + counters);
 		failures.forEach((seed, violation) -> System.out.println("Run " + seed + ": " + violation));
-		failures.forEach(RandomInboxTests::report);
-		if (runs >= RUNS) {
-			assertThat(EnumSet.complementOf(EnumSet.of(InboxEvent.VOLUME_ENLARGED))).allSatisfy(
-					(event) -> assertThat(counters.getOrDefault(event, 0L)).as("%s", event).isGreaterThanOrEqualTo(5));
+		failures.forEach((seed, violation) -> report(seed, preset, violation));
+		if (runs >= defaultRuns) {
+			assertThat(expected).filteredOn((event) -> event != InboxEvent.VOLUME_ENLARGED)
+				.allSatisfy((event) -> assertThat(counters.getOrDefault(event, 0L)).as("%s", event)
+					.isGreaterThanOrEqualTo(5));
 		}
 	}
 
@@ -83,21 +97,21 @@ class RandomInboxTests {
 			1556, a pause flushes the journal
 			""")
 	void faultThatWasFoundStaysFixed(long seed, String rule) {
-		Violations violations = InboxRun.play(seed, script(seed), new EnumMap<>(InboxEvent.class), false);
+		Violations violations = InboxRun.play(seed, false, script(seed, false), new EnumMap<>(InboxEvent.class), false);
 		if (!violations.isEmpty()) {
-			report(seed, rule + ": " + violations.first());
+			report(seed, false, rule + ": " + violations.first());
 		}
 	}
 
-	private static List<InboxStep> script(long seed) {
-		return InboxStep.script(new Random(~seed * 0x9E3779B97F4A7C15L), STEPS);
+	private static List<InboxStep> script(long seed, boolean preset) {
+		return InboxStep.script(new Random(~seed * 0x9E3779B97F4A7C15L), STEPS, preset);
 	}
 
-	private static void report(long seed, String violation) {
+	private static void report(long seed, boolean preset, String violation) {
 		Map<InboxEvent, Long> ignored = new EnumMap<>(InboxEvent.class);
-		List<InboxStep> shrunk = Shrinking.shrink(script(seed),
-				(shorter) -> !InboxRun.play(seed, shorter, ignored, false).isEmpty());
-		InboxRun.play(seed, shrunk, ignored, true).trace.forEach(System.out::println);
+		List<InboxStep> shrunk = Shrinking.shrink(script(seed, preset),
+				(shorter) -> !InboxRun.play(seed, preset, shorter, ignored, false).isEmpty());
+		InboxRun.play(seed, preset, shrunk, ignored, true).trace.forEach(System.out::println);
 		fail("Run %d (-Dmodel.seed=%d -Dmodel.runs=1): %s", seed, seed, violation);
 	}
 

@@ -1,0 +1,188 @@
+package io.gobridge.mqtt.model;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+import io.gobridge.mqtt.model.HandlerFaults.Failure;
+import io.gobridge.mqtt.route.MqttBatchException;
+import org.jspecify.annotations.Nullable;
+
+/** The handlers of an {@link InboxRun}. They tell the rules of each call. */
+final class HandlerCalls {
+
+	private final Host host;
+
+	private final Violations violations;
+
+	private final HandlingRules rules;
+
+	/** Only with the preset. */
+	private final @Nullable IsolationRules isolation;
+
+	private final HandlerFaults faults;
+
+	/** Each completes the future of a handler. */
+	private final List<Runnable> open = new ArrayList<>();
+
+	private int slowCalls;
+
+	HandlerCalls(Host host, Violations violations, HandlingRules rules, @Nullable IsolationRules isolation,
+			HandlerFaults faults) {
+		this.host = host;
+		this.violations = violations;
+		this.rules = rules;
+		this.isolation = isolation;
+		this.faults = faults;
+	}
+
+	@Nullable CompletionStage<?> call(DeployedHandler handler, InboxMessage message) {
+		if (this.host.isKilled()) {
+			return this.host.process().newFuture();
+		}
+		begin(handler, List.of(message));
+		if (handler.asynchronous) {
+			return beginFuture(handler, message);
+		}
+		Failure failure = finish(handler, message);
+		if (failure != null) {
+			throw failure.exception.get();
+		}
+		return null;
+	}
+
+	private CompletionStage<?> beginFuture(DeployedHandler handler, InboxMessage message) {
+		CompletableFuture<@Nullable Void> result = this.host.process().newFuture();
+		this.host.note(InboxEvent.ASYNCHRONOUS_CALL);
+		Runnable completion = () -> {
+			Failure failure = finish(handler, message);
+			if (failure == null) {
+				result.complete(null);
+			}
+			else {
+				result.completeExceptionally(failure.exception.get());
+			}
+		};
+		if (this.isolation != null && !this.host.mayWait(message)) {
+			completion.run();
+		}
+		else {
+			this.open.add(completion);
+		}
+		return result;
+	}
+
+	/** A batch either names its failing message, or fails as a whole without effect. */
+	void callBatch(DeployedHandler handler, List<InboxMessage> messages) {
+		if (!this.host.isKilled()) {
+			this.host.note(InboxEvent.BATCH_CALL);
+			begin(handler, messages);
+		}
+		int good = 0;
+		Failure failure = null;
+		while (good < messages.size()
+				&& (failure = this.faults.nextFailure(messages.get(good), this.host.random())) == null) {
+			good++;
+		}
+		boolean named = failure != null && this.host.random().nextBoolean();
+		if (failure == null || named) {
+			messages.subList(0, good).forEach((message) -> record(handler, message, null));
+		}
+		if (failure != null && (named || messages.size() == 1)) {
+			record(handler, messages.get(good), failure);
+		}
+		this.host.reachEndOfCall();
+		if (failure != null) {
+			throw named ? new MqttBatchException(good, failure.exception.get()) : failure.exception.get();
+		}
+	}
+
+	private void begin(DeployedHandler handler, List<InboxMessage> messages) {
+		messages.forEach((message) -> this.rules.begins(handler, message));
+		if (this.isolation == null) {
+			return;
+		}
+		this.isolation.enters(handler, messages);
+		Random random = this.host.random();
+		if (random.nextInt(8) == 0 && messages.stream().allMatch(this.host::mayWait)) {
+			this.slowCalls++;
+			this.host.process().sleep(Duration.ofMillis(random.nextBoolean() ? 0 : random.nextInt(400)));
+			this.slowCalls--;
+		}
+		this.isolation.returns(handler, messages);
+	}
+
+	private @Nullable Failure finish(DeployedHandler handler, InboxMessage message) {
+		Failure failure = this.faults.nextFailure(message, this.host.random());
+		record(handler, message, failure);
+		this.host.reachEndOfCall();
+		return failure;
+	}
+
+	private void record(DeployedHandler handler, InboxMessage message, @Nullable Failure failure) {
+		if (this.host.isKilled()) {
+			return;
+		}
+		if (failure == null) {
+			if (this.isolation != null) {
+				this.isolation.succeeds(handler, message);
+			}
+			this.rules.succeeds(handler, message);
+			return;
+		}
+		this.violations.trace(handler.id, " fails with ", message, ": ", failure);
+		this.host.note(InboxEvent.HANDLER_FAILED);
+		if (this.isolation != null) {
+			this.isolation.fails(handler, message, failure);
+		}
+		else if (handler.redelivers && !handler.asynchronous) {
+			this.rules.leaves(handler, message);
+		}
+	}
+
+	/** Completes futures, in any order. */
+	void complete(int count) {
+		for (int i = 0; i < count && !this.host.isKilled() && !this.open.isEmpty(); i++) {
+			this.open.remove(this.host.random().nextInt(this.open.size())).run();
+		}
+	}
+
+	boolean hasOpenFutures() {
+		return !this.open.isEmpty();
+	}
+
+	/** Whether a handler is taking its time. */
+	boolean isBusy() {
+		return this.slowCalls > 0;
+	}
+
+	void processEnded() {
+		this.open.clear();
+	}
+
+	/** The run, as its handlers see it. */
+	interface Host {
+
+		InboxProcess process();
+
+		Random random();
+
+		boolean isKilled();
+
+		/**
+		 * Whether a call with this message may let others run. That of a suspect may not,
+		 * since other suspects wait for it in real time.
+		 */
+		boolean mayWait(InboxMessage message);
+
+		/** The process may be killed here. */
+		void reachEndOfCall();
+
+		void note(InboxEvent event);
+
+	}
+
+}

@@ -1,0 +1,33 @@
+package io.gobridge.mqtt.model;
+
+import java.util.List;
+import java.util.Random;
+
+import io.gobridge.mqtt.router.support.InboundMemory;
+
+/**
+ * The settings that all processes of an {@link InboxRun} share.
+ *
+ * @param preset whether QoS 0 is stored, failures are isolated, and a stop keeps
+ * receiving
+ * @param maxRetries how often a failed call is repeated
+ * @param tinyHeap whether a few keys reach the bound on the bookkeeping of held messages
+ */
+record InboxSetup(boolean preset, int maxRetries, boolean tinyHeap) {
+
+	static final InboxSetup PLAIN = new InboxSetup(false, 0, false);
+
+	private static final int TINY_BUFFER_BYTES = 4096;
+
+	static InboxSetup withPreset(Random random, boolean smallMessages) {
+		return new InboxSetup(true, Deployment.pick(List.of(0, 1, 3, 3), random),
+				smallMessages && random.nextBoolean());
+	}
+
+	InboundMemory newMemory() {
+		InboundMemory whole = new InboundMemory();
+		// A session's share of the heap shrinks with the number of sessions.
+		return this.tinyHeap ? new InboundMemory((int) (whole.bufferLimit() / TINY_BUFFER_BYTES)) : whole;
+	}
+
+}
