@@ -110,6 +110,11 @@ public final class InboxReader {
 		this.inbox.refill().run();
 	}
 
+	/** Whether it answers no more recalls before a recalled entry is let go. */
+	public boolean isRecallStarved() {
+		return this.recallStarved;
+	}
+
 	/** Takes the next answer, in the order of the recalls, if one is ready. */
 	public @Nullable Recalled pollRecalled() {
 		return this.recalled.poll();

@@ -33,7 +33,7 @@ final class HeldKeys {
 
 	private final SessionLoop loop;
 
-	/** How many messages may flow at once, which leaves the window to live traffic. */
+	/** How many messages may flow at once, beside the window of live traffic. */
 	private final int share;
 
 	private final Map<String, KeyBacklog> keys = new HashMap<>();
@@ -49,6 +49,9 @@ final class HeldKeys {
 
 	/** How many recalled messages the route has, and has not passed. */
 	private volatile int offered;
+
+	/** Whether the reader has recalls to answer. */
+	private volatile boolean reading;
 
 	private boolean ended;
 
@@ -67,7 +70,12 @@ final class HeldKeys {
 
 	/** Whether further messages come only when some that the route has have passed. */
 	boolean awaitsRoute() {
-		return this.offered > 0;
+		return this.offered > 0 && (!this.reading || this.reader.isRecallStarved());
+	}
+
+	/** How many recalled messages the route has and has not passed; for any thread. */
+	int offered() {
+		return this.offered;
 	}
 
 	/** Parks a message until its key is resumed; {@code null} after {@link #end()}. */
@@ -216,6 +224,7 @@ final class HeldKeys {
 	private void recall(KeyBacklog key) {
 		long sequence = key.oldestParked();
 		this.recalls.add(new Recall(key, sequence, key.takeOldest()));
+		this.reading = true;
 		this.reader.recall(sequence);
 	}
 
@@ -234,6 +243,8 @@ final class HeldKeys {
 			}
 			release(recall, true);
 		}
+		// Only now, when the last answer is in its lane.
+		this.reading = !this.recalls.isEmpty() && !this.ended;
 		return null;
 	}
 

@@ -118,7 +118,7 @@ final class RouteFeed {
 		dispatch.recordCalls(new JournalRecorder(inbox.journal(), SuspectTurns.OF_PROCESS, dispatch.life()::isStopped));
 		MqttBatch batch = dispatch.route().definition().batch();
 		long wanted = Math.max(RECALLS, (batch != null) ? 2L * batch.size() : 0);
-		this.recallShare = (int) Math.max(1, Math.min(this.window / 2, wanted));
+		this.recallShare = (int) Math.min(this.window, wanted);
 		this.holdAccount = new HoldAccount(context, key.route(), holdPool, this.lock, this::pump);
 		// The reader may call back before these are assigned.
 		this.lock.lock();
@@ -165,7 +165,7 @@ final class RouteFeed {
 					offer(new InboxReceipt(this, entry, DeliveryHistory.NONE, null));
 				}
 			}
-			this.unsettledCount = this.unsettled.size();
+			this.unsettledCount = inWindow();
 			this.atHoldLimit = this.holdAccount.isFull();
 			if (endsBatches()) {
 				this.dispatch.endBatches();
@@ -177,7 +177,11 @@ final class RouteFeed {
 	}
 
 	private boolean hasRoom() {
-		return this.unsettled.size() < this.window && !this.holdAccount.isFull();
+		return inWindow() < this.window && !this.holdAccount.isFull();
+	}
+
+	private int inWindow() {
+		return this.unsettled.size() - this.held.offered();
 	}
 
 	private void offerRecalled(boolean paused) {
@@ -240,7 +244,7 @@ final class RouteFeed {
 
 	/** The key's next messages follow, since the handler may wait for them to settle. */
 	void handlerReturned(InboxReceipt receipt) {
-		if (this.held.awaitsRoute()) {
+		if (this.held.offered() > 0) {
 			this.lock.run(() -> {
 				if (receipt.state == State.CLAIMED) {
 					this.held.passed(receipt, false);

@@ -12,6 +12,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.deadletter.StoredDelivery;
+import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.settlement.KeyHold;
@@ -196,6 +198,19 @@ class KeyHoldTests extends KeyHoldFixture {
 		assertThat(this.handled).containsExactly("intact");
 		assertThat(this.holds.get("bad").isVoid()).isTrue();
 		assertThat(reported(Reason.INBOX_DAMAGED)).isNotEmpty();
+	}
+
+	@Test
+	void holdOfAnExpiredMessageBecomesVoidAndItsKeyContinues() {
+		deploy(holding("route"));
+		open(2, true).accept(new StoredDelivery("bad", new byte[1], 1, false, false, null, null, null,
+				Duration.ofSeconds(2), false, UserProperties.empty(), List.of(), "test", this.clock.now()), 1, NONE);
+		work();
+		publish("bad", "lasting");
+		pass(Duration.ofSeconds(3));
+		recover("bad");
+		assertThat(this.handled).containsExactly("lasting");
+		assertThat(this.holds.get("bad").isVoid()).isTrue();
 	}
 
 	@Test
