@@ -16,6 +16,7 @@ import io.gobridge.mqtt.session.MqttSession;
 
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.context.ApplicationContext;
@@ -26,8 +27,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * The process of {@link DeploymentTests}: one route with a plain insert. It answers each
  * command on its standard input with the state of its session.
  */
-@ImportAutoConfiguration({ DataSourceAutoConfiguration.class, MqttJdbcAutoConfiguration.class,
-		GoBridgeMqttAutoConfiguration.class })
+@ImportAutoConfiguration({ LifecycleAutoConfiguration.class, DataSourceAutoConfiguration.class,
+		MqttJdbcAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class })
 class DeployedApplication {
 
 	public static void main(String... arguments) throws IOException, InterruptedException {

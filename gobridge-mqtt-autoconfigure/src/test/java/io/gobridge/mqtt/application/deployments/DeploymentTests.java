@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
@@ -60,8 +59,6 @@ class DeploymentTests {
 	 * together stay below the 1,000 messages that Mosquitto queues.
 	 */
 	private static final int SPELL = UNBOUNDED ? 6 * RATE : 200;
-
-	private static final int BURST = 10;
 
 	private final MosquittoBroker broker = MosquittoBroker.run();
 
@@ -118,6 +115,7 @@ class DeploymentTests {
 		int times = Integer.getInteger("deploy.times", byDefault);
 		ChildProcess active = start("deployed");
 		awaitState(active, "ACTIVE");
+		long begun = System.nanoTime();
 		CompletableFuture<Void> load = CompletableFuture.runAsync(this::publish, (task) -> new Thread(task).start());
 		for (int i = 0; i < times; i++) {
 			awaitLiveTraffic();
@@ -126,6 +124,7 @@ class DeploymentTests {
 		awaitLiveTraffic();
 		this.publishing = false;
 		load.join();
+		long seconds = Duration.ofNanos(System.nanoTime() - begun).toSeconds();
 		// Whatever is missing or doubled would have come before these.
 		int published = this.sent.get();
 		await().until(() -> {
@@ -137,7 +136,8 @@ class DeploymentTests {
 		int disordered = this.jdbc.queryForObject("select count(*) from (select id, lag(id) over (partition by member "
 				+ "order by position) as before from stored) as pairs where id < before", Integer.class);
 		String result = "missing=%d doubled=%d disordered=%d".formatted(published - distinct, doubled, disordered);
-		System.out.printf("deployments: group='%s' times=%d messages=%d %s%n", this.group, times, published, result);
+		System.out.printf("deployments: group='%s' times=%d messages=%d seconds=%d %s%n", this.group, times, published,
+				seconds, result);
 		assertThat(result).as("logs in %s", this.folder).isEqualTo("missing=0 doubled=0 disordered=0");
 	}
 
@@ -219,7 +219,7 @@ class DeploymentTests {
 	/** Waits until every member has stored a message that was published from now on. */
 	private void awaitLiveTraffic() {
 		int before = this.sent.get();
-		this.limit = before + 5 * BURST;
+		this.limit = before + 50;
 		await().until(() -> count("count(distinct member)", "id > " + before) == (this.group.isEmpty() ? 1 : 2));
 	}
 
@@ -229,17 +229,17 @@ class DeploymentTests {
 		await().until(() -> this.sent.get() >= target);
 	}
 
+	/** Waiting for each acknowledgement would not reach the rate. */
 	private void publish() {
-		long interval = Duration.ofSeconds(BURST).dividedBy(RATE).toNanos();
+		List<CompletableFuture<?>> acknowledgements = new ArrayList<>();
+		long interval = Duration.ofSeconds(1).dividedBy(RATE).toNanos();
 		for (long due = System.nanoTime(); this.publishing; due += interval) {
 			LockSupport.parkNanos(due - System.nanoTime());
 			if (UNBOUNDED || this.sent.get() < this.limit) {
-				IntStream.range(0, BURST)
-					.mapToObj((i) -> send(this.sent.incrementAndGet()))
-					.toList()
-					.forEach(CompletableFuture::join);
+				acknowledgements.add(send(this.sent.incrementAndGet()));
 			}
 		}
+		acknowledgements.forEach(CompletableFuture::join);
 	}
 
 	private CompletableFuture<?> send(int number) {

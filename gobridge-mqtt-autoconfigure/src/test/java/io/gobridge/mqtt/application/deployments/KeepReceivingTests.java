@@ -38,6 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.util.TestPropertyValues;
@@ -305,7 +306,7 @@ class KeepReceivingTests {
 		return Awaitility.await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(5));
 	}
 
-	@ImportAutoConfiguration(GoBridgeMqttAutoConfiguration.class)
+	@ImportAutoConfiguration({ LifecycleAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class })
 	static class Application {
 
 	}
