@@ -12,6 +12,7 @@ import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
+import io.gobridge.mqtt.route.SourcedAcknowledgment;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionSettings;
@@ -184,7 +185,9 @@ public final class MqttSessionClientManager implements ClientManager<IMqttAsyncC
 
 	private void received(IMqttMessageListener listener, MqttDelivery delivery, Acknowledgment acknowledgment)
 			throws Exception {
-		DeliveryAcknowledgment owed = (this.manualAcks && delivery.qos() > 0)
+		boolean hasCopy = (acknowledgment instanceof SourcedAcknowledgment sourced) ? !sourced.isAtMostOnce()
+				: delivery.qos() > 0;
+		DeliveryAcknowledgment owed = (this.manualAcks && hasCopy)
 				? new DeliveryAcknowledgment(acknowledgment, this.beanName, true, new AtomicBoolean()) : null;
 		int token = (owed != null) ? this.tokens.issue(owed) : this.tokens.next();
 		boolean thrown = true;

@@ -214,7 +214,8 @@ final class SessionClient {
 	}
 
 	void messageArrivedComplete(int messageId, int qos) {
-		if (qos > 0) {
+		// At QoS 0, only a message from the inbox has a token.
+		if (qos > 0 || this.tokens.find(messageId) != null) {
 			this.tokens.acknowledge(messageId);
 		}
 	}

@@ -299,6 +299,20 @@ abstract class ClientManagerContractTests {
 	}
 
 	@Test
+	void qos0FromTheInboxWaitsForTheFlowToAcknowledge() {
+		run(OneAdapter.class, (context, peer) -> {
+			awaitSubscribed();
+			peer.publish("flow/a", 0, "one");
+			peer.publish("flow/a", 0, "two");
+			await().until(() -> this.arrived.size() == 2);
+			assertThat(route(context).handled()).isZero();
+			acknowledgment(this.arrived.get(0)).acknowledge();
+			await().until(() -> route(context).handled() == 1);
+			acknowledgment(this.arrived.get(1)).acknowledge();
+		}, "gobridge.mqtt.integration.manual-acks=true", "gobridge.mqtt.preset=resilient");
+	}
+
+	@Test
 	void aStoppedAdapterIsAPausedRoute() {
 		run(OneAdapter.class, (context, peer) -> {
 			awaitSubscribed();

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
+import io.gobridge.mqtt.route.SourcedAcknowledgment;
 import io.gobridge.mqtt.router.AttemptContext;
 import io.gobridge.mqtt.router.lane.LaneTask;
 import io.gobridge.mqtt.router.lane.Route;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * One delivery on its way through one route: runs the handler and settles once.
  */
 public final class RoutedDelivery
-		implements LaneTask, SingleCall, DeferredAcknowledgment.Target, Settlement.Participant {
+		implements LaneTask, SingleCall, SourcedAcknowledgment, DeferredAcknowledgment.Target, Settlement.Participant {
 
 	private static final VarHandle SETTLED;
 
