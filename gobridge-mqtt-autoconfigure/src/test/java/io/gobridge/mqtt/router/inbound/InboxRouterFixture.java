@@ -39,6 +39,9 @@ abstract class InboxRouterFixture extends RouterFixture {
 	/** The value of {@code formerly} by route, from the next deployment on. */
 	final Map<String, List<String>> formerly = new HashMap<>();
 
+	/** The value of {@code inbox-min-qos} by route. */
+	final Map<String, Integer> inboxMinQos = new HashMap<>();
+
 	@TempDir
 	Path directory;
 
@@ -57,8 +60,12 @@ abstract class InboxRouterFixture extends RouterFixture {
 		return new RouterContext(
 				new RouterSettings(plain.session(), true, receiveMaximum, plain.maxHeldBytes(), order,
 						plain.onFailure(), GRACE, plain.retry(), plain.maxRedeliveries(), plain.stuckAfter(), false,
-						false, plain.memory(), new RouterSettings.Inbox(true, maxSize(), false), plain.outages()),
+						false, plain.memory(), inboxSettings(), plain.outages()),
 				context.ports(), context.statistics(), this.loop, this.clock);
+	}
+
+	RouterSettings.Inbox inboxSettings() {
+		return new RouterSettings.Inbox(true, maxSize(), false);
 	}
 
 	long maxSize() {
@@ -107,6 +114,11 @@ abstract class InboxRouterFixture extends RouterFixture {
 				return ids.getOrDefault(id, List.of());
 			}
 
+			@Override
+			public @Nullable Integer inboxMinQos(String id, String session) {
+				return InboxRouterFixture.this.inboxMinQos.get(id);
+			}
+
 		});
 	}
 
@@ -151,6 +163,11 @@ abstract class InboxRouterFixture extends RouterFixture {
 	void receive(String topic, String text) {
 		this.packetId = this.packetId % 65_535 + 1;
 		Objects.requireNonNull(this.epoch).accept(delivered(topic, text, 1), this.packetId, NONE);
+	}
+
+	/** The current connection. */
+	InboundFlow.OfEpoch epoch() {
+		return Objects.requireNonNull(this.epoch);
 	}
 
 	/** Runs the inbox and the handlers, without time passing. */
