@@ -57,7 +57,7 @@ final class BrokenDeviceComparison {
 			traces.add(new RowTrace(deployment.table()));
 		}
 		long warmUp = fleet.devices() * this.options.scaledMillis(warmUpSeconds) / 1000;
-		long total = warmUp + Math.max(1, fleet.devices() * this.options.scaledMillis(seconds) / 1000);
+		long total = warmUp + Math.max(2, fleet.devices() * this.options.scaledMillis(seconds) / 1000);
 		long bad = LongStream.rangeClosed(1, total).filter(fleet::isBad).count();
 		Traffic.Confirmed confirmed = Traffic.startOnSchedule(all, fleet, fleet.devices(), total).await();
 		Await.all(all, (deployment) -> awaitOutcome(deployment, total, bad));
