@@ -113,6 +113,8 @@ tests:
         values: 0x25 1x15
       - series: gobridge_mqtt_session_degradations{instance="blocked", reason="inbox-blocked"}
         values: 0x27 1 0x12
+      - series: gobridge_mqtt_router_shed_messages_total{instance="dropping", reason="inbox-full"}
+        values: 0x25 7x15
       - series: gobridge_mqtt_session_degradations{instance="inbox-damaged", reason="inbox-damaged"}
         values: 0x29 1x10
       - series: gobridge_mqtt_session_degradations{instance="stranded", reason="inbox-stranded"}
@@ -148,6 +150,7 @@ tests:
           - { labels: '{instance="behind", alertname="MqttInboxBacklog"}', value: 1 }
           - { labels: '{instance="filling", alertname="MqttInboxNearlyFull"}', value: 1 }
           - { labels: '{instance="blocked", alertname="MqttInboxBlocked"}', value: 1 }
+          - { labels: '{instance="dropping", alertname="MqttInboxDropping"}', value: 1 }
           - { labels: '{instance="inbox-damaged", alertname="MqttInboxDamaged"}', value: 1 }
           - { labels: '{instance="stranded", alertname="MqttInboxStranded"}', value: 1 }
           - { labels: '{instance="expiring", alertname="MqttInboxExpired"}', value: 1 }

@@ -147,6 +147,15 @@ groups:
           summary: "The inbox of session {{ $labels.session }} of {{ $labels.instance }} is full, or its disk hangs or fails, and the broker may drop messages"
           runbook_url: docs/operations/runbooks.md#inbox-full
 
+      # The counter, since the session may be degraded for less than one scrape interval.
+      - alert: MqttInboxDropping
+        expr: increase(gobridge_mqtt_router_shed_messages_total{reason=~"inbox-full|inbox-queue-full"}[15m]) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "Session {{ $labels.session }} of {{ $labels.instance }} drops QoS 0 messages that its inbox cannot take ({{ $labels.reason }})"
+          runbook_url: docs/operations/runbooks.md#inbox-dropping
+
       - alert: MqttInboxDamaged
         expr: gobridge_mqtt_session_degradations{reason="inbox-damaged"} > 0
         labels:
