@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
@@ -25,9 +26,12 @@ import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.PlainClient;
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TestBroker;
+import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.TopicVariable;
+import io.gobridge.mqtt.router.support.RouterStatistics;
+import io.gobridge.mqtt.router.support.RouterStatistics.Shed;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import io.gobridge.mqtt.store.PostgreSql;
@@ -219,6 +223,8 @@ class Qos0DevicesTests {
 	}
 
 	private void assertRows(ApplicationContext context, List<Integer> expected) {
+		RouterStatistics counts = context.getBean(SessionEngines.class).get("default").parts().router().statistics();
+		assertThat(Stream.of(Shed.values()).mapToLong(counts::shedCount).sum()).as("dropped by the session").isZero();
 		await().atMost(FULL ? 180 : 60, TimeUnit.SECONDS)
 			.pollInterval(Duration.ofMillis(100))
 			.untilAsserted(() -> assertThat(
