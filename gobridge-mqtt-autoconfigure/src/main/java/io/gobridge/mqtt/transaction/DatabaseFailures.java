@@ -25,6 +25,12 @@ public final class DatabaseFailures {
 			"org.springframework.dao.DataAccessResourceFailureException",
 			"org.springframework.dao.RecoverableDataAccessException");
 
+	private static final Set<String> CONSTRAINT_TYPES = Set.of(
+			"org.springframework.dao.DataIntegrityViolationException",
+			"java.sql.SQLIntegrityConstraintViolationException", "io.r2dbc.spi.R2dbcDataIntegrityViolationException",
+			"org.hibernate.exception.ConstraintViolationException", "jakarta.validation.ConstraintViolationException",
+			"org.springframework.validation.method.MethodValidationException");
+
 	private static final int MYSQL_PACKET_TOO_LARGE = 1153;
 
 	private DatabaseFailures() {
@@ -102,6 +108,21 @@ public final class DatabaseFailures {
 			}
 		}
 		return false;
+	}
+
+	/**
+	 * Whether data has broken a constraint of the database or of Bean Validation, or does
+	 * not fit its column (SQL state classes 23 and 22).
+	 * @param failure any exception
+	 * @return whether the data is at fault, and no dependency
+	 */
+	public static boolean isConstraintViolation(Throwable failure) {
+		return causes(failure).stream().anyMatch((cause) -> {
+			String state = String.valueOf(OutageTable.sqlState(cause));
+			return state.startsWith("23") || state.startsWith("22")
+					|| Stream.<Class<?>>iterate(cause.getClass(), Objects::nonNull, Class::getSuperclass)
+						.anyMatch((type) -> CONSTRAINT_TYPES.contains(type.getName()));
+		});
 	}
 
 	/** SQL state class 40: the database has rolled back, as after a deadlock. */

@@ -46,7 +46,7 @@ final class BatchAttempt implements HandlerCall {
 		this.handler = handler;
 	}
 
-	private RoutedDelivery first() {
+	RoutedDelivery first() {
 		return this.elements.get(0).delivery();
 	}
 

@@ -189,24 +189,37 @@ final class BatchCalls {
 
 	/**
 	 * Takes the next messages of one group, except those behind one on the same topic
-	 * that was left to the broker since the batch began, and none once the route has
-	 * ended in an outage. An unreadable message that is next fails here, and nothing is
-	 * taken.
+	 * that was left to the broker or held since the batch began, and none once the route
+	 * has ended in an outage. An unreadable message that is next fails here, and nothing
+	 * is taken. One that is likely to fail is taken alone, unless its key is held.
 	 */
 	private List<Element> take(Deque<Element> left, int most) {
 		List<Element> taken = new ArrayList<>(Math.min(most, left.size()));
+		FailureHandling failures = this.dispatch.failures();
 		Object group = left.element().group();
 		while (taken.size() < most && !left.isEmpty() && left.element().group().equals(group)) {
 			if (left.element().isUnreadable() && !taken.isEmpty()) {
 				break;
 			}
 			Element next = left.remove();
-			if (!this.dispatch.failures().turnsAway(next.delivery) && next.delivery.begins()) {
-				if (next.failure != null) {
-					this.dispatch.failures().failed(next.delivery, next.failure);
-					break;
-				}
-				taken.add(next);
+			if (failures.turnsAway(next.delivery) || !next.delivery.begins()) {
+				continue;
+			}
+			boolean alone = failures.runsAlone(next.delivery);
+			if (alone && !taken.isEmpty()) {
+				left.addFirst(next);
+				break;
+			}
+			if (alone && failures.holdsBack(next.delivery)) {
+				continue;
+			}
+			if (next.failure != null) {
+				failures.failed(next.delivery, next.failure);
+				break;
+			}
+			taken.add(next);
+			if (alone) {
+				break;
 			}
 		}
 		return taken;
@@ -222,7 +235,8 @@ final class BatchCalls {
 	}
 
 	private @Nullable Throwable call(BatchAttempt attempt, int size, RollbackWatch watch) {
-		try {
+		FailureHandling.CallScope call = this.dispatch.failures().beginCall(attempt.first());
+		try (call) {
 			CompletionStage<?> stage = this.dispatch.attempt(attempt);
 			if (stage != null) {
 				this.life.await(stage);

@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.router.dispatch;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -7,6 +8,7 @@ import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.route.MqttFailureDecision;
+import io.gobridge.mqtt.router.support.HeldKey;
 import org.jspecify.annotations.Nullable;
 
 /** Decides and carries out what follows when a delivery of one route is not handled. */
@@ -14,7 +16,8 @@ public interface FailureHandling {
 
 	/**
 	 * A handler threw. Retries on the same thread, so that the lane keeps its order. In
-	 * an outage it returns early, and holds the lane until the message is done.
+	 * an outage it returns early, and holds the lane until the message is done. If
+	 * failures are isolated, it holds the message's key instead, and returns at once.
 	 */
 	@RunsOn(RunsOn.Kind.HANDLER)
 	void failed(RoutedDelivery delivery, Throwable failure);
@@ -53,6 +56,27 @@ public interface FailureHandling {
 	 */
 	boolean turnsAway(RoutedDelivery delivery);
 
+	/**
+	 * Holds the key of a message that is not to be attempted yet. No earlier message of
+	 * the key may still wait for its call.
+	 * @return whether it did
+	 */
+	boolean holdsBack(RoutedDelivery delivery);
+
+	/** Whether a message is likely to fail or to be held, and so stays out of batches. */
+	boolean runsAlone(RoutedDelivery delivery);
+
+	/** The calling thread calls the handler, until it closes the result. */
+	CallScope beginCall(RoutedDelivery delivery);
+
+	/** The handler has succeeded. Duplicates and skipped messages do not count. */
+	void succeeded(RoutedDelivery delivery);
+
+	int heldKeyCount();
+
+	/** The held keys that have waited longest. */
+	List<HeldKey> heldKeys(int limit);
+
 	/** The message has crashed earlier processes, and is given up without a call. */
 	void crashed(RoutedDelivery delivery);
 
@@ -75,5 +99,16 @@ public interface FailureHandling {
 
 	/** A QoS 0 message found no room in its lane. */
 	void shed();
+
+	/** Ends with the call of a handler. */
+	interface CallScope extends AutoCloseable {
+
+		CallScope NONE = () -> {
+		};
+
+		@Override
+		void close();
+
+	}
 
 }

@@ -1,14 +1,19 @@
 package io.gobridge.mqtt.router.failure;
 
+import java.util.function.UnaryOperator;
+
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.MqttConversionException;
 import io.gobridge.mqtt.route.MqttDeduplicationException;
 import io.gobridge.mqtt.route.MqttFailure;
 import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.route.MqttFailureHandler;
 import io.gobridge.mqtt.route.OnFailure;
+import io.gobridge.mqtt.route.PayloadValidationException;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.transaction.DatabaseFailures;
 
 /**
  * Decides what follows a failed attempt of one route: what the application's failure
@@ -44,13 +49,15 @@ public final class FailureDecisions {
 	 * @param attempt the number of the attempt, from 1
 	 * @param counted the same without the probes of an outage
 	 * @param excused whether the failure is an outage that the route waits out
+	 * @param review may change what the settings say, but not what the handler says
 	 * @return {@link MqttFailureDecision#DEFAULT} only if the route is to wait
 	 */
 	@RunsOn(RunsOn.Kind.HANDLER)
-	MqttFailureDecision decide(MqttDelivery delivery, Throwable failure, int attempt, int counted, boolean excused) {
+	MqttFailureDecision decide(MqttDelivery delivery, Throwable failure, int attempt, int counted, boolean excused,
+			UnaryOperator<MqttFailureDecision> review) {
 		MqttFailureDecision decision = ask(delivery, failure, attempt);
 		if (decision == MqttFailureDecision.DEFAULT) {
-			return excused ? decision : bySettings(failure, counted);
+			return review.apply(excused ? decision : bySettings(failure, counted));
 		}
 		if (decision == MqttFailureDecision.RETRY && counted > this.retry.maxRetries()) {
 			MqttFailureDecision end = end();
@@ -81,6 +88,22 @@ public final class FailureDecisions {
 	/** Whether the settings retry a first failure. */
 	boolean retries(Throwable failure) {
 		return bySettings(failure, 1) == MqttFailureDecision.RETRY;
+	}
+
+	/** Whether a failure gets the route's retries, if it has any. */
+	boolean isRetryable(Throwable failure) {
+		return !(failure instanceof MqttDeduplicationException) && this.retryable.contains(failure);
+	}
+
+	/** Whether anything but the message itself may have caused a failure. */
+	boolean mayBeOutage(Throwable failure) {
+		return isRetryable(failure) && !DatabaseFailures.isConstraintViolation(failure)
+				&& DatabaseFailures.causes(failure).stream().noneMatch(FailureDecisions::blamesMessage);
+	}
+
+	private static boolean blamesMessage(Throwable failure) {
+		return failure instanceof MqttConversionException || failure instanceof PayloadValidationException
+				|| failure instanceof MqttDeduplicationException;
 	}
 
 	private MqttFailureDecision bySettings(Throwable failure, int attempt) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 
+import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.WriteFailure;
 import io.gobridge.mqtt.message.MqttDelivery;
@@ -136,6 +137,26 @@ public final class FailureLog {
 						"Session '{}', route '{}': the message on {} has waited {} s for an outage to end, so retries "
 								+ "and on-failure apply to it now. Raise {}route.outage-timeout to wait longer",
 						this.session, route.id(), TopicNames.printable(delivery.topic()), timeout.toSeconds(),
+						SessionSettings.prefix(this.session)));
+	}
+
+	/** Logs that the messages of a key get one attempt each from now on. */
+	void keyBroken(Route route, String key) {
+		this.limit.log(List.of(route.id(), "broken"), (first) -> logger
+			.warn("Session '{}', route '{}': a message of key {} has used up its retries while "
+					+ "other keys succeeded, so the key's next messages get one attempt each until one succeeds. {}",
+					this.session, route.id(), TopicNames.printable(key), Runbook.DEAD_LETTERS_GROWING),
+				(rest) -> logger.warn("Session '{}', route '{}': {} more keys lost their retries in the last {} s",
+						this.session, route.id(), rest, LogLimit.WINDOW.toSeconds()));
+	}
+
+	/** Logs that one message stops waiting for an outage that was only inferred. */
+	void outageTested(Route route, MqttDelivery delivery) {
+		this.limit.logFirst(List.of(route.id(), "tested"),
+				() -> logger.warn("Session '{}', route '{}': nothing has succeeded for {} min. The messages may be at "
+						+ "fault, so retries and on-failure apply to the one on {}. If its exception means an outage, "
+						+ "add it to {}route.outage-exceptions", this.session, route.id(),
+						FailureEvidence.TEST_INTERVAL.toMinutes(), TopicNames.printable(delivery.topic()),
 						SessionSettings.prefix(this.session)));
 	}
 

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.router.failure;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -9,6 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.message.SettlementResult;
@@ -21,6 +23,8 @@ import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.settlement.DeferredAcknowledgment;
 import io.gobridge.mqtt.router.settlement.Settlement;
+import io.gobridge.mqtt.router.support.HeldKey;
+import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,7 +33,8 @@ import org.slf4j.event.Level;
 
 /**
  * What becomes of a delivery whose handler has failed: wait out an outage, retry in place
- * if a retry can help, then the end that the route chose.
+ * if a retry can help, then the end that the route chose. It waits in its lane, unless
+ * {@link KeyIsolation} holds its key.
  */
 public final class FailurePolicy implements FailureHandling {
 
@@ -42,6 +47,8 @@ public final class FailurePolicy implements FailureHandling {
 	private final Outages outages;
 
 	private final ProbeScheduler probes;
+
+	private final KeyIsolation isolation;
 
 	/** One for each lane that has had an outage. */
 	private final Map<Lane, OutageLine> lines = new ConcurrentHashMap<>(1);
@@ -59,12 +66,17 @@ public final class FailurePolicy implements FailureHandling {
 	/** The outage during which the session began to stop or the route was removed. */
 	private volatile @Nullable Throwable abandoned;
 
+	/** Whether a stop has begun during a probe of a held key, and may interrupt it. */
+	private volatile boolean stoppedInProbe;
+
 	/**
 	 * Creates the policy of one route.
 	 * @param retryLater runs the retries of a handler that failed after it had returned
 	 */
 	public FailurePolicy(Route route, FailureDecisions decisions, Outages outages, ProbeScheduler probes,
-			DeliveryRecoverer recoverer, Executor retryLater, HandlerLife life, FailureLog log) {
+			KeyIsolation isolation, DeliveryRecoverer recoverer, Executor retryLater, HandlerLife life,
+			FailureLog log) {
+		this.isolation = isolation;
 		this.route = route;
 		this.decisions = decisions;
 		this.recoverer = recoverer;
@@ -114,12 +126,7 @@ public final class FailurePolicy implements FailureHandling {
 	}
 
 	/** Returns whether the handler is to be called again. */
-	private boolean awaitRetry(RoutedDelivery delivery, Throwable failure, int attempts) {
-		Duration delay = this.decisions.retry().delayAfter(attempts);
-		if (attempts == 1) {
-			this.log.log(Level.WARN, delivery, HandlingFailure.of(failure), "is retried in " + delay.toMillis() + " ms",
-					"were retried");
-		}
+	private boolean awaitRetry(RoutedDelivery delivery, Throwable failure, Duration delay) {
 		if (!this.life.waitBeforeRetry(delay)) {
 			leave(delivery, failure);
 			return false;
@@ -147,6 +154,46 @@ public final class FailurePolicy implements FailureHandling {
 			abandon(delivery, outage);
 		}
 		return outage != null;
+	}
+
+	@Override
+	public boolean holdsBack(RoutedDelivery delivery) {
+		return this.isolation.holdsBack(delivery);
+	}
+
+	@Override
+	public boolean runsAlone(RoutedDelivery delivery) {
+		return this.isolation.isDoubtful(delivery);
+	}
+
+	@Override
+	public CallScope beginCall(RoutedDelivery delivery) {
+		if (!this.isolation.callBegins(delivery)) {
+			return CallScope.NONE;
+		}
+		ProbeInterrupt interrupt = new ProbeInterrupt(this.life);
+		return () -> {
+			interrupt.close();
+			if (this.life.isStopping()) {
+				this.stoppedInProbe = true;
+			}
+			this.isolation.probeReturned(delivery);
+		};
+	}
+
+	@Override
+	public void succeeded(RoutedDelivery delivery) {
+		this.isolation.succeeded(delivery);
+	}
+
+	@Override
+	public int heldKeyCount() {
+		return this.isolation.heldKeyCount();
+	}
+
+	@Override
+	public List<HeldKey> heldKeys(int limit) {
+		return this.isolation.heldKeys(limit);
 	}
 
 	/**
@@ -185,10 +232,10 @@ public final class FailurePolicy implements FailureHandling {
 
 	/** Nobody is asked about a failure that our own interrupt has caused. */
 	private MqttFailureDecision decide(RoutedDelivery delivery, Throwable failure, int attempt, int counted,
-			boolean excused) {
+			boolean excused, UnaryOperator<MqttFailureDecision> review) {
 		this.life.clearInterrupt();
 		return this.life.isStopped() ? MqttFailureDecision.DEAD_LETTER : delivery.context()
-			.call(() -> this.decisions.decide(delivery.delivery(), failure, attempt, counted, excused));
+			.call(() -> this.decisions.decide(delivery.delivery(), failure, attempt, counted, excused, review));
 	}
 
 	@Override
@@ -199,7 +246,7 @@ public final class FailurePolicy implements FailureHandling {
 	@Override
 	public void failedLater(RoutedDelivery delivery, long place, Throwable failure, Runnable ended) {
 		FailedDelivery failed = new FailedDelivery(delivery, place, failure, ended);
-		if (this.outages.isOutage(failure)) {
+		if (this.outages.isOutage(failure) && !this.isolation.covers(delivery)) {
 			line(delivery).add(failed, false);
 			return;
 		}
@@ -276,6 +323,7 @@ public final class FailurePolicy implements FailureHandling {
 
 	@Override
 	public CompletableFuture<SettlementResult> redeliver(RoutedDelivery delivery) {
+		this.isolation.ended(delivery);
 		return delivery.takeSettlement()
 				? this.recoverer.recover(delivery, HandlingFailure.leftByHandler(), MqttFailureDecision.REDELIVER)
 				: delivery.alreadySettled();
@@ -285,14 +333,16 @@ public final class FailurePolicy implements FailureHandling {
 	public void released(RoutedDelivery delivery) {
 		this.outages.released(delivery.delivery());
 		this.recoverer.released(delivery);
+		this.isolation.ended(delivery);
 	}
 
 	@Override
 	public void decideLater(DeadLetter message, Throwable failure, Consumer<@Nullable MqttFailureDecision> then) {
 		int attempt = message.metadata().attempts() + 1;
 		try {
-			this.retryLater.execute(() -> then.accept(this.life.isStopped() ? null : this.decisions
-				.decide(message.delivery(), failure, attempt, attempt, this.outages.excuses(message, failure))));
+			this.retryLater
+				.execute(() -> then.accept(this.life.isStopped() ? null : this.decisions.decide(message.delivery(),
+						failure, attempt, attempt, this.outages.excuses(message, failure), UnaryOperator.identity())));
 		}
 		catch (RejectedExecutionException ex) {
 			then.accept(null);
@@ -306,7 +356,8 @@ public final class FailurePolicy implements FailureHandling {
 
 	/**
 	 * The attempts of one delivery after its first failure. Retries keep their thread; to
-	 * wait for a probe it returns, and its line resumes it on another.
+	 * wait for a probe it returns, and its line resumes it on another. A held message
+	 * ends here, and only its history reaches its next delivery.
 	 */
 	private final class FailedDelivery implements OutageLine.Entry {
 
@@ -316,9 +367,13 @@ public final class FailurePolicy implements FailureHandling {
 
 		private final Runnable ended;
 
+		private final FailureHistory history;
+
 		private Throwable failure;
 
 		private int attempt;
+
+		private boolean held;
 
 		/**
 		 * Missing until a failed future has its first turn, or a whole window would time
@@ -331,8 +386,10 @@ public final class FailurePolicy implements FailureHandling {
 			this.place = place;
 			this.failure = failure;
 			this.ended = ended;
+			this.history = KeyIsolation.historyOf(delivery);
 			// Each late rollback enters here anew, and must not restart the count.
-			this.attempt = (failure instanceof DeferredAcknowledgment.RolledBackException) ? delivery.attempts() : 1;
+			this.attempt = (failure instanceof DeferredAcknowledgment.RolledBackException) ? delivery.attempts()
+					: this.history.attempts + 1;
 		}
 
 		/** Handles a failure that has just happened. */
@@ -359,6 +416,10 @@ public final class FailurePolicy implements FailureHandling {
 				if (!decided && this.delivery.isSettled()) {
 					failedAfterSettling(this.delivery, this.failure);
 				}
+				else if (!decided && FailurePolicy.this.stoppedInProbe) {
+					// Our interrupt may have caused it.
+					abandon(this.delivery, this.failure);
+				}
 				else {
 					// By its first turn, the outage of a failed future may be over.
 					outcome = retry(decided ? MqttFailureDecision.DEFAULT : decision(hasTurn), hasTurn);
@@ -366,6 +427,9 @@ public final class FailurePolicy implements FailureHandling {
 				return outcome;
 			}
 			finally {
+				if (!this.held) {
+					FailurePolicy.this.isolation.ended(this.delivery);
+				}
 				if (outcome != Outcome.WAITS) {
 					finish();
 				}
@@ -410,17 +474,32 @@ public final class FailurePolicy implements FailureHandling {
 
 		private MqttFailureDecision decision(boolean excused) {
 			Outages.Wait outage = outage();
-			return decide(this.delivery, this.failure, this.attempt, counted(),
-					excused || outage.excuses(this.failure));
+			this.history.attempts = this.attempt;
+			return decide(this.delivery, this.failure, this.attempt, counted(), excused || outage.excuses(this.failure),
+					this::review);
+		}
+
+		private MqttFailureDecision review(MqttFailureDecision proposed) {
+			if (!FailurePolicy.this.isolation.covers(this.delivery)) {
+				return proposed;
+			}
+			MqttFailureDecision decision = FailurePolicy.this.isolation.review(this.delivery, this.history,
+					this.failure, proposed, outage().mayInfer(this.failure));
+			if (this.history.inferred) {
+				// It gets back the retries that it made before the outage was inferred.
+				this.history.uncounted += counted() - 1;
+				this.history.retryTime = Duration.ZERO;
+			}
+			return decision;
 		}
 
 		private int counted() {
-			return this.attempt - this.delivery.probes();
+			return this.attempt - this.delivery.probes() - this.history.uncounted;
 		}
 
 		private Outages.Wait outage() {
 			if (this.wait == null) {
-				this.wait = FailurePolicy.this.outages.failed(this.delivery);
+				this.wait = FailurePolicy.this.outages.failed(this.delivery, this.history);
 			}
 			return this.wait;
 		}
@@ -432,7 +511,16 @@ public final class FailurePolicy implements FailureHandling {
 				end(this.delivery, this.failure, decision);
 				return Outcome.ENDED;
 			}
-			return awaitRetry(this.delivery, this.failure, counted()) ? null : Outcome.ENDED;
+			RouterSettings.Retry retry = FailurePolicy.this.decisions.retry();
+			int counted = counted();
+			Duration delay = retry.delayAfter(counted);
+			if (counted == 1) {
+				FailurePolicy.this.log.log(Level.WARN, this.delivery, HandlingFailure.of(this.failure),
+						"is retried in " + delay.toMillis() + " ms", "were retried");
+			}
+			this.held = FailurePolicy.this.isolation.holdForRetry(this.delivery, this.history, this.failure, delay,
+					counted == retry.maxRetries());
+			return (!this.held && awaitRetry(this.delivery, this.failure, delay)) ? null : Outcome.ENDED;
 		}
 
 		/** Returns {@code null} if the handler is to be called now. */
@@ -451,11 +539,13 @@ public final class FailurePolicy implements FailureHandling {
 			if (FailurePolicy.this.route.isRemoved() || (due && mayProbe())) {
 				return this.delivery.begins() ? null : Outcome.ENDED;
 			}
-			if (outage().report(this.failure)) {
+			boolean first = this.history.outageFailures == 1;
+			this.held = FailurePolicy.this.isolation.holdForOutage(this.delivery, this.history, this.failure, outage());
+			if (this.held ? first : outage().report(this.failure)) {
 				FailurePolicy.this.log.log(Level.WARN, this.delivery, HandlingFailure.of(this.failure),
 						"waits for the outage to end", "waited for an outage to end");
 			}
-			return Outcome.WAITS;
+			return this.held ? Outcome.ENDED : Outcome.WAITS;
 		}
 
 		@Override

@@ -72,14 +72,23 @@ final class OutageFailures {
 	 * drivers and HTTP clients can quote a statement's values or a URL with a secret.
 	 */
 	static String describe(Throwable failure) {
+		return describe(failure, true);
+	}
+
+	/** The same without the address, which a message may have named. */
+	static String describeWithoutText(Throwable failure) {
+		return describe(failure, false);
+	}
+
+	private static String describe(Throwable failure, boolean withAddress) {
 		return DatabaseFailures.causes(Futures.unwrap(reasonOf(failure)))
 			.stream()
-			.map(OutageFailures::name)
+			.map((cause) -> name(cause, withAddress))
 			.distinct()
 			.collect(Collectors.joining(", caused by "));
 	}
 
-	private static String name(Throwable failure) {
+	private static String name(Throwable failure, boolean withAddress) {
 		String type = failure.getClass().getName();
 		String state = OutageTable.sqlState(failure);
 		if (state != null) {
@@ -89,7 +98,7 @@ final class OutageFailures {
 			return type + " (no connection to the broker)";
 		}
 		boolean namesAddress = OutageTable.signOf(failure) == Sign.UNREACHABLE && failure.getMessage() != null;
-		return namesAddress ? type + ": " + failure.getMessage() : type;
+		return (withAddress && namesAddress) ? type + ": " + failure.getMessage() : type;
 	}
 
 }

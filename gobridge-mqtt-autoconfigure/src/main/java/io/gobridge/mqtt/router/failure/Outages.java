@@ -2,9 +2,11 @@ package io.gobridge.mqtt.router.failure;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 
 import org.jspecify.annotations.Nullable;
 
@@ -126,16 +128,25 @@ public final class Outages {
 		return waited.compareTo(this.settings.outages().timeout()) < 0;
 	}
 
+	private BooleanSupplier postponement(long since, List<Throwable> publishes) {
+		return () -> !publishes.isEmpty() && isWithinTimeout(Duration.ofNanos(this.clock.nanoTime() - since))
+				&& publishes.stream().anyMatch(OfflineFailures::waitsInOutbox);
+	}
+
 	/** Starts the timeout of a reply that has failed just now. */
 	Wait replyFailed(MqttDelivery request) {
-		return new Wait(request, null, false);
+		return new Wait(request, null, false, this.clock.nanoTime());
 	}
 
 	/** Starts the timeout of a message, or continues that of its earlier delivery. */
-	Wait failed(RoutedDelivery delivery) {
+	Wait failed(RoutedDelivery delivery, FailureHistory history) {
+		if (history.attempts == 0) {
+			history.firstFailure = this.clock.nanoTime();
+		}
 		MqttDelivery message = delivery.delivery();
 		boolean comesAgain = this.waitsWithoutInbox && !delivery.isAtMostOnce() && !readsInbox();
-		return new Wait(message, comesAgain ? Fingerprint.of(message) : null, delivery.isAtMostOnce());
+		return new Wait(message, comesAgain ? Fingerprint.of(message) : null, delivery.isAtMostOnce(),
+				history.firstFailure);
 	}
 
 	/** The message is settled, so an equal one gets a timeout of its own. */
@@ -155,9 +166,43 @@ public final class Outages {
 		}
 	}
 
-	private void report(Throwable failure, boolean inInbox) {
+	/** Held keys begin to wait. Together they count as one, and hold no lane. */
+	void keysWait() {
+		this.lock.lock();
+		try {
+			this.waiting++;
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	/** Degrades the session while held keys wait, or updates the cause. */
+	void reportKeys(Throwable failure, boolean inferred) {
+		report(failure, true, inferred);
+	}
+
+	void keysContinue() {
+		this.lock.lock();
+		try {
+			endWait();
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	private void endWait() {
+		if (--this.waiting == 0) {
+			this.degradations.end(Degradation.Reason.OUTAGE, this.route.id());
+		}
+	}
+
+	private void report(Throwable failure, boolean inInbox, boolean inferred) {
+		String state = inferred ? "seems unavailable, since " + FailureEvidence.OUTAGE_KEYS
+				+ " keys have failed in a row and none succeeds: " : "is unavailable: ";
 		this.degradations.begin(Degradation.Reason.OUTAGE, this.route.id(),
-				"route '" + this.route.id() + "' waits for a dependency that is unavailable: "
+				"route '" + this.route.id() + "' waits for a dependency that " + state
 						+ OutageFailures.describe(failure),
 				"Restore the dependency; the route resumes by itself. Its messages wait "
 						+ (inInbox ? "in the inbox. " : "at the broker, up to its queue limit. ") + Runbook.OUTAGE);
@@ -184,13 +229,13 @@ public final class Outages {
 
 		private volatile boolean timedOut;
 
-		private Wait(MqttDelivery message, @Nullable ByteBuffer fingerprint, boolean atMostOnce) {
+		private Wait(MqttDelivery message, @Nullable ByteBuffer fingerprint, boolean atMostOnce, long failed) {
 			this.message = message;
 			this.atMostOnce = atMostOnce;
 			this.fingerprint = fingerprint;
 			Long first = (fingerprint != null && message.duplicate()) ? Outages.this.firstFailures.get(fingerprint)
 					: null;
-			this.since = (first != null) ? first : Outages.this.clock.nanoTime();
+			this.since = (first != null) ? first : failed;
 		}
 
 		/** Whether a failure is waited out, rather than left to the failure policy. */
@@ -205,8 +250,21 @@ public final class Outages {
 				return false;
 			}
 			remember();
-			// A removed route has to finish, and only an inbox keeps the message for its
-			// return.
+			return mayWait();
+		}
+
+		/**
+		 * Whether a failure that is not recognized is waited out if other keys fail too.
+		 */
+		boolean mayInfer(Throwable failure) {
+			return waits() && !isOutage(failure) && mayWait();
+		}
+
+		/**
+		 * A removed route has to finish, and only an inbox keeps the message for its
+		 * return.
+		 */
+		private boolean mayWait() {
 			return !Outages.this.route.isRemoved() || mustLeave();
 		}
 
@@ -222,8 +280,13 @@ public final class Outages {
 
 		/** Whether a probe would only store another copy of a durable publish. */
 		boolean postponesProbe(Throwable failure) {
-			return !isPastTimeout()
-					&& DatabaseFailures.causes(failure).stream().anyMatch(OfflineFailures::waitsInOutbox);
+			return postponement(failure).getAsBoolean();
+		}
+
+		/** The same for a held message, which must not stay in memory. */
+		BooleanSupplier postponement(Throwable failure) {
+			return Outages.this.postponement(this.since,
+					DatabaseFailures.causes(failure).stream().filter(OfflineFailures::waitsInOutbox).toList());
 		}
 
 		/** Whether the message goes back to its source instead of waiting here. */
@@ -252,7 +315,7 @@ public final class Outages {
 					Outages.this.route.beginWait();
 					Outages.this.route.lane(this.message.topic()).hold();
 				}
-				Outages.this.report(failure, inInbox);
+				Outages.this.report(failure, inInbox, false);
 				return begins;
 			}
 			finally {
@@ -269,9 +332,7 @@ public final class Outages {
 				}
 				this.reported = false;
 				Outages.this.route.endWait();
-				if (--Outages.this.waiting == 0) {
-					Outages.this.degradations.end(Degradation.Reason.OUTAGE, Outages.this.route.id());
-				}
+				endWait();
 			}
 			finally {
 				Outages.this.lock.unlock();

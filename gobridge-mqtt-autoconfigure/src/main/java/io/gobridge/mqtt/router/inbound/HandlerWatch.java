@@ -13,6 +13,7 @@ import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
+import io.gobridge.mqtt.router.dispatch.FailureHandling;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.inbox.InboxRouting;
@@ -342,7 +343,8 @@ public final class HandlerWatch {
 	public Map<String, RouteActivity> activities() {
 		Map<String, RouteActivity> activities = new HashMap<>();
 		for (RouteDispatch dispatch : this.routes.get()) {
-			activities.merge(dispatch.route().id(), new RouteActivity(dispatch.queued(), dispatch.active(), null),
+			activities.merge(dispatch.route().id(),
+					new RouteActivity(dispatch.queued(), dispatch.active(), null, dispatch.failures().heldKeyCount()),
 					RouteActivity::and);
 		}
 		forEachUnsettled(this.connection.get(), (delivery) -> activities.merge(delivery.routeId(),
@@ -355,6 +357,16 @@ public final class HandlerWatch {
 						(same, activity) -> activity.and(new RouteActivity(0, 0, backlog.oldest()))));
 		}
 		return activities;
+	}
+
+	/**
+	 * The failure handling of each route, which knows its held keys.
+	 * @return by route id; of a route that still drains under the same id, the new one
+	 */
+	public Map<String, FailureHandling> failures() {
+		Map<String, FailureHandling> failures = new HashMap<>();
+		this.routes.get().forEach((dispatch) -> failures.put(dispatch.route().id(), dispatch.failures()));
+		return failures;
 	}
 
 	/** Each probe is timed by itself, since it may wait for a pool's timeout. */

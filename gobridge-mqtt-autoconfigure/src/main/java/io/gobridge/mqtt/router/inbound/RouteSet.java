@@ -24,6 +24,7 @@ import io.gobridge.mqtt.router.failure.DeliveryRecoverer;
 import io.gobridge.mqtt.router.failure.FailureDecisions;
 import io.gobridge.mqtt.router.failure.FailureLog;
 import io.gobridge.mqtt.router.failure.FailurePolicy;
+import io.gobridge.mqtt.router.failure.KeyIsolation;
 import io.gobridge.mqtt.router.failure.Outages;
 import io.gobridge.mqtt.router.failure.ProbeScheduler;
 import io.gobridge.mqtt.router.failure.Redeliveries;
@@ -159,8 +160,10 @@ final class RouteSet {
 		Executor executor = route.context().on(this.lanes.executor());
 		HandlerLife life = this.life;
 		Outages outages = new Outages(this.context, route, decisions.end(), life, this.log);
+		KeyIsolation isolation = new KeyIsolation(this.context, route, decisions, outages, this.probes, life, this.log);
 		RouteDispatch dispatch = new RouteDispatch(this.context, route, life,
-				new FailurePolicy(route, decisions, outages, this.probes, this.recoverer, executor, life, this.log),
+				new FailurePolicy(route, decisions, outages, this.probes, isolation, this.recoverer, executor, life,
+						this.log),
 				new ReplySender(this.context, route, decisions.retry(), outages, life, executor, this.deadLetters,
 						this.log),
 				new AnsweredRequests(() -> this.sessionStart), this.batches);

@@ -11,16 +11,22 @@ import org.jspecify.annotations.Nullable;
  * @param active how many of its handlers are running
  * @param oldest when the oldest QoS 1 or QoS 2 delivery that it has not settled came, or
  * {@code null} if there is none
+ * @param heldKeys how many of its keys wait in the inbox while it handles others
  */
-public record RouteActivity(int queued, int active, @Nullable Instant oldest) {
+public record RouteActivity(int queued, int active, @Nullable Instant oldest, int heldKeys) {
 
 	/** Nothing. */
 	public static final RouteActivity IDLE = new RouteActivity(0, 0, null);
 
+	/** Creates one without held keys. */
+	public RouteActivity(int queued, int active, @Nullable Instant oldest) {
+		this(queued, active, oldest, 0);
+	}
+
 	/** A route that was registered again may still drain under the same id. */
 	public RouteActivity and(RouteActivity other) {
 		return new RouteActivity(this.queued + other.queued, this.active + other.active,
-				older(this.oldest, other.oldest));
+				older(this.oldest, other.oldest), this.heldKeys + other.heldKeys);
 	}
 
 	/** Returns the earlier of two times, either of which may be absent. */

@@ -1,0 +1,86 @@
+package io.gobridge.mqtt.router.failure;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The branches of the topic tree in which calls meet an outage slowly, as with a pool's
+ * timeout. Trying every device of such a tenant would take the lanes from the others for
+ * as many timeouts, so the remaining keys of the branch wait for a turn. A wrong guess
+ * only delays them until the first success in it. Not thread-safe.
+ */
+final class SlowBranchTracker {
+
+	/** How long the failed calls of a branch may take in all before its keys wait. */
+	static final Duration BUDGET = Duration.ofSeconds(1);
+
+	static final int MAX_BRANCHES = 4096;
+
+	private static final int MAX_PREFIX_LENGTH = 128;
+
+	/** The branches without a success since a failure, by their prefix. */
+	private final Map<String, Branch> branches = new HashMap<>();
+
+	/** The first attempt of a key has met a recognized outage. */
+	void failed(String key, Duration call) {
+		List<String> prefixes = prefixes(key);
+		for (int i = 0; i < prefixes.size(); i++) {
+			int child = ((i + 1 < prefixes.size()) ? prefixes.get(i + 1) : key).hashCode();
+			Branch branch = (this.branches.size() < MAX_BRANCHES)
+					? this.branches.computeIfAbsent(prefixes.get(i), (prefix) -> new Branch(child))
+					: this.branches.get(prefixes.get(i));
+			if (branch != null) {
+				branch.forks |= child != branch.firstChild;
+				branch.spent = branch.spent.plus(call);
+			}
+		}
+	}
+
+	/** Returns whether keys have waited for this. */
+	boolean succeeded(String key) {
+		boolean delayed = delays(key);
+		if (!this.branches.isEmpty()) {
+			prefixes(key).forEach(this.branches::remove);
+		}
+		return delayed;
+	}
+
+	boolean delays(String key) {
+		return !this.branches.isEmpty() && prefixes(key).stream()
+			.map(this.branches::get)
+			.anyMatch((branch) -> branch != null && branch.forks && branch.spent.compareTo(BUDGET) >= 0);
+	}
+
+	void clear() {
+		if (!this.branches.isEmpty()) {
+			this.branches.clear();
+		}
+	}
+
+	private static List<String> prefixes(String key) {
+		List<String> prefixes = new ArrayList<>();
+		for (int end = key.indexOf('/'); end >= 0 && end <= MAX_PREFIX_LENGTH; end = key.indexOf('/', end + 1)) {
+			prefixes.add(key.substring(0, end));
+		}
+		return prefixes;
+	}
+
+	private static final class Branch {
+
+		private final int firstChild;
+
+		/** Whether two children have failed. One says nothing about its siblings. */
+		private boolean forks;
+
+		private Duration spent = Duration.ZERO;
+
+		Branch(int firstChild) {
+			this.firstChild = firstChild;
+		}
+
+	}
+
+}

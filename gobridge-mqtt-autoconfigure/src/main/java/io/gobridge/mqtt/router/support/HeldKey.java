@@ -1,0 +1,40 @@
+package io.gobridge.mqtt.router.support;
+
+import java.time.Instant;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An order key whose messages wait in the inbox while its route handles other keys.
+ *
+ * @param key the topic, or the value of {@code orderBy}
+ * @param cause why it waits
+ * @param exception the classes of the last failure, without their messages; {@code null}
+ * if its oldest message has not been tried
+ * @param attempts how often its oldest message has failed
+ * @param messages how many of its messages wait, as far as the route has read its backlog
+ * @param since when its oldest message was first held
+ */
+public record HeldKey(String key, Cause cause, @Nullable String exception, int attempts, long messages, Instant since) {
+
+	/** Why a key waits. */
+	public enum Cause {
+
+		/** Its oldest message waits for a retry. */
+		RETRY,
+
+		/** Its messages keep failing, and only two a second are given up. */
+		THROTTLED,
+
+		/** Its oldest message has failed with an exception that means an outage. */
+		OUTAGE,
+
+		/** Its oldest message has failed, like those of other keys, and none succeeds. */
+		INFERRED_OUTAGE,
+
+		/** So many keys have failed in a row that it waits for a turn to be tried. */
+		UNTRIED
+
+	}
+
+}
