@@ -290,7 +290,8 @@ public final class RouteDispatch {
 	@RunsOn(RunsOn.Kind.HANDLER)
 	void invoke(RoutedDelivery delivery) {
 		CompletionStage<?> stage;
-		try {
+		FailureHandling.CallScope call = this.failures.beginCall(delivery);
+		try (call) {
 			stage = attempt(delivery);
 		}
 		catch (Throwable ex) {

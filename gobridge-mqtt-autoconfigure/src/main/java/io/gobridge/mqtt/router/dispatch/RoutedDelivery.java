@@ -152,7 +152,8 @@ public final class RoutedDelivery
 	public void run() {
 		try {
 			if (!this.dispatch.resumes(this) && !this.dispatch.failures().turnsAway(this)
-					&& !this.dispatch.givesUp(this) && !this.dispatch.collects(this) && begins()) {
+					&& !this.dispatch.givesUp(this) && !this.dispatch.collects(this) && begins()
+					&& !this.dispatch.failures().holdsBack(this)) {
 				this.dispatch.invoke(this);
 			}
 			this.dispatch.ran(this);
@@ -324,6 +325,7 @@ public final class RoutedDelivery
 	void succeeded() {
 		if (SETTLED.compareAndSet(this, false, true)) {
 			this.dispatch.route().registration().countHandled();
+			this.dispatch.failures().succeeded(this);
 			release();
 		}
 	}
@@ -393,6 +395,7 @@ public final class RoutedDelivery
 			return alreadySettled();
 		}
 		this.dispatch.route().registration().countHandled();
+		this.dispatch.failures().succeeded(this);
 		return inContext(releaseAndTell());
 	}
 
