@@ -2,7 +2,9 @@ package io.gobridge.mqtt.actuate;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.outbox.OutboxStatistics;
@@ -12,6 +14,8 @@ import io.gobridge.mqtt.reconcile.SubscriptionStatus;
 import io.gobridge.mqtt.retire.RetirementStatus;
 import io.gobridge.mqtt.retire.StoredWork;
 import io.gobridge.mqtt.route.MqttRouteSnapshot;
+import io.gobridge.mqtt.router.dispatch.FailureHandling;
+import io.gobridge.mqtt.router.support.HeldKey;
 import io.gobridge.mqtt.router.support.RouterSnapshot;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.router.support.RouterStatistics.Event;
@@ -25,6 +29,7 @@ import io.gobridge.mqtt.session.Reconciler;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionSnapshot;
+import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,14 +40,19 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock) {
 	/** How many topics that use up the Receive Maximum are listed. */
 	private static final int WAITING_TOPICS = 20;
 
+	/** How many held keys of a route are listed. */
+	private static final int HELD_KEYS = 100;
+
 	SessionDescription describe(MqttSessionParts parts) {
+		Map<String, FailureHandling> failures = parts.router().watch().failures();
 		SessionSnapshot snapshot = parts.session().snapshot();
 		return new SessionDescription(snapshot.state().name(),
 				(snapshot.mode() == SessionMode.EXCLUSIVE) ? snapshot.isLeader() : null,
 				parts.degradations().stream().map(SessionDescriber::describe).toList(),
 				snapshot.mode().name().toLowerCase(Locale.ROOT), snapshot.clientId(), snapshot.broker(),
 				connection(snapshot, parts.session().settings()), reconcile(parts, snapshot), routing(parts),
-				settlement(parts), parts.routes().stream().map((route) -> describe(route, parts)).toList(),
+				settlement(parts),
+				parts.routes().stream().map((route) -> describe(route, parts, failures.get(route.id()))).toList(),
 				outbox(parts), new InboxDescriber(parts, this.clock.now()).describe());
 	}
 
@@ -67,9 +77,21 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock) {
 	}
 
 	static SessionDescription.RouteDescription describe(MqttRouteSnapshot route, MqttSessionParts parts) {
+		return describe(route, parts, parts.router().watch().failures().get(route.id()));
+	}
+
+	private static SessionDescription.RouteDescription describe(MqttRouteSnapshot route, MqttSessionParts parts,
+			@Nullable FailureHandling failures) {
+		List<HeldKey> held = (failures != null) ? failures.heldKeys(HELD_KEYS) : List.of();
 		return new SessionDescription.RouteDescription(route.id(), route.topics(), route.state().name(),
 				route.handled(), route.failed(), route.deadLettered(), parts.duplicates(route.id()),
-				parts.skipped(route.id()));
+				parts.skipped(route.id()), (failures != null) ? failures.heldKeyCount() : 0,
+				held.stream().map(SessionDescriber::describe).toList());
+	}
+
+	private static SessionDescription.HeldKeyDescription describe(HeldKey held) {
+		return new SessionDescription.HeldKeyDescription(TopicNames.printable(held.key()), held.cause().name(),
+				held.exception(), held.attempts(), held.messages(), held.since());
 	}
 
 	private static SessionDescription.DegradedDescription describe(Degradation degradation) {

@@ -102,7 +102,12 @@ record SessionDescription(String state, @Nullable Boolean leader, List<DegradedD
 	}
 
 	record RouteDescription(String id, List<String> topics, String state, long handled, long failed, long deadLettered,
-			long duplicates, long skipped) {
+			long duplicates, long skipped, int heldKeyCount, List<HeldKeyDescription> heldKeys) {
+	}
+
+	@JsonInclude(JsonInclude.Include.ALWAYS)
+	record HeldKeyDescription(String key, String cause, @Nullable String exception, int attempts, long messages,
+			Instant since) {
 	}
 
 }
