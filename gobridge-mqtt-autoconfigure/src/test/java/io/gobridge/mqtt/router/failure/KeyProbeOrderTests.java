@@ -1,0 +1,128 @@
+package io.gobridge.mqtt.router.failure;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+import io.gobridge.mqtt.router.settlement.KeyHold;
+import io.gobridge.mqtt.router.support.HeldKey.Cause;
+import io.gobridge.mqtt.session.SteppedClock;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class KeyProbeOrderTests {
+
+	private final SteppedClock clock = new SteppedClock();
+
+	private final KeyProbeOrder order = new KeyProbeOrder(this.clock::nanoTime);
+
+	@BeforeEach
+	void beginOutage() {
+		this.order.reset();
+	}
+
+	@ParameterizedTest
+	@EnumSource(names = { "OUTAGE", "INFERRED_OUTAGE" })
+	void whileNothingSucceedsKeysTakeTurnsWithOneBackOff(Cause cause) {
+		add(50, cause);
+		assertThat(probe(Duration.ofMinutes(3), Duration.ZERO, false)).hasSizeBetween(35, 45).doesNotHaveDuplicates();
+	}
+
+	@Test
+	void untriedKeysProbeFiveTimesASecondNewestFirst() {
+		add(1000, Cause.UNTRIED);
+		assertThat(probe(Duration.ofSeconds(10), Duration.ZERO, false)).hasSize(50).startsWith("999");
+	}
+
+	@Test
+	void whileOthersAreServedProbesDoNotGrowWithTheKeys() {
+		add(1000, Cause.OUTAGE);
+		assertThat(probe(Duration.ofSeconds(10), Duration.ZERO, true)).hasSizeBetween(45, 50);
+	}
+
+	@Test
+	void slowProbesLeaveTheLaneToTheKeysThatAreServed() {
+		add(10, Cause.OUTAGE);
+		assertThat(probe(Duration.ofMinutes(3), Duration.ofSeconds(30), true)).hasSize(3);
+	}
+
+	@Test
+	void aKeyThatHasJustFailedDoesNotQueueBehindALargeOutage() {
+		add(1000, Cause.OUTAGE);
+		probe(Duration.ofSeconds(1), Duration.ZERO, true);
+		add("new", Cause.OUTAGE, 1);
+		assertThat(probe(Duration.ofSeconds(1), Duration.ZERO, true)).contains("new");
+	}
+
+	@Test
+	void aSuccessReleasesWhatWasNotRecognizedAndARecoverySpreads() {
+		add(10, Cause.OUTAGE);
+		add("inferred", Cause.INFERRED_OUTAGE, 1);
+		add("untried", Cause.UNTRIED, 0);
+		assertThat(this.order.succeeded(false)).extracting((wait) -> wait.hold.key())
+			.containsExactly("inferred", "untried");
+		assertThat(this.order.succeeded(true)).hasSize(KeyProbeOrder.SPREAD);
+	}
+
+	@Test
+	void aProbeThatHangsIsPassedOverAfterAMinute() {
+		add(2, Cause.UNTRIED);
+		assertThat(this.order.takeProbe()).isNotNull();
+		this.clock.advance(Duration.ofSeconds(59));
+		assertThat(this.order.next()).isNull();
+		this.clock.advance(Duration.ofSeconds(1));
+		assertThat(this.order.next()).isNotNull();
+	}
+
+	/** Lets every probe fail, and returns their keys. */
+	private List<String> probe(Duration time, Duration each, boolean othersSucceed) {
+		List<String> keys = new ArrayList<>();
+		long end = this.clock.nanoTime() + time.toNanos();
+		for (; this.clock.nanoTime() < end; this.clock.advance(ProbeScheduler.TICK)) {
+			if (othersSucceed) {
+				this.order.succeeded(false);
+			}
+			KeyWait probe = this.order.takeProbe();
+			if (probe != null) {
+				keys.add(probe.hold.key());
+				this.clock.advance(each);
+				this.order.probeEnded();
+				add(probe.hold.key(), (probe.cause == Cause.UNTRIED) ? Cause.OUTAGE : probe.cause,
+						probe.outageFailures + 1);
+			}
+		}
+		return keys;
+	}
+
+	private void add(int keys, Cause cause) {
+		IntStream.range(0, keys).forEach((i) -> add(Integer.toString(i), cause, (cause == Cause.UNTRIED) ? 0 : 1));
+	}
+
+	private void add(String key, Cause cause, int failures) {
+		FailureHistory message = new FailureHistory();
+		message.outageFailures = failures;
+		KeyWait wait = new KeyWait(new Hold(key, 1, false), cause, message, null);
+		wait.begun = this.clock.nanoTime();
+		this.order.add(wait);
+	}
+
+	private record Hold(String key, long waiting, boolean isVoid) implements KeyHold {
+
+		@Override
+		public void resume() {
+			throw new UnsupportedOperationException();
+		}
+
+		@Override
+		public void whenVoid(Runnable action) {
+			throw new UnsupportedOperationException();
+		}
+
+	}
+
+}
