@@ -666,9 +666,19 @@ final class InboxRun implements HandlerCalls.Host {
 		require(() -> {
 			answerDamageReport();
 			return isDrained() && stranded().isEmpty() && this.queued.isEmpty() && this.inFlight.isEmpty()
-					&& this.process.degradations.current().isEmpty();
+					&& !hasProblems();
 		}, "The problems do not clear");
 		this.messages.stream().filter((message) -> !HandlingRules.isAccountedFor(message)).forEach(this::checkLoss);
+	}
+
+	/**
+	 * The redeliveries of a message that has expired are forgotten only after minutes.
+	 */
+	private boolean hasProblems() {
+		boolean expiry = this.messages.stream().anyMatch(InboxMessage::expires);
+		return this.process.degradations.current()
+			.stream()
+			.anyMatch((problem) -> !expiry || problem.reason() != Reason.REDELIVERY_REPEATS);
 	}
 
 	private void answerDamageReport() {

@@ -87,7 +87,7 @@ final class IsolationRules {
 			key.hasGivenUp = false;
 		}
 		route.failedInARow.clear();
-		route.hasSucceeded = true;
+		route.successes++;
 		route.lastSuccess = this.clock.nanoTime();
 	}
 
@@ -106,11 +106,12 @@ final class IsolationRules {
 		KeyState key = key(handler, message);
 		passEarlierFailures(handler, message);
 		key.failures.putIfAbsent(message, 0);
+		route.successesBefore.putIfAbsent(message, route.successes);
 		if (failure == Failure.OUTAGE) {
 			this.events.accept(InboxEvent.RECOGNISED_OUTAGE);
 			return;
 		}
-		boolean singleAttempt = failure == Failure.NOT_RETRYABLE || (key.hasGivenUp && route.hasSucceeded);
+		boolean singleAttempt = failure == Failure.NOT_RETRYABLE || (key.hasGivenUp && route.successes > 0);
 		if (!singleAttempt && isInInferredOutage(handler)) {
 			this.events.accept(InboxEvent.INFERRED_OUTAGE);
 			return;
@@ -122,7 +123,8 @@ final class IsolationRules {
 				route.failedInARow.remove(key);
 			}
 		}
-		else {
+		else if (route.successes - route.successesBefore.get(message) < KEYS_OF_AN_OUTAGE) {
+			// One that has kept failing beside so many successes is a bad message.
 			route.failedInARow.add(key);
 		}
 	}
@@ -181,7 +183,10 @@ final class IsolationRules {
 		/** The keys that certainly count towards an outage. */
 		private final Set<KeyState> failedInARow = new HashSet<>();
 
-		private boolean hasSucceeded;
+		private int successes;
+
+		/** The successes before the first failure of each message. */
+		private final Map<InboxMessage, Integer> successesBefore = new HashMap<>();
 
 		/** Or the start of the process. */
 		private long lastSuccess;
