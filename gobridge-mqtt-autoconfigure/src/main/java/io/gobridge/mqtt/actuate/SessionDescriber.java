@@ -29,7 +29,6 @@ import io.gobridge.mqtt.session.Reconciler;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionSnapshot;
-import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,8 +89,8 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock) {
 	}
 
 	private static SessionDescription.HeldKeyDescription describe(HeldKey held) {
-		return new SessionDescription.HeldKeyDescription(TopicNames.printable(held.key()), held.cause().name(),
-				held.exception(), held.attempts(), held.messages(), held.since());
+		return new SessionDescription.HeldKeyDescription(held.key(), held.cause().name(), held.exception(),
+				held.attempts(), held.messages(), held.since());
 	}
 
 	private static SessionDescription.DegradedDescription describe(Degradation degradation) {
