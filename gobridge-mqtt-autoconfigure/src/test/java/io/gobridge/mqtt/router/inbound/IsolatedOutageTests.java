@@ -1,9 +1,12 @@
 package io.gobridge.mqtt.router.inbound;
 
 import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.route.MqttFailureDecision;
+import io.gobridge.mqtt.route.MqttRetry;
 import io.gobridge.mqtt.route.OnOutage;
 import io.gobridge.mqtt.router.support.HeldKey;
 import io.gobridge.mqtt.router.support.HeldKey.Cause;
@@ -14,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 /** With isolated failures, the other keys decide what an outage is, and who waits. */
 @Tag("slow")
@@ -218,6 +222,22 @@ class IsolatedOutageTests extends IsolatingRouterFixture {
 		var removed = this.routes.remove(0);
 		this.router.dispatcher().routes(this.routes, plan());
 		passUntil(() -> this.router.dispatcher().isDrained(removed) && !isDegraded());
+		this.fault = (reading) -> null;
+		deploy(readings(Style.PLAIN));
+		awaitAllInOrder();
+	}
+
+	@Test
+	void aStopInterruptsAProbeAndKeepsItsMessage() {
+		deploy(readings(Style.PLAIN).retry(MqttRetry.DEFAULT.withMaxRetries(0)));
+		this.fault = (reading) -> databaseDown();
+		send(0);
+		this.fault = (reading) -> {
+			this.router.quiesce();
+			return catchThrowableOfType(InterruptedException.class,
+					() -> new CountDownLatch(1).await(1, TimeUnit.MINUTES));
+		};
+		awaitProbe();
 		this.fault = (reading) -> null;
 		deploy(readings(Style.PLAIN));
 		awaitAllInOrder();

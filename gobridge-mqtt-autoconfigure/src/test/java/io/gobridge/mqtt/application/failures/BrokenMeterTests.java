@@ -1,0 +1,205 @@
+package io.gobridge.mqtt.application.failures;
+
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+import javax.sql.DataSource;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.gobridge.mqtt.actuate.MqttEndpoint;
+import io.gobridge.mqtt.application.SessionAwait;
+import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.autoconfigure.MqttEndpointAutoConfiguration;
+import io.gobridge.mqtt.autoconfigure.MqttMetricsAutoConfiguration;
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.PlainClient;
+import io.gobridge.mqtt.route.MqttRoute;
+import io.gobridge.mqtt.route.TopicVariable;
+import io.gobridge.mqtt.session.MqttSession;
+import io.gobridge.mqtt.session.SessionState;
+import io.gobridge.mqtt.store.ChildProcess;
+import io.gobridge.mqtt.store.EnabledIfPostgreSql;
+import io.gobridge.mqtt.store.PostgreSql;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** With only the preset, a broken meter does not hold up the others. */
+@Tag("slow")
+@Timeout(600)
+@EnabledIfMosquitto
+class BrokenMeterTests {
+
+	private static final int READINGS = 40;
+
+	/** How many readings the broken meter sends in a row. */
+	private static final int FLOOD = Integer.getInteger("isolation.flood", 2000);
+
+	/** Fewer than the broker queues. */
+	private static final int BURST = 500;
+
+	@AutoClose
+	private final MosquittoBroker broker = MosquittoBroker.run();
+
+	@TempDir
+	private Path store;
+
+	@Test
+	@EnabledIfPostgreSql
+	void oneOfTwoMetersBreaksAForeignKey() {
+		try (PostgreSql database = PostgreSql.start(); PlainClient meters = PlainClient.connect(this.broker.port())) {
+			JdbcTemplate sql = new JdbcTemplate(database.dataSource());
+			sql.execute("""
+					create table meter (id text primary key);
+					create table reading (arrival serial, meter text references meter, number int);
+					insert into meter values ('known')""");
+			application(this.broker.url(), this.store.toString()).withBean(DataSource.class, () -> pool(database))
+				.withBean(Readings.class)
+				.run((context) -> {
+					SessionAwait.awaitActive(context.getBean(MqttSession.class));
+					for (int number = 0; number < READINGS; number++) {
+						meters.publish("meters/unknown", 1, Integer.toString(number));
+						meters.publish("meters/known", 1, Integer.toString(number));
+					}
+					await().untilAsserted(
+							() -> assertThat(sql.queryForList("select number from reading order by arrival", int.class))
+								.isEqualTo(IntStream.range(0, READINGS).boxed().toList()));
+					await().until(() -> route(context).path("deadLettered").asInt() == READINGS);
+					assertThat(context.getBean(MqttSession.class).state()).isEqualTo(SessionState.ACTIVE);
+					// Only the first has had retries.
+					assertThat(context.getBean(Readings.class).calls).isEqualTo(2 * READINGS + 3);
+				});
+		}
+	}
+
+	@Test
+	void aFloodFromABrokenMeterFitsASmallHeap() {
+		try (ChildProcess child = ChildProcess.start(List.of(),
+				List.of("-Xmx128m", "-XX:+UseG1GC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError",
+						"-Dport=" + this.broker.port(), "-Dstore=" + this.store, "-Disolation.flood=" + FLOOD, "-cp",
+						System.getProperty("java.class.path")),
+				ProcessBuilder.Redirect.INHERIT, Flood.class)) {
+			assertThat(child.line()).isEqualTo("passed");
+		}
+	}
+
+	private static ApplicationContextRunner application(String url, String store) {
+		return new ApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class,
+					MqttMetricsAutoConfiguration.class, MqttEndpointAutoConfiguration.class,
+					EndpointAutoConfiguration.class, MetricsAutoConfiguration.class))
+			.withBean(SimpleMeterRegistry.class)
+			.withPropertyValues("gobridge.mqtt.preset=resilient", "gobridge.mqtt.client-id=meters",
+					"gobridge.mqtt.url=" + url, "gobridge.mqtt.store.path=" + store,
+					"management.endpoints.web.exposure.include=mqtt");
+	}
+
+	private static DataSource pool(PostgreSql database) {
+		HikariDataSource pool = new HikariDataSource();
+		pool.setDataSource(database.dataSource());
+		return pool;
+	}
+
+	private static JsonNode route(ApplicationContext context) {
+		return JsonMapper.shared().valueToTree(context.getBean(MqttEndpoint.class).session("default")).at("/routes/0");
+	}
+
+	static class Readings {
+
+		private final JdbcTemplate sql;
+
+		volatile int calls;
+
+		Readings(DataSource dataSource) {
+			this.sql = new JdbcTemplate(dataSource);
+		}
+
+		@MqttRoute(id = "readings", topic = "meters/{meter}")
+		void store(@TopicVariable String meter, int number) {
+			this.calls++;
+			this.sql.update("insert into reading (meter, number) values (?, ?)", meter, number);
+		}
+
+	}
+
+	/** The child process. */
+	static class Flood {
+
+		private volatile int good;
+
+		public static void main(String[] args) {
+			PrintStream results = System.out;
+			System.setOut(System.err);
+			Awaitility.setDefaultTimeout(Duration.ofMinutes(2));
+			int port = Integer.getInteger("port");
+			application("tcp://127.0.0.1:" + port, System.getProperty("store")).withBean(Flood.class).run((context) -> {
+				SessionAwait.awaitActive(context.getBean(MqttSession.class));
+				context.getBean(Flood.class).send(port);
+				assertShown(context);
+			});
+			results.println("passed");
+		}
+
+		@MqttRoute(id = "readings", topic = "meters/{meter}")
+		void store(@TopicVariable String meter, String reading) {
+			if (meter.equals("broken")) {
+				throw new NullPointerException("Cannot read " + reading);
+			}
+			this.good++;
+		}
+
+		/** Each good reading has to get through before more is sent. */
+		private void send(int port) {
+			String reading = "secret".repeat(300);
+			try (PlainClient meters = PlainClient.connect(port)) {
+				for (int burst = 1; burst <= FLOOD / BURST; burst++) {
+					IntStream.range(0, BURST)
+						.mapToObj((i) -> meters.publishAsync("meters/broken", 1, reading, false))
+						.toList()
+						.forEach(CompletableFuture::join);
+					meters.publish("meters/good", 1, reading);
+					int expected = burst;
+					await().until(() -> this.good == expected);
+				}
+			}
+		}
+
+		private static void assertShown(ApplicationContext context) {
+			await().untilAsserted(() -> {
+				JsonNode route = route(context);
+				assertThat(route.toString()).doesNotContain("secret");
+				assertThat(route.path("heldKeyCount").asInt()).isEqualTo(1);
+				assertThat(route.at("/heldKeys/0/key").asString()).isEqualTo("meters/broken");
+				assertThat(route.at("/heldKeys/0/cause").asString()).isEqualTo("THROTTLED");
+				assertThat(route.at("/heldKeys/0/messages").asInt() + route.path("deadLettered").asInt())
+					.isEqualTo(FLOOD);
+				assertThat(context.getBean(MeterRegistry.class).get("gobridge.mqtt.route.held").gauge().value())
+					.isEqualTo(1);
+			});
+		}
+
+	}
+
+}
