@@ -84,6 +84,20 @@ tests:
         values: 1x40
       - series: gobridge_mqtt_session_degradations{instance="outage", reason="outage"}
         values: 1x40
+      - series: gobridge_mqtt_route_held_keys{instance="outage", route="readings"}
+        values: 50x40
+      - series: gobridge_mqtt_route_oldest_age_seconds{instance="outage", route="readings"}
+        values: 0+60x40
+      - series: gobridge_mqtt_route_held_keys{instance="held", route="readings"}
+        values: 1x40
+      - series: gobridge_mqtt_route_oldest_age_seconds{instance="held", route="readings"}
+        values: 0+60x40
+      - series: gobridge_mqtt_route_held_keys{instance="healthy", route="readings"}
+        values: 1x40
+      - series: gobridge_mqtt_route_oldest_age_seconds{instance="healthy", route="readings"}
+        values: 3x40
+      - series: gobridge_mqtt_session_degradations{instance="hold-limit", reason="hold-limit"}
+        values: 1x40
       - series: gobridge_mqtt_session_degradations{instance="queueing", reason="broker-queueing"}
         values: 0x27 1 0x11
       - series: gobridge_mqtt_dead_letters_total{instance="dead-letters", route="r", outcome="written"}
@@ -146,6 +160,8 @@ tests:
           - { labels: '{instance="cut", alertname="MqttSessionTakenOver"}', value: 1 }
           - { labels: '{instance="stuck", alertname="MqttMessagesNotHandled"}', value: 1 }
           - { labels: '{instance="outage", alertname="MqttRouteOutage"}', value: 1 }
+          - { labels: '{instance="held", alertname="MqttKeysHeld"}', value: 1 }
+          - { labels: '{instance="hold-limit", alertname="MqttHoldLimit"}', value: 1 }
           - { labels: '{instance="queueing", alertname="MqttBrokerQueueing"}', value: 1 }
           - { labels: '{instance="behind", alertname="MqttInboxBacklog"}', value: 1 }
           - { labels: '{instance="filling", alertname="MqttInboxNearlyFull"}', value: 1 }

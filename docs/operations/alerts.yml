@@ -111,6 +111,27 @@ groups:
           summary: "A route of session {{ $labels.session }} of {{ $labels.instance }} waits for an unavailable dependency"
           runbook_url: docs/operations/runbooks.md#outage
 
+      # Keys are held for each retry, so only those count that cause a backlog. An outage has its own alert.
+      - alert: MqttKeysHeld
+        expr: |
+          gobridge_mqtt_route_held_keys > 0 and gobridge_mqtt_route_oldest_age_seconds > 60
+            unless on (instance, session) gobridge_mqtt_session_degradations{reason="outage"} > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Route {{ $labels.route }} of {{ $labels.instance }} holds back the messages of {{ $value }} failing keys"
+          runbook_url: docs/operations/runbooks.md#held-keys
+
+      - alert: MqttHoldLimit
+        expr: gobridge_mqtt_session_degradations{reason="hold-limit"} > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "A route of session {{ $labels.session }} of {{ $labels.instance }} holds too many messages, so all of its keys wait"
+          runbook_url: docs/operations/runbooks.md#held-keys
+
       # A queue of 1,000 overflows within seconds, so one sample is enough.
       - alert: MqttBrokerQueueing
         expr: max_over_time(gobridge_mqtt_session_degradations{reason="broker-queueing"}[5m]) > 0

@@ -32,6 +32,9 @@ public enum Runbook {
 	/** A route waits for a dependency that is unavailable. */
 	OUTAGE,
 
+	/** The messages of some keys wait for long, while a route handles the others. */
+	HELD_KEYS,
+
 	/** Messages have queued for five seconds, and the broker may drop later ones. */
 	BROKER_QUEUEING,
 

@@ -145,7 +145,7 @@ public final class FailureLog {
 		this.limit.log(List.of(route.id(), "broken"), (first) -> logger
 			.warn("Session '{}', route '{}': a message of key {} has used up its retries while "
 					+ "other keys succeeded, so the key's next messages get one attempt each until one succeeds. {}",
-					this.session, route.id(), TopicNames.printable(key), Runbook.DEAD_LETTERS_GROWING),
+					this.session, route.id(), TopicNames.printable(key), Runbook.HELD_KEYS),
 				(rest) -> logger.warn("Session '{}', route '{}': {} more keys lost their retries in the last {} s",
 						this.session, route.id(), rest, LogLimit.WINDOW.toSeconds()));
 	}

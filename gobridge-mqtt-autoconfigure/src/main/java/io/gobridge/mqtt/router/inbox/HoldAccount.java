@@ -119,7 +119,7 @@ final class HoldAccount {
 					"route '" + this.route + "' holds back as many messages as it can keep track of, "
 							+ "so all of its keys wait",
 					"Remove the cause of the failures, which the mqtt endpoint shows for each held key, "
-							+ "or enlarge the heap. " + Runbook.OUTAGE);
+							+ "or enlarge the heap. " + Runbook.HELD_KEYS);
 	}
 
 	private void endReport() {
