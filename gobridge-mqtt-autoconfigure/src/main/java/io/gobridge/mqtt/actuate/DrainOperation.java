@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 
 import io.gobridge.mqtt.outbox.OutboxStatistics;
-import io.gobridge.mqtt.plan.Demand;
 import io.gobridge.mqtt.reconcile.ReconcileSnapshot;
 import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.router.inbound.ScaleInDrain;
@@ -58,8 +57,7 @@ record DrainOperation(MqttSessionParts parts) {
 		return this.parts.registry()
 			.routes(this.parts.name())
 			.stream()
-			.flatMap((route) -> route.demands(false).stream())
-			.map(Demand::filter)
+			.flatMap((route) -> route.definition().filters().stream())
 			.filter((filter) -> !filter.isShared())
 			.map(TopicFilter::value)
 			.distinct()
