@@ -152,6 +152,10 @@ class EndpointsOverHttpTests {
 			assertThat(away.path("lastError").asString()).contains("refused");
 			assertThat(post("mqtt/default/reconcile", null, null).status()).isEqualTo(202);
 			assertThat(post("mqtt/away/reconcile", null, null).status()).isEqualTo(409);
+			assertThat(get("mqtt/default/drain").json().path("drain").asString()).isEqualTo("RECEIVING");
+			assertThat(get("mqtt/default/explode").status()).isEqualTo(404);
+			assertThat(post("mqtt/default/drain", null, null).status()).as("not confirmed").isEqualTo(400);
+			assertThat(post("mqtt/default/resume", null, null).status()).isEqualTo(200);
 			assertThat(post("mqtt/default/explode", null, null).status()).isEqualTo(404);
 			assertThat(post("mqtt/default/reconcile", JSON, "no JSON").status()).isEqualTo(400);
 			assertThat(post("mqtt/default/routes/watched/pause", null, null).json().path("state").asString())
