@@ -195,6 +195,9 @@ public final class SessionEngine implements AutoCloseable {
 	public void openPublishing() {
 		// Their timeouts run on it.
 		this.assembly.loop.open();
+		if (storeRefusal() != null) {
+			holdDurableWrites();
+		}
 		if (this.assembly.outbox != null) {
 			this.assembly.outbox.start();
 		}
@@ -248,7 +251,6 @@ public final class SessionEngine implements AutoCloseable {
 	/** Starts without stores, routes or a connection. */
 	void standBy(CompletableFuture<Void> takenOver) {
 		this.standingBy = true;
-		holdDurableWrites();
 		openPublishing();
 		session().begin(takenOver);
 	}

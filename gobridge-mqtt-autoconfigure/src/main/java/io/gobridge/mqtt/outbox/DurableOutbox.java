@@ -243,6 +243,7 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 	 */
 	public void start() {
 		this.stopped = false;
+		this.callers.resumeTimeouts();
 		this.messages.start();
 		this.loop.execute(() -> {
 			this.sender.start();

@@ -80,6 +80,7 @@ final class HeldWrites {
 				write.passed().run();
 			}
 			this.writes.clear();
+			this.sweep.cancel();
 			this.holding = false;
 		});
 	}

@@ -205,6 +205,11 @@ final class WaitingCallers {
 			.toList());
 	}
 
+	/** Called at a start: a sweep that was scheduled on the closed loop never runs. */
+	void resumeTimeouts() {
+		take((caller) -> false);
+	}
+
 	private void expire() {
 		long now = this.clock.nanoTime();
 		List<Caller> late = take((caller) -> caller.timed && caller.deadline - now <= 0);

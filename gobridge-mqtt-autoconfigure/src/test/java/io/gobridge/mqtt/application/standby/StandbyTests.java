@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 
 import io.gobridge.mqtt.actuate.MqttDeadLettersEndpoint;
 import io.gobridge.mqtt.actuate.MqttEndpoint;
+import io.gobridge.mqtt.actuate.MqttMeters;
 import io.gobridge.mqtt.actuate.ReconcileJournal;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
@@ -32,6 +33,8 @@ import io.gobridge.mqtt.retire.Retirements;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.StoreException;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -46,6 +49,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.Show;
+import org.springframework.boot.availability.ApplicationAvailabilityBean;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -251,6 +257,33 @@ class StandbyTests {
 	}
 
 	@Test
+	void durablePublishTimesOutAfterARestartOfTheStandby() {
+		hold(this.store);
+		Instance standby = start("publish.outbox.store=embedded").reach(SessionState.STANDBY);
+		MqttTemplate template = standby.engine().template();
+		PublishOptions brief = PublishOptions.builder().timeout(Duration.ofMillis(500)).build();
+		CompletableFuture<?> before = template.publishDurably(this.id, "1", brief).stored();
+		standby.context.stop();
+		standby.context.start();
+		CompletableFuture<?> after = template.publishDurably(this.id, "2", brief).stored();
+		await().atMost(Duration.ofSeconds(30))
+			.until(() -> before.isCompletedExceptionally() && after.isCompletedExceptionally());
+	}
+
+	@Test
+	void metersShowTheStandbyAndThenTheInbox() {
+		DirectoryHolder holder = hold(this.store);
+		Instance standby = start("publish.outbox.store=embedded").route(this.id, true).reach(SessionState.STANDBY);
+		MeterRegistry meters = new SimpleMeterRegistry();
+		new MqttMeters(standby.bean(SessionEngines.class).parts(), SessionClock.SYSTEM).bindTo(meters);
+		assertThat(meters.get("gobridge.mqtt.session.state").tag("state", "standby").gauge().value()).isOne();
+		assertThat(meters.get("gobridge.mqtt.session.degradations").gauges()).allMatch((gauge) -> gauge.value() == 0);
+		assertThat(meters.get("gobridge.mqtt.inbox.backlog").gauge().value()).isZero();
+		holder.kill();
+		await().until(() -> meters.get("gobridge.mqtt.inbox.capacity").gauge().value() > 0);
+	}
+
+	@Test
 	void standbyThatIsClosedFailsItsPublishesAndNeverTakesOver() {
 		DirectoryHolder holder = hold(this.store);
 		Instance standby = start("publish.outbox.store=embedded").route(this.id, true).reach(SessionState.STANDBY);
@@ -303,6 +336,10 @@ class StandbyTests {
 		Instance standby = start("sessions.b.url=" + broker.url(), "sessions.b.client-id=" + this.id + "-b")
 			.route(this.id, true)
 			.reach(SessionState.STANDBY);
+		ApplicationAvailabilityBean availability = new ApplicationAvailabilityBean();
+		standby.context.addApplicationListener(availability);
+		AvailabilityChangeEvent.publish(standby.context, ReadinessState.ACCEPTING_TRAFFIC);
+		assertThat(availability.getReadinessState()).isEqualTo(ReadinessState.ACCEPTING_TRAFFIC);
 		Path obstacle = Files.createFile(Files.createDirectory(this.store.resolve("inbox")).resolve("b"));
 		holder.kill();
 		standby.reach(SessionState.FAILED);
@@ -310,6 +347,7 @@ class StandbyTests {
 		assertThat(DirectoryHolder.canLock(this.store)).isTrue();
 		assertThat(DirectoryHolder.canLock(this.store.resolve("inbox/default"))).isTrue();
 		assertThat(broker.log()).doesNotContain(this.id);
+		await().until(() -> availability.getReadinessState() == ReadinessState.REFUSING_TRAFFIC);
 		Files.delete(obstacle);
 		standby.context.stop();
 		standby.context.start();
