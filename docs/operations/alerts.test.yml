@@ -131,6 +131,8 @@ tests:
         values: 0x25 7x15
       - series: gobridge_mqtt_session_degradations{instance="inbox-damaged", reason="inbox-damaged"}
         values: 0x29 1x10
+      - series: gobridge_mqtt_session_degradations{instance="spare", reason="takeover-failed"}
+        values: 0x29 1x10
       - series: gobridge_mqtt_session_degradations{instance="stranded", reason="inbox-stranded"}
         values: 1x40
       - series: gobridge_mqtt_inbox_expired_messages_total{instance="expiring", route="readings"}
@@ -168,6 +170,7 @@ tests:
           - { labels: '{instance="blocked", alertname="MqttInboxBlocked"}', value: 1 }
           - { labels: '{instance="dropping", alertname="MqttInboxDropping"}', value: 1 }
           - { labels: '{instance="inbox-damaged", alertname="MqttInboxDamaged"}', value: 1 }
+          - { labels: '{instance="spare", alertname="MqttTakeoverFailed"}', value: 1 }
           - { labels: '{instance="stranded", alertname="MqttInboxStranded"}', value: 1 }
           - { labels: '{instance="expiring", alertname="MqttInboxExpired"}', value: 1 }
           - { labels: '{instance="dead-letters", alertname="MqttDeadLettersGrowing"}', value: 1 }

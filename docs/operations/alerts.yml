@@ -274,6 +274,14 @@ groups:
           summary: "{{ $labels.instance }}, which has MQTT sessions, does not answer"
           runbook_url: docs/operations/runbooks.md#store-damaged
 
+      - alert: MqttTakeoverFailed
+        expr: gobridge_mqtt_session_degradations{reason="takeover-failed"} > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "Session {{ $labels.session }} of {{ $labels.instance }} could not take over its store directory"
+          runbook_url: docs/operations/runbooks.md#takeover-failed
+
       - alert: MqttMigrationRequired
         expr: gobridge_mqtt_session_state{state="migration-required"} == 1
         labels:

@@ -59,6 +59,9 @@ public enum Runbook {
 	/** A file of the embedded store cannot be read. */
 	STORE_DAMAGED,
 
+	/** A standby could not take over its store directory. */
+	TAKEOVER_FAILED,
+
 	/** Somebody has to decide before the session connects again. */
 	MIGRATION_REQUIRED,
 

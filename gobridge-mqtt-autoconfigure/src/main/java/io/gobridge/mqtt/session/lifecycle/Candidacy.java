@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.runtime.Tenure;
@@ -104,7 +105,8 @@ final class Candidacy implements Election.Candidate {
 		String problem = (failure.getMessage() != null) ? failure.getMessage() : failure.toString();
 		this.status.failed(problem);
 		this.handle.degradations()
-			.begin(Degradation.Reason.TAKEOVER_FAILED, "", "the store directory was not taken over", problem);
+			.begin(Degradation.Reason.TAKEOVER_FAILED, "", "the store directory was not taken over",
+					problem + " " + Runbook.TAKEOVER_FAILED);
 	}
 
 	private void stayDisconnected() {
