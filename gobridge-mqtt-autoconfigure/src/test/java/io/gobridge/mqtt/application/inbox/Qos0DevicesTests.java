@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -152,10 +153,22 @@ class Qos0DevicesTests {
 			application(tap.url()).run((context) -> {
 				SessionAwait.awaitActive(context.getBean(MqttSession.class));
 				publishFasterThanHandled(context, count, (number) -> (number % 25 == 0) ? 1 : 0);
-				await().untilAsserted(() -> assertThat(arrivals(tap).size()).as("sent by the broker").isEqualTo(count));
+				// Seldom, since each look holds up the tap, and a broker drops for a slow
+				// socket.
+				await().pollDelay(Duration.ofSeconds(FULL ? 10 : 0))
+					.pollInterval(Duration.ofMillis(FULL ? 2000 : 50))
+					.untilAsserted(() -> assertThat(missing(arrivals(tap), count).stream()).as("not sent by the broker")
+						.isEmpty());
 				assertRows(context, arrivals(tap));
 			});
 		}
+	}
+
+	private static BitSet missing(List<Integer> numbers, int count) {
+		BitSet missing = new BitSet();
+		missing.set(0, count);
+		numbers.forEach(missing::clear);
+		return missing;
 	}
 
 	private static List<Integer> arrivals(TcpTap tap) {
