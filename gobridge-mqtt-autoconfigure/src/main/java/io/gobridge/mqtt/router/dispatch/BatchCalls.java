@@ -73,7 +73,7 @@ final class BatchCalls {
 		for (RoutedDelivery delivery : intercepted ? BatchGrouper.arrange(begun) : begun) {
 			left.add(new Element(delivery, this.dispatch.recorder().isSuspect(delivery)));
 		}
-		if (!intercepted) {
+		if (!intercepted && !left.isEmpty()) {
 			readAhead(left);
 		}
 		handle(batch, left, left.size());
@@ -135,7 +135,12 @@ final class BatchCalls {
 		List<RoutedDelivery> deliveries = elements.stream().map(Element::delivery).toList();
 		CallRecorder recorder = this.dispatch.recorder();
 		recorder.called(deliveries);
-		Throwable unreadable = read(elements);
+		Throwable unreadable;
+		// A converter may wait for a dependency too.
+		FailureHandling.CallScope call = this.dispatch.failures().beginCall(left.element().delivery);
+		try (call) {
+			unreadable = read(elements);
+		}
 		recorder.returned(deliveries);
 		if (unreadable != null) {
 			recorder.flush();

@@ -105,8 +105,7 @@ public final class KeyIsolation {
 			boolean infers = mayBeOutage && mayInfer;
 			this.evidence.failed(key, history, recognized || infers);
 			if (recognized && history.outageFailures == 0) {
-				long began = this.callsBegun.getOpaque(lane(delivery));
-				this.branches.failed(key, Duration.ofNanos(this.clock.nanoTime() - began));
+				this.branches.failed(key, Duration.ofNanos(callLength(delivery)));
 			}
 			return recognized || (infers && waitsForInferredOutage(key, history));
 		});
@@ -180,8 +179,10 @@ public final class KeyIsolation {
 		boolean inferred = history.inferred;
 		// Its next attempt is a probe. Once it is held, that may begin at any time.
 		history.uncounted++;
-		KeyWait wait = hold(delivery, inferred ? Cause.INFERRED_OUTAGE : Cause.OUTAGE, history, failure,
-				(added) -> added.postponed = outage.postponement(failure));
+		KeyWait wait = hold(delivery, inferred ? Cause.INFERRED_OUTAGE : Cause.OUTAGE, history, failure, (added) -> {
+			added.postponed = outage.postponement(failure);
+			added.callLength = callLength(delivery);
+		});
 		if (wait == null) {
 			history.uncounted--;
 		}
@@ -274,6 +275,11 @@ public final class KeyIsolation {
 		}
 		boolean probe = this.held.callBegins(key(delivery));
 		return probe || historyOf(delivery).outageFailures > 0 || this.lock.get(this.evidence::isFailing);
+	}
+
+	/** For a future, only the time since the lane's last call. */
+	private long callLength(RoutedDelivery delivery) {
+		return this.clock.nanoTime() - this.callsBegun.getOpaque(lane(delivery));
 	}
 
 	private int lane(RoutedDelivery delivery) {

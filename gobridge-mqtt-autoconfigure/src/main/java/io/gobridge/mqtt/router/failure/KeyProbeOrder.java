@@ -23,7 +23,7 @@ final class KeyProbeOrder {
 	/** How many more keys are tried for each whose recognized outage has ended. */
 	static final int SPREAD = 4;
 
-	/** After this, a success is no sign of service, and a probe is passed over. */
+	/** After this, a success is no sign of service, and no probe delays the next. */
 	private static final Duration MEMORY = Duration.ofMinutes(1);
 
 	/** While others are served, the pause after a probe is so many times its length. */
@@ -69,6 +69,11 @@ final class KeyProbeOrder {
 	}
 
 	void add(KeyWait wait) {
+		if (this.probe == null && wait.callLength > this.probeLength) {
+			// A first attempt takes the lane for as long as a probe.
+			this.probeLength = wait.callLength;
+			this.probeEnded = wait.begun;
+		}
 		this.waiting.add(wait);
 		if (wait.endsWithAnySuccess()) {
 			this.unrecognized.add(wait);
@@ -164,7 +169,7 @@ final class KeyProbeOrder {
 			return SPACING.toNanos();
 		}
 		long pause = Math.min(PAUSE_FACTOR * this.probeLength, Outages.LONGEST_DELAY.toNanos());
-		return Math.max(SPACING.toNanos(), Math.max(pause, this.probeLength));
+		return Math.max(SPACING.toNanos(), Math.max(pause, Math.min(this.probeLength, MEMORY.toNanos())));
 	}
 
 	private boolean isDue(KeyWait wait, long now, boolean serving) {

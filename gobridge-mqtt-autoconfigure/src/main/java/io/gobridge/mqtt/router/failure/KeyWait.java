@@ -36,6 +36,9 @@ final class KeyWait {
 	/** When this wait began, in the nanoseconds of the session's clock. */
 	long begun;
 
+	/** How long the call took that met an outage, in nanoseconds. */
+	long callLength;
+
 	boolean resumed;
 
 	KeyWait(KeyHold hold, Cause cause, FailureHistory message, @Nullable Throwable failure) {

@@ -52,6 +52,23 @@ class KeyProbeOrderTests {
 	}
 
 	@Test
+	void thePauseAfterAVerySlowProbeEndsAfterAMinute() {
+		add(1, Cause.OUTAGE);
+		assertThat(probe(Duration.ofMinutes(62), Duration.ofHours(1), true)).hasSize(2);
+	}
+
+	@Test
+	void aSlowFirstAttemptIsFollowedByThePauseOfAProbe() {
+		KeyWait wait = new KeyWait(new Hold("a", 1, false), Cause.UNTRIED, new FailureHistory(), null);
+		wait.inSlowBranch = true;
+		wait.begun = this.clock.nanoTime();
+		wait.callLength = Duration.ofSeconds(30).toNanos();
+		this.order.add(wait);
+		assertThat(probe(Duration.ofSeconds(30), Duration.ZERO, true)).isEmpty();
+		assertThat(probe(ProbeScheduler.TICK, Duration.ZERO, true)).containsExactly("a");
+	}
+
+	@Test
 	void aKeyThatHasJustFailedDoesNotQueueBehindALargeOutage() {
 		add(1000, Cause.OUTAGE);
 		probe(Duration.ofSeconds(1), Duration.ZERO, true);
