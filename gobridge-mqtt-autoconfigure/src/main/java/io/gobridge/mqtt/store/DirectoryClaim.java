@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -82,7 +83,7 @@ public final class DirectoryClaim {
 			throw this.failures.io("opened", ex);
 		}
 		catch (UncheckedIOException ex) {
-			throw this.failures.io("opened", ex.getCause());
+			throw this.failures.io("opened", Objects.requireNonNull(ex.getCause()));
 		}
 	}
 
