@@ -48,6 +48,9 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 	/** How long the last words, and the peer's answer to them, may take. */
 	private static final Duration LAST_WORDS = Duration.ofSeconds(1);
 
+	/** How much longer the peer may take to close, if the bound of the close allows. */
+	private static final Duration SLOW_PEER = Duration.ofSeconds(4);
+
 	/**
 	 * How long the reader may look for a reason, most of all a DISCONNECT, after the
 	 * writer found the socket broken.
@@ -239,10 +242,12 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 	 */
 	private void checkThreads(Thread writer) {
 		boolean readerDied = paho().hasReaderDied();
+		// After the DISCONNECT the writer is done, and the close has a bound of its own.
+		boolean writerDied = !writer.isAlive() && !this.end.isDecided();
 		if (this.end.isReported()) {
 			cancel(this.threadCheck);
 		}
-		else if ((readerDied || !writer.isAlive()) && ++this.checksWithoutThread > 2) {
+		else if ((readerDied || writerDied) && ++this.checksWithoutThread > 2) {
 			lost(new IOException("A thread of the connection ended unexpectedly"));
 			if (readerDied) {
 				this.end.finish();
@@ -439,6 +444,12 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 	@Override
 	public void writable() {
 		this.end.tellWritable();
+	}
+
+	@Override
+	public void finished() {
+		// Closing it now could reset it, and take the last packets from the broker.
+		this.timer.after(SLOW_PEER, this.end::cut);
 	}
 
 	@Override

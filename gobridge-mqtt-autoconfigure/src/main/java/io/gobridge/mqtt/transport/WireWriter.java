@@ -41,9 +41,8 @@ record WireWriter(PacketQueue queue, Transport transport, Events events, Duratio
 					// One that sees the end of the stream first may take it for a
 					// failure, and ignore the last packets.
 					if (!this.queue.awaitClosed(this.patience)) {
-						// The socket stays open for the bound of the close: a reset
-						// could take the last packets from a slow broker.
 						this.transport.outputEnd().close();
+						this.events.finished();
 					}
 					return;
 				}
@@ -81,6 +80,9 @@ record WireWriter(PacketQueue queue, Transport transport, Events events, Duratio
 
 		/** There is room again. */
 		void writable();
+
+		/** The last packet was written. */
+		void finished();
 
 		/**
 		 * The socket no longer takes anything.

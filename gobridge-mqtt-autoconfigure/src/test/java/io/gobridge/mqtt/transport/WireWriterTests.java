@@ -65,6 +65,10 @@ class WireWriterTests {
 		}
 
 		@Override
+		public void finished() {
+		}
+
+		@Override
 		public void failed(Throwable cause) {
 			throw new AssertionError(cause);
 		}
