@@ -181,6 +181,18 @@ class KeepReceivingTests {
 		}
 	}
 
+	/** A successor that connected sooner would get these messages again. */
+	@Test
+	void givesASlowBrokerFiveSecondsToReadTheAcknowledgements() {
+		try (TcpTap tap = TcpTap.to(this.broker.port())) {
+			AnnotationConfigApplicationContext old = start("gobridge.mqtt.url=" + tap.url());
+			tap.hold(TcpTap.Direction.TO_BROKER);
+			long begun = System.nanoTime();
+			old.close();
+			assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThanOrEqualTo(Duration.ofSeconds(5));
+		}
+	}
+
 	@Test
 	void recordsAHandlerThatFinishesWhenItIsInterrupted(CapturedOutput log) {
 		AnnotationConfigApplicationContext old = start("gobridge.mqtt.shutdown.drain-timeout=50ms");
