@@ -22,7 +22,7 @@ class ContributorPagesTests {
 
 	@Test
 	void switchesAreListed() throws IOException {
-		String page = Snippet.read(Snippet.ROOT.resolve("CONTRIBUTING.md"));
+		String page = Snippet.read(Snippet.ROOT.resolve("docs/appendix/switches.md"));
 		assertThat(mentioned(SWITCH)).hasSizeGreaterThan(15)
 			.allSatisfy((name) -> assertThat(page).contains("-D" + name + "="));
 	}

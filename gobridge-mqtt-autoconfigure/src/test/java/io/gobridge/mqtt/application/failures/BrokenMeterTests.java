@@ -153,7 +153,7 @@ class BrokenMeterTests {
 			PrintStream results = System.out;
 			System.setOut(System.err);
 			Awaitility.setDefaultTimeout(Duration.ofMinutes(2));
-			int port = Integer.getInteger("port");
+			int port = Integer.parseInt(System.getProperty("port"));
 			application("tcp://127.0.0.1:" + port, System.getProperty("store")).withBean(Flood.class).run((context) -> {
 				SessionAwait.awaitActive(context.getBean(MqttSession.class));
 				context.getBean(Flood.class).send(port);
