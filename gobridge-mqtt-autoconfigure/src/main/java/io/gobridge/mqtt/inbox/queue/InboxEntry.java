@@ -3,13 +3,14 @@ package io.gobridge.mqtt.inbox.queue;
 import java.util.Objects;
 
 import io.gobridge.mqtt.inbox.log.InboxRecord;
+import io.gobridge.mqtt.inbox.log.RecordOwner;
 import io.gobridge.mqtt.message.MqttDelivery;
 import org.jspecify.annotations.Nullable;
 
 /** A message that the inbox has handed to one reader. */
 public final class InboxEntry {
 
-	final QueueProgress owner;
+	final RecordOwner owner;
 
 	final long sequence;
 
@@ -29,11 +30,14 @@ public final class InboxEntry {
 	/** Where its value is in its segment. Only for the thread of the inbox. */
 	long at;
 
+	private final QueueKey key;
+
 	/** Dropped when settled, since the inbox looks at settlements only now and then. */
 	private @Nullable MqttDelivery delivery;
 
-	InboxEntry(QueueProgress owner, InboxRecord<?> record, MqttDelivery delivery, boolean recalled) {
+	InboxEntry(RecordOwner owner, QueueKey key, InboxRecord<?> record, MqttDelivery delivery, boolean recalled) {
 		this.owner = owner;
+		this.key = key;
 		this.recalled = recalled;
 		this.at = record.at();
 		this.checksum = record.checksum();
@@ -50,7 +54,7 @@ public final class InboxEntry {
 	}
 
 	public QueueKey key() {
-		return this.owner.key;
+		return this.key;
 	}
 
 	/** Its place in the order of arrival. */

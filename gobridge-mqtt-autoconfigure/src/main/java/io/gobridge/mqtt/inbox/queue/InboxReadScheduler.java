@@ -43,7 +43,7 @@ public final class InboxReadScheduler {
 	}
 
 	public void add(InboxReader reader) {
-		reader.recall = this.recall;
+		reader.parking = this.recall;
 		this.open.computeIfAbsent(reader.key.recipient(), (absent) -> new ArrayList<>(1)).add(reader);
 	}
 

@@ -39,7 +39,7 @@ public final class InboxReader {
 	boolean detached;
 
 	/** Set before it gets its first entry. */
-	volatile @Nullable RecordRecall recall;
+	volatile @Nullable Parking parking;
 
 	/** Whether it waits for older records that may yet become its own. */
 	volatile boolean held = true;
@@ -100,13 +100,13 @@ public final class InboxReader {
 	/** Lets go of an entry that stays unfinished until it is recalled and settled. */
 	public void park(InboxEntry entry) {
 		release(entry);
-		Objects.requireNonNull(this.recall).park(entry);
+		Objects.requireNonNull(this.parking).park(this, entry);
 		this.inbox.refill().run();
 	}
 
 	/** Asks for a parked entry, which {@link #pollRecalled()} then returns. */
 	public void recall(long sequence) {
-		Objects.requireNonNull(this.recall).recall(this, sequence);
+		Objects.requireNonNull(this.parking).recall(this, sequence);
 		this.inbox.refill().run();
 	}
 
@@ -229,6 +229,15 @@ public final class InboxReader {
 		}
 		this.detached = true;
 		this.queues.forEach(QueueProgress::detach);
+	}
+
+	/** Takes requests from any thread to that of the inbox, in their order. */
+	interface Parking {
+
+		void park(InboxReader reader, InboxEntry entry);
+
+		void recall(InboxReader reader, long sequence);
+
 	}
 
 	/**

@@ -95,7 +95,7 @@ class QueueProgress extends RecordOwner {
 	}
 
 	InboxEntry handOut(InboxRecord<?> record, MqttDelivery message) {
-		InboxEntry entry = new InboxEntry(this, record, message, false);
+		InboxEntry entry = new InboxEntry(this, this.key, record, message, false);
 		readUpTo(entry.sequence);
 		this.handedOut.put(entry.sequence, entry);
 		return entry;
@@ -108,7 +108,7 @@ class QueueProgress extends RecordOwner {
 		this.next = Math.max(this.next, sequence + 1);
 	}
 
-	/** Keeps only the place of an entry, unless it is parked, lost or taken back. */
+	/** Keeps only the place of an entry, if that is one that it has handed out. */
 	void park(InboxEntry entry) {
 		if (this.handedOut.remove(entry.sequence, entry)) {
 			park(entry.sequence, entry.receivedAt, entry.at, entry.size - InboxRecord.LIST_BYTES, entry.checksum);

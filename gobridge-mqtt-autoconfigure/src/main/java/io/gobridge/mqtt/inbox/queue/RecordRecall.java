@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * when it is recalled. Any thread may make a request; the rest is for the thread of the
  * inbox.
  */
-final class RecordRecall {
+final class RecordRecall implements InboxReader.Parking {
 
 	/** The bytes that all readers together get before other work has its turn. */
 	private static final int BUDGET = 1 << 20;
@@ -58,11 +58,13 @@ final class RecordRecall {
 		this.firstSequence = log.nextSequence();
 	}
 
-	void park(InboxEntry entry) {
-		this.requests.add(() -> entry.owner.park(entry));
+	@Override
+	public void park(InboxReader reader, InboxEntry entry) {
+		this.requests.add(() -> reader.queues.forEach((queue) -> queue.park(entry)));
 	}
 
-	void recall(InboxReader reader, long sequence) {
+	@Override
+	public void recall(InboxReader reader, long sequence) {
 		this.requests.add(() -> this.wanted.computeIfAbsent(reader, (absent) -> new ArrayDeque<>()).add(sequence));
 	}
 
@@ -130,7 +132,7 @@ final class RecordRecall {
 			this.budget -= RECORD_COST + record.length();
 			byte[] value = (record.at() != QueueProgress.MOVED) ? segment.value(record) : null;
 			if (value != null) {
-				return new InboxEntry(queue, record,
+				return new InboxEntry(queue, queue.key, record,
 						MessageCodec.decode(value, this.session, record.receivedAt(), sequence < this.firstSequence),
 						true);
 			}
