@@ -30,7 +30,7 @@ final class InboxMapper {
 			return new RouterSettings.Inbox(false, maxSize, false);
 		}
 		if (mode == SessionMode.EXCLUSIVE) {
-			throw exclusive(properties.getInbox().getEnabled() == null);
+			throw exclusive(!properties.getInbox().isEnabled());
 		}
 		return bypassed ? new RouterSettings.Inbox(false, maxSize, true) : new RouterSettings.Inbox(true, maxSize,
 				false, keys.minQos(), keys.isolateFailures(), keys.keepReceiving());

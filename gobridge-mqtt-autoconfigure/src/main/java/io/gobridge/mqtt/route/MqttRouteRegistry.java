@@ -47,10 +47,11 @@ public interface MqttRouteRegistry {
 	CompletableFuture<Void> unregister(String id);
 
 	/**
-	 * Stops handing deliveries to a route. Its filters stay subscribed: what arrives at
-	 * QoS 1 and QoS 2 is kept, unacknowledged, up to the Receive Maximum of the session;
-	 * at QoS 0, as long as a bounded buffer has room. Deliveries that are being handled
-	 * are finished. Does nothing if the route is already paused.
+	 * Stops handing deliveries to a route. Its filters stay subscribed: what goes through
+	 * an inbox waits there. Other messages at QoS 1 and QoS 2 are kept, unacknowledged,
+	 * up to the Receive Maximum of the session; at QoS 0, as long as a bounded buffer has
+	 * room. Deliveries that are being handled are finished. Does nothing if the route is
+	 * already paused.
 	 * @param id the id of the route
 	 * @return completes when the route takes no more deliveries
 	 * @throws UnknownRouteException if there is no such route

@@ -13,7 +13,9 @@ public final class InboxProperties {
 	 * Whether to write QoS 1 and QoS 2 messages to disk, under store.path, and
 	 * acknowledge them before they are handled. Needs a disk that outlives the process.
 	 */
-	private @Nullable Boolean enabled;
+	private boolean enabled;
+
+	private boolean enabledIsSet;
 
 	/**
 	 * Lowest QoS of the messages that go through the inbox, 0 or 1. With 0, messages that
@@ -27,12 +29,18 @@ public final class InboxProperties {
 	 */
 	private DataSize maxSize = DataSize.ofGigabytes(1);
 
-	public @Nullable Boolean getEnabled() {
+	public boolean isEnabled() {
 		return this.enabled;
 	}
 
-	public void setEnabled(@Nullable Boolean enabled) {
+	public void setEnabled(boolean enabled) {
 		this.enabled = enabled;
+		this.enabledIsSet = true;
+	}
+
+	/** The value of {@code enabled} if it was set, otherwise that of the preset. */
+	boolean enabledOr(boolean preset) {
+		return this.enabledIsSet ? this.enabled : preset;
 	}
 
 	public @Nullable Integer getMinQos() {
