@@ -275,6 +275,10 @@ final class BatchCalls {
 			}
 		}
 		part.subList(0, handled).forEach((element) -> element.delivery.succeeded());
+		if (handled > 0) {
+			// The failed message may wait for its retry before any further call.
+			flushProgress();
+		}
 		int next = handled;
 		if (known) {
 			this.dispatch.failures().failed(part.get(next++).delivery, cause);

@@ -16,6 +16,8 @@ import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.UserProperties;
+import io.gobridge.mqtt.route.MqttBatchException;
+import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.router.AckOrder;
@@ -67,6 +69,20 @@ class InboxCrashTests {
 			assertThat(start(route).handled).isEmpty();
 		}
 		assertThat(output).doesNotContain("in a handler");
+	}
+
+	@Test
+	void crashAfterAFailureInABatchDoesNotRepeatTheMessagesBeforeIt() {
+		start((process) -> process.batch().batchHandler(String.class, (texts, deliveries) -> {
+			if (texts.contains("3")) {
+				throw new MqttBatchException(2, new IllegalStateException("bad"));
+			}
+		}).failureHandler((failure) -> {
+			// A wait for a retry would begin here.
+			process.crash();
+			return MqttFailureDecision.DROP;
+		})).receive("1", "2", "3", "4");
+		assertThat(start(Process::single).handled).containsExactly("3", "4");
 	}
 
 	@Test
