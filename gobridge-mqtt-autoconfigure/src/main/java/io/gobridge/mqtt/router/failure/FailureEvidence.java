@@ -116,7 +116,9 @@ final class FailureEvidence {
 	 * may be luck in an outage that continues.
 	 */
 	private boolean isNews(FailureHistory message) {
-		return message.outageFailures == 0 && this.successes - message.successesBefore < OUTAGE_KEYS;
+		// A success has released those of an inferred outage, so they count again.
+		boolean probesRecognized = message.outageFailures > 0 && !message.inferred;
+		return !probesRecognized && this.successes - message.successesBefore < OUTAGE_KEYS;
 	}
 
 	/** Whether a key has failed, perhaps in an outage, and none has succeeded since. */

@@ -108,8 +108,10 @@ class IsolatedOutageTests extends IsolatingRouterFixture {
 		this.fault = (reading) -> (reading.device() < 10) ? own() : null;
 		send(IntStream.range(0, 10));
 		assertThat(isDegraded()).isTrue();
+		int failedBefore = this.failedCalls;
 		send(10);
-		assertThat(isDegraded()).isFalse();
+		// It has released the keys from the fifth on, which have failed in a row again.
+		assertThat(this.failedCalls).isGreaterThanOrEqualTo(failedBefore + 6);
 		pass(Duration.ofMinutes(1));
 		assertThat(isDegraded()).isTrue();
 		this.fault = (reading) -> null;
