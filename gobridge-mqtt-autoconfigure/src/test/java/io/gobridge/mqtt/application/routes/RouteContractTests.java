@@ -655,19 +655,17 @@ class RouteContractTests {
 	@Test
 	void orderlyRestartInABacklogRepeatsNothing() {
 		CompletableFuture<Void> begun = new CompletableFuture<>();
-		AtomicBoolean slow = new AtomicBoolean(true);
 		register(route().autoStartup(false).handler((delivery) -> {
 			this.handled.add(text(delivery));
 			begun.complete(null);
-			// So that the stop finds a backlog.
-			LockSupport.parkNanos(slow.get() ? 2_000_000 : 0);
+			// So that the stop finds a backlog, which must not outlast the drain timeout.
+			LockSupport.parkNanos((this.handled.size() < 50) ? 2_000_000 : 0);
 		}));
 		publish(BACKLOG);
 		awaitStored(BACKLOG);
 		application.routes().resume(this.id).join();
 		begun.join();
 		application.restart();
-		slow.set(false);
 		await().until(() -> this.handled.contains(Integer.toString(BACKLOG - 1)));
 		assertThat(this.handled).isEqualTo(numbers(0, BACKLOG));
 	}
