@@ -129,7 +129,8 @@ final class InboxRun implements HandlerCalls.Host {
 		this.largestPayload = bulky ? 60_000 : Deployment.pick(List.of(400, 4000, 12_000, 20_000), this.random);
 		this.faults.percent = Deployment.pick(List.of(0, 5, 30), this.random);
 		this.setup = preset ? InboxSetup.withPreset(this.random, this.largestPayload <= 400) : InboxSetup.PLAIN;
-		this.isolation = new IsolationRules(violations, this::count, this.clock, this.setup.maxRetries());
+		this.isolation = new IsolationRules(violations, this::count, this.clock, this.setup.maxRetries(),
+				() -> this.volume.faults.failedReads() > 0);
 		this.calls = new HandlerCalls(this, violations, this.rules, preset ? this.isolation : null, this.faults);
 		violations.trace(this.setup);
 	}

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.model.HandlerFaults.Failure;
@@ -31,6 +32,9 @@ final class IsolationRules {
 
 	private final int maxRetries;
 
+	/** Whether a held message may have been lost with its file. */
+	private final BooleanSupplier damaged;
+
 	/** What the current process has seen. */
 	private final Map<DeployedHandler, RouteState> routes = new HashMap<>();
 
@@ -42,7 +46,9 @@ final class IsolationRules {
 
 	private final Map<List<Object>, Integer> newestSuccess = new HashMap<>();
 
-	IsolationRules(Violations violations, Consumer<InboxEvent> events, SteppedClock clock, int maxRetries) {
+	IsolationRules(Violations violations, Consumer<InboxEvent> events, SteppedClock clock, int maxRetries,
+			BooleanSupplier damaged) {
+		this.damaged = damaged;
 		this.violations = violations;
 		this.events = events;
 		this.clock = clock;
@@ -144,8 +150,9 @@ final class IsolationRules {
 		for (InboxMessage earlier : List.copyOf(key.failures.keySet())) {
 			if (earlier.number < message.number && earlier.keepsItsPlace()) {
 				Work work = new Work(handler, earlier);
-				this.violations.unless(earlier.expires() || this.exhausted.contains(work), "Order: ", message, " for ",
-						handler, " passes the waiting ", earlier);
+				this.violations.unless(
+						earlier.expires() || this.damaged.getAsBoolean() || this.exhausted.contains(work), "Order: ",
+						message, " for ", handler, " passes the waiting ", earlier);
 				key.failures.remove(earlier);
 				key.passed.add(earlier);
 				this.passed.add(work);
