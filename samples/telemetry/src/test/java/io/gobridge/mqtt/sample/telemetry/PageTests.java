@@ -171,7 +171,7 @@ class PageTests {
 		await().atMost(PATIENCE)
 			.until(() -> deadLetters.list(DeadLetterFilter.ALL, null, 1000)
 				.stream()
-				.filter((letter) -> letter.metadata().topic().equals("sensors/quarry/temperature"))
+				.filter((letter) -> letter.topic().equals("sensors/quarry/temperature"))
 				.count() > 1);
 		long sent = number("#sent");
 		await().atMost(PATIENCE).until(() -> number("#stored") > sent);
