@@ -8,7 +8,6 @@ import java.util.stream.IntStream;
 import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.route.MqttRetry;
 import io.gobridge.mqtt.route.OnOutage;
-import io.gobridge.mqtt.router.support.HeldKey;
 import io.gobridge.mqtt.router.support.HeldKey.Cause;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
