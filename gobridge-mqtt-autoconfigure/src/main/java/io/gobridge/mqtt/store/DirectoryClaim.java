@@ -48,6 +48,7 @@ public final class DirectoryClaim {
 		this.failures = new StoreFailures(store.directory(), keys);
 	}
 
+	/** Whether this context has the directory. */
 	public boolean isHeld() {
 		return this.store.isClaimed();
 	}

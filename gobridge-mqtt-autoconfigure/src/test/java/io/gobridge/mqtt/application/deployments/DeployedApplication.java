@@ -6,6 +6,7 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
 
 import javax.sql.DataSource;
 
@@ -80,7 +81,7 @@ class DeployedApplication {
 		void store(String number) throws InterruptedException {
 			this.turn.acquire();
 			try {
-				Thread.sleep(this.delay);
+				LockSupport.parkNanos(this.delay * 1_000_000);
 				this.jdbc.update("insert into stored (id, member, life) values (?, ?, ?)", Integer.valueOf(number),
 						this.member, this.life);
 			}

@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
@@ -348,7 +349,7 @@ class KeepReceivingTests {
 					throw ex;
 				}
 				// Work that outlasts a stop which does not wait for it.
-				Thread.sleep(200);
+				LockSupport.parkNanos(200_000_000);
 			}
 			this.handled.add(Integer.valueOf(number));
 		}

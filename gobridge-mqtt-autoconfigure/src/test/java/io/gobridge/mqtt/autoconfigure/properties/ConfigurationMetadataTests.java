@@ -141,6 +141,12 @@ class ConfigurationMetadataTests {
 		table.put("route.batch-rollback", "call-site");
 		table.put("route.deduplication-retention", "7d");
 		table.put("inbox.enabled", "false");
+		table.put("inbox.min-qos", "1");
+		table.put("preset", "none");
+		table.put("route.http-outages", "false");
+		table.put("route.isolate-failures", "false");
+		table.put("shutdown.keep-receiving", "false");
+		table.put("store.on-locked", "fail");
 		table.put("inbox.max-size", "1GB");
 		table.put("route.max-redeliveries", "3");
 		table.put("route.stuck-after", "1m");

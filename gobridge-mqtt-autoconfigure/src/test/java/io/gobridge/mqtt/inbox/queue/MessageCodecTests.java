@@ -45,6 +45,15 @@ class MessageCodecTests {
 	}
 
 	@Test
+	void qos0HasAFlagOfItsOwnInFormat2() {
+		byte[] stored = HexFormat.of().parseHex("20" + "0000000174" + "00000000" + "2a");
+		MqttDelivery message = MessageCodec.decode(stored, "test", 0, false);
+		assertThat(message.qos()).isZero();
+		assertThat(message.payload()).containsExactly(42);
+		assertThat(MessageCodec.encode(message, new int[0])).isEqualTo(stored);
+	}
+
+	@Test
 	void repeatedMessageIsADuplicate() {
 		MqttDelivery decoded = MessageCodec.decode(MessageCodec.encode(QueueFixture.message("t", 0), new int[0]),
 				"test", 0, true);
