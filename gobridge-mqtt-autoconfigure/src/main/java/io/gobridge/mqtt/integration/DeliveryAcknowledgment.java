@@ -5,6 +5,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.SettlementResult;
+import io.gobridge.mqtt.route.SourcedAcknowledgment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -126,6 +127,10 @@ final class DeliveryAcknowledgment implements AcknowledgmentCallback {
 	@Override
 	public String toString() {
 		return "acknowledgment of a delivery to '" + this.route + "'";
+	}
+
+	boolean isOwed() {
+		return this.acknowledgment instanceof SourcedAcknowledgment sourced && sourced.isOwed();
 	}
 
 }

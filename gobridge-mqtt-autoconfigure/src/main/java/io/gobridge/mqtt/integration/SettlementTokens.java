@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.integration;
 
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -25,9 +26,10 @@ final class SettlementTokens {
 	 */
 	private static final AtomicInteger LAST = new AtomicInteger(0xFFFF);
 
-	private volatile Map<Integer, DeliveryAcknowledgment> current = new ConcurrentHashMap<>();
+	private final Map<Integer, DeliveryAcknowledgment> open = new ConcurrentHashMap<>();
 
-	private volatile Map<Integer, DeliveryAcknowledgment> previous = new ConcurrentHashMap<>();
+	/** The tokens that were open when the last connection came up. */
+	private volatile Set<Integer> older = Set.of();
 
 	/** Returns a new number that settles nothing; never 0. */
 	int next() {
@@ -38,7 +40,7 @@ final class SettlementTokens {
 	int issue(DeliveryAcknowledgment acknowledgment) {
 		int token = next();
 		acknowledgment.onFailed(() -> take(token));
-		this.current.put(token, acknowledgment);
+		this.open.put(token, acknowledgment);
 		return token;
 	}
 
@@ -58,23 +60,23 @@ final class SettlementTokens {
 	}
 
 	@Nullable DeliveryAcknowledgment find(int token) {
-		DeliveryAcknowledgment acknowledgment = this.current.get(token);
-		return (acknowledgment != null) ? acknowledgment : this.previous.get(token);
+		return this.open.get(token);
 	}
 
 	@Nullable DeliveryAcknowledgment take(int token) {
-		DeliveryAcknowledgment acknowledgment = this.current.remove(token);
-		return (acknowledgment != null) ? acknowledgment : this.previous.remove(token);
+		return this.open.remove(token);
 	}
 
 	/**
 	 * A connection is up. Forgets the unacknowledged messages of the connection before
 	 * the last: they may never be acknowledged, and the broker has delivered them again.
-	 * Those of the last one are kept, as messages may arrive before this call.
+	 * Those of the last one are kept, as messages may arrive before this call, and so are
+	 * those that the inbox still waits for.
 	 */
 	void connected() {
-		this.previous = this.current;
-		this.current = new ConcurrentHashMap<>();
+		Set<Integer> older = this.older;
+		this.open.entrySet().removeIf((token) -> older.contains(token.getKey()) && !token.getValue().isOwed());
+		this.older = Set.copyOf(this.open.keySet());
 	}
 
 }

@@ -11,4 +11,11 @@ public interface SourcedAcknowledgment extends Acknowledgment {
 	 */
 	boolean isAtMostOnce();
 
+	/**
+	 * Whether its source still waits for it: the inbox, or the broker on the connection
+	 * that delivered the message.
+	 * @return whether settling has an effect
+	 */
+	boolean isOwed();
+
 }

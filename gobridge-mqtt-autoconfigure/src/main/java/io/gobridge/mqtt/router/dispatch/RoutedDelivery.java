@@ -310,6 +310,7 @@ public final class RoutedDelivery
 	 * Whether the broker still waits for the acknowledgement, so that it is worth trying
 	 * further to send one.
 	 */
+	@Override
 	public boolean isOwed() {
 		return this.settlement != null && this.settlement.isOwed();
 	}
