@@ -61,6 +61,7 @@ final class EndpointSurface {
 		endpoints.session();
 		endpoints.deadLetters();
 		endpoints.inbox();
+		endpoints.drain();
 		endpoints.purge();
 		endpoints.awaitField(HEALTH, "narrow", "/details/brokerQueueing");
 		return endpoints.surface;
@@ -138,6 +139,16 @@ final class EndpointSurface {
 		awaitValue(HEALTH, "inbox", "/details/inbox/routes/0/missing", "true");
 		call(DEAD_LETTER_BACKLOG, "removed", null);
 		awaitValue(LIST + "?code={code}", "ROUTE_MISSING", "/deadLetters/0/route", "removed");
+	}
+
+	private void drain() throws Exception {
+		String drain = "mqtt/{session}/drain";
+		String clientId = send(SESSION, "inbox", null).json().path("clientId").asString();
+		call("POST " + drain, "inbox", "{}");
+		call("POST " + drain, "exclusive", "{}");
+		call("POST " + drain, "inbox", "{\"confirm\": \"" + clientId + "\"}");
+		call("GET " + drain, "inbox", null);
+		call("POST mqtt/{session}/resume", "inbox", null);
 	}
 
 	private void purge() throws Exception {
