@@ -109,7 +109,7 @@ final class InboxProcess {
 			throw new IllegalStateException("No route converts payloads");
 		}, new FormerIds(deployment));
 		for (DeployedHandler handler : deployment.handlers) {
-			this.registry.declare(define(handler, calls, messages));
+			declare(handler, calls, messages);
 		}
 		RoutePlanner planner = new RoutePlanner(this.router, this.loop,
 				(plan) -> CompletableFuture.completedFuture(null), Runnable::run, List.of(), false);
@@ -171,6 +171,14 @@ final class InboxProcess {
 	/** How many QoS 0 messages were counted as dropped. */
 	long dropped() {
 		return Stream.of(RouterStatistics.Shed.values()).mapToLong(this.router.statistics()::shedCount).sum();
+	}
+
+	CompletableFuture<?> unregister(DeployedHandler handler) {
+		return this.registry.unregister(handler.id);
+	}
+
+	void declare(DeployedHandler handler, HandlerCalls calls, Function<MqttDelivery, InboxMessage> messages) {
+		this.registry.declare(define(handler, calls, messages));
 	}
 
 	void receive(MqttDelivery delivery, int packetId) {

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
@@ -253,6 +254,7 @@ final class InboxRun implements HandlerCalls.Host {
 			case PASS_TIME ->
 				pass((this.random.nextInt(10) == 0) ? LONG_TICKS : 1 + this.random.nextInt(4), () -> false);
 			case PASS_MINUTES -> pass(this.faults.failsForAll() ? SIX_MINUTES : 1, () -> false);
+			case REGISTER_AGAIN -> registerAgain();
 			case AWAIT_HEALTHY_KEYS -> awaitHealthyKeys();
 			default -> {
 				if (!this.deployment.handlers.isEmpty()) {
@@ -270,6 +272,33 @@ final class InboxRun implements HandlerCalls.Host {
 			String topic = Deployment.pick(Deployment.MANY_TOPICS, this.random);
 			this.violations.trace(topic, " fails: ", failure);
 			this.faults.breakTopic(topic, failure);
+		}
+	}
+
+	/** The broker sends nothing in between, so the route is owed all of its topics. */
+	private void registerAgain() {
+		if (this.deployment.handlers.isEmpty()) {
+			return;
+		}
+		DeployedHandler handler = Deployment.pick(this.deployment.handlers, this.random);
+		this.violations.trace(handler.id, " is unregistered");
+		this.connected = false;
+		this.isolation.routeChanges(handler);
+		CompletableFuture<?> removed = this.process.unregister(handler);
+		finishCalls(removed::isDone);
+		if (!removed.isDone() && !this.killed) {
+			this.violations.unless(
+					this.volume.failedWrites() > 0 || this.letters.fault != null
+							|| !this.process.reported(Reason.INBOX_BLOCKED).isEmpty(),
+					"The removal of ", handler, " hangs");
+			kill(InboxEvent.KILL_BETWEEN_STEPS);
+		}
+		if (!this.killed) {
+			note(InboxEvent.REGISTERED_AGAIN);
+			this.isolation.routeChanges(handler);
+			this.process.declare(handler, this.calls, this::messageOf);
+			runTasks(Integer.MAX_VALUE);
+			this.connected = true;
 		}
 	}
 

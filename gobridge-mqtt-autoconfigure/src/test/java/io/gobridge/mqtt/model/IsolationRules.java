@@ -60,6 +60,11 @@ final class IsolationRules {
 		handlers.forEach((handler) -> this.routes.put(handler, new RouteState(this.clock.nanoTime())));
 	}
 
+	/** A route that is removed or registered again knows of no outage. */
+	void routeChanges(DeployedHandler handler) {
+		this.routes.get(handler).failedInARow.clear();
+	}
+
 	void enters(DeployedHandler handler, List<InboxMessage> messages) {
 		RouteState route = this.routes.get(handler);
 		this.violations.unless(++route.running <= handler.concurrency, "Concurrency: ", handler, " runs ",
