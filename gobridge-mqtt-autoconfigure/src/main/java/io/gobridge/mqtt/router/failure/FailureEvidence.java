@@ -52,6 +52,9 @@ final class FailureEvidence {
 
 	private long successes;
 
+	/** The number of the last success of a message that had waited for an outage. */
+	private long lastRecovery;
+
 	private long lastKeyFailed;
 
 	private long nextTest;
@@ -86,12 +89,19 @@ final class FailureEvidence {
 		}
 	}
 
+	/** The last success was that of a message in an outage, which was therefore real. */
+	void recovered() {
+		this.lastRecovery = this.successes;
+	}
+
 	/**
 	 * An attempt has failed.
 	 * @param mayBeOutage whether a dependency may have caused it
 	 */
 	void failed(String key, FailureHistory message, boolean mayBeOutage) {
-		if (message.successesBefore < 0) {
+		// What succeeded between two outages is no evidence against a message.
+		if (message.successesBefore < 0
+				|| (message.outageFailures > 0 && message.successesBefore < this.lastRecovery)) {
 			message.successesBefore = this.successes;
 		}
 		String id = shorten(key);
@@ -116,9 +126,7 @@ final class FailureEvidence {
 	 * may be luck in an outage that continues.
 	 */
 	private boolean isNews(FailureHistory message) {
-		// A success has released those of an inferred outage, so they count again.
-		boolean probesRecognized = message.outageFailures > 0 && !message.inferred;
-		return !probesRecognized && this.successes - message.successesBefore < OUTAGE_KEYS;
+		return this.successes - message.successesBefore < OUTAGE_KEYS;
 	}
 
 	/** Whether a key has failed, perhaps in an outage, and none has succeeded since. */

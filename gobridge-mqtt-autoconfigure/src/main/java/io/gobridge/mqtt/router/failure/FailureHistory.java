@@ -2,6 +2,8 @@ package io.gobridge.mqtt.router.failure;
 
 import java.time.Duration;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * What is known about the failures of one message. It stays in memory while the message
  * is held on disk, so it refers to neither the message nor an exception. Attempts run one
@@ -15,8 +17,10 @@ final class FailureHistory {
 	/** How many attempts use up no retry, besides the probes that ran in place. */
 	int uncounted;
 
-	/** When the first attempt failed, which starts the timeout of an outage. */
-	long firstFailure;
+	/**
+	 * When the timeout of an outage began, or {@code null} if the next failure starts it.
+	 */
+	@Nullable Long timeoutStart;
 
 	/** The successes of the route at the first failure, or -1 before it. */
 	long successesBefore = -1;

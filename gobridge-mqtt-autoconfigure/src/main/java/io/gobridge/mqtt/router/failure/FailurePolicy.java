@@ -252,7 +252,7 @@ public final class FailurePolicy implements FailureHandling {
 		}
 		try {
 			this.retryLater.execute(() -> {
-				if (failed.begin() == Outcome.WAITS) {
+				if (failed.beginLate() == Outcome.WAITS) {
 					line(delivery).add(failed, false);
 				}
 			});
@@ -375,6 +375,9 @@ public final class FailurePolicy implements FailureHandling {
 
 		private boolean held;
 
+		/** Whether the timeout of an outage starts anew if the message is held. */
+		private boolean awaitsTurn;
+
 		/**
 		 * Missing until a failed future has its first turn, or a whole window would time
 		 * out at once.
@@ -395,6 +398,12 @@ public final class FailurePolicy implements FailureHandling {
 		/** Handles a failure that has just happened. */
 		Outcome begin() {
 			return proceed(false);
+		}
+
+		/** The same for a future, which may be held behind others that have failed. */
+		Outcome beginLate() {
+			this.awaitsTurn = this.history.attempts == 0;
+			return begin();
 		}
 
 		@Override
@@ -489,6 +498,7 @@ public final class FailurePolicy implements FailureHandling {
 				// It gets back the retries that it made before the outage was inferred.
 				this.history.uncounted += counted() - 1;
 				this.history.retryTime = Duration.ZERO;
+				this.history.timeoutStart = null;
 			}
 			return decision;
 		}
@@ -500,6 +510,9 @@ public final class FailurePolicy implements FailureHandling {
 		private Outages.Wait outage() {
 			if (this.wait == null) {
 				this.wait = FailurePolicy.this.outages.failed(this.delivery, this.history);
+				if (this.awaitsTurn) {
+					this.history.timeoutStart = null;
+				}
 			}
 			return this.wait;
 		}

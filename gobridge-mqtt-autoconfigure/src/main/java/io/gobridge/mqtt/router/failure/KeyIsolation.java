@@ -103,7 +103,7 @@ public final class KeyIsolation {
 		boolean tested = history.testsOutage;
 		boolean waits = this.lock.get(() -> {
 			boolean infers = mayBeOutage && mayInfer;
-			this.evidence.failed(key, history, recognized || infers);
+			this.evidence.failed(key, history, (recognized || infers) && isEvidence(history, recognized));
 			if (recognized && history.outageFailures == 0) {
 				this.branches.failed(key, Duration.ofNanos(callLength(delivery)));
 			}
@@ -115,6 +115,15 @@ public final class KeyIsolation {
 			this.log.outageTested(this.route, delivery.delivery());
 		}
 		return waits ? MqttFailureDecision.DEFAULT : reviewEnd(key, history, failure, proposed, mayBeOutage);
+	}
+
+	/**
+	 * A success releases all that wait, and bad messages among them fail in a row. That
+	 * attempt does not count, if two retries follow: one to infer an outage that
+	 * continues, and one for the keys ahead of the fifth to join it.
+	 */
+	private boolean isEvidence(FailureHistory history, boolean recognized) {
+		return history.outageFailures == 0 || (!recognized && this.decisions.retry().maxRetries() < 2);
 	}
 
 	private boolean waitsForInferredOutage(String key, FailureHistory history) {
@@ -301,6 +310,9 @@ public final class KeyIsolation {
 				this.evidence.succeeded(key, othersWait);
 				if (!othersWait) {
 					this.branches.clear();
+				}
+				else if (historyOf(delivery).outageFailures > 0) {
+					this.evidence.recovered();
 				}
 				return this.branches.succeeded(key);
 			}));

@@ -140,13 +140,11 @@ public final class Outages {
 
 	/** Starts the timeout of a message, or continues that of its earlier delivery. */
 	Wait failed(RoutedDelivery delivery, FailureHistory history) {
-		if (history.attempts == 0) {
-			history.firstFailure = this.clock.nanoTime();
-		}
+		long since = (history.timeoutStart != null) ? history.timeoutStart : this.clock.nanoTime();
+		history.timeoutStart = since;
 		MqttDelivery message = delivery.delivery();
 		boolean comesAgain = this.waitsWithoutInbox && !delivery.isAtMostOnce() && !readsInbox();
-		return new Wait(message, comesAgain ? Fingerprint.of(message) : null, delivery.isAtMostOnce(),
-				history.firstFailure);
+		return new Wait(message, comesAgain ? Fingerprint.of(message) : null, delivery.isAtMostOnce(), since);
 	}
 
 	/** The message is settled, so an equal one gets a timeout of its own. */
