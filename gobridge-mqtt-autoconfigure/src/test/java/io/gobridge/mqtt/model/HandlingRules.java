@@ -45,6 +45,8 @@ final class HandlingRules {
 	/** The message that must be redelivered before later ones. */
 	private final Map<Line, Integer> left = new HashMap<>();
 
+	private boolean routesChanged;
+
 	HandlingRules(Violations violations, Consumer<InboxEvent> events) {
 		this.violations = violations;
 		this.events = events;
@@ -54,6 +56,12 @@ final class HandlingRules {
 		this.begunInProcess.clear();
 		this.newestInProcess.clear();
 		this.left.clear();
+		this.routesChanged = false;
+	}
+
+	/** A stranded backlog may now find an heir that has begun later messages. */
+	void routesChange() {
+		this.routesChanged = true;
 	}
 
 	void begins(DeployedHandler handler, InboxMessage message) {
@@ -69,7 +77,7 @@ final class HandlingRules {
 
 	private void checkOrder(Work work, Line line) {
 		int number = work.message.number;
-		if (this.begunInProcess.add(work)) {
+		if (this.begunInProcess.add(work) && !this.routesChanged) {
 			checkNewest(this.newestInProcess, work, line);
 		}
 		if (this.begun.add(work) && isEntitled(work.handler, work.message)) {

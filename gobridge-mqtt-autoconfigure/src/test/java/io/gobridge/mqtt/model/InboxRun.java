@@ -283,9 +283,11 @@ final class InboxRun implements HandlerCalls.Host {
 		DeployedHandler handler = Deployment.pick(this.deployment.handlers, this.random);
 		this.violations.trace(handler.id, " is unregistered");
 		this.connected = false;
-		this.isolation.routeChanges(handler);
+		this.isolation.routeChanges(handler, true);
+		this.rules.routesChange();
 		CompletableFuture<?> removed = this.process.unregister(handler);
-		finishCalls(removed::isDone);
+		// Its last window is retried in place.
+		passUntil(DRAIN_TICKS, removed::isDone);
 		if (!removed.isDone() && !this.killed) {
 			this.violations.unless(
 					this.volume.failedWrites() > 0 || this.letters.fault != null
@@ -295,7 +297,7 @@ final class InboxRun implements HandlerCalls.Host {
 		}
 		if (!this.killed) {
 			note(InboxEvent.REGISTERED_AGAIN);
-			this.isolation.routeChanges(handler);
+			this.isolation.routeChanges(handler, false);
 			this.process.declare(handler, this.calls, this::messageOf);
 			runTasks(Integer.MAX_VALUE);
 			this.connected = true;

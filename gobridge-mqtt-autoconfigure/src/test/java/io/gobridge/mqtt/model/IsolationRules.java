@@ -61,13 +61,18 @@ final class IsolationRules {
 	}
 
 	/** A route that is removed or registered again knows of no outage. */
-	void routeChanges(DeployedHandler handler) {
-		this.routes.get(handler).failedInARow.clear();
+	void routeChanges(DeployedHandler handler, boolean removed) {
+		RouteState route = this.routes.get(handler);
+		route.failedInARow.clear();
+		route.removed = removed;
 	}
 
 	void enters(DeployedHandler handler, List<InboxMessage> messages) {
 		RouteState route = this.routes.get(handler);
-		this.violations.unless(++route.running <= handler.concurrency, "Concurrency: ", handler, " runs ",
+		// A removed route holds nothing, so its failed futures are retried beside the
+		// lanes.
+		boolean unbounded = route.removed && !handler.keepsOrder();
+		this.violations.unless(++route.running <= handler.concurrency || unbounded, "Concurrency: ", handler, " runs ",
 				route.running, " calls");
 		for (InboxMessage message : messages) {
 			KeyState key = key(handler, message);
@@ -204,6 +209,8 @@ final class IsolationRules {
 		private long lastSuccess;
 
 		private int running;
+
+		private boolean removed;
 
 		RouteState(long start) {
 			this.lastSuccess = start;

@@ -34,7 +34,7 @@ class RandomInboxTests {
 
 	private static final int RUNS = 300;
 
-	private static final int PRESET_RUNS = 100;
+	private static final int PRESET_RUNS = 150;
 
 	private static final int STEPS = 50;
 
