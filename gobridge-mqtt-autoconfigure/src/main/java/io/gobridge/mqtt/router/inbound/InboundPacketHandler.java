@@ -30,6 +30,8 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 
 	private final PoisonMessages poisons;
 
+	private final ScaleInDrain scaleIn;
+
 	private final ReplyIntake replies;
 
 	private final boolean durable;
@@ -37,11 +39,12 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 	private final boolean rewritesDots;
 
 	InboundPacketHandler(RouterContext context, AcknowledgmentTracker tracker, InboundMessageDispatcher dispatcher,
-			Surplus surplus, PoisonMessages poisons) {
+			Surplus surplus, PoisonMessages poisons, ScaleInDrain scaleIn) {
 		this.tracker = tracker;
 		this.dispatcher = dispatcher;
 		this.surplus = surplus.of(tracker);
 		this.poisons = poisons;
+		this.scaleIn = scaleIn;
 		this.replies = context.ports().replies();
 		this.durable = context.settings().durable();
 		this.rewritesDots = BrokerQuirks.rewritesDots(tracker.epoch().connAck());
@@ -63,6 +66,7 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 		MqttDelivery delivery = this.dispatcher.restoreTopic(received, this.rewritesDots);
 		// RabbitMQ sends one copy, and omits the identifier of a filter with dots.
 		int[] identifiers = (delivery == received) ? named : NO_IDENTIFIERS;
+		this.scaleIn.arrived(delivery);
 		if (this.tracker.isQuiesced()) {
 			// The reconnect waits for handlers, which may wait for this reply.
 			this.replies.take(delivery);
@@ -115,6 +119,7 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 	@RunsOn(RunsOn.Kind.WIRE)
 	public void poison(PoisonMessage message) {
 		MqttDelivery delivery = message.delivery();
+		this.scaleIn.arrived(delivery);
 		if (delivery.qos() > 0) {
 			this.tracker.arrived();
 		}

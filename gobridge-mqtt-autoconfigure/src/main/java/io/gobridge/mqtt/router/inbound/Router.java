@@ -115,7 +115,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		this.poisons = new PoisonMessages(settings.session(), deadLetters, clock, statistics(), log.limit());
 		this.inboxes = (directory, executor) -> new InboxRouting(this.context, directory, executor, deadLetters,
 				batches, log.limit());
-		this.scaleIn = new ScaleInDrain(loop, this::activity);
+		this.scaleIn = new ScaleInDrain(loop, this::activity, ports.replies());
 		this.surplus = new Surplus(settings, loop, clock, ports.recovery());
 		this.watch = new HandlerWatch(this.context, this.dispatcher::running, this::connection, this.routes::inbox);
 	}
@@ -237,7 +237,8 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		if (this.retries != null && !isStopping()) {
 			this.retries.begin();
 		}
-		OfEpoch packets = new InboundPacketHandler(this.context, tracker, this.dispatcher, this.surplus, this.poisons);
+		OfEpoch packets = new InboundPacketHandler(this.context, tracker, this.dispatcher, this.surplus, this.poisons,
+				this.scaleIn);
 		if (!keepsReceiving()) {
 			return packets;
 		}

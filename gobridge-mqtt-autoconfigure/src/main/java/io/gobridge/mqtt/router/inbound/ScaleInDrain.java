@@ -2,10 +2,14 @@ package io.gobridge.mqtt.router.inbound;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.router.support.InboundActivity;
+import io.gobridge.mqtt.router.support.InboundActivity.Load;
+import io.gobridge.mqtt.router.support.ReplyIntake;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import org.jspecify.annotations.Nullable;
@@ -21,11 +25,13 @@ public final class ScaleInDrain {
 	private static final Duration CHECK = Duration.ofMillis(500);
 
 	/** The first check may find a connection on which nothing could arrive yet. */
-	private static final int QUIET_CHECKS = 3;
+	private static final int QUIET_CHECKS = 4;
 
 	private final SessionLoop loop;
 
 	private final Supplier<InboundActivity> activity;
+
+	private final ReplyIntake replies;
 
 	private final Mutex lock = new Mutex();
 
@@ -33,9 +39,10 @@ public final class ScaleInDrain {
 
 	private volatile @Nullable Request request;
 
-	ScaleInDrain(SessionLoop loop, Supplier<InboundActivity> activity) {
+	ScaleInDrain(SessionLoop loop, Supplier<InboundActivity> activity, ReplyIntake replies) {
 		this.loop = loop;
 		this.activity = activity;
+		this.replies = replies;
 	}
 
 	/**
@@ -84,16 +91,33 @@ public final class ScaleInDrain {
 		return request != null && request.quietChecks == QUIET_CHECKS;
 	}
 
+	/**
+	 * A message of any QoS has come. Replies are no sign of a queue, and go on as long as
+	 * the application sends requests.
+	 */
+	@RunsOn(RunsOn.Kind.WIRE)
+	void arrived(MqttDelivery delivery) {
+		Request request = this.request;
+		if (request != null && !this.replies.isReply(delivery)) {
+			request.arrived.set(true);
+		}
+	}
+
 	@RunsOn(RunsOn.Kind.SESSION)
 	private void check(Request request) {
 		if (request == this.request) {
-			request.quietChecks = this.activity.get().isIdle() ? Math.min(request.quietChecks + 1, QUIET_CHECKS) : 0;
+			InboundActivity activity = this.activity.get();
+			boolean quiet = !request.arrived.getAndSet(false) && activity.inFlight() == 0
+					&& activity.load() != Load.BLOCKED;
+			request.quietChecks = quiet ? Math.min(request.quietChecks + 1, QUIET_CHECKS) : 0;
 			this.loop.schedule(() -> check(request), CHECK);
 		}
 	}
 
 	/** Compared by identity, so that the checks of a cancelled one end. */
 	private static final class Request {
+
+		private final AtomicBoolean arrived = new AtomicBoolean();
 
 		private volatile int quietChecks;
 

@@ -1,0 +1,88 @@
+package io.gobridge.mqtt.router.inbound;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.router.AckOrder;
+import io.gobridge.mqtt.router.support.ReplyIntake;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.router.support.RouterPorts;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** When a session that drains takes the broker's queue for empty. */
+class ScaleInDrainTests extends InboxQos0Fixture {
+
+	private static final String REPLIES = "replies";
+
+	@Override
+	RouterContext context(AckOrder order, int receiveMaximum) {
+		RouterContext context = super.context(order, receiveMaximum);
+		RouterPorts plain = context.ports();
+		RouterPorts ports = new RouterPorts(plain.recovery(), plain.orphans(), plain.observations(), null, null,
+				plain.deadLetterListener(), plain.degradations(), plain.callers(), new Replies(), plain.errorReplies(),
+				null, plain.ours());
+		return new RouterContext(context.settings(), ports, context.statistics(), this.loop, this.clock);
+	}
+
+	@BeforeEach
+	void drain() {
+		deploy(running("r", "a"));
+		this.router.scaleIn().plannedBy(() -> CompletableFuture.completedFuture(null));
+		this.router.scaleIn().begin();
+	}
+
+	@Test
+	void queuedQos0MessagesDelayIt() {
+		everySecond(() -> receiveQos0("a", "1"));
+		assertQuietOnlyAfterAPause();
+	}
+
+	@Test
+	void queuedQos1MessagesDelayIt() {
+		everySecond(() -> receive("a", "1"));
+		assertQuietOnlyAfterAPause();
+	}
+
+	@Test
+	void repliesToOurRequestsDoNotDelayIt() {
+		everySecond(() -> receive(REPLIES, "1"));
+		assertThat(this.router.scaleIn().isBrokerQuiet()).isTrue();
+	}
+
+	private void everySecond(Runnable arrival) {
+		for (int i = 0; i < 10; i++) {
+			arrival.run();
+			pass(Duration.ofSeconds(1));
+		}
+	}
+
+	private void assertQuietOnlyAfterAPause() {
+		assertThat(this.router.scaleIn().isBrokerQuiet()).isFalse();
+		pass(Duration.ofSeconds(3));
+		assertThat(this.router.scaleIn().isBrokerQuiet()).isTrue();
+	}
+
+	private static final class Replies implements ReplyIntake {
+
+		@Override
+		public boolean take(MqttDelivery delivery) {
+			return isReply(delivery);
+		}
+
+		@Override
+		public boolean ignore(MqttDelivery delivery) {
+			return isReply(delivery);
+		}
+
+		@Override
+		public boolean isReply(MqttDelivery delivery) {
+			return delivery.topic().equals(REPLIES);
+		}
+
+	}
+
+}
