@@ -113,6 +113,9 @@ public final class Inbox {
 
 	private volatile boolean due;
 
+	/** The thread that waits for a larger group, to be woken when that is complete. */
+	private volatile @Nullable Thread lingering;
+
 	private volatile boolean blocked;
 
 	private volatile boolean fullForQos0;
@@ -193,6 +196,10 @@ public final class Inbox {
 	/** Stores a message for some keys. */
 	public void append(MqttDelivery message, int[] identifiers, List<QueueKey> keys, IntakeCallback intake) {
 		submit(new InboxAppender.PendingAppend(message, identifiers, keys, intake, this.uncommitted));
+		Thread lingering = this.lingering;
+		if (lingering != null && this.uncommitted.get() >= InboxAppender.group(this.settings.window())) {
+			LockSupport.unpark(lingering);
+		}
 	}
 
 	/**
@@ -471,7 +478,11 @@ public final class Inbox {
 	/** Waits a moment for a larger group, as long as messages keep coming. */
 	private boolean lingers() {
 		if (this.lingered < MAX_LINGERS && this.appender.mayWaitForMore(this.settings.window())) {
-			LockSupport.parkNanos(LINGER.toNanos());
+			this.lingering = Thread.currentThread();
+			if (this.uncommitted.get() < InboxAppender.group(this.settings.window())) {
+				LockSupport.parkNanos(LINGER.toNanos());
+			}
+			this.lingering = null;
 			if (!this.tasks.isEmpty()) {
 				this.lingered++;
 				return true;

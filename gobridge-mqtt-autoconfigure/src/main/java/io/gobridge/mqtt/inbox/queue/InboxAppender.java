@@ -101,7 +101,7 @@ public final class InboxAppender {
 	 */
 	public boolean mayWaitForMore(int window) {
 		boolean urgent = this.full || !this.deadLetters.isEmpty();
-		if (this.pending.isEmpty() || urgent || this.pending.size() >= Math.min(GROUP, window / 2)) {
+		if (this.pending.isEmpty() || urgent || this.pending.size() >= group(window)) {
 			return false;
 		}
 		for (PendingAppend append : this.pending) {
@@ -112,6 +112,11 @@ public final class InboxAppender {
 			}
 		}
 		return true;
+	}
+
+	/** How many messages are worth a sync without waiting for more. */
+	public static int group(int window) {
+		return Math.min(GROUP, window / 2);
 	}
 
 	/** Returns whether anything was stored. */
