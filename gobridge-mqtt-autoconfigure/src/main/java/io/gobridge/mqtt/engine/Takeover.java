@@ -79,6 +79,7 @@ public final class Takeover {
 		List<SessionEngine> starting = sessions.stream().filter(automatic).toList();
 		if (takeover != null && !starting.isEmpty() && !takeover.claimEarly()) {
 			starting.forEach(SessionEngine::holdDurableWrites);
+			starting.forEach((engine) -> WarmUp.begin(engine.settings().session()));
 		}
 		else {
 			starting.forEach((engine) -> engine.store().beginToOpen());
@@ -144,6 +145,11 @@ public final class Takeover {
 			runDeferred();
 			engine.startNow();
 		});
+		if (engine.isStandingBy()) {
+			// The old process is stopped as soon as this one is ready. A takeover
+			// does not wait for this, and a failure only makes it slower.
+			WarmUp.begin(engine.settings().session()).exceptionally((failure) -> null).join();
+		}
 	}
 
 	/** While all sessions were stopped, another context may have opened their inboxes. */
@@ -176,7 +182,6 @@ public final class Takeover {
 			thread.start();
 			this.watcher = thread;
 		}
-		WarmUp.begin(engine.settings().session());
 	}
 
 	/** Returns once the session has either taken over, or never will. */

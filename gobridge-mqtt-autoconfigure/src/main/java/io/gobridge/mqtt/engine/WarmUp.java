@@ -6,8 +6,10 @@ import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.ResourceBundle;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -38,25 +40,24 @@ final class WarmUp {
 
 	private static final String SUFFIX = ".class";
 
-	private static final AtomicBoolean classesLoaded = new AtomicBoolean();
-
-	private static final AtomicBoolean tlsLoaded = new AtomicBoolean();
+	private static final Map<String, CompletableFuture<Void>> steps = new ConcurrentHashMap<>();
 
 	private WarmUp() {
 	}
 
-	/** Returns at once, so that it never delays a takeover. */
-	static void begin(SessionSettings session) {
-		once(classesLoaded, WarmUp::loadClasses);
-		if (session.addresses().stream().anyMatch((address) -> BrokerAddress.parse(address).tls())) {
-			once(tlsLoaded, WarmUp::beginHandshake);
-		}
+	/**
+	 * Begins what has not begun in this process, and returns at once.
+	 * @return completes when all that the session needs is loaded
+	 */
+	static CompletableFuture<Void> begin(SessionSettings session) {
+		CompletableFuture<Void> classes = once("classes", WarmUp::loadClasses);
+		boolean tls = session.addresses().stream().anyMatch((address) -> BrokerAddress.parse(address).tls());
+		return tls ? CompletableFuture.allOf(classes, once("tls", WarmUp::beginHandshake)) : classes;
 	}
 
-	private static void once(AtomicBoolean done, Step step) {
-		if (done.compareAndSet(false, true)) {
-			Threads.daemon("gobridge-mqtt-warm-up", null, () -> attempt(step)).start();
-		}
+	private static CompletableFuture<Void> once(String name, Step step) {
+		return steps.computeIfAbsent(name, (absent) -> CompletableFuture.runAsync(() -> attempt(step),
+				(task) -> Threads.daemon("gobridge-mqtt-warm-up", null, task).start()));
 	}
 
 	private static void loadClasses() throws IOException {
