@@ -14,7 +14,8 @@ public final class ShutdownProperties {
 
 	/**
 	 * How long a stop waits for running handlers and unanswered publishes. Messages that
-	 * are not finished by then are left to the broker. Seconds if no unit is given.
+	 * are not finished by then are left to the inbox or the broker. Seconds if no unit is
+	 * given.
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration drainTimeout = Duration.ofSeconds(25);
