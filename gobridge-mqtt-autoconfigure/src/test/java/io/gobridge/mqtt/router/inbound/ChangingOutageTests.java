@@ -118,4 +118,20 @@ class ChangingOutageTests extends IsolatingRouterFixture {
 		assertThat(heldKeys()).isEmpty();
 	}
 
+	@Test
+	void keysOfARecognizedOutageCountWhenItsExceptionChanges() {
+		deploy(readings(Style.PLAIN).retry(MqttRetry.DEFAULT.withMaxRetries(0)));
+		this.fault = (reading) -> (reading.device() < 8) ? databaseDown() : null;
+		// The success of the last device ends the run of failures.
+		send(IntStream.range(0, 9));
+		pass(STEP);
+		this.fault = (reading) -> own();
+		int before = this.failedCalls;
+		passUntil(() -> this.failedCalls >= before + 8);
+		pass(Duration.ofSeconds(1));
+		// Without retries, it takes four messages to infer an outage.
+		assertThat(this.letters).hasSize(4);
+		assertThat(isDegraded()).isTrue();
+	}
+
 }
