@@ -32,8 +32,8 @@ record DrainOperation(MqttSessionParts parts) {
 			return Responses.conflict("An exclusive session belongs to all instances, and the next leader continues "
 					+ "it. Stop this instance without draining it");
 		}
-		if (this.parts.session().state() == SessionState.STANDBY) {
-			return Responses.unavailable("The session stands by. Drain the process that has its store directory");
+		if (lacksDirectory()) {
+			return notOurs();
 		}
 		if (!this.parts.session().isRunning()) {
 			return Responses.conflict("The session is stopped. Start it first");
@@ -65,16 +65,35 @@ record DrainOperation(MqttSessionParts parts) {
 	}
 
 	WebEndpointResponse<Object> cancel() {
+		if (lacksDirectory()) {
+			return notOurs();
+		}
 		if (drain().cancel()) {
 			logger.info("Session '{}' subscribes again: an operator has asked for it", this.parts.name());
 		}
 		return new WebEndpointResponse<>(progress());
 	}
 
+	/** A standby would show an empty backlog, whatever its directory holds. */
+	Object show() {
+		return lacksDirectory() ? notOurs() : progress();
+	}
+
+	/** It stands by, is still opening its stores, or has failed to take them over. */
+	private boolean lacksDirectory() {
+		return this.parts.storeRefusal().get() != null || (this.parts.session().state() == SessionState.STANDBY
+				&& this.parts.session().settings().mode() != SessionMode.EXCLUSIVE);
+	}
+
+	private static WebEndpointResponse<Object> notOurs() {
+		return Responses
+			.unavailable("This instance has not taken over its store directory. Ask the process that has it");
+	}
+
 	/**
 	 * Counts in the order in which a message moves, so that none is missed on its way.
 	 */
-	Map<String, Object> progress() {
+	private Map<String, Object> progress() {
 		Router router = this.parts.router();
 		ReconcileSnapshot filters = this.parts.reconciler().snapshot();
 		boolean quiet = drain().isBrokerQuiet() && filters.removing().isEmpty()

@@ -76,13 +76,13 @@ public final class MqttEndpoint {
 	 * Shows how far a session has drained.
 	 * @param session the name of the session
 	 * @param action {@code drain}
-	 * @return its state and what is left, or {@code null} if there is no such session or
-	 * action
+	 * @return its state and what is left, 503 in a standby, or {@code null} if there is
+	 * no such session or action
 	 */
 	@ReadOperation
 	public @Nullable Object progress(@Selector String session, @Selector String action) {
 		MqttSessionParts parts = this.sessions.get(session);
-		return (parts != null && "drain".equals(action)) ? new DrainOperation(parts).progress() : null;
+		return (parts != null && "drain".equals(action)) ? new DrainOperation(parts).show() : null;
 	}
 
 	/**

@@ -49,6 +49,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.Show;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.availability.ApplicationAvailabilityBean;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
@@ -122,23 +123,30 @@ class StandbyTests {
 		assertThat(DirectoryHolder.canLock(this.store)).isFalse();
 	}
 
+	private static MqttEndpoint endpoint(Instance instance) {
+		return new MqttEndpoint(instance.bean(SessionEngines.class).parts(), new ReconcileJournal(),
+				SessionClock.SYSTEM, instance.bean(Retirements.class));
+	}
+
 	private static void assertStoreIsUnavailable(Instance standby) {
 		MqttDeadLetters deadLetters = standby.bean(MqttDeadLetters.class);
 		assertThatExceptionOfType(StoreException.class).isThrownBy(deadLetters::count)
 			.withMessageContaining("this instance stands by");
 		MqttDeadLettersEndpoint letters = new MqttDeadLettersEndpoint(deadLetters, Duration.ofMinutes(1), List.of(),
 				Show.NEVER, Set.of());
-		MqttEndpoint sessions = new MqttEndpoint(standby.bean(SessionEngines.class).parts(), new ReconcileJournal(),
-				SessionClock.SYSTEM, standby.bean(Retirements.class));
+		MqttEndpoint sessions = endpoint(standby);
 		assertThat(sessions.session("default")).isNotNull();
 		assertThat(List.of(letters.list(SecurityContext.NONE, null, null, null, null, null, null, null, null, null),
 				letters.list(SecurityContext.NONE, null, null, null, null, null, null, null, null, "lines"),
 				letters.show(SecurityContext.NONE, "a"), letters.delete("a"), letters.act("a", "redrive"),
 				letters.actOnMany(SecurityContext.NONE, "redrive", null, null, null, null, null, null, null),
-				sessions.act("default", "purge"), sessions.actOnLedger("default", "ledger", "baseline", "[]"),
+				sessions.act("default", "purge"), sessions.act("default", "drain"), sessions.act("default", "resume"),
+				sessions.actOnLedger("default", "ledger", "baseline", "[]"),
 				sessions.actOnRoute("default", "routes", "gone", "dead-letter")))
 			.extracting((response) -> response.getStatus())
 			.containsOnly(503);
+		assertThat(sessions.progress("default", "drain")).isInstanceOfSatisfying(WebEndpointResponse.class,
+				(response) -> assertThat(response.getStatus()).isEqualTo(503));
 	}
 
 	@Test
@@ -198,6 +206,7 @@ class StandbyTests {
 		assertThat(standby.health().getStatus()).isEqualTo(Status.DOWN);
 		assertThat(standby.engine().session().snapshot().lastError()).contains("application 'billing'");
 		assertThat(this.store.resolve("gobridge.store")).doesNotExist();
+		assertThat(endpoint(standby).act("default", "drain").getStatus()).isEqualTo(503);
 	}
 
 	@Test
