@@ -123,6 +123,10 @@ final class IsolationRules {
 		passEarlierFailures(handler, message);
 		key.failures.putIfAbsent(message, 0);
 		route.successesBefore.putIfAbsent(message, route.successes);
+		Integer previous = route.successesAtLastFailure.put(message,
+				(failure == Failure.OUTAGE) ? -1 : route.successes);
+		// With two retries to come, the attempt after an outage need not count.
+		boolean mayBeReleased = this.maxRetries >= 2 && previous != null && previous != route.successes;
 		if (failure == Failure.OUTAGE) {
 			this.events.accept(InboxEvent.RECOGNISED_OUTAGE);
 			return;
@@ -139,7 +143,7 @@ final class IsolationRules {
 				route.failedInARow.remove(key);
 			}
 		}
-		else if (route.successes - route.successesBefore.get(message) < KEYS_OF_AN_OUTAGE) {
+		else if (!mayBeReleased && route.successes - route.successesBefore.get(message) < KEYS_OF_AN_OUTAGE) {
 			// One that has kept failing beside so many successes is a bad message.
 			route.failedInARow.add(key);
 		}
@@ -204,6 +208,9 @@ final class IsolationRules {
 
 		/** The successes before the first failure of each message. */
 		private final Map<InboxMessage, Integer> successesBefore = new HashMap<>();
+
+		/** The same at its latest failure, or -1 if that was a recognised outage. */
+		private final Map<InboxMessage, Integer> successesAtLastFailure = new HashMap<>();
 
 		/** Or the start of the process. */
 		private long lastSuccess;
