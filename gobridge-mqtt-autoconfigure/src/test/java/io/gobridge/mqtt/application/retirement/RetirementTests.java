@@ -178,8 +178,10 @@ class RetirementTests {
 			List<List<String>> sent = sent(before);
 			assertThat(sent.get(0)).containsExactly("CONNECT, expiry 2073600", "DISCONNECT");
 			assertThat(sent.get(1)).startsWith("CONNECT, expiry 2073600", "UNSUBSCRIBE [#, old/#]")
-				.contains("PUBACK", "PUBREC")
+				.contains("PUBACK")
 				.endsWith("DISCONNECT");
+			assertThat(sent.subList(1, 3)).as("the message behind the UNSUBACK races with the reconnect")
+				.anyMatch((connection) -> connection.contains("PUBREC"));
 			assertThat(sent.get(3)).as("the last look finds one more")
 				.containsExactly("CONNECT, expiry 2073600", "DISCONNECT");
 			assertThat(sent.get(sent.size() - 2)).containsExactly("CONNECT, expiry 2073600", "DISCONNECT, expiry 0");
