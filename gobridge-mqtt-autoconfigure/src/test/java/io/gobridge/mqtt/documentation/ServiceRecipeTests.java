@@ -183,7 +183,7 @@ class ServiceRecipeTests {
 
 	/** Those of the pages, then the addresses of this test. */
 	private List<String> properties() {
-		List<String> properties = new ArrayList<>(List.of(Recipe.properties("getting-started.md", "inbox")));
+		List<String> properties = new ArrayList<>(List.of(Recipe.properties("getting-started.md", "preset")));
 		properties.addAll(List.of(Recipe.properties("databases.md", "spring.flyway.locations")));
 		properties.addAll(List.of(Recipe.properties("security.md", "spring.security.user")));
 		properties.addAll(List.of("recipe.modules=flyway,hibernate,security", "DATABASE_PASSWORD=secret",
