@@ -178,9 +178,12 @@ class PageTests {
 		assertThat(text("#state-name")).isEqualTo("ACTIVE");
 		press("#device-switch");
 		await().atMost(PATIENCE).until(() -> text("#device-notice").isEmpty());
-		// Other tests count the dead letters.
-		await().atMost(PATIENCE).until(() -> number("#backlog") == 0);
-		assertThat(jdbc.sql("select count(*) from reading where site = 'quarry'").query(Long.class).single()).isZero();
+		// It comes behind the bad readings, whose dead letters other tests would count.
+		this.template.publish("sensors/quarry/temperature", "{\"celsius\": 5}").join();
+		await().atMost(PATIENCE)
+			.untilAsserted(() -> assertThat(
+					jdbc.sql("select celsius from reading where site = 'quarry'").query(Double.class).list())
+				.containsExactly(5.0));
 	}
 
 	@Test
