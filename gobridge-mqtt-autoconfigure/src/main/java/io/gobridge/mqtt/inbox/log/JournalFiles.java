@@ -1,11 +1,12 @@
 package io.gobridge.mqtt.inbox.log;
 
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -66,10 +67,15 @@ public final class JournalFiles {
 	public void beginFile() throws IOException {
 		close();
 		long number = this.numbers.isEmpty() ? 1 : this.numbers.last() + 1;
-		this.stream = Files.newOutputStream(file(number), StandardOpenOption.CREATE, StandardOpenOption.WRITE,
-				StandardOpenOption.TRUNCATE_EXISTING);
+		this.stream = create(file(number));
 		this.numbers.add(number);
 		this.length = 0;
+	}
+
+	/** There is a write for each message, and the stream of java.io adds least to it. */
+	private static OutputStream create(Path file) throws IOException {
+		return (file.getFileSystem() == FileSystems.getDefault()) ? new FileOutputStream(file.toFile())
+				: Files.newOutputStream(file);
 	}
 
 	public boolean isOpen() {
