@@ -248,11 +248,26 @@ public final class ReplySender implements ReplyHandling {
 					long bytes = this.prepared.message().memorySize();
 					charge(bytes);
 					this.done.whenComplete((result, failure) -> charge(-bytes));
+					keepAtOfflineStop(this.prepared);
 				}
 				return this.prepared.send(waitsOutOutages() ? this::waitsFor : null);
 			}
 			catch (Throwable ex) {
 				return CompletableFuture.failedFuture(ex);
+			}
+		}
+
+		/** The end of the stop would fail the reply only when the stores are closing. */
+		private void keepAtOfflineStop(PreparedPublish publish) {
+			if (isOnlyCopy() && waitsOutOutages()) {
+				Runnable withdraw = ReplySender.this.life.whenStopping(() -> {
+					Throwable failure = publish.failureOfOfflineStop(ReplySender.this.clock.nanoTime());
+					// One that waits out an outage is kept with its own failure.
+					if (failure != null && this.wait == null) {
+						keep(failure);
+					}
+				});
+				this.done.whenComplete((result, ended) -> withdraw.run());
 			}
 		}
 
