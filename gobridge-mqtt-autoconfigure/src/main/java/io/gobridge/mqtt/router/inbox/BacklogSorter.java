@@ -102,9 +102,14 @@ final class BacklogSorter implements RecordSorter {
 		};
 	}
 
+	/** A reader waits for this, so that it calls no feed that is still being created. */
 	@Override
 	public boolean knows(QueueKey route) {
-		return route.kind() != Kind.ROUTE || this.known.contains(route);
+		return switch (route.kind()) {
+			case ROUTE -> this.known.contains(route);
+			case GIVEN_UP -> route.route().isEmpty() || this.expectations.givenUp.contains(route.route());
+			case COVERED, UNMATCHED, DEAD_LETTER -> true;
+		};
 	}
 
 	@Override

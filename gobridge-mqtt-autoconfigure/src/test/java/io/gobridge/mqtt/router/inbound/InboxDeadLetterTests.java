@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
@@ -50,6 +51,19 @@ class InboxDeadLetterTests extends InboxRouterFixture {
 	private final Map<String, DeadLetter> stored = new LinkedHashMap<>();
 
 	private int capacity = 2;
+
+	/**
+	 * Completed by the next caller that wakes the inbox, before that caller continues.
+	 */
+	private CompletableFuture<Void> woken = new CompletableFuture<>();
+
+	@Override
+	Executor inboxThread() {
+		return (task) -> {
+			this.loop.execute(task);
+			this.woken.complete(null);
+		};
+	}
 
 	@BeforeEach
 	void withLimitedStore() {
@@ -149,6 +163,23 @@ class InboxDeadLetterTests extends InboxRouterFixture {
 		assertThat(givenUp).isCompletedWithValue(5L);
 		assertThat(this.stored).hasSize(BAD + 5);
 		assertThat(output).contains("messages of the missing route 'gone' become dead letters");
+	}
+
+	@Test
+	void backlogIsGivenUpAlthoughTheRoutesChangeDuringTheRequest() {
+		this.capacity = Integer.MAX_VALUE;
+		deploy(paused("gone", "b"));
+		publish("b", "1", "2", "3");
+		deploy(running("route", "a"));
+		this.woken = new CompletableFuture<>();
+		CompletableFuture<Void> otherThreads = this.woken.thenRun(() -> {
+			applyRoutes();
+			work();
+		});
+		CompletableFuture<Long> givenUp = this.router.deadLetterBacklog("gone");
+		settle();
+		assertThat(otherThreads).isCompleted();
+		assertThat(givenUp).isCompletedWithValue(3L);
 	}
 
 	@Test
