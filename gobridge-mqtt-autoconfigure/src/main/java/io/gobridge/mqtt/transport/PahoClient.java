@@ -93,9 +93,7 @@ final class PahoClient extends MqttAsyncClient implements MqttActionListener {
 		if (thread == null || !thread.isAlive() || hasStarted() || wakes == MAX_WAKES) {
 			return;
 		}
-		if (thread.getState() == Thread.State.TIMED_WAITING) {
-			thread.interrupt();
-		}
+		thread.interrupt();
 		timer.after(WAKE_INTERVAL, () -> wakeUntilStarted(timer, wakes + 1));
 	}
 
