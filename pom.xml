@@ -294,6 +294,8 @@
 								<compilerArgs combine.children="append">
 									<!-- Javadoc with a broken link or tag is an error; a test finds what has none. -->
 									<arg>-Xdoclint:all,-missing</arg>
+									<!-- Linking a concatenation takes milliseconds, which add to the gap of a deployment. -->
+									<arg>-XDstringConcat=inline</arg>
 									<arg>-XDcompilePolicy=simple</arg>
 									<arg>--should-stop=ifError=FLOW</arg>
 									<arg>-Xplugin:ErrorProne -XepDisableAllChecks -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>

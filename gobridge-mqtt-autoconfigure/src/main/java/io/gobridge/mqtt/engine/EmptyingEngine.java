@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EmptyingEngine implements Emptying {
 
-	private static final ReplyConverter NO_REPLIES = (delivery, type) -> {
+	static final ReplyConverter NO_REPLIES = (delivery, type) -> {
 		throw new IllegalStateException("It sends no requests");
 	};
 

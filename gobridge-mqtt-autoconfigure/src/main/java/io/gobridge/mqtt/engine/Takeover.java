@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -35,6 +36,9 @@ public final class Takeover {
 
 	/** Adds to the time without a connection. A look takes a few system calls. */
 	private static final Duration POLL = Duration.ofMillis(10);
+
+	/** The warm-up writes temporary files, whose disk may hang. */
+	private static final long WARM_UP_SECONDS = 10;
 
 	private final List<SessionEngine> sessions;
 
@@ -79,7 +83,7 @@ public final class Takeover {
 		List<SessionEngine> starting = sessions.stream().filter(automatic).toList();
 		if (takeover != null && !starting.isEmpty() && !takeover.claimEarly()) {
 			starting.forEach(SessionEngine::holdDurableWrites);
-			starting.forEach((engine) -> WarmUp.begin(engine.settings().session()));
+			starting.forEach((engine) -> WarmUp.begin(engine.settings()));
 		}
 		else {
 			starting.forEach((engine) -> engine.store().beginToOpen());
@@ -148,7 +152,10 @@ public final class Takeover {
 		if (engine.isStandingBy()) {
 			// The old process is stopped as soon as this one is ready. A takeover
 			// does not wait for this, and a failure only makes it slower.
-			WarmUp.begin(engine.settings().session()).exceptionally((failure) -> null).join();
+			WarmUp.begin(engine.settings())
+				.exceptionally((failure) -> null)
+				.completeOnTimeout(null, WARM_UP_SECONDS, TimeUnit.SECONDS)
+				.join();
 		}
 	}
 

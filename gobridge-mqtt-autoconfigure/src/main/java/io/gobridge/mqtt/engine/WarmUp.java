@@ -1,13 +1,11 @@
 package io.gobridge.mqtt.engine;
 
 import java.io.IOException;
-import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.ResourceBundle;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -17,7 +15,10 @@ import javax.net.ssl.TrustManager;
 
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.BrokerAddress;
+import io.gobridge.mqtt.session.ConnectRequest;
+import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.transport.DialWarmUp;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,9 +26,10 @@ import org.springframework.core.io.Resource;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 
 /**
- * Loads the classes of a takeover while a session stands by. Otherwise that takes most of
- * the time without a connection: the signature of Paho's jar alone is verified for longer
- * than the stores take to open. Opens no store and no connection.
+ * Loads and links the code of a takeover while a session stands by. Otherwise that takes
+ * most of the time without a connection: the signature of Paho's jar alone is verified
+ * for longer than the stores take to open. Opens none of the application's stores, and no
+ * connection.
  */
 final class WarmUp {
 
@@ -49,8 +51,14 @@ final class WarmUp {
 	 * Begins what has not begun in this process, and returns at once.
 	 * @return completes when all that the session needs is loaded
 	 */
-	static CompletableFuture<Void> begin(SessionSettings session) {
-		CompletableFuture<Void> classes = once("classes", WarmUp::loadClasses);
+	static CompletableFuture<Void> begin(EngineSettings settings) {
+		SessionSettings session = settings.session();
+		CompletableFuture<Void> classes = once("classes", () -> {
+			attempt(WarmUp::loadClasses);
+			attempt(() -> DialWarmUp
+				.run(ConnectRequest.of(session, session.addresses().get(0), ProtocolVersion.MQTT_5, false)));
+			Rehearsal.run(settings, Path.of(System.getProperty("java.io.tmpdir")));
+		});
 		boolean tls = session.addresses().stream().anyMatch((address) -> BrokerAddress.parse(address).tls());
 		return tls ? CompletableFuture.allOf(classes, once("tls", WarmUp::beginHandshake)) : classes;
 	}
@@ -71,10 +79,6 @@ final class WarmUp {
 				attempt(() -> Class.forName(name, false, loader).getDeclaredConstructors());
 			}
 		}
-		try (Socket unconnected = new Socket()) {
-			unconnected.setTcpNoDelay(true);
-		}
-		ResourceBundle.getBundle("org.eclipse.paho.mqttv5.client.internal.nls.logcat", Locale.getDefault(), loader);
 	}
 
 	/** Writes a ClientHello to memory. */

@@ -1,0 +1,90 @@
+package io.gobridge.mqtt.engine;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+import io.gobridge.mqtt.publish.PublishSettings;
+import io.gobridge.mqtt.reconcile.ReconcileSettings;
+import io.gobridge.mqtt.reconcile.UnknownHistory;
+import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
+import io.gobridge.mqtt.route.MqttRouteDefinition;
+import io.gobridge.mqtt.route.OnFailure;
+import io.gobridge.mqtt.router.support.InboundMemory;
+import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.store.EmbeddedStore;
+
+import org.springframework.util.FileSystemUtils;
+
+/**
+ * Runs the steps of a takeover up to the connection, with an engine of its own in a
+ * temporary directory. The JVM links a lambda only when it first runs, and a takeover has
+ * hundreds. Nothing of the application takes part, and nothing is dialled.
+ */
+final class Rehearsal {
+
+	private static final String NAME = "warm-up";
+
+	/** The least that is allowed, so that any volume is large enough. */
+	private static final long INBOX_BYTES = 1 << 20;
+
+	private Rehearsal() {
+	}
+
+	static void run(EngineSettings used, Path parent) throws IOException {
+		Path directory = Files.createTempDirectory(parent, "gobridge-mqtt-" + NAME);
+		try {
+			// The first run leaves the files that the second takes over.
+			takeOver(settings(used, directory));
+			takeOver(settings(used, directory));
+		}
+		finally {
+			FileSystemUtils.deleteRecursively(directory);
+		}
+	}
+
+	private static void takeOver(EngineSettings settings) {
+		DefaultMqttRouteRegistry registry = new DefaultMqttRouteRegistry(List.of(NAME), NAME);
+		registry.declare(MqttRouteDefinition.builder(NAME).topic(NAME + "/+").handler((delivery) -> {
+		}).build());
+		EnginePorts ports = new EnginePorts(registry, EmptyingEngine.NO_REPLIES, (event) -> {
+		}, null);
+		try (EmbeddedStore embedded = new EmbeddedStore(settings.stores().path());
+				SessionEngine engine = new SessionEngine(settings,
+						new SessionStore(null, null, null, (template) -> null, null, embedded, null, null), null,
+						ports)) {
+			try {
+				engine.open();
+				engine.activateRoutes();
+			}
+			finally {
+				SessionEngine.await(engine.stop());
+			}
+		}
+	}
+
+	private static EngineSettings settings(EngineSettings used, Path directory) {
+		SessionSettings session = SessionSettings.builder(NAME)
+			.clientId(NAME)
+			.addresses(used.session().addresses())
+			.build();
+		RouterSettings router = used.router();
+		RouterSettings.Inbox inbox = new RouterSettings.Inbox(true, INBOX_BYTES, false, router.inbox().minQos(),
+				router.inbox().isolateFailures(), false);
+		ReconcileSettings reconcile = used.reconcile();
+		return new EngineSettings(session, used.network(),
+				new RouterSettings(NAME, true, router.receiveMaximum(), router.maxHeldBytes(), router.ackOrder(),
+						OnFailure.DROP, router.unmatchedGrace(), router.retry(), router.maxRedeliveries(),
+						router.stuckAfter(), false, false, new InboundMemory(), inbox, router.outages()),
+				new ReconcileSettings(NAME, true, reconcile.timeout(), reconcile.maxFiltersPerPacket(),
+						reconcile.unmatchedGrace(), reconcile.orphanUnsubscribeTimeout(),
+						reconcile.qosRecheckInterval()),
+				PublishSettings.DEFAULT, used.replyTopic(), false, used.lanes(), List.of(), false,
+				new StoreSettings(directory, used.stores().ledger(), List.of(), UnknownHistory.FAIL,
+						DeadLetterStorage.NONE, used.stores().deadLetterTopic(), 1, null),
+				OutboxChoice.NONE, null, null, null);
+	}
+
+}

@@ -1,0 +1,35 @@
+package io.gobridge.mqtt.transport;
+
+import java.io.IOException;
+import java.net.ProxySelector;
+import java.net.Socket;
+
+import javax.net.SocketFactory;
+
+import io.gobridge.mqtt.session.BrokerAddress;
+import io.gobridge.mqtt.session.ConnectRequest;
+import org.eclipse.paho.mqttv5.client.internal.TCPNetworkModule;
+import org.eclipse.paho.mqttv5.common.MqttException;
+
+/**
+ * Initializes what the first connection needs, without dialling: Paho searches the whole
+ * class path for its services and message catalogs.
+ */
+public final class DialWarmUp {
+
+	private DialWarmUp() {
+	}
+
+	public static void run(ConnectRequest request) throws IOException, MqttException {
+		BrokerAddress address = BrokerAddress.parse(request.uri());
+		ConnectOptions.of(request, address);
+		new PahoClient("gobridge-mqtt-warm-up", address.uri(), request.clientId(),
+				new TCPNetworkModule(SocketFactory.getDefault(), address.host(), address.port(), ""))
+			.close(true);
+		ProxySelector.getDefault();
+		try (Socket unconnected = new Socket()) {
+			unconnected.setTcpNoDelay(true);
+		}
+	}
+
+}

@@ -1,0 +1,50 @@
+package io.gobridge.mqtt.engine;
+
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.SocketTimeoutException;
+import java.nio.file.Path;
+
+import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.session.ConnectRequest;
+import io.gobridge.mqtt.session.ProtocolVersion;
+import io.gobridge.mqtt.transport.DialWarmUp;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** The warm-up hides its failures, so its steps run here on their own. */
+@ExtendWith(OutputCaptureExtension.class)
+class RehearsalTests {
+
+	@Test
+	void leavesNoFileNoLogLineAndNoConnection(@TempDir Path store, @TempDir Path temporary, CapturedOutput output)
+			throws Exception {
+		try (ServerSocket broker = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+			String url = "mqtt://127.0.0.1:" + broker.getLocalPort();
+			new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+				.withPropertyValues("gobridge.mqtt.preset=resilient", "gobridge.mqtt.client-id=spare",
+						"gobridge.mqtt.url=" + url, "gobridge.mqtt.store.path=" + store,
+						"gobridge.mqtt.auto-startup=false")
+				.run((context) -> {
+					EngineSettings settings = context.getBean(SessionEngines.class).get("default").settings();
+					DialWarmUp.run(ConnectRequest.of(settings.session(), url, ProtocolVersion.MQTT_5, false));
+					Rehearsal.run(settings, temporary);
+				});
+			broker.setSoTimeout(1);
+			assertThatExceptionOfType(SocketTimeoutException.class).isThrownBy(broker::accept);
+		}
+		assertThat(temporary).isEmptyDirectory();
+		assertThat(store).isEmptyDirectory();
+		assertThat(output).doesNotContain("warm-up");
+	}
+
+}
