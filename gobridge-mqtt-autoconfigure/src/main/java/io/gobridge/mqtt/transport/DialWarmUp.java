@@ -20,6 +20,7 @@ public final class DialWarmUp {
 	private DialWarmUp() {
 	}
 
+	/** Creates a client for the request, and closes it again. */
 	public static void run(ConnectRequest request) throws IOException, MqttException {
 		BrokerAddress address = BrokerAddress.parse(request.uri());
 		ConnectOptions.of(request, address);
