@@ -25,10 +25,6 @@
 			<artifactId>spring-boot-starter-integration</artifactId>
 		</dependency>
 		<dependency>
-			<groupId>org.springframework.integration</groupId>
-			<artifactId>spring-integration-mqtt</artifactId>
-		</dependency>
-		<dependency>
 			<!-- For the broker that runs inside the sample; what it has for tests stays out of the packaged jar. -->
 			<groupId>io.gobridge</groupId>
 			<artifactId>gobridge-mqtt-test</artifactId>
