@@ -5,15 +5,18 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.locks.LockSupport;
 
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
+import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.route.MqttRoute;
-import io.gobridge.mqtt.session.MqttSession;
+import io.gobridge.mqtt.session.lifecycle.ManagedSession;
+import org.awaitility.Awaitility;
 
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -38,11 +41,11 @@ class DeployedApplication {
 		ApplicationContext context = new SpringApplicationBuilder(DeployedApplication.class, Readings.class)
 			.web(WebApplicationType.NONE)
 			.run(arguments);
-		MqttSession session = context.getBean(MqttSession.class);
+		ManagedSession session = context.getBean(SessionEngines.class).session("default");
 		Readings readings = context.getBean(Readings.class);
 		BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
 		for (String command = commands.readLine(); command != null; command = commands.readLine()) {
-			readings.obey(command);
+			readings.obey(command, session);
 			answers.println(session.state());
 		}
 		// The test has ended without stopping it.
@@ -59,7 +62,7 @@ class DeployedApplication {
 
 		private final Semaphore turn = new Semaphore(1, true);
 
-		private volatile long delay;
+		private volatile Callable<Boolean> mayInsert = () -> true;
 
 		Readings(DataSource dataSource, Environment environment) {
 			this.jdbc = new JdbcTemplate(dataSource);
@@ -67,21 +70,32 @@ class DeployedApplication {
 			this.life = environment.getRequiredProperty("life", Integer.class);
 		}
 
-		void obey(String command) throws InterruptedException {
+		void obey(String command, ManagedSession session) throws InterruptedException {
 			switch (command) {
-				case "lag" -> this.delay = 50;
+				// So that the stop finds a backlog, and a handler that ends by itself.
+				case "lag" -> this.mayInsert = () -> !session.isRunning();
 				case "hold" -> this.turn.acquire();
+				case "await-held" -> await(this.turn::hasQueuedThreads);
 				case "release" -> this.turn.release();
 				default -> {
 				}
 			}
 		}
 
+		private static void await(Callable<Boolean> condition) {
+			Awaitility.await()
+				.atMost(Duration.ofMinutes(3))
+				.pollDelay(Duration.ZERO)
+				.pollInSameThread()
+				.dontCatchUncaughtExceptions()
+				.until(condition);
+		}
+
 		@MqttRoute(id = "${route}", topic = "readings/+", group = "${group}")
 		void store(String number) throws InterruptedException {
 			this.turn.acquire();
 			try {
-				LockSupport.parkNanos(this.delay * 1_000_000);
+				await(this.mayInsert);
 				this.jdbc.update("insert into stored (id, member, life) values (?, ?, ?)", Integer.valueOf(number),
 						this.member, this.life);
 			}

@@ -155,6 +155,7 @@ class DeploymentTests {
 			case SLOW_HANDLER -> {
 				ask(old, "hold");
 				awaitSpell();
+				ask(old, "await-held");
 			}
 			case DATABASE_DOWN -> {
 				// Between two inserts: a commit whose answer is lost has to be repeated.

@@ -220,7 +220,9 @@ class KeepReceivingTests {
 	void sessionsOfOneDirectoryReceiveUntilTheSlowestIsDone() throws Exception {
 		AnnotationConfigApplicationContext old = start("gobridge.mqtt.sessions.other.client-id=other",
 				"gobridge.mqtt.sessions.other.url=" + this.broker.url(),
-				"gobridge.mqtt.sessions.other.subscriptions[0].filter=other/#");
+				"gobridge.mqtt.sessions.other.subscriptions[0].filter=other/#",
+				// Only the test ends the handler, however long the rounds take.
+				"gobridge.mqtt.shutdown.drain-timeout=3m");
 		holdHandler();
 		// As when the phase of the handlers has timed out.
 		CompletableFuture<Void> stopped = this.engines.stop();

@@ -18,7 +18,9 @@ import io.gobridge.mqtt.autoconfigure.MqttMetricsAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.PlainClient;
+import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.route.MqttRoute;
+import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.TopicVariable;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
@@ -79,10 +81,13 @@ class BrokenMeterTests {
 				.withBean(Readings.class)
 				.run((context) -> {
 					SessionAwait.awaitActive(context.getBean(MqttSession.class));
-					for (int number = 0; number < READINGS; number++) {
-						meters.publish("meters/unknown", 1, Integer.toString(number));
-						meters.publish("meters/known", 1, Integer.toString(number));
-					}
+					// The first good reading has to come before the retries are used up.
+					MqttRouteRegistry routes = context.getBean(MqttRouteRegistry.class);
+					routes.pause("readings").join();
+					publishBoth(meters, 0);
+					await().until(() -> context.getBean(SessionEngines.class).get("default").router().backlog() == 2);
+					routes.resume("readings").join();
+					IntStream.range(1, READINGS).forEach((number) -> publishBoth(meters, number));
 					await().untilAsserted(
 							() -> assertThat(sql.queryForList("select number from reading order by arrival", int.class))
 								.isEqualTo(IntStream.range(0, READINGS).boxed().toList()));
@@ -103,6 +108,11 @@ class BrokenMeterTests {
 				ProcessBuilder.Redirect.INHERIT, Flood.class)) {
 			assertThat(child.line()).isEqualTo("passed");
 		}
+	}
+
+	private static void publishBoth(PlainClient meters, int number) {
+		meters.publish("meters/unknown", 1, Integer.toString(number));
+		meters.publish("meters/known", 1, Integer.toString(number));
 	}
 
 	private static ApplicationContextRunner application(String url, String store) {

@@ -75,6 +75,10 @@ class Qos0DevicesTests {
 	/** More than a lane holds. */
 	private static final int SMALL = 1400;
 
+	/**
+	 * No more are on their way at a time. Mosquitto and HiveMQ drop QoS 0 messages only
+	 * when 1,000 wait for the socket.
+	 */
 	private static final int BETWEEN_MARKS = 200;
 
 	/** Of a payload, which ends its packet in both versions of MQTT. */

@@ -88,6 +88,8 @@ class StandbyKillTests {
 			}
 			await().until(() -> this.lives.stream().anyMatch(Life::isActive));
 			awaitLiveTraffic();
+			// Logged by another thread, after it has let the session connect.
+			await().until(() -> this.lives.stream().anyMatch((life) -> life.hasLogged("has taken over")));
 			assertThat(this.lives).filteredOn((life) -> life.hasLogged("has taken over")).hasSize(1);
 			assertThat(this.lives).noneMatch((life) -> life.hasLogged("ERROR"));
 			active = this.lives.stream().filter(Life::isActive).findFirst().orElseThrow();
