@@ -9,7 +9,6 @@ import io.gobridge.mqtt.reconcile.ReconcileSnapshot;
 import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.router.inbound.ScaleInDrain;
 import io.gobridge.mqtt.session.SessionMode;
-import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,9 +31,10 @@ record DrainOperation(MqttSessionParts parts) {
 			return Responses.conflict("An exclusive session belongs to all instances, and the next leader continues "
 					+ "it. Stop this instance without draining it");
 		}
-		if (lacksDirectory()) {
-			return notOurs();
-		}
+		return Responses.withStore(this.parts, () -> unsubscribe(confirm));
+	}
+
+	private WebEndpointResponse<Object> unsubscribe(@Nullable String confirm) {
 		if (!this.parts.session().isRunning()) {
 			return Responses.conflict("The session is stopped. Start it first");
 		}
@@ -65,29 +65,17 @@ record DrainOperation(MqttSessionParts parts) {
 	}
 
 	WebEndpointResponse<Object> cancel() {
-		if (lacksDirectory()) {
-			return notOurs();
-		}
-		if (drain().cancel()) {
-			logger.info("Session '{}' subscribes again: an operator has asked for it", this.parts.name());
-		}
-		return new WebEndpointResponse<>(progress());
+		return Responses.withStore(this.parts, () -> {
+			if (drain().cancel()) {
+				logger.info("Session '{}' subscribes again: an operator has asked for it", this.parts.name());
+			}
+			return new WebEndpointResponse<>(progress());
+		});
 	}
 
 	/** A standby would show an empty backlog, whatever its directory holds. */
-	Object show() {
-		return lacksDirectory() ? notOurs() : progress();
-	}
-
-	/** It stands by, is still opening its stores, or has failed to take them over. */
-	private boolean lacksDirectory() {
-		return this.parts.storeRefusal().get() != null || (this.parts.session().state() == SessionState.STANDBY
-				&& this.parts.session().settings().mode() != SessionMode.EXCLUSIVE);
-	}
-
-	private static WebEndpointResponse<Object> notOurs() {
-		return Responses
-			.unavailable("This instance has not taken over its store directory. Ask the process that has it");
+	WebEndpointResponse<Object> show() {
+		return Responses.withStore(this.parts, () -> new WebEndpointResponse<>(progress()));
 	}
 
 	/**

@@ -3,6 +3,8 @@ package io.gobridge.mqtt.actuate;
 import java.util.Map;
 import java.util.function.Supplier;
 
+import io.gobridge.mqtt.session.SessionMode;
+import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +42,15 @@ final class Responses {
 	static WebEndpointResponse<Object> withStore(MqttSessionParts parts,
 			Supplier<WebEndpointResponse<Object>> operation) {
 		StoreException refusal = parts.storeRefusal().get();
-		return (refusal != null) ? unavailable(refusal.getMessage()) : operation.get();
+		if (refusal != null) {
+			return unavailable(refusal.getMessage());
+		}
+		// The standby of an exclusive session waits for another lock, and has its stores.
+		if (parts.session().state() == SessionState.STANDBY
+				&& parts.session().settings().mode() != SessionMode.EXCLUSIVE) {
+			return unavailable("This instance is still taking over its store directory. Try again");
+		}
+		return operation.get();
 	}
 
 	private static WebEndpointResponse<Object> message(int status, @Nullable String message) {

@@ -166,15 +166,20 @@ public final class SessionEngines implements AutoCloseable {
 	 * receiving, once all its sessions have stopped; may block
 	 */
 	public CompletableFuture<Void> stop(Consumer<Path> handedOver) {
-		Map<Path, List<SessionEngine>> byDirectory = all().stream()
-			.collect(Collectors.groupingBy((engine) -> EmbeddedStores.canonical(engine.settings().stores().path())));
 		List<CompletableFuture<Void>> stops = new ArrayList<>();
-		byDirectory.forEach((directory, engines) -> {
+		byDirectory(all()).forEach((directory, engines) -> {
 			boolean keepsReceiving = engines.stream().anyMatch((engine) -> engine.router().keepsReceiving());
 			stops.add(keepsReceiving ? handOver(engines, () -> handedOver.accept(directory))
 					: inParallel(engines, SessionEngine::stop));
 		});
 		return CompletableFuture.allOf(stops.toArray(CompletableFuture[]::new));
+	}
+
+	/** Groups sessions by their canonical store directory, and keeps their order. */
+	public static Map<Path, List<SessionEngine>> byDirectory(Collection<SessionEngine> engines) {
+		return engines.stream()
+			.collect(Collectors.groupingBy((engine) -> EmbeddedStores.canonical(engine.settings().stores().path()),
+					LinkedHashMap::new, Collectors.toList()));
 	}
 
 	/**

@@ -120,8 +120,7 @@ public final class DatabaseFailures {
 		return causes(failure).stream().anyMatch((cause) -> {
 			String state = String.valueOf(OutageTable.sqlState(cause));
 			return state.startsWith("23") || state.startsWith("22")
-					|| Stream.<Class<?>>iterate(cause.getClass(), Objects::nonNull, Class::getSuperclass)
-						.anyMatch((type) -> CONSTRAINT_TYPES.contains(type.getName()));
+					|| OutageTable.types(cause).map(Class::getName).anyMatch(CONSTRAINT_TYPES::contains);
 		});
 	}
 

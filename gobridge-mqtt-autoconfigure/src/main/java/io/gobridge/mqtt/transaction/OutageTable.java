@@ -168,7 +168,8 @@ public final class OutageTable {
 			.orElse(null);
 	}
 
-	private static Stream<Class<?>> types(Throwable failure) {
+	/** The class of an exception, and its superclasses. */
+	static Stream<Class<?>> types(Throwable failure) {
 		return Stream.<Class<?>>iterate(failure.getClass(), Objects::nonNull, Class::getSuperclass);
 	}
 

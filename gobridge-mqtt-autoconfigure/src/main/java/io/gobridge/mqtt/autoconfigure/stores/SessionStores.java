@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.autoconfigure.stores;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,6 +27,7 @@ import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.engine.OutboxChoice;
 import io.gobridge.mqtt.engine.RetryChoice;
 import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.engine.SessionStore;
 import io.gobridge.mqtt.engine.StoreSettings;
 import io.gobridge.mqtt.engine.Takeover;
@@ -102,11 +102,7 @@ public final class SessionStores implements AutoCloseable {
 	 */
 	public void share(Collection<SessionEngine> engines, Predicate<SessionEngine> automatic,
 			Function<List<SessionEngine>, StoreOwner> owners) {
-		Map<Path, List<SessionEngine>> byDirectory = new LinkedHashMap<>();
-		for (SessionEngine engine : engines) {
-			Path directory = EmbeddedStores.canonical(engine.settings().stores().path());
-			byDirectory.computeIfAbsent(directory, (path) -> new ArrayList<>()).add(engine);
-		}
+		Map<Path, List<SessionEngine>> byDirectory = SessionEngines.byDirectory(engines);
 		this.lock.lock();
 		try {
 			byDirectory.forEach((path, sessions) -> Takeover.arrange(Objects.requireNonNull(this.uses.get(path)),

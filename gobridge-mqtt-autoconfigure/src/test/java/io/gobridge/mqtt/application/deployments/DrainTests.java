@@ -148,7 +148,8 @@ class DrainTests {
 
 	@SuppressWarnings("unchecked")
 	private static Map<String, Object> progress(ApplicationContext context) {
-		return (Map<String, Object>) context.getBean(MqttEndpoint.class).progress("default", "drain");
+		Object response = context.getBean(MqttEndpoint.class).progress("default", "drain");
+		return ((WebEndpointResponse<Map<String, Object>>) response).getBody();
 	}
 
 	private static void awaitActive(ApplicationContext context) {

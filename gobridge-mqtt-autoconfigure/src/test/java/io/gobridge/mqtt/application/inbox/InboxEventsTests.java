@@ -1,8 +1,6 @@
 package io.gobridge.mqtt.application.inbox;
 
-import java.nio.file.Path;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -10,38 +8,23 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
-import io.gobridge.mqtt.broker.BrokerKind;
-import io.gobridge.mqtt.broker.HiveMqBroker;
-import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.PlainClient;
-import io.gobridge.mqtt.broker.TestBroker;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.TopicVariable;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
-import io.gobridge.mqtt.store.PostgreSql;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.AfterParameterizedClassInvocation;
-import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * A route is blocked while more is published than the broker queues by default. With only
@@ -52,7 +35,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 @ParameterizedClass(name = "{0}")
 @EnumSource(names = { "MOSQUITTO", "MOSQUITTO_311", "HIVEMQ" })
 @Tag("slow")
-class InboxEventsTests {
+class InboxEventsTests extends ReadingsFixture {
 
 	/** More than a queue of 1,000 and a window of 192. */
 	private static final int READINGS = 1600;
@@ -60,46 +43,6 @@ class InboxEventsTests {
 	private static final int BETWEEN_ALARMS = 200;
 
 	private static final int DEVICES = 4;
-
-	private static PostgreSql database;
-
-	private static TestBroker broker;
-
-	@Parameter
-	BrokerKind kind;
-
-	@TempDir
-	Path store;
-
-	private final String site = UUID.randomUUID().toString();
-
-	private final JdbcTemplate sql = new JdbcTemplate(database.dataSource());
-
-	@BeforeAll
-	static void startDatabase() {
-		database = PostgreSql.start();
-		new JdbcTemplate(database.dataSource())
-			.execute("create table reading (arrival serial, site text, device int, number int)");
-	}
-
-	@BeforeParameterizedClassInvocation
-	static void startBroker(BrokerKind kind) {
-		assumeTrue(kind.available(), kind::skipReason);
-		broker = (kind == BrokerKind.HIVEMQ) ? HiveMqBroker.builder().inMemory().start() : MosquittoBroker.run();
-	}
-
-	@AfterParameterizedClassInvocation
-	static void stopBroker() {
-		if (broker != null) {
-			broker.close();
-			broker = null;
-		}
-	}
-
-	@AfterAll
-	static void stopDatabase() {
-		database.close();
-	}
 
 	@Test
 	void databaseIsDown() {
@@ -117,13 +60,9 @@ class InboxEventsTests {
 	}
 
 	private void survives(Consumer<Site> begin, Consumer<Site> end) {
-		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
-			.withBean(DataSource.class, InboxEventsTests::pool)
+		connectedTo(broker.url()).withBean(DataSource.class, InboxEventsTests::pool)
 			.withBean(Handlers.class)
-			.withPropertyValues("site=" + this.site, "gobridge.mqtt.url=" + broker.url(),
-					"gobridge.mqtt.client-id=" + this.site, "gobridge.mqtt.inbox.enabled=true",
-					"gobridge.mqtt.store.path=" + this.store,
-					"gobridge.mqtt.session.protocol=" + ((this.kind.protocolVersion() == 5) ? "5" : "3.1.1"))
+			.withPropertyValues("gobridge.mqtt.inbox.enabled=true")
 			.run((context) -> {
 				Site site = new Site(context.getBean(Handlers.class), context.getBean(MqttRouteRegistry.class));
 				await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);

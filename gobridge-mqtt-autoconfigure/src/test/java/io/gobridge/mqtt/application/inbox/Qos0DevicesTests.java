@@ -1,12 +1,10 @@
 package io.gobridge.mqtt.application.inbox;
 
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,14 +17,9 @@ import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.gobridge.mqtt.application.SessionAwait;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
-import io.gobridge.mqtt.broker.BrokerKind;
-import io.gobridge.mqtt.broker.HiveMqBroker;
-import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.PlainClient;
 import io.gobridge.mqtt.broker.TcpTap;
-import io.gobridge.mqtt.broker.TestBroker;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
@@ -35,27 +28,18 @@ import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.router.support.RouterStatistics.Shed;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
-import io.gobridge.mqtt.store.PostgreSql;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.AfterParameterizedClassInvocation;
-import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * Devices publish at QoS 0 to an application that sets only the preset, and every message
@@ -68,7 +52,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 @ParameterizedClass(name = "{0}")
 @EnumSource(names = { "MOSQUITTO", "MOSQUITTO_311", "HIVEMQ" })
 @Tag("slow")
-class Qos0DevicesTests {
+class Qos0DevicesTests extends ReadingsFixture {
 
 	private static final boolean FULL = Boolean.getBoolean("qos0.full");
 
@@ -83,45 +67,6 @@ class Qos0DevicesTests {
 
 	/** Of a payload, which ends its packet in both versions of MQTT. */
 	private static final int DIGITS = 5;
-
-	private static PostgreSql database;
-
-	private static TestBroker broker;
-
-	@Parameter
-	BrokerKind kind;
-
-	@TempDir
-	Path store;
-
-	private final String site = UUID.randomUUID().toString();
-
-	private final JdbcTemplate sql = new JdbcTemplate(database.dataSource());
-
-	@BeforeAll
-	static void startDatabase() {
-		database = PostgreSql.start();
-		new JdbcTemplate(database.dataSource()).execute("create table reading (arrival serial, site text, number int)");
-	}
-
-	@BeforeParameterizedClassInvocation
-	static void startBroker(BrokerKind kind) {
-		assumeTrue(kind.available(), kind::skipReason);
-		broker = (kind == BrokerKind.HIVEMQ) ? HiveMqBroker.builder().inMemory().start() : MosquittoBroker.run();
-	}
-
-	@AfterParameterizedClassInvocation
-	static void stopBroker() {
-		if (broker != null) {
-			broker.close();
-			broker = null;
-		}
-	}
-
-	@AfterAll
-	static void stopDatabase() {
-		database.close();
-	}
 
 	@Test
 	void databaseOutage() {
@@ -186,13 +131,9 @@ class Qos0DevicesTests {
 	}
 
 	private ApplicationContextRunner application(String url) {
-		return new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
-			.withBean(DataSource.class, Qos0DevicesTests::pool)
+		return connectedTo(url).withBean(DataSource.class, Qos0DevicesTests::pool)
 			.withBean(Handlers.class)
-			.withPropertyValues("gobridge.mqtt.preset=resilient", "site=" + this.site, "gobridge.mqtt.url=" + url,
-					"gobridge.mqtt.client-id=" + this.site, "gobridge.mqtt.store.path=" + this.store,
-					"gobridge.mqtt.session.protocol=" + ((this.kind.protocolVersion() == 5) ? "5" : "3.1.1"));
+			.withPropertyValues("gobridge.mqtt.preset=resilient");
 	}
 
 	private static DataSource pool() {
