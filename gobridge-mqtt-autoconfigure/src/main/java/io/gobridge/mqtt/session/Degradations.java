@@ -2,6 +2,7 @@ package io.gobridge.mqtt.session;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
@@ -39,6 +40,8 @@ public final class Degradations {
 	/** Keeps events in the order in which things happened. */
 	private final ReentrantLock lock = new ReentrantLock();
 
+	private final AtomicBoolean stopping;
+
 	private volatile List<Degradation> current = List.of();
 
 	private volatile BiConsumer<Degradation, Boolean> listener = (degradation, over) -> {
@@ -50,10 +53,32 @@ public final class Degradations {
 	 * @param clock the time
 	 */
 	public Degradations(String session, SessionClock clock) {
+		this(session, clock, new AtomicBoolean());
+	}
+
+	private Degradations(String session, SessionClock clock, AtomicBoolean stopping) {
 		this.session = session;
+		this.stopping = stopping;
 		this.clock = clock;
 		this.limit = new LogLimit(clock, (task, delay) -> {
 		});
+	}
+
+	/**
+	 * Creates another list for the same session, which does not change its state.
+	 * @return an empty list without a listener
+	 */
+	public Degradations newList() {
+		return new Degradations(this.session, this.clock, this.stopping);
+	}
+
+	/**
+	 * A stop makes the parts end their reports, solved or not. So from then on, the log
+	 * does not announce a recovery.
+	 * @param stopping {@code true} when a stop begins, {@code false} at the next start
+	 */
+	public void stopping(boolean stopping) {
+		this.stopping.set(stopping);
 	}
 
 	/**
@@ -121,6 +146,10 @@ public final class Degradations {
 		}
 		finally {
 			this.lock.unlock();
+		}
+		if (this.stopping.get()) {
+			logger.debug("Session '{}' stops, and ends this report: {}", this.session, ended.problem());
+			return;
 		}
 		this.limit.log("end of " + reason,
 				(first) -> logger.info("Session '{}' is no longer degraded by this: {}", this.session, ended.problem()),
