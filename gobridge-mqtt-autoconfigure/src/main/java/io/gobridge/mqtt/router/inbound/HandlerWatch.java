@@ -90,8 +90,8 @@ public final class HandlerWatch {
 		this.statistics = context.statistics();
 		this.loop = context.loop();
 		this.clock = context.clock();
-		this.troubles = new Degradations(this.settings.session(), this.clock);
 		this.degradations = context.ports().degradations();
+		this.troubles = this.degradations.newList();
 		this.brokerQueue = new BrokerQueueWatch(context, routes, this::oldest, this::oldestWaits);
 	}
 

@@ -290,6 +290,7 @@ public final class ManagedSession implements MqttSession {
 				return;
 			}
 			this.life = Life.RUNNING;
+			this.degradations.stopping(false);
 			this.quiesced = new CompletableFuture<>();
 			this.stopped = new CompletableFuture<>();
 			this.loop.open();
@@ -389,6 +390,7 @@ public final class ManagedSession implements MqttSession {
 	private @Nullable GracefulStop beginStop() {
 		if (this.life == Life.RUNNING) {
 			this.life = Life.STOPPING;
+			this.degradations.stopping(true);
 			CompletableFuture<Void> quiesced = this.quiesced;
 			GracefulStop stop = new GracefulStop(this.settings.drainTimeout(), this.inbound, this.outbound, this.clock,
 					this.loop, this.cycle, this.status, this.callbacks, () -> quiesced.complete(null),
