@@ -190,6 +190,16 @@ public final class Deduplicator {
 		IgnoredPublishes.awaitIndependent();
 	}
 
+	/**
+	 * Returns whether the handler can return a reply, which a lambda cannot.
+	 * @return whether one of its methods has a result
+	 */
+	public boolean mayReply() {
+		return this.handler.methods()
+			.stream()
+			.anyMatch((method) -> method.target().declared().getReturnType() != void.class);
+	}
+
 	/** The failure of a message whose key is known with another payload. */
 	public MqttDeduplicationException keyReused() {
 		return MqttDeduplicationException.reused(this.expression.text());

@@ -107,4 +107,22 @@ public interface InboundFlow {
 	@RunsOn(RunsOn.Kind.SESSION)
 	void stop();
 
+	/**
+	 * Whether something that no redelivery would bring again has yet to be stored, such
+	 * as a reply that the stop has failed. Asked after {@link #stop()}.
+	 * @return whether the stores have to stay open
+	 */
+	@RunsOn(RunsOn.Kind.SESSION)
+	default boolean holdsOnlyCopies() {
+		return false;
+	}
+
+	/**
+	 * Closes what {@link #stop()} has left open for {@linkplain #holdsOnlyCopies() only
+	 * copies}.
+	 */
+	@RunsOn(RunsOn.Kind.SESSION)
+	default void finishStop() {
+	}
+
 }

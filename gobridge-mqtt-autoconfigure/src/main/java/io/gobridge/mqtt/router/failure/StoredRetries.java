@@ -134,7 +134,7 @@ public final class StoredRetries {
 	}
 
 	/** Writes what failed to the place where it waits. */
-	RetryingWriter writer() {
+	public RetryingWriter writer() {
 		return this.writer;
 	}
 

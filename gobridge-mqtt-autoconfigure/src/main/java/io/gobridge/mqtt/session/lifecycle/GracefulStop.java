@@ -5,12 +5,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.ContinuedIntake;
 import io.gobridge.mqtt.session.InboundFlow;
 import io.gobridge.mqtt.session.OutboundFlow;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One stop of a session, as steps on the session thread, none of which waits. First, no
@@ -18,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * that others can still publish, until the session is to end as well: then pending
  * publishes get the rest of the drain timeout, DISCONNECT is sent after the queued
  * settlements, without UNSUBSCRIBE and with the session expiry kept, and everything ends.
+ * The stores close last, since a reply that has failed by then may become a dead letter.
  * Each step has a bound of its own, so the whole stop is bounded even if the broker is
  * dead, silent or was never reached.
  * <p>
@@ -27,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class GracefulStop {
+
+	private static final Logger logger = LoggerFactory.getLogger(GracefulStop.class);
 
 	private static final Duration FLUSH = Duration.ofSeconds(1);
 
@@ -38,6 +44,9 @@ final class GracefulStop {
 	 * acknowledgements. Giving up on either makes the next process handle them twice.
 	 */
 	private static final Duration HANDOVER_BOUND = Duration.ofSeconds(5);
+
+	/** How long the stores may take for what no redelivery would bring again. */
+	private static final Duration STORE_BOUND = Duration.ofSeconds(5);
 
 	private final @Nullable ContinuedIntake intake;
 
@@ -111,7 +120,7 @@ final class GracefulStop {
 	static Duration overhead(InboundFlow inbound) {
 		Duration closing = (continuedIntake(inbound) != null) ? INTERRUPT_BOUND.plus(HANDOVER_BOUND.multipliedBy(2))
 				: Attempt.CLOSE_BOUND;
-		return closing.plus(ConnectionCycle.LATENESS).plus(FLUSH);
+		return closing.plus(ConnectionCycle.LATENESS).plus(STORE_BOUND).plus(FLUSH);
 	}
 
 	void begin() {
@@ -234,9 +243,23 @@ final class GracefulStop {
 	}
 
 	private void finish() {
-		this.phase = Phase.FLUSHING;
+		this.phase = Phase.STORING;
 		Guard.run("stop the handlers", this.inbound::stop);
 		Guard.run("stop publishing", this.outbound::stop);
+		new Drain(() -> !this.inbound.holdsOnlyCopies(), GracefulStop::warnOfUnstored, this.clock, this.loop)
+			.begin(STORE_BOUND, () -> true, this::flush);
+	}
+
+	private static void warnOfUnstored(Duration bound) {
+		logger
+			.warn("The session stops after waiting {} for replies or QoS 0 messages to be stored. No redelivery brings "
+					+ "them again, so they may be lost. Check the dead-letter store, and that handlers end "
+					+ "when they are interrupted", LogText.duration(bound));
+	}
+
+	private void flush() {
+		this.phase = Phase.FLUSHING;
+		Guard.run("close the inbox", this.inbound::finishStop);
 		this.status.stopped();
 		// Whichever comes first: the listeners have seen everything, or one of them
 		// takes too long.
@@ -253,7 +276,7 @@ final class GracefulStop {
 
 	private enum Phase {
 
-		HANDLING, HANDLED, PUBLISHING, INTERRUPTING, WOUND_DOWN, ACKNOWLEDGING, CLOSING, FLUSHING, ENDED
+		HANDLING, HANDLED, PUBLISHING, INTERRUPTING, WOUND_DOWN, ACKNOWLEDGING, CLOSING, STORING, FLUSHING, ENDED
 
 	}
 

@@ -51,7 +51,8 @@ import org.slf4j.LoggerFactory;
  * Whatever the state of the broker, stop takes at most the drain timeout plus three
  * seconds, four if a lock is given up, and sends DISCONNECT without UNSUBSCRIBE (MQTT 5,
  * section 3.14): a durable session stays at the broker. It can be started again. One that
- * keeps receiving waits up to eleven seconds longer for handlers, disk and broker.
+ * keeps receiving waits up to eleven seconds longer for handlers, disk and broker. A slow
+ * store adds up to five seconds if the stop turns a reply into a dead letter.
  * <p>
  * Not guaranteed: that the broker has received what was written before the end of a
  * connection.
