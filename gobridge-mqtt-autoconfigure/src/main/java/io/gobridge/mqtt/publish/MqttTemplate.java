@@ -175,8 +175,4 @@ public final class MqttTemplate implements MqttOperations {
 		return this.messages.statistics();
 	}
 
-	boolean wasOfflineSince(long since) {
-		return this.messages.wasOfflineSince(since);
-	}
-
 }

@@ -64,18 +64,4 @@ public final class PreparedPublish {
 				: this.template.send(this.message.topic(), this.message.payload(), this.options, waitsOffline);
 	}
 
-	/**
-	 * Returns how a stop will fail the message, if the session has no connection.
-	 * @param now the time of the session's clock, in nanoseconds
-	 * @return {@code null} if there is a connection, or the message is durable
-	 */
-	public @Nullable MqttPublishException failureOfOfflineStop(long now) {
-		if (this.template.isDurable(this.options) || !this.template.wasOfflineSince(now)) {
-			return null;
-		}
-		// An earlier connection may have carried it.
-		return MqttPublishException.of(MqttPublishException.Kind.STOPPED, this.message.topic(),
-				"failed: the session stops without a connection", true, null);
-	}
-
 }

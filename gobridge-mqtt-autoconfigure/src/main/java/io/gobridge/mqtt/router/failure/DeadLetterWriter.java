@@ -12,7 +12,6 @@ import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.deadletter.WriteFailure;
 import io.gobridge.mqtt.router.AttemptContext;
-import io.gobridge.mqtt.router.lane.HandlerLife;
 import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterStatistics.DeadLetterOutcome;
@@ -62,12 +61,36 @@ public final class DeadLetterWriter extends RetryingWriter {
 
 	private volatile @Nullable Buffer buffer;
 
+	private volatile OnlyCopyTracker onlyCopies = new OnlyCopyTracker();
+
 	public DeadLetterWriter(RouterContext context, DeadLetterStore store,
 			Supplier<@Nullable AcknowledgmentTracker> connection) {
 		super(context);
 		this.store = store;
 		this.reserve = context.ports().reserveDeadLetters();
 		this.connection = connection;
+	}
+
+	@Override
+	public void start() {
+		super.start();
+		this.onlyCopies = new OnlyCopyTracker();
+	}
+
+	/** The tracker of the current life of the session. */
+	OnlyCopyTracker onlyCopies() {
+		return this.onlyCopies;
+	}
+
+	/** Includes the replies that are still being sent, and may become such a record. */
+	@Override
+	public boolean holdsOnlyCopies() {
+		return !this.onlyCopies.isIdle() || super.holdsOnlyCopies();
+	}
+
+	/** The stores are about to close, so no write is retried. */
+	public void stop() {
+		this.onlyCopies.close();
 	}
 
 	/** Sets where a record waits on its way to the store, unless it is of QoS 0. */
@@ -88,13 +111,13 @@ public final class DeadLetterWriter extends RetryingWriter {
 	}
 
 	@Override
-	CompletableFuture<DeadLetterMetadata> writeUntilStopped(DeadLetter letter, HandlerLife life,
+	CompletableFuture<DeadLetterMetadata> writeUntilClosed(DeadLetter letter, OnlyCopyTracker tracker,
 			AttemptContext context) {
-		if (!isBuffered() || life.isStopped()) {
-			return super.writeUntilStopped(letter, life, context);
+		if (!isBuffered() || tracker.isClosed()) {
+			return super.writeUntilClosed(letter, tracker, context);
 		}
 		return write(() -> letter, () -> true, context)
-			.exceptionallyCompose((closed) -> super.writeUntilStopped(letter, life, context));
+			.exceptionallyCompose((closed) -> super.writeUntilClosed(letter, tracker, context));
 	}
 
 	@Override

@@ -65,6 +65,8 @@ public final class ReplySender implements ReplyHandling {
 
 	private final @Nullable DeadLetterWriter writes;
 
+	private final OnlyCopyTracker onlyCopies;
+
 	private final ErrorReplies errorReplies;
 
 	private final SessionClock clock;
@@ -92,6 +94,8 @@ public final class ReplySender implements ReplyHandling {
 		this.life = life;
 		this.executor = executor;
 		this.writes = writes;
+		// Without a store, a stop has nothing to wait for.
+		this.onlyCopies = (writes != null) ? writes.onlyCopies() : new OnlyCopyTracker();
 		this.errorReplies = context.ports().errorReplies();
 		this.clock = context.clock();
 		this.log = log;
@@ -109,17 +113,24 @@ public final class ReplySender implements ReplyHandling {
 		boolean stored = call.received()
 			.stream()
 			.anyMatch((request) -> request.delivery().qos() == 0 && !request.isAtMostOnce());
-		return sendPart(result, call.context(), stored);
+		return sendPart(result, new Origin(call.context(), stored, isLastCall(call)));
 	}
 
-	private CompletableFuture<Void> sendPart(@Nullable Object result, AttemptContext context, boolean stored) {
+	/** A handler that has committed a key or acknowledged is never called again. */
+	private boolean isLastCall(HandlerCall call) {
+		// The stop settles too, by leaving the request to its source.
+		return this.outages.deduplicates()
+				|| (call.received().stream().anyMatch(RoutedDelivery::isSettled) && !this.life.isStopped());
+	}
+
+	private CompletableFuture<Void> sendPart(@Nullable Object result, Origin origin) {
 		if (result instanceof StreamedReplies stream) {
 			// The handler's code produces the next part, so it needs a handler thread.
 			stream.sender()
-				.complete((part) -> sendPart(part, context, stored).thenRunAsync(
+				.complete((part) -> sendPart(part, origin).thenRunAsync(
 						() -> Assert.state(!this.life.isStopped(), "The session stopped before the handler completed"),
 						this.executor));
-			return stream.rest().thenCompose((last) -> sendPart(last, context, stored));
+			return stream.rest().thenCompose((last) -> sendPart(last, origin));
 		}
 		if (!(result instanceof PendingReplies pending)) {
 			return CompletableFuture.completedFuture(null);
@@ -132,8 +143,11 @@ public final class ReplySender implements ReplyHandling {
 			Executor thread = (from == 0 && PreparedPublish.mayWait(pending.template())) ? Runnable::run
 					: this.executor;
 			sent = sent.thenComposeAsync((previous) -> CompletableFuture.allOf(chunk.stream()
-				.map((reply) -> new Send(pending.template(), reply, context, stored).start())
+				.map((reply) -> new Send(pending.template(), reply, origin).start())
 				.toArray(CompletableFuture[]::new)), thread);
+		}
+		if (origin.onlyCopy() || replies.stream().anyMatch(origin::isAtMostOnce)) {
+			this.onlyCopies.track(sent);
 		}
 		return sent;
 	}
@@ -173,6 +187,22 @@ public final class ReplySender implements ReplyHandling {
 		}
 	}
 
+	/**
+	 * The handler call that has produced a reply.
+	 *
+	 * @param context the context of its attempt
+	 * @param stored whether a request at QoS 0 has come through the inbox
+	 * @param onlyCopy whether leaving the request to its source would not repeat the
+	 * reply
+	 */
+	private record Origin(AttemptContext context, boolean stored, boolean onlyCopy) {
+
+		boolean isAtMostOnce(Reply reply) {
+			return reply.request().qos() == 0 && !this.stored;
+		}
+
+	}
+
 	private final class Send {
 
 		private final CompletableFuture<Void> done = new CompletableFuture<>();
@@ -183,8 +213,7 @@ public final class ReplySender implements ReplyHandling {
 
 		private final AttemptContext context;
 
-		/** Whether a request at QoS 0 has come through the inbox. */
-		private final boolean stored;
+		private final Origin origin;
 
 		/** A stop can overtake an attempt, and both may want to keep the reply. */
 		private final AtomicBoolean kept = new AtomicBoolean();
@@ -199,19 +228,19 @@ public final class ReplySender implements ReplyHandling {
 		/** Exists from the first failure on; the steps of a reply never overlap. */
 		private Outages.@Nullable Wait wait;
 
-		Send(MqttTemplate template, Reply reply, AttemptContext context, boolean stored) {
-			this.stored = stored;
+		Send(MqttTemplate template, Reply reply, Origin origin) {
+			this.origin = origin;
 			this.template = template;
 			this.reply = reply;
-			this.context = context;
+			this.context = origin.context();
 		}
 
 		CompletableFuture<Void> start() {
-			if (isOnlyCopy()) {
+			if (this.origin.onlyCopy()) {
 				this.done.whenComplete((result, failure) -> {
 					if (failure != null) {
 						log(Level.ERROR, failure, "is lost: the session stopped before it was sent or kept as a dead "
-								+ "letter, and a duplicate gets no reply", "was lost");
+								+ "letter, and its handler is not called again", "was lost");
 					}
 				});
 			}
@@ -248,26 +277,11 @@ public final class ReplySender implements ReplyHandling {
 					long bytes = this.prepared.message().memorySize();
 					charge(bytes);
 					this.done.whenComplete((result, failure) -> charge(-bytes));
-					keepAtOfflineStop(this.prepared);
 				}
 				return this.prepared.send(waitsOutOutages() ? this::waitsFor : null);
 			}
 			catch (Throwable ex) {
 				return CompletableFuture.failedFuture(ex);
-			}
-		}
-
-		/** The end of the stop would fail the reply only when the stores are closing. */
-		private void keepAtOfflineStop(PreparedPublish publish) {
-			if (isOnlyCopy() && waitsOutOutages()) {
-				Runnable withdraw = ReplySender.this.life.whenStopping(() -> {
-					Throwable failure = publish.failureOfOfflineStop(ReplySender.this.clock.nanoTime());
-					// One that waits out an outage is kept with its own failure.
-					if (failure != null && this.wait == null) {
-						keep(failure);
-					}
-				});
-				this.done.whenComplete((result, ended) -> withdraw.run());
 			}
 		}
 
@@ -299,17 +313,12 @@ public final class ReplySender implements ReplyHandling {
 
 		/** Leaves the request to its source, if the handler would then reply again. */
 		private void leave(Throwable failure) {
-			if (isOnlyCopy()) {
+			if (this.origin.onlyCopy()) {
 				keep(failure);
 			}
 			else {
 				this.done.completeExceptionally(failure);
 			}
-		}
-
-		/** The key of the request has committed, so its handler is never called again. */
-		private boolean isOnlyCopy() {
-			return ReplySender.this.outages.deduplicates();
 		}
 
 		private boolean waitsOutOutages() {
@@ -361,7 +370,7 @@ public final class ReplySender implements ReplyHandling {
 		 * wait.
 		 */
 		private boolean isAtMostOnce() {
-			return this.reply.request().qos() == 0 && !this.stored;
+			return this.origin.isAtMostOnce(this.reply);
 		}
 
 		private int maxRetries(Throwable failure) {
@@ -429,7 +438,7 @@ public final class ReplySender implements ReplyHandling {
 			// Leaving the request to the broker would repeat the handler.
 			CompletableFuture<DeadLetterMetadata> written = isAtMostOnce()
 					? writes.writeOnce(() -> letter, this.context)
-					: writes.writeUntilStopped(letter, ReplySender.this.life, this.context);
+					: writes.writeUntilClosed(letter, ReplySender.this.onlyCopies, this.context);
 			guard(written.handle((metadata, unwritten) -> {
 				if (unwritten == null) {
 					giveUp(letter, failure, "is kept as dead letter " + letter.id(), "became a dead letter");

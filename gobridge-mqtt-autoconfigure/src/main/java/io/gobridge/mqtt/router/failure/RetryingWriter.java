@@ -13,7 +13,6 @@ import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.WriteFailure;
 import io.gobridge.mqtt.router.AttemptContext;
-import io.gobridge.mqtt.router.lane.HandlerLife;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.runtime.Backoff;
@@ -83,6 +82,11 @@ public abstract class RetryingWriter {
 		return this.failing;
 	}
 
+	/** Whether it is writing a record that no redelivery would bring again. */
+	public boolean holdsOnlyCopies() {
+		return this.qos0.availablePermits() < QOS0_AT_A_TIME;
+	}
+
 	/** Begins a life of the session: the timers of the previous one are gone. */
 	public void start() {
 		this.probing.set(false);
@@ -116,11 +120,11 @@ public abstract class RetryingWriter {
 
 	/**
 	 * Writes a record that no redelivery would bring again. It is retried on any
-	 * connection, and even if the store refuses it, until the session has stopped.
+	 * connection, and even if the store refuses it, until the stop closes the stores.
 	 */
-	CompletableFuture<DeadLetterMetadata> writeUntilStopped(DeadLetter letter, HandlerLife life,
+	CompletableFuture<DeadLetterMetadata> writeUntilClosed(DeadLetter letter, OnlyCopyTracker tracker,
 			AttemptContext context) {
-		Write write = new Write(letter, () -> false, life, context);
+		Write write = new Write(letter, () -> false, tracker, context);
 		attempt(write);
 		return write.written;
 	}
@@ -196,8 +200,8 @@ public abstract class RetryingWriter {
 
 		final BooleanSupplier owed;
 
-		/** Until it stops, the write is retried after any failure, owed or not. */
-		private final @Nullable HandlerLife life;
+		/** Until it closes, the write is retried after any failure, owed or not. */
+		private final @Nullable OnlyCopyTracker tracker;
 
 		private final @Nullable AttemptContext handler;
 
@@ -205,11 +209,11 @@ public abstract class RetryingWriter {
 
 		private final CompletableFuture<DeadLetterMetadata> written = new CompletableFuture<>();
 
-		private Write(DeadLetter record, BooleanSupplier owed, @Nullable HandlerLife life,
+		private Write(DeadLetter record, BooleanSupplier owed, @Nullable OnlyCopyTracker tracker,
 				@Nullable AttemptContext handler) {
 			this.record = record;
 			this.owed = owed;
-			this.life = life;
+			this.tracker = tracker;
 			this.handler = handler;
 		}
 
@@ -259,7 +263,7 @@ public abstract class RetryingWriter {
 		}
 
 		private boolean insists() {
-			return this.life != null && !this.life.isStopped();
+			return this.tracker != null && !this.tracker.isClosed();
 		}
 
 		private void scheduleIf(boolean wanted, WriteFailure failure) {
@@ -267,8 +271,8 @@ public abstract class RetryingWriter {
 			if (!wanted) {
 				this.written.completeExceptionally(failure.cause());
 			}
-			else if (this.life != null) {
-				this.life.scheduleUntilStopped(loop, this::again, this.backoff.next());
+			else if (this.tracker != null) {
+				this.tracker.scheduleUntilClosed(loop, this::again, this.backoff.next());
 			}
 			else {
 				loop.schedule(this::again, this.backoff.next());

@@ -18,6 +18,7 @@ import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.plan.Coverage;
 import io.gobridge.mqtt.plan.WantedSubscription;
+import io.gobridge.mqtt.route.Deduplicator;
 import io.gobridge.mqtt.router.dispatch.BatchTiming;
 import io.gobridge.mqtt.router.dispatch.BrokerWindow;
 import io.gobridge.mqtt.router.dispatch.Redelivery;
@@ -69,6 +70,8 @@ public final class Router implements InboundFlow, ContinuedIntake {
 
 	private final Qos2Exchanges exchanges = new Qos2Exchanges();
 
+	private final @Nullable DeadLetterWriter deadLetters;
+
 	private final @Nullable StoredRetries retries;
 
 	private final RouteSet routes;
@@ -90,6 +93,9 @@ public final class Router implements InboundFlow, ContinuedIntake {
 
 	private volatile boolean intakeClosed;
 
+	/** Whether the stop has left the inbox open. Used on the session's thread. */
+	private boolean closeDeferred;
+
 	/**
 	 * Creates a router without routes.
 	 * @param settings how to route and settle
@@ -105,6 +111,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		DeadLetterStore store = ports.deadLetters();
 		DeadLetterWriter deadLetters = (store != null) ? new DeadLetterWriter(this.context, store, this::connection)
 				: null;
+		this.deadLetters = deadLetters;
 		RetryLater later = ports.retryLater();
 		this.retries = (later != null)
 				? new StoredRetries(this.context, later, deadLetters, () -> dispatcher().table(), log) : null;
@@ -196,6 +203,9 @@ public final class Router implements InboundFlow, ContinuedIntake {
 
 	/** Completes when the progress is stored and the files are released. */
 	public CompletableFuture<Void> closeInbox() {
+		if (this.deadLetters != null) {
+			this.deadLetters.stop();
+		}
 		InboxRouting inbox = this.routes.inbox();
 		return (inbox != null) ? inbox.close() : CompletableFuture.completedFuture(null);
 	}
@@ -345,7 +355,37 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		stopFeeding();
 		interruptHandlers();
 		this.watch.brokerQueue().stop();
-		closeInbox().thenRun(this::reportBacklog);
+		this.closeDeferred = holdsOnlyCopies();
+		if (!this.closeDeferred) {
+			closeInbox().thenRun(this::reportBacklog);
+		}
+	}
+
+	@Override
+	public boolean holdsOnlyCopies() {
+		// In the order in which a message moves, so that none is missed on its way.
+		return mayStillReply() || (this.retries != null && this.retries.writer().holdsOnlyCopies())
+				|| (this.deadLetters != null && this.deadLetters.holdsOnlyCopies());
+	}
+
+	/**
+	 * An interrupted handler may still commit its key. With {@code keep-receiving} it was
+	 * waited for before the DISCONNECT.
+	 */
+	private boolean mayStillReply() {
+		return this.deadLetters != null && !keepsReceiving()
+				&& this.dispatcher.running().stream().anyMatch((dispatch) -> {
+					Deduplicator deduplicator = dispatch.route().registration().deduplicator();
+					return deduplicator != null && !dispatch.isIdle() && deduplicator.mayReply();
+				});
+	}
+
+	@Override
+	public void finishStop() {
+		if (this.closeDeferred) {
+			this.closeDeferred = false;
+			closeInbox().thenRun(this::reportBacklog);
+		}
 	}
 
 	private void reportBacklog() {

@@ -1,0 +1,44 @@
+package io.gobridge.mqtt.router.failure;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.gobridge.mqtt.runtime.SessionLoop;
+
+/**
+ * Counts the replies that no handler would repeat, until they are sent or kept as dead
+ * letters. Lives from a start until the stop closes the stores, which is after the
+ * handlers and the publishes have ended. Thread-safe.
+ */
+final class OnlyCopyTracker {
+
+	private final AtomicInteger unfinished = new AtomicInteger();
+
+	private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+	void track(CompletableFuture<?> replies) {
+		this.unfinished.incrementAndGet();
+		replies.whenComplete((result, failure) -> this.unfinished.decrementAndGet());
+	}
+
+	boolean isIdle() {
+		return this.unfinished.get() == 0;
+	}
+
+	/** Runs a task after a delay, or at the close: the loop's timers end soon after. */
+	void scheduleUntilClosed(SessionLoop loop, Runnable task, Duration delay) {
+		CompletableFuture<Void> due = new CompletableFuture<>();
+		CompletableFuture.anyOf(due, this.closed).thenRun(task);
+		loop.schedule(() -> due.complete(null), delay);
+	}
+
+	void close() {
+		this.closed.complete(null);
+	}
+
+	boolean isClosed() {
+		return this.closed.isDone();
+	}
+
+}
