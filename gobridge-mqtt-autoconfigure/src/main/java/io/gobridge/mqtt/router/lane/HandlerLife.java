@@ -14,7 +14,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.runtime.SessionClock;
-import io.gobridge.mqtt.runtime.SessionLoop;
 
 /**
  * One life of the router, from a start to the next stop, as its handlers see it. A
@@ -30,8 +29,6 @@ public final class HandlerLife {
 	private final SessionClock clock;
 
 	private final Set<CompletableFuture<Boolean>> delays = ConcurrentHashMap.newKeySet();
-
-	private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
 	private volatile boolean stopped;
 
@@ -67,7 +64,6 @@ public final class HandlerLife {
 	public void stop() {
 		this.stopped = true;
 		beginStop();
-		this.ended.complete(null);
 	}
 
 	public boolean isStopping() {
@@ -120,13 +116,6 @@ public final class HandlerLife {
 		this.delays.add(delay);
 		delay.thenRun(() -> this.delays.remove(delay));
 		return delay.completeOnTimeout(true, isStopping() ? 0 : duration.toNanos(), TimeUnit.NANOSECONDS);
-	}
-
-	/** Runs a task after a delay, or at the stop, which ends the timers of the loop. */
-	public void scheduleUntilStopped(SessionLoop loop, Runnable task, Duration delay) {
-		CompletableFuture<Void> due = new CompletableFuture<>();
-		CompletableFuture.anyOf(due, this.ended).thenRun(task);
-		loop.schedule(() -> due.complete(null), delay);
 	}
 
 	/**
