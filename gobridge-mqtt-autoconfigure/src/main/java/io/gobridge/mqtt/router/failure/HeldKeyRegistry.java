@@ -152,6 +152,7 @@ final class HeldKeyRegistry implements ProbeScheduler.Waiter {
 		}
 		this.lock.get(() -> {
 			KeyWait wait = removeResumed(key);
+			this.order.served(key);
 			List<KeyWait> next = new ArrayList<>(inSlowBranch ? this.order.takeUntried() : List.of());
 			next.addAll(this.order.succeeded(inSlowBranch || (wait != null && wait.cause == Cause.OUTAGE)));
 			return next;

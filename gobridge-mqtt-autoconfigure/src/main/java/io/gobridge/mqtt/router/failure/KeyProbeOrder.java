@@ -2,10 +2,13 @@ package io.gobridge.mqtt.router.failure;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.router.support.HeldKey.Cause;
 import io.gobridge.mqtt.runtime.Backoff;
@@ -29,6 +32,9 @@ final class KeyProbeOrder {
 	/** While others are served, the pause after a probe is so many times its length. */
 	private static final int PAUSE_FACTOR = 10;
 
+	/** The fractions of its multiples leave no large gap, however many are taken. */
+	private static final double GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
+
 	private final LongSupplier nanoTime;
 
 	/** The keys that have not been resumed, longest wait first. */
@@ -37,7 +43,14 @@ final class KeyProbeOrder {
 	/** Those of them that any success releases. */
 	private final Set<KeyWait> unrecognized = new LinkedHashSet<>();
 
+	/**
+	 * Those that recoveries release next. Sorted once for a probe, not for each of them.
+	 */
+	private final Set<KeyWait> spread = new LinkedHashSet<>();
+
 	private final Backoff delays = new Backoff(Outages.FIRST_DELAY, Outages.LONGEST_DELAY);
+
+	private final KeySimilarity similarity = new KeySimilarity();
 
 	private @Nullable KeyWait probe;
 
@@ -54,6 +67,11 @@ final class KeyProbeOrder {
 
 	private boolean longestFirst;
 
+	/** Whether the last probe was that of an untried key. */
+	private boolean untriedProbes;
+
+	private long samples;
+
 	KeyProbeOrder(LongSupplier nanoTime) {
 		this.nanoTime = nanoTime;
 	}
@@ -66,6 +84,7 @@ final class KeyProbeOrder {
 		this.probeEnded = now - SPACING.toNanos();
 		this.probeLength = 0;
 		this.lastSuccess = null;
+		this.similarity.clear();
 	}
 
 	void add(KeyWait wait) {
@@ -73,6 +92,9 @@ final class KeyProbeOrder {
 			// A first attempt takes the lane for as long as a probe.
 			this.probeLength = wait.callLength;
 			this.probeEnded = wait.begun;
+		}
+		if (wait.cause != Cause.UNTRIED) {
+			this.similarity.failed(wait.words);
 		}
 		this.waiting.add(wait);
 		if (wait.endsWithAnySuccess()) {
@@ -83,6 +105,7 @@ final class KeyProbeOrder {
 	void remove(KeyWait wait) {
 		this.waiting.remove(wait);
 		this.unrecognized.remove(wait);
+		this.spread.remove(wait);
 	}
 
 	boolean isProbe(KeyWait wait) {
@@ -111,56 +134,114 @@ final class KeyProbeOrder {
 	 */
 	List<KeyWait> succeeded(boolean recovered) {
 		this.lastSuccess = this.nanoTime.getAsLong();
-		List<KeyWait> next = new ArrayList<>(this.unrecognized);
-		next.forEach(this::remove);
+		List<KeyWait> next = new ArrayList<>(take(this.unrecognized.stream()));
 		if (recovered) {
 			this.probeLength = 0;
-			this.waiting.stream().filter((wait) -> !wait.postponed.getAsBoolean()).limit(SPREAD).forEach(next::add);
-			next.forEach(this::remove);
+			spreadTo(next);
 		}
 		return next;
 	}
 
+	private void spreadTo(List<KeyWait> next) {
+		if (this.spread.isEmpty()) {
+			this.waiting.stream()
+				.filter((wait) -> !wait.postponed.getAsBoolean())
+				.sorted(Comparator.comparingInt(this::similarity))
+				.forEachOrdered(this.spread::add);
+		}
+		List<KeyWait> taken = this.spread.stream().limit(SPREAD).toList();
+		taken.forEach(this::remove);
+		next.addAll(taken);
+	}
+
+	/** What resembles this key is no longer suspected. */
+	void served(String key) {
+		this.similarity.succeeded(key);
+	}
+
 	List<KeyWait> takeUntried() {
-		List<KeyWait> taken = this.waiting.stream().filter((wait) -> wait.cause == Cause.UNTRIED).toList();
+		return take(this.waiting.stream().filter((wait) -> wait.cause == Cause.UNTRIED));
+	}
+
+	/** Untried keys come most promising first, since failures hold the rest again. */
+	private List<KeyWait> take(Stream<KeyWait> waits) {
+		List<KeyWait> taken = waits
+			.sorted(Comparator.comparingInt((wait) -> (wait.cause == Cause.UNTRIED) ? similarity(wait) : -1))
+			.toList();
 		taken.forEach(this::remove);
 		return taken;
 	}
 
+	private int similarity(KeyWait wait) {
+		return this.similarity.of(wait.words);
+	}
+
 	/** Makes the next key that is due the probe. */
 	@Nullable KeyWait takeProbe() {
-		KeyWait next = next();
-		if (next != null) {
-			remove(next);
-			this.probe = next;
-			this.longestFirst = !this.longestFirst;
-			probeBegins();
+		List<KeyWait> due = due().toList();
+		if (due.isEmpty()) {
+			return null;
 		}
+		KeyWait next = choose(due);
+		remove(next);
+		this.probe = next;
+		this.spread.clear();
+		this.similarity.probed(next.words);
+		probeBegins();
 		return next;
 	}
 
 	/**
-	 * The key that has waited longest takes turns with the newest of those that have
-	 * failed least, so that a healthy key does not queue behind a large outage.
+	 * Untried keys take turns with those that have failed. Of those, the longest wait
+	 * takes turns with the most promising key.
 	 */
+	private KeyWait choose(List<KeyWait> due) {
+		List<KeyWait> untried = due.stream().filter((wait) -> wait.cause == Cause.UNTRIED).toList();
+		List<KeyWait> failed = due.stream().filter((wait) -> wait.cause != Cause.UNTRIED).toList();
+		this.untriedProbes = failed.isEmpty() || (!untried.isEmpty() && !this.untriedProbes);
+		if (this.untriedProbes) {
+			return sample(mostPromising(untried));
+		}
+		boolean longest = this.longestFirst;
+		this.longestFirst = !longest;
+		return longest ? failed.get(0) : newest(mostPromising(failed));
+	}
+
+	/** The keys that least resemble the failures, and have failed least themselves. */
+	private List<KeyWait> mostPromising(List<KeyWait> waits) {
+		return least(least(waits, this::similarity), (wait) -> wait.outageFailures);
+	}
+
+	private static List<KeyWait> least(List<KeyWait> waits, ToIntFunction<KeyWait> measure) {
+		int least = waits.stream().mapToInt(measure).min().orElseThrow();
+		return waits.stream().filter((wait) -> measure.applyAsInt(wait) == least).toList();
+	}
+
+	/**
+	 * Where names tell nothing, the newest key takes turns with places that spread evenly
+	 * over the order of arrival, in which the keys of a tenant may be neighbors.
+	 */
+	private KeyWait sample(List<KeyWait> waits) {
+		long turn = this.samples++;
+		return (turn % 2 == 0) ? newest(waits) : waits.get((int) (((turn + 1) / 2 * GOLDEN_RATIO) % 1 * waits.size()));
+	}
+
+	private static KeyWait newest(List<KeyWait> waits) {
+		return waits.get(waits.size() - 1);
+	}
+
+	/** One of the keys that may probe now, if there is any. */
 	@Nullable KeyWait next() {
+		return due().findFirst().orElse(null);
+	}
+
+	private Stream<KeyWait> due() {
 		long now = this.nanoTime.getAsLong();
 		boolean serving = this.lastSuccess != null && now - this.lastSuccess < MEMORY.toNanos();
 		if ((this.probe != null) ? now - this.probeBegun < MEMORY.toNanos() : now - this.probeEnded < pause(serving)) {
-			return null;
+			return Stream.empty();
 		}
-		KeyWait next = null;
-		for (KeyWait wait : this.waiting) {
-			if (isDue(wait, now, serving) && !wait.postponed.getAsBoolean()) {
-				if (this.longestFirst && wait.cause != Cause.UNTRIED) {
-					return wait;
-				}
-				if (next == null || wait.outageFailures <= next.outageFailures) {
-					next = wait;
-				}
-			}
-		}
-		return next;
+		return this.waiting.stream().filter((wait) -> isDue(wait, now, serving) && !wait.postponed.getAsBoolean());
 	}
 
 	/** A probe takes a lane from the keys that are served, perhaps for a long timeout. */

@@ -18,6 +18,9 @@ final class KeyWait {
 
 	final Cause cause;
 
+	/** Of its key, for {@link KeySimilarity}. */
+	final int[] words;
+
 	/** How many failures of its message in a row were put down to an outage. */
 	final int outageFailures;
 
@@ -44,6 +47,7 @@ final class KeyWait {
 	KeyWait(KeyHold hold, Cause cause, FailureHistory message, @Nullable Throwable failure) {
 		this.hold = hold;
 		this.cause = cause;
+		this.words = KeySimilarity.words(hold.key());
 		this.outageFailures = message.outageFailures;
 		this.attempts = message.attempts;
 		this.exception = (failure != null) ? OutageFailures.describeWithoutText(failure) : null;

@@ -96,6 +96,36 @@ class KeyProbeOrderTests {
 		assertThat(this.order.next()).isNotNull();
 	}
 
+	@Test
+	void tenantsTakeTurnsWhateverTheirSize() {
+		for (int tenant = 0; tenant < 40; tenant++) {
+			for (int device = 0; device < ((tenant == 17) ? 1 : 250); device++) {
+				add("tenants/t" + tenant + "/" + device + "/power", Cause.UNTRIED, 0);
+			}
+		}
+		assertThat(probe(Duration.ofSeconds(16), Duration.ZERO, false)).hasSize(80).contains("tenants/t17/0/power");
+	}
+
+	@Test
+	void keysWhoseNamesTellNothingAreSampledEvenly() {
+		add(1000, Cause.UNTRIED);
+		assertThat(probe(Duration.ofSeconds(20), Duration.ZERO, false).stream()
+			.map((key) -> Integer.parseInt(key) / 50)
+			.distinct()).hasSize(20);
+	}
+
+	@Test
+	void aRecoverySpreadsWithinItsTenantFirst() {
+		for (String tenant : List.of("a", "b", "c")) {
+			IntStream.range(0, 100).forEach((i) -> add(tenant + "/" + i, Cause.OUTAGE, 1));
+		}
+		this.order.served("b/100");
+		for (int i = 0; i < 100 / KeyProbeOrder.SPREAD; i++) {
+			assertThat(this.order.succeeded(true)).hasSize(KeyProbeOrder.SPREAD)
+				.allMatch((wait) -> wait.hold.key().startsWith("b/"));
+		}
+	}
+
 	/** Lets every probe fail, and returns their keys. */
 	private List<String> probe(Duration time, Duration each, boolean othersSucceed) {
 		List<String> keys = new ArrayList<>();
