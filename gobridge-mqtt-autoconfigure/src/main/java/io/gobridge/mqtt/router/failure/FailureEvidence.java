@@ -44,11 +44,19 @@ final class FailureEvidence {
 	/** The keys that have failed since the last success. */
 	private final Set<String> failing = new HashSet<>();
 
+	/** Further such keys, whose messages have also failed beside many successes. */
+	private final Set<String> failingAgain = new HashSet<>();
+
 	/** The keys whose messages get one attempt each, and when their rest ends. */
 	private final Map<String, Long> broken = new LinkedHashMap<>(16, 0.75f, true);
 
 	/** The keys that have succeeded during an outage of others. */
 	private final Set<String> served = new LinkedHashSet<>();
+
+	/** Whether a message has begun to fail since the last success. */
+	private boolean newFailure;
+
+	private boolean outage;
 
 	private long successes;
 
@@ -72,7 +80,7 @@ final class FailureEvidence {
 	 */
 	void succeeded(String key, boolean othersWait) {
 		this.successes++;
-		if (!othersWait && this.failing.isEmpty() && this.broken.isEmpty()) {
+		if (!othersWait && this.failing.isEmpty() && this.failingAgain.isEmpty() && this.broken.isEmpty()) {
 			return;
 		}
 		String id = shorten(key);
@@ -82,6 +90,9 @@ final class FailureEvidence {
 		}
 		this.tested = null;
 		this.failing.clear();
+		this.failingAgain.clear();
+		this.newFailure = false;
+		this.outage = false;
 		this.broken.remove(id);
 		if (othersWait) {
 			this.served.add(id);
@@ -105,25 +116,37 @@ final class FailureEvidence {
 			message.successesBefore = this.successes;
 		}
 		String id = shorten(key);
-		if (!mayBeOutage || this.broken.containsKey(id) || !isNews(message)) {
+		if (!mayBeOutage || this.broken.containsKey(id)) {
 			return;
 		}
+		if (isNews(message)) {
+			this.newFailure |= message.successesBefore == this.successes;
+			addFailing(id);
+		}
+		else if (this.failingAgain.size() < UNDELAYED_KEYS && !this.failing.contains(id)) {
+			this.failingAgain.add(id);
+		}
+		if (!this.outage && this.failing.size() + (this.newFailure ? this.failingAgain.size() : 0) >= OUTAGE_KEYS) {
+			this.outage = true;
+			this.nextTest = this.nanoTime.getAsLong() + TEST_INTERVAL.toNanos();
+		}
+	}
+
+	private void addFailing(String id) {
+		this.failingAgain.remove(id);
 		if (this.served.contains(id)) {
 			// The outage has spread, or this is another one.
 			this.served.clear();
 		}
 		if (this.failing.size() < UNDELAYED_KEYS && this.failing.add(id)) {
 			this.lastKeyFailed = this.nanoTime.getAsLong();
-			if (this.failing.size() == OUTAGE_KEYS) {
-				this.nextTest = this.lastKeyFailed + TEST_INTERVAL.toNanos();
-			}
 		}
 	}
 
 	/**
-	 * The retries of bad messages fall due together, and would look like an outage. So a
-	 * message stops counting once as many have succeeded as it takes to infer one. Fewer
-	 * may be luck in an outage that continues.
+	 * The retries of bad messages fall due together, and would look like an outage. So
+	 * once as many have succeeded as it takes to infer one, a message counts only beside
+	 * a new failure. Fewer successes may be luck in an outage that continues.
 	 */
 	private boolean isNews(FailureHistory message) {
 		return this.successes - message.successesBefore < OUTAGE_KEYS;
@@ -135,7 +158,7 @@ final class FailureEvidence {
 	}
 
 	boolean isOutage() {
-		return this.failing.size() >= OUTAGE_KEYS;
+		return this.outage;
 	}
 
 	/** Whether a message that has not been tried has to wait for a turn to probe. */
@@ -180,6 +203,7 @@ final class FailureEvidence {
 		if (this.successes == message.successesBefore) {
 			return false;
 		}
+		this.failingAgain.remove(shorten(key));
 		rest(shorten(key), rests);
 		trim(this.broken.keySet());
 		return true;

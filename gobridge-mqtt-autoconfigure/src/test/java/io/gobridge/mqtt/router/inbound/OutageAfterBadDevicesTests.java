@@ -1,0 +1,78 @@
+package io.gobridge.mqtt.router.inbound;
+
+import java.time.Duration;
+import java.util.stream.IntStream;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** A dependency fails with its own exception right after devices have failed. */
+@Tag("slow")
+class OutageAfterBadDevicesTests extends IsolatingRouterFixture {
+
+	private static final int DEVICES = 50;
+
+	private static final Duration RETRIES = Duration.ofSeconds(4);
+
+	@ParameterizedTest
+	@CsvSource({ "PLAIN,10", "PLAIN,46", "PLAIN,49", "BATCH,46" })
+	void messagesThatAreStillRetriedWaitForTheOutage(Style style, int bad) {
+		deploy(readings(style));
+		failBesideSuccesses(bad);
+		failAll();
+	}
+
+	@Test
+	void brokenDevicesThatWereRepairedLoseNothing() {
+		deploy(readings(Style.PLAIN));
+		failBesideSuccesses(20);
+		pass(RETRIES);
+		assertThat(this.letters).hasSize(20);
+		this.letters.clear();
+		this.sent.clear();
+		this.stored.clear();
+		this.fault = (reading) -> null;
+		send(IntStream.range(0, DEVICES));
+		failAll();
+	}
+
+	@Test
+	void keysThatWereGivenUpDoNotMakeTheNextBadMessageAnOutage() {
+		deploy(readings(Style.PLAIN));
+		failBesideSuccesses(20);
+		pass(RETRIES);
+		this.fault = (reading) -> own();
+		send(DEVICES - 1);
+		assertThat(isDegraded()).isFalse();
+		pass(RETRIES);
+		assertThat(this.letters).hasSize(21);
+	}
+
+	private void failBesideSuccesses(int bad) {
+		this.fault = (reading) -> (reading.device() < bad) ? new NullPointerException() : null;
+		send(IntStream.range(0, DEVICES));
+		for (int i = 0; i < 10; i++) {
+			pass(STEP);
+			send(IntStream.range(bad, DEVICES));
+		}
+		pass(STEP);
+		assertThat(isDegraded()).isFalse();
+	}
+
+	private void failAll() {
+		this.fault = (reading) -> own();
+		for (int second = 0; second < 20; second++) {
+			send(IntStream.range(0, DEVICES));
+			pass(Duration.ofSeconds(1));
+		}
+		assertThat(this.letters.size()).as("dead letters").isZero();
+		assertThat(isDegraded()).isTrue();
+		this.fault = (reading) -> null;
+		awaitAllInOrder();
+	}
+
+}
