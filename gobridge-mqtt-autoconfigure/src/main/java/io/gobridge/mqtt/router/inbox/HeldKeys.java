@@ -2,8 +2,10 @@ package io.gobridge.mqtt.router.inbox;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -40,6 +42,9 @@ final class HeldKeys {
 
 	/** The keys whose messages may flow, in the order of their turns. */
 	private final Set<KeyBacklog> due = new LinkedHashSet<>();
+
+	/** The keys that wait for the next round. */
+	private final List<KeyBacklog> left = new ArrayList<>();
 
 	/** What the reader has yet to answer, in its order. */
 	private final Queue<Recall> recalls = new ArrayDeque<>();
@@ -83,13 +88,7 @@ final class HeldKeys {
 		if (this.ended) {
 			return null;
 		}
-		String name = this.route.orderKey(receipt.delivery.topic());
-		KeyBacklog key = this.keys.get(name);
-		if (key == null) {
-			key = new KeyBacklog(name, this.account);
-			this.keys.put(name, key);
-			this.account.charge(key.bytes());
-		}
+		KeyBacklog key = backlogOf(receipt);
 		if (key.waiting == null) {
 			key.waiting = new Hold(key);
 			this.account.beginWait();
@@ -101,6 +100,47 @@ final class HeldKeys {
 		park(key, receipt.entry, receipt.historyWith(state));
 		release(receipt, false);
 		return hold;
+	}
+
+	/** Parks a message until the next round; {@code false} after {@link #end()}. */
+	boolean leave(InboxReceipt receipt) {
+		if (this.ended) {
+			return false;
+		}
+		KeyBacklog key = backlogOf(receipt);
+		if (!key.awaitsRound) {
+			key.awaitsRound = true;
+			this.left.add(key);
+			this.account.beginWait();
+		}
+		key.credit = 1;
+		park(key, receipt.entry, DeliveryHistory.REPEATED);
+		release(receipt, true);
+		return true;
+	}
+
+	boolean awaitsRound() {
+		return !this.left.isEmpty();
+	}
+
+	void nextRound() {
+		for (KeyBacklog key : this.left) {
+			key.awaitsRound = false;
+			this.account.endWait();
+			advance(key);
+		}
+		this.left.clear();
+	}
+
+	private KeyBacklog backlogOf(InboxReceipt receipt) {
+		String name = this.route.orderKey(receipt.delivery.topic());
+		KeyBacklog key = this.keys.get(name);
+		if (key == null) {
+			key = new KeyBacklog(name, this.account);
+			this.keys.put(name, key);
+			this.account.charge(key.bytes());
+		}
+		return key;
 	}
 
 	/** Parks a message that was just read, if its key has older ones waiting. */

@@ -37,6 +37,11 @@ final class KeyBacklog {
 
 	long trial = NONE;
 
+	/**
+	 * Whether a message was left to the inbox, so that none flows before the next round.
+	 */
+	boolean awaitsRound;
+
 	/** How many messages have been recalled and have not passed. */
 	int underWay;
 
@@ -106,7 +111,7 @@ final class KeyBacklog {
 
 	boolean mayFlow() {
 		// Those behind a message that was parked again have to come back first.
-		return mayRecall() && !isOldestHeld() && this.underWay < this.credit
+		return mayRecall() && !this.awaitsRound && !isOldestHeld() && this.underWay < this.credit
 				&& this.returning.higher(this.parked.first()) == null;
 	}
 

@@ -36,8 +36,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Feeds one route from the inbox as a broker would: in order, within a window of
- * unsettled deliveries, and again in a later round if the route leaves one. The messages
- * of a key that is held leave the window, and are up to {@link HeldKeys}.
+ * unsettled deliveries, and again in a later round if the route leaves one. If failures
+ * are isolated, the messages of a key that is held or left do not stay in the window, and
+ * are up to {@link HeldKeys}.
  */
 final class RouteFeed {
 
@@ -83,7 +84,7 @@ final class RouteFeed {
 	/** In order of arrival. Guarded by the lock, like the fields below. */
 	private final Map<InboxEntry, InboxReceipt> unsettled = new LinkedHashMap<>();
 
-	/** The order keys of the messages that were left in this round. */
+	/** The order keys of the messages that were left in this round, and not parked. */
 	private final Set<Object> heldBack = new HashSet<>();
 
 	private final Backoff rounds = new Backoff(FIRST_ROUND, AcknowledgmentTracker.REDELIVERY_SPACING);
@@ -224,7 +225,7 @@ final class RouteFeed {
 	}
 
 	@Nullable KeyHold hold(InboxReceipt receipt, Object state) {
-		if (!this.context.settings().inbox().isolateFailures()) {
+		if (!isolates()) {
 			return null;
 		}
 		return this.lock.<@Nullable KeyHold>get(() -> {
@@ -306,16 +307,28 @@ final class RouteFeed {
 			if (this.dispatch.route().isRemoved()) {
 				this.stopping = true;
 			}
-			if (this.heldBack.isEmpty()) {
+			if (!awaitsRound()) {
 				this.context.loop().schedule(this::nextRound, this.rounds.next());
 			}
-			if (this.heldBack.add(participant.orderKey())) {
+			if (isolates() && !this.stopping && this.held.leave(receipt)) {
+				this.unsettled.remove(receipt.entry);
+				pump();
+			}
+			else if (this.heldBack.add(participant.orderKey())) {
 				holdBackClaimed(receipt, participant.orderKey());
 			}
 		}
 		finally {
 			this.lock.unlock();
 		}
+	}
+
+	private boolean awaitsRound() {
+		return !this.heldBack.isEmpty() || this.held.awaitsRound();
+	}
+
+	private boolean isolates() {
+		return this.context.settings().inbox().isolateFailures();
 	}
 
 	/** The rest of a batch may be looked at only after the next round has begun. */
@@ -334,6 +347,7 @@ final class RouteFeed {
 		this.lock.lock();
 		try {
 			this.heldBack.clear();
+			this.held.nextRound();
 			begun = this.round + 1;
 			this.round = begun;
 			List<InboxReceipt> receipts = new ArrayList<>(this.unsettled.values());
@@ -358,7 +372,7 @@ final class RouteFeed {
 
 	private void resetBackoffIfIdle(long round) {
 		this.lock.run(() -> {
-			if (this.round == round && this.heldBack.isEmpty()) {
+			if (this.round == round && !awaitsRound()) {
 				this.rounds.reset();
 			}
 		});
