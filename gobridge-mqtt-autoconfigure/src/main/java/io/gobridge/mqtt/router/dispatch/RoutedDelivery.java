@@ -196,7 +196,7 @@ public final class RoutedDelivery
 		if (intercept() != Interception.SKIPPED) {
 			return false;
 		}
-		if (SETTLED.compareAndSet(this, false, true)) {
+		if (settles()) {
 			route().registration().countSkipped();
 			release();
 		}
@@ -317,14 +317,19 @@ public final class RoutedDelivery
 
 	@Override
 	public boolean isSettled() {
-		return this.settled;
+		return this.settled || (this.settlement != null && this.settlement.isTaken());
+	}
+
+	/** Returns {@code true} once for a message, however often it was held. */
+	private boolean settles() {
+		return SETTLED.compareAndSet(this, false, true) && (this.settlement == null || this.settlement.take());
 	}
 
 	/**
 	 * The handler has succeeded: settles, without anybody asking for the result.
 	 */
 	void succeeded() {
-		if (SETTLED.compareAndSet(this, false, true)) {
+		if (settles()) {
 			this.dispatch.route().registration().countHandled();
 			this.dispatch.failures().succeeded(this);
 			release();
@@ -333,7 +338,7 @@ public final class RoutedDelivery
 
 	@Override
 	public void duplicate() {
-		if (SETTLED.compareAndSet(this, false, true)) {
+		if (settles()) {
 			route().registration().countDuplicate();
 			release();
 		}
@@ -341,7 +346,7 @@ public final class RoutedDelivery
 
 	@Override
 	public CompletableFuture<SettlementResult> acknowledge() {
-		return (this.settled || this.deferred) ? alreadySettled() : DeferredAcknowledgment.acknowledge(this);
+		return (isSettled() || this.deferred) ? alreadySettled() : DeferredAcknowledgment.acknowledge(this);
 	}
 
 	@Override
@@ -369,7 +374,7 @@ public final class RoutedDelivery
 			return;
 		}
 		releaseCharge();
-		if (!this.settled) {
+		if (!isSettled()) {
 			if (this.settlement != null && !needsRetry()) {
 				this.settlement.handlerReturned();
 			}
@@ -379,7 +384,7 @@ public final class RoutedDelivery
 	}
 
 	private boolean needsRetry() {
-		return this.rolledBack && !this.settled;
+		return this.rolledBack && !isSettled();
 	}
 
 	/** Nothing else would settle a message whose handler has already returned. */
@@ -392,7 +397,7 @@ public final class RoutedDelivery
 
 	@Override
 	public CompletableFuture<SettlementResult> acknowledgeNow() {
-		if (!SETTLED.compareAndSet(this, false, true)) {
+		if (!settles()) {
 			return alreadySettled();
 		}
 		this.dispatch.route().registration().countHandled();
@@ -432,7 +437,7 @@ public final class RoutedDelivery
 	 */
 	public boolean takeSettlement() {
 		releaseCharge();
-		return SETTLED.compareAndSet(this, false, true);
+		return settles();
 	}
 
 	public CompletableFuture<SettlementResult> alreadySettled() {

@@ -97,7 +97,7 @@ final class HeldKeys {
 		}
 		Hold hold = key.waiting;
 		key.credit = 1;
-		park(key, receipt.entry, receipt.historyWith(state));
+		park(key, receipt.entry, receipt.handOver(state));
 		release(receipt, false);
 		return hold;
 	}
@@ -117,6 +117,17 @@ final class HeldKeys {
 		park(key, receipt.entry, DeliveryHistory.REPEATED);
 		release(receipt, true);
 		return true;
+	}
+
+	/** A parked message needs no further attempt, so its key does not wait for one. */
+	void endWait(InboxReceipt receipt) {
+		KeyBacklog key = this.keys.get(this.route.orderKey(receipt.delivery.topic()));
+		if (key != null && key.waiting != null && key.oldestParked() == receipt.entry.sequence()) {
+			cancel(key.waiting);
+			key.waiting = null;
+			this.account.endWait();
+			advance(key);
+		}
 	}
 
 	boolean awaitsRound() {
@@ -157,7 +168,7 @@ final class HeldKeys {
 	boolean parks(InboxReceipt receipt) {
 		KeyBacklog key = keyBlocking(receipt.entry);
 		if (key != null) {
-			park(key, receipt.entry, receipt.historyWith(receipt.heldState()));
+			park(key, receipt.entry, receipt.handOver(receipt.heldState()));
 			release(receipt, true);
 			advance(key);
 			return true;
@@ -181,15 +192,15 @@ final class HeldKeys {
 
 	/**
 	 * A message is settled, or its handler has returned without a failure.
-	 * @param expired whether it ended without reaching the handler
+	 * @param unhandled whether it ended without an outcome of this delivery
 	 */
-	void passed(InboxReceipt receipt, boolean expired) {
+	void passed(InboxReceipt receipt, boolean unhandled) {
 		Recall recall = receipt.recall;
 		if (recall != null) {
 			if (!recall.isTrial()) {
 				recall.key.credit = Math.min(this.share, recall.key.credit + 1);
 			}
-			release(receipt, expired);
+			release(receipt, unhandled);
 		}
 	}
 

@@ -41,18 +41,60 @@ final class InboxReceipt implements Settlement {
 	/** Set while it is a parked message that has come back and has not passed. */
 	HeldKeys.@Nullable Recall recall;
 
+	/** Set once the message has been parked after an attempt. */
+	volatile @Nullable SharedSettlement shared;
+
+	/** Whether it has taken the shared settlement. */
+	private boolean settles;
+
 	InboxReceipt(RouteFeed feed, InboxEntry entry, DeliveryHistory history, HeldKeys.@Nullable Recall recall) {
 		this.feed = feed;
 		this.entry = entry;
 		this.history = history;
 		this.recall = recall;
 		this.delivery = history.repeated() ? StoredDelivery.of(entry.delivery()).asDuplicate() : entry.delivery();
+		SharedSettlement shared = history.settlement();
+		if (shared != null) {
+			this.shared = shared;
+			shared.current = this;
+		}
 	}
 
-	/** What the next delivery takes over if this one is parked. */
-	DeliveryHistory historyWith(@Nullable Object heldState) {
+	/** This delivery is parked: returns what the next one takes over. */
+	DeliveryHistory handOver(@Nullable Object heldState) {
 		Participant participant = Objects.requireNonNull(this.participant);
-		return new DeliveryHistory(heldState, participant.attempts(), participant.probes(), this.history.repeated());
+		if (this.shared == null && participant.attempts() > 0) {
+			this.shared = new SharedSettlement();
+			// In this order: a handler that settles right now may not see it yet.
+			if (participant.isSettled()) {
+				takeShared();
+			}
+		}
+		SharedSettlement shared = this.shared;
+		if (shared != null) {
+			shared.current = null;
+		}
+		return new DeliveryHistory(heldState, participant.attempts(), participant.probes(), this.history.repeated(),
+				shared);
+	}
+
+	boolean takeShared() {
+		SharedSettlement shared = Objects.requireNonNull(this.shared);
+		this.settles |= !shared.taken;
+		shared.taken = true;
+		return this.settles;
+	}
+
+	/** Whether an earlier delivery of the message has taken its settlement. */
+	boolean isSettledByOther() {
+		return isTaken() && !this.settles;
+	}
+
+	/**
+	 * The receipt that its settlement applies to, or {@code null} while that is parked.
+	 */
+	@Nullable InboxReceipt current() {
+		return (this.settles && this.state == State.REPLACED) ? Objects.requireNonNull(this.shared).current : this;
 	}
 
 	/** What the next round takes over. A held message that has not begun keeps all. */
@@ -111,6 +153,17 @@ final class InboxReceipt implements Settlement {
 	@Override
 	public @Nullable KeyHold hold(Participant participant, Object state) {
 		return participant.isSettled() ? null : this.feed.hold(this, state);
+	}
+
+	@Override
+	public boolean take() {
+		return this.shared == null || this.feed.take(this);
+	}
+
+	@Override
+	public boolean isTaken() {
+		SharedSettlement shared = this.shared;
+		return shared != null && shared.taken;
 	}
 
 	@Override

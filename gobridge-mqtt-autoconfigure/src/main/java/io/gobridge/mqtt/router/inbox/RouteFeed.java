@@ -207,6 +207,10 @@ final class RouteFeed {
 			if (receipt.isStale() || receipt.state == State.LEFT || receipt.state == State.SETTLED) {
 				return false;
 			}
+			if (receipt.isSettledByOther()) {
+				followEarlierDecision(receipt);
+				return false;
+			}
 			if (receipt.overtakes || (!this.heldBack.isEmpty() && this.heldBack.contains(participant.orderKey()))) {
 				leave(receipt);
 				return false;
@@ -276,19 +280,28 @@ final class RouteFeed {
 		settle(receipt, false);
 	}
 
-	private void settle(InboxReceipt receipt, boolean expired) {
+	private void settle(InboxReceipt settled, boolean unhandled) {
 		this.lock.lock();
 		try {
-			if (receipt.isPending() && isOpen()) {
+			InboxReceipt receipt = settled.current();
+			if (!isOpen() || (receipt != null && !receipt.isPending())) {
+				return;
+			}
+			settled.state = State.SETTLED;
+			if (receipt == null) {
+				this.reader.settle(settled.entry);
+				decideParked(settled);
+			}
+			else {
 				receipt.state = State.SETTLED;
 				this.unsettled.remove(receipt.entry);
 				this.reader.settle(receipt.entry);
-				this.held.passed(receipt, expired);
-				pump();
-				// Otherwise the next call does that.
-				if (this.dispatch.route().isIdle() || isPaused() || this.stopping) {
-					this.inbox.flushJournalSoon();
-				}
+				this.held.passed(receipt, unhandled || receipt != settled);
+			}
+			pump();
+			// Otherwise the next call does that.
+			if (this.dispatch.route().isIdle() || isPaused() || this.stopping) {
+				this.inbox.flushJournalSoon();
 			}
 		}
 		finally {
@@ -296,9 +309,40 @@ final class RouteFeed {
 		}
 	}
 
-	void leave(InboxReceipt receipt) {
+	boolean take(InboxReceipt receipt) {
+		return this.lock.get(receipt::takeShared);
+	}
+
+	/** The handler of an earlier attempt has settled or left a message that is parked. */
+	private void decideParked(InboxReceipt earlier) {
+		Objects.requireNonNull(earlier.shared).outcome = earlier.state;
+		this.held.endWait(earlier);
+	}
+
+	/**
+	 * Such a message has come back. It waits if its dead letter is still being written.
+	 */
+	private void followEarlierDecision(InboxReceipt receipt) {
+		receipt.state = State.CLAIMED;
+		receipt.begun = true;
+		State outcome = Objects.requireNonNull(receipt.shared).outcome;
+		if (outcome == State.SETTLED) {
+			settle(receipt, true);
+		}
+		else if (outcome == State.LEFT) {
+			leave(receipt);
+		}
+	}
+
+	void leave(InboxReceipt left) {
 		this.lock.lock();
 		try {
+			InboxReceipt receipt = left.current();
+			if (receipt == null) {
+				left.state = State.LEFT;
+				decideParked(left);
+				return;
+			}
 			Participant participant = receipt.participant;
 			if (participant == null || !receipt.isPending()) {
 				return;

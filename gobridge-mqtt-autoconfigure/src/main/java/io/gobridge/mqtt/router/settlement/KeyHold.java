@@ -27,8 +27,9 @@ public interface KeyHold {
 
 	/**
 	 * Whether the message will not reach a handler through this hold, before or after
-	 * {@link #resume()}: it has expired or was lost to damage, an older message of its
-	 * key was held after the resume, the route was removed, or the session has stopped.
+	 * {@link #resume()}: it has expired, was lost to damage or was settled by hand, an
+	 * older message of its key was held after the resume, the route was removed, or the
+	 * session has stopped.
 	 */
 	boolean isVoid();
 

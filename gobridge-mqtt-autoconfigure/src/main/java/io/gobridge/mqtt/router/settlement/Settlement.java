@@ -43,9 +43,9 @@ public interface Settlement {
 	 * Puts the message and all later ones of its order key back into the inbox, and lets
 	 * the lane continue with other keys. The message may have failed, on its lane or
 	 * beside it, or may not have begun. Afterwards this delivery is spent: the caller
-	 * must neither attempt nor settle it, and {@link #begin} refuses the later ones that
-	 * wait in a lane or a batch. If several messages of a key are held, the oldest comes
-	 * back first, and each with its own state.
+	 * must not attempt it, only its handler may still settle it, and {@link #begin}
+	 * refuses the later ones that wait in a lane or a batch. If several messages of a key
+	 * are held, the oldest comes back first, and each with its own state.
 	 * @param state what {@link #heldState()} returns when the message comes back; it
 	 * stays in memory, so it must be small and must not refer to the delivery
 	 * @return {@code null} if the message cannot be held and has to wait in place: it is
@@ -54,6 +54,19 @@ public interface Settlement {
 	 */
 	default @Nullable KeyHold hold(Participant participant, Object state) {
 		return null;
+	}
+
+	/**
+	 * Takes the right to settle a message that was held, which its deliveries share.
+	 * @return {@code false} if another of them has it
+	 */
+	default boolean take() {
+		return true;
+	}
+
+	/** Whether a delivery of a message that was held has taken the right to settle. */
+	default boolean isTaken() {
+		return false;
 	}
 
 	/** What the message was last held with, or {@code null} if it was not. */
