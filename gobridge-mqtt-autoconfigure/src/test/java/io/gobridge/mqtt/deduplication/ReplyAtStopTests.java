@@ -115,6 +115,19 @@ class ReplyAtStopTests {
 		assertThat(this.deadLetters.topics).containsExactly("out");
 	}
 
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void keepsTheReplyOnlyIfItsRequestIsAcknowledgedAfterTheHandlerHasReturned(boolean acknowledged) {
+		application(false).run((context) -> {
+			request(context, "later", 1);
+			leaveReplyUnanswered();
+			if (acknowledged) {
+				this.responder.acknowledgment.join().acknowledge().join();
+			}
+		});
+		assertThat(this.deadLetters.topics).isEqualTo(acknowledged ? List.of("out") : List.of());
+	}
+
 	@Test
 	void waitsForTheDeadLetterOfAReplyToQos0() {
 		this.deadLetters.failures.set(0);
@@ -221,6 +234,8 @@ class ReplyAtStopTests {
 
 		final CompletableFuture<Void> proceed = new CompletableFuture<>();
 
+		final CompletableFuture<Acknowledgment> acknowledgment = new CompletableFuture<>();
+
 		@MqttRoute(id = "deduplicated", topic = "deduplicated", deduplicateBy = "payload")
 		@SendTo("out")
 		String deduplicated(String request) {
@@ -244,6 +259,13 @@ class ReplyAtStopTests {
 		@SendTo("out")
 		String manual(String request, Acknowledgment acknowledgment) {
 			acknowledgment.acknowledge();
+			return reply();
+		}
+
+		@MqttRoute(id = "later", topic = "later", ackMode = AckMode.MANUAL)
+		@SendTo("out")
+		String later(String request, Acknowledgment acknowledgment) {
+			this.acknowledgment.complete(acknowledgment);
 			return reply();
 		}
 

@@ -57,6 +57,8 @@ public final class RoutedDelivery
 	@SuppressWarnings("FieldMayBeFinal")
 	private volatile boolean settled;
 
+	private volatile boolean acknowledged;
+
 	/** Whether an acknowledgement waits for a commit. */
 	private volatile boolean deferred;
 
@@ -320,6 +322,11 @@ public final class RoutedDelivery
 		return this.settled || (this.settlement != null && this.settlement.isTaken());
 	}
 
+	/** Whether its handler has settled it through the {@code Acknowledgment}. */
+	public boolean isAcknowledged() {
+		return this.acknowledged;
+	}
+
 	/** Returns {@code true} once for a message, however often it was held. */
 	private boolean settles() {
 		return SETTLED.compareAndSet(this, false, true) && (this.settlement == null || this.settlement.take());
@@ -400,6 +407,7 @@ public final class RoutedDelivery
 		if (!settles()) {
 			return alreadySettled();
 		}
+		this.acknowledged = true;
 		this.dispatch.route().registration().countHandled();
 		this.dispatch.failures().succeeded(this);
 		return inContext(releaseAndTell());

@@ -14,6 +14,7 @@ import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.StoredDelivery;
+import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.publish.MqttPublishException;
@@ -113,7 +114,9 @@ public final class ReplySender implements ReplyHandling {
 		boolean stored = call.received()
 			.stream()
 			.anyMatch((request) -> request.delivery().qos() == 0 && !request.isAtMostOnce());
-		return sendPart(result, new Origin(call.context(), stored, isLastCall(call)));
+		boolean manual = this.route.definition().ackMode() == AckMode.MANUAL;
+		return sendPart(result,
+				new Origin(call.context(), stored, isLastCall(call), manual ? call.received() : List.of()));
 	}
 
 	/** A handler that has committed a key or acknowledged is never called again. */
@@ -146,7 +149,7 @@ public final class ReplySender implements ReplyHandling {
 				.map((reply) -> new Send(pending.template(), reply, origin).start())
 				.toArray(CompletableFuture[]::new)), thread);
 		}
-		if (origin.onlyCopy() || replies.stream().anyMatch(origin::isAtMostOnce)) {
+		if (origin.mayBeOnlyCopy() || replies.stream().anyMatch(origin::isAtMostOnce)) {
 			this.onlyCopies.track(sent);
 		}
 		return sent;
@@ -192,10 +195,19 @@ public final class ReplySender implements ReplyHandling {
 	 *
 	 * @param context the context of its attempt
 	 * @param stored whether a request at QoS 0 has come through the inbox
-	 * @param onlyCopy whether leaving the request to its source would not repeat the
-	 * reply
+	 * @param lastCall whether it is known that the handler is not called again
+	 * @param manual the requests that the application may acknowledge at any time
 	 */
-	private record Origin(AttemptContext context, boolean stored, boolean onlyCopy) {
+	private record Origin(AttemptContext context, boolean stored, boolean lastCall, List<RoutedDelivery> manual) {
+
+		/** Whether leaving the request to its source would not repeat the reply. */
+		boolean onlyCopy() {
+			return this.lastCall || this.manual.stream().anyMatch(RoutedDelivery::isAcknowledged);
+		}
+
+		boolean mayBeOnlyCopy() {
+			return this.lastCall || !this.manual.isEmpty();
+		}
 
 		boolean isAtMostOnce(Reply reply) {
 			return reply.request().qos() == 0 && !this.stored;
@@ -236,9 +248,9 @@ public final class ReplySender implements ReplyHandling {
 		}
 
 		CompletableFuture<Void> start() {
-			if (this.origin.onlyCopy()) {
+			if (this.origin.mayBeOnlyCopy()) {
 				this.done.whenComplete((result, failure) -> {
-					if (failure != null) {
+					if (failure != null && this.origin.onlyCopy()) {
 						log(Level.ERROR, failure, "is lost: the session stopped before it was sent or kept as a dead "
 								+ "letter, and its handler is not called again", "was lost");
 					}
