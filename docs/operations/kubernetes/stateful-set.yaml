@@ -45,8 +45,8 @@ spec:
       labels:
         app: telemetry
     spec:
-      # The drain timeout and 3 s, then up to 30 s for the requests of the web server.
-      terminationGracePeriodSeconds: 60
+      # The drain timeout and 8 s, then up to 30 s for the requests of the web server.
+      terminationGracePeriodSeconds: 70
       securityContext:
         runAsNonRoot: true
         runAsUser: 1000

@@ -43,7 +43,7 @@ spec:
       labels:
         app: telemetry
     spec:
-      # The drain timeout, up to 30 s for the requests of the web server, and 20 s to hand over.
+      # The drain timeout, up to 30 s for the requests of the web server, and 25 s to hand over.
       terminationGracePeriodSeconds: 80
       # The new pod joins the old one on its node. The first pod may start on any node.
       affinity:
