@@ -2,6 +2,7 @@ package io.gobridge.mqtt.router.failure;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -53,7 +54,10 @@ final class FailureEvidence {
 	/** The keys that have succeeded during an outage of others. */
 	private final Set<String> served = new LinkedHashSet<>();
 
-	/** Whether a message has begun to fail since the last success. */
+	/** The keys of the last successes. */
+	private final @Nullable String[] lastSucceeded = new String[OUTAGE_KEYS];
+
+	/** Whether a message of one of those has begun to fail since the last success. */
 	private boolean newFailure;
 
 	private boolean outage;
@@ -79,7 +83,7 @@ final class FailureEvidence {
 	 * @param othersWait whether other keys wait for an outage to end
 	 */
 	void succeeded(String key, boolean othersWait) {
-		this.successes++;
+		this.lastSucceeded[(int) (this.successes++ % OUTAGE_KEYS)] = key;
 		if (!othersWait && this.failing.isEmpty() && this.failingAgain.isEmpty() && this.broken.isEmpty()) {
 			return;
 		}
@@ -120,7 +124,8 @@ final class FailureEvidence {
 			return;
 		}
 		if (isNews(message)) {
-			this.newFailure |= message.successesBefore == this.successes;
+			this.newFailure |= message.successesBefore == this.successes
+					&& Arrays.asList(this.lastSucceeded).contains(key);
 			addFailing(id);
 		}
 		else if (this.failingAgain.size() < UNDELAYED_KEYS && !this.failing.contains(id)) {
@@ -146,7 +151,8 @@ final class FailureEvidence {
 	/**
 	 * The retries of bad messages fall due together, and would look like an outage. So
 	 * once as many have succeeded as it takes to infer one, a message counts only beside
-	 * a new failure. Fewer successes may be luck in an outage that continues.
+	 * a new failure of a key that has just succeeded: any other may be one more bad
+	 * device. Fewer successes may be luck in an outage that continues.
 	 */
 	private boolean isNews(FailureHistory message) {
 		return this.successes - message.successesBefore < OUTAGE_KEYS;

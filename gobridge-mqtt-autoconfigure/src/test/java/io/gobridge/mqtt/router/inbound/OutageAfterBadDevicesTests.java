@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -50,6 +51,17 @@ class OutageAfterBadDevicesTests extends IsolatingRouterFixture {
 		assertThat(isDegraded()).isFalse();
 		pass(RETRIES);
 		assertThat(this.letters).hasSize(21);
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void aBadDeviceAtTheEndOfABurstIsNoOutage(Style style) {
+		deploy(readings(style));
+		this.fault = (reading) -> (reading.device() % 20 == 19) ? new NullPointerException() : null;
+		send(IntStream.range(0, 200));
+		pass(RETRIES.multipliedBy(2));
+		assertThat(isDegraded()).isFalse();
+		assertThat(this.letters).hasSize(10);
 	}
 
 	private void failBesideSuccesses(int bad) {
