@@ -129,6 +129,18 @@ class ReplyAtStopTests {
 	}
 
 	@Test
+	void keepsTheReplyOfARetryIfAnEarlierAttemptAcknowledges() {
+		ApplicationContextRunner application = application(true)
+			.withPropertyValues("gobridge.mqtt.route.isolate-failures=true");
+		application.run((context) -> {
+			request(context, "retried", 1);
+			leaveReplyUnanswered();
+			this.responder.acknowledgment.join().acknowledge().join();
+		});
+		assertReplyIsKept(application, true);
+	}
+
+	@Test
 	void waitsForTheDeadLetterOfAReplyToQos0() {
 		this.deadLetters.failures.set(0);
 		this.deadLetters.answer = new CompletableFuture<>();
@@ -266,6 +278,15 @@ class ReplyAtStopTests {
 		@SendTo("out")
 		String later(String request, Acknowledgment acknowledgment) {
 			this.acknowledgment.complete(acknowledgment);
+			return reply();
+		}
+
+		@MqttRoute(id = "retried", topic = "retried", ackMode = AckMode.MANUAL)
+		@SendTo("out")
+		String retried(String request, Acknowledgment acknowledgment) {
+			if (this.acknowledgment.complete(acknowledgment)) {
+				throw new IllegalStateException("The first attempt fails");
+			}
 			return reply();
 		}
 

@@ -322,9 +322,9 @@ public final class RoutedDelivery
 		return this.settled || (this.settlement != null && this.settlement.isTaken());
 	}
 
-	/** Whether its handler has settled it through the {@code Acknowledgment}. */
+	/** Whether its handler has acknowledged it, or another attempt has settled it. */
 	public boolean isAcknowledged() {
-		return this.acknowledged;
+		return this.acknowledged || (this.settlement != null && this.settlement.isSettledByOther());
 	}
 
 	/** Returns {@code true} once for a message, however often it was held. */

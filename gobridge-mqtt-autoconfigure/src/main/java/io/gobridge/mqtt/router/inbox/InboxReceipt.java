@@ -45,7 +45,7 @@ final class InboxReceipt implements Settlement {
 	volatile @Nullable SharedSettlement shared;
 
 	/** Whether it has taken the shared settlement. */
-	private boolean settles;
+	private volatile boolean settles;
 
 	InboxReceipt(RouteFeed feed, InboxEntry entry, DeliveryHistory history, HeldKeys.@Nullable Recall recall) {
 		this.feed = feed;
@@ -85,8 +85,8 @@ final class InboxReceipt implements Settlement {
 		return this.settles;
 	}
 
-	/** Whether an earlier delivery of the message has taken its settlement. */
-	boolean isSettledByOther() {
+	@Override
+	public boolean isSettledByOther() {
 		return isTaken() && !this.settles;
 	}
 

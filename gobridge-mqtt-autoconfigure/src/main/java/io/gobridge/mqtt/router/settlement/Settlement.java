@@ -69,6 +69,11 @@ public interface Settlement {
 		return false;
 	}
 
+	/** Whether that delivery is another one. */
+	default boolean isSettledByOther() {
+		return false;
+	}
+
 	/** What the message was last held with, or {@code null} if it was not. */
 	default @Nullable Object heldState() {
 		return null;
