@@ -38,6 +38,7 @@ import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
+import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
@@ -150,6 +151,7 @@ class ReplyAtStopTests {
 			this.tap.cutAll();
 			await().until(() -> session.state() == SessionState.RECONNECTING);
 			this.responder.proceed.complete(null);
+			await().until(() -> context.getBean(MqttTemplate.class).statistics().waiting() == 1);
 			CompletableFuture<Void> stopped = session.stop();
 			await().until(() -> !this.deadLetters.topics.isEmpty());
 			// Behind the stop's last step on the session's thread.
