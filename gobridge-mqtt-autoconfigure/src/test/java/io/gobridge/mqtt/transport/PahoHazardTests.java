@@ -175,10 +175,11 @@ class PahoHazardTests {
 		options.setAutomaticReconnect(true);
 		AtomicInteger attempts = new AtomicInteger();
 		this.broker.respondWith(Responder.connack(Packets.connack().sessionPresent().build()).or((packet) -> {
-			if (packet.type() != PacketType.PUBLISH) {
+			// A second refusal would start a reconnect timer, which close() leaves
+			// running.
+			if (packet.type() != PacketType.PUBLISH || attempts.incrementAndGet() > 1) {
 				return Optional.empty();
 			}
-			attempts.incrementAndGet();
 			return Optional.of(Packets.acknowledgement(PacketType.PUBREC, packet.publish().packetId(), 0x87).build());
 		}));
 		MqttAsyncClient client = naive(options);
@@ -186,6 +187,11 @@ class PahoHazardTests {
 		client.publish("a", PAYLOAD, 2, false);
 		await().atMost(RecordingListener.PATIENCE).until(() -> attempts.get() >= 2);
 		assertThat(this.broker.connections()).hasSizeGreaterThan(1);
+		await().atMost(RecordingListener.PATIENCE)
+			.until(() -> Thread.getAllStackTraces()
+				.keySet()
+				.stream()
+				.noneMatch((thread) -> thread.getName().equals("MQTT Reconnect: naive")));
 		client.disconnectForcibly(0, 0, false);
 		client.close(true);
 	}
