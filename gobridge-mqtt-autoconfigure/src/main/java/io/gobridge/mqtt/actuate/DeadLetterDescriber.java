@@ -1,10 +1,5 @@
 package io.gobridge.mqtt.actuate;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,25 +10,20 @@ import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.DeadLetterRun;
 import io.gobridge.mqtt.deadletter.RedriveResult;
-import io.gobridge.mqtt.message.MqttDelivery;
-import io.gobridge.mqtt.message.UserProperties;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.boot.actuate.endpoint.SanitizableData;
-import org.springframework.boot.actuate.endpoint.Sanitizer;
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 
 /**
- * Describes dead letters. Payload, correlation data, the messages of exceptions and the
- * values of user properties pass through the sanitizer, with the keys {@code payload},
- * {@code correlationData}, {@code exceptionMessage} and the names of the properties.
+ * Describes dead letters. The messages of exceptions pass through the sanitizer, with the
+ * key {@code exceptionMessage}.
  */
 final class DeadLetterDescriber {
 
-	private final Sanitizer sanitizer;
+	private final MessageDescriber messages;
 
 	DeadLetterDescriber(Iterable<SanitizingFunction> sanitizers) {
-		this.sanitizer = new Sanitizer(sanitizers);
+		this.messages = new MessageDescriber(sanitizers);
 	}
 
 	/**
@@ -62,7 +52,8 @@ final class DeadLetterDescriber {
 		described.put("payloadSize", metadata.payloadSize());
 		described.put("code", metadata.code().name());
 		described.put("exceptionClass", metadata.exceptionClass());
-		described.put("exceptionMessage", value("exceptionMessage", metadata.exceptionMessage(), shown));
+		described.put("exceptionMessage",
+				exceptionMessage(metadata.exceptionClass(), metadata.exceptionMessage(), shown));
 		described.put("attempts", metadata.attempts());
 		described.put("receivedAt", metadata.receivedAt());
 		described.put("failedAt", metadata.failedAt());
@@ -71,36 +62,8 @@ final class DeadLetterDescriber {
 
 	Map<String, @Nullable Object> describe(DeadLetter deadLetter, boolean shown) {
 		Map<String, @Nullable Object> described = metadata(deadLetter.metadata(), shown);
-		MqttDelivery delivery = deadLetter.delivery();
-		described.put("contentType", delivery.contentType());
-		described.put("responseTopic", delivery.responseTopic());
-		described.put("messageExpiry", (delivery.messageExpiry() != null) ? delivery.messageExpiry().toString() : null);
-		described.put("duplicate", delivery.duplicate());
-		described.put("payloadIsUtf8", delivery.payloadIsUtf8());
-		described.put("subscriptionIdentifiers", delivery.subscriptionIdentifiers());
-		byte[] correlationData = delivery.correlationData();
-		described.put("correlationData", value("correlationData",
-				(correlationData != null) ? Base64.getEncoder().encodeToString(correlationData) : null, shown));
-		described.put("userProperties", userProperties(delivery.userProperties(), shown));
 		described.put("payloadCut", deadLetter.isCut());
-		String text = text(delivery.payload());
-		described.put("payloadEncoding", (text != null) ? "utf-8" : "base64");
-		described.put("payload", value("payload",
-				(text != null) ? text : Base64.getEncoder().encodeToString(delivery.payload()), shown));
-		return described;
-	}
-
-	/**
-	 * A list, since a name may occur more than once and the order matters.
-	 */
-	private List<Map<String, @Nullable Object>> userProperties(UserProperties properties, boolean shown) {
-		List<Map<String, @Nullable Object>> described = new ArrayList<>();
-		for (UserProperties.Entry entry : properties) {
-			Map<String, @Nullable Object> property = new LinkedHashMap<>();
-			property.put("name", entry.name());
-			property.put("value", value(entry.name(), entry.value(), shown));
-			described.add(property);
-		}
+		described.putAll(this.messages.describe(deadLetter.delivery(), shown));
 		return described;
 	}
 
@@ -115,7 +78,8 @@ final class DeadLetterDescriber {
 		}
 		if (failure != null) {
 			described.put("exceptionClass", failure.getClass().getName());
-			described.put("exceptionMessage", value("exceptionMessage", failure.getMessage(), shown));
+			described.put("exceptionMessage",
+					exceptionMessage(failure.getClass().getName(), failure.getMessage(), shown));
 		}
 		return described;
 	}
@@ -147,17 +111,9 @@ final class DeadLetterDescriber {
 		return described;
 	}
 
-	private @Nullable Object value(String key, @Nullable String value, boolean shown) {
-		return (value != null) ? this.sanitizer.sanitize(new SanitizableData(null, key, value), shown) : null;
-	}
-
-	private static @Nullable String text(byte[] payload) {
-		try {
-			return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(payload)).toString();
-		}
-		catch (CharacterCodingException ex) {
-			return null;
-		}
+	private @Nullable Object exceptionMessage(@Nullable String exceptionClass, @Nullable String message,
+			boolean shown) {
+		return this.messages.value("exceptionMessage", message, shown);
 	}
 
 }

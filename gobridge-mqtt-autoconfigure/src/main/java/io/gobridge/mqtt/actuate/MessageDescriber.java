@@ -1,0 +1,116 @@
+package io.gobridge.mqtt.actuate;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.UserProperties;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.actuate.endpoint.SanitizableData;
+import org.springframework.boot.actuate.endpoint.Sanitizer;
+import org.springframework.boot.actuate.endpoint.SanitizingFunction;
+
+/**
+ * Describes the properties and payload of a message. Payload, correlation data and the
+ * values of user properties pass through the sanitizer, with the keys {@code payload},
+ * {@code correlationData} and the names of the properties.
+ */
+final class MessageDescriber {
+
+	static final String TEXT = "utf-8";
+
+	static final String BASE64 = "base64";
+
+	/** The field that is true if a value was masked or changed by a sanitizer. */
+	static final String MASKED = "masked";
+
+	private final Sanitizer sanitizer;
+
+	MessageDescriber(Iterable<SanitizingFunction> sanitizers) {
+		this.sanitizer = new Sanitizer(sanitizers);
+	}
+
+	/** The fields of a message, without its topic, flags and time. */
+	Map<String, @Nullable Object> describe(MqttDelivery delivery, boolean shown) {
+		Map<String, @Nullable Object> described = new LinkedHashMap<>();
+		described.put("contentType", delivery.contentType());
+		described.put("responseTopic", delivery.responseTopic());
+		described.put("messageExpiry", (delivery.messageExpiry() != null) ? delivery.messageExpiry().toString() : null);
+		described.put("duplicate", delivery.duplicate());
+		described.put("payloadIsUtf8", delivery.payloadIsUtf8());
+		described.put("subscriptionIdentifiers", delivery.subscriptionIdentifiers());
+		Masking masking = new Masking(shown);
+		byte[] correlationData = delivery.correlationData();
+		described.put("correlationData",
+				(correlationData != null) ? masking.apply("correlationData", base64(correlationData)) : null);
+		described.put("userProperties", userProperties(delivery.userProperties(), masking));
+		String text = text(delivery.payload());
+		described.put("payloadEncoding", (text != null) ? TEXT : BASE64);
+		described.put("payload", masking.apply("payload", (text != null) ? text : base64(delivery.payload())));
+		described.put(MASKED, masking.changed);
+		return described;
+	}
+
+	/**
+	 * A list, since a name may occur more than once and the order matters.
+	 */
+	private static List<Map<String, @Nullable Object>> userProperties(UserProperties properties, Masking masking) {
+		List<Map<String, @Nullable Object>> described = new ArrayList<>();
+		for (UserProperties.Entry entry : properties) {
+			Map<String, @Nullable Object> property = new LinkedHashMap<>();
+			property.put("name", entry.name());
+			property.put("value", masking.apply(entry.name(), entry.value()));
+			described.add(property);
+		}
+		return described;
+	}
+
+	/** One value as the caller may see it. */
+	@Nullable Object value(String key, @Nullable String value, boolean shown) {
+		return (value != null) ? this.sanitizer.sanitize(new SanitizableData(null, key, value), shown) : null;
+	}
+
+	private static String base64(byte[] bytes) {
+		return Base64.getEncoder().encodeToString(bytes);
+	}
+
+	/** The payload as text, or {@code null} if it is not UTF-8. */
+	static @Nullable String text(byte[] payload) {
+		try {
+			return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(payload)).toString();
+		}
+		catch (CharacterCodingException ex) {
+			return null;
+		}
+	}
+
+	/**
+	 * Sanitizes the values of one message, and notes whether that changed any.
+	 */
+	private final class Masking {
+
+		private final boolean shown;
+
+		private boolean changed;
+
+		Masking(boolean shown) {
+			this.shown = shown;
+			this.changed = !shown;
+		}
+
+		@Nullable Object apply(String key, String value) {
+			Object sanitized = value(key, value, this.shown);
+			this.changed |= !value.equals(sanitized);
+			return sanitized;
+		}
+
+	}
+
+}

@@ -1,0 +1,78 @@
+package io.gobridge.mqtt.actuate;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.actuate.endpoint.SecurityContext;
+import org.springframework.boot.actuate.endpoint.Show;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+
+/**
+ * Decides who may see the values of messages in an endpoint, and tells the others what is
+ * missing.
+ */
+final class ValueAccess {
+
+	private static final int FORBIDDEN = 403;
+
+	private final String prefix;
+
+	private final Show show;
+
+	private final Set<String> roles;
+
+	/**
+	 * Creates the rule of one endpoint.
+	 * @param endpoint the id of the endpoint
+	 * @param show its {@code show-values}
+	 * @param roles its {@code roles}; empty for all authenticated users
+	 */
+	ValueAccess(String endpoint, Show show, Set<String> roles) {
+		this.prefix = "management.endpoint." + endpoint + ".";
+		this.show = show;
+		this.roles = new TreeSet<>(roles);
+	}
+
+	boolean isShown(SecurityContext security) {
+		return this.show.isShown(security, this.roles);
+	}
+
+	/** The {@code values} object of a response. */
+	Map<String, @Nullable Object> describe(SecurityContext security) {
+		boolean shown = isShown(security);
+		Map<String, @Nullable Object> described = new LinkedHashMap<>();
+		described.put("shown", shown);
+		described.put("remedy", shown ? null : remedy(security));
+		return described;
+	}
+
+	/** What a caller who sees no values is missing. */
+	String remedy(SecurityContext security) {
+		if (this.show == Show.NEVER) {
+			return "Set " + this.prefix + "show-values to always, or to when-authorized with " + this.prefix + "roles";
+		}
+		String role = "one of the roles " + this.roles + " (" + this.prefix + "roles)";
+		if (security.getPrincipal() != null) {
+			return "You need " + role;
+		}
+		return "Sign in" + (this.roles.isEmpty() ? "" : " with " + role) + ": " + this.prefix
+				+ "show-values is when-authorized";
+	}
+
+	/**
+	 * The 403 for a caller who sees no values.
+	 * @param request what was asked for, such as "A corrected payload"
+	 */
+	WebEndpointResponse<Object> forbidden(String request, SecurityContext security) {
+		return forbidden(request + " needs the right to see values", remedy(security));
+	}
+
+	static WebEndpointResponse<Object> forbidden(String problem, String remedy) {
+		return new WebEndpointResponse<>(Map.of("message", problem + ". " + remedy, "remedy", remedy), FORBIDDEN);
+	}
+
+}
