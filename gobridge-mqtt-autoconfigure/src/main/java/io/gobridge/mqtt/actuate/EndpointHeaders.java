@@ -1,0 +1,78 @@
+package io.gobridge.mqtt.actuate;
+
+import java.io.InputStream;
+import java.util.Enumeration;
+import java.util.Map;
+
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.core.io.InputStreamResource;
+import org.springframework.core.io.InputStreamSource;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.MediaType;
+import org.springframework.http.ResponseEntity;
+import org.springframework.util.MimeType;
+
+/**
+ * Builds responses with headers, which a {@link WebEndpointResponse} cannot have. The
+ * headers travel with the body, and {@link ServletEndpointAdapter} or
+ * {@link ReactiveEndpointAdapter} sends them. Any other caller sees an ordinary
+ * {@link InputStreamResource}.
+ */
+final class EndpointHeaders {
+
+	private static final MimeType LINES = new MimeType("application", "x-ndjson");
+
+	private EndpointHeaders() {
+	}
+
+	/**
+	 * Streams an export, and says in {@code GoBridge-Values} whether it has the values.
+	 * @param lines the lines, each fetched when the client is ready for it and never on
+	 * an event loop; an exception breaks the transfer
+	 * @param shown whether the values are shown
+	 */
+	static WebEndpointResponse<Object> export(Enumeration<? extends InputStream> lines, boolean shown) {
+		InputStream content = new ExportStream(lines);
+		return respond(WebEndpointResponse.STATUS_OK, LINES, Map.of("GoBridge-Values", shown ? "shown" : "masked"),
+				() -> content);
+	}
+
+	static WebEndpointResponse<Object> respond(int status, MimeType type, Map<String, String> headers,
+			InputStreamSource content) {
+		return new WebEndpointResponse<>(new Body(content, type, headers), status, type);
+	}
+
+	/**
+	 * A body and the headers to send with it.
+	 */
+	static final class Body extends InputStreamResource {
+
+		private final InputStreamSource content;
+
+		private final MimeType type;
+
+		private final Map<String, String> headers;
+
+		private Body(InputStreamSource content, MimeType type, Map<String, String> headers) {
+			super(content);
+			this.content = content;
+			this.type = type;
+			this.headers = headers;
+		}
+
+		/** Unknown: the inherited method would consume the stream to count it. */
+		@Override
+		public long contentLength() {
+			return -1;
+		}
+
+		ResponseEntity<Object> toEntity(int status) {
+			HttpHeaders sent = new HttpHeaders();
+			sent.setAll(this.headers);
+			sent.setContentType(new MediaType(this.type));
+			return ResponseEntity.status(status).headers(sent).body(new InputStreamResource(this.content));
+		}
+
+	}
+
+}
