@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.inbox.queue;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
@@ -8,6 +9,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 import io.gobridge.mqtt.inbox.log.Segment;
 import org.jspecify.annotations.Nullable;
@@ -126,6 +128,22 @@ public final class InboxReader {
 			(entry.recalled ? this.recalledBytes : this.bytes).addAndGet(-entry.weight);
 			this.free.addAndGet(entry.weight);
 		}
+	}
+
+	/**
+	 * Lets go of the entries that are ready and chosen. Their records stay unfinished.
+	 * Not at the same time as {@link #poll()}.
+	 */
+	public void withdraw(LongPredicate chosen) {
+		for (Iterator<InboxEntry> entries = this.ready.iterator(); entries.hasNext();) {
+			InboxEntry entry = entries.next();
+			if (chosen.test(entry.sequence)) {
+				entries.remove();
+				this.readyCount.decrementAndGet();
+				release(entry);
+			}
+		}
+		this.inbox.refill().run();
 	}
 
 	/** Whether it has handed out everything that is on the disk for it. */

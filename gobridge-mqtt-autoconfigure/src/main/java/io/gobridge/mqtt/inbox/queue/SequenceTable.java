@@ -103,7 +103,7 @@ public final class SequenceTable {
 	}
 
 	/** The lowest sequence number from the given one on, or {@link Long#MAX_VALUE}. */
-	long ceiling(long sequence) {
+	public long ceiling(long sequence) {
 		for (int index = chunkOf(sequence); index < this.chunks.size(); index++) {
 			Chunk chunk = this.chunks.get(index);
 			int found = chunk.find(sequence);
