@@ -18,6 +18,8 @@ import io.gobridge.mqtt.route.MqttBatch;
 import io.gobridge.mqtt.route.MqttBatchException;
 import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.router.lane.HandlerLife;
+import io.gobridge.mqtt.runtime.AbandonableCall;
+import io.gobridge.mqtt.runtime.HandlerShift;
 import io.gobridge.mqtt.transaction.DeclaredTransaction;
 import io.gobridge.mqtt.transaction.RollbackWatch;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +69,28 @@ final class BatchCalls {
 
 	@RunsOn(RunsOn.Kind.HANDLER)
 	void handle(List<RoutedDelivery> batch) {
+		HandlerShift.run(() -> begin(batch), () -> handleUnsettled(batch));
+	}
+
+	/** Begins a batch anew, since the thread that had it hangs in a call. */
+	private void handleUnsettled(List<RoutedDelivery> batch) {
+		List<RoutedDelivery> unsettled = batch.stream().filter((delivery) -> !delivery.isSettled()).toList();
+		if (!unsettled.isEmpty()) {
+			abortOnError(unsettled, () -> handle(unsettled));
+		}
+	}
+
+	private static void abortOnError(List<RoutedDelivery> batch, Runnable work) {
+		try {
+			work.run();
+		}
+		catch (Error ex) {
+			batch.forEach((delivery) -> delivery.settledOrUnwritten(ex));
+			throw ex;
+		}
+	}
+
+	private void begin(List<RoutedDelivery> batch) {
 		boolean intercepted = batch.get(0).interception() != Interception.NONE;
 		List<RoutedDelivery> begun = batch.stream().filter(RoutedDelivery::begins).toList();
 		Deque<Element> left = new ArrayDeque<>(begun.size());
@@ -81,20 +105,14 @@ final class BatchCalls {
 
 	/** Whether the rest of a batch follows a message that waits out an outage. */
 	private boolean postpones(List<RoutedDelivery> batch, Deque<Element> left, int together) {
-		return this.dispatch.failures().postpones(batch.get(0), () -> {
-			try {
-				handle(batch, left, together);
-			}
-			catch (Error ex) {
-				batch.forEach((delivery) -> delivery.settledOrUnwritten(ex));
-				throw ex;
-			}
-		});
+		return this.dispatch.failures()
+			.postpones(batch.get(0), () -> abortOnError(batch,
+					() -> HandlerShift.run(() -> handle(batch, left, together), () -> handleUnsettled(batch))));
 	}
 
 	private void handle(List<RoutedDelivery> batch, Deque<Element> left, int first) {
 		int together = first;
-		while (!left.isEmpty()) {
+		while (!left.isEmpty() && !HandlerShift.isRelieved()) {
 			if (postpones(batch, left, together)) {
 				break;
 			}
@@ -105,6 +123,10 @@ final class BatchCalls {
 			RollbackWatch watch = new RollbackWatch(this.rollback == BatchRollback.CALL_SITE);
 			BatchAttempt attempt = new BatchAttempt(taken, this::read, this.handler, this.deduplicator, watch);
 			Throwable failure = call(attempt, taken.size(), watch);
+			if (HandlerShift.isRelieved() || failure instanceof AbandonableCall.AbandonedException) {
+				putBackUnread(taken, left);
+				continue;
+			}
 			if (failure != null && taken.stream().anyMatch(Element::isUnreadable)) {
 				putBackUnreadableFirst(taken, left);
 				continue;
@@ -126,6 +148,13 @@ final class BatchCalls {
 		this.dispatch.recorder().flush();
 	}
 
+	/** A call that was abandoned may still use the values that it got. */
+	private static void putBackUnread(List<Element> taken, Deque<Element> left) {
+		for (int i = taken.size() - 1; i >= 0; i--) {
+			left.addFirst(new Element(taken.get(i).delivery, taken.get(i).suspect));
+		}
+	}
+
 	/**
 	 * Reads the messages before the first attempt, so that an unreadable one costs the
 	 * others none. A suspect is read in its own attempt, since that may be what crashes.
@@ -135,14 +164,12 @@ final class BatchCalls {
 		List<RoutedDelivery> deliveries = elements.stream().map(Element::delivery).toList();
 		CallRecorder recorder = this.dispatch.recorder();
 		recorder.called(deliveries);
-		Throwable unreadable;
 		// A converter may wait for a dependency too.
 		FailureHandling.CallScope call = this.dispatch.failures().beginCall(left.element().delivery);
 		try (call) {
-			unreadable = read(elements);
+			this.dispatch.prepare(recorder, deliveries, () -> read(elements));
 		}
-		recorder.returned(deliveries);
-		if (unreadable != null) {
+		if (elements.stream().anyMatch(Element::isUnreadable)) {
 			recorder.flush();
 			List<Element> all = List.copyOf(left);
 			left.clear();
@@ -287,7 +314,7 @@ final class BatchCalls {
 		for (int i = part.size() - 1; i >= next; i--) {
 			left.addFirst(part.get(i));
 		}
-		if (stopping) {
+		if (stopping && !HandlerShift.isRelieved()) {
 			while (!left.isEmpty()) {
 				this.dispatch.failures().leave(left.remove().delivery, cause);
 			}

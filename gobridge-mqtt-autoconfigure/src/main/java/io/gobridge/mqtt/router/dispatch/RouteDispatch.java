@@ -26,7 +26,9 @@ import io.gobridge.mqtt.router.settlement.AnsweredRequests;
 import io.gobridge.mqtt.router.settlement.Settlement;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterStatistics;
+import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.transaction.ReadOnlyWatch;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,8 @@ public final class RouteDispatch {
 
 	private final HandlerLife life;
 
+	private final SessionClock clock;
+
 	private final ReplyHandling replies;
 
 	private final AnsweredRequests answered;
@@ -75,6 +79,7 @@ public final class RouteDispatch {
 		this.statistics = context.statistics();
 		this.observations = context.ports().observations();
 		this.life = life;
+		this.clock = context.clock();
 		this.replies = replies;
 		this.answered = answered;
 		this.awaitCompletion = Objects.requireNonNullElse(route.definition().awaitCompletion(),
@@ -147,7 +152,7 @@ public final class RouteDispatch {
 	/**
 	 * Asks the interceptors ahead of a batch. That is recorded like a call, since the
 	 * message may crash them too.
-	 * @return {@code false} if the session stopped before its turn
+	 * @return {@code false} if the session stopped before its turn, or it was withdrawn
 	 */
 	private boolean intercept(RoutedDelivery delivery) {
 		CallRecorder recorder = this.route.registration().interceptors().isEmpty() ? CallRecorder.NONE : this.recorder;
@@ -159,9 +164,40 @@ public final class RouteDispatch {
 			delivery.discarded();
 			return false;
 		}
-		delivery.intercept();
-		recorder.returned(received);
-		return true;
+		prepare(recorder, received, delivery::intercept);
+		return !delivery.isWithdrawn();
+	}
+
+	/**
+	 * Runs code of the application ahead of a batch, once the recorder knows of it. It
+	 * may hang like a handler. Nothing runs if a message was withdrawn just now.
+	 */
+	void prepare(CallRecorder recorder, List<RoutedDelivery> received, Runnable work) {
+		if (recorder == CallRecorder.NONE) {
+			work.run();
+			return;
+		}
+		AbandonableCall running = newCall(recorder, received);
+		try {
+			if (join(running, received)) {
+				work.run();
+			}
+		}
+		finally {
+			running.returned(null);
+		}
+	}
+
+	private AbandonableCall newCall(CallRecorder recorder, List<RoutedDelivery> received) {
+		return new AbandonableCall(this.clock.now(), () -> recorder.returned(received));
+	}
+
+	private static boolean join(AbandonableCall running, List<RoutedDelivery> received) {
+		boolean all = true;
+		for (int i = 0; i < received.size(); i++) {
+			all &= received.get(i).joins(running);
+		}
+		return all;
 	}
 
 	/** Replaces the broker's window as the reason why a batch cannot grow. */
@@ -314,30 +350,34 @@ public final class RouteDispatch {
 	@Nullable CompletionStage<?> attempt(HandlerCall call) throws Exception {
 		CallRecorder recorder = this.recorder;
 		if (recorder == CallRecorder.NONE) {
-			return attemptUnrecorded(call);
+			return attemptUnrecorded(call, null);
 		}
 		List<RoutedDelivery> received = call.received();
 		if (received.isEmpty()) {
 			// A redrive is not recorded, and its crash is not that of the message before
 			// it.
 			recorder.flush();
+			return attemptUnrecorded(call, null);
 		}
-		boolean failed = true;
 		recorder.called(received);
+		AbandonableCall running = newCall(recorder, received);
+		CompletionStage<?> stage;
 		try {
-			CompletionStage<?> stage = attemptUnrecorded(call);
-			failed = false;
-			return stage;
-		}
-		finally {
-			recorder.returned(received);
-			if (failed) {
-				recorder.flush();
+			if (!join(running, received)) {
+				throw new AbandonableCall.AbandonedException();
 			}
+			stage = attemptUnrecorded(call, running);
 		}
+		catch (Throwable ex) {
+			running.returned(null);
+			recorder.flush();
+			throw ex;
+		}
+		return running.returned(stage);
 	}
 
-	private @Nullable CompletionStage<?> attemptUnrecorded(HandlerCall delivery) throws Exception {
+	private @Nullable CompletionStage<?> attemptUnrecorded(HandlerCall delivery, @Nullable AbandonableCall running)
+			throws Exception {
 		if (delivery.skips()) {
 			return null;
 		}
@@ -350,7 +390,7 @@ public final class RouteDispatch {
 		finally {
 			publishes = ignored.stop();
 		}
-		CompletionStage<?> stage = (returned != null) ? complete(delivery, returned) : null;
+		CompletionStage<?> stage = (returned != null) ? complete(delivery, returned, running) : null;
 		return (publishes != null) ? afterStoring(stage, publishes) : stage;
 	}
 
@@ -360,9 +400,10 @@ public final class RouteDispatch {
 				: IgnoredPublishes.stored(publishes);
 	}
 
-	private @Nullable CompletionStage<?> complete(HandlerCall attempt, CompletionStage<?> returned) throws Exception {
+	private @Nullable CompletionStage<?> complete(HandlerCall attempt, CompletionStage<?> returned,
+			@Nullable AbandonableCall running) throws Exception {
 		CompletableFuture<?> stage = ReturnValues.resolve(returned).thenCompose((result) -> {
-			CompletableFuture<Void> sent = this.replies.send(result, attempt);
+			CompletableFuture<Void> sent = this.replies.send(result, attempt, running);
 			if (sent == null) {
 				return CompletableFuture.completedFuture(null);
 			}

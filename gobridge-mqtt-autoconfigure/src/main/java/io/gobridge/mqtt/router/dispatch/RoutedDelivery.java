@@ -2,6 +2,7 @@ package io.gobridge.mqtt.router.dispatch;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +19,7 @@ import io.gobridge.mqtt.router.settlement.DeferredAcknowledgment;
 import io.gobridge.mqtt.router.settlement.Settlement;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterStatistics;
+import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.Futures;
 import io.micrometer.observation.Observation;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +83,15 @@ public final class RoutedDelivery
 	private int probes;
 
 	private volatile int runningProbe;
+
+	/** Its latest call, if it may be withdrawn. */
+	private volatile @Nullable AbandonableCall call;
+
+	/** Whether an operator has taken it away, so that no outcome of it counts. */
+	private volatile boolean withdrawn;
+
+	/** Ends its wait for a retry. */
+	private volatile @Nullable CompletableFuture<Void> withdrawal;
 
 	/** Bytes charged to the lane at QoS 0, until the handler is done. */
 	private int charge;
@@ -178,6 +189,68 @@ public final class RoutedDelivery
 		stale();
 		discarded();
 		return false;
+	}
+
+	/** Returns whether the call may take place; otherwise it was withdrawn just now. */
+	boolean joins(AbandonableCall call) {
+		// In this order, since a withdrawal does the reverse.
+		this.call = call;
+		return !this.withdrawn;
+	}
+
+	/** Its latest call, unless the route has no inbox. */
+	public @Nullable AbandonableCall call() {
+		return this.call;
+	}
+
+	/**
+	 * Since when its handler has it: in a call, or to acknowledge it by hand.
+	 * @return {@code null} while it waits, and once it is settled
+	 */
+	public @Nullable Instant runningSince() {
+		AbandonableCall call = this.call;
+		if (call == null || call.isAbandoned() || isSettled()) {
+			return null;
+		}
+		return (call.isRunning() || this.returned) ? call.since() : null;
+	}
+
+	/**
+	 * Takes the right to settle from everybody who has this delivery.
+	 * @return {@code false} if one of them was first
+	 */
+	public boolean revokeSettlement() {
+		return SETTLED.compareAndSet(this, false, true);
+	}
+
+	/**
+	 * Its source has taken it back for good: ends its wait, and ignores what follows.
+	 * @param abandons whether a call that it is in is abandoned
+	 */
+	public void withdraw(boolean abandons) {
+		this.withdrawn = true;
+		AbandonableCall call = this.call;
+		if (abandons && call != null) {
+			route().lane(this.delivery.topic()).abandon(call);
+		}
+		CompletableFuture<Void> withdrawal = this.withdrawal;
+		if (withdrawal != null) {
+			withdrawal.complete(null);
+		}
+	}
+
+	public boolean isWithdrawn() {
+		return this.withdrawn;
+	}
+
+	/** Completes when it is withdrawn. For one wait at a time. */
+	public CompletionStage<Void> withdrawal() {
+		CompletableFuture<Void> withdrawal = new CompletableFuture<>();
+		this.withdrawal = withdrawal;
+		if (this.withdrawn) {
+			withdrawal.complete(null);
+		}
+		return withdrawal;
 	}
 
 	/** Asks the interceptors, unless they have answered before. */

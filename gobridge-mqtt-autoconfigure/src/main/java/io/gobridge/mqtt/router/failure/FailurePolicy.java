@@ -25,6 +25,7 @@ import io.gobridge.mqtt.router.settlement.DeferredAcknowledgment;
 import io.gobridge.mqtt.router.settlement.Settlement;
 import io.gobridge.mqtt.router.support.HeldKey;
 import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.runtime.HandlerShift;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -89,6 +90,9 @@ public final class FailurePolicy implements FailureHandling {
 
 	@Override
 	public void failed(RoutedDelivery delivery, Throwable failure) {
+		if (delivery.isWithdrawn() || HandlerShift.isRelieved()) {
+			return;
+		}
 		FailedDelivery failed = new FailedDelivery(delivery, nextPlace(), failure, () -> {
 		});
 		if (failed.begin() == Outcome.WAITS) {
@@ -127,7 +131,7 @@ public final class FailurePolicy implements FailureHandling {
 
 	/** Returns whether the handler is to be called again. */
 	private boolean awaitRetry(RoutedDelivery delivery, Throwable failure, Duration delay) {
-		if (!this.life.waitBeforeRetry(delay)) {
+		if (!this.life.waitBeforeRetry(delay, delivery.withdrawal())) {
 			leave(delivery, failure);
 			return false;
 		}
@@ -245,6 +249,10 @@ public final class FailurePolicy implements FailureHandling {
 
 	@Override
 	public void failedLater(RoutedDelivery delivery, long place, Throwable failure, Runnable ended) {
+		if (delivery.isWithdrawn()) {
+			ended.run();
+			return;
+		}
 		FailedDelivery failed = new FailedDelivery(delivery, place, failure, ended);
 		if (this.outages.isOutage(failure) && !this.isolation.covers(delivery)) {
 			line(delivery).add(failed, false);
@@ -419,29 +427,44 @@ public final class FailurePolicy implements FailureHandling {
 		}
 
 		private Outcome proceed(boolean hasTurn) {
-			Outcome outcome = Outcome.ENDED;
+			Outcome[] outcome = { Outcome.ENDED };
+			HandlerShift.run(() -> {
+				try {
+					outcome[0] = nextSteps(hasTurn);
+				}
+				finally {
+					if (!HandlerShift.isRelieved()) {
+						conclude(outcome[0]);
+					}
+				}
+			}, () -> conclude(Outcome.ENDED));
+			return outcome[0];
+		}
+
+		private Outcome nextSteps(boolean hasTurn) {
 			boolean decided = this.wait != null;
-			try {
-				if (!decided && this.delivery.isSettled()) {
-					failedAfterSettling(this.delivery, this.failure);
-				}
-				else if (!decided && FailurePolicy.this.stoppedInProbe) {
-					// Our interrupt may have caused it.
-					abandon(this.delivery, this.failure);
-				}
-				else {
-					// By its first turn, the outage of a failed future may be over.
-					outcome = retry(decided ? MqttFailureDecision.DEFAULT : decision(hasTurn), hasTurn);
-				}
-				return outcome;
+			if (this.delivery.isWithdrawn()) {
+				return Outcome.ENDED;
 			}
-			finally {
-				if (!this.held) {
-					FailurePolicy.this.isolation.ended(this.delivery);
-				}
-				if (outcome != Outcome.WAITS) {
-					finish();
-				}
+			if (!decided && this.delivery.isSettled()) {
+				failedAfterSettling(this.delivery, this.failure);
+				return Outcome.ENDED;
+			}
+			if (!decided && FailurePolicy.this.stoppedInProbe) {
+				// Our interrupt may have caused it.
+				abandon(this.delivery, this.failure);
+				return Outcome.ENDED;
+			}
+			// By its first turn, the outage of a failed future may be over.
+			return retry(decided ? MqttFailureDecision.DEFAULT : decision(hasTurn), hasTurn);
+		}
+
+		private void conclude(Outcome outcome) {
+			if (!this.held) {
+				FailurePolicy.this.isolation.ended(this.delivery);
+			}
+			if (outcome != Outcome.WAITS) {
+				finish();
 			}
 		}
 
@@ -467,6 +490,9 @@ public final class FailurePolicy implements FailureHandling {
 					return instead;
 				}
 				Throwable next = probes ? probe(this.delivery) : attempt(this.delivery);
+				if (this.delivery.isWithdrawn()) {
+					return Outcome.ENDED;
+				}
 				if (next == null) {
 					return Outcome.HANDLED;
 				}

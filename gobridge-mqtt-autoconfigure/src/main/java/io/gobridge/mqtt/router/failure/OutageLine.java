@@ -11,6 +11,7 @@ import org.slf4j.LoggerFactory;
 
 import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.lane.Route;
+import io.gobridge.mqtt.runtime.HandlerShift;
 import io.gobridge.mqtt.runtime.Mutex;
 
 /**
@@ -105,24 +106,45 @@ final class OutageLine implements ProbeScheduler.Waiter {
 	@Override
 	public void resume(ProbeScheduler.Turn turn) {
 		this.route.endWait();
-		this.lane.runBeside(() -> work(turn));
+		this.lane.runBeside(() -> HandlerShift.run(() -> work(turn), () -> {
+			turn.end(false);
+			workOnRest();
+		}));
 	}
 
 	private void work(ProbeScheduler.Turn turn) {
 		Entry entry = Objects.requireNonNull(oldest());
 		Outcome outcome = proceed(entry);
 		turn.end(outcome == Outcome.HANDLED);
-		while (outcome != Outcome.WAITS) {
-			entry = next();
-			if (entry == null) {
+		if (outcome == Outcome.WAITS) {
+			awaitTurn(entry);
+		}
+		else {
+			followOn();
+		}
+	}
+
+	private void workOnRest() {
+		HandlerShift.run(this::followOn, this::workOnRest);
+	}
+
+	/** Lets the others follow an entry that has ended, until one has to wait. */
+	private void followOn() {
+		for (Entry entry = next(); entry != null; entry = next()) {
+			if (proceed(entry) == Outcome.WAITS) {
+				awaitTurn(entry);
 				return;
 			}
-			outcome = proceed(entry);
 		}
-		awaitTurn(entry);
 	}
 
 	private Outcome proceed(Entry entry) {
+		Outcome[] outcome = { Outcome.ENDED };
+		HandlerShift.run(() -> outcome[0] = resume(entry), () -> this.lock.run(() -> this.entries.remove(entry)));
+		return outcome[0];
+	}
+
+	private Outcome resume(Entry entry) {
 		Outcome outcome = Outcome.ENDED;
 		try {
 			outcome = entry.resume();
@@ -139,6 +161,9 @@ final class OutageLine implements ProbeScheduler.Waiter {
 	/** Returns the next entry, or finishes the lane's task and releases the lane. */
 	private @Nullable Entry next() {
 		while (true) {
+			if (HandlerShift.isRelieved()) {
+				return null;
+			}
 			Runnable task;
 			this.lock.lock();
 			try {

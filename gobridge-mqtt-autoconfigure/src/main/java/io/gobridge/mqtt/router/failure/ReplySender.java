@@ -33,6 +33,7 @@ import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.PendingReplies;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.OutboundPublish;
@@ -103,7 +104,8 @@ public final class ReplySender implements ReplyHandling {
 	}
 
 	@Override
-	public @Nullable CompletableFuture<Void> send(@Nullable Object result, HandlerCall call) {
+	public @Nullable CompletableFuture<Void> send(@Nullable Object result, HandlerCall call,
+			@Nullable AbandonableCall running) {
 		if (!(result instanceof PendingReplies || result instanceof StreamedReplies)) {
 			return null;
 		}
@@ -116,7 +118,7 @@ public final class ReplySender implements ReplyHandling {
 			.anyMatch((request) -> request.delivery().qos() == 0 && !request.isAtMostOnce());
 		boolean manual = this.route.definition().ackMode() == AckMode.MANUAL;
 		return sendPart(result,
-				new Origin(call.context(), stored, isLastCall(call), manual ? call.received() : List.of()));
+				new Origin(call.context(), stored, isLastCall(call), manual ? call.received() : List.of(), running));
 	}
 
 	/** A handler that has committed a key or acknowledged is never called again. */
@@ -127,6 +129,10 @@ public final class ReplySender implements ReplyHandling {
 	}
 
 	private CompletableFuture<Void> sendPart(@Nullable Object result, Origin origin) {
+		if (origin.isAbandoned() && !(result instanceof StreamedReplies)) {
+			// A stream ends with this failure too, when it offers its next part.
+			return CompletableFuture.failedFuture(new AbandonableCall.AbandonedException());
+		}
 		if (result instanceof StreamedReplies stream) {
 			// The handler's code produces the next part, so it needs a handler thread.
 			stream.sender()
@@ -197,8 +203,14 @@ public final class ReplySender implements ReplyHandling {
 	 * @param stored whether a request at QoS 0 has come through the inbox
 	 * @param lastCall whether it is known that the handler is not called again
 	 * @param manual the requests that the application may acknowledge at any time
+	 * @param running the call, if it can be abandoned
 	 */
-	private record Origin(AttemptContext context, boolean stored, boolean lastCall, List<RoutedDelivery> manual) {
+	private record Origin(AttemptContext context, boolean stored, boolean lastCall, List<RoutedDelivery> manual,
+			@Nullable AbandonableCall running) {
+
+		boolean isAbandoned() {
+			return this.running != null && this.running.isAbandoned();
+		}
 
 		/** Whether leaving the request to its source would not repeat the reply. */
 		boolean onlyCopy() {
@@ -299,7 +311,7 @@ public final class ReplySender implements ReplyHandling {
 
 		private void failed(Throwable failure) {
 			HandlerLife life = ReplySender.this.life;
-			if (life.isStopped() && !isAtMostOnce()) {
+			if (this.origin.isAbandoned() || (life.isStopped() && !isAtMostOnce())) {
 				leave(failure);
 			}
 			else if (waitsFor(failure)) {
@@ -345,7 +357,7 @@ public final class ReplySender implements ReplyHandling {
 
 		/** Returns whether the reply waits for an outage to end, and reports it if so. */
 		private boolean waitsFor(Throwable failure) {
-			if (!isExcused(failure) || outage().mustLeave()) {
+			if (this.origin.isAbandoned() || !isExcused(failure) || outage().mustLeave()) {
 				return false;
 			}
 			Outages.Wait wait = outage();
@@ -369,7 +381,7 @@ public final class ReplySender implements ReplyHandling {
 		}
 
 		private void retry(Throwable failure) {
-			if (ReplySender.this.life.isStopping()) {
+			if (ReplySender.this.life.isStopping() || this.origin.isAbandoned()) {
 				failed(failure);
 			}
 			else {

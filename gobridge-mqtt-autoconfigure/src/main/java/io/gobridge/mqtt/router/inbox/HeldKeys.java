@@ -2,13 +2,15 @@ package io.gobridge.mqtt.router.inbox;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.LongPredicate;
 
 import io.gobridge.mqtt.inbox.queue.InboxEntry;
 import io.gobridge.mqtt.inbox.queue.InboxReader;
@@ -44,10 +46,13 @@ final class HeldKeys {
 	private final Set<KeyBacklog> due = new LinkedHashSet<>();
 
 	/** The keys that wait for the next round. */
-	private final List<KeyBacklog> left = new ArrayList<>();
+	private final Set<KeyBacklog> left = new LinkedHashSet<>();
 
 	/** What the reader has yet to answer, in its order. */
 	private final Queue<Recall> recalls = new ArrayDeque<>();
+
+	/** The recalls whose messages were withdrawn before the answer. */
+	private final Set<Long> withdrawnRecalls = new HashSet<>();
 
 	/** How many messages of all keys are under way, trials aside. */
 	private int flowing;
@@ -123,11 +128,59 @@ final class HeldKeys {
 	void endWait(InboxReceipt receipt) {
 		KeyBacklog key = this.keys.get(this.route.orderKey(receipt.delivery.topic()));
 		if (key != null && key.waiting != null && key.oldestParked() == receipt.entry.sequence()) {
-			cancel(key.waiting);
-			key.waiting = null;
-			this.account.endWait();
+			cancelWait(key);
 			advance(key);
 		}
+	}
+
+	private void cancelWait(KeyBacklog key) {
+		cancel(key.waiting);
+		key.waiting = null;
+		this.account.endWait();
+	}
+
+	/**
+	 * Forgets parked and recalled messages. A key that waited for one of them continues.
+	 * @param kept gets those that the handler of an earlier attempt is settling
+	 */
+	void withdraw(LongPredicate chosen, Set<Long> kept) {
+		BiPredicate<Long, DeliveryHistory> withdraws = (sequence, history) -> {
+			if (!chosen.test(sequence)) {
+				return false;
+			}
+			SharedSettlement shared = history.settlement();
+			if (shared != null && !shared.revoke()) {
+				kept.add(sequence);
+				return false;
+			}
+			return true;
+		};
+		for (Recall recall : this.recalls) {
+			if (!this.withdrawnRecalls.contains(recall.sequence) && withdraws.test(recall.sequence, recall.history)) {
+				this.withdrawnRecalls.add(recall.sequence);
+			}
+		}
+		for (KeyBacklog key : List.copyOf(this.keys.values())) {
+			long oldest = key.oldestParked();
+			key.removeParked(withdraws);
+			if (key.oldestParked() != oldest) {
+				endWaits(key);
+			}
+		}
+	}
+
+	private void endWaits(KeyBacklog key) {
+		if (key.waiting != null) {
+			cancelWait(key);
+		}
+		cancel(key.resumed);
+		key.resumed = null;
+		if (key.awaitsRound) {
+			key.awaitsRound = false;
+			this.left.remove(key);
+			this.account.endWait();
+		}
+		advance(key);
 	}
 
 	boolean awaitsRound() {
@@ -288,7 +341,11 @@ final class HeldKeys {
 			}
 			Recall recall = this.recalls.remove();
 			InboxEntry entry = answer.entry();
-			if (entry != null) {
+			boolean withdrawn = !this.withdrawnRecalls.isEmpty() && this.withdrawnRecalls.remove(recall.sequence);
+			if (entry != null && withdrawn) {
+				this.reader.release(entry);
+			}
+			else if (entry != null) {
 				this.offered = this.offered + 1;
 				return new InboxReceipt(feed, entry, recall.history, recall);
 			}

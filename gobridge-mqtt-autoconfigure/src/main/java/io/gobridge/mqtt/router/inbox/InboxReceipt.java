@@ -7,6 +7,7 @@ import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.inbox.queue.InboxEntry;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
+import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.settlement.KeyHold;
 import io.gobridge.mqtt.router.settlement.Settlement;
 import org.jspecify.annotations.Nullable;
@@ -102,6 +103,27 @@ final class InboxReceipt implements Settlement {
 		return (heldState() != null && !this.begun) ? this.history : DeliveryHistory.REPEATED;
 	}
 
+	/** Its delivery, which it has from the moment that its feed has offered it. */
+	RoutedDelivery routed() {
+		return (RoutedDelivery) Objects.requireNonNull(this.participant);
+	}
+
+	/**
+	 * Takes the right to settle from its deliveries.
+	 * @return {@code false} if one of them is settling it
+	 */
+	boolean revoke() {
+		SharedSettlement shared = this.shared;
+		if (this.state == State.LEFT) {
+			routed().revokeSettlement();
+			return true;
+		}
+		if (isSettledByOther()) {
+			return Objects.requireNonNull(shared).revoke();
+		}
+		return routed().revokeSettlement() && (shared == null || shared.revoke());
+	}
+
 	/** Whether its route has it, and has not decided about it. */
 	boolean isPending() {
 		State state = this.state;
@@ -122,7 +144,8 @@ final class InboxReceipt implements Settlement {
 	@Override
 	public boolean isStale() {
 		State state = this.state;
-		return state == State.REPLACED || (state == State.WAITING && this.feed.isStopping());
+		return state == State.REPLACED || state == State.WITHDRAWN
+				|| (state == State.WAITING && this.feed.isStopping());
 	}
 
 	@Override
@@ -215,7 +238,10 @@ final class InboxReceipt implements Settlement {
 		LEFT,
 
 		/** Delivered again or parked; either way, it continues with another receipt. */
-		REPLACED
+		REPLACED,
+
+		/** Taken away by an operator. */
+		WITHDRAWN
 
 	}
 

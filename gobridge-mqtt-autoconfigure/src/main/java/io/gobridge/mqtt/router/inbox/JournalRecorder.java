@@ -68,7 +68,8 @@ final class JournalRecorder implements CallRecorder {
 		if (suspect) {
 			// The wait may be long, and the lane's last message is not in a handler.
 			this.journal.flush();
-			this.turns.take(receipt, () -> lostTurn(receipt.entry), this.stopped);
+			this.turns.take(receipt, () -> lostTurn(receipt.entry),
+					() -> this.stopped.getAsBoolean() || receipt.state == InboxReceipt.State.WITHDRAWN);
 		}
 		receipt.runsAlone = suspect;
 		this.journal.called(receipt.entry, suspect);

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 
 import io.gobridge.mqtt.inbox.queue.SequenceTable;
 import io.gobridge.mqtt.router.inbox.HeldKeys.Hold;
@@ -97,12 +98,25 @@ final class KeyBacklog {
 	/** Counts the oldest parked message as under way, and returns its history. */
 	DeliveryHistory takeOldest() {
 		long sequence = this.parked.first();
-		this.parked.remove(sequence);
 		this.returning.add(sequence);
 		this.underWay++;
+		return forget(sequence);
+	}
+
+	private DeliveryHistory forget(long sequence) {
+		this.parked.remove(sequence);
 		DeliveryHistory history = this.histories.remove(sequence);
 		this.account.charge(-HoldAccount.MESSAGE_BYTES - ((history != null) ? bytes(history) : 0));
 		return (history != null) ? history : DeliveryHistory.NONE;
+	}
+
+	/** Forgets the parked messages that a condition accepts, given their history. */
+	void removeParked(BiPredicate<Long, DeliveryHistory> condition) {
+		for (long sequence = this.parked.first(); sequence != NONE; sequence = this.parked.ceiling(sequence + 1)) {
+			if (condition.test(sequence, this.histories.getOrDefault(sequence, DeliveryHistory.NONE))) {
+				forget(sequence);
+			}
+		}
 	}
 
 	boolean mayBeginTrial() {

@@ -1,8 +1,10 @@
 package io.gobridge.mqtt.router.inbox;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,6 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 
 import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.inbox.queue.InboxEntry;
@@ -20,6 +23,7 @@ import io.gobridge.mqtt.route.MqttBatch;
 import io.gobridge.mqtt.route.RouteState;
 import io.gobridge.mqtt.router.dispatch.BatchTiming;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
+import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.inbox.InboxReceipt.State;
 import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
 import io.gobridge.mqtt.router.settlement.KeyHold;
@@ -485,6 +489,67 @@ final class RouteFeed {
 
 	boolean isOpen() {
 		return this.open.getAsBoolean();
+	}
+
+	/**
+	 * Takes messages away from the route, wherever they wait in memory: no handler gets
+	 * them any more, and nothing settles them. Their records stay unfinished, for the
+	 * caller to remove. Call it on the thread of the inbox, so that none is on its way
+	 * from the disk. Never blocks.
+	 * @param chosen accepts the sequence numbers of the messages
+	 * @param evenRunning whether to take those in a handler too, and abandon their calls
+	 */
+	Withdrawal withdraw(LongPredicate chosen, boolean evenRunning) {
+		Withdrawal result = new Withdrawal(new HashSet<>(), new ArrayList<>());
+		List<RoutedDelivery> begun = new ArrayList<>();
+		this.lock.run(() -> {
+			this.reader.withdraw(chosen);
+			this.held.withdraw(chosen, result.kept());
+			boolean heldOthersBack = false;
+			for (InboxReceipt receipt : List.copyOf(this.unsettled.values())) {
+				if (!chosen.test(receipt.entry.sequence())) {
+					continue;
+				}
+				if ((!evenRunning && receipt.routed().runningSince() != null) || !receipt.revoke()) {
+					result.kept().add(receipt.entry.sequence());
+					continue;
+				}
+				heldOthersBack |= receipt.state == State.LEFT;
+				withdraw(receipt, evenRunning);
+				result.deliveries().add(receipt.routed());
+				if (receipt.begun) {
+					begun.add(receipt.routed());
+				}
+			}
+			if (heldOthersBack) {
+				this.context.loop().schedule(this::nextRound, Duration.ZERO);
+			}
+		});
+		// Outside the lock, since failure handling takes its own first.
+		begun.forEach(this.dispatch.failures()::released);
+		this.dispatch.purge();
+		pump();
+		return result;
+	}
+
+	private void withdraw(InboxReceipt receipt, boolean abandons) {
+		receipt.state = State.WITHDRAWN;
+		receipt.routed().withdraw(abandons);
+		this.unsettled.remove(receipt.entry);
+		this.reader.release(receipt.entry);
+		this.held.passed(receipt, true);
+	}
+
+	/** Since when a handler has each message that one has now, by sequence number. */
+	Map<Long, Instant> runningSince() {
+		Map<Long, Instant> running = new HashMap<>();
+		this.lock.run(() -> this.unsettled.forEach((entry, receipt) -> {
+			Instant since = receipt.routed().runningSince();
+			if (since != null) {
+				running.put(entry.sequence(), since);
+			}
+		}));
+		return running;
 	}
 
 	/** Ends a removed route's feed. A settlement that comes later still counts. */

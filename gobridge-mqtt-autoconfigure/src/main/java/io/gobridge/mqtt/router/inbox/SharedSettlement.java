@@ -18,4 +18,14 @@ final class SharedSettlement {
 	/** What was decided while it was parked: {@code SETTLED} or {@code LEFT}. */
 	@Nullable State outcome;
 
+	/**
+	 * Lets no delivery take it any more.
+	 * @return {@code false} if one has it, and has not left the message to the inbox
+	 */
+	boolean revoke() {
+		boolean free = !this.taken || this.outcome == State.LEFT;
+		this.taken = true;
+		return free;
+	}
+
 }

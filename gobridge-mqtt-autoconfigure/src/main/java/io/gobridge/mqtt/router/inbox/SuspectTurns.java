@@ -41,7 +41,8 @@ final class SuspectTurns {
 	/**
 	 * Waits for the turn.
 	 * @param lost runs on the thread that takes the turn before it was given back
-	 * @throws CancellationException if the session stops first
+	 * @throws CancellationException if the session stops or the message is withdrawn
+	 * first
 	 */
 	void take(Object call, Runnable lost, BooleanSupplier stopped) {
 		this.lock.lock();

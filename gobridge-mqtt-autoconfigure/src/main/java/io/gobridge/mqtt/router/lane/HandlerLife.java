@@ -89,9 +89,26 @@ public final class HandlerLife {
 	 * @return whether it is; not if the session stops, or another instance has it
 	 */
 	public boolean waitBeforeRetry(Duration delay) {
+		return waitBeforeRetry(delay, this.stopping);
+	}
+
+	/** The same with a further reason to end the wait, after which nothing is retried. */
+	public boolean waitBeforeRetry(Duration delay, CompletionStage<?> cancelled) {
+		CountDownLatch over = new CountDownLatch(1);
+		cancelled.thenRun(over::countDown);
+		Runnable withdraw = whenStopping(over::countDown);
+		try {
+			return waitBeforeRetry(delay, over);
+		}
+		finally {
+			withdraw.run();
+		}
+	}
+
+	private boolean waitBeforeRetry(Duration delay, CountDownLatch over) {
 		while (!this.stopped) {
 			try {
-				return !this.clock.await(this.stopping, delay) && mayBegin();
+				return !this.clock.await(over, delay) && mayBegin();
 			}
 			catch (InterruptedException ex) {
 				// By somebody else, and not meant for this wait, which starts over.

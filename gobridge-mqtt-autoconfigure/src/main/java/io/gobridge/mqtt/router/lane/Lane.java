@@ -11,6 +11,8 @@ import java.util.concurrent.locks.ReentrantLock;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.router.support.InboundMemory;
+import io.gobridge.mqtt.runtime.AbandonableCall;
+import io.gobridge.mqtt.runtime.HandlerShift;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +24,8 @@ import org.slf4j.LoggerFactory;
  * <p>
  * All methods may be called from any thread and none waits for a task. Two tasks never
  * run at the same time, and a task sees what the one before it did, even on another
- * thread. Offers of one thread keep their order.
+ * thread. Offers of one thread keep their order. Only a call that was abandoned may still
+ * run beside later tasks.
  */
 public final class Lane {
 
@@ -166,34 +169,45 @@ public final class Lane {
 	@RunsOn(RunsOn.Kind.HANDLER)
 	private void drain() {
 		LaneQueue queue = this.queue;
-		if (queue == null) {
-			return;
+		if (queue != null) {
+			HandlerShift.run(() -> drain(queue), () -> endDrain(queue));
 		}
+	}
+
+	private void drain(LaneQueue queue) {
 		setRunner(queue, Thread.currentThread());
 		try {
 			// Entering the context may fail, which must not leave the lane scheduled.
 			this.inContext.execute(() -> runAvailable(queue));
 		}
 		finally {
-			this.running.setOpaque(null);
-			this.busy = false;
-			setRunner(queue, null);
-			// An interrupt that came for the last task must not reach the next user of
-			// the thread.
-			Thread.interrupted();
-			unschedule();
-			// Anyone who offered or resumed before SCHEDULED was cleared has left it to
-			// us.
-			if (!queue.isEmpty()) {
-				schedule();
+			if (HandlerShift.isRelieved()) {
+				forgetRunner(queue);
 			}
+			else {
+				endDrain(queue);
+			}
+		}
+	}
+
+	private void endDrain(LaneQueue queue) {
+		this.running.setOpaque(null);
+		this.busy = false;
+		setRunner(queue, null);
+		// An interrupt that came for the last task must not reach the next user of the
+		// thread.
+		Thread.interrupted();
+		unschedule();
+		// Anyone who offered or resumed before SCHEDULED was cleared has left it to us.
+		if (!queue.isEmpty()) {
+			schedule();
 		}
 	}
 
 	private void runAvailable(LaneQueue queue) {
 		// Before the first poll: a thread that finds the queue empty must see this.
 		this.busy = true;
-		while (this.control.get() == SCHEDULED) {
+		while (this.control.get() == SCHEDULED && !HandlerShift.isRelieved()) {
 			LaneTask task = queue.poll();
 			if (task == null) {
 				break;
@@ -347,6 +361,36 @@ public final class Lane {
 			}
 			queue.release();
 			Thread.interrupted();
+		}
+	}
+
+	/**
+	 * Abandons a call of this lane's handler. If its thread is in it, another one takes
+	 * over that thread's work. Never blocks.
+	 */
+	public void abandon(AbandonableCall call) {
+		call.abandon(this::execute, (remainder) -> execute(() -> runBeside(remainder)));
+	}
+
+	/** For a relieved thread, which a stop must not interrupt at other work. */
+	private void forgetRunner(LaneQueue queue) {
+		queue.claim();
+		if (this.runner == Thread.currentThread()) {
+			this.runner = null;
+		}
+		queue.release();
+		Thread.interrupted();
+	}
+
+	private void execute(Runnable work) {
+		try {
+			this.executor.execute(work);
+		}
+		catch (RuntimeException | Error ex) {
+			if (!isStopped()) {
+				logger.error("No thread is available for lane {}. It tries again in a second", this.name, ex);
+				CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run).execute(() -> execute(work));
+			}
 		}
 	}
 

@@ -1,0 +1,174 @@
+package io.gobridge.mqtt.runtime;
+
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call of a handler, from its beginning to the end of the stage that it has returned.
+ * Any thread may abandon it: the handler is interrupted, and nothing waits for it any
+ * more, whether it ends or not.
+ */
+public final class AbandonableCall {
+
+	private final Thread thread = Thread.currentThread();
+
+	private final @Nullable HandlerShift shift = HandlerShift.current();
+
+	private final Instant since;
+
+	private final Runnable afterReturn;
+
+	private final CompletableFuture<Void> abandonment = new CompletableFuture<>();
+
+	private final CompletableFuture<Void> end = new CompletableFuture<>();
+
+	/** Held while the thread is interrupted, which may block. */
+	private final Mutex interrupting = new Mutex();
+
+	/** Changed under the monitor, like the field below. */
+	private volatile State state = State.ON_THREAD;
+
+	private volatile boolean abandoned;
+
+	/**
+	 * Begins a call on the calling thread.
+	 * @param afterReturn runs once: when the handler has returned, or on the thread that
+	 * relieves this one
+	 */
+	public AbandonableCall(Instant since, Runnable afterReturn) {
+		this.since = since;
+		this.afterReturn = afterReturn;
+		if (this.shift != null) {
+			this.shift.call = this;
+		}
+	}
+
+	/** Has work cancelled if the call that the calling thread is in is abandoned. */
+	public static void cancelWithCurrent(Runnable cancel) {
+		HandlerShift shift = HandlerShift.current();
+		if (shift != null && shift.call != null) {
+			shift.call.abandonment.thenRun(cancel);
+		}
+	}
+
+	/**
+	 * The handler has returned or thrown. Only for the thread that began the call.
+	 * @param stage its unfinished work, if any
+	 * @return that stage, which also fails when the call is abandoned
+	 */
+	public @Nullable CompletionStage<?> returned(@Nullable CompletionStage<?> stage) {
+		if (this.shift != null) {
+			this.shift.call = null;
+		}
+		if (enter((stage != null) ? State.IN_STAGE : State.ENDED)) {
+			this.afterReturn.run();
+		}
+		else {
+			// No interrupt comes after this, so none reaches a later call.
+			this.interrupting.run(Thread::interrupted);
+		}
+		if (stage == null) {
+			this.end.complete(null);
+			return null;
+		}
+		CompletableFuture<@Nullable Object> outcome = new CompletableFuture<>();
+		this.abandonment.thenRun(() -> outcome.completeExceptionally(new AbandonedException()));
+		stage.whenComplete((value, failure) -> {
+			Throwable thrown = enter(State.ENDED) ? failure : new AbandonedException();
+			this.end.complete(null);
+			Futures.complete(outcome, value, thrown);
+		});
+		return outcome;
+	}
+
+	/** Returns whether the call still counts. */
+	private synchronized boolean enter(State next) {
+		this.state = next;
+		return !this.abandoned;
+	}
+
+	/**
+	 * Abandons the call, unless it has ended. Never blocks.
+	 * @param threads run the interrupt and the cancellations, which may block
+	 * @param successor runs what the thread of the call had left to do
+	 */
+	public void abandon(Executor threads, Executor successor) {
+		Runnable remainder = null;
+		synchronized (this) {
+			if (this.abandoned || this.state == State.ENDED) {
+				return;
+			}
+			if (this.state == State.ON_THREAD) {
+				remainder = relieveThread();
+			}
+			this.abandoned = true;
+		}
+		if (remainder != null) {
+			threads.execute(this::interrupt);
+			successor.execute(remainder);
+		}
+		threads.execute(() -> this.abandonment.complete(null));
+	}
+
+	private Runnable relieveThread() {
+		if (this.shift == null) {
+			return this.afterReturn;
+		}
+		Runnable remainders = this.shift.relieve();
+		return () -> {
+			try {
+				this.afterReturn.run();
+			}
+			finally {
+				remainders.run();
+			}
+		};
+	}
+
+	private void interrupt() {
+		this.interrupting.run(() -> {
+			if (this.state == State.ON_THREAD) {
+				this.thread.interrupt();
+			}
+		});
+	}
+
+	public Instant since() {
+		return this.since;
+	}
+
+	public boolean isRunning() {
+		return this.state != State.ENDED;
+	}
+
+	public boolean isAbandoned() {
+		return this.abandoned;
+	}
+
+	/** Runs an action when the handler's work has ended, even if it was abandoned. */
+	public void whenEnded(Runnable action) {
+		this.end.thenRun(action);
+	}
+
+	private enum State {
+
+		ON_THREAD, IN_STAGE, ENDED
+
+	}
+
+	/** Stands for the result of a call that does not count. */
+	public static final class AbandonedException extends RuntimeException {
+
+		private static final long serialVersionUID = 1L;
+
+		public AbandonedException() {
+			super("An operator has taken a message away from this call of the handler");
+		}
+
+	}
+
+}
