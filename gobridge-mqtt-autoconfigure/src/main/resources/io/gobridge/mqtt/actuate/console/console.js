@@ -1,5 +1,82 @@
-const context = await (await fetch("mqttconsole/context")).json();
-const { sessions } = await (await fetch(context.mqtt.path)).json();
-for (const [name, { state }] of Object.entries(sessions)) {
-	document.getElementById("sessions").appendChild(document.createElement("li")).textContent = `${name}: ${state}`;
+/*
+ * Polls the two endpoints, and passes their answers to the parts of the page.
+ */
+
+import { access, loadAccess } from "./access.js";
+import { showCauses, showCausesUnavailable } from "./causes.js";
+import { reportFailure, reportSuccess } from "./connection.js";
+import { recordSamples } from "./history.js";
+import { get } from "./http.js";
+import { showLimits } from "./limits.js";
+import { routesOf } from "./model.js";
+import { poll } from "./poller.js";
+import { showOperations, showRun } from "./progress.js";
+import { showRoutes, showRoutesUnavailable } from "./routes.js";
+import { showSessions, showSessionsUnavailable } from "./sessions.js";
+import { showSubscriptions, showSubscriptionsUnavailable } from "./subscriptions.js";
+import { showDeadLetterTotal, showRouteTotals, showVerdict } from "./totals.js";
+
+const SESSIONS_INTERVAL = 2_000;
+
+/** A summary is a query of the store. */
+const SUMMARY_INTERVAL = 5_000;
+
+const PROGRESS_INTERVAL = 500;
+
+async function updateSessions() {
+	const answer = await get(access.mqtt.path);
+	const sessions = Object.entries(answer.sessions).map(([name, session]) => ({ name, ...session }));
+	const routes = routesOf(sessions);
+	access.mqtt.values = answer.values;
+	recordSamples(routes);
+	showVerdict(sessions);
+	showRouteTotals(routes);
+	showSessions(sessions, answer.retired);
+	showRoutes(routes, sessions.length > 1);
+	showSubscriptions(sessions);
+	return showOperations(sessions) ? PROGRESS_INTERVAL : SESSIONS_INTERVAL;
 }
+
+async function updateDeadLetters() {
+	const summary = await get(`${access.mqttdeadletters.path}/summary`);
+	access.mqttdeadletters.values = summary.values;
+	showDeadLetterTotal(summary);
+	showCauses(summary);
+	return showRun(summary.run) ? PROGRESS_INTERVAL : SUMMARY_INTERVAL;
+}
+
+function hideSessions() {
+	const text = "The endpoint mqtt is not exposed.";
+	showVerdict(null);
+	showSessionsUnavailable(`${text} ${access.mqtt.remedy}`);
+	showRoutesUnavailable(text);
+	showSubscriptionsUnavailable(text);
+}
+
+function hideDeadLetters() {
+	showCausesUnavailable(`The endpoint mqttdeadletters is not exposed. ${access.mqttdeadletters.remedy}`);
+}
+
+function watch(endpoint, update, hide) {
+	poll(async () => {
+		let interval = SESSIONS_INTERVAL;
+		try {
+			await loadAccess();
+			if (access[endpoint].path) {
+				interval = await update();
+			}
+			else {
+				hide();
+			}
+			reportSuccess(endpoint);
+		}
+		catch (failure) {
+			reportFailure(endpoint, failure);
+		}
+		showLimits();
+		return interval;
+	});
+}
+
+watch("mqtt", updateSessions, hideSessions);
+watch("mqttdeadletters", updateDeadLetters, hideDeadLetters);

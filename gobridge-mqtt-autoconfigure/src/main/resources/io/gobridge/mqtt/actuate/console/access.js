@@ -1,0 +1,61 @@
+/*
+ * What the user may do on each endpoint.
+ */
+
+import { getContext, send } from "./http.js";
+
+/** Write requests that change nothing: the endpoint answers 400 or 404, and Spring Security 403. */
+const PROBES = {
+	mqtt: (path) => send("POST", `${path}/-/routes/-/check-access`),
+	mqttdeadletters: (path) => send("POST", path, { action: "check-access" })
+};
+
+/** For each endpoint: path, writable and remedy from the context, refused, and the values of its last answer. */
+export const access = { mqtt: {}, mqttdeadletters: {} };
+
+let loading = null;
+
+async function isRefused(endpoint, path) {
+	try {
+		await PROBES[endpoint](path);
+		return false;
+	}
+	catch (failure) {
+		if (failure.status === 0) {
+			throw failure;
+		}
+		// Where anybody may read, a write is answered with the login.
+		return [401, 403, 405].includes(failure.status);
+	}
+}
+
+async function load() {
+	const context = await getContext();
+	for (const endpoint of Object.keys(access)) {
+		const { path, writable, remedy } = context[endpoint];
+		const refused = Boolean(path) && writable && await isRefused(endpoint, path);
+		Object.assign(access[endpoint], { path, writable, remedy, refused });
+	}
+}
+
+export function loadAccess() {
+	loading ??= load().catch((failure) => {
+		loading = null;
+		throw failure;
+	});
+	return loading;
+}
+
+/** After a restart or another login, settings and roles may differ. */
+export function forgetAccess() {
+	loading = null;
+}
+
+export function mayWrite(endpoint) {
+	const { path, writable, refused } = access[endpoint];
+	return Boolean(path) && writable && !refused;
+}
+
+export function routePath({ session, id }) {
+	return `${access.mqtt.path}/${encodeURIComponent(session)}/routes/${encodeURIComponent(id)}`;
+}

@@ -1,0 +1,85 @@
+/*
+ * Lists the backlog of a route, and opens or skips one of its messages.
+ */
+
+import { mayWrite, routePath } from "./access.js";
+import { Dialog, confirmAction } from "./dialog.js";
+import { askToDiscard } from "./discard.js";
+import { button, element, setVisible } from "./dom.js";
+import { bytes, duration, secondsSince, shorten, time } from "./format.js";
+import { get, send, urlOf } from "./http.js";
+import { ListingDialog } from "./listing.js";
+import { factList, moment, payloadView } from "./message.js";
+import { askToDeadLetter, askToMove } from "./stranded.js";
+import { createRow } from "./table.js";
+
+const COLUMNS = [["Topic", "name"], ["Payload", "text excerpt"], ["Received", "number time"], ["Actions", "actions"]];
+
+function askToSkip(route, message) {
+	return confirmAction({
+		title: "Skip 1 message?",
+		subtitle: message.topic,
+		content: ["It becomes a dead letter, and the route continues with the next message.",
+			...message.runningSince ? ["Its handler is interrupted, and may have done a part of its work."] : []],
+		label: "Skip 1",
+		className: "primary danger",
+		action: () => send("POST", `${routePath(route)}/skip`, { message: message.id }).then(() => "The message is a dead letter.")
+	});
+}
+
+function maySkip(route) {
+	return mayWrite("mqtt") && !route.stranded;
+}
+
+function openMessage(route, message, values) {
+	const dialog = new Dialog("Waiting message", message.topic, "medium");
+	dialog.body.append(payloadView(message, values),
+		factList(message, [["Route", `${route.session} / ${route.id}`], ["In a handler since", moment(message.runningSince)]]));
+	if (maySkip(route)) {
+		dialog.addButton("Skip", async () => await askToSkip(route, message) && dialog.close(), "danger");
+	}
+	return dialog.closed;
+}
+
+function createMessageRow(dialog, route, message, values) {
+	const { topic, runningSince, payload, payloadSize, receivedAt } = message;
+	const thenReload = (ask) => () => ask(route, message, values).then(() => dialog.reload());
+	return createRow(COLUMNS,
+		[element("code", "", shorten(topic, 200)),
+			runningSince && element("p", "detail", `In a handler for ${duration(secondsSince(runningSince))}`)],
+		[values.shown ? element("code", "", shorten(payload ?? "", 120)) : bytes(payloadSize)],
+		[time(receivedAt)],
+		[button("Open", thenReload(openMessage)), maySkip(route) && button("Skip", thenReload(askToSkip), "danger")]);
+}
+
+function addWrites(dialog, route) {
+	const add = (label, ask, className) => dialog.addButton(label, async () => await ask(route) && dialog.close(), className);
+	return [
+		route.stranded && route.candidates.length > 0 && add("Move", askToMove),
+		route.stranded && add("Make dead letters", askToDeadLetter),
+		add("Discard", askToDiscard, "danger")
+	].filter(Boolean);
+}
+
+export function openBacklog(listedRoute) {
+	const route = { ...listedRoute };
+	const path = `${routePath(route)}/backlog`;
+	let values;
+	const dialog = new ListingDialog(route.stranded ? "Stranded backlog" : "Backlog", `${route.session} / ${route.id}`, {
+		columns: COLUMNS,
+		async fetchPage(range) {
+			const page = await get(path, range);
+			values = page.values;
+			route.backlog = page.backlog;
+			return { ...page, total: page.backlog };
+		},
+		createRow: (message) => createMessageRow(dialog, route, message, values),
+		loaded({ messages }) {
+			setVisible(exportLink, values.shown && messages.length > 0);
+			writes.forEach((write) => setVisible(write, messages.length > 0));
+		}
+	});
+	const exportLink = dialog.addExport(urlOf(path, { format: "lines", values: "required" }), `backlog-${route.id}`);
+	const writes = mayWrite("mqtt") ? addWrites(dialog, route) : [];
+	[exportLink, ...writes].forEach((action) => action.hidden = true);
+}

@@ -1,0 +1,92 @@
+/*
+ * Formats numbers, durations, times and names.
+ */
+
+import { serverTime } from "./http.js";
+
+export const NONE = "–";
+
+const WHOLE = new Intl.NumberFormat("en", { maximumFractionDigits: 0 });
+
+const CLOCK = { hour: "2-digit", minute: "2-digit", second: "2-digit", hourCycle: "h23" };
+
+const TIME = new Intl.DateTimeFormat("en", CLOCK);
+
+const DATE_AND_TIME = new Intl.DateTimeFormat("en", { month: "short", day: "numeric", ...CLOCK });
+
+export function count(value) {
+	return (value != null) ? WHOLE.format(value) : NONE;
+}
+
+export function plural(value, noun) {
+	return `${count(value)} ${noun}${value === 1 ? "" : "s"}`;
+}
+
+export function rate(perSecond) {
+	if (perSecond == null) {
+		return NONE;
+	}
+	return `${(perSecond > 0 && perSecond < 10) ? perSecond.toFixed(1) : count(perSecond)}/s`;
+}
+
+export function bytes(value) {
+	const power = Math.min(4, Math.floor(Math.log2(Math.max(1, value)) / 10));
+	const scaled = value / 1024 ** power;
+	return `${(power > 0 && scaled < 10) ? scaled.toFixed(1) : count(scaled)} ${["B", "KB", "MB", "GB", "TB"][power]}`;
+}
+
+/** The seconds of a duration such as PT1M2.5S. */
+export function secondsOf(isoDuration) {
+	return [...isoDuration.matchAll(/([\d.]+)([HMS])/g)]
+		.reduce((sum, [, value, unit]) => sum + value * { H: 3600, M: 60, S: 1 }[unit], 0);
+}
+
+export function secondsSince(instant) {
+	return Math.max(0, (serverTime() - Date.parse(instant)) / 1000);
+}
+
+export function duration(seconds) {
+	if (seconds == null) {
+		return NONE;
+	}
+	const [size, unit] = [[86_400, "d"], [3_600, "h"], [60, "min"]].find(([length]) => seconds >= 2 * length) ?? [1, "s"];
+	return `${count(Math.floor(seconds / size))} ${unit}`;
+}
+
+export function ago(instant) {
+	return `${duration(secondsSince(instant))} ago`;
+}
+
+/** In the browser's time zone, with the date unless it is today. */
+export function time(instant) {
+	const date = new Date(instant);
+	return ((date.toDateString() === new Date(serverTime()).toDateString()) ? TIME : DATE_AND_TIME).format(date);
+}
+
+/** Turns CONVERSION_FAILED into "Conversion failed". */
+export function words(constant) {
+	return constant[0] + constant.slice(1).toLowerCase().replaceAll("_", " ");
+}
+
+export function sentence(text) {
+	return text ? text[0].toUpperCase() + text.slice(1) + (/[.!?]$/.test(text) ? "" : ".") : "";
+}
+
+export function simpleName(className) {
+	return className?.replace(/.*[.$](?=\D)/, "") ?? "";
+}
+
+export function shorten(text, length) {
+	return (text.length > length) ? `${text.slice(0, length)}…` : text;
+}
+
+/** The first few of a list, and how many follow. */
+export function some(names, limit = 3) {
+	return names.slice(0, limit).join(", ") + ((names.length > limit) ? ` and ${count(names.length - limit)} more` : "");
+}
+
+/** A failed redrive, as a record, a group or a run reports it. */
+export function failureText({ message, exceptionClass, exceptionMessage }) {
+	const exception = [simpleName(exceptionClass), exceptionMessage].filter(Boolean).join(": ");
+	return [sentence(message), exception].filter(Boolean).join(" ");
+}

@@ -1,0 +1,73 @@
+/*
+ * Joins what a session says about its routes, its inbox and its problems into one record for each route.
+ */
+
+import { secondsOf, secondsSince } from "./format.js";
+
+/** A message that has waited for fewer seconds does not make its route stand out. */
+export const NOTABLE_LAG = 5;
+
+/** What a route shows while a problem of its session names it. */
+const PROBLEM_LABELS = { STUCK_HANDLER: "Stuck", OUTAGE: "Outage", HOLD_LIMIT: "Holding" };
+
+let known = [];
+
+/** The label and tone of a route, and its urgency: the lowest comes first. */
+function statusOf(route, reason) {
+	if (route.stranded) {
+		return { label: "Stranded", tone: "bad", urgency: 0 };
+	}
+	if (route.state === "PAUSED") {
+		return { label: "Paused", tone: "warn", urgency: 2 };
+	}
+	if (reason) {
+		return { label: PROBLEM_LABELS[reason] ?? "Behind", tone: "bad", urgency: 1 };
+	}
+	if (route.state === "STOPPED") {
+		return { label: "Stopped", tone: "calm", urgency: 4 };
+	}
+	if (route.lag >= NOTABLE_LAG) {
+		return { label: "Behind", tone: "warn", urgency: 3 };
+	}
+	return { label: "Running", tone: "ok", urgency: (route.failed > 0) ? 5 : 6 };
+}
+
+function backlogOf(entry) {
+	return {
+		backlog: entry.backlog,
+		lag: secondsOf(entry.oldest),
+		catchUp: entry.catchUp && secondsOf(entry.catchUp),
+		stranded: entry.missing,
+		candidates: entry.candidates ?? []
+	};
+}
+
+function routesOfSession(session) {
+	const routes = new Map(session.routes.map((route) => [route.id, { ...route }]));
+	for (const entry of session.inbox?.routes ?? []) {
+		routes.set(entry.id, { id: entry.id, topics: [], ...routes.get(entry.id), ...backlogOf(entry) });
+	}
+	// Without an inbox, only the oldest unacknowledged message has a known age.
+	const oldest = session.settlement.oldest;
+	for (const id of oldest?.routes ?? []) {
+		if (routes.has(id)) {
+			routes.get(id).lag ??= secondsSince(oldest.since);
+		}
+	}
+	const reasons = new Map(session.degraded
+		.filter(({ reason }) => reason in PROBLEM_LABELS || reason.includes("LAG"))
+		.map(({ subject, reason }) => [subject, reason])
+		.reverse());
+	return [...routes.values()].map((route) => Object.assign(route, statusOf(route, reasons.get(route.id)),
+		{ session: session.name, key: JSON.stringify([session.name, route.id]) }));
+}
+
+export function routesOf(sessions) {
+	known = sessions.flatMap(routesOfSession);
+	return known;
+}
+
+/** Whether the last answer lacked this route. False while there is no answer. */
+export function isRouteMissing(session, id) {
+	return known.length > 0 && !known.some((route) => route.session === session && route.id === id && route.state);
+}

@@ -1,0 +1,97 @@
+/*
+ * The table of routes and stranded backlogs, most urgent first.
+ */
+
+import { mayWrite, routePath } from "./access.js";
+import { openBacklog } from "./backlog.js";
+import { askToDiscard } from "./discard.js";
+import { $, button, element, setNotice, setPill, setText, setTone, setVisible } from "./dom.js";
+import { count, duration, plural, rate, some } from "./format.js";
+import { send } from "./http.js";
+import { NOTABLE_LAG } from "./model.js";
+import { createPlot, drawPlot } from "./plot.js";
+import { askToMove } from "./stranded.js";
+import { PagedTable, createRow } from "./table.js";
+import { attempt } from "./toast.js";
+
+const COLUMNS = [["Route", "name"], ["State", "state"], ["Rate", "number rate"], ["Backlog", "number backlog"],
+	["Lag", "number"], ["Handled", "number"], ["Failed", "number"], ["Last 2 min", "trend"], ["Actions", "actions"]];
+
+const NAMES = new Intl.Collator("en", { numeric: true });
+
+let showsSessions = false;
+
+function toggle(route) {
+	const [action, result] = (route.state === "RUNNING") ? ["pause", "paused"] : ["resume", "resumed"];
+	return attempt(() => send("POST", `${routePath(route)}/${action}`), `Route ${route.id} is ${result}.`);
+}
+
+function create(current) {
+	return createRow(COLUMNS, [element("strong"), element("code", "muted"), element("p", "detail")],
+		[element("span", "pill")], [], [], [], [], [], [createPlot()], [
+			button("Open", () => openBacklog(current())),
+			button("Move", () => askToMove(current())),
+			button("Discard", () => askToDiscard(current()), "danger"),
+			button("", () => toggle(current()), "toggle")
+		]);
+}
+
+function detailOf({ heldKeyCount, heldKeys, catchUp, lag }) {
+	return [
+		heldKeyCount > 0 && `${plural(heldKeyCount, "key")} held, such as ${heldKeys[0]?.key}`,
+		catchUp > 0 && lag >= NOTABLE_LAG && `Catches up in ${duration(catchUp)}`
+	].filter(Boolean).join(" · ");
+}
+
+function updateActions([open, move, discard, pause], route) {
+	const writable = mayWrite("mqtt");
+	setVisible(open, route.backlog != null);
+	setVisible(move, writable && route.stranded && route.candidates.length > 0);
+	setVisible(discard, writable && route.stranded);
+	setVisible(pause, writable && ["RUNNING", "PAUSED"].includes(route.state));
+	setText(pause, (route.state === "RUNNING") ? "Pause" : "Resume");
+	for (const action of [open, move, discard, pause]) {
+		action.ariaLabel = `${action.textContent} ${(action === pause) ? "route" : "the backlog of"} ${route.id}`;
+	}
+}
+
+function update(row, route) {
+	const [name, state, perSecond, backlog, lag, handled, failed, trend, actions] = row.cells;
+	setText(name.children[0], showsSessions ? `${route.session} / ${route.id}` : route.id);
+	setText(name.children[1], route.state ? some(route.topics) : "no such route");
+	setNotice(name.children[2], detailOf(route));
+	setPill(state.firstChild, route.label, route.tone);
+	setText(perSecond, rate(route.rate));
+	setText(backlog, count(route.backlog));
+	setText(lag, duration(route.lag));
+	[backlog, lag].forEach((cell) => setTone(cell, (route.lag >= NOTABLE_LAG) ? "warn" : null));
+	setText(handled, count(route.handled));
+	setText(failed, count(route.failed));
+	drawPlot(trend.firstChild, route.samples);
+	updateActions(actions.children, route);
+}
+
+const table = new PagedTable($("routes"), {
+	noun: "routes",
+	pageSize: 10,
+	columns: COLUMNS,
+	textOf: ({ session, id, topics, label }) => `${session} ${id} ${topics.join(" ")} ${label}`,
+	create,
+	update
+});
+
+/** A lag that is not notable changes with every poll, and would shuffle the rows. */
+function notableLag({ lag }) {
+	return (lag >= NOTABLE_LAG) ? lag : 0;
+}
+
+export function showRoutes(routes, withSessions) {
+	showsSessions = withSessions;
+	table.show([...routes].sort((first, second) => first.urgency - second.urgency
+		|| notableLag(second) - notableLag(first) || NAMES.compare(first.key, second.key)),
+	"No routes. A method with @MqttRoute becomes one.");
+}
+
+export function showRoutesUnavailable(text) {
+	table.show([], text);
+}

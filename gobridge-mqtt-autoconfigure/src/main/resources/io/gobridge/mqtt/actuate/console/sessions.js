@@ -1,0 +1,154 @@
+/*
+ * The sessions, each with its problems and their remedies.
+ */
+
+import { $, button, element, keep, setNotice, setPill, setText, setTone, setVisible } from "./dom.js";
+import { bytes, count, duration, plural, secondsSince, sentence, some, words } from "./format.js";
+import { NOTABLE_LAG } from "./model.js";
+
+/** The tone of each state, most urgent first. */
+const TONES = {
+	FAILED: "bad",
+	MIGRATION_REQUIRED: "bad",
+	RECONNECTING: "bad",
+	DEGRADED: "warn",
+	CONNECTING: "warn",
+	RECONCILING: "warn",
+	STOPPED: "calm",
+	ACTIVE: "ok",
+	STANDBY: "calm"
+};
+
+const STATES = Object.keys(TONES);
+
+/** Problems of a session that are listed at first, and after "Show more". */
+const PROBLEM_LIMITS = { collapsed: 4, expanded: 100 };
+
+const CONNECTION_REMEDIES = {
+	CONNECTING: "The session keeps trying. Check the broker, the network and the credentials.",
+	RECONNECTING: "The session keeps trying. Check the broker, the network and the credentials.",
+	FAILED: "The session does not try again. Remove the cause, and restart the application."
+};
+
+export function toneOf({ state }) {
+	return TONES[state] ?? "calm";
+}
+
+export function byUrgency(first, second) {
+	return STATES.indexOf(first.state) - STATES.indexOf(second.state);
+}
+
+function stateProblem({ state, connection, reconcile: { migration } }) {
+	if (migration) {
+		return { reason: state, problem: migration.reason, remedy: migration.waysOut.map(sentence).join("\n") };
+	}
+	if (state === "STANDBY") {
+		return { reason: state, problem: "Another instance has this session", tone: "calm",
+			remedy: "This one takes over when the other ends. Open the other's console to act on its messages." };
+	}
+	return CONNECTION_REMEDIES[state] && connection.lastError && { reason: "NOT_CONNECTED", problem: connection.lastError,
+		remedy: CONNECTION_REMEDIES[state], since: connection.lastErrors.at(-1)?.since };
+}
+
+/** Messages that no running route takes, before the session counts as degraded for it. */
+function waitingProblem({ degraded, router: { waiting } }) {
+	const isReported = degraded.some(({ reason }) => reason === "MESSAGES_WAIT");
+	return !isReported && waiting.length > 0 && secondsSince(waiting[0].since) >= NOTABLE_LAG && {
+		reason: "MESSAGES_WAIT",
+		problem: `No running route takes the messages on ${some(waiting.map(({ topic }) => topic))}`,
+		remedy: "Resume the route, or add one.",
+		since: waiting[0].since,
+		tone: "warn"
+	};
+}
+
+function factsOf({ broker, clientId, connection, inbox, outbox, settlement }) {
+	return [
+		["Broker", broker],
+		["Client", clientId],
+		connection.protocol && ["MQTT", connection.protocol],
+		["Reconnects", count(connection.reconnects)],
+		["Unsettled", count(settlement.unsettled)],
+		["Inbox", inbox ? `${bytes(inbox.bytes)} of ${bytes(inbox.maxBytes)}` : "none"],
+		inbox?.unrouted > 0 && ["Unrouted", count(inbox.unrouted)],
+		outbox?.records > 0 && ["Outbox", count(outbox.records)]
+	].filter(Boolean);
+}
+
+function describeSession(session) {
+	return {
+		key: session.name,
+		name: session.name,
+		state: words(session.state),
+		tone: toneOf(session),
+		facts: factsOf(session),
+		problems: [stateProblem(session), ...session.degraded, waitingProblem(session)].filter(Boolean)
+	};
+}
+
+function describeRetired({ session, clientId, broker, state, problem, since }) {
+	return {
+		key: JSON.stringify([session, clientId, broker]),
+		name: session,
+		state: "Retiring",
+		tone: "warn",
+		facts: [["Broker", broker], ["Client", clientId]],
+		problems: [{ reason: state, problem, since }]
+	};
+}
+
+function createProblem() {
+	return element("li", "problem", element("p", "reason", element("strong"), element("span", "muted")),
+		element("div", "", element("p"), element("p", "remedy")));
+}
+
+function updateProblem(item, { reason, problem, remedy, since, tone }) {
+	const [label, texts] = item.children;
+	setTone(item, tone);
+	setText(label.firstChild, words(reason));
+	setText(label.lastChild, since ? `for ${duration(secondsSince(since))}` : "");
+	setText(texts.firstChild, sentence(problem));
+	setNotice(texts.lastChild, remedy);
+}
+
+function showProblems(item) {
+	const [, list, more] = item.children;
+	const { problems, tone } = item.session;
+	const shown = problems.slice(0, item.expanded ? PROBLEM_LIMITS.expanded : PROBLEM_LIMITS.collapsed)
+		.map((problem, index) => ({ tone, ...problem, key: String(index) }));
+	keep(list, shown, ({ key }) => key, createProblem, updateProblem);
+	setVisible(more, problems.length > PROBLEM_LIMITS.collapsed);
+	setText(more, item.expanded ? "Show fewer" : `Show more of ${plural(problems.length, "problem")}`);
+}
+
+function createSession({ name }) {
+	const item = element("li", "session",
+		element("div", "summary", element("h3", "", name), element("span", "pill"), element("dl", "facts")),
+		element("ul"),
+		button("", () => {
+			item.expanded = !item.expanded;
+			showProblems(item);
+		}));
+	return item;
+}
+
+function updateSession(item, session) {
+	const [, state, facts] = item.firstChild.children;
+	item.session = session;
+	setPill(state, session.state, session.tone);
+	keep(facts, session.facts, ([name]) => name, ([name]) => element("div", "", element("dt", "", name), element("dd")),
+		(fact, [, value]) => setText(fact.lastChild, value));
+	showProblems(item);
+}
+
+export function showSessions(sessions, retired) {
+	const described = [...[...sessions].sort(byUrgency).map(describeSession),
+		...retired.filter(({ problem }) => problem).map(describeRetired)];
+	keep($("session-list"), described, ({ key }) => key, createSession, updateSession);
+	setNotice($("sessions-empty"), (described.length === 0) ? "No sessions. Set gobridge.mqtt.url to connect to a broker." : null);
+}
+
+export function showSessionsUnavailable(text) {
+	$("session-list").replaceChildren();
+	setNotice($("sessions-empty"), text);
+}

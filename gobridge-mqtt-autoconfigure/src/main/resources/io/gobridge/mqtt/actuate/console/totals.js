@@ -1,0 +1,57 @@
+/*
+ * The verdict in the header, and the four figures below it.
+ */
+
+import { $, setPill, setText, setTone } from "./dom.js";
+import { NONE, count, duration, plural, rate, words } from "./format.js";
+import { NOTABLE_LAG } from "./model.js";
+import { byUrgency, toneOf } from "./sessions.js";
+
+function setVerdict(text, tone) {
+	$("verdict").hidden = !text;
+	setPill($("verdict"), text, tone);
+	document.title = text ? `${text} · MQTT console` : "MQTT console";
+}
+
+/** The state of the session that is worst off. */
+export function showVerdict(sessions) {
+	const [worst] = [...sessions ?? []].sort(byUrgency);
+	if (!worst) {
+		setVerdict("");
+		return;
+	}
+	const alike = sessions.filter(({ state }) => state === worst.state).length;
+	setVerdict(words(worst.state) + ((alike < sessions.length) ? `: ${alike} of ${sessions.length}` : ""), toneOf(worst));
+}
+
+export function showStaleVerdict() {
+	setVerdict("Stale", "bad");
+}
+
+function setTotal(name, value, note, tone) {
+	const total = $(`total-${name}`);
+	setText(total.children[1], value);
+	setText(total.children[2], note);
+	setTone(total, tone);
+}
+
+function sum(routes, figure) {
+	return routes.reduce((total, route) => (route[figure] != null) ? total + route[figure] : total, null);
+}
+
+export function showRouteTotals(routes) {
+	const backlog = sum(routes, "backlog");
+	const waiting = routes.filter((route) => route.backlog > 0).length;
+	const slowest = routes.reduce((found, route) => (route.lag > (found?.lag ?? 0)) ? route : found, null);
+	const isBehind = slowest?.lag >= NOTABLE_LAG;
+	const tone = isBehind ? "warn" : null;
+	const whereabouts = (waiting > 0) ? `in ${plural(waiting, "route")}` : "nothing waits";
+	setTotal("rate", rate(sum(routes, "rate")), `${count(sum(routes, "handled") ?? 0)} since the start`);
+	setTotal("backlog", count(backlog), (backlog == null && routes.length > 0) ? "no inbox" : whereabouts, backlog && tone);
+	setTotal("lag", (routes.length > 0) ? duration(slowest?.lag ?? 0) : NONE, isBehind ? slowest.id : "no route is behind", tone);
+}
+
+export function showDeadLetterTotal({ stored, groups }) {
+	setTotal("letters", count(stored), (groups.length > 0) ? `of ${plural(groups.length, "cause")}` : "none stored",
+		(stored > 0) ? "bad" : null);
+}
