@@ -24,4 +24,12 @@ public interface BuiltInPayloadFormat extends PayloadFormat {
 	 */
 	boolean exceedsLimit(Exception failure);
 
+	/**
+	 * Whether the description of a failure holds nothing of the payload, not even the
+	 * name of an unknown property.
+	 * @param failure the exception of a decoder
+	 * @return whether the description may be shown to those who may not see payloads
+	 */
+	boolean isValueFree(Exception failure);
+
 }

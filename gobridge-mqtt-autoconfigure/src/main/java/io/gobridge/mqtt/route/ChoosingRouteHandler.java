@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.method.MethodTarget;
+import io.gobridge.mqtt.runtime.ValueFreeText;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
 
@@ -104,9 +105,12 @@ final class ChoosingRouteHandler implements MqttRouteHandler, StagedHandler {
 		}
 		chosen = (chosen != null) ? chosen : this.byDefault;
 		if (chosen == null) {
-			throw new MqttConversionException("No @MqttHandler method of " + this.description + " is for a message "
+			MqttConversionException failure = new MqttConversionException("No @MqttHandler method of "
+					+ this.description + " is for a message "
 					+ ((type != null) ? "of type " + TopicNames.printable(type) : "without a type"
 							+ ((contentType != null) ? ", of content type " + TopicNames.printable(contentType) : "")));
+			// The type is the value of a user property.
+			throw (type != null) ? failure : ValueFreeText.mark(failure);
 		}
 		return chosen;
 	}

@@ -35,6 +35,11 @@ final class FormatDecoder implements PayloadDecoder {
 	}
 
 	@Override
+	public boolean isValueFree(Exception failure) {
+		return this.format instanceof BuiltInPayloadFormat json && json.isValueFree(failure);
+	}
+
+	@Override
 	public boolean isJson() {
 		return this.format instanceof BuiltInPayloadFormat;
 	}

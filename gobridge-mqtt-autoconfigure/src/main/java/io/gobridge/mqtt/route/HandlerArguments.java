@@ -12,6 +12,7 @@ import io.gobridge.mqtt.route.method.EarlyAcknowledgment;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.KotlinDefaults;
 import io.gobridge.mqtt.route.method.ValidationRequest;
+import io.gobridge.mqtt.runtime.ValueFreeText;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.MethodParameter;
@@ -187,8 +188,8 @@ final class HandlerArguments {
 			}
 			catch (Exception ex) {
 				// Spring's exceptions quote the values of headers here.
-				throw new MqttConversionException("The header '" + name + "' is missing or cannot be converted to "
-						+ parameter.getParameterType().getTypeName(), ex);
+				throw ValueFreeText.mark(new MqttConversionException("The header '" + name
+						+ "' is missing or cannot be converted to " + parameter.getParameterType().getTypeName(), ex));
 			}
 		};
 	}

@@ -14,6 +14,7 @@ import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.MethodTarget;
 import io.gobridge.mqtt.route.method.Settled;
 import io.gobridge.mqtt.route.result.ReturnValues;
+import io.gobridge.mqtt.runtime.ValueFreeText;
 import io.gobridge.mqtt.transaction.DeclaredTransaction;
 import org.jspecify.annotations.Nullable;
 
@@ -85,11 +86,12 @@ record HandlerMethodRouteHandler(HandlerMethod method, ReturnValueHandler result
 			return null;
 		}
 		StackTraceElement[] stack = cause.getStackTrace();
-		return new MqttConversionException("The handler got null for an empty payload or JSON null, and threw a "
-				+ "NullPointerException" + ((stack.length > 0) ? " at " + stack[0] : "")
-				+ ". Check for null or take an Optional: an empty payload also deletes a retained message. "
-				+ "If it stands for a value, as in Protocol Buffers, add @Payload so that your MessageConverter reads it",
-				cause);
+		return ValueFreeText
+			.mark(new MqttConversionException("The handler got null for an empty payload or JSON null, and threw a "
+					+ "NullPointerException" + ((stack.length > 0) ? " at " + stack[0] : "")
+					+ ". Check for null or take an Optional: an empty payload also deletes a retained message. "
+					+ "If it stands for a value, as in Protocol Buffers, add @Payload so that your MessageConverter reads it",
+					cause));
 	}
 
 	private @Nullable CompletionStage<?> invoke(MqttDelivery delivery, @Nullable Object[] values) throws Exception {

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.route;
 
 import io.gobridge.mqtt.route.key.MissingKeyException;
+import io.gobridge.mqtt.runtime.ValueFreeText;
 
 /**
  * A route that de-duplicates cannot tell whether it has handled a message. The handler
@@ -21,12 +22,12 @@ public final class MqttDeduplicationException extends RuntimeException {
 	}
 
 	static MqttDeduplicationException missing(MissingKeyException failure) {
-		return new MqttDeduplicationException(String.valueOf(failure.getMessage()), false);
+		return ValueFreeText.mark(new MqttDeduplicationException(String.valueOf(failure.getMessage()), false));
 	}
 
 	static MqttDeduplicationException reused(String expression) {
-		return new MqttDeduplicationException("A message on this topic with the same '" + expression
-				+ "' but another payload was handled before. If this one is new too, redrive it", true);
+		return ValueFreeText.mark(new MqttDeduplicationException("A message on this topic with the same '" + expression
+				+ "' but another payload was handled before. If this one is new too, redrive it", true));
 	}
 
 	/**

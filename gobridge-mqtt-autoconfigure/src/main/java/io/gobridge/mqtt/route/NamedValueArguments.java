@@ -6,6 +6,7 @@ import java.util.function.UnaryOperator;
 
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.KotlinDefaults;
+import io.gobridge.mqtt.runtime.ValueFreeText;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
 
@@ -90,7 +91,8 @@ record NamedValueArguments(ConversionService conversionService, RouteTemplates t
 		return HandlerArgument.of((delivery) -> {
 			String value = delivery.userProperties().first(name);
 			if (value == null && required) {
-				throw new MqttConversionException("The message has no user property '" + name + "'");
+				throw ValueFreeText
+					.mark(new MqttConversionException("The message has no user property '" + name + "'"));
 			}
 			return conversion.apply(value);
 		});
@@ -122,8 +124,8 @@ record NamedValueArguments(ConversionService conversionService, RouteTemplates t
 			catch (ConversionException ex) {
 				failure = ex;
 			}
-			throw new MqttConversionException("The " + what.apply(value) + " cannot be converted to " + target,
-					failure);
+			throw ValueFreeText.mark(new MqttConversionException(
+					"The " + what.apply(value) + " cannot be converted to " + target, failure));
 		};
 		return (nested == parameter) ? conversion : (value) -> Optional.ofNullable(conversion.apply(value));
 	}

@@ -15,6 +15,7 @@ import io.gobridge.mqtt.route.method.ValidationRequest;
 import io.gobridge.mqtt.route.payload.PayloadConversion;
 import io.gobridge.mqtt.route.payload.PayloadText;
 import io.gobridge.mqtt.route.payload.UnreadablePayloadException;
+import io.gobridge.mqtt.runtime.ValueFreeText;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.GenericTypeResolver;
@@ -156,7 +157,9 @@ record PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, 
 	}
 
 	private static MqttConversionException translate(UnreadablePayloadException failure) {
-		return new MqttConversionException(String.valueOf(failure.getMessage()), failure.reason());
+		MqttConversionException translated = new MqttConversionException(String.valueOf(failure.getMessage()),
+				failure.reason());
+		return failure.isValueFree() ? ValueFreeText.mark(translated) : translated;
 	}
 
 	private static Type resolved(ResolvableType type, MethodParameter parameter) {

@@ -12,6 +12,7 @@ import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.Settled;
+import io.gobridge.mqtt.runtime.ValueFreeText;
 import io.gobridge.mqtt.topic.TopicNames;
 import io.gobridge.mqtt.topic.TopicTemplate;
 import org.jspecify.annotations.Nullable;
@@ -189,8 +190,8 @@ final class PayloadHandlers<T> {
 
 		private static MqttConversionException failure(String name, String value, Class<?> type,
 				@Nullable ConversionException ex) {
-			return new MqttConversionException("The topic variable '" + name + "' is " + TopicNames.printable(value)
-					+ ", which cannot be converted to " + type.getTypeName(), ex);
+			return ValueFreeText.mark(new MqttConversionException("The topic variable '" + name + "' is "
+					+ TopicNames.printable(value) + ", which cannot be converted to " + type.getTypeName(), ex));
 		}
 
 	}

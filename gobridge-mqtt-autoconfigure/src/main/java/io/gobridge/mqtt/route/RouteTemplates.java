@@ -3,10 +3,10 @@ package io.gobridge.mqtt.route;
 import java.util.Arrays;
 import java.util.List;
 
-import org.jspecify.annotations.Nullable;
-
+import io.gobridge.mqtt.runtime.ValueFreeText;
 import io.gobridge.mqtt.topic.TopicNames;
 import io.gobridge.mqtt.topic.TopicTemplate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The templates of one route, which extract variables from the topic of a delivery.
@@ -72,8 +72,8 @@ final class RouteTemplates {
 				return i;
 			}
 		}
-		throw new MqttConversionException("Topic " + TopicNames.printable(topic) + " matches none of the templates "
-				+ List.of(this.templates) + ", so it has no topic variables");
+		throw ValueFreeText.mark(new MqttConversionException("Topic " + TopicNames.printable(topic)
+				+ " matches none of the templates " + List.of(this.templates) + ", so it has no topic variables"));
 	}
 
 }

@@ -79,7 +79,8 @@ final class JsonFailures {
 	}
 
 	static String describe(JacksonException failure) {
-		String path = path(failure.getPath());
+		String path = shortened(
+				(failure instanceof DecimalCommaException comma) ? comma.property() : path(failure.getPath()));
 		TokenStreamLocation location = failure.getLocation();
 		String place = failure.getClass().getSimpleName() + (path.isEmpty() ? "" : " at property '" + path + "'")
 				+ ((location != null && location.getLineNr() > 0)
@@ -88,7 +89,25 @@ final class JsonFailures {
 		return (cause != null) ? cause + " (" + place + ")" : place;
 	}
 
+	/**
+	 * Whether the description names only properties that their types declare. The
+	 * publisher has chosen any other name.
+	 */
+	static boolean isValueFree(JacksonException failure, DeclaredProperties properties) {
+		return failure.getPath()
+			.stream()
+			.filter(JsonFailures::isNamed)
+			.allMatch((reference) -> properties.declares(reference.from(), reference.getPropertyName()));
+	}
+
+	private static boolean isNamed(JacksonException.Reference reference) {
+		return reference.getPropertyName() != null && !(reference.from() instanceof Map);
+	}
+
 	private static @Nullable String cause(JacksonException failure, String message) {
+		if (failure instanceof DecimalCommaException) {
+			return message;
+		}
 		if (failure instanceof StreamConstraintsException) {
 			// The name of the limit and two numbers, nothing of the payload.
 			return message.contains("exceeds the maximum allowed") ? message : "it exceeds a limit of Jackson";
@@ -170,14 +189,18 @@ final class JsonFailures {
 			if (reference.getPropertyName() == null) {
 				path.append('[').append(reference.getIndex()).append(']');
 			}
-			else if (reference.from() instanceof Map) {
-				path.append("[...]");
-			}
-			else {
+			else if (isNamed(reference)) {
 				path.append(path.isEmpty() ? "" : ".").append(reference.getPropertyName());
 			}
+			else {
+				path.append("[...]");
+			}
 		}
-		return LogText.escaped((path.length() > MAX_PATH) ? path.substring(0, MAX_PATH) + "..." : path.toString());
+		return path.toString();
+	}
+
+	private static String shortened(String path) {
+		return LogText.escaped((path.length() > MAX_PATH) ? path.substring(0, MAX_PATH) + "..." : path);
 	}
 
 	private record Cause(Pattern pattern, String text) {

@@ -27,12 +27,15 @@ public final class JsonPayloadFormat implements BuiltInPayloadFormat {
 
 	private final SingletonSupplier<JsonMapper> watchable;
 
+	private final DeclaredProperties properties;
+
 	/**
 	 * Creates a format with the JSON mapper of the application.
 	 * @param mapper reads the payloads; thread-safe
 	 */
 	public JsonPayloadFormat(JsonMapper mapper) {
 		this.mapper = mapper;
+		this.properties = new DeclaredProperties(mapper);
 		this.watchable = SingletonSupplier.of(() -> LossyNumbers.watchable(mapper));
 	}
 
@@ -68,7 +71,7 @@ public final class JsonPayloadFormat implements BuiltInPayloadFormat {
 			byte[] respelled = this.mapper.isEnabled(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
 					? NonFiniteSpelling.normalize(payload) : payload;
 			if (Arrays.equals(respelled, payload)) {
-				throw ex;
+				throw DecimalCommaException.insteadOf(ex, reader, payload, this.properties);
 			}
 			return reader.readValue(respelled);
 		}
@@ -83,6 +86,11 @@ public final class JsonPayloadFormat implements BuiltInPayloadFormat {
 	public String describe(Exception failure) {
 		return (failure instanceof JacksonException jackson) ? JsonFailures.describe(jackson)
 				: failure.getClass().getSimpleName();
+	}
+
+	@Override
+	public boolean isValueFree(Exception failure) {
+		return !(failure instanceof JacksonException jackson) || JsonFailures.isValueFree(jackson, this.properties);
 	}
 
 	@Override

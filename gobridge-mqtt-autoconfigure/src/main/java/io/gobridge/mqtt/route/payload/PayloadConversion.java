@@ -231,7 +231,7 @@ public final class PayloadConversion {
 			return Objects.requireNonNull(this.format).decode(payload);
 		}
 		catch (Exception ex) {
-			throw failure(Objects.requireNonNull(this.format).describe(ex), ex);
+			throw described("", ex, ex);
 		}
 	}
 
@@ -259,10 +259,9 @@ public final class PayloadConversion {
 				continue;
 			}
 			catch (Exception ex) {
-				String cause = (this.format != null && ex.getCause() instanceof Exception inner)
-						? ": " + this.format.describe(inner) : "";
-				throw failure(ex.getClass().getSimpleName() + " of " + converter.getClass().getSimpleName() + cause,
-						ex);
+				String thrown = ex.getClass().getSimpleName() + " of " + converter.getClass().getSimpleName();
+				throw (this.format != null && ex.getCause() instanceof Exception inner)
+						? described(thrown + ": ", inner, ex) : failure(thrown, ex);
 			}
 			if (value != null) {
 				if (!ClassUtils.isAssignableValue(this.target.raw(), value)) {
@@ -293,9 +292,19 @@ public final class PayloadConversion {
 		return failure(this.target.type(), reason, ex);
 	}
 
+	/** A failure whose message ends with what the format says about its cause. */
+	private UnreadablePayloadException described(String prefix, Exception cause, Exception thrown) {
+		PayloadDecoder format = Objects.requireNonNull(this.format);
+		return new UnreadablePayloadException(message(this.target.type(), prefix + format.describe(cause)), thrown,
+				format.isValueFree(cause));
+	}
+
 	static UnreadablePayloadException failure(Type type, String reason, @Nullable Exception ex) {
-		return new UnreadablePayloadException(
-				"The payload cannot be converted to " + type.getTypeName() + ": " + reason, ex);
+		return new UnreadablePayloadException(message(type, reason), ex);
+	}
+
+	private static String message(Type type, String reason) {
+		return "The payload cannot be converted to " + type.getTypeName() + ": " + reason;
 	}
 
 	/**

@@ -16,6 +16,9 @@ public interface PayloadDecoder {
 	/** Says what was wrong with a payload, without quoting it. */
 	String describe(Exception failure);
 
+	/** Whether that description is known to hold nothing of the payload. */
+	boolean isValueFree(Exception failure);
+
 	/** Whether it is the built-in JSON format, which also gets cleaned payloads. */
 	boolean isJson();
 

@@ -12,13 +12,25 @@ public final class UnreadablePayloadException extends RuntimeException {
 
 	private final transient @Nullable Exception reason;
 
+	private final boolean valueFree;
+
 	UnreadablePayloadException(String message) {
 		this(message, null);
 	}
 
 	UnreadablePayloadException(String message, @Nullable Exception reason) {
+		this(message, reason, true);
+	}
+
+	UnreadablePayloadException(String message, @Nullable Exception reason, boolean valueFree) {
 		super(message, null, false, false);
 		this.reason = reason;
+		this.valueFree = valueFree;
+	}
+
+	/** Whether the message is known to hold nothing of the payload. */
+	public boolean isValueFree() {
+		return this.valueFree;
 	}
 
 	/** The exception of the converter, which may quote the payload. */

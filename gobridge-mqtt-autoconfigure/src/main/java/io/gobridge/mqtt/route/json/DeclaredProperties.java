@@ -1,0 +1,79 @@
+package io.gobridge.mqtt.route.json;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.PropertyName;
+import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
+import tools.jackson.databind.introspect.ClassIntrospector;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * The names of the properties that the application's types declare. Any other name in a
+ * JSON document is content. Thread-safe.
+ */
+final class DeclaredProperties {
+
+	private final JsonMapper mapper;
+
+	private final Map<JavaType, Map<String, JavaType>> byOwner = new ConcurrentHashMap<>();
+
+	DeclaredProperties(JsonMapper mapper) {
+		this.mapper = mapper;
+	}
+
+	/**
+	 * Whether a step of Jackson's path is a declared property.
+	 * @param owner an instance or a class
+	 */
+	boolean declares(@Nullable Object owner, String name) {
+		if (owner == null) {
+			return false;
+		}
+		Class<?> type = (owner instanceof Class<?> given) ? given : owner.getClass();
+		return typeOf(this.mapper.constructType(type), name) != null;
+	}
+
+	/** The type of a property, or {@code null} if its owner does not declare it. */
+	@Nullable JavaType typeOf(JavaType owner, String name) {
+		return this.byOwner.computeIfAbsent(owner, this::introspect).get(name);
+	}
+
+	private Map<String, JavaType> introspect(JavaType owner) {
+		// A mapper may accept names in any case.
+		Map<String, JavaType> types = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+		DeserializationConfig config = this.mapper.deserializationConfig();
+		ClassIntrospector introspector = config.classIntrospectorInstance().forOperation(config);
+		try {
+			AnnotatedClass annotated = introspector.introspectClassAnnotations(owner);
+			// Jackson finds the properties of a builder only through what it builds.
+			annotated.fields().forEach((field) -> types.put(field.getName(), field.getType()));
+			for (BeanPropertyDefinition property : introspector.introspectForDeserialization(owner, annotated)
+				.findProperties()) {
+				types.put(property.getName(), property.getPrimaryType());
+				aliases(config, property)
+					.forEach((alias) -> types.put(alias.getSimpleName(), property.getPrimaryType()));
+			}
+			return types;
+		}
+		catch (RuntimeException ex) {
+			// A type with its own deserializer need not be a valid bean.
+			return types;
+		}
+	}
+
+	private static List<PropertyName> aliases(DeserializationConfig config, BeanPropertyDefinition property) {
+		AnnotatedMember member = property.getPrimaryMember();
+		List<PropertyName> aliases = (member != null)
+				? config.getAnnotationIntrospector().findPropertyAliases(config, member) : null;
+		return (aliases != null) ? aliases : List.of();
+	}
+
+}
