@@ -19,6 +19,7 @@ import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.ValueFreeText;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.integration.IntegrationMessageHeaderAccessor;
@@ -245,10 +246,10 @@ public class MqttRouteMessageProducer extends MessageProducerSupport {
 			payload = converter.fromMessage(message, this.payloadType);
 		}
 		catch (RuntimeException ex) {
-			throw new MqttConversionException(notConverted(converter), ex);
+			throw ValueFreeText.mark(new MqttConversionException(notConverted(converter), ex));
 		}
 		if (payload == null) {
-			throw new MqttConversionException(notConverted(converter));
+			throw ValueFreeText.mark(new MqttConversionException(notConverted(converter)));
 		}
 		return payload;
 	}

@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.publish;
 
+import io.gobridge.mqtt.runtime.ValueFreeText;
 import io.gobridge.mqtt.session.BrokerConnection;
 import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.OutboundPublish;
@@ -27,15 +28,15 @@ record BrokerLimits(BrokerConnection connection, ConnAck connAck) {
 		}
 		String absent = (this.connAck.protocol() == ProtocolVersion.MQTT_3_1_1) ? pending.onlyInMqtt5() : null;
 		if (absent != null) {
-			return MqttPublishException.onlyInMqtt5(pending.topic(), absent);
+			return ValueFreeText.mark(MqttPublishException.onlyInMqtt5(pending.topic(), absent));
 		}
 		String problem = problem(pending.publish());
 		if (problem != null && pending.leaveOutTrace()) {
 			problem = problem(pending.publish());
 		}
 		if (problem != null) {
-			return MqttPublishException.of(MqttPublishException.Kind.LIMIT, pending.topic(), "was not sent: " + problem,
-					pending.connections > 0, null);
+			return ValueFreeText.mark(MqttPublishException.of(MqttPublishException.Kind.LIMIT, pending.topic(),
+					"was not sent: " + problem, pending.connections > 0, null));
 		}
 		pending.checkedAgainst = this.connAck;
 		return null;

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.publish;
 import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.runtime.ValueFreeText;
 import io.gobridge.mqtt.session.ReasonCodes;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
@@ -88,7 +89,9 @@ public final class MqttPublishException extends RuntimeException {
 	 * @return the failure
 	 */
 	public static MqttPublishException refused(String topic, int reasonCode, @Nullable String reasonString) {
-		return new MqttPublishException(topic, reasonCode, reasonString);
+		MqttPublishException refusal = new MqttPublishException(topic, reasonCode, reasonString);
+		// A broker that validates payloads may quote them.
+		return (reasonString != null) ? refusal : ValueFreeText.mark(refusal);
 	}
 
 	/**

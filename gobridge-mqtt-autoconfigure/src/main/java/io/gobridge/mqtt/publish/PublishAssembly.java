@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
+import io.gobridge.mqtt.runtime.ValueFreeText;
 import io.gobridge.mqtt.session.OutboundPublish;
 import org.jspecify.annotations.Nullable;
 
@@ -69,8 +70,9 @@ final class PublishAssembly {
 			message = this.converter.toMessage(payload, (wanted != null) ? headers(wanted) : null);
 		}
 		catch (RuntimeException ex) {
-			throw new MqttPublishException(Kind.INVALID, topic, "A payload of " + payload.getClass().getName()
-					+ " for '" + PublishSyntax.quoted(topic) + "' could not be converted", false, ex);
+			throw ValueFreeText
+				.mark(new MqttPublishException(Kind.INVALID, topic, "A payload of " + payload.getClass().getName()
+						+ " for '" + PublishSyntax.quoted(topic) + "' could not be converted", false, ex));
 		}
 		if (message == null) {
 			throw PublishSyntax
@@ -136,9 +138,9 @@ final class PublishAssembly {
 			seconds++;
 		}
 		if (seconds > MAX_EXPIRY_SECONDS) {
-			throw new MqttPublishException(Kind.LIMIT, topic,
+			throw ValueFreeText.mark(new MqttPublishException(Kind.LIMIT, topic,
 					"A message expiry of " + seconds + " s is above the limit of " + MAX_EXPIRY_SECONDS + " s", false,
-					null);
+					null));
 		}
 		return seconds;
 	}

@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.LongAdder;
 
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
 import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.ValueFreeText;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,7 +114,8 @@ final class PublishResults {
 	}
 
 	static MqttPublishException failure(PendingPublish pending, Kind kind, String why) {
-		return MqttPublishException.of(kind, pending.topic(), "failed: " + why, pending.connections > 0, null);
+		return ValueFreeText
+			.mark(MqttPublishException.of(kind, pending.topic(), "failed: " + why, pending.connections > 0, null));
 	}
 
 	void count(PublishOutcome outcome) {

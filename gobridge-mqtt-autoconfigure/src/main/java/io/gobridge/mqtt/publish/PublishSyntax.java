@@ -3,6 +3,7 @@ package io.gobridge.mqtt.publish;
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
 import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.runtime.ValueFreeText;
 import io.gobridge.mqtt.session.OutboundPublish;
 import io.gobridge.mqtt.topic.InvalidTopicNameException;
 import io.gobridge.mqtt.topic.TopicNames;
@@ -49,9 +50,9 @@ final class PublishSyntax {
 			length += textLength(topic, "value of user property '" + quoted(entry.name()) + "'", entry.value());
 		}
 		if (length > MAX_REMAINING_LENGTH) {
-			throw new MqttPublishException(Kind.LIMIT, topic,
+			throw ValueFreeText.mark(new MqttPublishException(Kind.LIMIT, topic,
 					"A message of " + length + " bytes exceeds the MQTT limit of " + MAX_REMAINING_LENGTH + " bytes",
-					false, null);
+					false, null));
 		}
 	}
 
@@ -99,14 +100,14 @@ final class PublishSyntax {
 
 	private static int binaryLength(String topic, String field, long length) {
 		if (length > MAX_FIELD) {
-			throw new MqttPublishException(Kind.LIMIT, topic,
-					"The " + field + " has " + length + " bytes, above the limit of " + MAX_FIELD, false, null);
+			throw ValueFreeText.mark(new MqttPublishException(Kind.LIMIT, topic,
+					"The " + field + " has " + length + " bytes, above the limit of " + MAX_FIELD, false, null));
 		}
 		return (int) length;
 	}
 
 	static MqttPublishException invalid(String topic, String message) {
-		return new MqttPublishException(Kind.INVALID, topic, message, false, null);
+		return ValueFreeText.mark(new MqttPublishException(Kind.INVALID, topic, message, false, null));
 	}
 
 	/**
