@@ -10,6 +10,7 @@ import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.DeadLetterRun;
 import io.gobridge.mqtt.deadletter.RedriveResult;
+import io.gobridge.mqtt.runtime.ValueFreeText;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
@@ -53,7 +54,7 @@ final class DeadLetterDescriber {
 		described.put("code", metadata.code().name());
 		described.put("exceptionClass", metadata.exceptionClass());
 		described.put("exceptionMessage",
-				exceptionMessage(metadata.exceptionClass(), metadata.exceptionMessage(), shown));
+				exceptionMessage(metadata.exceptionMessage(), shown || metadata.hasValueFreeMessage()));
 		described.put("attempts", metadata.attempts());
 		described.put("receivedAt", metadata.receivedAt());
 		described.put("failedAt", metadata.failedAt());
@@ -79,7 +80,7 @@ final class DeadLetterDescriber {
 		if (failure != null) {
 			described.put("exceptionClass", failure.getClass().getName());
 			described.put("exceptionMessage",
-					exceptionMessage(failure.getClass().getName(), failure.getMessage(), shown));
+					exceptionMessage(failure.getMessage(), shown || ValueFreeText.isMarked(failure)));
 		}
 		return described;
 	}
@@ -111,8 +112,7 @@ final class DeadLetterDescriber {
 		return described;
 	}
 
-	private @Nullable Object exceptionMessage(@Nullable String exceptionClass, @Nullable String message,
-			boolean shown) {
+	private @Nullable Object exceptionMessage(@Nullable String message, boolean shown) {
 		return this.messages.value("exceptionMessage", message, shown);
 	}
 

@@ -181,6 +181,9 @@ public final class DeadLetter {
 
 		private @Nullable String message;
 
+		/** The exception that the message is from. */
+		private @Nullable Throwable source;
+
 		private int attempts;
 
 		private int payloadSize;
@@ -222,6 +225,7 @@ public final class DeadLetter {
 		public Builder exception(Throwable exception) {
 			this.exceptionClass = exception.getClass().getName();
 			this.message = exception.getMessage();
+			this.source = exception;
 			return this;
 		}
 
@@ -232,6 +236,7 @@ public final class DeadLetter {
 		 */
 		public Builder reason(String reason) {
 			this.message = reason;
+			this.source = null;
 			return this;
 		}
 
@@ -272,6 +277,9 @@ public final class DeadLetter {
 		public DeadLetter build() {
 			String id = "%016x%012x".formatted(position(Math.max(0, this.failedAt.toEpochMilli())),
 					UUID.randomUUID().getLeastSignificantBits() & 0xFFFF_FFFF_FFFFL);
+			if (this.message != null && MessageSeal.applies(this.code, this.source)) {
+				id += MessageSeal.of(this.message);
+			}
 			return new DeadLetter(new DeadLetterMetadata(id, this.delivery.session(), this.route, this.delivery.topic(),
 					this.removedFilter, this.delivery.qos(), this.delivery.retained(), this.payloadSize, this.code,
 					this.exceptionClass, this.message, this.attempts, this.delivery.receivedAt(), this.failedAt,

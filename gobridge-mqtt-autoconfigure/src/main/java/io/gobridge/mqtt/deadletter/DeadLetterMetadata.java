@@ -64,6 +64,17 @@ public record DeadLetterMetadata(String id, String session, @Nullable String rou
 				exceptionMessage, attempts, receivedAt, failedAt, DeadLetterDirection.IN);
 	}
 
+	/**
+	 * Whether the engine wrote {@link #exceptionMessage()} and quoted no payload,
+	 * correlation data or value of a user property, so that the endpoint shows it to
+	 * everybody.
+	 * @return {@code false} if the application wrote it, or if that is not known, as with
+	 * the records of earlier versions
+	 */
+	public boolean hasValueFreeMessage() {
+		return this.exceptionMessage != null && this.id.endsWith(MessageSeal.of(this.exceptionMessage));
+	}
+
 	DeadLetterMetadata withExceptionMessage(String message) {
 		return new DeadLetterMetadata(this.id, this.session, this.route, this.topic, this.removedFilter, this.qos,
 				this.retained, this.payloadSize, this.code, this.exceptionClass, message, this.attempts,

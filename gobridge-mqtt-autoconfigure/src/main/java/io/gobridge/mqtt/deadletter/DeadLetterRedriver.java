@@ -116,6 +116,12 @@ final class DeadLetterRedriver {
 			String remedy = (ex.reason() == RedriveException.Reason.NO_ROUTE) ? remedy(deadLetter) : "";
 			return new RedriveResult(id, Outcome.FAILED, ex.getMessage() + remedy, null);
 		}
+		if (failure instanceof NotHandledException step) {
+			return new RedriveResult(id, Outcome.FAILED, step.getMessage(), step.getCause());
+		}
+		if (deadLetter.metadata().direction() == DeadLetterDirection.OUT) {
+			return new RedriveResult(id, Outcome.FAILED, "It could not be published", failure);
+		}
 		return new RedriveResult(id, Outcome.FAILED,
 				(failure instanceof RedriveException) ? "The handler rejected it" : "The handler failed", failure);
 	}

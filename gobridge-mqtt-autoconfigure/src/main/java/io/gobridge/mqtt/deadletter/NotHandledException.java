@@ -1,0 +1,19 @@
+package io.gobridge.mqtt.deadletter;
+
+/**
+ * Internal. Says at which step a redrive has failed, which only the route can tell.
+ */
+public final class NotHandledException extends RuntimeException {
+
+	private static final long serialVersionUID = 1L;
+
+	/**
+	 * Creates it.
+	 * @param message the step, in the engine's words and without values
+	 * @param cause what was thrown there
+	 */
+	public NotHandledException(String message, Throwable cause) {
+		super(message, cause, false, false);
+	}
+
+}
