@@ -14,6 +14,7 @@ import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.reconcile.FilterReconciler;
 import io.gobridge.mqtt.retire.StoredWork;
 import io.gobridge.mqtt.route.OnFailure;
+import io.gobridge.mqtt.router.dispatch.Redelivery;
 import io.gobridge.mqtt.router.inbound.RoutePlanner;
 import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.session.ConnectRequest;
@@ -179,7 +180,8 @@ public final class SessionEngine implements AutoCloseable {
 	public Redrive redrive() {
 		return (deadLetter) -> (deadLetter.metadata().direction() == DeadLetterDirection.OUT)
 				? UnsentDeadLetters.publish(deadLetter.delivery(), template())
-				: router().redrive(deadLetter.delivery(), deadLetter.metadata().route());
+				: router().redrive(deadLetter.delivery(), deadLetter.metadata().route())
+					.exceptionallyCompose((failure) -> CompletableFuture.failedFuture(Redelivery.explain(failure)));
 	}
 
 	/**

@@ -5,16 +5,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import io.gobridge.mqtt.deadletter.NotHandledException;
 import io.gobridge.mqtt.deadletter.RedriveException;
 import io.gobridge.mqtt.deadletter.RedriveException.Reason;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
+import io.gobridge.mqtt.route.MqttConversionException;
+import io.gobridge.mqtt.route.MqttDeduplicationException;
+import io.gobridge.mqtt.route.PayloadValidationException;
 import io.gobridge.mqtt.router.AttemptContext;
 import io.gobridge.mqtt.router.lane.LaneTask;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.settlement.DeferredAcknowledgment;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.runtime.ValueFreeText;
 import io.micrometer.observation.Observation;
 import org.jspecify.annotations.Nullable;
 
@@ -88,6 +93,26 @@ public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowled
 		return new Redelivery(taker, delivery, attempts, false).offer();
 	}
 
+	/**
+	 * Says at which step a redrive has failed, unless it was the handler.
+	 * @return the failure to report
+	 */
+	public static Throwable explain(Throwable thrown) {
+		Throwable failure = Futures.unwrap(thrown);
+		if (failure instanceof MqttConversionException) {
+			return new NotHandledException("It could not be converted", failure);
+		}
+		if (failure instanceof PayloadValidationException) {
+			return new NotHandledException("It is not valid", failure);
+		}
+		if (failure instanceof MqttDeduplicationException key) {
+			return new NotHandledException(key.isKeyReused() ? "Its key was used for another payload" : "It has no key",
+					failure);
+		}
+		ValueFreeText.unmark(failure);
+		return failure;
+	}
+
 	private CompletableFuture<Void> offer() {
 		if (!route().lane(this.delivery.topic()).offer(this)) {
 			discarded();
@@ -107,7 +132,7 @@ public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowled
 			stage = this.dispatch.attempt(this);
 		}
 		catch (Throwable ex) {
-			fail(ex);
+			attemptFailed(ex);
 			return;
 		}
 		if (stage != null) {
@@ -176,12 +201,21 @@ public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowled
 
 	private void returned(@Nullable Throwable failure) {
 		if (failure != null) {
-			fail(Futures.unwrap(failure));
+			attemptFailed(Futures.unwrap(failure));
 		}
 		else if (!this.dispatch.isManual()) {
 			acknowledgeNow();
 		}
 		this.returned.complete(null);
+	}
+
+	/**
+	 * The text of any other {@link RedriveException} than a rejection is taken for the
+	 * engine's, and shown to everybody.
+	 */
+	private void attemptFailed(Throwable failure) {
+		fail((Futures.unwrap(failure) instanceof RedriveException thrown)
+				? new RedriveException(Reason.REJECTED, String.valueOf(thrown.getMessage())) : failure);
 	}
 
 	private void fail(Throwable failure) {
