@@ -1,9 +1,11 @@
 package io.gobridge.mqtt.actuate;
 
+import java.time.OffsetDateTime;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -14,6 +16,9 @@ import io.gobridge.mqtt.session.SessionState;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
+import org.springframework.boot.actuate.endpoint.SanitizingFunction;
+import org.springframework.boot.actuate.endpoint.SecurityContext;
+import org.springframework.boot.actuate.endpoint.Show;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
@@ -22,12 +27,17 @@ import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 
 /**
  * The endpoint {@code mqtt}: the state of the sessions, and the few things that an
- * operator may ask of them. Reading never blocks. The response to a request means that it
- * was accepted, not that it has been carried out.
+ * operator may ask of them. Only requests about a backlog wait for the disk. The response
+ * to a request means that it was accepted, not that it has been carried out.
  */
 @WebEndpoint(id = "mqtt")
 @RegisterReflectionForBinding({ SessionDescription.class, SessionDescription.Retired.class })
 public final class MqttEndpoint {
+
+	/**
+	 * Stands in a path for an id that a server would refuse there, as one with a slash.
+	 */
+	private static final String ID_IN_FIELD = "-";
 
 	private final Map<String, MqttSessionParts> sessions = new LinkedHashMap<>();
 
@@ -35,8 +45,12 @@ public final class MqttEndpoint {
 
 	private final @Nullable Retirements retirements;
 
+	private final MessageDescriber messages;
+
+	private final ValueAccess access;
+
 	/**
-	 * Creates the endpoint.
+	 * Creates an endpoint that shows no values of messages.
 	 * @param sessions all sessions
 	 * @param journal remembers reconciliations
 	 * @param clock the time
@@ -44,21 +58,50 @@ public final class MqttEndpoint {
 	 */
 	public MqttEndpoint(Collection<MqttSessionParts> sessions, ReconcileJournal journal, SessionClock clock,
 			@Nullable Retirements retirements) {
+		this(sessions, journal, clock, retirements, List.of(), Show.NEVER, Set.of());
+	}
+
+	/**
+	 * Creates the endpoint.
+	 * @param sessions all sessions
+	 * @param journal remembers reconciliations
+	 * @param clock the time
+	 * @param retirements ends sessions, or {@code null} if there is no broker
+	 * @param sanitizers decide which values of messages are shown
+	 * @param showValues whether values are shown at all
+	 * @param roles the roles that may see values; empty for all authenticated users
+	 */
+	public MqttEndpoint(Collection<MqttSessionParts> sessions, ReconcileJournal journal, SessionClock clock,
+			@Nullable Retirements retirements, Iterable<SanitizingFunction> sanitizers, Show showValues,
+			Set<String> roles) {
+		this.messages = new MessageDescriber(sanitizers);
+		this.access = new ValueAccess("mqtt", showValues, roles);
 		this.retirements = retirements;
 		sessions.forEach((parts) -> this.sessions.put(parts.name(), parts));
 		this.describer = new SessionDescriber(journal, clock);
 	}
 
 	/**
-	 * Describes all sessions, and those that are ended.
+	 * Describes all sessions and those that are ended, as an anonymous caller sees them.
 	 * @return the sessions by name
 	 */
-	@ReadOperation
 	public Map<String, Object> sessions() {
+		return sessions(SecurityContext.NONE);
+	}
+
+	/**
+	 * Describes all sessions, and those that are ended.
+	 * @param security the caller
+	 * @return the sessions by name, and whether the caller sees the values of messages
+	 */
+	@ReadOperation
+	public Map<String, Object> sessions(SecurityContext security) {
 		Map<String, Object> described = new LinkedHashMap<>();
 		this.sessions.forEach((name, parts) -> described.put(name, this.describer.describe(parts)));
-		return Map.of("sessions", described, "retired", (this.retirements != null)
-				? this.retirements.statuses().stream().map(SessionDescriber::describe).toList() : List.of());
+		return Map.of("sessions", described, "retired",
+				(this.retirements != null)
+						? this.retirements.statuses().stream().map(SessionDescriber::describe).toList() : List.of(),
+				"values", this.access.describe(security));
 	}
 
 	/**
@@ -83,6 +126,49 @@ public final class MqttEndpoint {
 	public @Nullable Object progress(@Selector String session, @Selector String action) {
 		MqttSessionParts parts = this.sessions.get(session);
 		return (parts != null && "drain".equals(action)) ? new DrainOperation(parts).show() : null;
+	}
+
+	/**
+	 * Lists the messages that a route has not settled, oldest first, or exports them.
+	 * @param security the caller
+	 * @param session the name of the session
+	 * @param kind {@code routes}
+	 * @param id the id of the route, which may no longer exist; or {@code -}
+	 * @param action {@code backlog}
+	 * @param route the id of the route if the path has {@code -}
+	 * @param after the id of the last message on the previous page
+	 * @param limit how many a page has at most; 100 by default
+	 * @param topicFilter only those whose topic matches this filter
+	 * @param olderThan only those that were received before then
+	 * @param format {@code lines} for all of them, one JSON object per line; omit it for
+	 * a page
+	 * @param values {@code required} to be refused rather than get masked values
+	 * @return 200 with {@code messages} and {@code next}, the {@code after} of the next
+	 * page or {@code null}; 400 for an invalid field; 403 if required values are masked;
+	 * 404 if there is no such session, route or backlog; 409 without an open inbox; 503
+	 * if it cannot be read
+	 */
+	@ReadOperation
+	public WebEndpointResponse<Object> backlog(SecurityContext security, @Selector String session,
+			@Selector String kind, @Selector String id, @Selector String action, @Nullable String route,
+			@Nullable String after, @Nullable Integer limit, @Nullable String topicFilter,
+			@Nullable OffsetDateTime olderThan, @Nullable String format, @Nullable String values) {
+		MqttSessionParts parts = this.sessions.get(session);
+		if (parts == null || !"routes".equals(kind) || !"backlog".equals(action)) {
+			return Responses.notFound();
+		}
+		return withRouteId(id, route,
+				(routeId) -> BacklogTarget.with(parts, routeId,
+						(target) -> new BacklogListing(target, this.messages, this.access, security)
+							.run(target.select(topicFilter, olderThan), after, limit, format, values)));
+	}
+
+	private static WebEndpointResponse<Object> withRouteId(String inPath, @Nullable String inField,
+			Function<String, WebEndpointResponse<Object>> operation) {
+		if (inField != null && !ID_IN_FIELD.equals(inPath)) {
+			return Responses.badRequest("Field 'route' is valid only if the path has '" + ID_IN_FIELD + "' for the id");
+		}
+		return operation.apply((inField != null) ? inField : inPath);
 	}
 
 	/**

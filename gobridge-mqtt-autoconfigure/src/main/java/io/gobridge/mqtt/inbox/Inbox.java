@@ -21,6 +21,7 @@ import io.gobridge.mqtt.inbox.log.InboxLog;
 import io.gobridge.mqtt.inbox.log.LogRecovery;
 import io.gobridge.mqtt.inbox.log.Segment;
 import io.gobridge.mqtt.inbox.log.SegmentRewriter;
+import io.gobridge.mqtt.inbox.queue.BacklogScanner;
 import io.gobridge.mqtt.inbox.queue.InboxAppender;
 import io.gobridge.mqtt.inbox.queue.InboxEntry;
 import io.gobridge.mqtt.inbox.queue.InboxQueue;
@@ -80,6 +81,8 @@ public final class Inbox {
 	private final InboxReadScheduler scheduler;
 
 	private final InboxAppender appender;
+
+	private final BacklogScanner scanner;
 
 	private final ReadErrors readErrors;
 
@@ -147,6 +150,7 @@ public final class Inbox {
 		this.journal = JournalReplay.apply(this.log, this.queues, settings.session()).resume();
 		this.scheduler = new InboxReadScheduler(this.log, this.queues, this.health, settings.session());
 		this.appender = new InboxAppender(this.log, this.queues, this.scheduler);
+		this.scanner = new BacklogScanner(this.log, this.queues, settings.session(), this::signal);
 		this.qos0Mark = new Qos0Mark(directory.path());
 		this.beganWithQos0 = this.qos0Mark.isSet() && this.queues.hasBacklog();
 		this.qos0Mark.set(this.beganWithQos0);
@@ -298,6 +302,11 @@ public final class Inbox {
 		return this.queues.history();
 	}
 
+	/** Lists and counts the backlogs. */
+	public BacklogScanner scanner() {
+		return this.scanner;
+	}
+
 	/** Stores the progress and releases the directory. May be called again. */
 	public CompletableFuture<Void> close() {
 		if (!this.closed.isDone()) {
@@ -318,6 +327,7 @@ public final class Inbox {
 			holdReserve();
 		}
 		finally {
+			this.scanner.close();
 			this.appender.close();
 			this.journal.close();
 			this.log.close();
@@ -420,6 +430,7 @@ public final class Inbox {
 			more |= commit();
 		}
 		checkRoomForQos0();
+		more |= this.scanner.advance();
 		more |= rewrite();
 		if (this.reserveDue) {
 			// After dead letters and compaction have had their chance to use the room.

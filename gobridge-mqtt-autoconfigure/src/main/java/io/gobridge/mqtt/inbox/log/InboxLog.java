@@ -17,6 +17,7 @@ import io.gobridge.mqtt.store.FieldReader;
 import io.gobridge.mqtt.store.FieldWriter;
 import io.gobridge.mqtt.store.FrameFile;
 import io.gobridge.mqtt.store.StoreDirectory;
+import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,6 +86,11 @@ public final class InboxLog<O extends RecordOwner> {
 
 	public Path path() {
 		return this.directory.path();
+	}
+
+	/** Names the cause and the remedy of a failure. */
+	public StoreException explain(String action, IOException failure) {
+		return this.directory.explain(action, failure);
 	}
 
 	/** Gives a value its sequence number, for {@link #append}. */

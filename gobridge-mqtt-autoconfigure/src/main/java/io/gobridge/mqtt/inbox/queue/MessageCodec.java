@@ -57,6 +57,12 @@ final class MessageCodec {
 		return fields.writeRest(payload).toByteArray();
 	}
 
+	static String topic(byte[] value) {
+		FieldReader fields = new FieldReader(value);
+		fields.readByte();
+		return fields.readText();
+	}
+
 	/**
 	 * Reads a message.
 	 * @param repeated whether a handler may have had it before

@@ -35,6 +35,11 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 		return this.history;
 	}
 
+	/** No queue has this number, or a higher one. */
+	long nextNumber() {
+		return this.nextNumber;
+	}
+
 	Collection<InboxQueue> all() {
 		return this.byNumber.values();
 	}

@@ -29,6 +29,7 @@ import io.gobridge.mqtt.router.failure.FailureLog;
 import io.gobridge.mqtt.router.failure.PoisonMessages;
 import io.gobridge.mqtt.router.failure.RouteSuccessor;
 import io.gobridge.mqtt.router.failure.StoredRetries;
+import io.gobridge.mqtt.router.inbox.BacklogControl;
 import io.gobridge.mqtt.router.inbox.InboxRouting;
 import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
@@ -186,6 +187,12 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	public @Nullable InboxSnapshot inbox() {
 		InboxRouting inbox = this.routes.inbox();
 		return (inbox != null) ? inbox.snapshot() : null;
+	}
+
+	/** What an operator can do with the backlogs, or {@code null} without an inbox. */
+	public @Nullable BacklogControl backlogs() {
+		InboxRouting inbox = this.routes.inbox();
+		return (inbox != null) ? inbox.control() : null;
 	}
 
 	/**

@@ -83,6 +83,8 @@ public final class InboxRouting {
 
 	private final Qos0Intake qos0;
 
+	private final BacklogControl control;
+
 	/** The routes that may still have QoS 0 messages from before the start. */
 	private final Set<RouteFeed> behindOnQos0 = ConcurrentHashMap.newKeySet();
 
@@ -121,6 +123,7 @@ public final class InboxRouting {
 						(time) -> LockSupport.parkNanos(context.clock().realTime(time).toNanos())),
 				executor, context.loop(), context.ports().degradations(), this::changed);
 		this.qos0 = new Qos0Intake(context, this.inbox);
+		this.control = new BacklogControl(this.inbox, this.feeds.values());
 		if (deadLetters != null) {
 			this.deadLetterFeeds.add(new DeadLetterFeed(context, this.inbox,
 					this.waiting.of(QueueKey.Kind.DEAD_LETTER, List.of()).get(0), deadLetters, limit, this::isOpen));
@@ -377,6 +380,10 @@ public final class InboxRouting {
 					&& backlog.key().kind() != QueueKey.Kind.DEAD_LETTER)
 			.map(QueueBacklog::oldest)
 			.min(Instant::compareTo);
+	}
+
+	public BacklogControl control() {
+		return this.control;
 	}
 
 	public InboxSnapshot snapshot() {

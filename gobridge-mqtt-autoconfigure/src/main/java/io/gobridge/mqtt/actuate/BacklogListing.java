@@ -1,0 +1,157 @@
+package io.gobridge.mqtt.actuate;
+
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Enumeration;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.gobridge.mqtt.inbox.queue.BacklogCursor;
+import io.gobridge.mqtt.inbox.queue.BacklogPage;
+import io.gobridge.mqtt.inbox.queue.BacklogSelection;
+import io.gobridge.mqtt.message.MqttDelivery;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.boot.actuate.endpoint.SecurityContext;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.boot.json.JsonWriter;
+
+/**
+ * Lists or exports the backlog of a route for one caller.
+ */
+record BacklogListing(BacklogTarget target, MessageDescriber describer, ValueAccess access, SecurityContext security) {
+
+	private static final Logger logger = LoggerFactory.getLogger(BacklogListing.class);
+
+	private static final int DEFAULT_LIMIT = 100;
+
+	private static final int MAX_LIMIT = 1000;
+
+	WebEndpointResponse<Object> run(BacklogSelection selection, @Nullable String after, @Nullable Integer limit,
+			@Nullable String format, @Nullable String values) {
+		if (limit != null && (limit < 1 || limit > MAX_LIMIT)) {
+			return Responses.badRequest("Field 'limit' is " + limit + "; it may be 1 to " + MAX_LIMIT);
+		}
+		if (after != null && !after.matches("\\d{1,18}")) {
+			return Responses.badRequest("Field 'after' must be the id of a message, such as the 'next' of a page");
+		}
+		if (format != null && !"lines".equals(format)) {
+			return Responses.badRequest("Field 'format' may be 'lines', or left out");
+		}
+		if (values != null && !"required".equals(values)) {
+			return Responses.badRequest("Field 'values' may be 'required', or left out");
+		}
+		boolean shown = this.access.isShown(this.security);
+		if (values != null && !shown) {
+			return this.access.forbidden("values=required", this.security);
+		}
+		BacklogCursor cursor = new BacklogCursor(selection, (after != null) ? Long.parseLong(after) : 0);
+		return (format != null) ? export(cursor, shown) : list(cursor, (limit != null) ? limit : DEFAULT_LIMIT, shown);
+	}
+
+	private WebEndpointResponse<Object> list(BacklogCursor cursor, int limit, boolean shown) {
+		BacklogPage page = read(cursor, limit);
+		Map<Long, Instant> running = running();
+		List<BacklogPage.Message> messages = page.messages();
+		Map<String, @Nullable Object> described = this.target.describe();
+		described.put("missing", this.target.isStranded());
+		described.put("messages", messages.stream().map((message) -> describe(message, running, shown)).toList());
+		described.put("next", page.more() ? Long.toString(messages.get(messages.size() - 1).sequence()) : null);
+		described.put("values", this.access.describe(this.security));
+		return new WebEndpointResponse<>(described);
+	}
+
+	private WebEndpointResponse<Object> export(BacklogCursor cursor, boolean shown) {
+		ExportedLines lines = new ExportedLines(this, cursor, shown);
+		if (!shown) {
+			logger.warn(
+					"Session '{}': the backlog of route '{}' is exported with masked values, so the export cannot "
+							+ "replace it. {}",
+					this.target.parts().name(), this.target.route(), this.access.remedy(this.security));
+		}
+		return EndpointHeaders.export(lines, shown);
+	}
+
+	private BacklogPage read(BacklogCursor cursor, int limit) {
+		return BacklogTarget.await(this.target.control().scanner().page(cursor, limit), cursor::position);
+	}
+
+	private Map<Long, Instant> running() {
+		return this.target.control().running(this.target.route());
+	}
+
+	private Map<String, @Nullable Object> describe(BacklogPage.Message message, Map<Long, Instant> running,
+			boolean shown) {
+		MqttDelivery delivery = message.delivery();
+		Map<String, @Nullable Object> described = new LinkedHashMap<>();
+		described.put("id", Long.toString(message.sequence()));
+		described.put("topic", delivery.topic());
+		described.put("qos", delivery.qos());
+		described.put("retained", delivery.retained());
+		described.put("receivedAt", delivery.receivedAt());
+		described.put("payloadSize", delivery.payload().length);
+		described.putAll(this.describer.describe(delivery, shown));
+		described.put("runningSince", running.get(message.sequence()));
+		return described;
+	}
+
+	/**
+	 * Lines of JSON. A page is read when the client has taken the one before, so the
+	 * inbox never waits for a client.
+	 */
+	private static final class ExportedLines implements Enumeration<InputStream> {
+
+		private final JsonWriter<Object> json = JsonWriter.standard().withNewLineAtEnd();
+
+		private final BacklogListing listing;
+
+		private final BacklogCursor cursor;
+
+		private final boolean shown;
+
+		private Iterator<BacklogPage.Message> messages = Collections.emptyIterator();
+
+		private Map<Long, Instant> running = Map.of();
+
+		private boolean more = true;
+
+		ExportedLines(BacklogListing listing, BacklogCursor cursor, boolean shown) {
+			this.listing = listing;
+			this.cursor = cursor;
+			this.shown = shown;
+			// A failure of the first page can still have its status.
+			readPage();
+		}
+
+		private void readPage() {
+			BacklogPage page = this.listing.read(this.cursor, MAX_LIMIT);
+			this.messages = page.messages().iterator();
+			this.more = page.more();
+			this.running = this.listing.running();
+		}
+
+		@Override
+		public boolean hasMoreElements() {
+			if (!this.messages.hasNext() && this.more) {
+				readPage();
+			}
+			return this.messages.hasNext();
+		}
+
+		@Override
+		public InputStream nextElement() {
+			String line = this.json
+				.writeToString(this.listing.describe(this.messages.next(), this.running, this.shown));
+			return new ByteArrayInputStream(line.getBytes(StandardCharsets.UTF_8));
+		}
+
+	}
+
+}

@@ -1,0 +1,142 @@
+package io.gobridge.mqtt.actuate;
+
+import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+import io.gobridge.mqtt.inbox.queue.BacklogSelection;
+import io.gobridge.mqtt.router.inbox.BacklogControl;
+import io.gobridge.mqtt.router.support.InboxSnapshot;
+import io.gobridge.mqtt.router.support.RouteBacklog;
+import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.store.StoreException;
+import io.gobridge.mqtt.topic.TopicFilter;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+
+/**
+ * The backlog that a request is about, and what all such requests have in common.
+ *
+ * @param parts the session
+ * @param route the id of the route, which may be missing
+ * @param control the session's inbox
+ * @param backlog its size, or {@code null} if it is empty
+ */
+record BacklogTarget(MqttSessionParts parts, String route, BacklogControl control, @Nullable RouteBacklog backlog) {
+
+	/** How long a caller waits for an inbox that does not advance. */
+	private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+	/** Runs an operation if the session has an inbox, and the route or its backlog. */
+	static WebEndpointResponse<Object> with(MqttSessionParts parts, String route,
+			Function<BacklogTarget, WebEndpointResponse<Object>> operation) {
+		return Responses.withStore(parts, () -> {
+			try {
+				return find(parts, route, operation);
+			}
+			catch (StoreException | UnansweredException ex) {
+				return Responses.unavailable(ex.getMessage());
+			}
+			catch (IllegalArgumentException ex) {
+				return Responses.badRequest(ex.getMessage());
+			}
+			catch (IllegalStateException ex) {
+				return Responses.conflict(ex.getMessage());
+			}
+		});
+	}
+
+	private static WebEndpointResponse<Object> find(MqttSessionParts parts, String route,
+			Function<BacklogTarget, WebEndpointResponse<Object>> operation) {
+		BacklogControl control = parts.router().backlogs();
+		InboxSnapshot inbox = parts.router().inbox();
+		RouteBacklog backlog = (inbox != null) ? inbox.routes().get(route) : null;
+		boolean exists = parts.registry().routes(parts.name()).stream().anyMatch((known) -> known.id().equals(route));
+		if (control == null && parts.router().isInboxEnabled()) {
+			return Responses.conflict("The session is stopped. Start it first");
+		}
+		if (backlog == null && !exists) {
+			return Responses.notFound();
+		}
+		if (control == null) {
+			return Responses.conflict("The session has no inbox, so its backlog is at the broker. Set "
+					+ SessionSettings.prefix(parts.name()) + "inbox.enabled=true");
+		}
+		return operation.apply(new BacklogTarget(parts, route, control, backlog));
+	}
+
+	/** The part of the backlog that the fields of a request select. */
+	BacklogSelection select(@Nullable String topicFilter, @Nullable OffsetDateTime olderThan) {
+		try {
+			return BacklogSelection.of(this.route, (topicFilter != null) ? TopicFilter.of(topicFilter) : null,
+					(olderThan != null) ? olderThan.toInstant() : null);
+		}
+		catch (IllegalArgumentException ex) {
+			throw new IllegalArgumentException("Field 'topicFilter' is invalid: " + ex.getMessage(), ex);
+		}
+	}
+
+	/** The fields with which every response begins. */
+	Map<String, @Nullable Object> describe() {
+		Map<String, @Nullable Object> described = new LinkedHashMap<>();
+		described.put("session", this.parts.name());
+		described.put("route", this.route);
+		described.put("backlog", (this.backlog != null) ? this.backlog.messages() : 0L);
+		return described;
+	}
+
+	boolean isStranded() {
+		return this.backlog != null && this.backlog.missing();
+	}
+
+	/**
+	 * Waits for the inbox as long as it advances, and otherwise cancels the request.
+	 * @param progress changes while it advances
+	 */
+	static <T> T await(CompletableFuture<T> answer, LongSupplier progress) {
+		try {
+			while (true) {
+				long before = progress.getAsLong();
+				try {
+					return answer.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+				}
+				catch (TimeoutException ex) {
+					if (progress.getAsLong() == before && answer.cancel(false)) {
+						throw new UnansweredException("The inbox has not answered within " + PATIENCE.toSeconds()
+								+ " s. Check its volume, and the session's health", ex);
+					}
+				}
+			}
+		}
+		catch (InterruptedException ex) {
+			answer.cancel(false);
+			Thread.currentThread().interrupt();
+			throw new UnansweredException("The request was interrupted. Try again", ex);
+		}
+		catch (ExecutionException ex) {
+			if (ex.getCause() instanceof RuntimeException failure) {
+				throw failure;
+			}
+			throw new UnansweredException("The inbox has failed: " + ex.getCause(), ex);
+		}
+	}
+
+	private static final class UnansweredException extends RuntimeException {
+
+		private static final long serialVersionUID = 1L;
+
+		UnansweredException(String message, Throwable cause) {
+			super(message, cause);
+		}
+
+	}
+
+}

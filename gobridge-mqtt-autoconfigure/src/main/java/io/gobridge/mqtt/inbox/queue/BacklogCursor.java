@@ -1,0 +1,188 @@
+package io.gobridge.mqtt.inbox.queue;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.List;
+import java.util.Objects;
+
+import io.gobridge.mqtt.inbox.log.InboxLog;
+import io.gobridge.mqtt.inbox.log.InboxRecord;
+import io.gobridge.mqtt.inbox.log.Segment;
+import io.gobridge.mqtt.store.FrameFile;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Walks through the unfinished records of one route in small steps. Its place is a
+ * sequence number, so segments may be rewritten or deleted between two steps, and an
+ * abandoned cursor keeps no file. It ends with the last record that was stored at its
+ * first step. Only the thread of the inbox moves it.
+ */
+public final class BacklogCursor {
+
+	/** The bytes that a step gets through before intake has its turn. */
+	private static final int BUDGET = 128 << 10;
+
+	/** What a frame counts for besides its list, since small ones cost time too. */
+	private static final int FRAME_COST = 256;
+
+	private BacklogSelection selection;
+
+	/** All records before this sequence number have been visited. */
+	private volatile long position;
+
+	/** Saves searching for the position, as long as this segment exists. */
+	private @Nullable Segment<InboxQueue> segment;
+
+	private long offset;
+
+	private long budget;
+
+	/** Creates a cursor that begins behind a sequence number. */
+	public BacklogCursor(BacklogSelection selection, long after) {
+		this.selection = selection;
+		this.position = after + 1;
+	}
+
+	/** Grows as long as the cursor advances. For any thread. */
+	public long position() {
+		return this.position;
+	}
+
+	BacklogSelection selection() {
+		return this.selection;
+	}
+
+	/** The segment of the record that is being visited, or was last. */
+	Segment<InboxQueue> segment() {
+		return Objects.requireNonNull(this.segment);
+	}
+
+	/** Leaves out the queues from a number on, unless it has such an end already. */
+	void endWithQueue(long number) {
+		this.selection = this.selection.endingAt(this.selection.endSequence(),
+				Math.min(number, this.selection.endQueue()));
+	}
+
+	void skipTo(long sequence) {
+		this.position = sequence;
+	}
+
+	/** Visits some of the records that a queue of the selection has not finished. */
+	Step advance(InboxLog<InboxQueue> log, QueueTable queues, Visitor visitor) throws IOException {
+		if (this.selection.endSequence() == Long.MAX_VALUE) {
+			this.selection = this.selection.endingAt(log.nextSequence(), this.selection.endQueue());
+		}
+		List<InboxQueue> own = queues.all().stream().filter(this.selection::includes).toList();
+		Segment<InboxQueue> next = nextSegment(log, own);
+		if (next == null) {
+			return Step.ENDED;
+		}
+		if (next != this.segment) {
+			this.segment = next;
+			this.offset = FrameFile.START;
+		}
+		if (next.isDamaged()) {
+			return Step.AWAITS_REPAIR;
+		}
+		try {
+			return read(next, lastSequence(next, own), queues, visitor);
+		}
+		catch (NoSuchFileException | EOFException ex) {
+			log.markDamaged(next);
+			return Step.AWAITS_REPAIR;
+		}
+	}
+
+	private @Nullable Segment<InboxQueue> nextSegment(InboxLog<InboxQueue> log, List<InboxQueue> own) {
+		long end = this.selection.endSequence();
+		if (this.position >= end) {
+			return null;
+		}
+		Long from = log.segments().floorKey(this.position);
+		for (Segment<InboxQueue> candidate : log.segments().subMap((from != null) ? from : 0, end).values()) {
+			if (lastSequence(candidate, own) >= this.position) {
+				return candidate;
+			}
+		}
+		return null;
+	}
+
+	private static long lastSequence(Segment<InboxQueue> segment, List<InboxQueue> queues) {
+		return queues.stream().mapToLong(segment::lastSequenceOf).max().orElse(-1);
+	}
+
+	private Step read(Segment<InboxQueue> segment, long last, QueueTable queues, Visitor visitor) throws IOException {
+		this.budget = BUDGET;
+		while (this.position <= last && this.offset < segment.length()) {
+			if (this.budget <= 0) {
+				return Step.CONTINUES;
+			}
+			FrameFile.Frame frame = segment.frameAt(this.offset);
+			if (frame == null) {
+				throw new EOFException("A frame is damaged");
+			}
+			this.budget -= FRAME_COST + frame.list().length;
+			for (InboxRecord<InboxQueue> record : InboxRecord.decode(frame, queues)) {
+				if (record.sequence() >= this.selection.endSequence()) {
+					return Step.ENDED;
+				}
+				if (record.sequence() >= this.position && !visit(record, visitor)) {
+					return Step.STOPPED;
+				}
+			}
+			this.offset = frame.end();
+		}
+		this.position = Math.max(this.position, last + 1);
+		return Step.CONTINUES;
+	}
+
+	private boolean visit(InboxRecord<InboxQueue> record, Visitor visitor) throws IOException {
+		List<InboxQueue> owners = record.unfinishedOwners();
+		owners.removeIf((queue) -> !this.selection.includes(queue));
+		if (!owners.isEmpty() && !visitor.visit(record, owners, isSelected(record))) {
+			return false;
+		}
+		this.position = record.sequence() + 1;
+		return true;
+	}
+
+	private boolean isSelected(InboxRecord<InboxQueue> record) throws IOException {
+		return this.selection.mayInclude(record.sequence(), record.receivedAt())
+				&& (this.selection.topicFilter() == null || this.selection.matches(value(record)));
+	}
+
+	/** The value of the record that is being visited. */
+	byte[] value(InboxRecord<InboxQueue> record) throws IOException {
+		this.budget -= record.length();
+		byte[] value = segment().value(record);
+		if (value == null) {
+			throw new EOFException("A value is damaged");
+		}
+		return value;
+	}
+
+	/** How a step has ended. */
+	enum Step {
+
+		CONTINUES, AWAITS_REPAIR,
+
+		/** The visitor has refused a record, with which the next step begins. */
+		STOPPED,
+
+		ENDED
+
+	}
+
+	interface Visitor {
+
+		/**
+		 * Looks at a record, and returns whether the cursor may pass it.
+		 * @param owners the queues of the selection that have not finished it
+		 * @param selected whether it has the topic and the age of the selection
+		 */
+		boolean visit(InboxRecord<InboxQueue> record, List<InboxQueue> owners, boolean selected) throws IOException;
+
+	}
+
+}

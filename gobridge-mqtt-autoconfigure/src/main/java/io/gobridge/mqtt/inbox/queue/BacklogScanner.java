@@ -1,0 +1,191 @@
+package io.gobridge.mqtt.inbox.queue;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+import io.gobridge.mqtt.inbox.log.InboxLog;
+import io.gobridge.mqtt.inbox.log.InboxRecord;
+
+/**
+ * Lists and counts backlogs. Any thread may ask, and may cancel the future. The requests
+ * take turns on the thread of the inbox, one small step between two commits.
+ */
+public final class BacklogScanner {
+
+	/** A page ends with the message that passes this size. */
+	private static final int PAGE_BYTES = 1 << 20;
+
+	private final InboxLog<InboxQueue> log;
+
+	private final QueueTable queues;
+
+	private final String session;
+
+	private final Runnable signal;
+
+	private final Queue<Scan<?>> scans = new ConcurrentLinkedQueue<>();
+
+	private volatile boolean closed;
+
+	/**
+	 * Creates a scanner.
+	 * @param signal has the thread of the inbox call {@link #advance()}
+	 */
+	public BacklogScanner(InboxLog<InboxQueue> log, QueueTable queues, String session, Runnable signal) {
+		this.log = log;
+		this.queues = queues;
+		this.session = session;
+		this.signal = signal;
+	}
+
+	/** Reads the next page, after which the cursor can be used again. */
+	public CompletableFuture<BacklogPage> page(BacklogCursor cursor, int limit) {
+		return submit(new PageScan(cursor, limit));
+	}
+
+	/** Counts what is left for a cursor. */
+	public CompletableFuture<BacklogCount> count(BacklogCursor cursor) {
+		return submit(new CountScan(cursor));
+	}
+
+	private <T> CompletableFuture<T> submit(Scan<T> scan) {
+		this.scans.add(scan);
+		if (this.closed) {
+			close();
+		}
+		else {
+			this.signal.run();
+		}
+		return scan.result;
+	}
+
+	/** Takes a step of one request, and returns whether more can be done at once. */
+	public boolean advance() {
+		if (this.scans.isEmpty()) {
+			return false;
+		}
+		for (int turns = this.scans.size(); turns > 0; turns--) {
+			Scan<?> scan = this.scans.poll();
+			if (scan != null && !scan.result.isDone()) {
+				boolean advanced = scan.advance();
+				if (!scan.result.isDone()) {
+					this.scans.add(scan);
+				}
+				if (advanced) {
+					return true;
+				}
+			}
+		}
+		return false;
+	}
+
+	/** Fails the requests that are open, and all later ones. */
+	public void close() {
+		this.closed = true;
+		for (Scan<?> scan = this.scans.poll(); scan != null; scan = this.scans.poll()) {
+			scan.result.completeExceptionally(new IllegalStateException("The session is stopped. Start it first"));
+		}
+	}
+
+	private abstract class Scan<T> implements BacklogCursor.Visitor {
+
+		final BacklogCursor cursor;
+
+		final CompletableFuture<T> result = new CompletableFuture<>();
+
+		Scan(BacklogCursor cursor) {
+			this.cursor = cursor;
+		}
+
+		/** Returns {@code false} if it has to wait for a repair. */
+		boolean advance() {
+			try {
+				BacklogCursor.Step step = this.cursor.advance(BacklogScanner.this.log, BacklogScanner.this.queues,
+						this);
+				if (step == BacklogCursor.Step.STOPPED || step == BacklogCursor.Step.ENDED) {
+					this.result.complete(finish(step == BacklogCursor.Step.STOPPED));
+				}
+				return step != BacklogCursor.Step.AWAITS_REPAIR;
+			}
+			catch (IOException ex) {
+				this.result.completeExceptionally(BacklogScanner.this.log.explain("read", ex));
+			}
+			catch (RuntimeException | OutOfMemoryError ex) {
+				this.result.completeExceptionally(ex);
+			}
+			return true;
+		}
+
+		abstract T finish(boolean stopped);
+
+	}
+
+	private final class PageScan extends Scan<BacklogPage> {
+
+		private final List<BacklogPage.Message> messages = new ArrayList<>();
+
+		private final int limit;
+
+		private long bytes;
+
+		PageScan(BacklogCursor cursor, int limit) {
+			super(cursor);
+			this.limit = limit;
+		}
+
+		@Override
+		public boolean visit(InboxRecord<InboxQueue> record, List<InboxQueue> owners, boolean selected)
+				throws IOException {
+			if (!selected) {
+				return true;
+			}
+			if (this.messages.size() == this.limit || this.bytes >= PAGE_BYTES) {
+				return false;
+			}
+			this.messages.add(new BacklogPage.Message(record.sequence(), MessageCodec.decode(this.cursor.value(record),
+					BacklogScanner.this.session, record.receivedAt(), false)));
+			this.bytes += record.size();
+			return true;
+		}
+
+		@Override
+		BacklogPage finish(boolean stopped) {
+			return new BacklogPage(this.messages, stopped);
+		}
+
+	}
+
+	private final class CountScan extends Scan<BacklogCount> {
+
+		private long messages;
+
+		CountScan(BacklogCursor cursor) {
+			super(cursor);
+		}
+
+		@Override
+		boolean advance() {
+			this.cursor.endWithQueue(BacklogScanner.this.queues.nextNumber());
+			return super.advance();
+		}
+
+		@Override
+		public boolean visit(InboxRecord<InboxQueue> record, List<InboxQueue> owners, boolean selected) {
+			if (selected) {
+				this.messages++;
+			}
+			return true;
+		}
+
+		@Override
+		BacklogCount finish(boolean stopped) {
+			return new BacklogCount(this.messages, this.cursor.selection());
+		}
+
+	}
+
+}
