@@ -1,14 +1,16 @@
 package io.gobridge.mqtt.actuate;
 
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
-import io.gobridge.mqtt.deadletter.DeadLetterFilter;
+import io.gobridge.mqtt.deadletter.DeadLetterGroup;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
+import io.gobridge.mqtt.deadletter.DeadLetterProgress;
+import io.gobridge.mqtt.deadletter.DeadLetterQuery;
 import io.gobridge.mqtt.deadletter.DeadLetterRun;
+import io.gobridge.mqtt.deadletter.FailedRedrive;
 import io.gobridge.mqtt.deadletter.RedriveResult;
 import io.gobridge.mqtt.runtime.ValueFreeText;
 import org.jspecify.annotations.Nullable;
@@ -27,20 +29,8 @@ final class DeadLetterDescriber {
 		this.messages = new MessageDescriber(sanitizers);
 	}
 
-	/**
-	 * Describes a page.
-	 * @param deadLetters one more than fit, if there are more
-	 * @param size how many fit
-	 */
-	Map<String, @Nullable Object> page(List<DeadLetterMetadata> deadLetters, int size, boolean shown) {
-		List<DeadLetterMetadata> page = deadLetters.subList(0, Math.min(size, deadLetters.size()));
-		Map<String, @Nullable Object> described = new LinkedHashMap<>();
-		described.put("deadLetters", page.stream().map((metadata) -> metadata(metadata, shown)).toList());
-		described.put("next", (deadLetters.size() > size) ? page.get(size - 1).id() : null);
-		return described;
-	}
-
-	private Map<String, @Nullable Object> metadata(DeadLetterMetadata metadata, boolean shown) {
+	Map<String, @Nullable Object> metadata(DeadLetterMetadata metadata, @Nullable FailedRedrive lastRedrive,
+			boolean shown) {
 		Map<String, @Nullable Object> described = new LinkedHashMap<>();
 		described.put("id", metadata.id());
 		described.put("direction", metadata.direction().name());
@@ -58,13 +48,44 @@ final class DeadLetterDescriber {
 		described.put("attempts", metadata.attempts());
 		described.put("receivedAt", metadata.receivedAt());
 		described.put("failedAt", metadata.failedAt());
+		described.put("lastRedrive", lastRedrive(lastRedrive, shown));
 		return described;
 	}
 
-	Map<String, @Nullable Object> describe(DeadLetter deadLetter, boolean shown) {
-		Map<String, @Nullable Object> described = metadata(deadLetter.metadata(), shown);
+	Map<String, @Nullable Object> describe(DeadLetter deadLetter, @Nullable FailedRedrive lastRedrive, boolean shown) {
+		Map<String, @Nullable Object> described = metadata(deadLetter.metadata(), lastRedrive, shown);
 		described.put("payloadCut", deadLetter.isCut());
 		described.putAll(this.messages.describe(deadLetter.delivery(), shown));
+		if (!Objects.equals(described.get("exceptionMessage"), deadLetter.metadata().exceptionMessage())) {
+			described.put(MessageDescriber.MASKED, true);
+		}
+		return described;
+	}
+
+	/** A group in the summary of a query. */
+	Map<String, @Nullable Object> group(DeadLetterGroup group, DeadLetterQuery query, boolean shown) {
+		Map<String, @Nullable Object> described = new LinkedHashMap<>();
+		described.put("session", group.session());
+		described.put("route", group.route());
+		described.put("code", group.code().name());
+		described.put("exceptionClass", group.exceptionClass());
+		described.put("count", group.count());
+		described.put("first", group.first());
+		described.put("last", group.last());
+		described.put("lastRedrive", lastRedrive(group.lastRedrive(), shown));
+		described.put("filter", DeadLetterRequest.fields(query.withGroup(group)));
+		return described;
+	}
+
+	private @Nullable Map<String, @Nullable Object> lastRedrive(@Nullable FailedRedrive redrive, boolean shown) {
+		if (redrive == null) {
+			return null;
+		}
+		Map<String, @Nullable Object> described = new LinkedHashMap<>();
+		described.put("at", redrive.at());
+		described.put("message", redrive.message());
+		described.put("exceptionClass", redrive.exceptionClass());
+		described.put("exceptionMessage", exceptionMessage(redrive.exceptionMessage(), shown || redrive.valueFree()));
 		return described;
 	}
 
@@ -85,30 +106,20 @@ final class DeadLetterDescriber {
 		return described;
 	}
 
-	Map<String, @Nullable Object> run(DeadLetterRun run, boolean shown) {
+	Map<String, @Nullable Object> run(DeadLetterProgress progress, boolean shown) {
+		DeadLetterRun run = progress.run();
 		Map<String, @Nullable Object> described = new LinkedHashMap<>();
 		described.put("action", run.action().name());
 		described.put("state", run.state().name());
-		described.put("filter", filter(run.filter()));
+		described.put("filter", DeadLetterRequest.fields(progress.query()));
 		described.put("rate", run.perSecond());
+		described.put("total", progress.total());
 		described.put("succeeded", run.succeeded());
 		described.put("failed", run.failed());
 		described.put("lastFailure", (run.lastFailure() != null) ? redriven(run.lastFailure(), shown) : null);
 		described.put("message", run.message());
 		described.put("startedAt", run.startedAt());
 		described.put("endedAt", run.endedAt());
-		return described;
-	}
-
-	private static Map<String, Object> filter(DeadLetterFilter filter) {
-		Map<String, @Nullable Object> described = new LinkedHashMap<>();
-		described.put("session", filter.session());
-		described.put("route", filter.route());
-		described.put("code", filter.code());
-		described.put("topicFilter", filter.topicFilter());
-		described.put("from", filter.from());
-		described.put("until", filter.until());
-		described.values().removeIf(Objects::isNull);
 		return described;
 	}
 

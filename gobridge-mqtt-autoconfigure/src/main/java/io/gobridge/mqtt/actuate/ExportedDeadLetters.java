@@ -1,62 +1,67 @@
 package io.gobridge.mqtt.actuate;
 
-import java.io.ByteArrayInputStream;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.util.Enumeration;
+import java.util.Iterator;
 import java.util.List;
-import java.util.function.Function;
+import java.util.Map;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
-import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
+import io.gobridge.mqtt.deadletter.DeadLetterQuery;
+import io.gobridge.mqtt.deadletter.FailedRedrive;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
-
-import org.springframework.boot.json.JsonWriter;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Dead letters as lines of JSON, each read from its store when its turn comes.
+ * The described dead letters of an export, each read from its store when its turn comes.
  */
-final class ExportedDeadLetters implements Enumeration<InputStream> {
+final class ExportedDeadLetters implements Iterator<Map<String, @Nullable Object>> {
 
 	private static final int PAGE = 100;
 
-	private final JsonWriter<Object> json = JsonWriter.standard().withNewLineAtEnd();
-
 	private final MqttDeadLetters deadLetters;
 
-	private final DeadLetterFilter filter;
+	private final DeadLetterQuery query;
 
-	private final Function<DeadLetter, Object> describer;
+	private final DeadLetterDescriber describer;
 
-	private List<DeadLetterMetadata> page;
+	private final boolean shown;
+
+	private List<String> page = List.of();
+
+	private Map<String, FailedRedrive> redrives = Map.of();
 
 	private int next;
 
-	ExportedDeadLetters(MqttDeadLetters deadLetters, DeadLetterFilter filter, Function<DeadLetter, Object> describer) {
+	/** Reads the first page, so that a bad filter or store fails before the response. */
+	ExportedDeadLetters(MqttDeadLetters deadLetters, DeadLetterQuery query, DeadLetterDescriber describer,
+			boolean shown) {
 		this.deadLetters = deadLetters;
-		this.filter = filter;
+		this.query = query;
 		this.describer = describer;
-		this.page = deadLetters.list(filter, null, PAGE);
+		this.shown = shown;
+		read(null);
+	}
+
+	private void read(@Nullable String after) {
+		this.page = this.deadLetters.search(this.query, after, PAGE).stream().map(DeadLetterMetadata::id).toList();
+		this.redrives = this.deadLetters.lastRedrives(this.page);
+		this.next = 0;
 	}
 
 	@Override
-	public boolean hasMoreElements() {
+	public boolean hasNext() {
 		if (this.next == PAGE) {
-			this.page = this.deadLetters.list(this.filter, this.page.get(PAGE - 1).id(), PAGE);
-			this.next = 0;
+			read(this.page.get(PAGE - 1));
 		}
 		return this.next < this.page.size();
 	}
 
 	/** Empty if it was deleted meanwhile. */
 	@Override
-	public InputStream nextElement() {
-		String line = this.deadLetters.find(this.page.get(this.next++).id())
-			.map(this.describer)
-			.map(this.json::writeToString)
-			.orElse("");
-		return new ByteArrayInputStream(line.getBytes(StandardCharsets.UTF_8));
+	public Map<String, @Nullable Object> next() {
+		String id = this.page.get(this.next++);
+		DeadLetter found = this.deadLetters.find(id).orElse(null);
+		return (found != null) ? this.describer.describe(found, this.redrives.get(id), this.shown) : Map.of();
 	}
 
 }

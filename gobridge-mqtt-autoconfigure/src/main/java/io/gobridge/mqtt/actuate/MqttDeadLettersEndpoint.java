@@ -1,22 +1,12 @@
 package io.gobridge.mqtt.actuate;
 
-import java.io.SequenceInputStream;
 import java.time.Duration;
 import java.time.OffsetDateTime;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
-import io.gobridge.mqtt.deadletter.DeadLetterFilter;
-import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
-import io.gobridge.mqtt.deadletter.RedriveResult;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +19,6 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
-import org.springframework.core.io.InputStreamResource;
-import org.springframework.util.MimeType;
 
 /**
  * The endpoint {@code mqttdeadletters}: the dead letters of all stores that can be read.
@@ -44,26 +32,23 @@ public final class MqttDeadLettersEndpoint {
 
 	private static final int MAX_LIMIT = 1000;
 
-	/** Bounds the topics and filters of a page, which may have 64 KiB each. */
-	private static final int MAX_PAGE_CHARS = 2 << 20;
-
-	private static final int FETCH_SIZE = 100;
-
 	private static final int REDRIVEN_A_SECOND = 100;
 
 	private static final int DELETED_A_SECOND = 10_000;
 
-	private static final MimeType LINES = new MimeType("application", "x-ndjson");
+	private static final String SUMMARY = "summary";
 
 	private final MqttDeadLetters deadLetters;
 
 	private final DeadLetterDescriber describer;
 
-	private final Duration patience;
+	private final ValueAccess access;
 
-	private final Show showValues;
+	private final DeadLetterListing listing;
 
-	private final Set<String> roles;
+	private final DeadLetterExportOperation exports;
+
+	private final RedriveOperation redrives;
 
 	/**
 	 * Creates the endpoint.
@@ -77,9 +62,11 @@ public final class MqttDeadLettersEndpoint {
 			Iterable<SanitizingFunction> sanitizers, Show showValues, Set<String> roles) {
 		this.deadLetters = deadLetters;
 		this.describer = new DeadLetterDescriber(sanitizers);
-		this.patience = patience;
-		this.showValues = showValues;
-		this.roles = Set.copyOf(roles);
+		this.access = new ValueAccess("mqttdeadletters", showValues, roles);
+		this.listing = new DeadLetterListing(deadLetters, this.describer, this.access);
+		this.exports = new DeadLetterExportOperation(deadLetters, this.describer, this.access,
+				sanitizers.iterator().hasNext());
+		this.redrives = new RedriveOperation(deadLetters, this.describer, this.access, patience);
 	}
 
 	/**
@@ -96,17 +83,21 @@ public final class MqttDeadLettersEndpoint {
 	 * @param limit how many at most; 100 by default
 	 * @param format {@code lines} for all of them with their messages, one JSON object
 	 * per line; omit it for a page
+	 * @param exceptionClass only those with exactly this exception class
+	 * @param without only those without a {@code route}, an {@code exceptionClass}, or
+	 * both, separated by a comma
+	 * @param values {@code required} to refuse an export with masked values
 	 * @return 200 with {@code deadLetters}, {@code next}, the {@code after} of the next
-	 * page or {@code null}, how many are {@code stored} in all, and the current or last
-	 * {@code run}; 400 for an invalid limit, filter or format; 503 if a store cannot be
-	 * read
+	 * page or {@code null}, how many are {@code matching} and {@code stored} in all, the
+	 * current or last {@code run}, and whether {@code values} are shown; 400 for an
+	 * invalid limit, filter or format; 403 if required values would be masked; 503 if a
+	 * store cannot be read
 	 */
 	@ReadOperation
 	public WebEndpointResponse<Object> list(SecurityContext security, @Nullable String session, @Nullable String route,
 			@Nullable DeadLetterCode code, @Nullable String topicFilter, @Nullable OffsetDateTime from,
-			@Nullable OffsetDateTime until, @Nullable String after, @Nullable Integer limit, @Nullable String format) {
-		boolean shown = isShown(security);
-		DeadLetterFilter filter = filter(session, route, code, topicFilter, from, until);
+			@Nullable OffsetDateTime until, @Nullable String after, @Nullable Integer limit, @Nullable String format,
+			@Nullable String exceptionClass, @Nullable String without, @Nullable String values) {
 		int size = (limit != null) ? limit : DEFAULT_LIMIT;
 		if (size < 1 || size > MAX_LIMIT) {
 			return Responses.badRequest("limit is " + size + "; it may be 1 to " + MAX_LIMIT);
@@ -114,18 +105,33 @@ public final class MqttDeadLettersEndpoint {
 		if (format != null && !"lines".equals(format)) {
 			return Responses.badRequest("format may be 'lines', or left out");
 		}
-		return guarded(() -> {
-			if (format != null) {
-				return new WebEndpointResponse<>(
-						new InputStreamResource(new SequenceInputStream(new ExportedDeadLetters(this.deadLetters,
-								filter, (deadLetter) -> this.describer.describe(deadLetter, shown)))),
-						LINES);
-			}
-			Map<String, @Nullable Object> page = page(filter, after, size, shown);
-			page.put("stored", this.deadLetters.count());
-			page.put("run", this.deadLetters.lastRun().map((run) -> this.describer.run(run, shown)).orElse(null));
-			return new WebEndpointResponse<>(page);
-		});
+		if (values != null && (format == null || !"required".equals(values))) {
+			return Responses.badRequest("Field 'values' may be 'required' with format=lines, or left out");
+		}
+		DeadLetterRequest request = new DeadLetterRequest(session, route, code, exceptionClass, without, topicFilter,
+				from, until);
+		return guarded(() -> (format != null) ? this.exports.export(security, request.query(), values != null)
+				: this.listing.page(security, request.query(), after, size));
+	}
+
+	/**
+	 * Lists or exports dead letters, whatever their exception.
+	 * @param security the caller
+	 * @param session only those of this session
+	 * @param route only those of this route
+	 * @param code only those with this code
+	 * @param topicFilter only those whose topic matches this filter
+	 * @param from only those that failed then or later
+	 * @param until only those that failed before
+	 * @param after the identifier of the last one on the previous page
+	 * @param limit how many at most; 100 by default
+	 * @param format {@code lines} for an export
+	 * @return the same responses as the operation
+	 */
+	public WebEndpointResponse<Object> list(SecurityContext security, @Nullable String session, @Nullable String route,
+			@Nullable DeadLetterCode code, @Nullable String topicFilter, @Nullable OffsetDateTime from,
+			@Nullable OffsetDateTime until, @Nullable String after, @Nullable Integer limit, @Nullable String format) {
+		return list(security, session, route, code, topicFilter, from, until, after, limit, format, null, null, null);
 	}
 
 	/**
@@ -137,28 +143,6 @@ public final class MqttDeadLettersEndpoint {
 		return list(SecurityContext.NONE, null, null, null, null, null, null, after, limit, null);
 	}
 
-	private Map<String, @Nullable Object> page(DeadLetterFilter filter, @Nullable String after, int size,
-			boolean shown) {
-		List<DeadLetterMetadata> read = new ArrayList<>();
-		long chars = 0;
-		while (true) {
-			// One more than fits tells whether there is a next page.
-			int wanted = Math.min(FETCH_SIZE, size + 1 - read.size());
-			List<DeadLetterMetadata> fetched = this.deadLetters.list(filter,
-					read.isEmpty() ? after : read.get(read.size() - 1).id(), wanted);
-			for (DeadLetterMetadata metadata : fetched) {
-				read.add(metadata);
-				if (read.size() > size || chars >= MAX_PAGE_CHARS) {
-					return this.describer.page(read, read.size() - 1, shown);
-				}
-				chars += metadata.topic().length() + Objects.toString(metadata.removedFilter(), "").length();
-			}
-			if (fetched.size() < wanted) {
-				return this.describer.page(read, size, shown);
-			}
-		}
-	}
-
 	/**
 	 * Shows one dead letter with its message.
 	 * @param security the caller
@@ -166,12 +150,40 @@ public final class MqttDeadLettersEndpoint {
 	 * @return 200 with the dead letter, 404 if there is none, 503 if a store cannot be
 	 * read
 	 */
+	public WebEndpointResponse<Object> show(SecurityContext security, String id) {
+		return guarded(() -> this.listing.one(security, id));
+	}
+
+	/**
+	 * Shows one dead letter, or the summary. They share an operation because Actuator has
+	 * no fixed path segments.
+	 * @param security the caller
+	 * @param id the identifier of a dead letter, or {@code summary}, to which the filters
+	 * apply
+	 * @param session only those of this session
+	 * @param route only those of this route
+	 * @param code only those with this code
+	 * @param topicFilter only those whose topic matches this filter
+	 * @param from only those that failed then or later
+	 * @param until only those that failed before
+	 * @param exceptionClass only those with exactly this exception class
+	 * @param without only those without a {@code route}, an {@code exceptionClass}, or
+	 * both, separated by a comma
+	 * @return 200 with the dead letter, or with the {@code groups}, largest first; 400
+	 * for an invalid filter; 404 if there is no such dead letter; 503 if a store cannot
+	 * be read
+	 */
 	@ReadOperation
-	public WebEndpointResponse<Object> show(SecurityContext security, @Selector String id) {
-		boolean shown = isShown(security);
-		return guarded(() -> this.deadLetters.find(id)
-			.map((found) -> new WebEndpointResponse<Object>(this.describer.describe(found, shown)))
-			.orElseGet(Responses::notFound));
+	public WebEndpointResponse<Object> show(SecurityContext security, @Selector String id, @Nullable String session,
+			@Nullable String route, @Nullable DeadLetterCode code, @Nullable String topicFilter,
+			@Nullable OffsetDateTime from, @Nullable OffsetDateTime until, @Nullable String exceptionClass,
+			@Nullable String without) {
+		if (!SUMMARY.equals(id)) {
+			return show(security, id);
+		}
+		DeadLetterRequest request = new DeadLetterRequest(session, route, code, exceptionClass, without, topicFilter,
+				from, until);
+		return guarded(() -> this.listing.summary(security, request.query()));
 	}
 
 	/**
@@ -209,28 +221,56 @@ public final class MqttDeadLettersEndpoint {
 	 * @return 202 with the run; 400 for an invalid action, filter or rate; 404 if there
 	 * is no run to stop; 409 if one is under way already; 503 if a store cannot be read
 	 */
-	@WriteOperation
 	public WebEndpointResponse<Object> actOnMany(SecurityContext security, String action, @Nullable String session,
 			@Nullable String route, @Nullable DeadLetterCode code, @Nullable String topicFilter,
 			@Nullable OffsetDateTime from, @Nullable OffsetDateTime until, @Nullable Integer rate,
 			@Nullable String targetRoute) {
+		return actOnMany(security, action, session, route, code, topicFilter, from, until, rate, targetRoute, null,
+				null);
+	}
+
+	/**
+	 * Starts redriving or deleting many, or stops that.
+	 * @param security the caller
+	 * @param action {@code redrive}, {@code delete} or {@code stop}
+	 * @param session only those of this session
+	 * @param route only those of this route
+	 * @param code only those with this code
+	 * @param topicFilter only those whose topic matches this filter
+	 * @param from only those that failed then or later
+	 * @param until only those that failed before
+	 * @param rate how many a second at most; by default 100, or 10 000 when deleting
+	 * @param targetRoute the route to redrive them to instead of their own
+	 * @param exceptionClass only those with exactly this exception class
+	 * @param without only those without a {@code route}, an {@code exceptionClass}, or
+	 * both, separated by a comma
+	 * @return 202 with the run; 400 for an invalid action, filter or rate; 404 if there
+	 * is no run to stop; 409 if one is under way already; 503 if a store cannot be read
+	 */
+	@WriteOperation
+	public WebEndpointResponse<Object> actOnMany(SecurityContext security, String action, @Nullable String session,
+			@Nullable String route, @Nullable DeadLetterCode code, @Nullable String topicFilter,
+			@Nullable OffsetDateTime from, @Nullable OffsetDateTime until, @Nullable Integer rate,
+			@Nullable String targetRoute, @Nullable String exceptionClass, @Nullable String without) {
 		if (targetRoute != null && !"redrive".equals(action)) {
 			return Responses
 				.badRequest("Field 'targetRoute' is valid only for the action redrive; filter with 'route'");
 		}
-		DeadLetterFilter filter = filter(session, route, code, topicFilter, from, until);
+		DeadLetterRequest request = new DeadLetterRequest(session, route, code, exceptionClass, without, topicFilter,
+				from, until);
 		return guarded(() -> {
 			switch (action) {
-				case "redrive" ->
-					this.deadLetters.redriveAll(filter, (rate != null) ? rate : REDRIVEN_A_SECOND, targetRoute);
-				case "delete" -> this.deadLetters.deleteAll(filter, (rate != null) ? rate : DELETED_A_SECOND);
+				case "redrive" -> this.deadLetters.redriveMatching(request.query(),
+						(rate != null) ? rate : REDRIVEN_A_SECOND, targetRoute);
+				case "delete" ->
+					this.deadLetters.deleteMatching(request.query(), (rate != null) ? rate : DELETED_A_SECOND);
 				case "stop" -> this.deadLetters.stopRun();
 				default -> {
 					return Responses.badRequest("action may be redrive, delete or stop");
 				}
 			}
-			return this.deadLetters.lastRun()
-				.map((run) -> new WebEndpointResponse<Object>(this.describer.run(run, isShown(security)),
+			return this.deadLetters.progress()
+				.map((run) -> new WebEndpointResponse<Object>(this.describer.run(run, this.access.isShown(security)),
 						Responses.ACCEPTED))
 				.orElseGet(Responses::notFound);
 		});
@@ -254,38 +294,35 @@ public final class MqttDeadLettersEndpoint {
 	}
 
 	/**
-	 * Like {@link #act}, for requests with a body.
+	 * Like {@link #act}, to another route.
 	 * @param id the identifier of the dead letter
 	 * @param action {@code redrive}
 	 * @param targetRoute the route to redrive it to instead of its own
 	 * @return the same responses as {@link #act}
 	 */
+	public WebEndpointResponse<Object> redrive(String id, String action, @Nullable String targetRoute) {
+		return redrive(SecurityContext.NONE, id, action, targetRoute, null, null);
+	}
+
+	/**
+	 * Like {@link #act}, for requests with a body, whose caller is known.
+	 * @param security the caller
+	 * @param id the identifier of the dead letter
+	 * @param action {@code redrive}
+	 * @param targetRoute the route to redrive it to instead of its own
+	 * @param payload a corrected payload; the record keeps its own until the handler
+	 * succeeds
+	 * @param payloadEncoding {@code utf-8}, the default, or {@code base64}
+	 * @return the same responses as {@link #act}; 400 for a payload that is invalid or
+	 * too large; 403 for a payload from a caller who may not see values
+	 */
 	@WriteOperation
-	public WebEndpointResponse<Object> redrive(@Selector String id, @Selector String action,
-			@Nullable String targetRoute) {
+	public WebEndpointResponse<Object> redrive(SecurityContext security, @Selector String id, @Selector String action,
+			@Nullable String targetRoute, @Nullable String payload, @Nullable String payloadEncoding) {
 		if (!"redrive".equals(action)) {
 			return Responses.notFound();
 		}
-		return guarded(() -> {
-			CompletableFuture<@Nullable RedriveResult> ended = this.deadLetters.redrive(id, targetRoute)
-				.<@Nullable RedriveResult>thenApply((result) -> result);
-			RedriveResult result = ended.completeOnTimeout(null, this.patience.toMillis(), TimeUnit.MILLISECONDS)
-				.join();
-			if (result == null) {
-				return new WebEndpointResponse<>(
-						Map.of("id", id, "redrive", "RUNNING", "message", "The handler has not ended within "
-								+ this.patience.toSeconds() + " s; the dead letter is deleted if it ends well"),
-						Responses.ACCEPTED);
-			}
-			Map<String, @Nullable Object> described = this.describer.redriven(result, isShown(SecurityContext.NONE));
-			return switch (result.outcome()) {
-				case HANDLED -> new WebEndpointResponse<>(described);
-				case FAILED -> new WebEndpointResponse<>(described, Responses.CONFLICT);
-				case NOT_DELETED ->
-					new WebEndpointResponse<>(described, WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE);
-				case NOT_FOUND -> Responses.notFound();
-			};
-		});
+		return guarded(() -> this.redrives.redrive(security, id, targetRoute, payload, payloadEncoding));
 	}
 
 	/**
@@ -297,17 +334,6 @@ public final class MqttDeadLettersEndpoint {
 	public WebEndpointResponse<Object> delete(@Selector String id) {
 		return guarded(() -> this.deadLetters.delete(id)
 				? new WebEndpointResponse<>(WebEndpointResponse.STATUS_NO_CONTENT) : Responses.notFound());
-	}
-
-	private boolean isShown(SecurityContext security) {
-		return this.showValues.isShown(security, this.roles);
-	}
-
-	private static DeadLetterFilter filter(@Nullable String session, @Nullable String route,
-			@Nullable DeadLetterCode code, @Nullable String topicFilter, @Nullable OffsetDateTime from,
-			@Nullable OffsetDateTime until) {
-		return new DeadLetterFilter(session, route, code, topicFilter, (from != null) ? from.toInstant() : null,
-				(until != null) ? until.toInstant() : null);
 	}
 
 	private static WebEndpointResponse<Object> guarded(Supplier<WebEndpointResponse<Object>> operation) {

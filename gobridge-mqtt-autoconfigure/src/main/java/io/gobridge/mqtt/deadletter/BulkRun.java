@@ -41,7 +41,9 @@ final class BulkRun implements Runnable {
 
 	private final Action action;
 
-	private final DeadLetterFilter filter;
+	private final DeadLetterQuery query;
+
+	private final long total;
 
 	private final int perSecond;
 
@@ -73,15 +75,16 @@ final class BulkRun implements Runnable {
 	private long nextAt;
 
 	BulkRun(DeadLetterCatalog catalog, Function<DeadLetterCatalog.Found, CompletableFuture<RedriveResult>> redriver,
-			Action action, DeadLetterFilter filter, int perSecond, InstantSource clock, LongSupplier nanoTime) {
+			Action action, DeadLetterQuery query, int perSecond, InstantSource clock, LongSupplier nanoTime) {
 		this.catalog = catalog;
 		this.redriver = redriver;
 		this.action = action;
-		this.filter = filter;
+		this.query = query;
 		this.perSecond = perSecond;
 		this.clock = clock;
 		this.nanoTime = nanoTime;
 		this.startedAt = clock.instant();
+		this.total = catalog.count(upToNow());
 		this.nextAt = nanoTime.getAsLong();
 		this.tenure = new Tenure(nanoTime, Tenure.STORE_LEASE, this.nextAt);
 	}
@@ -116,7 +119,7 @@ final class BulkRun implements Runnable {
 	}
 
 	private void goThrough() throws InterruptedException {
-		DeadLetterFilter meant = upToNow();
+		DeadLetterQuery meant = upToNow();
 		int part = (this.action == Action.DELETE) ? Math.max(1, Math.min(this.perSecond / 10, PAGE)) : 1;
 		@Nullable String after = null;
 		List<DeadLetterMetadata> page;
@@ -139,10 +142,11 @@ final class BulkRun implements Runnable {
 	/**
 	 * Excludes messages that fail from now on. Times have millisecond precision.
 	 */
-	private DeadLetterFilter upToNow() {
-		Instant until = this.filter.until();
+	private DeadLetterQuery upToNow() {
+		DeadLetterFilter filter = this.query.filter();
+		Instant until = filter.until();
 		Instant now = this.startedAt.plusMillis(1);
-		return this.filter.withUntil((until != null && until.isBefore(now)) ? until : now);
+		return this.query.withFilter(filter.withUntil((until != null && until.isBefore(now)) ? until : now));
 	}
 
 	private void act(List<String> ids) throws InterruptedException {
@@ -232,9 +236,17 @@ final class BulkRun implements Runnable {
 		return this.ended;
 	}
 
+	/** Others may delete or store records meanwhile, so the first count can be off. */
+	DeadLetterProgress progress() {
+		DeadLetterRun run = snapshot();
+		long done = run.succeeded() + run.failed();
+		return new DeadLetterProgress(run, this.query,
+				(run.state() == State.COMPLETED) ? done : Math.max(done, this.total));
+	}
+
 	DeadLetterRun snapshot() {
 		End end = this.end;
-		return new DeadLetterRun(this.action, this.filter, this.perSecond, end.state, this.succeeded.get(),
+		return new DeadLetterRun(this.action, this.query.filter(), this.perSecond, end.state, this.succeeded.get(),
 				this.failed.get(), this.lastFailure, this.problem, this.startedAt, end.at);
 	}
 

@@ -101,6 +101,15 @@ public final class DeadLetter {
 				StoredDelivery.of(this.delivery).withSession(session));
 	}
 
+	/** The same record with another payload, which is whole. */
+	DeadLetter corrected(byte[] payload) {
+		DeadLetterMetadata known = this.metadata;
+		return new DeadLetter(new DeadLetterMetadata(known.id(), known.session(), known.route(), known.topic(),
+				known.removedFilter(), known.qos(), known.retained(), payload.length, known.code(),
+				known.exceptionClass(), known.exceptionMessage(), known.attempts(), known.receivedAt(),
+				known.failedAt(), known.direction()), StoredDelivery.of(this.delivery).withCorrection(payload));
+	}
+
 	/** The size of the parts that MQTT does not limit to 64 KiB. */
 	long bytes() {
 		long bytes = this.delivery.payload().length;

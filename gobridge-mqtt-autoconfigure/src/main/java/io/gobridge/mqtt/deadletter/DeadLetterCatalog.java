@@ -1,12 +1,14 @@
 package io.gobridge.mqtt.deadletter;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
@@ -31,34 +33,61 @@ final class DeadLetterCatalog {
 	 * Identifiers sort by the time of the failure, within each store and across all of
 	 * them.
 	 */
-	List<DeadLetterMetadata> list(DeadLetterFilter filter, @Nullable String after, int limit) {
-		Predicate<DeadLetterMetadata> meant = meant(filter);
-		List<DeadLetterMetadata> merged = new ArrayList<>();
-		this.stores.forEach((store) -> merged.addAll(list(store, filter, meant, after, limit)));
-		merged.sort(Comparator.comparing(DeadLetterMetadata::id));
-		return merged.subList(0, Math.min(limit, merged.size()));
+	List<DeadLetterMetadata> list(DeadLetterQuery query, @Nullable String after, int limit) {
+		return searches(query).flatMap((search) -> search.list(after, limit).stream())
+			.sorted(Comparator.comparing(DeadLetterMetadata::id))
+			.limit(limit)
+			.toList();
 	}
 
-	private Predicate<DeadLetterMetadata> meant(DeadLetterFilter filter) {
-		String topicFilter = filter.topicFilter();
-		if (topicFilter == null) {
-			return filter::matchesExceptTopic;
-		}
-		Predicate<String> topics = this.topicFilters.apply(topicFilter);
-		return (metadata) -> filter.matchesExceptTopic(metadata) && topics.test(metadata.topic());
+	long count(DeadLetterQuery query) {
+		return query.equals(DeadLetterQuery.ALL) ? count() : searches(query).mapToLong(DeadLetterSearch::count).sum();
 	}
 
-	private static List<DeadLetterMetadata> list(DeadLetterStore store, DeadLetterFilter filter,
-			Predicate<DeadLetterMetadata> meant, @Nullable String after, int limit) {
-		int size = filter.equals(DeadLetterFilter.ALL) ? Math.min(limit, PAGE) : PAGE;
-		List<DeadLetterMetadata> found = new ArrayList<>();
-		List<DeadLetterMetadata> page = store.list(filter, after, size);
-		page.stream().filter(meant).forEach(found::add);
-		while (page.size() == size && found.size() < limit) {
-			page = store.list(filter, page.get(size - 1).id(), size);
-			page.stream().filter(meant).forEach(found::add);
+	List<DeadLetterGroup> groups(DeadLetterQuery query) {
+		GroupTally tally = new GroupTally();
+		searches(query).forEach((search) -> search.groups().forEach(tally::add));
+		return tally.groups();
+	}
+
+	private Stream<DeadLetterSearch> searches(DeadLetterQuery query) {
+		Predicate<String> topics = topics(query.filter().topicFilter());
+		return this.stores.stream().map((store) -> search(store, query, topics));
+	}
+
+	private Predicate<String> topics(@Nullable String topicFilter) {
+		try {
+			return (topicFilter != null) ? this.topicFilters.apply(topicFilter) : (topic) -> true;
 		}
-		return found;
+		catch (IllegalArgumentException ex) {
+			throw new IllegalArgumentException("Field 'topicFilter' is invalid: " + ex.getMessage(), ex);
+		}
+	}
+
+	/**
+	 * Searches one store. Any but the database may ignore conditions, so its records are
+	 * checked against all of them.
+	 * @param topics whether a topic matches the query's topic filter
+	 */
+	static DeadLetterSearch search(DeadLetterStore store, DeadLetterQuery query, Predicate<String> topics) {
+		if (store instanceof JdbcDeadLetterStore database) {
+			return database.search(query, topics);
+		}
+		DeadLetterFilter filter = query.filter();
+		return new PagedSearch((after, limit) -> store.list(filter, after, limit),
+				(metadata) -> filter.matchesExceptTopic(metadata) && query.matchesCause(metadata)
+						&& topics.test(metadata.topic()),
+				store::lastRedrives);
+	}
+
+	Map<String, FailedRedrive> lastRedrives(Collection<String> ids) {
+		List<String> all = List.copyOf(ids);
+		Map<String, FailedRedrive> redrives = new HashMap<>();
+		for (int from = 0; from < all.size(); from += PAGE) {
+			List<String> page = all.subList(from, Math.min(from + PAGE, all.size()));
+			this.stores.forEach((store) -> redrives.putAll(store.lastRedrives(page)));
+		}
+		return redrives;
 	}
 
 	Optional<Found> find(String id) {

@@ -3,11 +3,13 @@ package io.gobridge.mqtt.deadletter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.store.FieldReader;
 import io.gobridge.mqtt.store.FieldWriter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The stored form of a dead letter, in three parts: metadata, properties and payload. The
@@ -19,6 +21,9 @@ public final class DeadLetterCodec {
 
 	/** The version of outbound metadata: version 1 plus the direction. */
 	private static final int OUTBOUND = 2;
+
+	/** The version of a failed redrive, which may follow the metadata. */
+	private static final int REDRIVE = 1;
 
 	private DeadLetterCodec() {
 	}
@@ -70,7 +75,43 @@ public final class DeadLetterCodec {
 	}
 
 	static DeadLetterMetadata metadata(String id, byte[] bytes) {
-		FieldReader input = open(bytes, OUTBOUND);
+		return metadata(id, bytes, open(bytes, OUTBOUND));
+	}
+
+	/**
+	 * Replaces the failed redrive behind stored metadata. The metadata keeps its bytes
+	 * and its version, since earlier versions do not read past its end.
+	 */
+	static byte[] withRedrive(String id, byte[] metadata, FailedRedrive redrive) {
+		return new FieldWriter(metadata.length + 256)
+			.writeRest(Arrays.copyOf(metadata, metadata.length - trailer(id, metadata).length))
+			.writeByte(REDRIVE)
+			.writeLong(redrive.at().toEpochMilli())
+			.writeText(redrive.message())
+			.writeText(redrive.exceptionClass())
+			.writeText(redrive.exceptionMessage())
+			.writeBoolean(redrive.valueFree())
+			.toByteArray();
+	}
+
+	/** The failed redrive behind stored metadata, unless its version is unknown. */
+	static @Nullable FailedRedrive redrive(String id, byte[] metadata) {
+		byte[] trailer = trailer(id, metadata);
+		if (trailer.length == 0 || trailer[0] != REDRIVE) {
+			return null;
+		}
+		FieldReader input = open(trailer, REDRIVE);
+		return new FailedRedrive(Instant.ofEpochMilli(input.readLong()), input.readText(), input.readOptionalText(),
+				input.readOptionalText(), input.readBoolean());
+	}
+
+	private static byte[] trailer(String id, byte[] metadata) {
+		FieldReader input = open(metadata, OUTBOUND);
+		metadata(id, metadata, input);
+		return input.readRest();
+	}
+
+	private static DeadLetterMetadata metadata(String id, byte[] bytes, FieldReader input) {
 		DeadLetterDirection direction = (bytes[0] == OUTBOUND) ? DeadLetterDirection.OUT : DeadLetterDirection.IN;
 		return new DeadLetterMetadata(id, input.readText(), input.readOptionalText(), input.readText(),
 				input.readOptionalText(), input.readByte(), input.readBoolean(), input.readInt(),

@@ -75,6 +75,15 @@ public record DeadLetterFilter(@Nullable String session, @Nullable String route,
 	}
 
 	/**
+	 * Also selects by exception.
+	 * @param exceptionClass the full name of the exception's class
+	 * @return a query with the conditions of this filter and that one
+	 */
+	public DeadLetterQuery withExceptionClass(String exceptionClass) {
+		return DeadLetterQuery.of(this).withExceptionClass(exceptionClass);
+	}
+
+	/**
 	 * Whether a record matches in everything but its topic.
 	 */
 	boolean matchesExceptTopic(DeadLetterMetadata metadata) {

@@ -32,9 +32,9 @@ public record DeadLetterMetadata(String id, String session, @Nullable String rou
 		@Nullable String exceptionClass, @Nullable String exceptionMessage, int attempts, Instant receivedAt,
 		Instant failedAt, DeadLetterDirection direction) {
 
-	private static final int MAX_CLASS = 500;
+	static final int MAX_CLASS = 500;
 
-	private static final int MAX_MESSAGE = 4000;
+	static final int MAX_MESSAGE = 4000;
 
 	private static final int MAX_ID = 64;
 
@@ -90,7 +90,7 @@ public record DeadLetterMetadata(String id, String session, @Nullable String rou
 	 * Exception messages can contain anything: cuts long text and replaces what a
 	 * database may reject.
 	 */
-	private static @Nullable String storable(@Nullable String text, int max) {
+	static @Nullable String storable(@Nullable String text, int max) {
 		if (text == null) {
 			return null;
 		}

@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.deadletter;
 
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -11,14 +12,19 @@ import java.util.function.Function;
 import io.gobridge.mqtt.deadletter.RedriveResult.Outcome;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.runtime.ValueFreeText;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Redrives dead letters, never the same one twice at a time, and deletes those that were
- * handled.
+ * Redrives dead letters, never the same one twice at a time, deletes those that were
+ * handled, and notes the failure on the others.
  */
 final class DeadLetterRedriver {
+
+	private static final Logger logger = LoggerFactory.getLogger(DeadLetterRedriver.class);
 
 	private final Map<String, Redrive> redrives;
 
@@ -26,6 +32,8 @@ final class DeadLetterRedriver {
 	private final Function<String, Map<String, String>> routes;
 
 	private final Executor threads;
+
+	private final InstantSource clock;
 
 	/** Two operators at the same time would cause it to be handled twice. */
 	private final Set<String> running = ConcurrentHashMap.newKeySet();
@@ -35,36 +43,60 @@ final class DeadLetterRedriver {
 	 * @param redrives gives a dead letter to its route, by the name of the session
 	 * @param threads run what blocks on the stores
 	 */
-	DeadLetterRedriver(Map<String, Redrive> redrives, Function<String, Map<String, String>> routes, Executor threads) {
+	DeadLetterRedriver(Map<String, Redrive> redrives, Function<String, Map<String, String>> routes, Executor threads,
+			InstantSource clock) {
 		this.routes = routes;
 		this.redrives = Map.copyOf(redrives);
 		this.threads = threads;
+		this.clock = clock;
 	}
 
 	/**
-	 * Completes when the handler has finished, never exceptionally.
+	 * Redrives one.
+	 * @param correction replaces its payload, or {@code null}
+	 * @return completes when the handler has finished, never exceptionally
+	 * @throws IllegalArgumentException if the correction is too large
 	 */
-	CompletableFuture<RedriveResult> redrive(DeadLetterCatalog.Found found, @Nullable String targetRoute) {
-		DeadLetter deadLetter = found.deadLetter();
+	CompletableFuture<RedriveResult> redrive(DeadLetterCatalog.Found found, @Nullable String targetRoute,
+			byte @Nullable [] correction) {
+		String id = found.deadLetter().id();
+		if (!this.running.add(id)) {
+			return refused(id, "It is being redriven");
+		}
+		try {
+			return dispatch(found.deadLetter(), targetRoute, correction)
+				.thenCompose((result) -> settleAsync(found, result, correction != null))
+				.whenComplete((result, ex) -> this.running.remove(id));
+		}
+		catch (RuntimeException ex) {
+			this.running.remove(id);
+			throw ex;
+		}
+	}
+
+	boolean isRunning(String id) {
+		return this.running.contains(id);
+	}
+
+	private CompletableFuture<RedriveResult> dispatch(DeadLetter deadLetter, @Nullable String targetRoute,
+			byte @Nullable [] correction) {
 		if (targetRoute == null) {
-			return deliver(found, deadLetter);
+			return deliver(deadLetter, correction);
 		}
 		if (deadLetter.metadata().direction() == DeadLetterDirection.OUT) {
 			return refused(deadLetter.id(), "It is outbound: redrive it without a targetRoute");
 		}
 		String topic = deadLetter.metadata().topic();
 		String session = this.routes.apply(topic).get(targetRoute);
-		return (session != null) ? deliver(found, deadLetter.reassign(session, targetRoute))
+		return (session != null) ? deliver(deadLetter.reassign(session, targetRoute), correction)
 				: refused(deadLetter.id(), "Route '" + targetRoute + "' does not exist or does not match topic '"
 						+ LogText.escaped(topic) + "'" + remedy(deadLetter));
 	}
 
-	private CompletableFuture<RedriveResult> deliver(DeadLetterCatalog.Found found, DeadLetter deadLetter) {
+	private CompletableFuture<RedriveResult> deliver(DeadLetter deadLetter, byte @Nullable [] correction) {
 		String id = deadLetter.id();
 		String session = deadLetter.metadata().session();
-		// One that was ended is named after the one that it belonged to.
-		int slash = session.indexOf('/');
-		Redrive redrive = this.redrives.get((slash > 0) ? session.substring(0, slash) : session);
+		Redrive redrive = this.redrives.get(configuredSession(session));
 		if (redrive == null) {
 			return refused(id, "There is no session '" + session + "' in this application" + remedy(deadLetter));
 		}
@@ -73,19 +105,52 @@ final class DeadLetterRedriver {
 			return refused(id,
 					"It only describes a reply that could not be built. Publish a corrected one, then delete it");
 		}
-		if (deadLetter.isCut()) {
+		if (correction == null && deadLetter.isCut()) {
 			return refused(id, "Only " + deadLetter.delivery().payload().length + " of "
 					+ deadLetter.metadata().payloadSize() + " bytes of its payload were kept");
 		}
-		if (!this.running.add(id)) {
-			return refused(id, "It is being redriven");
+		if (correction != null && correction.length > redrive.maxPayloadSize()) {
+			throw new IllegalArgumentException("Field 'payload' has " + correction.length + " bytes, but session '"
+					+ session + "' takes " + redrive.maxPayloadSize() + " at most (session.max-payload-size)");
 		}
-		return begin(redrive, deadLetter)
-			.handleAsync((handled, thrown) -> (thrown != null) ? failed(deadLetter, thrown) : delete(found),
-					this.threads)
+		return begin(redrive, (correction != null) ? deadLetter.corrected(correction) : deadLetter)
+			.handle((handled, thrown) -> (thrown != null) ? failed(deadLetter, thrown)
+					: new RedriveResult(id, Outcome.HANDLED, null, null));
+	}
+
+	/** A session that was ended is named after the one that it belonged to. */
+	static String configuredSession(String session) {
+		int slash = session.indexOf('/');
+		return (slash > 0) ? session.substring(0, slash) : session;
+	}
+
+	/** Deletes the record or notes the failure, off the handler's thread. */
+	private CompletableFuture<RedriveResult> settleAsync(DeadLetterCatalog.Found found, RedriveResult result,
+			boolean corrected) {
+		boolean handled = result.outcome() == Outcome.HANDLED;
+		return CompletableFuture.completedFuture(result)
+			.thenApplyAsync((same) -> handled ? delete(found) : record(found, result, corrected), this.threads)
 			// The executor rejects tasks when the application ends.
-			.exceptionally((ex) -> notDeleted(id, ex))
-			.whenComplete((result, ex) -> this.running.remove(id));
+			.exceptionally((ex) -> handled ? notDeleted(result.id(), ex) : result);
+	}
+
+	private RedriveResult record(DeadLetterCatalog.Found found, RedriveResult result, boolean corrected) {
+		Throwable failure = result.failure();
+		String message = result.message() + (corrected ? " (with a corrected payload)" : "");
+		FailedRedrive redrive = new FailedRedrive(this.clock.instant(), message, null, null, false);
+		if (failure != null) {
+			redrive = new FailedRedrive(redrive.at(), message, failure.getClass().getName(), failure.getMessage(),
+					ValueFreeText.isMarked(failure));
+		}
+		try {
+			found.store().recordRedrive(result.id(), redrive);
+		}
+		catch (RuntimeException ex) {
+			// A custom store's exception may quote the handler's.
+			logger.warn("The failed redrive of {} could not be recorded: {}", found.deadLetter(),
+					(ex instanceof StoreException) ? ex.getMessage() : ex.getClass().getName());
+		}
+		return result;
 	}
 
 	private static CompletableFuture<Void> begin(Redrive redrive, DeadLetter deadLetter) {

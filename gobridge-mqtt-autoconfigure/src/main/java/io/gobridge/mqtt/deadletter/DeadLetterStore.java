@@ -2,6 +2,7 @@ package io.gobridge.mqtt.deadletter;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -81,6 +82,25 @@ public interface DeadLetterStore {
 	 * @return whether it was there
 	 */
 	boolean delete(String id);
+
+	/**
+	 * Notes a failed redrive on a record, in place of an earlier one. Must not change its
+	 * other fields, or create a record that was deleted. By default nothing is noted. May
+	 * block.
+	 * @param id the identifier of the record
+	 * @param redrive when and why it failed
+	 */
+	default void recordRedrive(String id, FailedRedrive redrive) {
+	}
+
+	/**
+	 * Reads what {@link #recordRedrive} has noted. May block.
+	 * @param ids the identifiers of records, up to 500
+	 * @return the last failed redrive of those that have one, by identifier
+	 */
+	default Map<String, FailedRedrive> lastRedrives(Collection<String> ids) {
+		return Map.of();
+	}
 
 	/**
 	 * How many records the store can hold. Does not block.

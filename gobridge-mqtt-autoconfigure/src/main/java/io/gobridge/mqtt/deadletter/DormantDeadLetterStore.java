@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -60,6 +61,19 @@ public record DormantDeadLetterStore(DeadLetterStore store, Path directory,
 	@Override
 	public int delete(Collection<String> ids) {
 		return look(() -> this.store.delete(ids), 0);
+	}
+
+	@Override
+	public void recordRedrive(String id, FailedRedrive redrive) {
+		look(() -> {
+			this.store.recordRedrive(id, redrive);
+			return true;
+		}, false);
+	}
+
+	@Override
+	public Map<String, FailedRedrive> lastRedrives(Collection<String> ids) {
+		return look(() -> this.store.lastRedrives(ids), Map.of());
 	}
 
 	@Override

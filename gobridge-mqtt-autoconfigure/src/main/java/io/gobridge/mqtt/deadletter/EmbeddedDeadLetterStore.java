@@ -144,6 +144,32 @@ public final class EmbeddedDeadLetterStore implements DeadLetterStore {
 	}
 
 	@Override
+	public void recordRedrive(String id, FailedRedrive redrive) {
+		this.store.<Boolean>call((transaction) -> {
+			byte[] metadata = transaction.get(METADATA, id);
+			if (metadata != null) {
+				transaction.put(METADATA, id, DeadLetterCodec.withRedrive(id, metadata, redrive));
+			}
+			return metadata != null;
+		});
+	}
+
+	@Override
+	public Map<String, FailedRedrive> lastRedrives(Collection<String> ids) {
+		return this.store.call((transaction) -> {
+			Map<String, FailedRedrive> redrives = new TreeMap<>();
+			for (String id : ids) {
+				byte[] metadata = transaction.get(METADATA, id);
+				FailedRedrive redrive = (metadata != null) ? DeadLetterCodec.redrive(id, metadata) : null;
+				if (redrive != null) {
+					redrives.put(id, redrive);
+				}
+			}
+			return redrives;
+		});
+	}
+
+	@Override
 	public Integer capacity() {
 		return this.maxRecords;
 	}

@@ -1,16 +1,14 @@
 package io.gobridge.mqtt.deadletter;
 
-import java.sql.ResultSet;
-import java.sql.SQLException;
 import java.sql.Types;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 import io.gobridge.mqtt.store.JdbcLease;
 import io.gobridge.mqtt.store.JdbcStore;
@@ -18,7 +16,7 @@ import io.gobridge.mqtt.store.PacketLimit;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.core.ResultSetExtractor;
+import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.jdbc.core.SqlParameterValue;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
@@ -29,15 +27,13 @@ import org.springframework.jdbc.core.simple.JdbcClient;
  */
 public final class JdbcDeadLetterStore implements DeadLetterStore {
 
-	private static final String METADATA = "ID, SESSION_NAME, ROUTE, TOPIC, REMOVED_FILTER, QOS, RETAINED, PAYLOAD_SIZE, "
-			+ "ERROR_CODE, EXCEPTION_CLASS, EXCEPTION_MESSAGE, ATTEMPTS, RECEIVED_AT, FAILED_AT, DIRECTION";
+	private static final String INSERT = "INSERT INTO GOBRIDGE_DEAD_LETTER (" + JdbcDeadLetterTable.METADATA
+			+ ", PAYLOAD, PROPERTIES%s) " + "VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?%s)";
 
-	private static final String INSERT = "INSERT INTO GOBRIDGE_DEAD_LETTER (" + METADATA + ", PAYLOAD, PROPERTIES%s) "
-			+ "VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?%s)";
+	private static final String FIND = "SELECT " + JdbcDeadLetterTable.METADATA + ", PAYLOAD, PROPERTIES";
 
-	private static final String LIST = "SELECT " + METADATA;
-
-	private static final String FIND = LIST + ", PAYLOAD, PROPERTIES";
+	private static final String RECORD_REDRIVE = "UPDATE GOBRIDGE_DEAD_LETTER SET REDRIVE_AT = ?, REDRIVE_MESSAGE = ?, "
+			+ "REDRIVE_EXCEPTION_CLASS = ?, REDRIVE_EXCEPTION_MESSAGE = ?, REDRIVE_VALUE_FREE = ?";
 
 	private static final String EXISTS = "SELECT COUNT(*) FROM GOBRIDGE_DEAD_LETTER WHERE ID = ?";
 
@@ -48,11 +44,7 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 
 	private final JdbcLease lease;
 
-	private final @Nullable String application;
-
-	private final boolean includeUnowned;
-
-	private volatile boolean hasApplicationColumn;
+	private final JdbcDeadLetterTable table;
 
 	/**
 	 * Creates a store.
@@ -72,8 +64,7 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 	 */
 	public JdbcDeadLetterStore(JdbcStore store, LongSupplier nanoTime, @Nullable String application,
 			boolean includeUnowned) {
-		this.application = application;
-		this.includeUnowned = includeUnowned;
+		this.table = new JdbcDeadLetterTable(application, includeUnowned);
 		this.store = store;
 		this.lease = new JdbcLease(LEASE, nanoTime);
 	}
@@ -84,35 +75,7 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 	 * @return {@code false} before schema version 3
 	 */
 	public static boolean hasApplicationColumn(JdbcTemplate template) {
-		ResultSetExtractor<Boolean> hasColumn = (rows) -> {
-			for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
-				if ("APPLICATION_NAME".equalsIgnoreCase(rows.getMetaData().getColumnName(i))) {
-					return true;
-				}
-			}
-			return false;
-		};
-		return Boolean.TRUE.equals(template.query("SELECT * FROM GOBRIDGE_DEAD_LETTER WHERE 1 = 0", hasColumn));
-	}
-
-	/** Asks again while the column is missing: it may be added at any time. */
-	private boolean recordsApplication(JdbcTemplate template) {
-		if (!this.hasApplicationColumn && hasApplicationColumn(template)) {
-			this.hasApplicationColumn = true;
-		}
-		return this.hasApplicationColumn;
-	}
-
-	/** Prepares a statement that is restricted to the rows of this application. */
-	private JdbcClient.StatementSpec ownRows(JdbcTemplate template, String command, String condition) {
-		String where = command + " FROM GOBRIDGE_DEAD_LETTER WHERE ";
-		JdbcClient client = JdbcClient.create(template);
-		if (!recordsApplication(template)) {
-			return client.sql(where + condition);
-		}
-		String unowned = this.includeUnowned ? " OR APPLICATION_NAME IS NULL" : "";
-		return client.sql(where + "(APPLICATION_NAME = ?" + unowned + ") AND " + condition)
-			.param(new SqlParameterValue(Types.VARCHAR, this.application));
+		return JdbcDeadLetterTable.hasColumn(template, "APPLICATION_NAME");
 	}
 
 	@Override
@@ -121,7 +84,7 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 			JdbcClient client = JdbcClient.create(template);
 			// An earlier attempt may have been committed even though it failed.
 			if (client.sql(EXISTS).param(deadLetter.id()).query(Long.class).single() == 0) {
-				insert(template, deadLetter, recordsApplication(template));
+				insert(template, deadLetter, this.table.recordsApplication(template));
 			}
 		});
 	}
@@ -158,7 +121,7 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 			.param(metadata.direction().name())
 			.param(deadLetter.delivery().payload())
 			.param(properties)
-			.params(owned ? List.of(new SqlParameterValue(Types.VARCHAR, this.application)) : List.of())
+			.params(owned ? List.of(this.table.application()) : List.of())
 			.update();
 	}
 
@@ -169,49 +132,55 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 
 	@Override
 	public List<DeadLetterMetadata> list(DeadLetterFilter filter, @Nullable String after, int limit) {
-		if (limit <= 0) {
-			return List.of();
-		}
-		StringBuilder sql = new StringBuilder("ID > ?");
-		List<Object> parameters = new ArrayList<>(List.of((after != null) ? comparable(after) : ""));
-		BiConsumer<String, @Nullable Object> also = (condition, value) -> {
-			if (value != null) {
-				sql.append(" AND ").append(condition);
-				parameters.add(value);
-			}
-		};
-		also.accept("SESSION_NAME = ?", filter.session());
-		also.accept("ROUTE = ?", filter.route());
-		also.accept("ERROR_CODE = ?", (filter.code() != null) ? filter.code().name() : null);
-		also.accept("FAILED_AT >= ?", (filter.from() != null) ? filter.from().toEpochMilli() : null);
-		also.accept("FAILED_AT <= ?", (filter.until() != null) ? filter.until().toEpochMilli() : null);
-		parameters.add(limit);
-		return this.store.call((template) -> ownRows(template, LIST, sql + " ORDER BY ID LIMIT ?").params(parameters)
-			.query((row, number) -> metadata(row))
-			.list());
+		return search(DeadLetterQuery.of(filter), (topic) -> true).candidates(after, limit);
+	}
+
+	/**
+	 * Prepares a search in the database.
+	 * @param topics whether a topic matches the query's topic filter
+	 */
+	JdbcDeadLetterSearch search(DeadLetterQuery query, Predicate<String> topics) {
+		return new JdbcDeadLetterSearch(this.store, this.table, query, topics);
 	}
 
 	@Override
 	public Optional<DeadLetter> find(String id) {
-		return this.store.call((template) -> ownRows(template, FIND, "ID = ?").param(comparable(id))
-			.query((row, number) -> DeadLetterCodec.deadLetter(metadata(row), row.getBytes("PROPERTIES"),
-					row.getBytes("PAYLOAD")))
+		return this.store.call((template) -> this.table.ownRows(template, FIND, "ID = ?")
+			.param(JdbcDeadLetterTable.comparable(id))
+			.query((row, number) -> DeadLetterCodec.deadLetter(JdbcDeadLetterTable.metadata(row),
+					row.getBytes("PROPERTIES"), row.getBytes("PAYLOAD")))
 			.optional());
 	}
 
-	/** MySQL and MariaDB refuse to compare the ASCII column with other characters. */
-	private static String comparable(String id) {
-		return id.replaceAll("[^ -~]", "~");
+	@Override
+	public void recordRedrive(String id, FailedRedrive redrive) {
+		this.store.<Integer>call((template) -> {
+			if (!this.table.recordsRedrives(template)) {
+				return 0;
+			}
+			return this.table
+				.restrict(template, RECORD_REDRIVE, "ID = ?", redrive.at().toEpochMilli(), redrive.message(),
+						JdbcDeadLetterTable.text(redrive.exceptionClass()),
+						JdbcDeadLetterTable.text(redrive.exceptionMessage()), redrive.valueFree())
+				.param(JdbcDeadLetterTable.comparable(id))
+				.update();
+		});
 	}
 
-	private static DeadLetterMetadata metadata(ResultSet row) throws SQLException {
-		return new DeadLetterMetadata(row.getString("ID"), row.getString("SESSION_NAME"), row.getString("ROUTE"),
-				row.getString("TOPIC"), row.getString("REMOVED_FILTER"), row.getInt("QOS"), row.getBoolean("RETAINED"),
-				row.getInt("PAYLOAD_SIZE"), DeadLetterCode.ofStored(row.getString("ERROR_CODE")),
-				row.getString("EXCEPTION_CLASS"), row.getString("EXCEPTION_MESSAGE"), row.getInt("ATTEMPTS"),
-				Instant.ofEpochMilli(row.getLong("RECEIVED_AT")), Instant.ofEpochMilli(row.getLong("FAILED_AT")),
-				DeadLetterDirection.OUT.name().equals(row.getString("DIRECTION")) ? DeadLetterDirection.OUT
-						: DeadLetterDirection.IN);
+	@Override
+	public Map<String, FailedRedrive> lastRedrives(Collection<String> ids) {
+		return ids.isEmpty() ? Map.of() : this.store.call((template) -> {
+			Map<String, FailedRedrive> redrives = new HashMap<>();
+			if (this.table.recordsRedrives(template)) {
+				RowCallbackHandler add = (row) -> redrives.put(row.getString("ID"), JdbcDeadLetterTable.redrive(row));
+				this.table
+					.ownRows(template, "SELECT ID, " + JdbcDeadLetterTable.REDRIVE,
+							"REDRIVE_AT IS NOT NULL AND ID " + JdbcDeadLetterTable.in(ids.size()))
+					.params(ids.stream().map(JdbcDeadLetterTable::comparable).toList())
+					.query(add);
+			}
+			return redrives;
+		});
 	}
 
 	@Override
@@ -225,8 +194,8 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 	}
 
 	private int delete(JdbcTemplate template, Collection<String> ids) {
-		return ownRows(template, "DELETE", "ID IN (?" + ", ?".repeat(ids.size() - 1) + ")")
-			.params(ids.stream().map(JdbcDeadLetterStore::comparable).toList())
+		return this.table.ownRows(template, "DELETE", "ID " + JdbcDeadLetterTable.in(ids.size()))
+			.params(ids.stream().map(JdbcDeadLetterTable::comparable).toList())
 			.update();
 	}
 
@@ -245,8 +214,8 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 
 	@Override
 	public long count() {
-		return this.store
-			.<Long>call((template) -> ownRows(template, "SELECT COUNT(*)", "1 = 1").query(Long.class).single());
+		return this.store.<Long>call(
+				(template) -> this.table.ownRows(template, "SELECT COUNT(*)", "1 = 1").query(Long.class).single());
 	}
 
 }

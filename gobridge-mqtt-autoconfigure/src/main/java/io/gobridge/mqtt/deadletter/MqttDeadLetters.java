@@ -1,6 +1,8 @@
 package io.gobridge.mqtt.deadletter;
 
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -38,6 +40,38 @@ public interface MqttDeadLetters {
 	List<DeadLetterMetadata> list(DeadLetterFilter filter, @Nullable String after, int limit);
 
 	/**
+	 * Like {@link #list}, for a query.
+	 * @param query selects the dead letters
+	 * @param after the identifier of the last one on the previous page, or {@code null}
+	 * for the first page
+	 * @param limit how many at most
+	 * @return the page; a page that is not full is the last one
+	 * @throws IllegalArgumentException if the topic filter is invalid
+	 */
+	default List<DeadLetterMetadata> search(DeadLetterQuery query, @Nullable String after, int limit) {
+		return PagedSearch.of(this, query).list(after, limit);
+	}
+
+	/**
+	 * Groups dead letters by session, route, code and exception class. Reads no payloads.
+	 * @param query selects the dead letters
+	 * @return the groups, largest first
+	 * @throws IllegalArgumentException if the topic filter is invalid
+	 */
+	default List<DeadLetterGroup> summary(DeadLetterQuery query) {
+		return PagedSearch.of(this, query).groups();
+	}
+
+	/**
+	 * Reads the last failed redrive of dead letters. Not every store records them.
+	 * @param ids their identifiers
+	 * @return the redrive of those that have one, by identifier
+	 */
+	default Map<String, FailedRedrive> lastRedrives(Collection<String> ids) {
+		return Map.of();
+	}
+
+	/**
 	 * Reads one dead letter.
 	 * @param id its identifier
 	 * @return the dead letter, or empty if there is none
@@ -49,6 +83,16 @@ public interface MqttDeadLetters {
 	 * @return how many there are
 	 */
 	long count();
+
+	/**
+	 * Counts some dead letters.
+	 * @param query selects them
+	 * @return how many match
+	 * @throws IllegalArgumentException if the topic filter is invalid
+	 */
+	default long count(DeadLetterQuery query) {
+		return PagedSearch.of(this, query).count();
+	}
 
 	/**
 	 * Deletes one dead letter.
@@ -81,6 +125,22 @@ public interface MqttDeadLetters {
 	}
 
 	/**
+	 * Like {@link #redrive(String, String)}, with another payload. The correction is not
+	 * stored: the record keeps its payload, and is deleted once the correction is
+	 * handled.
+	 * @param id the identifier of the dead letter, whose payload may have been cut
+	 * @param payload replaces its payload
+	 * @param targetRoute a route of any session whose filter matches the topic, or
+	 * {@code null} for the dead letter's own
+	 * @return completes with the outcome when the handler has finished
+	 * @throws IllegalArgumentException if the payload exceeds the session's
+	 * {@code max-payload-size}
+	 */
+	default CompletableFuture<RedriveResult> redriveCorrected(String id, byte[] payload, @Nullable String targetRoute) {
+		throw new UnsupportedOperationException("This MqttDeadLetters bean does not implement 'payload'");
+	}
+
+	/**
 	 * Starts redriving many. Up to 16 are handled at a time; those of one topic keep
 	 * their order.
 	 * @param filter selects the dead letters
@@ -110,6 +170,21 @@ public interface MqttDeadLetters {
 	}
 
 	/**
+	 * Like {@link #redriveAll(DeadLetterFilter, int, String)}, for a query.
+	 * @param query selects the dead letters
+	 * @param perSecond how many a second at most
+	 * @param targetRoute a route of any session, or {@code null} for each dead letter's
+	 * own
+	 * @return completes when the run is over, however it ended
+	 * @throws UnsupportedOperationException by default, if the query says more than its
+	 * filter
+	 */
+	default CompletableFuture<DeadLetterRun> redriveMatching(DeadLetterQuery query, int perSecond,
+			@Nullable String targetRoute) {
+		return redriveAll(query.asFilter(), perSecond, targetRoute);
+	}
+
+	/**
 	 * Starts deleting many.
 	 * @param filter selects the dead letters
 	 * @param perSecond how many a second at most
@@ -121,10 +196,30 @@ public interface MqttDeadLetters {
 	CompletableFuture<DeadLetterRun> deleteAll(DeadLetterFilter filter, int perSecond);
 
 	/**
+	 * Like {@link #deleteAll}, for a query.
+	 * @param query selects the dead letters
+	 * @param perSecond how many a second at most
+	 * @return completes when the run is over, however it ended
+	 * @throws UnsupportedOperationException by default, if the query says more than its
+	 * filter
+	 */
+	default CompletableFuture<DeadLetterRun> deleteMatching(DeadLetterQuery query, int perSecond) {
+		return deleteAll(query.asFilter(), perSecond);
+	}
+
+	/**
 	 * Returns the current run, or the last one of this instance. Does not block.
 	 * @return its progress, or empty if there was none
 	 */
 	Optional<DeadLetterRun> lastRun();
+
+	/**
+	 * Returns {@link #lastRun()} with its query and its total. Does not block.
+	 * @return the progress, or empty if there was no run
+	 */
+	default Optional<DeadLetterProgress> progress() {
+		return lastRun().map((run) -> new DeadLetterProgress(run, DeadLetterQuery.of(run.filter()), null));
+	}
 
 	/**
 	 * Stops the run of this instance, if there is one. Dead letters that a handler

@@ -17,4 +17,34 @@ public interface Redrive {
 	 */
 	CompletableFuture<Void> redrive(DeadLetter deadLetter);
 
+	/**
+	 * Returns the size that a corrected payload may have.
+	 * @return the limit in bytes; none by default
+	 */
+	default int maxPayloadSize() {
+		return Integer.MAX_VALUE;
+	}
+
+	/**
+	 * Returns the same redrive with a limit for corrected payloads.
+	 * @param maxPayloadSize the limit in bytes
+	 * @return a redrive that delegates to this one
+	 */
+	default Redrive limitedTo(int maxPayloadSize) {
+		Redrive delegate = this;
+		return new Redrive() {
+
+			@Override
+			public CompletableFuture<Void> redrive(DeadLetter deadLetter) {
+				return delegate.redrive(deadLetter);
+			}
+
+			@Override
+			public int maxPayloadSize() {
+				return maxPayloadSize;
+			}
+
+		};
+	}
+
 }

@@ -73,7 +73,7 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 			Function<String, Map<String, String>> routes, Function<String, Predicate<String>> topicFilters,
 			Executor threads, InstantSource clock, LongSupplier nanoTime) {
 		this.catalog = new DeadLetterCatalog(stores, topicFilters);
-		this.redriver = new DeadLetterRedriver(redrives, routes, threads);
+		this.redriver = new DeadLetterRedriver(redrives, routes, threads, clock);
 		this.threads = threads;
 		this.clock = clock;
 		this.nanoTime = nanoTime;
@@ -81,7 +81,27 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 
 	@Override
 	public List<DeadLetterMetadata> list(DeadLetterFilter filter, @Nullable String after, int limit) {
-		return this.catalog.list(filter, after, limit);
+		return search(DeadLetterQuery.of(filter), after, limit);
+	}
+
+	@Override
+	public List<DeadLetterMetadata> search(DeadLetterQuery query, @Nullable String after, int limit) {
+		return this.catalog.list(query, after, limit);
+	}
+
+	@Override
+	public List<DeadLetterGroup> summary(DeadLetterQuery query) {
+		return this.catalog.groups(query);
+	}
+
+	@Override
+	public Map<String, FailedRedrive> lastRedrives(Collection<String> ids) {
+		return this.catalog.lastRedrives(ids);
+	}
+
+	@Override
+	public long count(DeadLetterQuery query) {
+		return this.catalog.count(query);
 	}
 
 	@Override
@@ -106,18 +126,34 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 
 	@Override
 	public CompletableFuture<RedriveResult> redrive(String id, @Nullable String targetRoute) {
+		return redriveOne(id, targetRoute, null);
+	}
+
+	@Override
+	public CompletableFuture<RedriveResult> redriveCorrected(String id, byte[] payload, @Nullable String targetRoute) {
+		return redriveOne(id, targetRoute, payload.clone());
+	}
+
+	/** Whether a handler has the dead letter now. */
+	boolean isBeingRedriven(String id) {
+		return this.redriver.isRunning(id);
+	}
+
+	private CompletableFuture<RedriveResult> redriveOne(String id, @Nullable String targetRoute,
+			byte @Nullable [] correction) {
 		return this.catalog.find(id)
-			.map((found) -> this.redriver.redrive(found, targetRoute)
-				.whenComplete((result, ex) -> log(found.deadLetter(), result)))
+			.map((found) -> this.redriver.redrive(found, targetRoute, correction)
+				.whenComplete((result, ex) -> log(found.deadLetter(), result, correction != null)))
 			.orElseGet(() -> CompletableFuture.completedFuture(new RedriveResult(id, Outcome.NOT_FOUND, null, null)));
 	}
 
-	private static void log(DeadLetter deadLetter, RedriveResult result) {
+	private static void log(DeadLetter deadLetter, RedriveResult result, boolean corrected) {
+		String redriven = deadLetter + " was redriven" + (corrected ? " with a corrected payload" : "");
 		switch (result.outcome()) {
-			case HANDLED -> logger.info("{} was redriven and handled", deadLetter);
-			case NOT_DELETED -> logger.error("{} was redriven: {}", deadLetter, result.message());
-			default -> logger.warn("{} was redriven and could not be handled; it stays where it is: {}", deadLetter,
-					result.message(), result.failure());
+			case HANDLED -> logger.info("{} and handled", redriven);
+			case NOT_DELETED -> logger.error("{}: {}", redriven, result.message());
+			default -> logger.warn("{} and could not be handled; it stays where it is: {}", redriven, result.message(),
+					result.failure());
 		}
 	}
 
@@ -129,21 +165,34 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 	@Override
 	public CompletableFuture<DeadLetterRun> redriveAll(DeadLetterFilter filter, int perSecond,
 			@Nullable String targetRoute) {
-		return begin(Action.REDRIVE, filter, perSecond, targetRoute);
+		return redriveMatching(DeadLetterQuery.of(filter), perSecond, targetRoute);
+	}
+
+	@Override
+	public CompletableFuture<DeadLetterRun> redriveMatching(DeadLetterQuery query, int perSecond,
+			@Nullable String targetRoute) {
+		return begin(Action.REDRIVE, query, perSecond, targetRoute);
 	}
 
 	@Override
 	public CompletableFuture<DeadLetterRun> deleteAll(DeadLetterFilter filter, int perSecond) {
-		return begin(Action.DELETE, filter, perSecond, null);
+		return deleteMatching(DeadLetterQuery.of(filter), perSecond);
 	}
 
-	private CompletableFuture<DeadLetterRun> begin(Action action, DeadLetterFilter filter, int perSecond,
+	@Override
+	public CompletableFuture<DeadLetterRun> deleteMatching(DeadLetterQuery query, int perSecond) {
+		return begin(Action.DELETE, query, perSecond, null);
+	}
+
+	private CompletableFuture<DeadLetterRun> begin(Action action, DeadLetterQuery query, int perSecond,
 			@Nullable String targetRoute) {
 		if (perSecond < 1) {
 			throw new IllegalArgumentException("The rate is " + perSecond + " a second; it must be 1 or more");
 		}
-		// Fails here, and not later, if the topic filter is invalid.
-		this.catalog.list(filter, null, 1);
+		// Counts before the stores are held, and fails here if the topic filter is
+		// invalid.
+		BulkRun run = new BulkRun(this.catalog, (found) -> this.redriver.redrive(found, targetRoute, null), action,
+				query, perSecond, this.clock, this.nanoTime);
 		this.lock.lock();
 		try {
 			if (isRunning()) {
@@ -154,8 +203,6 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 				throw new IllegalStateException("Another instance that shares the store has a run. If it has died, "
 						+ "this one can begin in 15 s");
 			}
-			BulkRun run = new BulkRun(this.catalog, (found) -> this.redriver.redrive(found, targetRoute), action,
-					filter, perSecond, this.clock, this.nanoTime);
 			this.run = run;
 			logger.info("{} dead letters, at most {} a second", verb(action), perSecond);
 			this.threads.execute(run);
@@ -185,6 +232,11 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 	@Override
 	public Optional<DeadLetterRun> lastRun() {
 		return Optional.ofNullable(this.run).map(BulkRun::snapshot);
+	}
+
+	@Override
+	public Optional<DeadLetterProgress> progress() {
+		return Optional.ofNullable(this.run).map(BulkRun::progress);
 	}
 
 	@Override

@@ -1,0 +1,93 @@
+package io.gobridge.mqtt.actuate;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+import io.gobridge.mqtt.deadletter.DeadLetterGroup;
+import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
+import io.gobridge.mqtt.deadletter.DeadLetterQuery;
+import io.gobridge.mqtt.deadletter.FailedRedrive;
+import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.actuate.endpoint.SecurityContext;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+
+/**
+ * Shows dead letters: a page, the summary, or one record.
+ */
+record DeadLetterListing(MqttDeadLetters deadLetters, DeadLetterDescriber describer, ValueAccess access) {
+
+	/** Bounds the topics and filters of a page, which may have 64 KiB each. */
+	private static final int MAX_PAGE_CHARS = 2 << 20;
+
+	private static final int FETCH_SIZE = 100;
+
+	WebEndpointResponse<Object> page(SecurityContext security, DeadLetterQuery query, @Nullable String after,
+			int size) {
+		boolean shown = this.access.isShown(security);
+		List<Map<String, @Nullable Object>> records = new ArrayList<>();
+		String position = after;
+		long chars = 0;
+		while (true) {
+			// One more than fits tells whether there is a next page.
+			int wanted = Math.min(FETCH_SIZE, size + 1 - records.size());
+			List<DeadLetterMetadata> fetched = this.deadLetters.search(query, position, wanted);
+			Map<String, FailedRedrive> redrives = this.deadLetters
+				.lastRedrives(fetched.stream().map(DeadLetterMetadata::id).toList());
+			for (DeadLetterMetadata metadata : fetched) {
+				if (records.size() == size || chars >= MAX_PAGE_CHARS) {
+					return page(security, query, records, position);
+				}
+				records.add(this.describer.metadata(metadata, redrives.get(metadata.id()), shown));
+				position = metadata.id();
+				chars += metadata.topic().length() + Objects.toString(metadata.removedFilter(), "").length();
+			}
+			if (fetched.size() < wanted) {
+				return page(security, query, records, null);
+			}
+		}
+	}
+
+	private WebEndpointResponse<Object> page(SecurityContext security, DeadLetterQuery query,
+			List<Map<String, @Nullable Object>> records, @Nullable String next) {
+		long stored = this.deadLetters.count();
+		Map<String, @Nullable Object> page = new LinkedHashMap<>();
+		page.put("deadLetters", records);
+		page.put("next", next);
+		page.put("matching", query.equals(DeadLetterQuery.ALL) ? stored : this.deadLetters.count(query));
+		return withState(security, page, stored);
+	}
+
+	WebEndpointResponse<Object> summary(SecurityContext security, DeadLetterQuery query) {
+		boolean shown = this.access.isShown(security);
+		List<DeadLetterGroup> groups = this.deadLetters.summary(query);
+		long matching = groups.stream().mapToLong(DeadLetterGroup::count).sum();
+		Map<String, @Nullable Object> summary = new LinkedHashMap<>();
+		summary.put("groups", groups.stream().map((group) -> this.describer.group(group, query, shown)).toList());
+		summary.put("matching", matching);
+		return withState(security, summary, query.equals(DeadLetterQuery.ALL) ? matching : this.deadLetters.count());
+	}
+
+	private WebEndpointResponse<Object> withState(SecurityContext security, Map<String, @Nullable Object> body,
+			long stored) {
+		boolean shown = this.access.isShown(security);
+		body.put("stored", stored);
+		body.put("run", this.deadLetters.progress().map((run) -> this.describer.run(run, shown)).orElse(null));
+		body.put("values", this.access.describe(security));
+		return new WebEndpointResponse<>(body);
+	}
+
+	WebEndpointResponse<Object> one(SecurityContext security, String id) {
+		return this.deadLetters.find(id).map((found) -> {
+			Map<String, @Nullable Object> described = this.describer.describe(found,
+					this.deadLetters.lastRedrives(List.of(id)).get(id), this.access.isShown(security));
+			described.put("values", this.access.describe(security));
+			return new WebEndpointResponse<Object>(described);
+		}).orElseGet(Responses::notFound);
+	}
+
+}

@@ -1,0 +1,92 @@
+package io.gobridge.mqtt.deadletter;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Selects dead letters by a filter and by their cause. A type of its own, so that an
+ * implementation that only knows {@link DeadLetterFilter} cannot select too many by
+ * overlooking a condition.
+ *
+ * @param filter the conditions on session, route, code, topic and time
+ * @param exceptionClass the full name of the exception's class; subclasses do not match
+ * @param routeAbsent whether to select only those without a route
+ * @param exceptionAbsent whether to select only those without an exception class
+ */
+public record DeadLetterQuery(DeadLetterFilter filter, @Nullable String exceptionClass, boolean routeAbsent,
+		boolean exceptionAbsent) {
+
+	/** All dead letters. */
+	public static final DeadLetterQuery ALL = of(DeadLetterFilter.ALL);
+
+	/**
+	 * Creates a query.
+	 * @throws IllegalArgumentException if it asks for a value and for its absence
+	 */
+	public DeadLetterQuery {
+		if (routeAbsent && filter.route() != null) {
+			throw new IllegalArgumentException("Field 'route' contradicts 'without'; leave one out");
+		}
+		if (exceptionAbsent && exceptionClass != null) {
+			throw new IllegalArgumentException("Field 'exceptionClass' contradicts 'without'; leave one out");
+		}
+	}
+
+	/**
+	 * Selects what a filter selects.
+	 * @param filter the filter
+	 * @return a query without further conditions
+	 */
+	public static DeadLetterQuery of(DeadLetterFilter filter) {
+		return new DeadLetterQuery(filter, null, false, false);
+	}
+
+	/**
+	 * Also selects by exception.
+	 * @param exceptionClass the full name of the exception's class
+	 * @return a new query
+	 */
+	public DeadLetterQuery withExceptionClass(String exceptionClass) {
+		return new DeadLetterQuery(this.filter, exceptionClass, this.routeAbsent, this.exceptionAbsent);
+	}
+
+	/**
+	 * Selects those of a group.
+	 * @param group a group in the summary of this query
+	 * @return a new query for exactly the dead letters that the group counts, and later
+	 * ones of the same kind
+	 */
+	public DeadLetterQuery withGroup(DeadLetterGroup group) {
+		return new DeadLetterQuery(
+				new DeadLetterFilter(group.session(), group.route(), group.code(), this.filter.topicFilter(),
+						this.filter.from(), this.filter.until()),
+				group.exceptionClass(), group.route() == null, group.exceptionClass() == null);
+	}
+
+	DeadLetterQuery withFilter(DeadLetterFilter filter) {
+		return new DeadLetterQuery(filter, this.exceptionClass, this.routeAbsent, this.exceptionAbsent);
+	}
+
+	/** Whether a record meets the conditions that the filter cannot express. */
+	boolean matchesCause(DeadLetterMetadata metadata) {
+		if (this.routeAbsent && metadata.route() != null) {
+			return false;
+		}
+		if (this.exceptionAbsent) {
+			return metadata.exceptionClass() == null;
+		}
+		return this.exceptionClass == null || this.exceptionClass.equals(metadata.exceptionClass());
+	}
+
+	/**
+	 * The filter that selects the same.
+	 * @throws UnsupportedOperationException if there is none
+	 */
+	DeadLetterFilter asFilter() {
+		if (!equals(of(this.filter))) {
+			throw new UnsupportedOperationException("This MqttDeadLetters bean does not implement '"
+					+ ((this.exceptionClass != null) ? "exceptionClass" : "without") + "' for runs");
+		}
+		return this.filter;
+	}
+
+}

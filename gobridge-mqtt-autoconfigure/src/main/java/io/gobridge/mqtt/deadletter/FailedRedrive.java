@@ -1,0 +1,39 @@
+package io.gobridge.mqtt.deadletter;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Objects;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A redrive after which the dead letter stayed. Texts are cut like those of the dead
+ * letter.
+ *
+ * @param at when it failed, with millisecond precision
+ * @param message why, in our own words
+ * @param exceptionClass the class of the exception, or {@code null} if there was none
+ * @param exceptionMessage what the exception or the rejection said
+ * @param valueFree whether the engine wrote the exception's message and quoted no value,
+ * so that the endpoint shows it to everybody
+ */
+public record FailedRedrive(Instant at, String message, @Nullable String exceptionClass,
+		@Nullable String exceptionMessage, boolean valueFree) {
+
+	/**
+	 * Creates it.
+	 */
+	public FailedRedrive {
+		at = at.truncatedTo(ChronoUnit.MILLIS);
+		message = Objects.requireNonNull(DeadLetterMetadata.storable(message, DeadLetterMetadata.MAX_MESSAGE));
+		exceptionClass = DeadLetterMetadata.storable(exceptionClass, DeadLetterMetadata.MAX_CLASS);
+		exceptionMessage = DeadLetterMetadata.storable(exceptionMessage, DeadLetterMetadata.MAX_MESSAGE);
+	}
+
+	/** Omits the exception's message, which may quote a payload. */
+	@Override
+	public String toString() {
+		return "redrive that failed at " + this.at;
+	}
+
+}

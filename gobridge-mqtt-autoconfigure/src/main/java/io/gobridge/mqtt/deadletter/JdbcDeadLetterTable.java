@@ -1,0 +1,123 @@
+package io.gobridge.mqtt.deadletter;
+
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Types;
+import java.time.Instant;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.ResultSetExtractor;
+import org.springframework.jdbc.core.SqlParameterValue;
+import org.springframework.jdbc.core.simple.JdbcClient;
+
+/**
+ * The rows of one application in the table of dead letters, whichever schema version it
+ * has. A missing column is looked for again each time, since another instance may add it.
+ */
+final class JdbcDeadLetterTable {
+
+	static final String METADATA = "ID, SESSION_NAME, ROUTE, TOPIC, REMOVED_FILTER, QOS, RETAINED, PAYLOAD_SIZE, "
+			+ "ERROR_CODE, EXCEPTION_CLASS, EXCEPTION_MESSAGE, ATTEMPTS, RECEIVED_AT, FAILED_AT, DIRECTION";
+
+	static final String REDRIVE = "REDRIVE_AT, REDRIVE_MESSAGE, REDRIVE_EXCEPTION_CLASS, REDRIVE_EXCEPTION_MESSAGE, "
+			+ "REDRIVE_VALUE_FREE";
+
+	private final @Nullable String application;
+
+	private final boolean includeUnowned;
+
+	private volatile boolean hasApplicationColumn;
+
+	private volatile boolean hasRedriveColumns;
+
+	JdbcDeadLetterTable(@Nullable String application, boolean includeUnowned) {
+		this.application = application;
+		this.includeUnowned = includeUnowned;
+	}
+
+	static boolean hasColumn(JdbcTemplate template, String name) {
+		ResultSetExtractor<Boolean> hasColumn = (rows) -> {
+			for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
+				if (name.equalsIgnoreCase(rows.getMetaData().getColumnName(i))) {
+					return true;
+				}
+			}
+			return false;
+		};
+		return Boolean.TRUE.equals(template.query("SELECT * FROM GOBRIDGE_DEAD_LETTER WHERE 1 = 0", hasColumn));
+	}
+
+	/** From schema version 3. */
+	boolean recordsApplication(JdbcTemplate template) {
+		if (!this.hasApplicationColumn && hasColumn(template, "APPLICATION_NAME")) {
+			this.hasApplicationColumn = true;
+		}
+		return this.hasApplicationColumn;
+	}
+
+	/** From schema version 5, whose migration adds this column last. */
+	boolean recordsRedrives(JdbcTemplate template) {
+		if (!this.hasRedriveColumns && hasColumn(template, "REDRIVE_AT")) {
+			this.hasRedriveColumns = true;
+		}
+		return this.hasRedriveColumns;
+	}
+
+	SqlParameterValue application() {
+		return text(this.application);
+	}
+
+	/** Prepares a SELECT or DELETE that is restricted to the rows of this application. */
+	JdbcClient.StatementSpec ownRows(JdbcTemplate template, String command, String condition) {
+		return restrict(template, command + " FROM GOBRIDGE_DEAD_LETTER", condition);
+	}
+
+	/**
+	 * Prepares a statement that is restricted to the rows of this application.
+	 * @param statement all that comes before WHERE
+	 * @param parameters the parameters of that part
+	 */
+	JdbcClient.StatementSpec restrict(JdbcTemplate template, String statement, String condition, Object... parameters) {
+		JdbcClient client = JdbcClient.create(template);
+		if (!recordsApplication(template)) {
+			return client.sql(statement + " WHERE " + condition).params(parameters);
+		}
+		String unowned = this.includeUnowned ? " OR APPLICATION_NAME IS NULL" : "";
+		return client.sql(statement + " WHERE (APPLICATION_NAME = ?" + unowned + ") AND " + condition)
+			.params(parameters)
+			.param(application());
+	}
+
+	static SqlParameterValue text(@Nullable String value) {
+		return new SqlParameterValue(Types.VARCHAR, value);
+	}
+
+	/** An IN list of this many parameters. */
+	static String in(int count) {
+		return "IN (?" + ", ?".repeat(count - 1) + ")";
+	}
+
+	/** MySQL and MariaDB refuse to compare the ASCII column with other characters. */
+	static String comparable(String id) {
+		return id.replaceAll("[^ -~]", "~");
+	}
+
+	static DeadLetterMetadata metadata(ResultSet row) throws SQLException {
+		return new DeadLetterMetadata(row.getString("ID"), row.getString("SESSION_NAME"), row.getString("ROUTE"),
+				row.getString("TOPIC"), row.getString("REMOVED_FILTER"), row.getInt("QOS"), row.getBoolean("RETAINED"),
+				row.getInt("PAYLOAD_SIZE"), DeadLetterCode.ofStored(row.getString("ERROR_CODE")),
+				row.getString("EXCEPTION_CLASS"), row.getString("EXCEPTION_MESSAGE"), row.getInt("ATTEMPTS"),
+				Instant.ofEpochMilli(row.getLong("RECEIVED_AT")), Instant.ofEpochMilli(row.getLong("FAILED_AT")),
+				DeadLetterDirection.OUT.name().equals(row.getString("DIRECTION")) ? DeadLetterDirection.OUT
+						: DeadLetterDirection.IN);
+	}
+
+	static FailedRedrive redrive(ResultSet row) throws SQLException {
+		return new FailedRedrive(Instant.ofEpochMilli(row.getLong("REDRIVE_AT")),
+				String.valueOf(row.getString("REDRIVE_MESSAGE")), row.getString("REDRIVE_EXCEPTION_CLASS"),
+				row.getString("REDRIVE_EXCEPTION_MESSAGE"), row.getBoolean("REDRIVE_VALUE_FREE"));
+	}
+
+}
