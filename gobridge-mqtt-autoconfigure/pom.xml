@@ -71,13 +71,23 @@
 			<optional>true</optional>
 		</dependency>
 		<dependency>
-			<!-- For the body of one operation of an endpoint. -->
+			<!-- With the next three, for the headers, bodies and CSRF tokens of the endpoints. -->
 			<groupId>org.springframework</groupId>
 			<artifactId>spring-webmvc</artifactId>
 			<optional>true</optional>
 		</dependency>
 		<dependency>
-			<!-- For the status in an exception of WebClient. -->
+			<groupId>jakarta.servlet</groupId>
+			<artifactId>jakarta.servlet-api</artifactId>
+			<optional>true</optional>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework.security</groupId>
+			<artifactId>spring-security-web</artifactId>
+			<optional>true</optional>
+		</dependency>
+		<dependency>
+			<!-- Also for the status in an exception of WebClient. -->
 			<groupId>org.springframework</groupId>
 			<artifactId>spring-webflux</artifactId>
 			<optional>true</optional>

@@ -1,12 +1,13 @@
 package io.gobridge.mqtt.actuate;
 
+import java.io.ByteArrayInputStream;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Enumeration;
 import java.util.Map;
 
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.core.io.InputStreamResource;
-import org.springframework.core.io.InputStreamSource;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
@@ -32,14 +33,14 @@ final class EndpointHeaders {
 	 * @param shown whether the values are shown
 	 */
 	static WebEndpointResponse<Object> export(Enumeration<? extends InputStream> lines, boolean shown) {
-		InputStream content = new ExportStream(lines);
-		return respond(WebEndpointResponse.STATUS_OK, LINES, Map.of("GoBridge-Values", shown ? "shown" : "masked"),
-				() -> content);
+		InputStream stream = new ExportStream(lines);
+		Map<String, String> headers = Map.of("GoBridge-Values", shown ? "shown" : "masked");
+		return new WebEndpointResponse<>(new Body(stream, new InputStreamResource(stream), LINES, headers), LINES);
 	}
 
-	static WebEndpointResponse<Object> respond(int status, MimeType type, Map<String, String> headers,
-			InputStreamSource content) {
-		return new WebEndpointResponse<>(new Body(content, type, headers), status, type);
+	static WebEndpointResponse<Object> respond(int status, MimeType type, Map<String, String> headers, String text) {
+		byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+		return new WebEndpointResponse<>(new Body(new ByteArrayInputStream(bytes), bytes, type, headers), status, type);
 	}
 
 	/**
@@ -47,14 +48,15 @@ final class EndpointHeaders {
 	 */
 	static final class Body extends InputStreamResource {
 
-		private final InputStreamSource content;
+		/** What the adapters send. Bytes can be sent again from Spring Boot's cache. */
+		private final Object content;
 
 		private final MimeType type;
 
 		private final Map<String, String> headers;
 
-		private Body(InputStreamSource content, MimeType type, Map<String, String> headers) {
-			super(content);
+		private Body(InputStream stream, Object content, MimeType type, Map<String, String> headers) {
+			super(stream);
 			this.content = content;
 			this.type = type;
 			this.headers = headers;
@@ -70,7 +72,7 @@ final class EndpointHeaders {
 			HttpHeaders sent = new HttpHeaders();
 			sent.setAll(this.headers);
 			sent.setContentType(new MediaType(this.type));
-			return ResponseEntity.status(status).headers(sent).body(new InputStreamResource(this.content));
+			return ResponseEntity.status(status).headers(sent).body(this.content);
 		}
 
 	}

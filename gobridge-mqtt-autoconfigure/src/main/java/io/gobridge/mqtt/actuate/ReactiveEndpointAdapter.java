@@ -4,8 +4,10 @@ import java.util.Objects;
 
 import reactor.core.publisher.Mono;
 
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.core.Ordered;
 import org.springframework.http.ResponseEntity;
+import org.springframework.util.ClassUtils;
 import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.reactive.DispatchExceptionHandler;
 import org.springframework.web.reactive.HandlerAdapter;
@@ -20,6 +22,16 @@ import org.springframework.web.server.ServerWebExchange;
 public final class ReactiveEndpointAdapter implements HandlerAdapter, Ordered {
 
 	private static final String ENDPOINT_HANDLERS = "org.springframework.boot.webflux.actuate.";
+
+	private static final boolean SECURITY_PRESENT = ClassUtils.isPresent(
+			"org.springframework.security.web.server.SecurityWebFilterChain",
+			ReactiveEndpointAdapter.class.getClassLoader());
+
+	private final BeanFactory beans;
+
+	public ReactiveEndpointAdapter(BeanFactory beans) {
+		this.beans = beans;
+	}
 
 	@Override
 	public int getOrder() {
@@ -36,24 +48,35 @@ public final class ReactiveEndpointAdapter implements HandlerAdapter, Ordered {
 		// The management port has a context of its own, with its own codecs.
 		HandlerAdapter delegate = Objects.requireNonNull(exchange.getApplicationContext())
 			.getBean("requestMappingHandlerAdapter", RequestMappingHandlerAdapter.class);
-		return delegate.handle(exchange, handler).map(this::adapt);
+		return delegate.handle(exchange, handler).map((result) -> adapt(result, exchange));
 	}
 
-	private HandlerResult adapt(HandlerResult result) {
+	private HandlerResult adapt(HandlerResult result, ServerWebExchange exchange) {
 		if (!(result.getReturnValue() instanceof Mono<?> response)) {
 			return result;
 		}
-		HandlerResult adapted = new HandlerResult(result.getHandler(), response.map(this::withHeaders),
-				result.getReturnTypeSource(), result.getBindingContext());
+		HandlerResult adapted = new HandlerResult(result.getHandler(),
+				response.flatMap((value) -> complete(value, exchange)), result.getReturnTypeSource(),
+				result.getBindingContext());
 		DispatchExceptionHandler exceptionHandler = result.getExceptionHandler();
 		return (exceptionHandler != null) ? adapted.setExceptionHandler(exceptionHandler) : adapted;
 	}
 
-	private Object withHeaders(Object response) {
-		if (response instanceof ResponseEntity<?> entity && entity.getBody() instanceof EndpointHeaders.Body body) {
-			return body.toEntity(entity.getStatusCode().value());
+	private Mono<Object> complete(Object response, ServerWebExchange exchange) {
+		if (!(response instanceof ResponseEntity<?> entity)) {
+			return Mono.just(response);
 		}
-		return response;
+		if (entity.getBody() instanceof CsrfHeader.Recipient recipient) {
+			Mono<CsrfHeader> csrf = SECURITY_PRESENT ? ReactiveCsrfLookup.find(exchange, this.beans) : Mono.empty();
+			return csrf.singleOptional()
+				.map((header) -> recipient.respond(header.orElse(null)))
+				.flatMap((completed) -> complete(ResponseEntity.status(completed.getStatus()).body(completed.getBody()),
+						exchange));
+		}
+		if (entity.getBody() instanceof EndpointHeaders.Body body) {
+			return Mono.just(body.toEntity(entity.getStatusCode().value()));
+		}
+		return Mono.just(response);
 	}
 
 }

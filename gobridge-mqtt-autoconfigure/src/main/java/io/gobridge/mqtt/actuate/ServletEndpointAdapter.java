@@ -2,18 +2,31 @@ package io.gobridge.mqtt.actuate;
 
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.actuate.endpoint.EndpointId;
 import org.springframework.boot.actuate.endpoint.OperationType;
 import org.springframework.boot.actuate.endpoint.invoke.OperationInvoker;
 import org.springframework.boot.actuate.endpoint.invoke.OperationInvokerAdvisor;
 import org.springframework.boot.actuate.endpoint.invoke.OperationParameters;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.util.ClassUtils;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
 
 /**
  * Sends {@link EndpointHeaders} on Spring MVC, where Spring Boot passes on a
  * {@code ResponseEntity} as it is. A servlet filter would not reach the management port.
  */
 public final class ServletEndpointAdapter implements OperationInvokerAdvisor {
+
+	private static final boolean SECURITY_PRESENT = ClassUtils.isPresent(
+			"org.springframework.security.web.SecurityFilterChain", ServletEndpointAdapter.class.getClassLoader());
+
+	private final BeanFactory beans;
+
+	public ServletEndpointAdapter(BeanFactory beans) {
+		this.beans = beans;
+	}
 
 	@Override
 	public OperationInvoker apply(EndpointId id, OperationType type, OperationParameters parameters,
@@ -22,11 +35,21 @@ public final class ServletEndpointAdapter implements OperationInvokerAdvisor {
 	}
 
 	private @Nullable Object adapt(@Nullable Object result) {
-		if (result instanceof WebEndpointResponse<?> response
-				&& response.getBody() instanceof EndpointHeaders.Body body) {
-			return body.toEntity(response.getStatus());
+		if (!(result instanceof WebEndpointResponse<?> response)) {
+			return result;
 		}
-		return result;
+		if (response.getBody() instanceof CsrfHeader.Recipient recipient) {
+			return adapt(recipient.respond(csrfHeader()));
+		}
+		return (response.getBody() instanceof EndpointHeaders.Body body) ? body.toEntity(response.getStatus()) : result;
+	}
+
+	private @Nullable CsrfHeader csrfHeader() {
+		if (SECURITY_PRESENT
+				&& RequestContextHolder.getRequestAttributes() instanceof ServletRequestAttributes current) {
+			return ServletCsrfLookup.find(current.getRequest(), this.beans);
+		}
+		return null;
 	}
 
 }

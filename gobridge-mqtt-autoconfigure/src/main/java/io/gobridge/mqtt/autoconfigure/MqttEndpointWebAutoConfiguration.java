@@ -1,10 +1,10 @@
 package io.gobridge.mqtt.autoconfigure;
 
-import io.gobridge.mqtt.actuate.EndpointExceptionAdvice;
 import io.gobridge.mqtt.actuate.ReactiveEndpointAdapter;
 import io.gobridge.mqtt.actuate.ServletEndpointAdapter;
 import io.gobridge.mqtt.engine.SessionEngines;
 
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -12,7 +12,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.web.bind.annotation.ControllerAdvice;
+import org.springframework.context.annotation.Import;
 import org.springframework.web.reactive.DispatcherHandler;
 import org.springframework.web.servlet.DispatcherServlet;
 
@@ -20,17 +20,12 @@ import org.springframework.web.servlet.DispatcherServlet;
  * Auto-configuration of what the endpoints need from Spring MVC or WebFlux.
  */
 @AutoConfiguration(after = GoBridgeMqttAutoConfiguration.class)
-@ConditionalOnClass({ ConditionalOnAvailableEndpoint.class, ControllerAdvice.class })
+@ConditionalOnClass(ConditionalOnAvailableEndpoint.class)
 @ConditionalOnWebApplication
 @ConditionalOnBean(SessionEngines.class)
 public final class MqttEndpointWebAutoConfiguration {
 
 	MqttEndpointWebAutoConfiguration() {
-	}
-
-	@Bean
-	EndpointExceptionAdvice mqttEndpointExceptionAdvice() {
-		return new EndpointExceptionAdvice();
 	}
 
 	/**
@@ -39,11 +34,12 @@ public final class MqttEndpointWebAutoConfiguration {
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(DispatcherServlet.class)
 	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
+	@Import(EndpointWebConfiguration.class)
 	static class ServletConfiguration {
 
 		@Bean
-		ServletEndpointAdapter mqttServletEndpointAdapter() {
-			return new ServletEndpointAdapter();
+		ServletEndpointAdapter mqttServletEndpointAdapter(BeanFactory beans) {
+			return new ServletEndpointAdapter(beans);
 		}
 
 	}
@@ -54,11 +50,12 @@ public final class MqttEndpointWebAutoConfiguration {
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(DispatcherHandler.class)
 	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
+	@Import(EndpointWebConfiguration.class)
 	static class ReactiveConfiguration {
 
 		@Bean
-		ReactiveEndpointAdapter mqttReactiveEndpointAdapter() {
-			return new ReactiveEndpointAdapter();
+		ReactiveEndpointAdapter mqttReactiveEndpointAdapter(BeanFactory beans) {
+			return new ReactiveEndpointAdapter(beans);
 		}
 
 	}

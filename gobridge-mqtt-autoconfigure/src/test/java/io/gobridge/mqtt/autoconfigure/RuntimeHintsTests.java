@@ -4,6 +4,7 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.ResourceBundle;
 
+import io.gobridge.mqtt.actuate.MqttConsoleEndpoint;
 import io.gobridge.mqtt.actuate.MqttEndpoint;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.store.JdbcSchemaHints;
@@ -13,13 +14,17 @@ import org.junit.jupiter.api.Test;
 
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
+import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.aot.hint.TypeReference;
 import org.springframework.aot.hint.annotation.ReflectiveRuntimeHintsRegistrar;
 import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
+import org.springframework.beans.factory.aot.AotServices;
 import org.springframework.core.convert.TypeDescriptor;
 import org.springframework.core.convert.support.GenericConversionService;
 import org.springframework.format.support.FormattingConversionService;
 import org.springframework.messaging.Message;
+import org.springframework.security.web.csrf.CsrfFilter;
+import org.springframework.security.web.server.csrf.CsrfWebFilter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -60,6 +65,22 @@ class RuntimeHintsTests {
 		new ReflectiveRuntimeHintsRegistrar().registerRuntimeHints(this.hints, MqttEndpoint.class);
 		assertThat(RuntimeHintsPredicates.reflection()
 			.onType(TypeReference.of("io.gobridge.mqtt.actuate.SessionDescription$Subscription"))).accepts(this.hints);
+	}
+
+	@Test
+	void theConsoleFindsItsFilesAndTheCsrfHandlers() {
+		AotServices.factories()
+			.load(RuntimeHintsRegistrar.class)
+			.stream()
+			.filter((registrar) -> registrar.getClass().getNestHost() == MqttConsoleEndpoint.class)
+			.forEach((registrar) -> registrar.registerHints(this.hints, getClass().getClassLoader()));
+		for (String file : List.of("index.html", "console.js")) {
+			assertThat(RuntimeHintsPredicates.resource().forResource("io/gobridge/mqtt/actuate/console/" + file))
+				.accepts(this.hints);
+		}
+		for (Class<?> filter : List.of(CsrfFilter.class, CsrfWebFilter.class)) {
+			assertThat(RuntimeHintsPredicates.reflection().onFieldAccess(filter, "requestHandler")).accepts(this.hints);
+		}
 	}
 
 	@Test

@@ -1,0 +1,142 @@
+package io.gobridge.mqtt.actuate;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import org.springframework.boot.actuate.autoconfigure.endpoint.PropertiesEndpointAccessResolver;
+import org.springframework.boot.actuate.autoconfigure.endpoint.web.WebEndpointProperties;
+import org.springframework.boot.actuate.endpoint.Access;
+import org.springframework.boot.actuate.endpoint.EndpointId;
+import org.springframework.boot.actuate.endpoint.OperationType;
+import org.springframework.boot.actuate.endpoint.web.EndpointMapping;
+import org.springframework.boot.actuate.endpoint.web.ExposableWebEndpoint;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointsSupplier;
+import org.springframework.boot.actuate.endpoint.web.WebOperation;
+import org.springframework.core.env.Environment;
+import org.springframework.util.StringUtils;
+
+/**
+ * Where Spring Boot has mapped the endpoints, and what it lets them do.
+ */
+public final class ExposedEndpoints {
+
+	static final List<String> OPERATED = List.of("mqtt", "mqttdeadletters");
+
+	private static final String MAX_PERMITTED = "management.endpoints.access.max-permitted";
+
+	private final Supplier<WebEndpointsSupplier> discovered;
+
+	private final Supplier<WebEndpointProperties> properties;
+
+	private final Environment environment;
+
+	/**
+	 * Creates the view. The suppliers are called for requests only, since discovering the
+	 * endpoints needs this bean.
+	 * @param discovered supplies the endpoints
+	 * @param properties supplies their web settings
+	 * @param environment has their access settings
+	 */
+	public ExposedEndpoints(Supplier<WebEndpointsSupplier> discovered, Supplier<WebEndpointProperties> properties,
+			Environment environment) {
+		this.discovered = discovered;
+		this.properties = properties;
+		this.environment = environment;
+	}
+
+	boolean isExposed(String id) {
+		return find(id).isPresent();
+	}
+
+	boolean isWritable(String id) {
+		return writeOperations(id).findAny().isPresent();
+	}
+
+	/** The endpoint that has a write operation at this pattern of a handler mapping. */
+	Optional<String> writtenAt(String pattern) {
+		EndpointMapping mapping = mapping();
+		return OPERATED.stream()
+			.filter((id) -> writeOperations(id).anyMatch(
+					(operation) -> mapping.createSubPath(operation.getRequestPredicate().getPath()).equals(pattern)))
+			.findFirst();
+	}
+
+	/** The URL of an endpoint, relative to a page at the path of another. */
+	String relativePath(String pageId, String targetId) {
+		List<String> page = segments(pageId);
+		List<String> target = segments(targetId);
+		int depth = Math.max(0, page.size() - 1);
+		int shared = 0;
+		while (shared < Math.min(depth, target.size() - 1) && page.get(shared).equals(target.get(shared))) {
+			shared++;
+		}
+		return "../".repeat(depth - shared) + String.join("/", target.subList(shared, target.size()));
+	}
+
+	/** Names the settings that keep an endpoint from being exposed and writable. */
+	String remedy(String id) {
+		List<String> steps = new ArrayList<>();
+		WebEndpointProperties.Exposure exposure = this.properties.get().getExposure();
+		if (names(exposure.getExclude(), id)) {
+			steps.add("remove " + id + " from management.endpoints.web.exposure.exclude");
+		}
+		if (!isExposed(id) && !names(exposure.getInclude(), id)) {
+			steps.add("add " + id + " to management.endpoints.web.exposure.include");
+		}
+		String accessKey = "management.endpoint." + id + ".access";
+		Access permitted = this.environment.getProperty(MAX_PERMITTED, Access.class, Access.UNRESTRICTED);
+		if (permitted != Access.UNRESTRICTED) {
+			steps.add("set " + MAX_PERMITTED + "=unrestricted");
+		}
+		if (isRestrictedItself(id, accessKey, permitted)) {
+			steps.add("set " + accessKey + "=unrestricted");
+		}
+		if (steps.isEmpty()) {
+			return "The application's own EndpointFilter or EndpointAccessResolver restricts the endpoint " + id;
+		}
+		return StringUtils.capitalize(String.join(", and ", steps));
+	}
+
+	private boolean isRestrictedItself(String id, String accessKey, Access permitted) {
+		if (permitted == Access.UNRESTRICTED) {
+			return new PropertiesEndpointAccessResolver(this.environment).accessFor(EndpointId.of(id),
+					Access.UNRESTRICTED) != Access.UNRESTRICTED;
+		}
+		// The resolver would report the cap.
+		Access byDefault = this.environment.getProperty("management.endpoints.access.default", Access.class,
+				Access.UNRESTRICTED);
+		return this.environment.getProperty(accessKey, Access.class, byDefault) != Access.UNRESTRICTED;
+	}
+
+	private static boolean names(Set<String> ids, String id) {
+		return ids.stream().anyMatch((name) -> "*".equals(name) || name.replaceAll("[-.]", "").equalsIgnoreCase(id));
+	}
+
+	private List<String> segments(String id) {
+		String path = mapping().createSubPath(find(id).map(ExposableWebEndpoint::getRootPath).orElse(id));
+		return List.of(StringUtils.tokenizeToStringArray(path, "/"));
+	}
+
+	private EndpointMapping mapping() {
+		return new EndpointMapping(this.properties.get().getBasePath());
+	}
+
+	private Stream<WebOperation> writeOperations(String id) {
+		return find(id).stream()
+			.flatMap((endpoint) -> endpoint.getOperations().stream())
+			.filter((operation) -> operation.getType() == OperationType.WRITE);
+	}
+
+	private Optional<ExposableWebEndpoint> find(String id) {
+		return this.discovered.get()
+			.getEndpoints()
+			.stream()
+			.filter((endpoint) -> endpoint.getEndpointId().toLowerCaseString().equals(id))
+			.findFirst();
+	}
+
+}

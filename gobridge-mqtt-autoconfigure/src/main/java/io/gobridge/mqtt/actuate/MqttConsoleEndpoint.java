@@ -1,0 +1,154 @@
+package io.gobridge.mqtt.actuate;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.aot.hint.RuntimeHints;
+import org.springframework.aot.hint.RuntimeHintsRegistrar;
+import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
+import org.springframework.boot.actuate.endpoint.annotation.Selector;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
+import org.springframework.boot.json.JsonWriter;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.util.MimeType;
+import org.springframework.util.MimeTypeUtils;
+
+/**
+ * The endpoint {@code mqttconsole}: a static page that operates the endpoints
+ * {@code mqtt} and {@code mqttdeadletters}. It grants nothing of its own.
+ */
+@WebEndpoint(id = MqttConsoleEndpoint.ID)
+public final class MqttConsoleEndpoint {
+
+	static final String ID = "mqttconsole";
+
+	private static final String FOLDER = "io/gobridge/mqtt/actuate/console/";
+
+	/** No name can leave the folder. */
+	private static final Pattern FILE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]*\\.(js|css|svg)");
+
+	/** A quoted URL that is relative to the page. */
+	private static final Pattern OWN_URL = Pattern.compile("(?<=[\"'`])" + ID + "/");
+
+	private static final MimeType HTML = MimeType.valueOf("text/html;charset=UTF-8");
+
+	private static final Map<String, MimeType> TYPES = Map.of("js", MimeType.valueOf("text/javascript;charset=UTF-8"),
+			"css", MimeType.valueOf("text/css;charset=UTF-8"), "svg", MimeType.valueOf("image/svg+xml"));
+
+	private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; "
+			+ "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "
+			+ "require-trusted-types-for 'script'; trusted-types 'none'";
+
+	/**
+	 * The files are small, so nothing is cached, and nothing is stale after an upgrade.
+	 */
+	private static final Map<String, String> HEADERS = Map.of("Content-Security-Policy", POLICY, "X-Frame-Options",
+			"DENY", "X-Content-Type-Options", "nosniff", "Referrer-Policy", "same-origin",
+			"Cross-Origin-Resource-Policy", "same-origin", "Cache-Control", "no-store");
+
+	private static final int FOUND = 302;
+
+	private final ExposedEndpoints endpoints;
+
+	/**
+	 * Creates the endpoint.
+	 * @param endpoints where the endpoints are, and what they permit
+	 */
+	public MqttConsoleEndpoint(ExposedEndpoints endpoints) {
+		this.endpoints = endpoints;
+	}
+
+	/**
+	 * Serves the page.
+	 * @return 200 with the page
+	 */
+	@ReadOperation(produces = MimeTypeUtils.ALL_VALUE)
+	public WebEndpointResponse<Object> page() {
+		return serve("index.html", HTML);
+	}
+
+	/**
+	 * Serves a file of the page, or its {@code context}: the paths of the other
+	 * endpoints, what they permit, and the CSRF token.
+	 * @param file the segments after the endpoint's path; none after a trailing slash
+	 * @return 200 with the file, 302 to the page after a trailing slash, otherwise 404
+	 */
+	@ReadOperation(produces = MimeTypeUtils.ALL_VALUE)
+	public WebEndpointResponse<Object> file(@Selector(match = Selector.Match.ALL_REMAINING) String... file) {
+		if (file.length == 0) {
+			// Relative, so that it holds behind a proxy.
+			Map<String, String> headers = new HashMap<>(HEADERS);
+			headers.put("Location", "../" + this.endpoints.relativePath(ID, ID));
+			return EndpointHeaders.respond(FOUND, HTML, headers, "");
+		}
+		String name = String.join("/", file);
+		if ("context".equals(name)) {
+			return new WebEndpointResponse<>((CsrfHeader.Recipient) this::context);
+		}
+		Matcher known = FILE.matcher(name);
+		MimeType type = known.matches() ? TYPES.get(known.group(1)) : null;
+		return (type != null) ? serve(name, type) : Responses.notFound();
+	}
+
+	private WebEndpointResponse<Object> serve(String name, MimeType type) {
+		ClassPathResource file = new ClassPathResource(FOLDER + name, MqttConsoleEndpoint.class.getClassLoader());
+		if (!file.exists()) {
+			return Responses.notFound();
+		}
+		try {
+			// The endpoint may be mapped to another path than its id.
+			String own = this.endpoints.relativePath(ID, ID);
+			String content = OWN_URL.matcher(file.getContentAsString(StandardCharsets.UTF_8))
+				.replaceAll(Matcher.quoteReplacement((own.isEmpty() ? "." : own) + "/"));
+			return EndpointHeaders.respond(WebEndpointResponse.STATUS_OK, type, HEADERS, content);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+	private WebEndpointResponse<Object> context(@Nullable CsrfHeader csrf) {
+		Map<String, @Nullable Object> context = new LinkedHashMap<>();
+		ExposedEndpoints.OPERATED.forEach((id) -> context.put(id, describe(id)));
+		context.put("csrf", (csrf != null) ? Map.of("header", csrf.name(), "token", csrf.token()) : null);
+		return EndpointHeaders.respond(WebEndpointResponse.STATUS_OK, MimeTypeUtils.APPLICATION_JSON, HEADERS,
+				JsonWriter.standard().writeToString(context));
+	}
+
+	private Map<String, @Nullable Object> describe(String id) {
+		boolean writable = this.endpoints.isWritable(id);
+		Map<String, @Nullable Object> described = new LinkedHashMap<>();
+		described.put("path", this.endpoints.isExposed(id) ? this.endpoints.relativePath(ID, id) : null);
+		described.put("writable", writable);
+		described.put("remedy", writable ? null : this.endpoints.remedy(id));
+		return described;
+	}
+
+	/**
+	 * Keeps the page's files, and the fields that {@link CsrfHeader} is found by, in a
+	 * native image.
+	 */
+	static final class Hints implements RuntimeHintsRegistrar {
+
+		@Override
+		public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
+			hints.resources().registerPattern(FOLDER + "*");
+			for (String filter : new String[] { "org.springframework.security.web.csrf.CsrfFilter",
+					"org.springframework.security.web.server.csrf.CsrfWebFilter" }) {
+				hints.reflection()
+					.registerTypeIfPresent(classLoader, filter, (type) -> type.withField(CsrfHeader.HANDLER_FIELD));
+			}
+		}
+
+	}
+
+}

@@ -1,0 +1,33 @@
+package io.gobridge.mqtt.autoconfigure;
+
+import io.gobridge.mqtt.actuate.EndpointExceptionAdvice;
+import io.gobridge.mqtt.actuate.ExposedEndpoints;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.actuate.autoconfigure.endpoint.web.WebEndpointProperties;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointsSupplier;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
+import org.springframework.util.function.SingletonSupplier;
+import org.springframework.context.annotation.Configuration;
+
+/**
+ * What Spring MVC and WebFlux share. Jersey gets none of it, and so no console, whose
+ * headers it could not send.
+ */
+@Configuration(proxyBeanMethods = false)
+class EndpointWebConfiguration {
+
+	@Bean
+	ExposedEndpoints mqttExposedEndpoints(ObjectProvider<WebEndpointsSupplier> endpoints,
+			ObjectProvider<WebEndpointProperties> properties, Environment environment) {
+		return new ExposedEndpoints(SingletonSupplier.of(endpoints::getObject),
+				SingletonSupplier.of(properties::getObject), environment);
+	}
+
+	@Bean
+	EndpointExceptionAdvice mqttEndpointExceptionAdvice() {
+		return new EndpointExceptionAdvice();
+	}
+
+}
