@@ -75,7 +75,7 @@ public final class AbandonableCall {
 			this.end.complete(null);
 			return null;
 		}
-		CompletableFuture<@Nullable Object> outcome = new CompletableFuture<>();
+		CompletableFuture<@Nullable Object> outcome = stage.toCompletableFuture().newIncompleteFuture();
 		this.abandonment.thenRun(() -> outcome.completeExceptionally(new AbandonedException()));
 		stage.whenComplete((value, failure) -> {
 			Throwable thrown = enter(State.ENDED) ? failure : new AbandonedException();
