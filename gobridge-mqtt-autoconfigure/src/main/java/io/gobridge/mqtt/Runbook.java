@@ -75,7 +75,10 @@ public enum Runbook {
 	SESSION_LOST,
 
 	/** The broker sends more unacknowledged messages than it was told to. */
-	RECEIVE_MAXIMUM_EXCEEDED;
+	RECEIVE_MAXIMUM_EXCEEDED,
+
+	/** A handler still works on a message that an operator has skipped. */
+	ABANDONED_CALL;
 
 	private final String address = "docs/operations/runbooks.md#" + name().toLowerCase(Locale.ROOT).replace('_', '-');
 

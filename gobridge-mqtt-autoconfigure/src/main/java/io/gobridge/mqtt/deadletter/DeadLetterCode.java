@@ -51,7 +51,10 @@ public enum DeadLetterCode {
 	KEY_REUSED,
 
 	/** It was in a handler at a crash, and at two more while it ran alone. */
-	PROCESS_CRASHED;
+	PROCESS_CRASHED,
+
+	/** An operator has skipped it in the backlog of its route. */
+	SKIPPED;
 
 	static DeadLetterCode ofStored(String name) {
 		for (DeadLetterCode code : values()) {

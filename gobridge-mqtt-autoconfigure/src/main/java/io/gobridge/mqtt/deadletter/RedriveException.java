@@ -43,7 +43,10 @@ public final class RedriveException extends RuntimeException {
 		REJECTED,
 
 		/** The handler asked to get it again later. */
-		POSTPONED
+		POSTPONED,
+
+		/** It was skipped, and the call of the handler that had it has not ended. */
+		STILL_RUNNING
 
 	}
 

@@ -89,7 +89,10 @@ public record Degradation(Reason reason, String subject, String problem, String 
 		INBOX_DROPPING,
 
 		/** A standby could not take the store directory over. */
-		TAKEOVER_FAILED;
+		TAKEOVER_FAILED,
+
+		/** A handler still works on a message that an operator has skipped. */
+		ABANDONED_CALL;
 
 		/**
 		 * The value of the {@code reason} tag of the meter.
