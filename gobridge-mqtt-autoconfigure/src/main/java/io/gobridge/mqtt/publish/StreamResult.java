@@ -12,6 +12,7 @@ import reactor.core.Disposable;
 import reactor.core.Scannable;
 import reactor.core.publisher.Operators;
 import reactor.util.context.Context;
+import io.gobridge.mqtt.runtime.AbandonableCall;
 
 /**
  * The engine's subscriber to a {@code Mono} that a handler returns. Other subscribers may
@@ -28,6 +29,16 @@ public final class StreamResult extends CompletableFuture<@Nullable Object> impl
 			(Consumer<Throwable>) this::dropped);
 
 	private final AtomicInteger dropped = new AtomicInteger();
+
+	private final CompletableFuture<Subscription> subscription = new CompletableFuture<>();
+
+	/** A stream has no thread to interrupt, so an abandoned call cancels it. */
+	public StreamResult() {
+		AbandonableCall.cancelWithCurrent(() -> this.subscription.thenAccept((running) -> {
+			running.cancel();
+			completeExceptionally(new AbandonableCall.AbandonedException());
+		}));
+	}
 
 	/**
 	 * Returns the running stream that a callback of Reactor passes errors on to, if any.
@@ -63,6 +74,7 @@ public final class StreamResult extends CompletableFuture<@Nullable Object> impl
 
 	@Override
 	public void onSubscribe(Subscription subscription) {
+		this.subscription.complete(subscription);
 		subscription.request(Long.MAX_VALUE);
 	}
 

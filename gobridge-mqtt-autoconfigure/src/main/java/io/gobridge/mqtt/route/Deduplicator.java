@@ -31,6 +31,8 @@ import io.gobridge.mqtt.route.method.MethodTarget;
 import io.gobridge.mqtt.route.method.Settled;
 import io.gobridge.mqtt.route.result.ReturnValues;
 import io.gobridge.mqtt.route.result.StreamedReplies;
+import io.gobridge.mqtt.runtime.AbandonableCall;
+import io.gobridge.mqtt.runtime.HandlerShift;
 
 /**
  * Calls the handler of a route with the messages that it has not handled before, in the
@@ -184,10 +186,14 @@ public final class Deduplicator {
 	/**
 	 * Waits until the calling handler's durable publishes outside its transaction are
 	 * stored. A store repeats this after its before-commit callbacks.
-	 * @throws Exception if one was not, so that the key must not commit
+	 * @throws Exception if one was not, or if the call was abandoned, so that the key
+	 * must not commit
 	 */
 	public static void awaitPublishes() throws Exception {
 		IgnoredPublishes.awaitIndependent();
+		if (HandlerShift.isRelieved()) {
+			throw new AbandonableCall.AbandonedException();
+		}
 	}
 
 	/**
