@@ -36,6 +36,7 @@ import io.gobridge.mqtt.inbox.queue.QueueSweep;
 import io.gobridge.mqtt.inbox.queue.QueueTable;
 import io.gobridge.mqtt.inbox.queue.RecordSorter;
 import io.gobridge.mqtt.inbox.queue.RouteHistory;
+import io.gobridge.mqtt.inbox.queue.SingleRecords;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.Degradations;
@@ -305,6 +306,41 @@ public final class Inbox {
 	/** Lists and counts the backlogs. */
 	public BacklogScanner scanner() {
 		return this.scanner;
+	}
+
+	/**
+	 * Works on single records, on the thread of the inbox.
+	 * @return fails with what the job throws, or if the inbox closes first
+	 */
+	public <T> CompletableFuture<T> withRecords(SingleRecords.Job<T> job) {
+		CompletableFuture<T> result = new CompletableFuture<>();
+		run(() -> {
+			try {
+				result.complete(job.run(new SingleRecords(this.log, this.queues, this.settings.session(),
+						this::applySettlements, this::rewritten)));
+			}
+			catch (IOException | RuntimeException | OutOfMemoryError ex) {
+				result.completeExceptionally(ex);
+			}
+		});
+		CompletableFuture.anyOf(result, this.closed)
+			.thenRun(() -> result.completeExceptionally(new IllegalStateException("The session was stopped")));
+		return result;
+	}
+
+	/** The same, complete only when a checkpoint has followed. */
+	public <T> CompletableFuture<T> withRecordsDurably(SingleRecords.Job<T> job) {
+		return withRecords((records) -> {
+			setTimer();
+			T result = job.run(records);
+			checkpoint();
+			return result;
+		});
+	}
+
+	private void rewritten() {
+		this.sparse = List.of();
+		this.scheduler.rewritten();
 	}
 
 	/** Stores the progress and releases the directory. May be called again. */

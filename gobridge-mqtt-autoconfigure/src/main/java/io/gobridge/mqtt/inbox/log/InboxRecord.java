@@ -34,7 +34,7 @@ public record InboxRecord<O extends RecordOwner>(long sequence, long receivedAt,
 		return LIST_BYTES + this.length;
 	}
 
-	InboxRecord<O> withOwners(List<O> owners) {
+	public InboxRecord<O> withOwners(List<O> owners) {
 		return new InboxRecord<>(this.sequence, this.receivedAt, owners, this.at, this.length, this.checksum);
 	}
 

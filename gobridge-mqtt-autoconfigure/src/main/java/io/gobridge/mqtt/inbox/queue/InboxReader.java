@@ -217,6 +217,11 @@ public final class InboxReader {
 	}
 
 	void add(InboxEntry entry) {
+		if (entry.owner instanceof QueueProgress queue && !queue.barred.isEmpty()
+				&& queue.barred.contains(entry.sequence)) {
+			entry.release();
+			return;
+		}
 		this.bytes.addAndGet(entry.weight);
 		this.free.addAndGet(-entry.weight);
 		this.readyCount.incrementAndGet();

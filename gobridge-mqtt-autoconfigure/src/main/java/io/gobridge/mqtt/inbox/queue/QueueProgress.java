@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.inbox.queue;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,9 @@ class QueueProgress extends RecordOwner {
 	private static final int MANY = 1024;
 
 	final QueueKey key;
+
+	/** The records that no reader gets, since they are about to be removed. */
+	final Set<Long> barred = new HashSet<>(0);
 
 	/** The records that its reader has, by sequence number and in that order. */
 	private final Map<Long, InboxEntry> handedOut = new LinkedHashMap<>();
