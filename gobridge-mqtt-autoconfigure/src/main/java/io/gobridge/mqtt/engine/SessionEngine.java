@@ -17,6 +17,7 @@ import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.dispatch.Redelivery;
 import io.gobridge.mqtt.router.inbound.RoutePlanner;
 import io.gobridge.mqtt.router.inbound.Router;
+import io.gobridge.mqtt.router.inbox.AbandonedCalls;
 import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.Election;
@@ -178,10 +179,13 @@ public final class SessionEngine implements AutoCloseable {
 	 * Gives dead letters to their routes again, or publishes them again.
 	 */
 	public Redrive redrive() {
-		return (deadLetter) -> (deadLetter.metadata().direction() == DeadLetterDirection.OUT)
-				? UnsentDeadLetters.publish(deadLetter.delivery(), template())
-				: router().redrive(deadLetter.delivery(), deadLetter.metadata().route())
-					.exceptionallyCompose((failure) -> CompletableFuture.failedFuture(Redelivery.explain(failure)));
+		return (deadLetter) -> {
+			AbandonedCalls.checkRedrive(deadLetter.id());
+			return (deadLetter.metadata().direction() == DeadLetterDirection.OUT)
+					? UnsentDeadLetters.publish(deadLetter.delivery(), template())
+					: router().redrive(deadLetter.delivery(), deadLetter.metadata().route())
+						.exceptionallyCompose((failure) -> CompletableFuture.failedFuture(Redelivery.explain(failure)));
+		};
 	}
 
 	/**

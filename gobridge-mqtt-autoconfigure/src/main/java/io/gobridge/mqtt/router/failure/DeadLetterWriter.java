@@ -1,7 +1,9 @@
 package io.gobridge.mqtt.router.failure;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -62,6 +64,9 @@ public final class DeadLetterWriter extends RetryingWriter {
 	private volatile @Nullable Buffer buffer;
 
 	private volatile OnlyCopyTracker onlyCopies = new OnlyCopyTracker();
+
+	/** Who waits for a record to reach the store, by its id. */
+	private final Map<String, CompletableFuture<Void>> awaited = new ConcurrentHashMap<>();
 
 	public DeadLetterWriter(RouterContext context, DeadLetterStore store,
 			Supplier<@Nullable AcknowledgmentTracker> connection) {
@@ -128,6 +133,14 @@ public final class DeadLetterWriter extends RetryingWriter {
 	@Override
 	String subject() {
 		return "";
+	}
+
+	/** Completes when a store has the record that is about to be written. */
+	public CompletableFuture<Void> whenStored(String id) {
+		CompletableFuture<Void> stored = new CompletableFuture<>();
+		this.awaited.put(id, stored);
+		stored.thenRun(() -> this.awaited.remove(id));
+		return stored;
 	}
 
 	/** Reports a store that neither takes nor refuses a record, until it takes one. */
@@ -204,6 +217,10 @@ public final class DeadLetterWriter extends RetryingWriter {
 		}
 		this.context.ports().deadLetterListener().deadLettered(metadata);
 		write.complete(metadata);
+		CompletableFuture<Void> stored = this.awaited.get(metadata.id());
+		if (stored != null) {
+			stored.complete(null);
+		}
 	}
 
 	@Override

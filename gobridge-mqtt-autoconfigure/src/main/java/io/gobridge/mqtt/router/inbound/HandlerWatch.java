@@ -17,14 +17,17 @@ import io.gobridge.mqtt.router.dispatch.FailureHandling;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.inbox.InboxRouting;
+import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.lane.LaneTask;
 import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
+import io.gobridge.mqtt.router.settlement.Settlement;
 import io.gobridge.mqtt.router.settlement.Settlement.Participant;
 import io.gobridge.mqtt.router.support.RouteActivity;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.router.support.UnsettledDelivery;
+import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.Degradation;
@@ -139,6 +142,16 @@ public final class HandlerWatch {
 		this.looking = false;
 		AcknowledgmentTracker epoch = this.connection.get();
 		this.routes.get().forEach((dispatch) -> dispatch.route().rescheduleLanes());
+		reportStuck(epoch);
+		windowFull(epoch);
+		recoveryPending(epoch);
+		if (epoch != null || this.inbox.get() != null || !this.troubles.current().isEmpty()) {
+			this.looking = true;
+			next();
+		}
+	}
+
+	private void reportStuck(@Nullable AcknowledgmentTracker epoch) {
 		Map<String, Participant> stuck = stuck(epoch);
 		for (Degradation trouble : this.troubles.current()) {
 			if (trouble.reason() == Degradation.Reason.STUCK_HANDLER && !stuck.containsKey(trouble.subject())) {
@@ -146,12 +159,29 @@ public final class HandlerWatch {
 			}
 		}
 		stuck.forEach(this::stuck);
-		windowFull(epoch);
-		recoveryPending(epoch);
-		if (epoch != null || this.inbox.get() != null || !this.troubles.current().isEmpty()) {
-			this.looking = true;
-			next();
+	}
+
+	/** A route has lost a delivery, which may have been the one that it was stuck on. */
+	void withdrawn(RoutedDelivery delivery) {
+		AbandonableCall call = delivery.call();
+		if (call == null) {
+			return;
 		}
+		Lane lane = lane(delivery);
+		boolean endsBatch = call.isAbandoned() && delivery.route().definition().batch() != null;
+		this.loop.execute(() -> {
+			if (endsBatch) {
+				// The other messages of its batch begin anew.
+				this.begun = new HashMap<>(this.begun);
+				this.begun.keySet()
+					.removeIf((work) -> work.delivery() instanceof RoutedDelivery other && lane(other) == lane);
+			}
+			reportStuck(this.connection.get());
+		});
+	}
+
+	private static Lane lane(RoutedDelivery delivery) {
+		return delivery.route().lane(delivery.delivery().topic());
 	}
 
 	/** The delivery of each route that a handler has been working on for too long. */
@@ -166,6 +196,9 @@ public final class HandlerWatch {
 		Map<Work, Long> next = new HashMap<>();
 		Map<String, Participant> stuck = new HashMap<>();
 		Consumer<Participant> visitor = (delivery) -> {
+			if (delivery instanceof RoutedDelivery routed && routed.isWithdrawn()) {
+				return;
+			}
 			Work work = new Work(delivery, (delivery instanceof RoutedDelivery routed) ? routed.runningProbe() : 0);
 			if (work.probe() == 0 && delivery instanceof RoutedDelivery routed && routed.route().waitsOutOutage()) {
 				return;
@@ -173,7 +206,7 @@ public final class HandlerWatch {
 			long since = this.begun.getOrDefault(work, now);
 			next.put(work, since);
 			if (now - since >= this.settings.stuckAfter().toNanos()) {
-				stuck.putIfAbsent(delivery.routeId(), delivery);
+				stuck.merge(delivery.routeId(), delivery, HandlerWatch::likelierCause);
 			}
 		};
 		for (RouteDispatch dispatch : this.routes.get()) {
@@ -196,6 +229,15 @@ public final class HandlerWatch {
 		return stuck;
 	}
 
+	/** The rest of a batch waits while one of its messages is called alone. */
+	private static Participant likelierCause(Participant first, Participant other) {
+		return (!isInHandler(first) && isInHandler(other)) ? other : first;
+	}
+
+	private static boolean isInHandler(Participant delivery) {
+		return delivery instanceof RoutedDelivery routed && routed.runningSince() != null;
+	}
+
 	/** Whether its handler is done, and a store that is reported itself holds it up. */
 	private boolean waitsForStore(Participant delivery) {
 		if (!(delivery instanceof RoutedDelivery routed) || !routed.isSettled()) {
@@ -216,13 +258,21 @@ public final class HandlerWatch {
 
 	private void stuck(String route, Participant delivery) {
 		String prefix = SessionSettings.prefix(this.settings.session());
+		String id = skippableId(delivery);
+		String skip = (id != null) ? "To make the message a dead letter and continue, POST {\"message\": \"" + id
+				+ "\"} to /actuator/mqtt/" + this.settings.session() + "/routes/" + route + "/skip. " : "";
 		this.troubles.begin(Degradation.Reason.STUCK_HANDLER, route,
 				"route '" + route + "' has not settled a message on "
-						+ TopicNames.printable(delivery.delivery().topic()) + " that its handler began more than "
-						+ seconds(this.settings.stuckAfter()) + " ago",
+						+ TopicNames.printable(delivery.delivery().topic()) + ((id != null) ? " (id " + id + ")" : "")
+						+ " that its handler began more than " + seconds(this.settings.stuckAfter()) + " ago",
 				"A thread dump shows what the handler waits for; one that acknowledges by hand may have forgotten to. "
 						+ "A JDBC call needs socketTimeout in its URL. Raise " + prefix
-						+ "route.stuck-after if handlers may take that long. " + Runbook.STUCK_HANDLER);
+						+ "route.stuck-after if handlers may take that long. " + skip + Runbook.STUCK_HANDLER);
+	}
+
+	private static @Nullable String skippableId(Participant delivery) {
+		Settlement settlement = (delivery instanceof RoutedDelivery routed) ? routed.settlement() : null;
+		return (settlement != null && !delivery.isSettled()) ? settlement.id() : null;
 	}
 
 	private void windowFull(@Nullable AcknowledgmentTracker epoch) {

@@ -31,6 +31,8 @@ import io.gobridge.mqtt.router.failure.RouteSuccessor;
 import io.gobridge.mqtt.router.failure.StoredRetries;
 import io.gobridge.mqtt.router.inbox.BacklogControl;
 import io.gobridge.mqtt.router.inbox.InboxRouting;
+import io.gobridge.mqtt.router.inbox.MessageSkipper;
+import io.gobridge.mqtt.router.inbox.SkipResult;
 import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
 import io.gobridge.mqtt.router.settlement.Qos2Exchanges;
@@ -87,6 +89,8 @@ public final class Router implements InboundFlow, ContinuedIntake {
 
 	private final ScaleInDrain scaleIn;
 
+	private final MessageSkipper skipper;
+
 	private final BiFunction<Path, Executor, InboxRouting> inboxes;
 
 	/** Of the newest connection, if the session keeps receiving. */
@@ -126,6 +130,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		this.scaleIn = new ScaleInDrain(loop, this::activity, ports.replies());
 		this.surplus = new Surplus(settings, loop, clock, ports.recovery());
 		this.watch = new HandlerWatch(this.context, this.dispatcher::running, this::connection, this.routes::inbox);
+		this.skipper = new MessageSkipper(this.context, deadLetters, this.watch::withdrawn);
 	}
 
 	/**
@@ -206,6 +211,16 @@ public final class Router implements InboundFlow, ContinuedIntake {
 			throw new IllegalStateException("The session has no inbox");
 		}
 		return inbox.deadLetter(route);
+	}
+
+	/** See {@link MessageSkipper#skip}. */
+	public CompletableFuture<SkipResult> skip(String route, long message) {
+		return this.skipper.skip(this.routes.inbox(), route, message);
+	}
+
+	/** See {@link MessageSkipper#hasSkippedFor}. */
+	public boolean hasSkippedFor(String route) {
+		return this.skipper.hasSkippedFor(route);
 	}
 
 	/** Completes when the progress is stored and the files are released. */

@@ -154,6 +154,11 @@ final class InboxReceipt implements Settlement {
 	}
 
 	@Override
+	public String id() {
+		return Long.toString(this.entry.sequence());
+	}
+
+	@Override
 	public boolean canRedeliver() {
 		return true;
 	}

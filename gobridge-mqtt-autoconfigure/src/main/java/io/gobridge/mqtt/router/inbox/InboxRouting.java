@@ -143,7 +143,21 @@ public final class InboxRouting {
 		}
 	}
 
-	private boolean isOpen() {
+	Inbox inbox() {
+		return this.inbox;
+	}
+
+	/** A route has two while it is registered again and still finishes. */
+	List<RouteFeed> feedsOf(String route) {
+		return this.feeds.values().stream().filter((feed) -> feed.key.route().equals(route)).toList();
+	}
+
+	/** Whether the backlog of a missing route is becoming dead letters. */
+	boolean isGivingUp(String route) {
+		return this.deadLetterFeeds.stream().anyMatch((feed) -> feed.route().equals(route));
+	}
+
+	boolean isOpen() {
 		return this.open;
 	}
 

@@ -27,6 +27,11 @@ public interface Settlement {
 	/** Names the source in log lines: "the broker" or "the inbox". */
 	String source();
 
+	/** The id by which an operator can skip it, if its source gives one. */
+	default @Nullable String id() {
+		return null;
+	}
+
 	/** Whether the source delivers a message again that was left to it. */
 	boolean canRedeliver();
 

@@ -1,0 +1,103 @@
+package io.gobridge.mqtt.actuate;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
+
+import io.gobridge.mqtt.Runbook;
+import io.gobridge.mqtt.router.inbox.SkipResult;
+import io.gobridge.mqtt.router.support.InboxSnapshot;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+
+/**
+ * Makes one message of a backlog a dead letter, and answers when that is durable. It
+ * needs no confirmation, since the message is not lost.
+ */
+record SkipOperation(MqttSessionParts parts, String route) {
+
+	private static final Pattern ID = Pattern.compile("[0-9]{1,18}");
+
+	private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+	/** The dead letter is durable before that, but its endpoint does not show it yet. */
+	private static final Duration PATIENCE_WITH_STORE = Duration.ofSeconds(3);
+
+	WebEndpointResponse<Object> run(@Nullable String message, boolean routeExists) {
+		return Responses.withStore(this.parts, () -> perform(message, routeExists));
+	}
+
+	private WebEndpointResponse<Object> perform(@Nullable String message, boolean routeExists) {
+		if (!routeExists && !isStranded()) {
+			return Responses.notFound();
+		}
+		if (message == null) {
+			return badId("is required");
+		}
+		if (!ID.matcher(message).matches()) {
+			return badId("is not an id");
+		}
+		CompletableFuture<SkipResult> result;
+		try {
+			result = this.parts.router().skip(this.route, Long.parseLong(message));
+		}
+		catch (IllegalStateException ex) {
+			return Responses.conflict(ex.getMessage());
+		}
+		return await(result, message);
+	}
+
+	private boolean isStranded() {
+		InboxSnapshot inbox = this.parts.router().inbox();
+		return (inbox != null && inbox.routes().containsKey(this.route))
+				|| this.parts.router().hasSkippedFor(this.route);
+	}
+
+	private WebEndpointResponse<Object> await(CompletableFuture<SkipResult> result, String message) {
+		try {
+			return respond(result.get(PATIENCE.toSeconds(), TimeUnit.SECONDS), message);
+		}
+		catch (ExecutionException ex) {
+			return Responses.unavailable("The skip of message " + message + " has failed: "
+					+ Objects.requireNonNullElse(ex.getCause(), ex).getMessage()
+					+ ". Check the backlog, and ask again");
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			return notDurable(message);
+		}
+		catch (TimeoutException ex) {
+			return notDurable(message);
+		}
+	}
+
+	private static WebEndpointResponse<Object> notDurable(String message) {
+		return Responses.unavailable("The skip of message " + message + " is not durable yet, since the inbox "
+				+ "cannot be written. It continues, and the log tells of its end. " + Runbook.INBOX_FULL);
+	}
+
+	private WebEndpointResponse<Object> respond(SkipResult result, String message) {
+		if (result instanceof SkipResult.Skipped skipped) {
+			skipped.stored().copy().completeOnTimeout(null, PATIENCE_WITH_STORE.toSeconds(), TimeUnit.SECONDS).join();
+			return new WebEndpointResponse<>(Map.of("session", this.parts.name(), "route", this.route, "skipped",
+					message, "deadLetter", skipped.deadLetter()));
+		}
+		if (result == SkipResult.Refusal.UNKNOWN_ID) {
+			return badId("is " + message + ", which no message has had");
+		}
+		return Responses.conflict("Message " + message + " is settled: the backlog of route '" + this.route
+				+ "' does not have it, or is about to let it go");
+	}
+
+	private static WebEndpointResponse<Object> badId(String problem) {
+		return Responses
+			.badRequest("Field 'message' " + problem + ". Give the id of a message in the backlog's listing");
+	}
+
+}

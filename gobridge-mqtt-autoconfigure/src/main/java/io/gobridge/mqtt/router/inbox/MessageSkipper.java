@@ -1,0 +1,241 @@
+package io.gobridge.mqtt.router.inbox;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+import io.gobridge.mqtt.Runbook;
+import io.gobridge.mqtt.deadletter.DeadLetter;
+import io.gobridge.mqtt.deadletter.DeadLetterCode;
+import io.gobridge.mqtt.inbox.queue.SingleRecords;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.RouteRegistration;
+import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
+import io.gobridge.mqtt.router.failure.DeadLetterWriter;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.router.support.RouterStatistics.FailureOutcome;
+import io.gobridge.mqtt.runtime.AbandonableCall;
+import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.topic.TopicNames;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes single messages of a backlog dead letters, for as long as a session object lives.
+ * The route loses a message first, then the dead letter becomes durable, and only then
+ * the record goes. So a crash in between repeats the message, and never loses it.
+ */
+public final class MessageSkipper {
+
+	private static final Logger logger = LoggerFactory.getLogger(MessageSkipper.class);
+
+	private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
+
+	private final RouterContext context;
+
+	private final @Nullable DeadLetterWriter deadLetters;
+
+	private final Consumer<RoutedDelivery> withdrawn;
+
+	private final AbandonedCalls calls;
+
+	private final Map<Subject, CompletableFuture<SkipResult>> underWay = new ConcurrentHashMap<>();
+
+	private final Set<String> routes = ConcurrentHashMap.newKeySet();
+
+	/**
+	 * Creates it.
+	 * @param withdrawn is told of each delivery that a route has lost
+	 */
+	public MessageSkipper(RouterContext context, @Nullable DeadLetterWriter deadLetters,
+			Consumer<RoutedDelivery> withdrawn) {
+		this.context = context;
+		this.deadLetters = deadLetters;
+		this.withdrawn = withdrawn;
+		this.calls = new AbandonedCalls(context.ports().degradations());
+	}
+
+	/** Whether a route has lost a message to it, which may have been its last. */
+	public boolean hasSkippedFor(String route) {
+		return this.routes.contains(route);
+	}
+
+	/**
+	 * Skips a message. Never blocks.
+	 * @param routing that of the session, if it has an inbox
+	 * @return fails if the inbox cannot be read, or closes first
+	 * @throws IllegalStateException if the session cannot skip; the message says why
+	 */
+	public CompletableFuture<SkipResult> skip(@Nullable InboxRouting routing, String route, long sequence) {
+		String prefix = SessionSettings.prefix(this.context.settings().session());
+		if (routing == null && !this.context.settings().inbox().enabled()) {
+			throw new IllegalStateException(
+					"The session has no inbox, so there is no backlog to skip in. Set " + prefix + "inbox.enabled");
+		}
+		if (routing == null || !routing.isOpen()) {
+			throw new IllegalStateException("The session is stopped. Start it first");
+		}
+		if (this.deadLetters == null) {
+			throw new IllegalStateException("There is no store for dead letters, so the message would be lost. Set "
+					+ prefix + "dead-letter.store, or use discard to drop messages");
+		}
+		Subject subject = new Subject(routing, route, sequence);
+		CompletableFuture<SkipResult> result = new CompletableFuture<>();
+		CompletableFuture<SkipResult> first = this.underWay.putIfAbsent(subject, result);
+		if (first != null) {
+			return first
+				.thenApply((other) -> (other instanceof SkipResult.Skipped) ? SkipResult.Refusal.SETTLED : other);
+		}
+		routing.inbox()
+			.withRecords(new Skip(subject, this.deadLetters)::begin)
+			.thenCompose((rest) -> rest)
+			.whenComplete((outcome, failure) -> {
+				this.underWay.remove(subject);
+				Futures.complete(result, outcome, failure);
+			});
+		return result;
+	}
+
+	private record Subject(InboxRouting routing, String route, long sequence) {
+	}
+
+	/** One skip. Its steps follow each other. */
+	private final class Skip {
+
+		private final InboxRouting routing;
+
+		private final String route;
+
+		private final long sequence;
+
+		private final DeadLetterWriter writer;
+
+		private final List<RoutedDelivery> deliveries = new ArrayList<>(1);
+
+		Skip(Subject subject, DeadLetterWriter writer) {
+			this.routing = subject.routing();
+			this.route = subject.route();
+			this.sequence = subject.sequence();
+			this.writer = writer;
+		}
+
+		CompletableFuture<SkipResult> begin(SingleRecords records) throws IOException {
+			if (!records.wasGiven(this.sequence)) {
+				return CompletableFuture.completedFuture(SkipResult.Refusal.UNKNOWN_ID);
+			}
+			SingleRecords.Found found = records.find(this.route, this.sequence);
+			// Read first: a message that cannot be read must stay with its route.
+			MqttDelivery message = (found != null) ? found.read() : null;
+			if (found == null || message == null || this.routing.isGivingUp(this.route) || !withdraw()
+					|| !found.bar()) {
+				return CompletableFuture.completedFuture(SkipResult.Refusal.SETTLED);
+			}
+			MessageSkipper.this.routes.add(this.route);
+			return keep(letter(message));
+		}
+
+		/** Returns {@code false} if the route is settling the message. */
+		private boolean withdraw() {
+			boolean settling = false;
+			for (RouteFeed feed : this.routing.feedsOf(this.route)) {
+				Withdrawal withdrawal = feed.withdraw((other) -> other == this.sequence, true);
+				settling |= !withdrawal.kept().isEmpty();
+				this.deliveries.addAll(withdrawal.deliveries());
+				withdrawal.deliveries().forEach(MessageSkipper.this.withdrawn);
+			}
+			return !settling;
+		}
+
+		private DeadLetter letter(MqttDelivery message) {
+			return DeadLetter.of(message, DeadLetterCode.SKIPPED, MessageSkipper.this.context.clock().now())
+				.route(this.route)
+				.attempts(this.deliveries.stream().mapToInt(RoutedDelivery::attempts).sum())
+				.reason("an operator has skipped this message")
+				.build();
+		}
+
+		private CompletableFuture<SkipResult> keep(DeadLetter letter) {
+			boolean interrupted = watchCalls(letter);
+			CompletableFuture<Void> stored = this.writer.whenStored(letter.id());
+			return this.writer.write(() -> letter, this.routing::isOpen, null).thenCompose((metadata) -> {
+				report(letter, interrupted);
+				return removeRecord(true);
+			})
+				.<SkipResult>thenApply((removed) -> new SkipResult.Skipped(letter.id(), stored))
+				.whenComplete((result, failure) -> {
+					// Only now, since most calls end as soon as they are interrupted.
+					MessageSkipper.this.calls.report(this.route);
+					if (failure != null) {
+						stored.complete(null);
+					}
+				});
+		}
+
+		/** Returns whether the message was in a call. */
+		private boolean watchCalls(DeadLetter letter) {
+			boolean any = false;
+			for (RoutedDelivery delivery : this.deliveries) {
+				AbandonableCall call = delivery.call();
+				if (call != null && call.isAbandoned()) {
+					MessageSkipper.this.calls.add(this.route, letter.id(), call);
+					any = true;
+				}
+			}
+			return any;
+		}
+
+		private void report(DeadLetter letter, boolean interrupted) {
+			RouterContext context = MessageSkipper.this.context;
+			logger.warn("Session '{}': an operator has skipped message {} of route '{}', on {}. It is dead letter {}{}",
+					context.settings().session(), this.sequence, this.route,
+					TopicNames.printable(letter.delivery().topic()), letter.id(),
+					interrupted ? ", and its handler was interrupted" : "");
+			this.routing.feedsOf(this.route).stream().findFirst().ifPresent((feed) -> {
+				RouteRegistration registration = feed.dispatch.route().registration();
+				registration.countFailed();
+				registration.countDeadLettered();
+				context.statistics().failed(this.route, FailureOutcome.DEAD_LETTERED);
+			});
+			context.ports().errorReplies().givenUp(letter.delivery(), DeadLetterCode.SKIPPED, Runnable::run);
+		}
+
+		/** Tries until the inbox closes, since the route would get it after a restart. */
+		private CompletableFuture<Boolean> removeRecord(boolean first) {
+			return this.routing.inbox().withRecordsDurably(this::remove).exceptionallyCompose((failure) -> {
+				if (!this.routing.isOpen()) {
+					return CompletableFuture.failedFuture(failure);
+				}
+				if (first) {
+					logger.warn(
+							"Session '{}': the skipped message {} of route '{}' cannot be removed from the inbox "
+									+ "yet ({}). That is tried again. {}",
+							MessageSkipper.this.context.settings().session(), this.sequence, this.route,
+							Futures.unwrap(failure), Runbook.INBOX_FULL);
+				}
+				CompletableFuture<Void> due = new CompletableFuture<>();
+				MessageSkipper.this.context.loop().schedule(() -> due.complete(null), RETRY_DELAY);
+				return due.thenCompose((now) -> removeRecord(false));
+			});
+		}
+
+		private boolean remove(SingleRecords records) throws IOException {
+			SingleRecords.Found found = records.find(this.route, this.sequence);
+			// A sweep may have moved it to another queue of the route, past the bar.
+			if (found == null || !withdraw()) {
+				return false;
+			}
+			found.remove();
+			return true;
+		}
+
+	}
+
+}
