@@ -92,7 +92,10 @@ public record Degradation(Reason reason, String subject, String problem, String 
 		TAKEOVER_FAILED,
 
 		/** A handler still works on a message that an operator has skipped. */
-		ABANDONED_CALL;
+		ABANDONED_CALL,
+
+		/** The oldest message of a route is older than its {@code max-lag}. */
+		ROUTE_LAG;
 
 		/**
 		 * The value of the {@code reason} tag of the meter.

@@ -2,6 +2,8 @@ package io.gobridge.mqtt.session;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
@@ -13,6 +15,8 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import org.springframework.util.StringUtils;
 
 /**
  * Why a session is degraded, as reported by its parts. A session that would be
@@ -26,6 +30,8 @@ public final class Degradations {
 
 	/** For each reason. More would help nobody; the session is degraded either way. */
 	private static final int CAPACITY = 100;
+
+	private static final int MAX_CAUSE_TEXT = 1000;
 
 	private static final LongConsumer UNCOUNTED = (rest) -> {
 	};
@@ -42,7 +48,12 @@ public final class Degradations {
 
 	private final AtomicBoolean stopping;
 
+	/** What the exceptions behind problems say, by reason and subject. */
+	private final Map<List<Object>, String> causeTexts = new ConcurrentHashMap<>();
+
 	private volatile List<Degradation> current = List.of();
+
+	private volatile boolean degradedAtStop;
 
 	private volatile BiConsumer<Degradation, Boolean> listener = (degradation, over) -> {
 	};
@@ -78,7 +89,16 @@ public final class Degradations {
 	 * @param stopping {@code true} when a stop begins, {@code false} at the next start
 	 */
 	public void stopping(boolean stopping) {
+		this.degradedAtStop = stopping && !this.current.isEmpty();
 		this.stopping.set(stopping);
+	}
+
+	/**
+	 * Whether the session was degraded when its stop began.
+	 * @return {@code false} while it runs
+	 */
+	public boolean wasDegradedAtStop() {
+		return this.degradedAtStop;
 	}
 
 	/**
@@ -97,6 +117,21 @@ public final class Degradations {
 	 * @param remedy what to do about it, as sentences
 	 */
 	public void begin(Degradation.Reason reason, String subject, String problem, String remedy) {
+		begin(reason, subject, problem, remedy, null);
+	}
+
+	/**
+	 * The same with the text of an exception, which may quote values. It is logged, and
+	 * kept out of the problem, which everybody may see.
+	 * @param reason the kind of problem
+	 * @param subject which of several, or an empty text
+	 * @param problem what is wrong
+	 * @param remedy what to do about it, as sentences
+	 * @param causeText what the exception says, or {@code null}
+	 */
+	public void begin(Degradation.Reason reason, String subject, String problem, String remedy,
+			@Nullable String causeText) {
+		String cause = (causeText != null) ? StringUtils.truncate(causeText, MAX_CAUSE_TEXT) : null;
 		Degradation begun = new Degradation(reason, subject, problem, remedy, this.clock.now());
 		this.lock.lock();
 		try {
@@ -104,6 +139,7 @@ public final class Degradations {
 			Degradation known = find(reason, subject);
 			if (known != null) {
 				next.set(next.indexOf(known), new Degradation(reason, subject, problem, remedy, known.since()));
+				this.causeTexts.compute(List.of(reason, subject), (key, earlier) -> cause);
 				this.current = List.copyOf(next);
 				return;
 			}
@@ -111,14 +147,17 @@ public final class Degradations {
 				return;
 			}
 			next.add(begun);
+			this.causeTexts.compute(List.of(reason, subject), (key, earlier) -> cause);
 			this.current = List.copyOf(next);
 			this.listener.accept(begun, false);
 		}
 		finally {
 			this.lock.unlock();
 		}
+		Degradation logged = (cause != null)
+				? new Degradation(reason, subject, problem + ": " + cause, remedy, begun.since()) : begun;
 		this.limit.log(reason,
-				(first) -> logger.warn("Session '{}' is degraded: {}", this.session, LogText.escaped(begun.text())),
+				(first) -> logger.warn("Session '{}' is degraded: {}", this.session, LogText.escaped(logged.text())),
 				UNCOUNTED);
 	}
 
@@ -141,19 +180,31 @@ public final class Degradations {
 			}
 			List<Degradation> next = new ArrayList<>(this.current);
 			next.remove(ended);
+			this.causeTexts.remove(List.of(reason, subject));
 			this.current = List.copyOf(next);
 			this.listener.accept(ended, true);
 		}
 		finally {
 			this.lock.unlock();
 		}
+		// Not the problem's text: whoever searches for that would take this for a
+		// relapse.
+		String name = subject.isEmpty() ? reason.name() : reason + " (" + LogText.escaped(subject) + ")";
 		if (this.stopping.get()) {
-			logger.debug("Session '{}' stops, and ends this report: {}", this.session, ended.problem());
+			logger.debug("Session '{}' stops, and ends its report of {}", this.session, name);
 			return;
 		}
 		this.limit.log("end of " + reason,
-				(first) -> logger.info("Session '{}' is no longer degraded by this: {}", this.session, ended.problem()),
-				UNCOUNTED);
+				(first) -> logger.info("Session '{}' is no longer degraded by {}", this.session, name), UNCOUNTED);
+	}
+
+	/**
+	 * What the exception behind a problem says. Only for those who may see values.
+	 * @param degradation a current problem
+	 * @return the text, or {@code null} if there is none
+	 */
+	public @Nullable String causeText(Degradation degradation) {
+		return this.causeTexts.get(List.of(degradation.reason(), degradation.subject()));
 	}
 
 	private @Nullable Degradation find(Degradation.Reason reason, String subject) {

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.router.failure;
 
 import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -12,6 +13,7 @@ import io.gobridge.mqtt.transaction.DatabaseFailures;
 import io.gobridge.mqtt.transaction.HttpRefusals;
 import io.gobridge.mqtt.transaction.OutageTable;
 import io.gobridge.mqtt.transaction.OutageTable.Sign;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The exceptions that mean that a dependency is unavailable, anywhere in a chain of
@@ -68,16 +70,36 @@ final class OutageFailures {
 	}
 
 	/**
-	 * Names a failure for health and endpoints. Most messages are left out: those of
-	 * drivers and HTTP clients can quote a statement's values or a URL with a secret.
+	 * Names a failure so that those of one dependency are equal. Only messages that name
+	 * an address are included.
 	 */
 	static String describe(Throwable failure) {
 		return describe(failure, true);
 	}
 
-	/** The same without the address, which a message may have named. */
+	/** Names a failure for health and endpoints: any message may quote values. */
 	static String describeWithoutText(Throwable failure) {
 		return describe(failure, false);
+	}
+
+	/**
+	 * What the exceptions say, for the log and for those who may see values. Of a
+	 * converter's, which quote the payload, only the address is taken.
+	 */
+	static @Nullable String text(Throwable failure) {
+		Throwable reason = reasonOf(failure);
+		List<String> texts = new ArrayList<>();
+		for (Throwable cause : DatabaseFailures.causes(Futures.unwrap(reason))) {
+			String text = (reason == failure || namesAddress(cause)) ? cause.getMessage() : null;
+			if (text != null && texts.stream().noneMatch((outer) -> outer.contains(text))) {
+				texts.add(text);
+			}
+		}
+		return texts.isEmpty() ? null : String.join("; ", texts);
+	}
+
+	private static boolean namesAddress(Throwable failure) {
+		return OutageTable.signOf(failure) == Sign.UNREACHABLE && failure.getMessage() != null;
 	}
 
 	private static String describe(Throwable failure, boolean withAddress) {
@@ -97,8 +119,7 @@ final class OutageFailures {
 		if (OfflineFailures.contains(failure)) {
 			return type + " (no connection to the broker)";
 		}
-		boolean namesAddress = OutageTable.signOf(failure) == Sign.UNREACHABLE && failure.getMessage() != null;
-		return (withAddress && namesAddress) ? type + ": " + failure.getMessage() : type;
+		return (withAddress && namesAddress(failure)) ? type + ": " + failure.getMessage() : type;
 	}
 
 }

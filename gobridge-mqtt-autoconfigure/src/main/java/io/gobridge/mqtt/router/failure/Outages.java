@@ -201,9 +201,10 @@ public final class Outages {
 				+ " keys have failed in a row and none succeeds: " : "is unavailable: ";
 		this.degradations.begin(Degradation.Reason.OUTAGE, this.route.id(),
 				"route '" + this.route.id() + "' waits for a dependency that " + state
-						+ OutageFailures.describe(failure),
+						+ OutageFailures.describeWithoutText(failure),
 				"Restore the dependency; the route resumes by itself. Its messages wait "
-						+ (inInbox ? "in the inbox. " : "at the broker, up to its queue limit. ") + Runbook.OUTAGE);
+						+ (inInbox ? "in the inbox. " : "at the broker, up to its queue limit. ") + Runbook.OUTAGE,
+				OutageFailures.text(failure));
 	}
 
 	/**

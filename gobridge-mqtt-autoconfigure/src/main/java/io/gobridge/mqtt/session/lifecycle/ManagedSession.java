@@ -16,6 +16,7 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.ConnectionClosedException;
+import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.InboundFlow;
@@ -386,6 +387,15 @@ public final class ManagedSession implements MqttSession {
 			this.lifeLock.unlock();
 		}
 		whenDone(result, GracefulStop.overhead(this.inbound).plusSeconds(2), this::ended, callback);
+	}
+
+	/**
+	 * What the exception behind a problem says. Only for those who may see values.
+	 * @param degradation a current problem
+	 * @return the text, or {@code null} if there is none
+	 */
+	public @Nullable String causeText(Degradation degradation) {
+		return this.degradations.causeText(degradation);
 	}
 
 	private @Nullable GracefulStop beginStop() {

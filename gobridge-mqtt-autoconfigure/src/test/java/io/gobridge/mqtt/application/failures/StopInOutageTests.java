@@ -35,7 +35,7 @@ class StopInOutageTests {
 
 	private static final String WAITS = "route 'readings' waits for a dependency";
 
-	private static final String RECOVERY = "is no longer degraded by this: " + WAITS;
+	private static final String RECOVERY = "is no longer degraded by OUTAGE (readings)";
 
 	@AutoClose
 	private final MosquittoBroker broker = MosquittoBroker.run();

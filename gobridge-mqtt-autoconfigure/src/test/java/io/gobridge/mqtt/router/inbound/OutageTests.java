@@ -81,7 +81,8 @@ class OutageTests extends RouterFixture {
 		assertThat(this.connection.written).isEmpty();
 		assertThat(this.degradations.current()).singleElement().satisfies((problem) -> {
 			assertThat(problem.reason()).isEqualTo(Degradation.Reason.OUTAGE);
-			assertThat(problem.text()).contains("route 'r'", "ConnectException: Connection refused");
+			assertThat(problem.text()).contains("route 'r'", "ConnectException").doesNotContain("Connection refused");
+			assertThat(this.degradations.causeText(problem)).contains("Connection refused");
 		});
 		this.loop.advance(Duration.ofMinutes(2));
 		assertThat(this.router.watch().troubles()).as("no stuck handler").isEmpty();
