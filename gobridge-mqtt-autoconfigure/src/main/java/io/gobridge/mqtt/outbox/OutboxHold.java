@@ -164,7 +164,8 @@ final class OutboxHold {
 					remedy + " " + known.getRemedy());
 		}
 		else {
-			this.degradations.begin(Degradation.Reason.OUTBOX, "", "the outbox failed: " + failure, remedy);
+			this.degradations.begin(Degradation.Reason.OUTBOX, "", "the outbox failed: " + failure.getClass().getName(),
+					remedy, failure.getMessage());
 		}
 	}
 

@@ -359,9 +359,10 @@ final class OutboxSender {
 		this.window = 1;
 		this.probationUntil = this.clock.nanoTime() + pause.plus(PROBATION).toNanos();
 		this.degradations.begin(Degradation.Reason.PUBLISH_STALLED, REFUSED,
-				"durable messages are delayed: " + failure.getMessage(),
+				"durable messages are delayed: " + RefusedMessages.withoutReasonString(failure),
 				"They are retried, one at a time. If the broker limits the rate, set "
-						+ SessionSettings.prefix(this.session) + "publish.rate-limit. " + Runbook.QUOTA);
+						+ SessionSettings.prefix(this.session) + "publish.rate-limit. " + Runbook.QUOTA,
+				failure.getReasonString());
 	}
 
 	/**

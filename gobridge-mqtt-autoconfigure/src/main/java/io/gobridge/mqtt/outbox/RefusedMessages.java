@@ -14,6 +14,7 @@ import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.ReasonCodes;
+import io.gobridge.mqtt.store.StoreException;
 
 /**
  * Decides about a message that the broker has not accepted: it is retried, or given up
@@ -144,8 +145,7 @@ final class RefusedMessages {
 				this.degradations.end(Degradation.Reason.OUTBOX, "held");
 				return;
 			}
-			holdBack(entry, failure,
-					"its dead letter could not be written (" + Futures.unwrap(thrown).getMessage() + ")",
+			holdBack(entry, failure, "its dead letter could not be written (" + describe(Futures.unwrap(thrown)) + ")",
 					"It is tried again in " + HELD.toSeconds() + " s.");
 			this.loop.schedule(this.hold::end, HELD);
 		}));
@@ -177,7 +177,20 @@ final class RefusedMessages {
 		this.sender.forget(entry.position());
 		this.callers.end(entry.record().id(), (caller) -> caller.result.fail(failure));
 		this.degradations.begin(Degradation.Reason.OUTBOX, "held",
-				"the broker does not take a durable message, and " + why + ": " + failure.getMessage(), then);
+				"the broker does not take a durable message, and " + why + ": " + withoutReasonString(failure), then,
+				failure.getReasonString());
+	}
+
+	/** A broker that validates payloads may quote them in its reason string. */
+	static String withoutReasonString(MqttPublishException failure) {
+		MqttPublishException shown = (failure.getReasonString() != null)
+				? MqttPublishException.refused(failure.getTopic(), failure.getReasonCode(), null) : failure;
+		return String.valueOf(shown.getMessage());
+	}
+
+	/** The exceptions of a custom store may quote what it was to write. */
+	private static String describe(Throwable failure) {
+		return (failure instanceof StoreException known) ? known.getProblem() : failure.getClass().getName();
 	}
 
 }
