@@ -82,6 +82,8 @@ tests:
 
       - series: gobridge_mqtt_session_degradations{instance="stuck", reason="stuck-handler"}
         values: 1x40
+      - series: gobridge_mqtt_session_degradations{instance="lagging", reason="route-lag"}
+        values: 1x40
       - series: gobridge_mqtt_session_degradations{instance="outage", reason="outage"}
         values: 1x40
       - series: gobridge_mqtt_route_held_keys{instance="outage", route="readings"}
@@ -161,6 +163,7 @@ tests:
           - { labels: '{instance="taken-over", alertname="MqttSessionTakenOver"}', value: 1 }
           - { labels: '{instance="cut", alertname="MqttSessionTakenOver"}', value: 1 }
           - { labels: '{instance="stuck", alertname="MqttMessagesNotHandled"}', value: 1 }
+          - { labels: '{instance="lagging", alertname="MqttRouteLag"}', value: 1 }
           - { labels: '{instance="outage", alertname="MqttRouteOutage"}', value: 1 }
           - { labels: '{instance="held", alertname="MqttKeysHeld"}', value: 1 }
           - { labels: '{instance="hold-limit", alertname="MqttHoldLimit"}', value: 1 }

@@ -102,6 +102,15 @@ groups:
           summary: "Session {{ $labels.session }} of {{ $labels.instance }} does not handle all messages: {{ $labels.reason }}"
           runbook_url: docs/operations/runbooks.md#stuck-handler
 
+      - alert: MqttRouteLag
+        expr: gobridge_mqtt_session_degradations{reason="route-lag"} > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A route of session {{ $labels.session }} of {{ $labels.instance }} has a message that is older than its max-lag"
+          runbook_url: docs/operations/runbooks.md#route-lag
+
       - alert: MqttRouteOutage
         expr: gobridge_mqtt_session_degradations{reason="outage"} > 0
         for: 1m

@@ -50,6 +50,9 @@ public enum Runbook {
 	/** QoS 0 messages are dropped on their way to the inbox. */
 	INBOX_DROPPING,
 
+	/** The oldest message of a route is older than its limit. */
+	ROUTE_LAG,
+
 	/** A file of the inbox is damaged or missing. */
 	INBOX_DAMAGED,
 

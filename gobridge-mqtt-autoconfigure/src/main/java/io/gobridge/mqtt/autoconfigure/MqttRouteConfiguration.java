@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.autoconfigure;
 
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -93,6 +94,9 @@ final class MqttRouteConfiguration implements RouteConfiguration, SmartInitializ
 						"Set it to 0, which sends the route's QoS 0 messages through the inbox, or to 1, which "
 								+ "keeps them live.");
 			}
+			if (route.maxLag() != null) {
+				InvalidSettingException.checkPositive(keys + "max-lag", route.maxLag());
+			}
 			atLeastOne(keys + "concurrency", route.concurrency());
 			atLeastOne(keys + "batch-size", route.batchSize());
 			return RetryMapper.map(keys + "retry.", route.retry());
@@ -149,6 +153,13 @@ final class MqttRouteConfiguration implements RouteConfiguration, SmartInitializ
 					"Set " + SessionSettings.prefix(session) + "inbox.enabled=true, or remove the key.");
 		}
 		return minQos;
+	}
+
+	@Override
+	public @Nullable Duration maxLag(String id, String session) {
+		String configured = find(id);
+		Duration own = (configured != null) ? Objects.requireNonNull(this.overrides.get(configured)).maxLag() : null;
+		return (own != null) ? own : this.properties.connection(session).getRoute().getMaxLag();
 	}
 
 	@Override

@@ -244,6 +244,9 @@ final class PropertiesMapper {
 	private RouterSettings router(SessionSettings settings, boolean durable) {
 		RouteProperties route = this.properties.getRoute();
 		InvalidSettingException.checkPositive("route.deduplication-retention", route.getDeduplicationRetention());
+		if (route.getMaxLag() != null) {
+			InvalidSettingException.checkPositive("route.max-lag", route.getMaxLag());
+		}
 		return new RouterSettings(this.session, durable, settings.receiveMaximum(), maxHeldBytes(settings),
 				this.properties.getSession().getAckOrder(), route.getOnFailure(),
 				this.properties.getRouter().getUnmatchedGrace(), RetryMapper.map(route.getRetry()),

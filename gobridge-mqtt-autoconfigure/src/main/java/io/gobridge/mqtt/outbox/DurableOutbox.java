@@ -98,7 +98,7 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 	public DurableOutbox(String session, Outbox outbox, OutboxSettings settings, OutboundMessages messages,
 			UnsentMessages unsent, SessionLoop loop, SessionClock clock, SessionHandle handle, Executor completions) {
 		this.session = session;
-		this.counts = new OutboxCounts(session, new LogLimit(clock, loop::schedule));
+		this.counts = new OutboxCounts(session, new LogLimit(clock, loop::scheduleAtLatestOnClose));
 		this.writeBuffer = new WriteBuffer(settings.bufferMemory());
 		this.held = new HeldWrites(session, outbox, loop, clock);
 		this.outbox = outbox;

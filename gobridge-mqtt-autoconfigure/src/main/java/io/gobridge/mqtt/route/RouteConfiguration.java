@@ -1,11 +1,11 @@
 package io.gobridge.mqtt.route;
 
+import java.time.Duration;
 import java.util.List;
-
-import org.jspecify.annotations.Nullable;
 
 import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Port for the configuration of routes by the application, wherever they are declared.
@@ -43,6 +43,16 @@ public interface RouteConfiguration {
 	 * @return 0 or 1, or {@code null} if the setting of the session applies
 	 */
 	default @Nullable Integer inboxMinQos(String id, String session) {
+		return null;
+	}
+
+	/**
+	 * The age of a route's oldest message beyond which its session is degraded.
+	 * @param id the id of the route
+	 * @param session the name of its session
+	 * @return the limit, or {@code null} if there is none
+	 */
+	default @Nullable Duration maxLag(String id, String session) {
 		return null;
 	}
 

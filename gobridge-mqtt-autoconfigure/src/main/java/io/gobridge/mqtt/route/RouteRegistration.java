@@ -1,15 +1,15 @@
 package io.gobridge.mqtt.route;
 
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 
-import org.jspecify.annotations.Nullable;
-
 import io.gobridge.mqtt.plan.Demand;
 import io.gobridge.mqtt.plan.DemandOrigin;
 import io.gobridge.mqtt.topic.TopicFilter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A registered route: its definition, the requested state, and its counts. Created by the
@@ -29,6 +29,8 @@ public final class RouteRegistration {
 	private final @Nullable Deduplicator deduplicator;
 
 	private final @Nullable Integer inboxMinQos;
+
+	private final @Nullable Duration maxLag;
 
 	private final LongAdder handled = new LongAdder();
 
@@ -65,6 +67,7 @@ public final class RouteRegistration {
 		this.declared = declared;
 		this.configuration = configuration;
 		this.inboxMinQos = configuration.inboxMinQos(definition.id(), session);
+		this.maxLag = configuration.maxLag(definition.id(), session);
 		this.state = definition.autoStartup() ? RouteState.RUNNING : RouteState.PAUSED;
 	}
 
@@ -90,6 +93,14 @@ public final class RouteRegistration {
 	 */
 	public @Nullable Integer inboxMinQos() {
 		return this.inboxMinQos;
+	}
+
+	/**
+	 * The age of its oldest message beyond which its session is degraded.
+	 * @return the limit, or {@code null} if there is none
+	 */
+	public @Nullable Duration maxLag() {
+		return this.maxLag;
 	}
 
 	/**

@@ -15,8 +15,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps lines that come with messages from filling the log. The first few lines of a kind
  * in a minute are written and the others counted; the count is written when the minute is
- * over. The number of kinds in a minute is bounded too, as others may choose them. Safe
- * for any thread, and nothing here waits except the log's appenders.
+ * over, or the session stops. The number of kinds in a minute is bounded too, as others
+ * may choose them. Safe for any thread, and nothing here waits except the log's
+ * appenders.
  */
 public final class LogLimit {
 
@@ -106,7 +107,7 @@ public final class LogLimit {
 	}
 
 	/**
-	 * Runs a task after a while, as {@link SessionLoop#schedule} does.
+	 * Runs a task after a while, as {@link SessionLoop#scheduleAtLatestOnClose} does.
 	 */
 	@FunctionalInterface
 	public interface Timer {

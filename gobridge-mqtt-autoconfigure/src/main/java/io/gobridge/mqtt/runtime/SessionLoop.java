@@ -32,6 +32,15 @@ public interface SessionLoop extends Executor, AutoCloseable {
 	Cancellable schedule(Runnable task, Duration delay);
 
 	/**
+	 * Runs a task later, or on the thread that closes the loop if that comes first.
+	 * @param task the task; short, and safe for any thread
+	 * @param delay how long from now at most
+	 */
+	default void scheduleAtLatestOnClose(Runnable task, Duration delay) {
+		schedule(task, delay);
+	}
+
+	/**
 	 * Whether the caller is the thread of this session.
 	 * @return whether the current thread is the owner
 	 */

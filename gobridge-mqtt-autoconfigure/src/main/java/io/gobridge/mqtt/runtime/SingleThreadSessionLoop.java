@@ -1,6 +1,8 @@
 package io.gobridge.mqtt.runtime;
 
 import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -27,6 +29,9 @@ final class SingleThreadSessionLoop implements SessionLoop {
 	private final String threadName;
 
 	private final Mutex lock = new Mutex();
+
+	/** Whoever removes a task runs it. */
+	private final Queue<Runnable> dueOnClose = new ConcurrentLinkedQueue<>();
 
 	private volatile ScheduledThreadPoolExecutor executor;
 
@@ -103,6 +108,16 @@ final class SingleThreadSessionLoop implements SessionLoop {
 		}
 	}
 
+	@Override
+	public void scheduleAtLatestOnClose(Runnable task, Duration delay) {
+		this.dueOnClose.add(task);
+		schedule(() -> {
+			if (this.dueOnClose.remove(task)) {
+				task.run();
+			}
+		}, delay);
+	}
+
 	private void run(Runnable task) {
 		try {
 			task.run();
@@ -143,6 +158,9 @@ final class SingleThreadSessionLoop implements SessionLoop {
 			this.executor.shutdown();
 			this.executor.getQueue().clear();
 		});
+		for (Runnable task = this.dueOnClose.poll(); task != null; task = this.dueOnClose.poll()) {
+			run(task);
+		}
 	}
 
 }

@@ -97,6 +97,13 @@ public final class RouteProperties {
 	private Duration stuckAfter = Duration.ofMinutes(1);
 
 	/**
+	 * Age of a route's oldest unhandled message beyond which the session is DEGRADED. No
+	 * limit if not set. Seconds if no unit is given.
+	 */
+	@DurationUnit(ChronoUnit.SECONDS)
+	private @Nullable Duration maxLag;
+
+	/**
 	 * Maximum number of QoS 0 messages that wait in each lane of a route. Further ones
 	 * are dropped.
 	 */
@@ -208,6 +215,14 @@ public final class RouteProperties {
 
 	public void setStuckAfter(Duration stuckAfter) {
 		this.stuckAfter = stuckAfter;
+	}
+
+	public @Nullable Duration getMaxLag() {
+		return this.maxLag;
+	}
+
+	public void setMaxLag(@Nullable Duration maxLag) {
+		this.maxLag = maxLag;
 	}
 
 	public int getQueueCapacity() {

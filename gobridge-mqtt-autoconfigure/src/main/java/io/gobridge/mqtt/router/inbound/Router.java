@@ -4,9 +4,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
@@ -55,16 +53,12 @@ import io.gobridge.mqtt.session.ContinuedIntake;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.InboundFlow;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Assembles the inbound side of a session, and starts and stops it. Lives as long as the
  * session object; each connection gets its own {@link InboundPacketHandler}.
  */
 public final class Router implements InboundFlow, ContinuedIntake {
-
-	private static final Logger logger = LoggerFactory.getLogger(Router.class);
 
 	/** How many waiting topics are reported as problems. */
 	private static final int NAMED_TOPICS = 5;
@@ -86,6 +80,8 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	private final PoisonMessages poisons;
 
 	private final HandlerWatch watch;
+
+	private final RouteLagWatch lag;
 
 	private final ScaleInDrain scaleIn;
 
@@ -112,7 +108,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	public Router(RouterSettings settings, LaneSettings lanes, SessionLoop loop, SessionClock clock,
 			RouterPorts ports) {
 		this.context = new RouterContext(settings, ports, new RouterStatistics(), loop, clock);
-		FailureLog log = new FailureLog(settings.session(), new LogLimit(clock, loop::schedule));
+		FailureLog log = new FailureLog(settings.session(), new LogLimit(clock, loop::scheduleAtLatestOnClose));
 		DeadLetterStore store = ports.deadLetters();
 		DeadLetterWriter deadLetters = (store != null) ? new DeadLetterWriter(this.context, store, this::connection)
 				: null;
@@ -131,6 +127,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		this.surplus = new Surplus(settings, loop, clock, ports.recovery());
 		this.watch = new HandlerWatch(this.context, this.dispatcher::running, this::connection, this.routes::inbox);
 		this.skipper = new MessageSkipper(this.context, deadLetters, this.watch::withdrawn);
+		this.lag = new RouteLagWatch(this.context, this.dispatcher::running, this.watch::activities);
 	}
 
 	/**
@@ -413,12 +410,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	private void reportBacklog() {
 		InboxSnapshot inbox = inbox();
 		if (inbox != null && backlog(inbox) > 0) {
-			Map<String, Long> byRoute = new TreeMap<>();
-			inbox.routes().forEach((route, backlog) -> byRoute.put(route, backlog.messages()));
-			logger.warn("Session '{}' stops with a backlog of {} messages in its inbox (by route: {}). The next "
-					+ "process on this store directory handles them. If none follows, start this instance again "
-					+ "and drain it before you delete the directory", this.context.settings().session(), backlog(inbox),
-					byRoute);
+			StopBacklogLog.write(this.context, inbox, backlog(inbox));
 		}
 	}
 
@@ -434,6 +426,10 @@ public final class Router implements InboundFlow, ContinuedIntake {
 
 	public ScaleInDrain scaleIn() {
 		return this.scaleIn;
+	}
+
+	public RouteLagWatch lag() {
+		return this.lag;
 	}
 
 	/** What the routes have to do. */

@@ -150,6 +150,7 @@ class ConfigurationMetadataTests {
 		table.put("inbox.max-size", "1GB");
 		table.put("route.max-redeliveries", "3");
 		table.put("route.stuck-after", "1m");
+		table.put("route.max-lag", NONE);
 		table.put("route.queue-capacity", "1024");
 		table.put("route.error-replies", "false");
 		table.put("store.path", "./.gobridge");

@@ -42,6 +42,9 @@ abstract class InboxRouterFixture extends RouterFixture {
 	/** The value of {@code inbox-min-qos} by route. */
 	final Map<String, Integer> inboxMinQos = new HashMap<>();
 
+	/** The value of {@code max-lag} for all routes. */
+	@Nullable Duration maxLag;
+
 	@TempDir
 	Path directory;
 
@@ -117,6 +120,11 @@ abstract class InboxRouterFixture extends RouterFixture {
 			@Override
 			public @Nullable Integer inboxMinQos(String id, String session) {
 				return InboxRouterFixture.this.inboxMinQos.get(id);
+			}
+
+			@Override
+			public @Nullable Duration maxLag(String id, String session) {
+				return InboxRouterFixture.this.maxLag;
 			}
 
 		});

@@ -1,0 +1,53 @@
+package io.gobridge.mqtt.router.inbound;
+
+import java.util.Map;
+import java.util.TreeMap;
+
+import io.gobridge.mqtt.router.support.InboxSnapshot;
+import io.gobridge.mqtt.router.support.RouteBacklog;
+import io.gobridge.mqtt.router.support.RouterContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Logs what a stop leaves in the inbox. Every deployment under load leaves something, so
+ * it warns only if the next process may not simply continue.
+ */
+final class StopBacklogLog {
+
+	private static final Logger logger = LoggerFactory.getLogger(Router.class);
+
+	private static final int ROUTES = 20;
+
+	private StopBacklogLog() {
+	}
+
+	static void write(RouterContext context, InboxSnapshot inbox, long messages) {
+		Map<String, Long> largest = new TreeMap<>();
+		inbox.routes()
+			.entrySet()
+			.stream()
+			.sorted((one, other) -> Long.compare(other.getValue().messages(), one.getValue().messages()))
+			.limit(ROUTES)
+			.forEach((route) -> largest.put(route.getKey(), route.getValue().messages()));
+		int others = inbox.routes().size() - largest.size();
+		String trouble = trouble(context, inbox);
+		logger.atLevel(trouble.isEmpty() ? Level.INFO : Level.WARN)
+			.log("Session '{}' stops with a backlog of {} messages in its inbox (by route: {}{}). {}The next process on "
+					+ "this store directory handles them. If none follows, start this instance again and drain it "
+					+ "before you delete the directory", context.settings().session(), messages, largest,
+					(others > 0) ? " and " + others + " more" : "", trouble);
+	}
+
+	private static String trouble(RouterContext context, InboxSnapshot inbox) {
+		if (inbox.routes().values().stream().anyMatch(RouteBacklog::missing)) {
+			return "Some are for a route that does not exist. ";
+		}
+		if (inbox.unrouted() > 0) {
+			return "Some have no route. ";
+		}
+		return context.ports().degradations().wasDegradedAtStop() ? "The session was degraded. " : "";
+	}
+
+}

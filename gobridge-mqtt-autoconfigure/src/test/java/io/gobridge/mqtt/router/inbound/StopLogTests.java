@@ -1,0 +1,51 @@
+package io.gobridge.mqtt.router.inbound;
+
+import io.gobridge.mqtt.session.Degradation.Reason;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The level at which a stop logs its backlog. */
+@ExtendWith(OutputCaptureExtension.class)
+class StopLogTests extends InboxRouterFixture {
+
+	@Test
+	void anOrdinaryBacklogIsNoWarning(CapturedOutput log) {
+		deploy(paused("readings", "t"));
+		publish("t", "1", "2");
+		assertThat(lineOfStop(log)).contains("INFO", "2 messages", "{readings=2}");
+	}
+
+	@Test
+	void warnsIfTheSessionWasDegraded(CapturedOutput log) {
+		deploy(paused("readings", "t"));
+		publish("t", "1");
+		this.degradations.begin(Reason.OUTAGE, "readings", "the database is down", "");
+		this.degradations.stopping(true);
+		this.degradations.end(Reason.OUTAGE, "readings");
+		assertThat(lineOfStop(log)).contains("WARN", "was degraded");
+	}
+
+	@Test
+	void warnsOfAStrandedBacklog(CapturedOutput log) {
+		deploy(paused("readings", "t"));
+		publish("t", "1");
+		deploy(running("other", "u"));
+		pass(GRACE.plusSeconds(2));
+		assertThat(lineOfStop(log)).contains("WARN", "does not exist");
+	}
+
+	private String lineOfStop(CapturedOutput log) {
+		stop();
+		return log.getAll()
+			.lines()
+			.filter((line) -> line.contains("stops with a backlog"))
+			.reduce((earlier, later) -> later)
+			.orElseThrow();
+	}
+
+}
