@@ -11,6 +11,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
+import io.gobridge.mqtt.inbox.queue.BacklogOrder;
 import io.gobridge.mqtt.inbox.queue.BacklogSelection;
 import io.gobridge.mqtt.router.inbox.BacklogControl;
 import io.gobridge.mqtt.router.support.InboxSnapshot;
@@ -95,6 +96,11 @@ record BacklogTarget(MqttSessionParts parts, String route, BacklogControl contro
 
 	boolean isStranded() {
 		return this.backlog != null && this.backlog.missing();
+	}
+
+	/** Returns once an order survives a crash. */
+	static void awaitStored(BacklogOrder order) {
+		await(order.stored(), () -> 0);
 	}
 
 	/**

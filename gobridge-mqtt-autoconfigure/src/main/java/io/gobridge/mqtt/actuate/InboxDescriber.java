@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import io.gobridge.mqtt.actuate.SessionDescription.InboxRoute;
+import io.gobridge.mqtt.inbox.Inbox;
+import io.gobridge.mqtt.inbox.queue.BacklogOrder;
 import io.gobridge.mqtt.route.RouteRegistration;
+import io.gobridge.mqtt.router.inbox.BacklogControl;
 import io.gobridge.mqtt.router.support.InboxSnapshot;
 import io.gobridge.mqtt.router.support.RouteBacklog;
 import org.jspecify.annotations.Nullable;
@@ -31,16 +34,31 @@ record InboxDescriber(MqttSessionParts parts, Instant now) {
 		if (inbox == null) {
 			return null;
 		}
+		BacklogControl control = this.parts.router().backlogs();
 		Map<String, InboxRoute> routes = new TreeMap<>();
 		for (RouteRegistration route : this.parts.registry().routes(this.parts.name())) {
 			String id = route.id();
-			routes.put(id, new InboxRoute(id, 0, NO_TIME, NO_TIME, route.expired(), false));
+			routes.put(id, new InboxRoute(id, 0, NO_TIME, NO_TIME, route.expired(), false, List.of()));
 		}
 		inbox.routes()
-			.forEach((id, backlog) -> routes.compute(id, (any, known) -> new InboxRoute(id, backlog.messages(),
-					oldest(backlog), catchUp(backlog), (known != null) ? known.expired() : 0, backlog.missing())));
+			.forEach((id, backlog) -> routes.compute(id,
+					(any, known) -> new InboxRoute(id, backlog.messages(), oldest(backlog), catchUp(backlog),
+							(known != null) ? known.expired() : 0, backlog.missing(),
+							(control != null && backlog.missing()) ? control.candidates(id) : List.of())));
 		return new SessionDescription.Inbox(inbox.bytes(), inbox.maxBytes(), inbox.unrouted(),
-				List.copyOf(routes.values()));
+				List.copyOf(routes.values()),
+				(control != null) ? control.orders().stream().map(InboxDescriber::describe).toList() : List.of());
+	}
+
+	private static SessionDescription.InboxOperation describe(BacklogOrder order) {
+		BacklogOrder.Outcome outcome = order.outcome();
+		if (outcome == null) {
+			return new SessionDescription.InboxOperation(order.route(), order.action().name(), order.target(),
+					"RUNNING", order.total(), order.done(), order.startedAt(), null, null);
+		}
+		return new SessionDescription.InboxOperation(order.route(), order.action().name(), order.target(),
+				outcome.completed() ? "COMPLETED" : "FAILED", order.total(), order.done(), order.startedAt(),
+				outcome.at(), outcome.message());
 	}
 
 	/** The totals and the most urgent backlogs; {@code null} without an inbox. */

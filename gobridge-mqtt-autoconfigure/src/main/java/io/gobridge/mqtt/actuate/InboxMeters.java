@@ -25,6 +25,8 @@ record InboxMeters(MeterBinding meters, RecentActivity activity, SessionClock cl
 				(any) -> inbox(InboxSnapshot::unrouted, 0));
 		this.meters.gauge("inbox.stranded", "messages", "Messages in the inbox for routes that no longer exist",
 				(any) -> inbox(InboxMeters::stranded, 0));
+		this.meters.counter("inbox.discarded", "messages", "Messages that an operator has discarded from backlogs",
+				(parts) -> parts.router().discarded());
 	}
 
 	void bindRoute(String route) {

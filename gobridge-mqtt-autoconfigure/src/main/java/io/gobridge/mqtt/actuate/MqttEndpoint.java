@@ -5,9 +5,11 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.retire.Retirements;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
@@ -265,26 +267,69 @@ public final class MqttEndpoint {
 	@WriteOperation
 	public WebEndpointResponse<Object> actOnRoute(@Selector String session, @Selector String kind, @Selector String id,
 			@Selector String action) {
+		return changeRoute(session, kind, id, action, null, null, null, null, null);
+	}
+
+	/**
+	 * Like {@link #actOnRoute}, for requests with a body. Also discards a backlog or
+	 * moves a stranded one.
+	 * @param session the name of the session
+	 * @param kind {@code routes}
+	 * @param id the id of the route, or {@code -}
+	 * @param action {@code discard}, {@code move}, or one of {@link #actOnRoute}
+	 * @param route the id of the route if the path has {@code -}
+	 * @param topicFilter discards only the messages whose topic matches this filter
+	 * @param olderThan discards only those that were received before then
+	 * @param confirm the token with which the same request for a discard was answered
+	 * @param targetRoute the route to move the backlog to
+	 * @return 202 once a discard or move is stored; 400 for an invalid field, or with the
+	 * {@code count} and the token to {@code confirm} a discard; 404 if there is no such
+	 * session, route, backlog or action; 409 if it is not possible; 503 if the inbox
+	 * cannot be used
+	 */
+	@WriteOperation
+	public WebEndpointResponse<Object> changeRoute(@Selector String session, @Selector String kind, @Selector String id,
+			@Selector String action, @Nullable String route, @Nullable String topicFilter,
+			@Nullable OffsetDateTime olderThan, @Nullable String confirm, @Nullable String targetRoute) {
 		MqttSessionParts parts = this.sessions.get(session);
 		if (parts == null || !"routes".equals(kind)) {
 			return Responses.notFound();
 		}
-		if ("dead-letter".equals(action)) {
-			return new DeadLetterBacklogOperation(parts, id).run(hasRoute(parts, id));
-		}
-		if (!hasRoute(parts, id)) {
-			return Responses.notFound();
+		String misplaced = Stream
+			.of(onlyFor("discard", action, "topicFilter", topicFilter),
+					onlyFor("discard", action, "olderThan", olderThan), onlyFor("discard", action, "confirm", confirm),
+					onlyFor("move", action, "targetRoute", targetRoute))
+			.flatMap(Optional::stream)
+			.findFirst()
+			.orElse(null);
+		if (misplaced != null) {
+			return Responses.badRequest(misplaced);
 		}
 		MqttRouteRegistry registry = parts.registry();
-		return switch (action) {
-			case "pause" -> change(parts, id, registry::pause);
-			case "resume" -> change(parts, id, registry::resume);
+		return withRouteId(id, route, (routeId) -> switch (action) {
+			case "pause" -> change(parts, routeId, registry::pause);
+			case "resume" -> change(parts, routeId, registry::resume);
+			case "dead-letter" -> new DeadLetterBacklogOperation(parts, routeId).run(hasRoute(parts, routeId));
+			case "discard" -> BacklogTarget.with(parts, routeId,
+					(target) -> new DiscardOperation(target).run(target.select(topicFilter, olderThan), confirm));
+			case "move" -> BacklogTarget.with(parts, routeId, (source) -> new MoveOperation(source).run(targetRoute));
 			default -> Responses.notFound();
-		};
+		});
+	}
+
+	/** The objection to a field that belongs to another action. */
+	private static Optional<String> onlyFor(String owner, String action, String field, @Nullable Object value) {
+		if (value == null || owner.equals(action)) {
+			return Optional.empty();
+		}
+		return Optional.of("Field '" + field + "' is valid only for the action " + owner);
 	}
 
 	private static WebEndpointResponse<Object> change(MqttSessionParts parts, String id,
 			Function<String, CompletableFuture<Void>> change) {
+		if (!hasRoute(parts, id)) {
+			return Responses.notFound();
+		}
 		change.apply(id);
 		return parts.routes()
 			.stream()

@@ -88,12 +88,19 @@ record SessionDescription(String state, @Nullable Boolean leader, List<DegradedD
 	}
 
 	@JsonInclude(JsonInclude.Include.ALWAYS)
-	record Inbox(long bytes, long maxBytes, long unrouted, List<InboxRoute> routes) {
+	record Inbox(long bytes, long maxBytes, long unrouted, List<InboxRoute> routes, List<InboxOperation> operations) {
+	}
+
+	/** A discard, a move or the like, that runs or has ended. */
+	@JsonInclude(JsonInclude.Include.ALWAYS)
+	record InboxOperation(String route, String action, @Nullable String targetRoute, String state, long total,
+			long done, Instant startedAt, @Nullable Instant endedAt, @Nullable String message) {
 	}
 
 	/** One route's backlog, with no {@code catchUp} unless it shrinks or is empty. */
 	@JsonInclude(JsonInclude.Include.ALWAYS)
-	record InboxRoute(String id, long backlog, String oldest, @Nullable String catchUp, long expired, boolean missing) {
+	record InboxRoute(String id, long backlog, String oldest, @Nullable String catchUp, long expired, boolean missing,
+			List<String> candidates) {
 	}
 
 	/** Durable messages: how many there are, and what became of those sent here. */

@@ -55,10 +55,12 @@ public final class ClosedInbox implements AutoCloseable {
 
 	/**
 	 * Appends its backlog to another inbox, even beyond the maximum size. A segment is
-	 * deleted after its copy is durable, so a crash repeats at most that one.
+	 * deleted after its copy is durable, so a crash repeats at most that one. What an
+	 * operator has discarded is left out.
 	 */
 	public void moveTo(ClosedInbox target) {
 		UnaryOperator<QueueKey> keys = target.queues.history().append(this.queues.history());
+		target.queues.orders().takeOver(this.queues.orders());
 		this.log.space().deleteReserveFile();
 		Qos0Mark mark = new Qos0Mark(this.directory.path());
 		if (mark.isSet()) {
@@ -72,6 +74,11 @@ public final class ClosedInbox implements AutoCloseable {
 				copy(segment, target, keys);
 				target.log.checkpoint(false);
 				this.log.remove(segment);
+				this.log.checkpoint(true);
+			}
+			if (!this.queues.orders().all().isEmpty()) {
+				this.queues.orders().clear();
+				this.log.markDirty();
 				this.log.checkpoint(true);
 			}
 			mark.set(false);
@@ -101,6 +108,9 @@ public final class ClosedInbox implements AutoCloseable {
 			List<InboxQueue> queues = record.unfinishedOwners();
 			byte[] value = queues.isEmpty() ? null : segment.value(record);
 			if (value != null) {
+				queues.removeIf((queue) -> this.queues.orders().discards(queue, record, value));
+			}
+			if (value != null && !queues.isEmpty()) {
 				records.add(target.log.newRecord(record.receivedAt(),
 						queues.stream().map((queue) -> target.queues.appendingTo(keys.apply(queue.key()))).toList(),
 						value));

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +22,7 @@ import io.gobridge.mqtt.inbox.log.InboxLog;
 import io.gobridge.mqtt.inbox.log.LogRecovery;
 import io.gobridge.mqtt.inbox.log.Segment;
 import io.gobridge.mqtt.inbox.log.SegmentRewriter;
+import io.gobridge.mqtt.inbox.queue.BacklogOperator;
 import io.gobridge.mqtt.inbox.queue.BacklogScanner;
 import io.gobridge.mqtt.inbox.queue.InboxAppender;
 import io.gobridge.mqtt.inbox.queue.InboxEntry;
@@ -69,6 +71,11 @@ public final class Inbox {
 
 	private static final String COMPACTED = "compacted";
 
+	private static final String CLEARED = "cleared";
+
+	/** The time that intake has to itself after an order has had a segment rewritten. */
+	private static final Duration REST = Duration.ofMillis(250);
+
 	private final InboxSettings settings;
 
 	private final InboxLog<InboxQueue> log;
@@ -84,6 +91,8 @@ public final class Inbox {
 	private final InboxAppender appender;
 
 	private final BacklogScanner scanner;
+
+	private final BacklogOperator operator;
 
 	private final ReadErrors readErrors;
 
@@ -120,6 +129,9 @@ public final class Inbox {
 	/** The thread that waits for a larger group, to be woken when that is complete. */
 	private volatile @Nullable Thread lingering;
 
+	/** Whether orders wait while intake catches up. */
+	private volatile boolean resting;
+
 	private volatile boolean blocked;
 
 	private volatile boolean fullForQos0;
@@ -152,6 +164,7 @@ public final class Inbox {
 		this.scheduler = new InboxReadScheduler(this.log, this.queues, this.health, settings.session());
 		this.appender = new InboxAppender(this.log, this.queues, this.scheduler);
 		this.scanner = new BacklogScanner(this.log, this.queues, settings.session(), this::signal);
+		this.operator = new BacklogOperator(this.log, this.queues, this.scheduler, new OperatorHost());
 		this.qos0Mark = new Qos0Mark(directory.path());
 		this.beganWithQos0 = this.qos0Mark.isSet() && this.queues.hasBacklog();
 		this.qos0Mark.set(this.beganWithQos0);
@@ -343,6 +356,11 @@ public final class Inbox {
 		this.scheduler.rewritten();
 	}
 
+	/** Discards and moves backlogs. */
+	public BacklogOperator operator() {
+		return this.operator;
+	}
+
 	/** Stores the progress and releases the directory. May be called again. */
 	public CompletableFuture<Void> close() {
 		if (!this.closed.isDone()) {
@@ -353,6 +371,7 @@ public final class Inbox {
 
 	private void closeNow() {
 		try {
+			this.operator.close();
 			this.failed.clear();
 			attempt(WRITTEN, this::writeQos0);
 			attempt(MAINTAINED, () -> {
@@ -468,6 +487,8 @@ public final class Inbox {
 		checkRoomForQos0();
 		more |= this.scanner.advance();
 		more |= rewrite();
+		// After the rewrite, whose choice of segments it would outdate.
+		more |= discard();
 		if (this.reserveDue) {
 			// After dead letters and compaction have had their chance to use the room.
 			this.reserveDue = false;
@@ -602,10 +623,29 @@ public final class Inbox {
 		return letters > 0 && 2 * letters >= this.log.unfinishedBytes((queue) -> true);
 	}
 
+	private boolean discard() {
+		if (this.resting || !this.operator.isDiscarding()) {
+			return false;
+		}
+		setTimer();
+		return attempt(CLEARED, this.operator::discard);
+	}
+
+	/** One commit is only one window, so a run of rewrites would overflow the broker. */
+	private void yieldToIntake() {
+		if (!this.tasks.isEmpty()) {
+			this.resting = true;
+			this.loop.schedule(() -> {
+				this.resting = false;
+				signal();
+			}, REST);
+		}
+	}
+
 	/** Rewrites at most one segment: for a repair, a sweep, or to reclaim space. */
 	private boolean rewrite() {
 		Segment<InboxQueue> damaged = this.log.firstDamaged();
-		QueueSweep sweep = this.sweep;
+		QueueSweep sweep = (this.sweep == null || this.resting || this.operator.delays(this.sweep)) ? null : this.sweep;
 		List<Segment<InboxQueue>> sparse = this.sparse;
 		if (damaged == null && sweep == null && sparse.isEmpty()) {
 			return false;
@@ -636,7 +676,11 @@ public final class Inbox {
 			this.sweep = null;
 			this.scheduler.assignAll();
 			this.scheduler.release(sweep.sorter, (queue) -> false);
+			this.operator.swept(sweep.sorter);
 			this.changed.run();
+		}
+		else if (this.operator.isMoving()) {
+			yieldToIntake();
 		}
 		return true;
 	}
@@ -663,6 +707,59 @@ public final class Inbox {
 			setTimer();
 			return false;
 		}
+	}
+
+	private final class OperatorHost implements BacklogOperator.Host {
+
+		@Override
+		public void run(Runnable command) {
+			Inbox.this.run(command);
+		}
+
+		@Override
+		public void applySettlements() {
+			Inbox.this.applySettlements();
+		}
+
+		@Override
+		public void checkpoint() throws IOException {
+			// A checkpoint may delete a segment that was chosen.
+			Inbox.this.sparse = List.of();
+			IOException failure = null;
+			boolean stored = false;
+			// Both files, so that either is enough. A failure for lack of room releases
+			// the reserve for the second.
+			for (int i = 0; i < 2; i++) {
+				try {
+					Inbox.this.log.markDirty();
+					Inbox.this.checkpoint();
+					stored = true;
+				}
+				catch (IOException ex) {
+					Inbox.this.log.space().failed(ex);
+					failure = ex;
+				}
+			}
+			setTimer();
+			if (!stored) {
+				throw Objects.requireNonNull(failure);
+			}
+		}
+
+		@Override
+		public void yieldToIntake() {
+			Inbox.this.yieldToIntake();
+		}
+
+		@Override
+		public void changed() {
+			Inbox.this.log.markDirty();
+			setTimer();
+			if (Inbox.this.sorter != null) {
+				beginSweep(Inbox.this.sorter);
+			}
+		}
+
 	}
 
 	private interface Work {

@@ -349,6 +349,7 @@ public final class InboxLog<O extends RecordOwner> {
 		this.owners.write(fields);
 		fields.writeInt(this.segments.size());
 		this.segments.values().forEach((segment) -> segment.write(fields));
+		this.owners.writeTrailer(fields);
 		return fields.toByteArray();
 	}
 
@@ -361,6 +362,9 @@ public final class InboxLog<O extends RecordOwner> {
 		for (int count = fields.readInt(); count > 0; count--) {
 			Segment<O> segment = Segment.read(fields, this.directory, owners);
 			listed.put(segment.first, segment);
+		}
+		if (fields.hasRemaining()) {
+			this.owners.readTrailer(fields, path());
 		}
 		return listed;
 	}

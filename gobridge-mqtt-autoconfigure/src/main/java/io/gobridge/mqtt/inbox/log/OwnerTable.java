@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.inbox.log;
 
+import java.nio.file.Path;
 import java.util.Map;
 
 import io.gobridge.mqtt.store.FieldReader;
@@ -18,6 +19,14 @@ public interface OwnerTable<O extends RecordOwner> extends InboxRecord.OwnerLook
 
 	/** Restores the owners that a checkpoint lists, and returns them by number. */
 	Map<Long, O> read(FieldReader checkpoint);
+
+	/** Writes what follows the segments in a checkpoint, if anything. */
+	default void writeTrailer(FieldWriter checkpoint) {
+	}
+
+	/** Restores that, for the log in a directory. */
+	default void readTrailer(FieldReader checkpoint, Path directory) {
+	}
 
 	/** No new owner gets one of the next numbers, which unreadable records may use. */
 	default void skipNumbers(long count) {

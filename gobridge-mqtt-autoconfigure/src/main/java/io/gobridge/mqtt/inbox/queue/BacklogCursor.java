@@ -64,8 +64,9 @@ public final class BacklogCursor {
 				Math.min(number, this.selection.endQueue()));
 	}
 
-	void skipTo(long sequence) {
-		this.position = sequence;
+	void restart() {
+		this.position = 0;
+		this.segment = null;
 	}
 
 	/** Visits some of the records that a queue of the selection has not finished. */

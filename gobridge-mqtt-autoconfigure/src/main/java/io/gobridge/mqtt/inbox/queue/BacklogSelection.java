@@ -2,6 +2,7 @@ package io.gobridge.mqtt.inbox.queue;
 
 import java.time.Instant;
 
+import io.gobridge.mqtt.inbox.log.InboxRecord;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,17 @@ public record BacklogSelection(String route, @Nullable TopicFilter topicFilter, 
 
 	boolean matches(byte[] value) {
 		return this.topicFilter == null || this.topicFilter.matches(MessageCodec.topic(value));
+	}
+
+	boolean includes(QueueProgress queue, InboxRecord<?> record, byte[] value) {
+		return includes(queue) && mayInclude(record.sequence(), record.receivedAt()) && matches(value);
+	}
+
+	/** Whether it is known to include an entry; one that was let go has no topic. */
+	boolean includes(InboxEntry entry) {
+		String topic = entry.topicIfHeld();
+		return mayInclude(entry.sequence, entry.receivedAt)
+				&& (this.topicFilter == null || (topic != null && this.topicFilter.matches(topic)));
 	}
 
 }

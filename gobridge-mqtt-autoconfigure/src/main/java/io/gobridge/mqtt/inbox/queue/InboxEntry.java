@@ -53,6 +53,12 @@ public final class InboxEntry {
 		return Objects.requireNonNull(this.delivery);
 	}
 
+	/** Its topic, or {@code null} once it is released. */
+	@Nullable String topicIfHeld() {
+		MqttDelivery held = this.delivery;
+		return (held != null) ? held.topic() : null;
+	}
+
 	public QueueKey key() {
 		return this.key;
 	}

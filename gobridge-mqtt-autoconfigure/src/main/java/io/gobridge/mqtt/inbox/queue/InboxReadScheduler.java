@@ -97,12 +97,20 @@ public final class InboxReadScheduler {
 			InboxReader reader = readers.get(0);
 			Predicate<InboxQueue> mayGiveOlder = (queue) -> queue.reader != reader
 					&& sorter.mayGive(queue.key, reader.key);
-			if (reader.held && sorter.knows(reader.key) && undecided.stream().noneMatch(mayGiveOlder)) {
+			boolean mayBegin = reader.held && sorter.knows(reader.key) && !this.queues.orders().holds(reader.key);
+			if (mayBegin && undecided.stream().noneMatch(mayGiveOlder)) {
 				reader.behind = reader.hasUnread();
 				reader.held = false;
 				reader.announce();
 				this.readAhead.track(reader);
 			}
+		}
+	}
+
+	/** Holds the readers of a route until the next {@link #release} after their order. */
+	void hold(String route) {
+		for (List<InboxReader> readers : this.open.values()) {
+			readers.stream().filter((reader) -> reader.key.route().equals(route)).forEach(InboxReader::rewind);
 		}
 	}
 

@@ -43,7 +43,9 @@ public final class InboxReader {
 	/** Set before it gets its first entry. */
 	volatile @Nullable Parking parking;
 
-	/** Whether it waits for older records that may yet become its own. */
+	/**
+	 * Whether it waits for older records that may yet become its own, or for a discard.
+	 */
 	volatile boolean held = true;
 
 	/** Whether records are on disk that it has not read. */
@@ -83,7 +85,10 @@ public final class InboxReader {
 
 	/** Takes the next entry, if one is ready. */
 	public @Nullable InboxEntry poll() {
-		InboxEntry entry = this.ready.poll();
+		InboxEntry entry;
+		synchronized (this.ready) {
+			entry = this.ready.poll();
+		}
 		if (entry != null && this.readyCount.decrementAndGet() == this.capacity / 2 && this.behind) {
 			this.inbox.refill().run();
 		}
@@ -232,6 +237,23 @@ public final class InboxReader {
 	void skipped(InboxEntry copy) {
 		copy.release();
 		this.inbox.settled().accept(copy);
+	}
+
+	/** Waits for older records. What is ready is read again behind them. */
+	void rewind() {
+		this.held = true;
+		// An entry that is polled in between would overtake those that are put back.
+		synchronized (this.ready) {
+			for (InboxEntry entry = this.ready.poll(); entry != null; entry = this.ready.poll()) {
+				this.readyCount.decrementAndGet();
+				release(entry);
+				for (QueueProgress queue : this.queues) {
+					queue.putBack(entry);
+				}
+			}
+		}
+		this.segment = null;
+		this.behind = hasUnread();
 	}
 
 	/** Tells its consumer to look. */

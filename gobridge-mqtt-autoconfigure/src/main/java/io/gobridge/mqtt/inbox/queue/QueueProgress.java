@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.inbox.queue;
 
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -112,6 +113,17 @@ class QueueProgress extends RecordOwner {
 		this.next = Math.max(this.next, sequence + 1);
 	}
 
+	Collection<InboxEntry> handedOut() {
+		return this.handedOut.values();
+	}
+
+	/** Makes a record unread again, whose entry no consumer has seen. */
+	void putBack(InboxEntry entry) {
+		if (this.handedOut.remove(entry.sequence, entry)) {
+			this.returned.put(entry.sequence);
+		}
+	}
+
 	/** Keeps only the place of an entry, if that is one that it has handed out. */
 	void park(InboxEntry entry) {
 		if (this.handedOut.remove(entry.sequence, entry)) {
@@ -152,7 +164,7 @@ class QueueProgress extends RecordOwner {
 		park(record.sequence(), record.receivedAt(), at, record.length(), record.checksum());
 	}
 
-	/** Moves past an unfinished record that an earlier process has handed out. */
+	/** Moves past an unfinished record without handing it out. It stays unread. */
 	void pass(long sequence) {
 		this.returned.put(sequence);
 		this.next = Math.max(this.next, sequence + 1);

@@ -52,6 +52,11 @@ public final class QueueSweep {
 		return this.sources.contains(queue);
 	}
 
+	/** Whether it could move records of a selection out of its reach. */
+	boolean includesPartOf(BacklogSelection selection) {
+		return this.sources.stream().anyMatch(selection::includes);
+	}
+
 	/** Sorts the next segment, and returns whether there was one. */
 	public boolean advance() throws IOException {
 		long limit = Math.max(this.position, this.end);

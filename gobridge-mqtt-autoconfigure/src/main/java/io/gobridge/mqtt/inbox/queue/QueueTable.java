@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.inbox.queue;
 
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,6 +22,8 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 
 	private final RouteHistory history = new RouteHistory();
 
+	private final BacklogOrderBook orders = new BacklogOrderBook();
+
 	private final Map<Long, InboxQueue> byNumber = new ConcurrentSkipListMap<>();
 
 	/** The queue to which the new records of a key are appended. */
@@ -33,6 +36,23 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 
 	public RouteHistory history() {
 		return this.history;
+	}
+
+	public BacklogOrderBook orders() {
+		return this.orders;
+	}
+
+	/** How many records of a route no feed of it reads. For any thread. */
+	long strandedOf(String route) {
+		long stranded = 0;
+		for (InboxQueue queue : all()) {
+			InboxReader reader = queue.reader;
+			boolean fed = reader != null && reader.key.kind() == QueueKey.Kind.ROUTE;
+			if (!fed && queue.key.kind() == QueueKey.Kind.ROUTE && queue.key.route().equals(route)) {
+				stranded += queue.backlog();
+			}
+		}
+		return stranded;
 	}
 
 	/** No queue has this number, or a higher one. */
@@ -116,6 +136,16 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 		for (InboxQueue queue : listed) {
 			queue.writeProgress(checkpoint.writeLong(queue.number).writeBytes(queue.key.encode()));
 		}
+	}
+
+	@Override
+	public void writeTrailer(FieldWriter checkpoint) {
+		this.orders.write(checkpoint);
+	}
+
+	@Override
+	public void readTrailer(FieldReader checkpoint, Path directory) {
+		this.orders.read(checkpoint, directory);
 	}
 
 	@Override

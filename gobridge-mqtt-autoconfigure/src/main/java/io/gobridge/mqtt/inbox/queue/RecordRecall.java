@@ -101,9 +101,12 @@ final class RecordRecall implements InboxReader.Parking {
 		return sequences.isEmpty();
 	}
 
-	/** Returns {@code false} if it has to wait for memory, a repair or the timer. */
+	/**
+	 * Returns {@code false} if it has to wait for memory, an order, a repair or the
+	 * timer.
+	 */
 	private boolean answer(InboxReader reader, long sequence) {
-		if (reader.failed || !reader.hasRoomForRecall()) {
+		if (reader.failed || reader.held || !reader.hasRoomForRecall()) {
 			return false;
 		}
 		for (QueueProgress queue : reader.queues) {

@@ -34,7 +34,22 @@ public interface RecordSorter {
 	/** Whether a key belongs to the routes that it decides for. */
 	boolean knows(QueueKey route);
 
+	/** What a finished sweep with this sorter means for a move. */
+	default MoveResult resultOf(BacklogOrder move) {
+		return MoveResult.UNDECIDED;
+	}
+
 	/** Whether records of a key may go to a route, now or later. */
 	boolean mayGive(QueueKey key, QueueKey route);
+
+	/** What a sweep has made of a move. */
+	enum MoveResult {
+
+		/** The sorter is older than the order, or the target may still appear. */
+		UNDECIDED,
+
+		MOVED, TARGET_MISSING
+
+	}
 
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 
 import io.gobridge.mqtt.RunsOn;
@@ -89,6 +90,8 @@ public final class Router implements InboundFlow, ContinuedIntake {
 
 	private final BiFunction<Path, Executor, InboxRouting> inboxes;
 
+	private final LongAdder discarded = new LongAdder();
+
 	/** Of the newest connection, if the session keeps receiving. */
 	private volatile @Nullable IntakeGate gate;
 
@@ -122,7 +125,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		this.dispatcher = new InboundMessageDispatcher(this.context, this.routes, batches, deadLetters, log);
 		this.poisons = new PoisonMessages(settings.session(), deadLetters, clock, statistics(), log.limit());
 		this.inboxes = (directory, executor) -> new InboxRouting(this.context, directory, executor, deadLetters,
-				batches, log.limit());
+				batches, log.limit(), this.discarded);
 		this.scaleIn = new ScaleInDrain(loop, this::activity, ports.replies());
 		this.surplus = new Surplus(settings, loop, clock, ports.recovery());
 		this.watch = new HandlerWatch(this.context, this.dispatcher::running, this::connection, this.routes::inbox);
@@ -189,6 +192,11 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	public @Nullable InboxSnapshot inbox() {
 		InboxRouting inbox = this.routes.inbox();
 		return (inbox != null) ? inbox.snapshot() : null;
+	}
+
+	/** How many messages operators have discarded from backlogs. */
+	public long discarded() {
+		return this.discarded.sum();
 	}
 
 	/** What an operator can do with the backlogs, or {@code null} without an inbox. */

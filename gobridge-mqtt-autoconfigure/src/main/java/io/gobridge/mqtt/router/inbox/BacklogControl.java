@@ -2,24 +2,70 @@ package io.gobridge.mqtt.router.inbox;
 
 import java.time.Instant;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongPredicate;
 
 import io.gobridge.mqtt.inbox.Inbox;
+import io.gobridge.mqtt.inbox.queue.BacklogCount;
+import io.gobridge.mqtt.inbox.queue.BacklogOperator;
+import io.gobridge.mqtt.inbox.queue.BacklogOrder;
+import io.gobridge.mqtt.inbox.queue.BacklogOrder.Action;
 import io.gobridge.mqtt.inbox.queue.BacklogScanner;
+import io.gobridge.mqtt.inbox.queue.BacklogSelection;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.topic.TopicFilter;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * What an operator can do with the backlogs of one open inbox. Safe for any thread, and
- * nothing blocks.
+ * What an operator can do with the backlogs of one open inbox. It logs each change. Safe
+ * for any thread, and nothing blocks.
  */
 public final class BacklogControl {
 
+	private static final Logger logger = LoggerFactory.getLogger(BacklogControl.class);
+
+	private final RouterContext context;
+
 	private final Inbox inbox;
+
+	private final BacklogOperator operator;
 
 	private final Collection<RouteFeed> feeds;
 
-	BacklogControl(Inbox inbox, Collection<RouteFeed> feeds) {
+	private final Runnable sortAgain;
+
+	private final LongAdder discarded;
+
+	private final DiscardTokens tokens = new DiscardTokens();
+
+	BacklogControl(RouterContext context, Inbox inbox, Collection<RouteFeed> feeds, Runnable sortAgain,
+			LongAdder discarded) {
+		this.context = context;
 		this.inbox = inbox;
+		this.operator = inbox.operator();
 		this.feeds = feeds;
+		this.sortAgain = sortAgain;
+		this.discarded = discarded;
+		for (BacklogOrder order : orders()) {
+			if (order.outcome() == null) {
+				logger.warn("Session '{}': continuing with {}, which an operator has asked for at {}", session(),
+						describe(order), order.startedAt());
+			}
+		}
+		this.operator.attach(new Feeds());
+	}
+
+	private String session() {
+		return this.context.settings().session();
 	}
 
 	/** Lists and counts the backlogs. */
@@ -27,9 +73,136 @@ public final class BacklogControl {
 		return this.inbox.scanner();
 	}
 
+	/** Issues and checks the confirmations of discards. */
+	public DiscardTokens tokens() {
+		return this.tokens;
+	}
+
+	/** The running orders and the last that have ended, oldest first. */
+	public List<BacklogOrder> orders() {
+		return this.operator.orders();
+	}
+
 	/** Since when a handler of a route has had each message, by sequence number. */
 	public Map<Long, Instant> running(String route) {
-		return Map.of();
+		Map<Long, Instant> running = new HashMap<>();
+		feedsOf(route).forEach((feed) -> running.putAll(feed.runningSince()));
+		return running;
+	}
+
+	private List<RouteFeed> feedsOf(String route) {
+		return this.feeds.stream().filter((feed) -> feed.key.route().equals(route)).toList();
+	}
+
+	/** The ids of the other routes that match topics of a stranded backlog, sorted. */
+	public List<String> candidates(String route) {
+		List<TopicFilter> filters = RoutePeers.parse(this.inbox.backlogs()
+			.stream()
+			.filter((backlog) -> !backlog.read() && backlog.key().route().equals(route))
+			.flatMap((backlog) -> backlog.key().filters().stream())
+			.distinct()
+			.toList());
+		return this.feeds.stream()
+			.filter((feed) -> !feed.isLeaving() && !feed.key.route().equals(route))
+			.filter((feed) -> RoutePeers.intersect(filters, feed.dispatch.route().registration().routedFilters()))
+			.map((feed) -> feed.key.route())
+			.sorted()
+			.toList();
+	}
+
+	/**
+	 * Orders that the messages of a count are discarded.
+	 * @throws IllegalStateException if another order for the route has not ended
+	 */
+	public BacklogOrder discard(BacklogCount count) {
+		return submit(Action.DISCARD, count.selection(), null, count.messages());
+	}
+
+	/**
+	 * Orders that a stranded backlog goes to another route.
+	 * @throws IllegalStateException if another order for the route has not ended
+	 */
+	public BacklogOrder move(String route, String target) {
+		return submit(Action.MOVE, BacklogSelection.of(route, null, null), target, this.operator.stranded(route));
+	}
+
+	/** Orders that a stranded backlog becomes dead letters, unless an earlier run has. */
+	BacklogOrder deadLetter(String route) {
+		return this.operator.running(Action.DEAD_LETTER)
+			.stream()
+			.filter((order) -> order.route().equals(route))
+			.findFirst()
+			.orElseGet(() -> submit(Action.DEAD_LETTER, BacklogSelection.of(route, null, null), null,
+					this.operator.stranded(route)));
+	}
+
+	private BacklogOrder submit(Action action, BacklogSelection selection, @Nullable String target, long total) {
+		BacklogOrder order = new BacklogOrder(action, selection, target, total, this.context.clock().now());
+		order.stored().thenRun(() -> {
+			logger.warn("Session '{}': an operator has asked for {}", session(), describe(order));
+			if (action == Action.MOVE) {
+				this.context.loop().execute(this.sortAgain);
+			}
+		});
+		this.operator.submit(order);
+		return order;
+	}
+
+	private static String describe(BacklogOrder order) {
+		String messages = order.total() + " messages of route '" + order.route() + "'";
+		TopicFilter filter = order.selection().topicFilter();
+		Instant olderThan = order.selection().olderThan();
+		return switch (order.action()) {
+			case DISCARD ->
+				"discarding " + messages + ((filter != null) ? " on " + LogText.escaped(filter.value()) : "")
+						+ ((olderThan != null) ? " from before " + olderThan : "");
+			case MOVE -> "moving " + messages + " to route '" + order.target() + "'";
+			case DEAD_LETTER -> "turning " + messages + " into dead letters";
+		};
+	}
+
+	private void report(BacklogOrder order, BacklogOrder.Outcome outcome) {
+		String done = switch (order.action()) {
+			case DISCARD -> "were discarded";
+			case MOVE -> "were moved to route '" + order.target() + "'";
+			case DEAD_LETTER -> "have become dead letters";
+		};
+		if (outcome.message() == null) {
+			logger.info("Session '{}': {} messages for route '{}' {}", session(), order.done(), order.route(), done);
+		}
+		else {
+			logger.warn("Session '{}': {} of {} messages for route '{}' {}. {}. docs/backlogs.md#progress", session(),
+					order.done(), order.total(), order.route(), done, outcome.message());
+		}
+	}
+
+	private final class Feeds implements BacklogOperator.Routes {
+
+		@Override
+		public Instant now() {
+			return BacklogControl.this.context.clock().now();
+		}
+
+		@Override
+		public Set<Long> withdraw(String route, LongPredicate chosen) {
+			Set<Long> kept = new HashSet<>();
+			feedsOf(route).forEach((feed) -> kept.addAll(feed.withdraw(chosen, false).kept()));
+			return kept;
+		}
+
+		@Override
+		public void discarded(long messages) {
+			BacklogControl.this.discarded.add(messages);
+		}
+
+		@Override
+		public void ended(BacklogOrder order) {
+			report(order, Objects.requireNonNull(order.outcome()));
+			if (order.action() == Action.MOVE) {
+				BacklogControl.this.context.loop().execute(BacklogControl.this.sortAgain);
+			}
+		}
+
 	}
 
 }

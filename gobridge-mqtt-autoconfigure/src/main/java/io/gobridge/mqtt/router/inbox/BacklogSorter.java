@@ -6,11 +6,13 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.inbox.queue.BacklogOrder;
 import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.inbox.queue.QueueKey.Kind;
 import io.gobridge.mqtt.inbox.queue.RecordSorter;
@@ -126,6 +128,18 @@ final class BacklogSorter implements RecordSorter {
 		};
 	}
 
+	@Override
+	public MoveResult resultOf(BacklogOrder move) {
+		if (!this.expectations.moves.contains(move)) {
+			return MoveResult.UNDECIDED;
+		}
+		String target = Objects.requireNonNull(move.target());
+		if (this.routes.all().stream().anyMatch((route) -> route.id().equals(target))) {
+			return MoveResult.MOVED;
+		}
+		return this.expectations.awaited.test(target) ? MoveResult.UNDECIDED : MoveResult.TARGET_MISSING;
+	}
+
 	private TakeoverPlan plan(QueueKey key) {
 		return this.plans.computeIfAbsent(key, TakeoverPlan::new);
 	}
@@ -150,7 +164,7 @@ final class BacklogSorter implements RecordSorter {
 
 	private void announce(QueueKey backlog, Route heir) {
 		String owner = backlog.route();
-		if (!this.announced.add(List.of(owner, heir.id()))) {
+		if (heir.id().equals(this.expectations.targetOf(owner)) || !this.announced.add(List.of(owner, heir.id()))) {
 			return;
 		}
 		if (heir.id().equals(owner)) {
@@ -222,8 +236,20 @@ final class BacklogSorter implements RecordSorter {
 	 *
 	 * @param awaited whether a route that is registered at run time may still appear
 	 * @param givenUp the ids whose stranded records are becoming dead letters
+	 * @param moves the stranded backlogs that an operator gives to a route
 	 */
-	record Expectations(Predicate<String> awaited, Set<String> givenUp) {
+	record Expectations(Predicate<String> awaited, Set<String> givenUp, List<BacklogOrder> moves) {
+
+		/** The id of the route that gets the backlog of another, if that is ordered. */
+		@Nullable String targetOf(String route) {
+			for (BacklogOrder move : this.moves) {
+				if (move.route().equals(route)) {
+					return move.target();
+				}
+			}
+			return null;
+		}
+
 	}
 
 	/** The records of one route key, and the routes that may get them. */
@@ -258,11 +284,16 @@ final class BacklogSorter implements RecordSorter {
 				this.mayInfer = false;
 				return;
 			}
+			// A move counts like formerly, but only for this backlog.
+			String target = expectations.targetOf(key.route());
+			Routes routes = (target != null) ? BacklogSorter.this.routes.withFormerId(target, key.route())
+					: BacklogSorter.this.routes;
 			this.succession = new BacklogSuccession(key, BacklogSorter.this.history, BacklogSorter.this.periods,
-					BacklogSorter.this.routes);
+					routes);
 			this.succession.candidates().forEach((route) -> this.takers.add(route.key()));
 			boolean ownerMayReturn = !key.isDeclared() && claimants.isEmpty() && expectations.awaited.test(key.route());
-			this.mayInfer = !ownerMayReturn && this.succession.absentRuntimePeers().noneMatch(expectations.awaited);
+			this.mayInfer = target == null && !ownerMayReturn
+					&& this.succession.absentRuntimePeers().noneMatch(expectations.awaited);
 		}
 
 		/** Whether a sweep could move anything now. */

@@ -20,7 +20,7 @@ import io.gobridge.mqtt.topic.TopicFilter;
  * {@linkplain RoutePeers peer}. Among those it goes to the first of:
  * <ol>
  * <li>the route with its id,
- * <li>the routes that name its id in {@code formerly},
+ * <li>the routes that name its id in {@code formerly}, or to which it is moved,
  * <li>the only new route with its filter or, if the owner was narrowed, with any filter.
  * Every peer must still subscribe, or the new route could be that peer under a new id.
  * </ol>
@@ -205,6 +205,19 @@ final class BacklogSuccession {
 
 		List<Route> all() {
 			return this.all;
+		}
+
+		/** The same routes, one of which has another former id. */
+		Routes withFormerId(String route, String formerId) {
+			List<Route> routes = new ArrayList<>();
+			for (Route known : this.all) {
+				List<String> formerly = new ArrayList<>(known.formerly);
+				if (known.id().equals(route) && !formerly.contains(formerId)) {
+					formerly.add(formerId);
+				}
+				routes.add(new Route(known.key, known.filters, formerly, known.deduplicates));
+			}
+			return new Routes(routes);
 		}
 
 		List<Route> knownAs(String id) {

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -24,6 +25,7 @@ import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.inbox.InboxSettings;
+import io.gobridge.mqtt.inbox.queue.BacklogOrder;
 import io.gobridge.mqtt.inbox.queue.QueueBacklog;
 import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.inbox.queue.RecordSorter;
@@ -42,6 +44,7 @@ import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.router.support.WaitingTopic;
 import io.gobridge.mqtt.runtime.ClockSteps;
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.topic.TopicFilter;
@@ -104,10 +107,11 @@ public final class InboxRouting {
 
 	/**
 	 * Opens the inbox.
+	 * @param discarded counts the messages that an operator discards
 	 * @throws io.gobridge.mqtt.store.StoreException if it is in use or cannot be read
 	 */
 	public InboxRouting(RouterContext context, Path directory, Executor executor,
-			@Nullable DeadLetterWriter deadLetters, BatchTiming batches, LogLimit limit) {
+			@Nullable DeadLetterWriter deadLetters, BatchTiming batches, LogLimit limit, LongAdder discarded) {
 		RouterSettings settings = context.settings();
 		this.context = context;
 		this.deadLetters = deadLetters;
@@ -123,7 +127,7 @@ public final class InboxRouting {
 						(time) -> LockSupport.parkNanos(context.clock().realTime(time).toNanos())),
 				executor, context.loop(), context.ports().degradations(), this::changed);
 		this.qos0 = new Qos0Intake(context, this.inbox);
-		this.control = new BacklogControl(this.inbox, this.feeds.values());
+		this.control = new BacklogControl(context, this.inbox, this.feeds.values(), this::sortAgain, discarded);
 		if (deadLetters != null) {
 			this.deadLetterFeeds.add(new DeadLetterFeed(context, this.inbox,
 					this.waiting.of(QueueKey.Kind.DEAD_LETTER, List.of()).get(0), deadLetters, limit, this::isOpen));
@@ -132,6 +136,7 @@ public final class InboxRouting {
 			this.complete = true;
 			this.unregistered.clear();
 			sortAgain();
+			resumeDeadLetters();
 		}, settings.unmatchedGrace());
 	}
 
@@ -296,7 +301,8 @@ public final class InboxRouting {
 		boolean complete = this.complete;
 		Set<String> unregistered = Set.copyOf(this.unregistered);
 		return new BacklogSorter.Expectations((id) -> !complete && !unregistered.contains(id),
-				Set.copyOf(this.deadLetterFeeds.stream().map(DeadLetterFeed::route).toList()));
+				Set.copyOf(this.deadLetterFeeds.stream().map(DeadLetterFeed::route).toList()),
+				this.inbox.operator().running(BacklogOrder.Action.MOVE));
 	}
 
 	/**
@@ -426,15 +432,39 @@ public final class InboxRouting {
 			throw new IllegalStateException("There is no store for dead letters. Set "
 					+ SessionSettings.prefix(this.context.settings().session()) + "dead-letter.store");
 		}
+		BacklogOrder order = this.control.deadLetter(route);
 		DeadLetterFeed feed = new DeadLetterFeed(this.context, this.inbox, QueueKey.givingUp(route), this.deadLetters,
 				this.limit, this::isOpen);
 		this.deadLetterFeeds.add(feed);
 		sortAgain();
 		return feed.done().whenComplete((count, failure) -> {
+			// After a stop, the next start continues.
+			if (failure == null || !this.stopping) {
+				this.inbox.operator()
+					.end(order, failure == null, (failure != null)
+							? Futures.unwrap(failure).getMessage() + ". The rest stays in the inbox; ask again" : null);
+			}
 			feed.close();
 			this.deadLetterFeeds.remove(feed);
 			sortAgain();
 		});
+	}
+
+	/** Not before the routes have had their time to appear, since one may be back. */
+	private void resumeDeadLetters() {
+		for (BacklogOrder order : this.inbox.operator().running(BacklogOrder.Action.DEAD_LETTER)) {
+			String route = order.route();
+			if (this.stopping || this.deadLetterFeeds.stream().anyMatch((feed) -> feed.route().equals(route))) {
+				continue;
+			}
+			try {
+				deadLetter(route);
+			}
+			catch (IllegalStateException ex) {
+				boolean empty = !snapshot().routes().containsKey(route);
+				this.inbox.operator().end(order, empty, empty ? null : ex.getMessage());
+			}
+		}
 	}
 
 	/** The deliveries that a handler has begun with and not settled. */

@@ -1,0 +1,46 @@
+package io.gobridge.mqtt.actuate;
+
+import java.util.Map;
+
+import io.gobridge.mqtt.inbox.queue.BacklogCount;
+import io.gobridge.mqtt.inbox.queue.BacklogCursor;
+import io.gobridge.mqtt.inbox.queue.BacklogSelection;
+import io.gobridge.mqtt.router.inbox.BacklogControl;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+
+/**
+ * Discards a backlog, or a part of it. The first request only counts. Its token confirms
+ * the discard of what was counted, and of nothing that came later.
+ */
+record DiscardOperation(BacklogTarget target) {
+
+	WebEndpointResponse<Object> run(BacklogSelection selection, @Nullable String confirm) {
+		BacklogControl control = this.target.control();
+		BacklogCount confirmed = (confirm != null) ? control.tokens().redeem(confirm, selection) : null;
+		if (confirmed == null) {
+			return count(selection, confirm != null);
+		}
+		BacklogTarget.awaitStored(control.discard(confirmed));
+		Map<String, @Nullable Object> body = this.target.describe();
+		body.put("count", confirmed.messages());
+		body.put("discard", "REQUESTED");
+		return new WebEndpointResponse<>(body, Responses.ACCEPTED);
+	}
+
+	private WebEndpointResponse<Object> count(BacklogSelection selection, boolean refused) {
+		BacklogCursor cursor = new BacklogCursor(selection, 0);
+		BacklogCount count = BacklogTarget.await(this.target.control().scanner().count(cursor), cursor::position);
+		String token = this.target.control().tokens().issue(count);
+		String refusal = refused ? "Field 'confirm' is not the token of this route and selection, or is from another "
+				+ "instance or from before a restart. " : "";
+		Map<String, @Nullable Object> body = this.target.describe();
+		body.put("message", "Nothing was done. " + refusal + "This discards " + count.messages()
+				+ " messages for good. Confirm it with the same request and {\"confirm\": \"" + token + "\"}");
+		body.put("count", count.messages());
+		body.put("confirm", token);
+		return new WebEndpointResponse<>(body, WebEndpointResponse.STATUS_BAD_REQUEST);
+	}
+
+}

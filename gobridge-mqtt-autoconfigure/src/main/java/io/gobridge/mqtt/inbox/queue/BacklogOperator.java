@@ -1,0 +1,264 @@
+package io.gobridge.mqtt.inbox.queue;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.LongPredicate;
+
+import io.gobridge.mqtt.inbox.log.InboxLog;
+import io.gobridge.mqtt.inbox.queue.BacklogOrder.Action;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores and carries out the orders of an inbox. It does a discard itself, a move is part
+ * of the next {@link QueueSweep}, and dead letters are written by a reader. Any thread
+ * may attach the routes, submit or end an order; the rest is for the thread of the inbox.
+ */
+public final class BacklogOperator {
+
+	private final InboxLog<InboxQueue> log;
+
+	private final QueueTable queues;
+
+	private final BacklogOrderBook orders;
+
+	private final InboxReadScheduler scheduler;
+
+	private final Host host;
+
+	private final Queue<BacklogOrder> submitted = new ConcurrentLinkedQueue<>();
+
+	/** They run one after the other. */
+	private final Deque<QueueDiscard> discards = new ArrayDeque<>();
+
+	private volatile @Nullable Routes routes;
+
+	private volatile boolean closed;
+
+	public BacklogOperator(InboxLog<InboxQueue> log, QueueTable queues, InboxReadScheduler scheduler, Host host) {
+		this.log = log;
+		this.queues = queues;
+		this.orders = queues.orders();
+		this.scheduler = scheduler;
+		this.host = host;
+	}
+
+	/** Continues the discards of an earlier run. Call it once, before any new order. */
+	public void attach(Routes routes) {
+		this.routes = routes;
+		List<BacklogOrder> resumed = this.orders.running(Action.DISCARD);
+		if (!resumed.isEmpty()) {
+			this.host.run(() -> resumed.forEach(this::beginDiscard));
+		}
+	}
+
+	private Routes routes() {
+		return Objects.requireNonNull(this.routes);
+	}
+
+	/** The orders with their present progress, oldest first. */
+	public List<BacklogOrder> orders() {
+		this.orders.all().forEach(this::updateProgress);
+		return this.orders.all();
+	}
+
+	/** The orders of one kind that are stored and have not ended. */
+	public List<BacklogOrder> running(Action action) {
+		return this.orders.running(action);
+	}
+
+	private void updateProgress(BacklogOrder order) {
+		synchronized (order) {
+			if (order.outcome() == null && order.action() != Action.DISCARD) {
+				order.progress(order.total() - stranded(order.route()));
+			}
+		}
+	}
+
+	/** How many messages of a route no feed of it reads. */
+	public long stranded(String route) {
+		return this.queues.strandedOf(route);
+	}
+
+	/**
+	 * Has an order stored, and then carried out.
+	 * @throws IllegalStateException if another for its route has not ended
+	 */
+	public void submit(BacklogOrder order) {
+		this.orders.add(order);
+		this.submitted.add(order);
+		if (this.closed) {
+			close();
+		}
+		else {
+			this.host.run(this::acceptSubmitted);
+		}
+	}
+
+	private void acceptSubmitted() {
+		for (BacklogOrder order = this.submitted.poll(); order != null; order = this.submitted.poll()) {
+			try {
+				this.host.checkpoint();
+			}
+			catch (IOException ex) {
+				order.stored().completeExceptionally(this.log.explain("written", ex));
+			}
+			catch (RuntimeException | OutOfMemoryError ex) {
+				order.stored().completeExceptionally(ex);
+			}
+			if (order.stored().isDone()) {
+				this.orders.remove(order);
+				// A reader may have stayed held for it.
+				this.host.changed();
+			}
+			else {
+				accept(order);
+			}
+		}
+	}
+
+	private void accept(BacklogOrder order) {
+		order.accept();
+		try {
+			if (order.action() == Action.DISCARD) {
+				this.scheduler.hold(order.route());
+				beginDiscard(order);
+			}
+			else if (order.action() == Action.MOVE) {
+				this.scheduler.hold(Objects.requireNonNull(order.target()));
+			}
+		}
+		finally {
+			order.stored().complete(null);
+		}
+	}
+
+	private void beginDiscard(BacklogOrder order) {
+		QueueDiscard discard = new QueueDiscard(this.log, this.queues, order, routes(), this.host::applySettlements);
+		this.discards.add(discard);
+		discard.begin();
+	}
+
+	public boolean isDiscarding() {
+		return !this.discards.isEmpty();
+	}
+
+	public boolean isMoving() {
+		return !running(Action.MOVE).isEmpty();
+	}
+
+	/** Whether a sweep has to wait, since it could save records from a discard. */
+	public boolean delays(QueueSweep sweep) {
+		return running(Action.DISCARD).stream().anyMatch((order) -> sweep.includesPartOf(order.selection()));
+	}
+
+	/**
+	 * Takes a step of the first discard, and returns whether more can be done at once.
+	 */
+	public boolean discard() throws IOException {
+		QueueDiscard discard = this.discards.element();
+		BacklogCursor.Step step = discard.advance();
+		if (step == BacklogCursor.Step.STOPPED) {
+			discard.rewrite();
+			this.scheduler.rewritten();
+			this.host.yieldToIntake();
+		}
+		else if (step == BacklogCursor.Step.ENDED) {
+			this.discards.remove();
+			endDiscard(discard.order());
+		}
+		return step != BacklogCursor.Step.AWAITS_REPAIR;
+	}
+
+	private void endDiscard(BacklogOrder order) {
+		if (order.isResumed()) {
+			// A crash loses the count of the last steps, but none of the total is left.
+			order.progress(order.total());
+		}
+		long spared = order.total() - order.done();
+		end(order, true,
+				(spared > 0) ? spared + " of the counted messages were in a handler, or had left the backlog" : null);
+	}
+
+	/** Ends the moves that a finished sweep has decided. */
+	public void swept(RecordSorter sorter) {
+		for (BacklogOrder move : running(Action.MOVE)) {
+			RecordSorter.MoveResult result = sorter.resultOf(move);
+			long left = stranded(move.route());
+			if (result == RecordSorter.MoveResult.TARGET_MISSING) {
+				end(move, false, "Route '" + move.target() + "' no longer exists. The rest stays stranded");
+			}
+			else if (result == RecordSorter.MoveResult.MOVED) {
+				end(move, true, (left > 0) ? left + " messages stay stranded: route '" + move.target()
+						+ "' does not match their topics, or may have had them already" : null);
+			}
+		}
+	}
+
+	/** Ends an order. The next checkpoint stores that. */
+	public void end(BacklogOrder order, boolean completed, @Nullable String message) {
+		this.host.run(() -> {
+			if (order.outcome() == null) {
+				this.host.applySettlements();
+				synchronized (order) {
+					updateProgress(order);
+					this.orders.end(order, new BacklogOrder.Outcome(completed, routes().now(), message));
+				}
+				routes().ended(order);
+				this.host.changed();
+			}
+		});
+	}
+
+	/** Refuses the orders that are not stored yet, and all later ones. */
+	public void close() {
+		this.closed = true;
+		for (BacklogOrder order = this.submitted.poll(); order != null; order = this.submitted.poll()) {
+			this.orders.remove(order);
+			order.stored().completeExceptionally(new IllegalStateException("The session is stopped. Start it first"));
+		}
+	}
+
+	/** What it needs of its inbox. */
+	public interface Host {
+
+		/** Runs a command on the thread of the inbox, unless that is closed. */
+		void run(Runnable command);
+
+		void applySettlements();
+
+		/** Stores the progress and the orders now. */
+		void checkpoint() throws IOException;
+
+		/** A long step is over, so messages may have piled up at the broker. */
+		void yieldToIntake();
+
+		/** An order is gone or has ended, which readers may have waited for. */
+		void changed();
+
+	}
+
+	/** What it needs of those who read the inbox. Called on the thread of the inbox. */
+	public interface Routes {
+
+		Instant now();
+
+		/**
+		 * Takes messages away from a route, wherever they wait in memory.
+		 * @return the sequence numbers of those that a handler keeps
+		 */
+		Set<Long> withdraw(String route, LongPredicate chosen);
+
+		void discarded(long messages);
+
+		void ended(BacklogOrder order);
+
+	}
+
+}

@@ -1,0 +1,190 @@
+package io.gobridge.mqtt.inbox.queue;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.concurrent.CompletableFuture;
+
+import io.gobridge.mqtt.store.FieldReader;
+import io.gobridge.mqtt.store.FieldWriter;
+import io.gobridge.mqtt.topic.TopicFilter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A change of one route's backlog that an operator has asked for, and how far it is. Any
+ * thread may read it.
+ */
+public final class BacklogOrder {
+
+	private final Action action;
+
+	private final BacklogSelection selection;
+
+	private final @Nullable String target;
+
+	private final long total;
+
+	private final Instant startedAt;
+
+	private final CompletableFuture<Void> stored = new CompletableFuture<>();
+
+	private volatile long done;
+
+	private volatile @Nullable Outcome outcome;
+
+	/** Whether an earlier run has begun it. */
+	private boolean resumed;
+
+	/** Whether it is stored, and no longer refused. */
+	private volatile boolean accepted;
+
+	/**
+	 * Creates an order.
+	 * @param target the route that gets the messages of a move
+	 * @param total how many messages it is expected to concern
+	 */
+	public BacklogOrder(Action action, BacklogSelection selection, @Nullable String target, long total,
+			Instant startedAt) {
+		this.action = action;
+		this.selection = selection;
+		this.target = target;
+		this.total = total;
+		this.startedAt = startedAt.truncatedTo(ChronoUnit.MILLIS);
+	}
+
+	public Action action() {
+		return this.action;
+	}
+
+	public String route() {
+		return this.selection.route();
+	}
+
+	public BacklogSelection selection() {
+		return this.selection;
+	}
+
+	public @Nullable String target() {
+		return this.target;
+	}
+
+	public long total() {
+		return this.total;
+	}
+
+	public long done() {
+		return this.done;
+	}
+
+	void progress(long done) {
+		this.done = Math.max(0, Math.min(this.total, done));
+	}
+
+	public Instant startedAt() {
+		return this.startedAt;
+	}
+
+	/** How it has ended, or {@code null} while it runs. */
+	public @Nullable Outcome outcome() {
+		return this.outcome;
+	}
+
+	void end(Outcome outcome) {
+		this.outcome = outcome;
+	}
+
+	/**
+	 * Completes once it survives a crash. Cancel it to withdraw an order that waits for
+	 * the disk.
+	 */
+	public CompletableFuture<Void> stored() {
+		return this.stored;
+	}
+
+	void accept() {
+		this.accepted = true;
+	}
+
+	boolean isAccepted() {
+		return this.accepted;
+	}
+
+	boolean isResumed() {
+		return this.resumed;
+	}
+
+	boolean isRunning(Action action) {
+		return this.action == action && this.outcome == null;
+	}
+
+	/** The same order for the inbox that has imported its messages. */
+	BacklogOrder imported() {
+		// The import has left out what was to be discarded.
+		BacklogSelection rest = (this.action == Action.DISCARD) ? this.selection.endingAt(0, 0) : this.selection;
+		BacklogOrder order = new BacklogOrder(this.action, rest, this.target, this.total, this.startedAt);
+		order.done = this.done;
+		return order;
+	}
+
+	void write(FieldWriter fields) {
+		Outcome outcome = this.outcome;
+		// An ended order needs no filter, which may be long.
+		TopicFilter filter = (outcome == null) ? this.selection.topicFilter() : null;
+		fields.writeText(this.action.name()).writeText(route()).writeText((filter != null) ? filter.value() : null);
+		Instant olderThan = this.selection.olderThan();
+		fields.writeBoolean(olderThan != null);
+		if (olderThan != null) {
+			fields.writeLong(olderThan.getEpochSecond()).writeInt(olderThan.getNano());
+		}
+		fields.writeLong(this.selection.endSequence())
+			.writeLong(this.selection.endQueue())
+			.writeText(this.target)
+			.writeLong(this.total)
+			.writeLong(this.startedAt.toEpochMilli())
+			.writeLong(this.done)
+			.writeBoolean(outcome != null);
+		if (outcome != null) {
+			fields.writeBoolean(outcome.completed())
+				.writeLong(outcome.at().toEpochMilli())
+				.writeText(outcome.message());
+		}
+	}
+
+	static BacklogOrder read(FieldReader fields) {
+		Action action = Action.valueOf(fields.readText());
+		String route = fields.readText();
+		String filter = fields.readOptionalText();
+		Instant olderThan = fields.readBoolean() ? Instant.ofEpochSecond(fields.readLong(), fields.readInt()) : null;
+		BacklogSelection selection = new BacklogSelection(route, (filter != null) ? TopicFilter.of(filter) : null,
+				olderThan, fields.readLong(), fields.readLong());
+		BacklogOrder order = new BacklogOrder(action, selection, fields.readOptionalText(), fields.readLong(),
+				Instant.ofEpochMilli(fields.readLong()));
+		order.done = fields.readLong();
+		if (fields.readBoolean()) {
+			order.outcome = new Outcome(fields.readBoolean(), Instant.ofEpochMilli(fields.readLong()),
+					fields.readOptionalText());
+		}
+		order.resumed = true;
+		order.accepted = true;
+		order.stored.complete(null);
+		return order;
+	}
+
+	/** What is done with the messages. The names are stored, and must never change. */
+	public enum Action {
+
+		DISCARD, MOVE, DEAD_LETTER
+
+	}
+
+	/**
+	 * How an order has ended.
+	 *
+	 * @param completed {@code false} if it has failed
+	 * @param at when
+	 * @param message why it has failed, or what it has left
+	 */
+	public record Outcome(boolean completed, Instant at, @Nullable String message) {
+
+	}
+
+}

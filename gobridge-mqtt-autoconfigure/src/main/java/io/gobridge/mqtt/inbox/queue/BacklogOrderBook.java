@@ -1,0 +1,121 @@
+package io.gobridge.mqtt.inbox.queue;
+
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import io.gobridge.mqtt.inbox.log.InboxRecord;
+import io.gobridge.mqtt.store.FieldReader;
+import io.gobridge.mqtt.store.FieldWriter;
+import io.gobridge.mqtt.store.StoreException;
+
+/**
+ * The running orders of an inbox, and the last that have ended. They are the end of its
+ * checkpoint, so they need no new file on a full volume, and never get ahead of the
+ * progress. Safe for any thread.
+ */
+public final class BacklogOrderBook {
+
+	/** The number of the format in which they are stored. */
+	private static final int FORMAT = 1;
+
+	private static final int ENDED_KEPT = 20;
+
+	/** Oldest first. */
+	private final List<BacklogOrder> orders = new CopyOnWriteArrayList<>();
+
+	/** Oldest first. */
+	public List<BacklogOrder> all() {
+		return Collections.unmodifiableList(this.orders);
+	}
+
+	/** The orders of one kind that are stored and have not ended. */
+	public List<BacklogOrder> running(BacklogOrder.Action action) {
+		return this.orders.stream().filter((order) -> order.isRunning(action) && order.isAccepted()).toList();
+	}
+
+	/**
+	 * Adds an order.
+	 * @throws IllegalStateException if another for its route has not ended
+	 */
+	synchronized void add(BacklogOrder order) {
+		for (BacklogOrder other : this.orders) {
+			if (other.outcome() == null && other.route().equals(order.route())) {
+				throw new IllegalStateException("A " + other.action() + " of this backlog is still running. Ask again "
+						+ "when inbox.operations shows its end");
+			}
+		}
+		this.orders.add(order);
+	}
+
+	void remove(BacklogOrder order) {
+		this.orders.remove(order);
+	}
+
+	synchronized void end(BacklogOrder order, BacklogOrder.Outcome outcome) {
+		order.end(outcome);
+		List<BacklogOrder> others = this.orders.stream()
+			.filter((other) -> other != order && other.outcome() != null)
+			.toList();
+		this.orders.removeAll(others.subList(0, Math.max(0, others.size() + 1 - ENDED_KEPT)));
+	}
+
+	/** Whether a reader has to wait for an order, which takes or adds older records. */
+	boolean holds(QueueKey reader) {
+		for (BacklogOrder order : this.orders) {
+			boolean discards = order.isRunning(BacklogOrder.Action.DISCARD) && order.route().equals(reader.route());
+			if (discards || (order.isRunning(BacklogOrder.Action.MOVE) && reader.route().equals(order.target()))) {
+				return true;
+			}
+		}
+		return false;
+	}
+
+	/** Whether a record is to be discarded from a queue. */
+	public boolean discards(InboxQueue queue, InboxRecord<?> record, byte[] value) {
+		for (BacklogOrder order : this.orders) {
+			if (order.isRunning(BacklogOrder.Action.DISCARD) && order.selection().includes(queue, record, value)) {
+				return true;
+			}
+		}
+		return false;
+	}
+
+	/** Continues the running orders of an inbox that is imported. May be repeated. */
+	public synchronized void takeOver(BacklogOrderBook source) {
+		for (BacklogOrder order : source.orders) {
+			if (order.outcome() == null && this.orders.stream()
+				.noneMatch((own) -> own.route().equals(order.route()) && own.startedAt().equals(order.startedAt()))) {
+				this.orders.add(order.imported());
+			}
+		}
+	}
+
+	/** Forgets all orders, once another inbox has taken them over. */
+	public void clear() {
+		this.orders.clear();
+	}
+
+	/** Without orders, the checkpoint ends as that of a release that knew none. */
+	void write(FieldWriter checkpoint) {
+		List<BacklogOrder> orders = List.copyOf(this.orders);
+		if (!orders.isEmpty()) {
+			checkpoint.writeInt(FORMAT).writeInt(orders.size());
+			orders.forEach((order) -> order.write(checkpoint));
+		}
+	}
+
+	void read(FieldReader checkpoint, Path directory) {
+		int format = checkpoint.readInt();
+		if (format != FORMAT) {
+			throw new StoreException(StoreException.Kind.UNKNOWN_FORMAT, directory.toString(),
+					"has operations on backlogs in the format " + format + ", which this version does not know",
+					"Nothing was changed. Run the version that wrote it or a later one.", null);
+		}
+		for (int count = checkpoint.readInt(); count > 0; count--) {
+			this.orders.add(BacklogOrder.read(checkpoint));
+		}
+	}
+
+}

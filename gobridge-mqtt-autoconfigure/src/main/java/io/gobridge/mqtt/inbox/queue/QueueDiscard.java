@@ -1,0 +1,186 @@
+package io.gobridge.mqtt.inbox.queue;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+import io.gobridge.mqtt.inbox.log.InboxLog;
+import io.gobridge.mqtt.inbox.log.InboxRecord;
+import io.gobridge.mqtt.inbox.log.SegmentRewriter;
+
+/**
+ * Removes a selection from the queues of one route, whose readers are held meanwhile.
+ * Only for the thread of the inbox.
+ * <p>
+ * A record at the head of its queue is finished as if it were handled, which needs no
+ * room on the disk. Behind a record that stays, that would cost memory for each such
+ * record, so the segment is rewritten instead, unless that keeps failing.
+ */
+final class QueueDiscard implements BacklogCursor.Visitor {
+
+	/** The first failure releases the reserve, which may be all that it takes. */
+	private static final int REWRITE_ATTEMPTS = 2;
+
+	/** Each withdrawal looks at all parked records, so there are only about so many. */
+	private static final int WITHDRAWALS = 64;
+
+	private final InboxLog<InboxQueue> log;
+
+	private final QueueTable queues;
+
+	private final BacklogOrder order;
+
+	private final BacklogOperator.Routes routes;
+
+	private final Runnable applySettlements;
+
+	private final BacklogCursor cursor;
+
+	/** The queues whose first unread record stays. */
+	private final Set<InboxQueue> blocked = new HashSet<>();
+
+	/** Selected records that the route has, or has parked. */
+	private final List<InUse> inUse = new ArrayList<>();
+
+	private int parked;
+
+	private int failedRewrites;
+
+	/** How many records the current rewrite has dropped. */
+	private long dropped;
+
+	QueueDiscard(InboxLog<InboxQueue> log, QueueTable queues, BacklogOrder order, BacklogOperator.Routes routes,
+			Runnable applySettlements) {
+		this.log = log;
+		this.queues = queues;
+		this.order = order;
+		this.routes = routes;
+		this.applySettlements = applySettlements;
+		this.cursor = new BacklogCursor(order.selection(), 0);
+	}
+
+	BacklogOrder order() {
+		return this.order;
+	}
+
+	/** Takes what the route has in memory, before any step. */
+	void begin() {
+		BacklogSelection selection = this.order.selection();
+		for (InboxQueue queue : this.queues.all()) {
+			if (selection.includes(queue)) {
+				this.parked += queue.parkedCount();
+				queue.handedOut()
+					.stream()
+					.filter(selection::includes)
+					.forEach((entry) -> this.inUse.add(new InUse(queue, entry.sequence, entry.size, entry.receivedAt)));
+			}
+		}
+		withdraw();
+	}
+
+	/** Takes a small step. After {@code STOPPED}, {@link #rewrite()} is due. */
+	BacklogCursor.Step advance() throws IOException {
+		BacklogCursor.Step step = this.cursor.advance(this.log, this.queues, this);
+		if (step == BacklogCursor.Step.ENDED || this.inUse.size() > this.parked / WITHDRAWALS) {
+			withdraw();
+		}
+		return step;
+	}
+
+	@Override
+	public boolean visit(InboxRecord<InboxQueue> record, List<InboxQueue> owners, boolean selected) {
+		long sequence = record.sequence();
+		if (selected && owners.stream().anyMatch((queue) -> needsRewrite(queue, sequence))) {
+			return false;
+		}
+		boolean finished = false;
+		for (InboxQueue queue : owners) {
+			if (!queue.wasHandedOut(sequence)) {
+				if (selected || !mayRewrite()) {
+					queue.pass(sequence);
+				}
+				else {
+					this.blocked.add(queue);
+				}
+			}
+			if (selected && queue.isUnread(sequence)) {
+				this.log.finish(queue, sequence, record.size(), record.receivedAt());
+				finished = true;
+			}
+			else if (selected) {
+				this.inUse.add(new InUse(queue, sequence, record.size(), record.receivedAt()));
+			}
+		}
+		if (finished) {
+			count(1);
+		}
+		return true;
+	}
+
+	private boolean needsRewrite(InboxQueue queue, long sequence) {
+		return this.blocked.contains(queue) && !queue.wasHandedOut(sequence);
+	}
+
+	private boolean mayRewrite() {
+		return this.failedRewrites < REWRITE_ATTEMPTS;
+	}
+
+	/** Rewrites the segment at which the last step has stopped. */
+	void rewrite() throws IOException {
+		this.dropped = 0;
+		try {
+			new SegmentRewriter<>(this.log, this::remainingOwners).run(List.of(this.cursor.segment()));
+		}
+		catch (IOException ex) {
+			this.failedRewrites++;
+			if (!mayRewrite()) {
+				// From the start, since a queue can only pass all of its records in
+				// order.
+				this.blocked.clear();
+				this.cursor.restart();
+			}
+			throw ex;
+		}
+		this.failedRewrites = 0;
+		count(this.dropped);
+	}
+
+	private List<InboxQueue> remainingOwners(InboxRecord<InboxQueue> record, byte[] value) {
+		List<InboxQueue> owners = new ArrayList<>(record.owners());
+		if (owners.removeIf((queue) -> queue.isUnread(record.sequence())
+				&& this.order.selection().includes(queue, record, value))) {
+			this.dropped++;
+		}
+		return owners;
+	}
+
+	private void withdraw() {
+		if (this.inUse.isEmpty()) {
+			return;
+		}
+		Set<Long> chosen = new HashSet<>();
+		this.inUse.forEach((record) -> chosen.add(record.sequence));
+		Set<Long> kept = this.routes.withdraw(this.order.route(), chosen::contains);
+		// What the route has just handled is not discarded.
+		this.applySettlements.run();
+		for (InUse record : this.inUse) {
+			if (!kept.contains(record.sequence) && record.queue.isUnfinished(record.sequence)) {
+				this.log.finish(record.queue, record.sequence, record.size, record.receivedAt);
+				count(1);
+			}
+		}
+		this.inUse.clear();
+	}
+
+	private void count(long messages) {
+		this.order.progress(this.order.done() + messages);
+		this.routes.discarded(messages);
+	}
+
+	private record InUse(InboxQueue queue, long sequence, int size, long receivedAt) {
+
+	}
+
+}
