@@ -230,6 +230,9 @@ public final class SessionEngine implements AutoCloseable {
 			// Only its handlers were stopped.
 			await(stop());
 		}
+		if (!settings().router().emptying()) {
+			RouteStartLog.write(this.name, this.assembly.registry.routes(this.name));
+		}
 		Takeover takeover = this.takeover;
 		if (takeover != null) {
 			takeover.start(this);
@@ -290,6 +293,7 @@ public final class SessionEngine implements AutoCloseable {
 
 	void activateRoutes() {
 		plan();
+		router().lag().start();
 		this.standingBy = false;
 		if (this.applicationReady) {
 			reconciler().applicationReady();
@@ -298,6 +302,7 @@ public final class SessionEngine implements AutoCloseable {
 
 	/** Closes what a start that failed has opened. */
 	void undoStart() {
+		router().lag().stop();
 		this.assembly.registry.detach(this.name);
 		await(router().closeInbox());
 		this.inboxLoss.stopped();
@@ -371,6 +376,7 @@ public final class SessionEngine implements AutoCloseable {
 		CompletableFuture<Void> handled = new CompletableFuture<>();
 		this.assembly.registry.detach(this.name);
 		session().quiesce(() -> handled.complete(null));
+		router().lag().stop();
 		return handled;
 	}
 
@@ -383,6 +389,7 @@ public final class SessionEngine implements AutoCloseable {
 		CompletableFuture<Void> stopped = new CompletableFuture<>();
 		this.assembly.registry.detach(this.name);
 		session().stop(() -> {
+			router().lag().stop();
 			// Also for a session that was never started.
 			this.assembly.replies.requests().stop();
 			releaseDurableWrites();
