@@ -176,11 +176,12 @@ public final class RecordedHistory implements SessionHistory {
 						+ "this is the wrong " + this.ledger.place() + ", or " + prefix
 						+ "ledger.store has changed, or the record was lost, or another client library has made the session",
 				List.of(),
-				List.of("name the exact filters that the older installation has left behind in " + prefix
-						+ "ledger.baseline, or by POST to ledger/baseline of the endpoint 'mqtt'",
+				List.of("stop the other one if another instance is running, and restore the ledger of the older installation ("
+						+ prefix + "store.path or its database)",
+						"name the exact filters that the older installation has left behind in " + prefix
+								+ "ledger.baseline, or by POST to ledger/baseline of the endpoint 'mqtt'",
 						"let the broker discard the session and the messages in it, once, by " + prefix
-								+ "ledger.unknown-history=clean",
-						"restore the ledger of the older installation (" + prefix + "store.path or its database)"));
+								+ "ledger.unknown-history=clean"));
 	}
 
 	@Override

@@ -100,7 +100,8 @@ final class SessionLog {
 			.log("Session '{}' lost its connection to {}: {}", this.name, broker,
 					LogText.sentences(error, (times > 1) ? "This is number " + times + " in a row" : null,
 							"Retrying in " + LogText.duration(delay),
-							"Give each client its own " + this.prefix + "client-id", Runbook.TAKEOVER));
+							"Stop the other one, or give each client its own " + this.prefix + "client-id",
+							Runbook.TAKEOVER));
 	}
 
 	void disconnected(String broker, Disconnection reason, Duration delay) {
