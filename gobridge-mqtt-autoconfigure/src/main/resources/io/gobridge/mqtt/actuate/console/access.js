@@ -10,7 +10,10 @@ const PROBES = {
 	mqttdeadletters: (path) => send("POST", path, { action: "check-access" })
 };
 
-/** For each endpoint: path, writable and remedy from the context, refused, and the values of its last answer. */
+/**
+ * For each endpoint: path, writable and remedy from the context, whether writes are refused, and the values of
+ * its last answer. For mqtt also the names of the sessions without an inbox.
+ */
 export const access = { mqtt: {}, mqttdeadletters: {} };
 
 let loading = null;

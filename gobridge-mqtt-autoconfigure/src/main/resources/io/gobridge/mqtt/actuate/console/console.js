@@ -28,6 +28,7 @@ async function updateSessions() {
 	const sessions = Object.entries(answer.sessions).map(([name, session]) => ({ name, ...session }));
 	const routes = routesOf(sessions);
 	access.mqtt.values = answer.values;
+	access.mqtt.withoutInbox = sessions.filter(({ inbox, state }) => !inbox && state !== "STANDBY").map(({ name }) => name);
 	recordSamples(routes);
 	showVerdict(sessions);
 	showRouteTotals(routes);

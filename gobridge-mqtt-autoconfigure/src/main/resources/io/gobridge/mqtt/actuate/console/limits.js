@@ -4,6 +4,7 @@
 
 import { access } from "./access.js";
 import { $, element, keep, setText } from "./dom.js";
+import { some } from "./format.js";
 import { urlOf } from "./http.js";
 
 const FEATURES = {
@@ -25,8 +26,14 @@ function limitsOf(endpoint) {
 	].filter(Boolean);
 }
 
+function inboxLimits() {
+	const { withoutInbox = [] } = access.mqtt;
+	return (withoutInbox.length === 0) ? [] : [["Backlogs: open, skip, discard",
+		`Messages of session ${some(withoutInbox)} wait at the broker. Set gobridge.mqtt.inbox.enabled=true to keep them here.`]];
+}
+
 export function showLimits() {
-	const limits = Object.keys(FEATURES).flatMap(limitsOf);
+	const limits = [...Object.keys(FEATURES).flatMap(limitsOf), ...inboxLimits()];
 	$("limits").hidden = $("limits-link").hidden = limits.length === 0;
 	keep($("limit-list"), limits, ([feature]) => feature,
 		([feature]) => element("div", "", element("dt", "", feature), element("dd")),
