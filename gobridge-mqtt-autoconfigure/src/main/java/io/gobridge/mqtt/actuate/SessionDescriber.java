@@ -94,8 +94,8 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock) {
 	}
 
 	private static SessionDescription.DegradedDescription describe(Degradation degradation) {
-		return new SessionDescription.DegradedDescription(degradation.reason().name(), degradation.problem(),
-				degradation.remedy(), degradation.since());
+		return new SessionDescription.DegradedDescription(degradation.reason().name(), degradation.subject(),
+				degradation.problem(), degradation.remedy(), degradation.since());
 	}
 
 	private static SessionDescription.Connection connection(SessionSnapshot snapshot, SessionSettings settings) {

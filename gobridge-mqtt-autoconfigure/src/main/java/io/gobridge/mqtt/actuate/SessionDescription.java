@@ -17,8 +17,11 @@ record SessionDescription(String state, @Nullable Boolean leader, List<DegradedD
 		String clientId, String broker, Connection connection, Reconcile reconcile, Routing router,
 		Settlement settlement, List<RouteDescription> routes, @Nullable Outbox outbox, @Nullable Inbox inbox) {
 
-	/** Why the session is degraded, one of possibly several reasons. */
-	record DegradedDescription(String reason, String problem, String remedy, Instant since) {
+	/**
+	 * Why the session is degraded, one of possibly several reasons. The subject tells
+	 * apart those of one reason, such as a route's id, and may be empty.
+	 */
+	record DegradedDescription(String reason, String subject, String problem, String remedy, Instant since) {
 	}
 
 	@JsonInclude(JsonInclude.Include.ALWAYS)
