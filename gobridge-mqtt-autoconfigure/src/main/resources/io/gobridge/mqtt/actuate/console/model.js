@@ -7,8 +7,8 @@ import { secondsOf, secondsSince } from "./format.js";
 /** A message that has waited for fewer seconds does not make its route stand out. */
 export const NOTABLE_LAG = 5;
 
-/** What a route shows while a problem of its session names it. */
-const PROBLEM_LABELS = { STUCK_HANDLER: "Stuck", OUTAGE: "Outage", HOLD_LIMIT: "Holding" };
+/** What a route shows while a problem of its session names it; the first one wins. */
+const PROBLEM_LABELS = { STUCK_HANDLER: "Stuck", OUTAGE: "Outage", HOLD_LIMIT: "Holding", ROUTE_LAG: "Behind" };
 
 let known = [];
 
@@ -21,7 +21,7 @@ function statusOf(route, reason) {
 		return { label: "Paused", tone: "warn", urgency: 2 };
 	}
 	if (reason) {
-		return { label: PROBLEM_LABELS[reason] ?? "Behind", tone: "bad", urgency: 1 };
+		return { label: PROBLEM_LABELS[reason], tone: "bad", urgency: 1 };
 	}
 	if (route.state === "STOPPED") {
 		return { label: "Stopped", tone: "calm", urgency: 4 };
@@ -54,10 +54,9 @@ function routesOfSession(session) {
 			routes.get(id).lag ??= secondsSince(oldest.since);
 		}
 	}
-	const reasons = new Map(session.degraded
-		.filter(({ reason }) => reason in PROBLEM_LABELS || reason.includes("LAG"))
-		.map(({ subject, reason }) => [subject, reason])
-		.reverse());
+	const reasons = new Map(Object.keys(PROBLEM_LABELS).reverse().flatMap((named) => session.degraded
+		.filter(({ reason }) => reason === named)
+		.map(({ subject }) => [subject, named])));
 	return [...routes.values()].map((route) => Object.assign(route, statusOf(route, reasons.get(route.id)),
 		{ session: session.name, key: JSON.stringify([session.name, route.id]) }));
 }
