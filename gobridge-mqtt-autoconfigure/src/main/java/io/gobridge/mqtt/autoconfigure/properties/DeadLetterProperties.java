@@ -1,6 +1,12 @@
 package io.gobridge.mqtt.autoconfigure.properties;
 
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+
 import io.gobridge.mqtt.engine.DeadLetterStorage;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.convert.DurationUnit;
 
 /**
  * What becomes of messages that no handler could handle.
@@ -24,6 +30,13 @@ public final class DeadLetterProperties {
 	 */
 	private int maxRecords = 10000;
 
+	/**
+	 * How long after its failure a dead letter of this session is deleted, such as 30d.
+	 * Needs a unit. By default dead letters are kept until they are redriven or deleted.
+	 */
+	@DurationUnit(ChronoUnit.FOREVER)
+	private @Nullable Duration retention;
+
 	public DeadLetterStorage getStore() {
 		return this.store;
 	}
@@ -46,6 +59,14 @@ public final class DeadLetterProperties {
 
 	public void setMaxRecords(int maxRecords) {
 		this.maxRecords = maxRecords;
+	}
+
+	public @Nullable Duration getRetention() {
+		return this.retention;
+	}
+
+	public void setRetention(@Nullable Duration retention) {
+		this.retention = retention;
 	}
 
 }

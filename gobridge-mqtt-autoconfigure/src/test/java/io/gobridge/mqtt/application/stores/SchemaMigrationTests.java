@@ -168,7 +168,7 @@ class SchemaMigrationTests {
 			new ResourceDatabasePopulator(
 					new ClassPathResource("released-data/" + release + "/schema-" + kind.platform() + ".sql"))
 				.execute(database);
-			assertThat(flyway(database, "flyway/first", MIGRATIONS + kind.platform())).isEqualTo(4);
+			assertThat(flyway(database, "flyway/first", MIGRATIONS + kind.platform())).isEqualTo(5);
 			assertCurrent(kind, database);
 			Flyway previous = Flyway.configure()
 				.dataSource(database)
@@ -189,6 +189,7 @@ class SchemaMigrationTests {
 			"migration/%s/R__gobridge_002.sql, 142b8cc0d759807c794bdff18716b6d1",
 			"migration/%s/R__gobridge_003.sql, ec8fee0bee3fd7d368582886d22459fb",
 			"migration/%s/R__gobridge_004.sql, a39ee912c46bc9372e276a02d5430efd",
+			"migration/%s/R__gobridge_005.sql, 9af0bb14d6c0f4df9ac8f7e1c51e3f24",
 			"deduplication/%s/R__gobridge_deduplication_001.sql, 53d3ce452f9b08834bc629b479e8eea3" })
 	@Tag("smoke")
 	void shippedScriptsNeverChange(String path, String checksum) throws IOException {
@@ -336,7 +337,7 @@ class SchemaMigrationTests {
 	private static void assertCurrent(DatabaseKind kind, DataSource database) {
 		assertThat(describe(database)).isNotEmpty()
 			.containsExactlyElementsOf(CURRENT.computeIfAbsent(kind, (key) -> describe(key.create())));
-		assertThat(version(database)).isEqualTo(4);
+		assertThat(version(database)).isEqualTo(5);
 	}
 
 	private static Integer version(DataSource database) {

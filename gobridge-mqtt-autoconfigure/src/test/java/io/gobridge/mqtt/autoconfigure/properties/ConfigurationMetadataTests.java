@@ -161,6 +161,7 @@ class ConfigurationMetadataTests {
 		table.put("dead-letter.store", "embedded");
 		table.put("dead-letter.topic", "dead-letter/{clientId}");
 		table.put("dead-letter.max-records", "10000");
+		table.put("dead-letter.retention", NONE);
 		table.put("jdbc.initialize-schema", "embedded");
 		table.put("exclusive.lock-key", NONE);
 		table.put("exclusive.role", "gobridge-mqtt");

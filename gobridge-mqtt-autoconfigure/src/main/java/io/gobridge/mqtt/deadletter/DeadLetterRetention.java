@@ -1,0 +1,205 @@
+package io.gobridge.mqtt.deadletter;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+import io.gobridge.mqtt.runtime.ClockSteps;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.store.StoreException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * Deletes the dead letters that are older than the retention of their own session, in
+ * whichever store they are. Instances that share a database need no lease for that: each
+ * counts the rows that it has deleted itself. Internal.
+ */
+public final class DeadLetterRetention implements SmartLifecycle {
+
+	private static final Logger logger = LoggerFactory.getLogger(DeadLetterRetention.class);
+
+	private static final Duration MAX_INTERVAL = Duration.ofMinutes(1);
+
+	private static final int PAGE = DeadLetterCatalog.PAGE;
+
+	private final List<DeadLetterStore> stores;
+
+	private final List<SessionSweep> sweeps;
+
+	private final Predicate<String> beingRedriven;
+
+	private final SessionClock clock;
+
+	private final ClockSteps steps;
+
+	private volatile @Nullable ScheduledThreadPoolExecutor scheduler;
+
+	/**
+	 * Creates it. Touches no store.
+	 * @param stores the stores that can be read, each once
+	 * @param rules those of the sessions that have a retention
+	 * @param deadLetters whose redrives are not disturbed, or {@code null}
+	 */
+	public DeadLetterRetention(Collection<DeadLetterStore> stores, Collection<Rule> rules,
+			@Nullable StoredDeadLetters deadLetters, SessionClock clock) {
+		this.stores = List.copyOf(stores);
+		this.sweeps = rules.stream().map((rule) -> new SessionSweep(rule, clock.nanoTime())).toList();
+		this.beingRedriven = (deadLetters != null) ? deadLetters::isBeingRedriven : (id) -> false;
+		this.clock = clock;
+		this.steps = new ClockSteps(clock);
+	}
+
+	/** How many dead letters of a session this instance has deleted for their age. */
+	public long expired(String session) {
+		return this.sweeps.stream()
+			.filter((sweep) -> sweep.rule.session.equals(session))
+			.mapToLong((sweep) -> sweep.expired.get())
+			.sum();
+	}
+
+	@Override
+	public void start() {
+		if (this.sweeps.isEmpty() || isRunning()) {
+			return;
+		}
+		ScheduledThreadPoolExecutor started = Threads.scheduler((task) -> Threads
+			.daemon("gobridge-mqtt-dead-letter-retention", DeadLetterRetention.class.getClassLoader(), task));
+		this.scheduler = started;
+		started.scheduleWithFixedDelay(() -> sweep(started::isShutdown), 1, 1, TimeUnit.SECONDS);
+	}
+
+	/** A sweep under way ends after its current page. */
+	@Override
+	public void stop() {
+		ScheduledThreadPoolExecutor running = this.scheduler;
+		this.scheduler = null;
+		if (running != null) {
+			running.shutdown();
+		}
+	}
+
+	@Override
+	public boolean isRunning() {
+		return this.scheduler != null;
+	}
+
+	/** Sweeps for the sessions that are due. Called by one thread at a time. */
+	void sweep(BooleanSupplier stopped) {
+		// The sooner a step is noticed, the fewer later records count as written before.
+		this.steps.since(Instant.EPOCH);
+		for (SessionSweep sweep : this.sweeps) {
+			if (this.clock.nanoTime() - sweep.dueAt >= 0 && sweep.rule.active.getAsBoolean()) {
+				sweep.run(stopped);
+			}
+		}
+	}
+
+	/**
+	 * The retention of one session.
+	 *
+	 * @param session its name
+	 * @param retention how long after its failure a dead letter is kept
+	 * @param active whether it may use its stores now, which a standby may not
+	 */
+	public record Rule(String session, Duration retention, BooleanSupplier active) {
+	}
+
+	/**
+	 * Applies one rule again and again.
+	 */
+	private final class SessionSweep {
+
+		private final Rule rule;
+
+		private final AtomicLong expired = new AtomicLong();
+
+		private long dueAt;
+
+		private boolean failing;
+
+		SessionSweep(Rule rule, long now) {
+			this.rule = rule;
+			this.dueAt = now;
+		}
+
+		void run(BooleanSupplier stopped) {
+			long before = this.expired.get();
+			RuntimeException failure = null;
+			for (DeadLetterStore store : DeadLetterRetention.this.stores) {
+				try {
+					sweep(store, stopped);
+				}
+				catch (RuntimeException ex) {
+					// The directory of another session may still belong to its leader.
+					if (!(ex instanceof StoreException refusal && refusal.getKind() == StoreException.Kind.IN_USE)) {
+						failure = ex;
+					}
+				}
+			}
+			report(this.expired.get() - before, stopped.getAsBoolean() ? null : failure);
+			Duration tenth = this.rule.retention.dividedBy(10);
+			Duration interval = (tenth.compareTo(MAX_INTERVAL) < 0) ? tenth : MAX_INTERVAL;
+			this.dueAt = DeadLetterRetention.this.clock.nanoTime() + interval.toNanos();
+		}
+
+		private void sweep(DeadLetterStore store, BooleanSupplier stopped) {
+			Instant now = DeadLetterRetention.this.clock.now();
+			if (this.rule.retention.compareTo(Duration.between(Instant.EPOCH, now)) > 0) {
+				return;
+			}
+			DeadLetterFilter old = DeadLetterFilter.ALL.withUntil(now.minus(this.rule.retention));
+			// The summary also names the ended sessions that belonged to this one.
+			search(store, old).groups()
+				.stream()
+				.map(DeadLetterGroup::session)
+				.distinct()
+				.filter((session) -> DeadLetterRedriver.configuredSession(session).equals(this.rule.session))
+				.forEach((session) -> delete(store, search(store, old.withSession(session)), stopped));
+		}
+
+		private DeadLetterSearch search(DeadLetterStore store, DeadLetterFilter filter) {
+			return DeadLetterCatalog.search(store, DeadLetterQuery.of(filter), (topic) -> true);
+		}
+
+		private void delete(DeadLetterStore store, DeadLetterSearch candidates, BooleanSupplier stopped) {
+			List<DeadLetterMetadata> page = candidates.list(null, PAGE);
+			while (!page.isEmpty() && !stopped.getAsBoolean()) {
+				List<String> ids = page.stream().filter(this::isExpired).map(DeadLetterMetadata::id).toList();
+				if (!ids.isEmpty()) {
+					this.expired.addAndGet(store.delete(ids));
+				}
+				page = (page.size() == PAGE) ? candidates.list(page.get(PAGE - 1).id(), PAGE) : List.of();
+			}
+		}
+
+		private boolean isExpired(DeadLetterMetadata metadata) {
+			return DeadLetterRetention.this.steps.since(metadata.failedAt()).compareTo(this.rule.retention) > 0
+					&& !DeadLetterRetention.this.beingRedriven.test(metadata.id());
+		}
+
+		private void report(long deleted, @Nullable RuntimeException failure) {
+			if (deleted > 0) {
+				logger.warn("Session '{}': deleted {} dead letters older than dead-letter.retention ({})",
+						this.rule.session, deleted, this.rule.retention);
+			}
+			if (failure != null && !this.failing) {
+				logger.warn("Session '{}': dead-letter.retention cannot be applied now, and is tried again: {}",
+						this.rule.session, failure.toString());
+			}
+			this.failing = failure != null;
+		}
+
+	}
+
+}
