@@ -39,6 +39,11 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 	/** Request parameters meant for web filters. */
 	private static final Set<String> IGNORED = Set.of("_csrf", "_method", "access_token");
 
+	/**
+	 * A wrong confirmation is answered with the right one, and a payload may be empty.
+	 */
+	private static final Set<String> MAY_BE_EMPTY = Set.of("confirm", "payload");
+
 	private final EndpointId endpoint;
 
 	public EndpointArgumentValidator(String endpoint) {
@@ -130,8 +135,7 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 		}
 		// Clients send null for unset fields, which is too vague to delete everything.
 		boolean empty = (value != null) ? value.toString().isBlank() : deletesEverything(arguments);
-		// A purge answers any wrong confirmation with the right one.
-		return (empty && !"confirm".equals(name)) ? "is empty; give it a value or leave it out" : null;
+		return (empty && !MAY_BE_EMPTY.contains(name)) ? "is empty; give it a value or leave it out" : null;
 	}
 
 	private static boolean deletesEverything(Map<String, Object> arguments) {

@@ -21,6 +21,7 @@ import io.gobridge.mqtt.autoconfigure.ssl.ReloadedBundle;
 import io.gobridge.mqtt.autoconfigure.stores.ApplicationStores;
 import io.gobridge.mqtt.autoconfigure.stores.DatabaseStores;
 import io.gobridge.mqtt.autoconfigure.stores.SessionStores;
+import io.gobridge.mqtt.deadletter.DeadLetterRetention;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.deadletter.Redrive;
 import io.gobridge.mqtt.deadletter.StoredDeadLetters;
@@ -220,7 +221,9 @@ public final class GoBridgeMqttAutoConfiguration {
 	StoredDeadLetters mqttDeadLetters(SessionEngines mqttSessionEngines, SessionStores mqttSessionStores,
 			MqttRouteRegistry mqttRouteRegistry) {
 		Map<String, Redrive> redrives = new LinkedHashMap<>();
-		mqttSessionEngines.all().forEach((engine) -> redrives.put(engine.session().name(), engine.redrive()));
+		mqttSessionEngines.all()
+			.forEach((engine) -> redrives.put(engine.session().name(),
+					engine.redrive().limitedTo(engine.settings().session().maxPayloadSize())));
 		Function<String, Map<String, String>> routes = (topic) -> mqttRouteRegistry.routes()
 			.stream()
 			.filter((route) -> route.filters().stream().anyMatch((filter) -> TopicFilter.of(filter).matches(topic)))
@@ -228,6 +231,13 @@ public final class GoBridgeMqttAutoConfiguration {
 		return new StoredDeadLetters(mqttSessionStores.deadLetters(), redrives, routes,
 				(filter) -> TopicFilter.of(filter)::matches, mqttSessionStores.threads(), SessionClock.SYSTEM::now,
 				SessionClock.SYSTEM::nanoTime);
+	}
+
+	@Bean
+	DeadLetterRetention mqttDeadLetterRetention(SessionEngines mqttSessionEngines, SessionStores mqttSessionStores,
+			ObjectProvider<StoredDeadLetters> deadLetters, ObjectProvider<SessionClock> clock) {
+		return DeadLetterRetentionFactory.create(mqttSessionEngines, mqttSessionStores, deadLetters.getIfUnique(),
+				clock.getIfAvailable(() -> SessionClock.SYSTEM));
 	}
 
 	/**

@@ -400,7 +400,8 @@ final class PropertiesMapper {
 			PropertyValues.topic("dead-letter.topic", topic);
 		}
 		return new StoreSettings(path, ledger.getStore(), baseline, ledger.getUnknownHistory(), deadLetter.getStore(),
-				topic, deadLetter.getMaxRecords(), clusterId, PresetKeys.of(this.properties).onLocked());
+				topic, deadLetter.getMaxRecords(), clusterId, PresetKeys.of(this.properties).onLocked(),
+				deadLetter.getRetention());
 	}
 
 	private Path storePath() {

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.engine;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -13,6 +14,7 @@ import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.deadletter.FailedRedrive;
 import io.gobridge.mqtt.ledger.LastSeen;
 import io.gobridge.mqtt.ledger.LedgerEntry;
 import io.gobridge.mqtt.ledger.LedgerHistory;
@@ -100,6 +102,16 @@ public final class AsyncStores {
 		@Override
 		public int delete(Collection<String> ids) {
 			return this.store.delete(ids);
+		}
+
+		@Override
+		public void recordRedrive(String id, FailedRedrive redrive) {
+			this.store.recordRedrive(id, redrive);
+		}
+
+		@Override
+		public Map<String, FailedRedrive> lastRedrives(Collection<String> ids) {
+			return this.store.lastRedrives(ids);
 		}
 
 		@Override

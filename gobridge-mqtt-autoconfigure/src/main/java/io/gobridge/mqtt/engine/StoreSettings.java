@@ -4,6 +4,7 @@ import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 import io.gobridge.mqtt.reconcile.UnknownHistory;
@@ -23,22 +24,27 @@ import org.jspecify.annotations.Nullable;
  * @param maxDeadLetters how many the embedded store keeps
  * @param clusterId by what the ledger knows the broker, or {@code null} for its address
  * @param onLocked what to do if another process uses the directory
+ * @param deadLetterRetention how long dead letters are kept, or {@code null} for no limit
  */
 public record StoreSettings(Path path, LedgerStorage ledger, List<TopicFilter> baseline, UnknownHistory unknownHistory,
 		DeadLetterStorage deadLetters, String deadLetterTopic, int maxDeadLetters, @Nullable String clusterId,
-		OnLocked onLocked) {
+		OnLocked onLocked, @Nullable Duration deadLetterRetention) {
 
 	/** Fails if another process uses the directory. */
 	public StoreSettings(Path path, LedgerStorage ledger, List<TopicFilter> baseline, UnknownHistory unknownHistory,
 			DeadLetterStorage deadLetters, String deadLetterTopic, int maxDeadLetters, @Nullable String clusterId) {
 		this(path, ledger, baseline, unknownHistory, deadLetters, deadLetterTopic, maxDeadLetters, clusterId,
-				OnLocked.FAIL);
+				OnLocked.FAIL, null);
 	}
 
 	public StoreSettings {
 		if (maxDeadLetters < 1) {
 			throw new InvalidSettingException("dead-letter.max-records", "is " + maxDeadLetters,
 					"Set it to 1 or more, or dead-letter.store=none to keep no dead letters.");
+		}
+		if (deadLetterRetention != null && (deadLetterRetention.isZero() || deadLetterRetention.isNegative())) {
+			throw new InvalidSettingException("dead-letter.retention", "is " + deadLetterRetention,
+					"Set it to a positive duration such as 30d, or leave it out to keep dead letters without a limit.");
 		}
 		baseline = List.copyOf(baseline);
 	}

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.engine.inventory;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +14,7 @@ import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.deadletter.FailedRedrive;
 import io.gobridge.mqtt.deadletter.RetryStore;
 import io.gobridge.mqtt.deadletter.StoredRetry;
 import io.gobridge.mqtt.deadletter.WriteFailure;
@@ -102,12 +104,17 @@ public final class StoreImporter {
 		List<DeadLetterMetadata> page = source.list(filter, null, PAGE);
 		while (!page.isEmpty()) {
 			List<String> copied = new ArrayList<>();
+			Map<String, FailedRedrive> redrives = source
+				.lastRedrives(page.stream().map(DeadLetterMetadata::id).toList());
 			for (DeadLetterMetadata metadata : page) {
 				DeadLetter letter = metadata.session().equals(from) ? source.find(metadata.id()).orElse(null) : null;
 				if (letter != null && copy(letter.reassign(to, metadata.route()), target)) {
 					copied.add(letter.id());
 				}
 			}
+			copied.stream()
+				.filter(redrives::containsKey)
+				.forEach((id) -> target.recordRedrive(id, Objects.requireNonNull(redrives.get(id))));
 			if (!inPlace) {
 				source.delete(copied);
 			}

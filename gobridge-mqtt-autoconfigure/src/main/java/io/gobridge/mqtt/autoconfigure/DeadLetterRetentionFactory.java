@@ -1,0 +1,52 @@
+package io.gobridge.mqtt.autoconfigure;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.gobridge.mqtt.autoconfigure.stores.SessionStores;
+import io.gobridge.mqtt.deadletter.DeadLetterRetention;
+import io.gobridge.mqtt.deadletter.StoredDeadLetters;
+import io.gobridge.mqtt.engine.DeadLetterStorage;
+import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.session.SessionState;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Collects the {@code dead-letter.retention} of all sessions.
+ */
+final class DeadLetterRetentionFactory {
+
+	private static final Logger logger = LoggerFactory.getLogger(DeadLetterRetentionFactory.class);
+
+	private DeadLetterRetentionFactory() {
+	}
+
+	static DeadLetterRetention create(SessionEngines engines, SessionStores stores,
+			@Nullable StoredDeadLetters deadLetters, SessionClock clock) {
+		List<DeadLetterRetention.Rule> rules = new ArrayList<>();
+		for (SessionEngine engine : engines.all()) {
+			Duration retention = engine.settings().stores().deadLetterRetention();
+			if (retention == null) {
+				continue;
+			}
+			String session = engine.session().name();
+			if (engine.settings().stores().deadLetters() == DeadLetterStorage.TOPIC) {
+				logger.warn("Session '{}': dead-letter.retention does not apply to dead letters that are published to "
+						+ "a topic. Let their subscriber delete them", session);
+			}
+			rules.add(new DeadLetterRetention.Rule(session, retention, () -> usesItsStores(engine)));
+		}
+		return new DeadLetterRetention(stores.deadLetters(), rules, deadLetters, clock);
+	}
+
+	private static boolean usesItsStores(SessionEngine engine) {
+		SessionState state = engine.session().state();
+		return state != SessionState.STOPPED && state != SessionState.STANDBY && engine.storeRefusal() == null;
+	}
+
+}
