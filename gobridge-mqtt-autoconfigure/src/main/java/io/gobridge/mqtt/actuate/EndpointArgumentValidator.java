@@ -27,10 +27,9 @@ import org.springframework.boot.actuate.endpoint.invoke.ParameterMappingExceptio
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Validates the arguments of an endpoint's write and delete operations, on any web stack.
- * Spring Boot ignores unknown fields and converts empty ones to {@code null}, which would
- * turn a mistyped filter into no filter. A read only warns, since clients add parameters
- * to bypass caches.
+ * Validates the arguments of an endpoint's operations, on any web stack. Spring Boot
+ * ignores unknown fields and converts empty ones to {@code null}, which would turn a
+ * mistyped filter into no filter.
  */
 public final class EndpointArgumentValidator implements OperationInvokerAdvisor {
 
@@ -39,10 +38,17 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 	/** Request parameters meant for web filters. */
 	private static final Set<String> IGNORED = Set.of("_csrf", "_method", "access_token");
 
-	/**
-	 * A wrong confirmation is answered with the right one, and a payload may be empty.
-	 */
+	/** Released fields, which take {@code null} for unset, and a number for its text. */
+	private static final Map<String, Set<String>> LENIENT = Map.of("mqtt",
+			Set.of("confirm", "broker", "discardMessages"), "mqttdeadletters",
+			Set.of("session", "route", "code", "topicFilter", "from", "until", "rate", "targetRoute"));
+
+	/** Any wrong confirmation is answered with the right one. */
 	private static final Set<String> MAY_BE_EMPTY = Set.of("confirm", "payload");
+
+	private static final String SINGLE_VALUE = "must have a single value";
+
+	private static final int CONTENT_TOO_LARGE = 413;
 
 	private final EndpointId endpoint;
 
@@ -62,15 +68,25 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 		if (type == OperationType.READ) {
 			return fields(known).isEmpty() ? invoker : (context) -> read(invoker, context, known);
 		}
-		return (context) -> invoke(invoker, context, known);
+		return (context) -> write(invoker, context, known);
 	}
 
 	private @Nullable Object read(OperationInvoker invoker, InvocationContext context, List<OperationParameter> known) {
-		Object result = invoker.invoke(context);
+		for (Map.Entry<String, Object> argument : context.getArguments().entrySet()) {
+			String name = argument.getKey();
+			boolean unknown = find(name, known) == null;
+			if (unknown && !isForOthers(name) && !onlyWarns(context)) {
+				return badRequest(name, unknown(known));
+			}
+			if (!unknown && argument.getValue() instanceof Collection) {
+				return badRequest(name, SINGLE_VALUE);
+			}
+		}
+		Object result = invoke(invoker, context);
 		List<String> ignored = context.getArguments()
 			.entrySet()
 			.stream()
-			.filter((argument) -> !IGNORED.contains(argument.getKey()) && !"_".equals(argument.getKey()))
+			.filter((argument) -> !isForOthers(argument.getKey()))
 			.filter((argument) -> known.stream().noneMatch((parameter) -> receives(parameter, argument)))
 			.map((argument) -> argument.getKey().replaceAll("[^ -~]", "?"))
 			.sorted()
@@ -90,6 +106,16 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 		return result;
 	}
 
+	private static boolean isForOthers(String parameter) {
+		return IGNORED.contains(parameter) || "_".equals(parameter);
+	}
+
+	/** Released reads accept any parameter, such as one to bypass a cache. */
+	private boolean onlyWarns(InvocationContext context) {
+		return "mqttdeadletters".equals(this.endpoint.toLowerCaseString())
+				&& !"summary".equals(context.getArguments().get("id"));
+	}
+
 	private static boolean receives(OperationParameter parameter, Map.Entry<String, Object> argument) {
 		return parameter.getName().equals(argument.getKey())
 				&& (parameter.getType() == String.class || !Objects.toString(argument.getValue(), "").isBlank());
@@ -102,15 +128,29 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 			.toList();
 	}
 
-	private static @Nullable Object invoke(OperationInvoker invoker, InvocationContext context,
+	private @Nullable Object write(OperationInvoker invoker, InvocationContext context,
 			List<OperationParameter> known) {
 		Map<String, Object> arguments = context.getArguments();
+		if (arguments.get(EndpointBodyReader.TOO_LARGE) instanceof String message) {
+			return new WebEndpointResponse<>(Map.of("message", message), CONTENT_TOO_LARGE);
+		}
+		if (arguments.get(EndpointBodyReader.INVALID) instanceof String message) {
+			return Responses.badRequest(message);
+		}
 		for (String name : arguments.keySet()) {
-			String problem = IGNORED.contains(name) ? null : problem(name, arguments, known);
+			if (IGNORED.contains(name) || name.startsWith(EndpointBodyReader.TYPE_OF)) {
+				continue;
+			}
+			OperationParameter parameter = find(name, known);
+			String problem = (parameter != null) ? problem(parameter, arguments) : unknown(known);
 			if (problem != null) {
 				return badRequest(name, problem);
 			}
 		}
+		return invoke(invoker, context);
+	}
+
+	private static @Nullable Object invoke(OperationInvoker invoker, InvocationContext context) {
 		try {
 			return invoker.invoke(context);
 		}
@@ -122,25 +162,53 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 		}
 	}
 
-	private static @Nullable String problem(String name, Map<String, Object> arguments,
-			List<OperationParameter> known) {
-		if (known.stream().noneMatch((parameter) -> parameter.getName().equals(name))) {
-			List<String> fields = fields(known);
-			return fields.isEmpty() ? "is unknown; operations that take fields expect them in a JSON body"
-					: "is unknown; use " + fields;
-		}
+	private static @Nullable OperationParameter find(String name, List<OperationParameter> known) {
+		return known.stream().filter((parameter) -> parameter.getName().equals(name)).findFirst().orElse(null);
+	}
+
+	private static String unknown(List<OperationParameter> known) {
+		List<String> fields = fields(known);
+		return fields.isEmpty() ? "is unknown; operations that take fields expect them in a JSON body"
+				: "is unknown; use " + fields;
+	}
+
+	private @Nullable String problem(OperationParameter parameter, Map<String, Object> arguments) {
+		String name = parameter.getName();
 		Object value = arguments.get(name);
 		if (value instanceof Collection) {
-			return "must have a single value";
+			return SINGLE_VALUE;
 		}
-		// Clients send null for unset fields, which is too vague to delete everything.
-		boolean empty = (value != null) ? value.toString().isBlank() : deletesEverything(arguments);
-		return (empty && !MAY_BE_EMPTY.contains(name)) ? "is empty; give it a value or leave it out" : null;
+		if (value == null) {
+			// Clients send null for unset fields, which is too vague to delete
+			// everything.
+			return (isLenient(name) && !deletesEverything(arguments)) ? null
+					: "is null; give it a value or leave it out";
+		}
+		if (!hasValidType(parameter, arguments)) {
+			return "must be " + describe(parameter.getType());
+		}
+		boolean empty = value.toString().isBlank() && !MAY_BE_EMPTY.contains(name);
+		return empty ? "is empty; give it a value or leave it out" : null;
+	}
+
+	private boolean hasValidType(OperationParameter parameter, Map<String, Object> arguments) {
+		// A query parameter has no type.
+		return switch (String.valueOf(arguments.get(EndpointBodyReader.TYPE_OF + parameter.getName()))) {
+			case "OBJECT" -> false;
+			case "ARRAY" -> "filters".equals(parameter.getName());
+			case "NUMBER", "BOOLEAN" -> parameter.getType() != String.class || isLenient(parameter.getName());
+			default -> true;
+		};
+	}
+
+	private boolean isLenient(String field) {
+		return LENIENT.getOrDefault(this.endpoint.toLowerCaseString(), Set.of()).contains(field);
 	}
 
 	private static boolean deletesEverything(Map<String, Object> arguments) {
 		return "delete".equals(arguments.get("action")) && arguments.keySet()
 			.stream()
+			.filter((name) -> !name.startsWith(EndpointBodyReader.TYPE_OF))
 			.filter((name) -> !"action".equals(name) && !"rate".equals(name) && !IGNORED.contains(name))
 			.allMatch((filter) -> arguments.get(filter) == null);
 	}
@@ -148,6 +216,9 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 	private static String describe(Class<?> type) {
 		if (type.isEnum()) {
 			return "one of " + Arrays.toString(type.getEnumConstants());
+		}
+		if (type == String.class) {
+			return "a string in quotes";
 		}
 		return (type == OffsetDateTime.class) ? "a time such as 2026-05-01T10:00:00Z"
 				: "of type " + type.getSimpleName();

@@ -17,7 +17,8 @@ import org.springframework.web.server.ServerWebExchange;
 
 /**
  * Sends {@link EndpointHeaders} on WebFlux, where Spring Boot would write a
- * {@code ResponseEntity} as JSON. The management port inherits handler adapters.
+ * {@code ResponseEntity} as JSON, and applies {@link ReactiveBodyDecorator}. The
+ * management port inherits handler adapters.
  */
 public final class ReactiveEndpointAdapter implements HandlerAdapter, Ordered {
 
@@ -29,7 +30,10 @@ public final class ReactiveEndpointAdapter implements HandlerAdapter, Ordered {
 
 	private final BeanFactory beans;
 
-	public ReactiveEndpointAdapter(BeanFactory beans) {
+	private final EndpointBodyReader bodyReader;
+
+	public ReactiveEndpointAdapter(BeanFactory beans, EndpointBodyReader bodyReader) {
+		this.bodyReader = bodyReader;
 		this.beans = beans;
 	}
 
@@ -48,7 +52,9 @@ public final class ReactiveEndpointAdapter implements HandlerAdapter, Ordered {
 		// The management port has a context of its own, with its own codecs.
 		HandlerAdapter delegate = Objects.requireNonNull(exchange.getApplicationContext())
 			.getBean("requestMappingHandlerAdapter", RequestMappingHandlerAdapter.class);
-		return delegate.handle(exchange, handler).map((result) -> adapt(result, exchange));
+		return ReactiveBodyDecorator.decorate(exchange, this.bodyReader)
+			.flatMap((decorated) -> delegate.handle(decorated, handler))
+			.map((result) -> adapt(result, exchange));
 	}
 
 	private HandlerResult adapt(HandlerResult result, ServerWebExchange exchange) {

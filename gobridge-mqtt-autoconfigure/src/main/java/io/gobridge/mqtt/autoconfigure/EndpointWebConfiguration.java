@@ -1,7 +1,9 @@
 package io.gobridge.mqtt.autoconfigure;
 
+import io.gobridge.mqtt.actuate.EndpointBodyReader;
 import io.gobridge.mqtt.actuate.EndpointExceptionAdvice;
 import io.gobridge.mqtt.actuate.ExposedEndpoints;
+import io.gobridge.mqtt.engine.SessionEngines;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.web.WebEndpointProperties;
@@ -23,6 +25,12 @@ class EndpointWebConfiguration {
 			ObjectProvider<WebEndpointProperties> properties, Environment environment) {
 		return new ExposedEndpoints(SingletonSupplier.of(endpoints::getObject),
 				SingletonSupplier.of(properties::getObject), environment);
+	}
+
+	@Bean
+	EndpointBodyReader mqttEndpointBodyReader(ExposedEndpoints mqttExposedEndpoints,
+			ObjectProvider<SessionEngines> engines) {
+		return new EndpointBodyReader(mqttExposedEndpoints, () -> engines.getObject().parts());
 	}
 
 	@Bean

@@ -1,6 +1,8 @@
 package io.gobridge.mqtt.autoconfigure;
 
+import io.gobridge.mqtt.actuate.EndpointBodyReader;
 import io.gobridge.mqtt.actuate.ReactiveEndpointAdapter;
+import io.gobridge.mqtt.actuate.ServletBodyAdvice;
 import io.gobridge.mqtt.actuate.ServletEndpointAdapter;
 import io.gobridge.mqtt.engine.SessionEngines;
 
@@ -42,6 +44,11 @@ public final class MqttEndpointWebAutoConfiguration {
 			return new ServletEndpointAdapter(beans);
 		}
 
+		@Bean
+		ServletBodyAdvice mqttServletBodyAdvice(EndpointBodyReader mqttEndpointBodyReader) {
+			return new ServletBodyAdvice(mqttEndpointBodyReader);
+		}
+
 	}
 
 	/**
@@ -54,8 +61,9 @@ public final class MqttEndpointWebAutoConfiguration {
 	static class ReactiveConfiguration {
 
 		@Bean
-		ReactiveEndpointAdapter mqttReactiveEndpointAdapter(BeanFactory beans) {
-			return new ReactiveEndpointAdapter(beans);
+		ReactiveEndpointAdapter mqttReactiveEndpointAdapter(BeanFactory beans,
+				EndpointBodyReader mqttEndpointBodyReader) {
+			return new ReactiveEndpointAdapter(beans, mqttEndpointBodyReader);
 		}
 
 	}

@@ -73,7 +73,7 @@ class EndpointsOverHttpTests {
 		ReactiveWebApplicationContextRunner runner = new ReactiveWebApplicationContextRunner(
 				AnnotationConfigReactiveWebServerApplicationContext::new);
 		operate(runner, "local.server.port", "{\"filters\": \"[\\\"watched/#\\\"]\"}",
-				Map.of("{\"filters\": [\"watched/#\"]}", 400, "{\"filters\": \"[\\\"a/#/b\\\"]\"}", 400,
+				Map.of("{\"filters\": [\"a/#/b\"]}", 400, "{\"filters\": \"[\\\"a/#/b\\\"]\"}", 400,
 						"{\"filters\": \"[1]\"}", 400, "{\"filters\": \"[null]\"}", 400, "{\"filters\": \"[[]]\"}",
 						400));
 	}

@@ -1,0 +1,145 @@
+package io.gobridge.mqtt.actuate;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.http.MediaType;
+
+/**
+ * Turns the JSON body of a write operation into its arguments. Spring Boot reads a map of
+ * strings, and so takes a number for a string, and refuses an array without naming its
+ * field. Here every value becomes a string, and further arguments tell
+ * {@link EndpointArgumentValidator} what it was.
+ */
+public final class EndpointBodyReader {
+
+	/** Followed by the name of a field, the argument with its JSON type. */
+	static final String TYPE_OF = "\0type:";
+
+	/** The argument that says why the body is refused with 400. */
+	static final String INVALID = "\0invalid";
+
+	/** The argument that says why the body is refused with 413. */
+	static final String TOO_LARGE = "\0tooLarge";
+
+	/** Far more than any real set of filters needs, and still cheap to parse. */
+	private static final int MAX_SIZE = 1 << 20;
+
+	/** The length of a control character in JSON. */
+	private static final int MAX_ESCAPE_SIZE = 6;
+
+	/** Within the limit of a Java string. */
+	private static final int MAX_CORRECTION_SIZE = 1 << 29;
+
+	private final ExposedEndpoints endpoints;
+
+	private final Supplier<Collection<MqttSessionParts>> sessions;
+
+	/**
+	 * Creates the reader.
+	 * @param endpoints where the operations are
+	 * @param sessions supplies the sessions, whose largest payload bounds a correction
+	 */
+	public EndpointBodyReader(ExposedEndpoints endpoints, Supplier<Collection<MqttSessionParts>> sessions) {
+		this.endpoints = endpoints;
+		this.sessions = sessions;
+	}
+
+	private int maxCorrectionSize() {
+		long maxPayloadSize = this.sessions.get()
+			.stream()
+			.mapToLong((parts) -> parts.session().settings().maxPayloadSize())
+			.max()
+			.orElse(0);
+		return (int) Math.min(MAX_SIZE + MAX_ESCAPE_SIZE * maxPayloadSize, MAX_CORRECTION_SIZE);
+	}
+
+	/**
+	 * How many bytes a body may have.
+	 * @param pattern the path pattern that the request has matched
+	 * @param type the content type of the request
+	 * @return the limit, or {@code null} unless it is JSON for one of our operations
+	 */
+	@Nullable Integer limit(@Nullable Object pattern, @Nullable MediaType type) {
+		if (type == null || !("json".equals(type.getSubtype()) || "json".equals(type.getSubtypeSuffix()))) {
+			return null;
+		}
+		return this.endpoints.writtenAt(String.valueOf(pattern))
+			.map((id) -> "mqttdeadletters".equals(id) ? maxCorrectionSize() : MAX_SIZE)
+			.orElse(null);
+	}
+
+	/**
+	 * Reads a body.
+	 * @param body its first bytes, more than the limit if it is too large
+	 * @param selectors the variables of the path, which a field would override
+	 */
+	static Map<String, @Nullable String> read(byte[] body, int limit, @Nullable MediaType type, Map<?, ?> selectors) {
+		Charset charset = Objects.requireNonNullElse((type != null) ? type.getCharset() : null, StandardCharsets.UTF_8);
+		if (body.length > limit) {
+			return tooLarge(new String(body, charset), limit);
+		}
+		String json;
+		try {
+			json = charset.newDecoder().decode(ByteBuffer.wrap(body)).toString();
+		}
+		catch (CharacterCodingException ex) {
+			return single(INVALID, "The body is not valid " + charset.name());
+		}
+		Map<String, @Nullable String> arguments = new LinkedHashMap<>();
+		// Windows tools begin a file with a byte order mark.
+		JsonFieldScanner scanner = new JsonFieldScanner(json.startsWith("\uFEFF") ? json.substring(1) : json);
+		try {
+			scanner.scan((name, value) -> add(name, value, selectors, arguments));
+			return arguments;
+		}
+		catch (IllegalArgumentException ex) {
+			String field = scanner.field();
+			return single(INVALID, "The body must be a JSON object, but is invalid " + ex.getMessage()
+					+ ((field != null) ? ", in or after field '" + field + "'" : ""));
+		}
+	}
+
+	private static void add(String name, JsonFieldScanner.Value value, Map<?, ?> selectors,
+			Map<String, @Nullable String> arguments) {
+		if (arguments.containsKey(name) && !Objects.equals(arguments.get(name), value.text())) {
+			arguments.put(INVALID, "Field '" + name + "' must have a single value");
+		}
+		if (selectors.containsKey(name) && !Objects.equals(selectors.get(name), value.text())) {
+			arguments.put(INVALID, "Field '" + name + "' is unknown; it is a part of the path");
+		}
+		arguments.put(name, value.text());
+		arguments.put(TYPE_OF + name, value.type().name());
+	}
+
+	private static Map<String, @Nullable String> tooLarge(String beginning, int limit) {
+		JsonFieldScanner scanner = new JsonFieldScanner(beginning);
+		try {
+			scanner.scan((name, value) -> {
+			});
+		}
+		catch (IllegalArgumentException ex) {
+			// Answered like a payload that exceeds its limit by less.
+			if ("payload".equals(scanner.field())) {
+				return single(INVALID, "Field 'payload' is larger than session.max-payload-size allows");
+			}
+		}
+		return single(TOO_LARGE, "The body may have " + limit + " bytes");
+	}
+
+	private static Map<String, @Nullable String> single(String name, String message) {
+		Map<String, @Nullable String> arguments = new LinkedHashMap<>();
+		arguments.put(name, message);
+		return arguments;
+	}
+
+}
