@@ -30,7 +30,7 @@ record BaselineOperation(MqttSessionParts parts) {
 	private static final Duration PATIENCE = Duration.ofSeconds(30);
 
 	private static final String FORM = "filters must be an array of topic filters, as in {\"filters\": [\"a/#\"]}, or, "
-			+ "with WebFlux or Jersey, that array as a string, as in {\"filters\": \"[\\\"a/#\\\"]\"}";
+			+ "with Jersey, that array as a string, as in {\"filters\": \"[\\\"a/#\\\"]\"}";
 
 	WebEndpointResponse<Object> run(String filters) {
 		return Responses.withStore(this.parts, () -> perform(filters));

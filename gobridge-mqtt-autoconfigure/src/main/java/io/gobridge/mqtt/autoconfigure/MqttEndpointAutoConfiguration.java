@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.autoconfigure;
 
-import io.gobridge.mqtt.actuate.BaselineBody;
 import io.gobridge.mqtt.actuate.EndpointArgumentValidator;
 import io.gobridge.mqtt.actuate.MqttEndpoint;
 import io.gobridge.mqtt.actuate.ReconcileJournal;
@@ -16,11 +15,8 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
-import org.springframework.web.servlet.mvc.method.annotation.RequestBodyAdviceAdapter;
 
 /**
  * Auto-configuration of the endpoint {@code mqtt}.
@@ -53,21 +49,6 @@ public final class MqttEndpointAutoConfiguration {
 		return new MqttEndpoint(mqttSessionEngines.parts(), mqttReconcileJournal, SessionClock.SYSTEM,
 				retirements.getIfAvailable(), sanitizers.orderedStream().toList(), properties.getShowValues(),
 				properties.getRoles());
-	}
-
-	/**
-	 * Only Spring MVC needs it.
-	 */
-	@Configuration(proxyBeanMethods = false)
-	@ConditionalOnClass(RequestBodyAdviceAdapter.class)
-	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
-	static class ServletConfiguration {
-
-		@Bean
-		BaselineBody mqttBaselineBody() {
-			return new BaselineBody();
-		}
-
 	}
 
 }
