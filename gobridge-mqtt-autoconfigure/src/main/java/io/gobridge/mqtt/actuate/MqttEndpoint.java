@@ -99,7 +99,7 @@ public final class MqttEndpoint {
 	@ReadOperation
 	public Map<String, Object> sessions(SecurityContext security) {
 		Map<String, Object> described = new LinkedHashMap<>();
-		this.sessions.forEach((name, parts) -> described.put(name, this.describer.describe(parts)));
+		this.sessions.forEach((name, parts) -> described.put(name, describe(parts, security)));
 		return Map.of("sessions", described, "retired",
 				(this.retirements != null)
 						? this.retirements.statuses().stream().map(SessionDescriber::describe).toList() : List.of(),
@@ -107,14 +107,29 @@ public final class MqttEndpoint {
 	}
 
 	/**
+	 * Describes one session, as an anonymous caller sees it.
+	 * @param session the name of the session
+	 * @return its description, or {@code null} if there is no such session
+	 */
+	public @Nullable Object session(String session) {
+		return session(SecurityContext.NONE, session);
+	}
+
+	/**
 	 * Describes one session.
+	 * @param security the caller
 	 * @param session the name of the session
 	 * @return its description, or {@code null} if there is no such session
 	 */
 	@ReadOperation
-	public @Nullable Object session(@Selector String session) {
+	public @Nullable Object session(SecurityContext security, @Selector String session) {
 		MqttSessionParts parts = this.sessions.get(session);
-		return (parts != null) ? this.describer.describe(parts) : null;
+		return (parts != null) ? describe(parts, security) : null;
+	}
+
+	private SessionDescription describe(MqttSessionParts parts, SecurityContext security) {
+		boolean shown = this.access.isShown(security);
+		return this.describer.describe(parts, (text) -> this.messages.value("exceptionMessage", text, shown));
 	}
 
 	/**

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.outbox.OutboxStatistics;
@@ -42,12 +43,16 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock) {
 	/** How many held keys of a route are listed. */
 	private static final int HELD_KEYS = 100;
 
-	SessionDescription describe(MqttSessionParts parts) {
+	/**
+	 * Describes a session to one caller.
+	 * @param masking gives the text of an exception as the caller may see it
+	 */
+	SessionDescription describe(MqttSessionParts parts, Function<String, @Nullable Object> masking) {
 		Map<String, FailureHandling> failures = parts.router().watch().failures();
 		SessionSnapshot snapshot = parts.session().snapshot();
 		return new SessionDescription(snapshot.state().name(),
 				(snapshot.mode() == SessionMode.EXCLUSIVE) ? snapshot.isLeader() : null,
-				parts.degradations().stream().map(SessionDescriber::describe).toList(),
+				parts.degradations().stream().map((problem) -> describe(problem, parts, masking)).toList(),
 				snapshot.mode().name().toLowerCase(Locale.ROOT), snapshot.clientId(), snapshot.broker(),
 				connection(snapshot, parts.session().settings()), reconcile(parts, snapshot), routing(parts),
 				settlement(parts),
@@ -93,9 +98,13 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock) {
 				held.attempts(), held.messages(), held.since());
 	}
 
-	private static SessionDescription.DegradedDescription describe(Degradation degradation) {
+	private static SessionDescription.DegradedDescription describe(Degradation degradation, MqttSessionParts parts,
+			Function<String, @Nullable Object> masking) {
+		String cause = parts.session().causeText(degradation);
+		Object visible = (cause != null) ? masking.apply(cause) : null;
 		return new SessionDescription.DegradedDescription(degradation.reason().name(), degradation.subject(),
-				degradation.problem(), degradation.remedy(), degradation.since());
+				degradation.problem() + ((visible != null) ? ": " + visible : ""), degradation.remedy(),
+				degradation.since());
 	}
 
 	private static SessionDescription.Connection connection(SessionSnapshot snapshot, SessionSettings settings) {
