@@ -27,7 +27,7 @@ final class MessageSeal {
 		}
 		// No code of the application gives the reason for these.
 		return switch (code) {
-			case OVER_LIMIT, MALFORMED, PROCESS_CRASHED, ROUTE_MISSING, SUBSCRIPTION_REMOVED -> true;
+			case OVER_LIMIT, MALFORMED, PROCESS_CRASHED, ROUTE_MISSING, SUBSCRIPTION_REMOVED, SKIPPED -> true;
 			default -> false;
 		};
 	}
