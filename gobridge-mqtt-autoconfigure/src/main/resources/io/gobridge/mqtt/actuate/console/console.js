@@ -5,7 +5,6 @@
 import { access, loadAccess } from "./access.js";
 import { showCauses, showCausesUnavailable } from "./causes.js";
 import { reportFailure, reportSuccess } from "./connection.js";
-import { recordSamples } from "./history.js";
 import { get } from "./http.js";
 import { showLimits } from "./limits.js";
 import { routesOf } from "./model.js";
@@ -29,7 +28,6 @@ async function updateSessions() {
 	const routes = routesOf(sessions);
 	access.mqtt.values = answer.values;
 	access.mqtt.withoutInbox = sessions.filter(({ inbox, state }) => !inbox && state !== "STANDBY").map(({ name }) => name);
-	recordSamples(routes);
 	showVerdict(sessions);
 	showRouteTotals(routes);
 	showSessions(sessions, answer.retired);

@@ -7,6 +7,9 @@ export const SPAN = 120_000;
 /** Bounds the samples while an operation speeds up the polls. */
 const SHORTEST_STEP = 1_500;
 
+/** A route counts as failing for so long after a failure. */
+const FAILING_FOR = 15_000;
+
 let histories = new Map();
 
 let lastSampleAt = -Infinity;
@@ -15,12 +18,16 @@ function append(history, route, now) {
 	const handled = route.handled - history.handled;
 	// A counter that went back belongs to a restarted application.
 	const rate = (handled >= 0) ? 1000 * handled / (now - lastSampleAt) : null;
+	if (route.failed > history.failed) {
+		history.failedAt = now;
+	}
 	history.handled = route.handled;
+	history.failed = route.failed;
 	history.samples.push({ at: now, rate, backlog: route.backlog });
 	history.samples.splice(0, history.samples.findIndex(({ at }) => at >= now - SPAN));
 }
 
-/** Adds a sample to each route's history, and gives the route its samples and its rate. */
+/** Adds a sample to each route's history, and gives the route its samples, its rate and whether it is failing. */
 export function recordSamples(routes) {
 	const now = performance.now();
 	if (now - lastSampleAt >= SHORTEST_STEP) {
@@ -32,7 +39,9 @@ export function recordSamples(routes) {
 		lastSampleAt = now;
 	}
 	for (const route of routes) {
-		route.samples = histories.get(route.key)?.samples ?? [];
+		const history = histories.get(route.key);
+		route.samples = history?.samples ?? [];
+		route.failing = now - history?.failedAt < FAILING_FOR;
 		route.rate = route.samples.at(-1)?.rate;
 	}
 }

@@ -24,7 +24,7 @@ export function openGroup(group) {
 		createRow: ({ id, topic, exceptionMessage, failedAt, lastRedrive }) => createRow(COLUMNS,
 			[element("code", "", shorten(topic, 200)),
 				lastRedrive && element("p", "detail", `Redrive failed ${ago(lastRedrive.at)}`)],
-			[shorten(exceptionMessage ?? NONE, 160)],
+			[shorten(exceptionMessage ?? NONE, 190)],
 			[time(failedAt)],
 			[button("Open", () => dialog.attempt(() => openLetter(id).finally(() => dialog.reload())))]),
 		loaded({ values }) {

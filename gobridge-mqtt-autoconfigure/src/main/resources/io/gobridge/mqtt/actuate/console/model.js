@@ -3,6 +3,7 @@
  */
 
 import { secondsOf, secondsSince } from "./format.js";
+import { recordSamples } from "./history.js";
 
 /** A message that has waited for fewer seconds does not make its route stand out. */
 export const NOTABLE_LAG = 5;
@@ -13,23 +14,26 @@ const PROBLEM_LABELS = { STUCK_HANDLER: "Stuck", OUTAGE: "Outage", HOLD_LIMIT: "
 let known = [];
 
 /** The label and tone of a route, and its urgency: the lowest comes first. */
-function statusOf(route, reason) {
+function statusOf(route) {
 	if (route.stranded) {
 		return { label: "Stranded", tone: "bad", urgency: 0 };
 	}
 	if (route.state === "PAUSED") {
 		return { label: "Paused", tone: "warn", urgency: 2 };
 	}
-	if (reason) {
-		return { label: PROBLEM_LABELS[reason], tone: "bad", urgency: 1 };
+	if (route.problem) {
+		return { label: PROBLEM_LABELS[route.problem], tone: "bad", urgency: 1 };
 	}
 	if (route.state === "STOPPED") {
-		return { label: "Stopped", tone: "calm", urgency: 4 };
+		return { label: "Stopped", tone: "calm", urgency: 5 };
 	}
 	if (route.lag >= NOTABLE_LAG) {
 		return { label: "Behind", tone: "warn", urgency: 3 };
 	}
-	return { label: "Running", tone: "ok", urgency: (route.failed > 0) ? 5 : 6 };
+	if (route.failing) {
+		return { label: "Failing", tone: "warn", urgency: 4 };
+	}
+	return { label: "Running", tone: "ok", urgency: 6 };
 }
 
 function backlogOf(entry) {
@@ -57,13 +61,14 @@ function routesOfSession(session) {
 	const reasons = new Map(Object.keys(PROBLEM_LABELS).reverse().flatMap((named) => session.degraded
 		.filter(({ reason }) => reason === named)
 		.map(({ subject }) => [subject, named])));
-	return [...routes.values()].map((route) => Object.assign(route, statusOf(route, reasons.get(route.id)),
-		{ session: session.name, key: JSON.stringify([session.name, route.id]) }));
+	return [...routes.values()].map((route) => Object.assign(route,
+		{ session: session.name, problem: reasons.get(route.id), key: JSON.stringify([session.name, route.id]) }));
 }
 
 export function routesOf(sessions) {
 	known = sessions.flatMap(routesOfSession);
-	return known;
+	recordSamples(known);
+	return known.map((route) => Object.assign(route, statusOf(route)));
 }
 
 /** Whether the last answer lacked this route. False while there is no answer. */

@@ -32,7 +32,7 @@ function create(current) {
 			button("Open", () => openBacklog(current())),
 			button("Move", () => askToMove(current())),
 			button("Discard", () => askToDiscard(current()), "danger"),
-			button("", () => toggle(current()), "toggle")
+			button("", () => toggle(current()))
 		]);
 }
 

@@ -52,6 +52,6 @@ export function showRouteTotals(routes) {
 }
 
 export function showDeadLetterTotal({ stored, groups }) {
-	setTotal("letters", count(stored), (groups.length > 0) ? `of ${plural(groups.length, "cause")}` : "none stored",
+	setTotal("letters", count(stored), (groups.length > 0) ? plural(groups.length, "cause") : "none stored",
 		(stored > 0) ? "bad" : null);
 }
