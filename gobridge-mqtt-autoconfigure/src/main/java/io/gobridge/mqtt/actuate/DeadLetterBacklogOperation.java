@@ -1,17 +1,23 @@
 package io.gobridge.mqtt.actuate;
 
+import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 
+import io.gobridge.mqtt.inbox.queue.BacklogOrder;
 import io.gobridge.mqtt.router.support.InboxSnapshot;
 import io.gobridge.mqtt.router.support.RouteBacklog;
 
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Turns the backlog of a route that no longer exists into dead letters. It answers at
- * once. It needs no confirmation, since no message is lost.
+ * Turns the backlog of a route that no longer exists into dead letters. It answers once
+ * that is stored. It needs no confirmation, since no message is lost.
  */
 record DeadLetterBacklogOperation(MqttSessionParts parts, String route) {
+
+	private static final Duration PATIENCE = Duration.ofSeconds(5);
 
 	WebEndpointResponse<Object> run(boolean routeExists) {
 		return Responses.withStore(this.parts, () -> perform(routeExists));
@@ -33,8 +39,21 @@ record DeadLetterBacklogOperation(MqttSessionParts parts, String route) {
 		catch (IllegalStateException ex) {
 			return Responses.conflict(ex.getMessage());
 		}
+		awaitStored();
 		return new WebEndpointResponse<>(Map.of("session", this.parts.name(), "route", this.route, "backlog",
 				backlog.messages(), "deadLetter", "REQUESTED"), Responses.ACCEPTED);
+	}
+
+	/** The work has begun either way, and may be what makes room for the order. */
+	private void awaitStored() {
+		for (BacklogOrder order : Objects.requireNonNull(this.parts.router().backlogs()).orders()) {
+			if (order.route().equals(this.route)) {
+				order.stored()
+					.exceptionally((failure) -> null)
+					.completeOnTimeout(null, PATIENCE.toSeconds(), TimeUnit.SECONDS)
+					.join();
+			}
+		}
 	}
 
 }

@@ -282,7 +282,7 @@ public final class MqttEndpoint {
 	@WriteOperation
 	public WebEndpointResponse<Object> actOnRoute(@Selector String session, @Selector String kind, @Selector String id,
 			@Selector String action) {
-		return changeRoute(session, kind, id, action, null, null, null, null, null);
+		return changeRoute(session, kind, id, action, null, null, null, null, null, null);
 	}
 
 	/**
@@ -291,27 +291,29 @@ public final class MqttEndpoint {
 	 * @param session the name of the session
 	 * @param kind {@code routes}
 	 * @param id the id of the route, or {@code -}
-	 * @param action {@code discard}, {@code move}, or one of {@link #actOnRoute}
+	 * @param action {@code skip}, {@code discard}, {@code move}, or one of
+	 * {@link #actOnRoute}
 	 * @param route the id of the route if the path has {@code -}
+	 * @param message the id of the message to skip
 	 * @param topicFilter discards only the messages whose topic matches this filter
 	 * @param olderThan discards only those that were received before then
 	 * @param confirm the token with which the same request for a discard was answered
 	 * @param targetRoute the route to move the backlog to
-	 * @return 202 once a discard or move is stored; 400 for an invalid field, or with the
-	 * {@code count} and the token to {@code confirm} a discard; 404 if there is no such
-	 * session, route, backlog or action; 409 if it is not possible; 503 if the inbox
-	 * cannot be used
+	 * @return 200 once a skipped message is a dead letter; 202 once a discard or move is
+	 * stored; 400 for an invalid field, or with the {@code count} and the token to
+	 * {@code confirm} a discard; 404 if there is no such session, route, backlog or
+	 * action; 409 if it is not possible; 503 if the inbox cannot be used
 	 */
 	@WriteOperation
 	public WebEndpointResponse<Object> changeRoute(@Selector String session, @Selector String kind, @Selector String id,
-			@Selector String action, @Nullable String route, @Nullable String topicFilter,
+			@Selector String action, @Nullable String route, @Nullable String message, @Nullable String topicFilter,
 			@Nullable OffsetDateTime olderThan, @Nullable String confirm, @Nullable String targetRoute) {
 		MqttSessionParts parts = this.sessions.get(session);
 		if (parts == null || !"routes".equals(kind)) {
 			return Responses.notFound();
 		}
 		String misplaced = Stream
-			.of(onlyFor("discard", action, "topicFilter", topicFilter),
+			.of(onlyFor("skip", action, "message", message), onlyFor("discard", action, "topicFilter", topicFilter),
 					onlyFor("discard", action, "olderThan", olderThan), onlyFor("discard", action, "confirm", confirm),
 					onlyFor("move", action, "targetRoute", targetRoute))
 			.flatMap(Optional::stream)
@@ -325,6 +327,7 @@ public final class MqttEndpoint {
 			case "pause" -> change(parts, routeId, registry::pause);
 			case "resume" -> change(parts, routeId, registry::resume);
 			case "dead-letter" -> new DeadLetterBacklogOperation(parts, routeId).run(hasRoute(parts, routeId));
+			case "skip" -> new SkipOperation(parts, routeId).run(message, hasRoute(parts, routeId));
 			case "discard" -> BacklogTarget.with(parts, routeId,
 					(target) -> new DiscardOperation(target).run(target.select(topicFilter, olderThan), confirm));
 			case "move" -> BacklogTarget.with(parts, routeId, (source) -> new MoveOperation(source).run(targetRoute));

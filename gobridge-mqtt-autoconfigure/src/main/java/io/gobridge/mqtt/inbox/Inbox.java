@@ -598,6 +598,8 @@ public final class Inbox {
 	}
 
 	private boolean checkpoint() throws IOException {
+		// It may delete a segment that was chosen.
+		this.sparse = List.of();
 		try {
 			this.journal.around(() -> {
 				applySettlements();
@@ -723,8 +725,7 @@ public final class Inbox {
 
 		@Override
 		public void checkpoint() throws IOException {
-			// A checkpoint may delete a segment that was chosen.
-			Inbox.this.sparse = List.of();
+
 			IOException failure = null;
 			boolean stored = false;
 			// Both files, so that either is enough. A failure for lack of room releases
