@@ -18,6 +18,7 @@ import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -164,13 +165,26 @@ public abstract class RetryingWriter {
 	}
 
 	void degraded(WriteFailure failure, String meanwhile) {
-		degraded(failure.problem(), meanwhile + " " + failure.remedy());
+		String remedy = meanwhile + " " + failure.remedy();
+		Throwable cause = failure.cause();
+		if (cause instanceof StoreException) {
+			degraded(failure.problem(), remedy);
+		}
+		else {
+			// The exception of a custom store may quote the record.
+			degraded(cause.getClass().getName(), remedy, cause.getMessage());
+		}
 	}
 
 	void degraded(String problem, String remedy) {
+		degraded(problem, remedy, null);
+	}
+
+	private void degraded(String problem, String remedy, @Nullable String causeText) {
 		this.context.ports()
 			.degradations()
-			.begin(Degradation.Reason.DEAD_LETTERS, subject(), "dead letters cannot be written: " + problem, remedy);
+			.begin(Degradation.Reason.DEAD_LETTERS, subject(), "dead letters cannot be written: " + problem, remedy,
+					causeText);
 	}
 
 	private void probeAfter(Backoff backoff) {
