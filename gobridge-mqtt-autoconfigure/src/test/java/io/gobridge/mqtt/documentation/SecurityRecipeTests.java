@@ -123,7 +123,7 @@ class SecurityRecipeTests {
 	private SpringApplicationBuilder withRecipe() throws ClassNotFoundException {
 		return application().resourceLoader(new DefaultResourceLoader(recipe))
 			.sources(recipe.loadClass(Recipe.PACKAGE + ".Security"))
-			.properties(Recipe.properties("dead-letters.md", "show-values"));
+			.properties(Recipe.properties("dead-letters.md", "when-authorized"));
 	}
 
 	/** Without retries, which would only delay the dead letter. */
