@@ -15,7 +15,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A command-line client of the endpoints: no cookies and no CSRF token.
+ * A command-line client of the endpoints: no cookies and no CSRF token, but the header
+ * that the page "Security" exempts.
  *
  * @param credentials {@code user:password}, or {@code null} for none
  */
@@ -36,6 +37,7 @@ record Actuator(int port, String credentials) {
 	HttpResponse<String> send(String method, String path, String json) throws IOException, InterruptedException {
 		HttpRequest.Builder request = HttpRequest
 			.newBuilder(URI.create("http://127.0.0.1:" + this.port + "/actuator/" + path))
+			.header("X-Requested-By", "tests")
 			.timeout(Duration.ofSeconds(40))
 			.method(method, (json != null) ? BodyPublishers.ofString(json) : BodyPublishers.noBody());
 		if (json != null) {

@@ -2,14 +2,18 @@ package io.gobridge.mqtt.documentation;
 
 import java.io.IOException;
 import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -53,6 +57,9 @@ class SecurityRecipeTests {
 
 	@TempDir
 	Path store;
+
+	@TempDir
+	Path workingDirectory;
 
 	@BeforeAll
 	static void compile(@TempDir Path classes) {
@@ -108,12 +115,49 @@ class SecurityRecipeTests {
 	}
 
 	@Test
+	void theRecipeProtectsTheConsoleAndLetsCurlWrite() throws Exception {
+		withDeadLetter(withRecipe().properties("management.endpoints.web.exposure.include=*",
+				"gobridge.mqtt.inbox.enabled=true"), (context, operator, letter) -> {
+					Actuator viewer = operator.as("viewer:secret");
+					for (String path : List.of("mqttconsole", "mqttconsole/console.js", "mqttconsole/context")) {
+						assertThat(operator.as(null).status("GET", path)).as(path).isEqualTo(401);
+						assertThat(operator.as("customer:secret").status("GET", path)).as(path).isEqualTo(403);
+						assertThat(viewer.status("GET", path)).as(path).isEqualTo(200);
+					}
+					assertThat(viewer.get("mqtt").at("/values/remedy").asString()).contains("OPERATOR");
+					assertThat(operator.get("mqtt").at("/values/shown").asBoolean()).isTrue();
+
+					String command = Recipe.block("security.md", "bash", "X-Requested-By").strip();
+					assertThat(shell(command.replace("-H 'X-Requested-By: curl'", ""), operator)).contains("403");
+					assertUnchanged(context);
+					assertThat(shell(command, operator)).contains("PAUSED");
+
+					// As the console does it.
+					String curl = "curl -s -b cookies -c cookies -u operator:secret localhost:8080/actuator/";
+					JsonNode csrf = JsonMapper.shared()
+						.readTree(shell(curl + "mqttconsole/context", operator))
+						.path("csrf");
+					assertThat(shell(curl + "mqtt/default/routes/doors/resume -X POST -H '%s: %s'"
+						.formatted(csrf.path("header").asString(), csrf.path("token").asString()), operator))
+						.contains("RUNNING");
+				});
+	}
+
+	private String shell(String command, Actuator actuator) throws IOException {
+		ProcessBuilder shell = new ProcessBuilder("sh", "-c",
+				command.replace("localhost:8080", "127.0.0.1:" + actuator.port()))
+			.directory(this.workingDirectory.toFile());
+		shell.environment().putAll(Map.of("OPERATOR_PASSWORD", "secret", "no_proxy", "127.0.0.1"));
+		return new String(shell.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+	}
+
+	@Test
 	void readOnlyAccessRefusesOperatorsToo() throws Exception {
 		withDeadLetter(withRecipe().properties("management.endpoint.mqtt.access=read-only",
 				"management.endpoint.mqttdeadletters.access=read-only"), (context, operator, letter) -> {
 					assertThat(operator.status("GET", "mqtt/default")).isEqualTo(200);
 					assertThat(operator.status("GET", letter)).isEqualTo(200);
-					assertThat(operator.status("POST", PAUSE)).isEqualTo(404);
+					assertThat(operator.status("POST", PAUSE)).isEqualTo(405);
 					assertThat(operator.status("POST", letter + "/redrive")).isEqualTo(404);
 					assertThat(operator.status("DELETE", letter)).isEqualTo(405);
 					assertUnchanged(context);
@@ -123,7 +167,8 @@ class SecurityRecipeTests {
 	private SpringApplicationBuilder withRecipe() throws ClassNotFoundException {
 		return application().resourceLoader(new DefaultResourceLoader(recipe))
 			.sources(recipe.loadClass(Recipe.PACKAGE + ".Security"))
-			.properties(Recipe.properties("dead-letters.md", "when-authorized"));
+			.properties(Recipe.properties("security.md", "show-values"))
+			.properties("OPERATOR_PASSWORD=secret");
 	}
 
 	/** Without retries, which would only delay the dead letter. */
