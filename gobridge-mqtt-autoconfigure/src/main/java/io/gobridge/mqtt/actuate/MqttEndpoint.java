@@ -286,8 +286,8 @@ public final class MqttEndpoint {
 	}
 
 	/**
-	 * Like {@link #actOnRoute}, for requests with a body. Also discards a backlog or
-	 * moves a stranded one.
+	 * Like {@link #actOnRoute}, for requests with a body. Also skips a message, discards
+	 * a backlog or moves a stranded one.
 	 * @param session the name of the session
 	 * @param kind {@code routes}
 	 * @param id the id of the route, or {@code -}
