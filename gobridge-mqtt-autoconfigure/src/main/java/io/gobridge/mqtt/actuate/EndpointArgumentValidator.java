@@ -196,7 +196,9 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 		return switch (String.valueOf(arguments.get(EndpointBodyReader.TYPE_OF + parameter.getName()))) {
 			case "OBJECT" -> false;
 			case "ARRAY" -> "filters".equals(parameter.getName());
-			case "NUMBER", "BOOLEAN" -> parameter.getType() != String.class || isLenient(parameter.getName());
+			// The id of a message is made of digits, and its operation checks that.
+			case "NUMBER", "BOOLEAN" -> parameter.getType() != String.class || isLenient(parameter.getName())
+					|| "message".equals(parameter.getName());
 			default -> true;
 		};
 	}
