@@ -57,6 +57,7 @@ final class EndpointSurface {
 		// First, since the warning needs some seconds.
 		endpoints.awaitValue(SESSION, "narrow", "/state", "ACTIVE");
 		application.fillNarrowWindow();
+		endpoints.call("GET mqttconsole/context", "", null);
 		endpoints.migration();
 		endpoints.session();
 		endpoints.deadLetters();

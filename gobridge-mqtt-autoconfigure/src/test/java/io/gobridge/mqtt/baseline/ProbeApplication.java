@@ -57,7 +57,7 @@ record ProbeApplication(ApplicationContext context, ScriptedBroker broker, Scrip
 				.withUserConfiguration(Beans.class)
 				.withInitializer(new ServerPortInfoApplicationContextInitializer())
 				.withPropertyValues("server.port=0", "server.address=127.0.0.1", "spring.application.name=probe",
-						"management.endpoints.web.exposure.include=health,mqtt,mqttdeadletters",
+						"management.endpoints.web.exposure.include=health,mqtt,mqttdeadletters,mqttconsole",
 						// Off by default from Boot 4.2 on, for all observations.
 						"management.metrics.observations.include-active-long-task-timer=true",
 						"management.endpoint.health.show-details=always", "gobridge.mqtt.url=" + broker.url(),

@@ -43,6 +43,7 @@ import io.gobridge.mqtt.session.SessionState;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * What the page "Security" says about Spring Security, over HTTP.
@@ -116,6 +117,7 @@ class SecurityRecipeTests {
 
 	@Test
 	void theRecipeProtectsTheConsoleAndLetsCurlWrite() throws Exception {
+		assumeTrue(new ProcessBuilder("sh", "-c", "command -v curl").start().waitFor() == 0, "curl is not installed");
 		withDeadLetter(withRecipe().properties("management.endpoints.web.exposure.include=*",
 				"gobridge.mqtt.inbox.enabled=true"), (context, operator, letter) -> {
 					Actuator viewer = operator.as("viewer:secret");

@@ -45,6 +45,12 @@ class ConfigurationMetadataTests {
 	}
 
 	@Test
+	void hasTheAccessKeyOfEveryEndpoint() throws IOException {
+		assertThat(metadata("properties")).containsKeys("management.endpoint.mqtt.access",
+				"management.endpoint.mqttdeadletters.access", "management.endpoint.mqttconsole.access");
+	}
+
+	@Test
 	void explainsEveryValueOfAnEnum() throws IOException {
 		Map<String, JsonNode> hints = metadata("hints");
 		metadata("properties").forEach((name, property) -> {
