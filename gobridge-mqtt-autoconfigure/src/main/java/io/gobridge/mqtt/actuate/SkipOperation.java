@@ -24,7 +24,7 @@ record SkipOperation(MqttSessionParts parts, String route) {
 
 	private static final Pattern ID = Pattern.compile("[0-9]{1,18}");
 
-	private static final Duration PATIENCE = Duration.ofSeconds(20);
+	private static final Duration PATIENCE = Duration.ofSeconds(15);
 
 	/** The dead letter is durable before that, but its endpoint does not show it yet. */
 	private static final Duration PATIENCE_WITH_STORE = Duration.ofSeconds(3);

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 
 import io.gobridge.mqtt.model.HandlerFaults.Failure;
 import io.gobridge.mqtt.route.MqttBatchException;
+import io.gobridge.mqtt.runtime.HandlerShift;
 import org.jspecify.annotations.Nullable;
 
 /** The handlers of an {@link InboxRun}. They tell the rules of each call. */
@@ -124,6 +125,10 @@ final class HandlerCalls {
 
 	private void record(DeployedHandler handler, InboxMessage message, @Nullable Failure failure) {
 		if (this.host.isKilled()) {
+			return;
+		}
+		if (HandlerShift.isRelieved()) {
+			this.host.note(InboxEvent.SKIPPED_IN_CALL);
 			return;
 		}
 		if (failure == null) {

@@ -68,6 +68,7 @@ final class HandlingRules {
 		this.violations.trace(handler.id, " begins ", message);
 		this.violations.unless(handler.subscribes(message.topic), "Foreign topic: ", handler.describe(), " gets ",
 				message);
+		this.violations.unless(!message.skippedFor.contains(handler), "Skipped: ", handler, " gets ", message);
 		// The journal is flushed before each call. A future is settled by another thread.
 		this.inProgress.removeIf((work) -> !work.handler.asynchronous);
 		if (message.keepsItsPlace()) {
@@ -104,12 +105,19 @@ final class HandlingRules {
 		}
 	}
 
+	/** Later messages may pass it from now on. */
+	void skipRequested(InboxMessage message) {
+		message.skips++;
+		this.left.values().removeIf((number) -> number == message.number);
+	}
+
 	void succeeds(DeployedHandler handler, InboxMessage message) {
 		this.violations.trace(handler.id, " has handled ", message);
 		this.events.accept(InboxEvent.HANDLED);
 		Work work = new Work(handler, message);
 		int before = highest(this.successes, handler, message);
-		int excused = message.resends + identities(handler).mapToInt((part) -> excusedRepeats(part, message)).sum();
+		int excused = message.resends + message.skips
+				+ identities(handler).mapToInt((part) -> excusedRepeats(part, message)).sum();
 		this.violations.unless(before <= excused, "Twice: ", work);
 		if (before > 0) {
 			this.events.accept(InboxEvent.REPEATED_AFTER_CRASH);

@@ -47,6 +47,12 @@ final class InboxMessage {
 
 	boolean sent;
 
+	/** The handlers for which an operator's skip of its only copy has succeeded. */
+	final Set<DeployedHandler> skippedFor = new HashSet<>();
+
+	/** How often an operator has asked to skip it, which may cut a call short. */
+	int skips;
+
 	/** Whether a stop with the preset has left it unacknowledged. */
 	boolean leftToBroker;
 
@@ -76,7 +82,7 @@ final class InboxMessage {
 
 	/** Whether it is stored once, and ahead of all later messages. */
 	boolean keepsItsPlace() {
-		return this.resends == 0 && !this.leftToBroker;
+		return this.resends == 0 && !this.leftToBroker && this.skips == 0;
 	}
 
 	MqttDelivery send() {

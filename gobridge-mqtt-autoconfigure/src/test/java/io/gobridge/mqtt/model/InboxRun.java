@@ -17,9 +17,13 @@ import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
+import io.gobridge.mqtt.inbox.queue.BacklogCursor;
+import io.gobridge.mqtt.inbox.queue.BacklogPage;
+import io.gobridge.mqtt.inbox.queue.BacklogSelection;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.model.HandlerFaults.Failure;
 import io.gobridge.mqtt.router.inbound.Router;
+import io.gobridge.mqtt.router.inbox.SkipResult;
 import io.gobridge.mqtt.router.support.InboxSnapshot;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.SteppedClock;
@@ -112,8 +116,8 @@ final class InboxRun implements HandlerCalls.Host {
 
 	private boolean damageReported;
 
-	private InboxRun(long seed, boolean preset, InboxFiles files, Violations violations, Map<InboxEvent, Long> counters)
-			throws IOException {
+	private InboxRun(long seed, boolean preset, boolean skips, InboxFiles files, Violations violations,
+			Map<InboxEvent, Long> counters) throws IOException {
 		this.random = new Random(seed * 0x9E3779B97F4A7C15L);
 		this.violations = violations;
 		this.counters = counters;
@@ -130,8 +134,9 @@ final class InboxRun implements HandlerCalls.Host {
 		this.largestPayload = bulky ? 60_000 : Deployment.pick(List.of(400, 4000, 12_000, 20_000), this.random);
 		this.faults.percent = Deployment.pick(List.of(0, 5, 30), this.random);
 		this.setup = preset ? InboxSetup.withPreset(this.random, this.largestPayload <= 400) : InboxSetup.PLAIN;
-		this.isolation = new IsolationRules(violations, this::count, this.clock, this.setup.maxRetries(),
-				() -> this.volume.faults.failedReads() > 0);
+		// A skip ends retries early, and its call runs beside later ones.
+		this.isolation = new IsolationRules(skips ? new Violations(false) : violations, this::count, this.clock,
+				this.setup.maxRetries(), () -> this.volume.faults.failedReads() > 0);
 		this.calls = new HandlerCalls(this, violations, this.rules, preset ? this.isolation : null, this.faults);
 		violations.trace(this.setup);
 	}
@@ -141,7 +146,8 @@ final class InboxRun implements HandlerCalls.Host {
 			boolean tracing) {
 		Violations violations = new Violations(tracing);
 		try (InboxFiles files = new InboxFiles()) {
-			InboxRun run = new InboxRun(seed, preset, files, violations, counters);
+			boolean skips = script.stream().anyMatch((step) -> step.action() == InboxStep.Action.SKIP);
+			InboxRun run = new InboxRun(seed, preset, skips, files, violations, counters);
 			try {
 				run.play(script);
 			}
@@ -255,6 +261,7 @@ final class InboxRun implements HandlerCalls.Host {
 				pass((this.random.nextInt(10) == 0) ? LONG_TICKS : 1 + this.random.nextInt(4), () -> false);
 			case PASS_MINUTES -> pass(this.faults.failsForAll() ? SIX_MINUTES : 1, () -> false);
 			case REGISTER_AGAIN -> registerAgain();
+			case SKIP -> skip();
 			case AWAIT_HEALTHY_KEYS -> awaitHealthyKeys();
 			default -> {
 				if (!this.deployment.handlers.isEmpty()) {
@@ -264,6 +271,51 @@ final class InboxRun implements HandlerCalls.Host {
 				}
 			}
 		}
+	}
+
+	/**
+	 * Picks from a route's listing, often a message in a call. The run continues
+	 * meanwhile.
+	 */
+	private void skip() {
+		if (this.deployment.handlers.isEmpty()) {
+			return;
+		}
+		publishSometimes();
+		Router router = this.process.router;
+		DeployedHandler handler = this.deployment.handlers.stream()
+			.filter((busy) -> !router.backlogs().running(busy.id).isEmpty())
+			.findFirst()
+			.orElse(Deployment.pick(this.deployment.handlers, this.random));
+		long running = router.backlogs().running(handler.id).keySet().stream().min(Long::compare).orElse(0L);
+		long after = (running > 0 && this.random.nextInt(4) > 0) ? running - 1 : 0;
+		int limit = (after > 0 || this.random.nextBoolean()) ? 1 : 100;
+		int choice = this.random.nextInt(100);
+		router.backlogs()
+			.scanner()
+			.page(new BacklogCursor(BacklogSelection.of(handler.id, null, null), after), limit)
+			.thenAccept((page) -> {
+				if (!page.messages().isEmpty()) {
+					skip(router, handler, page.messages().get(choice % page.messages().size()));
+				}
+			});
+		runTasks(this.random.nextInt(20));
+	}
+
+	private void skip(Router router, DeployedHandler handler, BacklogPage.Message listed) {
+		InboxMessage message = messageOf(listed.delivery());
+		this.violations.trace("skip of ", message, " for ", handler);
+		this.rules.skipRequested(message);
+		router.skip(handler.id, listed.sequence()).thenAccept((result) -> {
+			if (!this.killed && result instanceof SkipResult.Skipped) {
+				this.violations.trace("skipped ", message);
+				count(InboxEvent.SKIPPED);
+				if (message.resends == 0 && !message.leftToBroker && this.volume.faults.failedReads() == 0
+						&& HandlingRules.isEntitled(handler, message)) {
+					message.skippedFor.add(handler);
+				}
+			}
+		});
 	}
 
 	/** Sometimes more of them than the window has room for. */

@@ -21,6 +21,7 @@ record InboxStep(Action action, int seed) {
 		boolean healthyDisk = preset && random.nextBoolean();
 		// Each run lacks some faults, or they would hide each other.
 		List<Action> weighted = Stream.of(Action.values())
+			.filter((action) -> action.weight > 0)
 			.filter((action) -> preset || action.ordinal() < Action.BREAK_DEVICE.ordinal())
 			.filter((action) -> !healthyDisk || !Action.OF_DISK.contains(action))
 			.filter((action) -> action.ordinal() <= Action.DEPLOY.ordinal() || random.nextInt(3) > 0)
@@ -28,6 +29,14 @@ record InboxStep(Action action, int seed) {
 			.toList();
 		return Stream.generate(() -> new InboxStep(weighted.get(random.nextInt(weighted.size())), random.nextInt()))
 			.limit(length)
+			.toList();
+	}
+
+	/** The same script with an operator who skips messages now and then. */
+	static List<InboxStep> withSkips(List<InboxStep> script) {
+		return script.stream()
+			.flatMap((step) -> (step.seed % 3 != 0) ? Stream.of(step)
+					: Stream.of(step, new InboxStep(Action.SKIP, step.seed + 1)))
 			.toList();
 	}
 
@@ -41,7 +50,10 @@ record InboxStep(Action action, int seed) {
 		// These need the preset.
 
 		BREAK_DEVICE(4), BREAK_TENANT(4), BREAK_DEPENDENCY(3), MEND_HANDLERS(3), AWAIT_HEALTHY_KEYS(4), PASS_MINUTES(1),
-		REGISTER_AGAIN(2);
+		REGISTER_AGAIN(2),
+
+		// Only where it is inserted.
+		SKIP(0);
 
 		private static final Set<Action> OF_DISK = EnumSet.range(FILL_VOLUME, BREAK_VOLUME);
 

@@ -36,6 +36,8 @@ class RandomInboxTests {
 
 	private static final int PRESET_RUNS = 150;
 
+	private static final int SKIP_RUNS = 20;
+
 	private static final int STEPS = 50;
 
 	private static final Logger logger = (Logger) LoggerFactory.getLogger("io.gobridge.mqtt");
@@ -55,28 +57,34 @@ class RandomInboxTests {
 
 	@Test
 	void noMessageIsLostMisroutedOrRepeated() {
-		search(false, RUNS, EnumSet.range(InboxEvent.KILL_BETWEEN_STEPS, InboxEvent.LOST_WITH_DAMAGE_REPORT));
+		search(false, false, RUNS, EnumSet.range(InboxEvent.KILL_BETWEEN_STEPS, InboxEvent.LOST_WITH_DAMAGE_REPORT));
 	}
 
 	@Test
 	void withThePresetAFailureHoldsBackOnlyItsKey() {
-		search(true, PRESET_RUNS, EnumSet.range(InboxEvent.QOS_0_STORED, InboxEvent.RECEIVED_WHILE_STOPPING));
+		search(true, false, PRESET_RUNS, EnumSet.range(InboxEvent.QOS_0_STORED, InboxEvent.RECEIVED_WHILE_STOPPING));
 	}
 
-	private static void search(boolean preset, int defaultRuns, Set<InboxEvent> expected) {
+	@Test
+	void aSkippedMessageIsADeadLetterAndNoOtherIsLost() {
+		search(false, true, SKIP_RUNS, EnumSet.of(InboxEvent.SKIPPED));
+		search(true, true, SKIP_RUNS, EnumSet.of(InboxEvent.SKIPPED, InboxEvent.SKIPPED_IN_CALL));
+	}
+
+	private static void search(boolean preset, boolean skips, int defaultRuns, Set<InboxEvent> expected) {
 		int runs = Integer.getInteger("model.runs", defaultRuns);
 		long first = Long.getLong("model.seed", 1);
 		Map<InboxEvent, Long> counters = new EnumMap<>(InboxEvent.class);
 		Map<Long, String> failures = new TreeMap<>();
 		for (long seed = first; seed < first + runs; seed++) {
-			Violations violations = InboxRun.play(seed, preset, script(seed, preset), counters, false);
+			Violations violations = InboxRun.play(seed, preset, script(seed, preset, skips), counters, false);
 			if (!violations.isEmpty()) {
 				failures.put(seed, violations.first());
 			}
 		}
 		System.out.println("Random inbox: " + runs + " runs from seed " + first + ": " + counters);
 		failures.forEach((seed, violation) -> System.out.println("Run " + seed + ": " + violation));
-		failures.forEach((seed, violation) -> report(seed, preset, violation));
+		failures.forEach((seed, violation) -> report(seed, preset, skips, violation));
 		if (runs >= defaultRuns) {
 			assertThat(expected).filteredOn((event) -> event != InboxEvent.VOLUME_ENLARGED)
 				.allSatisfy((event) -> assertThat(counters.getOrDefault(event, 0L)).as("%s", event)
@@ -97,19 +105,21 @@ class RandomInboxTests {
 			1556, a pause flushes the journal
 			""")
 	void faultThatWasFoundStaysFixed(long seed, String rule) {
-		Violations violations = InboxRun.play(seed, false, script(seed, false), new EnumMap<>(InboxEvent.class), false);
+		Violations violations = InboxRun.play(seed, false, script(seed, false, false), new EnumMap<>(InboxEvent.class),
+				false);
 		if (!violations.isEmpty()) {
-			report(seed, false, rule + ": " + violations.first());
+			report(seed, false, false, rule + ": " + violations.first());
 		}
 	}
 
-	private static List<InboxStep> script(long seed, boolean preset) {
-		return InboxStep.script(new Random(~seed * 0x9E3779B97F4A7C15L), STEPS, preset);
+	private static List<InboxStep> script(long seed, boolean preset, boolean skips) {
+		List<InboxStep> script = InboxStep.script(new Random(~seed * 0x9E3779B97F4A7C15L), STEPS, preset);
+		return skips ? InboxStep.withSkips(script) : script;
 	}
 
-	private static void report(long seed, boolean preset, String violation) {
+	private static void report(long seed, boolean preset, boolean skips, String violation) {
 		Map<InboxEvent, Long> ignored = new EnumMap<>(InboxEvent.class);
-		List<InboxStep> shrunk = Shrinking.shrink(script(seed, preset),
+		List<InboxStep> shrunk = Shrinking.shrink(script(seed, preset, skips),
 				(shorter) -> !InboxRun.play(seed, preset, shorter, ignored, false).isEmpty());
 		InboxRun.play(seed, preset, shrunk, ignored, true).trace.forEach(System.out::println);
 		fail("Run %d (-Dmodel.seed=%d -Dmodel.runs=1): %s", seed, seed, violation);
