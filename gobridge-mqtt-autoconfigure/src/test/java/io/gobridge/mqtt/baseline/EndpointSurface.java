@@ -96,6 +96,7 @@ final class EndpointSurface {
 		call(LIST + "?limit={n}", "0", null);
 		call(LIST + "/{id}", first, null);
 		call(REDRIVE, first, null);
+		call(LIST + "/summary", "", null);
 		bulkOperations();
 		this.application.repairHandler();
 		call(REDRIVE, first, null);
