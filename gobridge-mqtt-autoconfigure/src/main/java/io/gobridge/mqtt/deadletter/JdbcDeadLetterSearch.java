@@ -21,8 +21,8 @@ import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /**
- * Lets the database select, count and group dead letters. Only a topic filter is applied
- * here, to rows that are read in pages. Reads no payloads.
+ * Lets the database select, count and group dead letters. Only a topic filter that LIKE
+ * cannot express is applied here, to rows that are read in pages. Reads no payloads.
  */
 final class JdbcDeadLetterSearch implements DeadLetterSearch {
 
@@ -40,18 +40,18 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 
 	private final JdbcDeadLetterTable table;
 
-	private final DeadLetterQuery query;
-
 	private final Predicate<String> topics;
 
 	private final StringBuilder conditions = new StringBuilder("1 = 1");
 
 	private final List<Object> parameters = new ArrayList<>();
 
+	/** Whether the conditions alone select exactly what the query does. */
+	private final boolean exact;
+
 	JdbcDeadLetterSearch(JdbcStore store, JdbcDeadLetterTable table, DeadLetterQuery query, Predicate<String> topics) {
 		this.store = store;
 		this.table = table;
-		this.query = query;
 		this.topics = topics;
 		DeadLetterFilter filter = query.filter();
 		requireText("SESSION_NAME", filter.session());
@@ -60,6 +60,7 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 		requireCode(filter.code());
 		requireTime("FAILED_AT >= ?", filter.from());
 		requireTime("FAILED_AT < ?", filter.until());
+		this.exact = filter.topicFilter() == null || requireTopic(filter.topicFilter());
 		if (query.routeAbsent()) {
 			require("ROUTE IS NULL");
 		}
@@ -97,6 +98,31 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 		}
 	}
 
+	/**
+	 * Narrows the rows to those whose topic may match a valid filter.
+	 * @return whether all of those do
+	 */
+	private boolean requireTopic(String filter) {
+		if (filter.startsWith("$")) {
+			// It may be a shared subscription, whose prefix is no part of a topic.
+			return false;
+		}
+		require("TOPIC NOT LIKE '$%'");
+		if ("#".equals(filter)) {
+			return true;
+		}
+		String pattern = filter.replaceAll("[!%_]", "!$0").replace('+', '%');
+		if (filter.endsWith("/#")) {
+			String parent = pattern.substring(0, pattern.length() - 2);
+			require("(TOPIC LIKE ? ESCAPE '!' OR TOPIC LIKE ? ESCAPE '!')", parent, parent + "/%");
+			// Here a % may stand for several levels.
+			return !filter.contains("+");
+		}
+		require("TOPIC LIKE ? ESCAPE '!' AND CHAR_LENGTH(TOPIC) - CHAR_LENGTH(REPLACE(TOPIC, '/', '')) = ?", pattern,
+				filter.chars().filter((character) -> character == '/').count());
+		return true;
+	}
+
 	/** Rounds up, since rows have whole milliseconds. */
 	private void requireTime(String condition, @Nullable Instant time) {
 		if (time != null) {
@@ -109,7 +135,7 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 		return this.table.ownRows(template, "SELECT " + columns, this.conditions + rest).params(this.parameters);
 	}
 
-	/** A page of what meets all conditions but the topic filter. */
+	/** A page of what meets the conditions; the topic filter may select less. */
 	List<DeadLetterMetadata> candidates(@Nullable String after, int limit) {
 		if (limit <= 0) {
 			return List.of();
@@ -130,7 +156,7 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 
 	@Override
 	public long count() {
-		if (this.query.filter().topicFilter() != null) {
+		if (!this.exact) {
 			return groupsByTopic().stream().mapToLong(DeadLetterGroup::count).sum();
 		}
 		return this.store.<Long>call((template) -> select(template, "COUNT(*)", "").query(Long.class).single());
@@ -138,7 +164,7 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 
 	@Override
 	public List<DeadLetterGroup> groups() {
-		return (this.query.filter().topicFilter() != null) ? groupsByTopic() : this.store.call(this::groups);
+		return this.exact ? this.store.call(this::groups) : groupsByTopic();
 	}
 
 	private List<DeadLetterGroup> groups(JdbcTemplate template) {

@@ -68,7 +68,7 @@ record PagedSearch(Source source, Predicate<DeadLetterMetadata> meant,
 	private void scan(@Nullable String after, int firstSize, Predicate<List<DeadLetterMetadata>> visitor) {
 		int size = firstSize;
 		List<DeadLetterMetadata> page = this.source.list(after, size);
-		while (visitor.test(page.stream().filter(this.meant).toList()) && page.size() >= size) {
+		while (visitor.test(page.stream().filter(this.meant).toList()) && page.size() == size) {
 			size = PAGE;
 			page = this.source.list(page.get(page.size() - 1).id(), size);
 		}

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
@@ -87,6 +88,7 @@ class DeadLetterCausesTests {
 		checkGroups(open(database, "ours"));
 		checkRedrives(() -> open(database, "ours"));
 		assertThat(other.count()).isOne();
+		checkTopicFilters();
 
 		write(0, "a", DeadLetterCode.REJECTED, null);
 		new JdbcTemplate(database)
@@ -127,6 +129,23 @@ class DeadLetterCausesTests {
 		assertThatExceptionOfType(UnsupportedOperationException.class).isThrownBy(() -> custom.deleteMatching(bugs, 1))
 			.withMessageContaining("exceptionClass");
 		verify(custom, never()).deleteAll(any(), anyInt());
+	}
+
+	private void checkTopicFilters() {
+		List<String> topics = List.of("a", "A", "a ", "a/", "/a", "/", "a/b", "a//b", "a/b/c", "a/x/b/c", "ab/c",
+				"a%/c", "a_/c", "a!/c", "a\\/c", "$SYS/a", "ä/\uD83D\uDE00");
+		topics.forEach((topic) -> this.store.write(TestDeadLetters.of("topics", "a", topic, 0)).join());
+		List<String> wildcards = List.of("#", "+", "+/+", "+/#", "/#", "a/#", "a/+", "a/+/c", "a/+/b/#", "+/b/#",
+				"a%/#", "a_/+", "$SYS/#", "$share/g/a/+");
+		for (String filter : Stream.concat(topics.stream(), wildcards.stream()).toList()) {
+			List<String> expected = topics.stream().filter(TopicFilter.of(filter)::matches).toList();
+			DeadLetterQuery query = DeadLetterQuery
+				.of(DeadLetterFilter.ALL.withSession("topics").withTopicFilter(filter));
+			assertThat(letters().count(query)).as(filter).isEqualTo(expected.size());
+			assertThat(letters().search(query, null, 100)).as(filter)
+				.extracting(DeadLetterMetadata::topic)
+				.containsExactlyInAnyOrderElementsOf(expected);
+		}
 	}
 
 	private void writeCauses() {

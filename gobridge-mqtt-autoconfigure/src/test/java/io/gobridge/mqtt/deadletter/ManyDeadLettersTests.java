@@ -76,8 +76,10 @@ class ManyDeadLettersTests {
 		assertThat(groups).filteredOn((group) -> group.lastRedrive() != null).hasSize(1);
 		assertThat(timed(name + " count", () -> letters.count(DeadLetterQuery.ALL.withGroup(groups.get(0)))))
 			.isEqualTo(size / 4);
-		DeadLetterQuery byTopic = DeadLetterQuery.of(DeadLetterFilter.ALL.withTopicFilter("t/+"));
-		assertThat(timed(name + " summary by topic", () -> letters.summary(byTopic))).isEqualTo(groups);
+		for (String topics : List.of("t/+", "+/#")) {
+			DeadLetterQuery query = DeadLetterQuery.of(DeadLetterFilter.ALL.withTopicFilter(topics));
+			assertThat(timed(name + " summary of " + topics, () -> letters.summary(query))).isEqualTo(groups);
+		}
 	}
 
 	private static <T> T timed(String what, Supplier<T> operation) {
