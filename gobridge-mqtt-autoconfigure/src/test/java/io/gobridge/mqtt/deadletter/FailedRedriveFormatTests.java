@@ -2,13 +2,20 @@ package io.gobridge.mqtt.deadletter;
 
 import java.time.Instant;
 import java.util.HexFormat;
+import java.util.List;
 
+import javax.sql.DataSource;
+
+import io.gobridge.mqtt.store.DatabaseKind;
+import io.gobridge.mqtt.store.JdbcStore;
 import org.junit.jupiter.api.Test;
+
+import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Pins the bytes of a failed redrive behind the metadata of a dead letter.
+ * Pins the stored forms of a failed redrive.
  */
 class FailedRedriveFormatTests {
 
@@ -33,6 +40,18 @@ class FailedRedriveFormatTests {
 	void aRecordWithoutOneOrWithALaterVersionHasNone() {
 		assertThat(DeadLetterCodec.redrive("id", bytes(METADATA))).isNull();
 		assertThat(DeadLetterCodec.redrive("id", bytes(METADATA + "02 ff"))).isNull();
+	}
+
+	@Test
+	void theColumnsOfSchemaVersion5() {
+		DataSource database = DatabaseKind.H2.create();
+		DeadLetterStore store = new JdbcDeadLetterStore(new JdbcStore(database, Runnable::run), System::nanoTime);
+		DeadLetter letter = DeadLetterFixture.letter(1);
+		store.write(letter).join();
+		new JdbcTemplate(database).update("""
+				UPDATE GOBRIDGE_DEAD_LETTER SET REDRIVE_AT = 1286, REDRIVE_MESSAGE = 'm', REDRIVE_EXCEPTION_CLASS = 'E',
+				REDRIVE_EXCEPTION_MESSAGE = 'ä', REDRIVE_VALUE_FREE = TRUE""");
+		assertThat(store.lastRedrives(List.of(letter.id()))).containsEntry(letter.id(), REDRIVE);
 	}
 
 	private static byte[] bytes(String hex) {

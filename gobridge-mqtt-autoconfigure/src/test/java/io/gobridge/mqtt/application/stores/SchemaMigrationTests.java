@@ -152,7 +152,7 @@ class SchemaMigrationTests {
 	void flywayAppliesMigrationsBesideThoseOfTheApplication(DatabaseKind kind) {
 		DataSource database = kind.createEmpty();
 		String ours = MIGRATIONS + kind.platform();
-		assertThat(flyway(database, "flyway/first", ours)).isEqualTo(5);
+		assertThat(flyway(database, "flyway/first", ours)).isEqualTo(6);
 		assertCurrent(kind, database);
 		assertThat(flyway(database, "flyway/first", "flyway/second", ours)).isEqualTo(1);
 		assertThat(new JdbcTemplate(database).queryForList("SELECT CELSIUS FROM READING")).isEmpty();
