@@ -35,6 +35,7 @@ record InboxDescriber(MqttSessionParts parts, Instant now) {
 			return null;
 		}
 		BacklogControl control = this.parts.router().backlogs();
+		Map<String, List<String>> candidates = (control != null) ? control.candidates((id) -> true) : Map.of();
 		Map<String, InboxRoute> routes = new TreeMap<>();
 		for (RouteRegistration route : this.parts.registry().routes(this.parts.name())) {
 			String id = route.id();
@@ -44,7 +45,7 @@ record InboxDescriber(MqttSessionParts parts, Instant now) {
 			.forEach((id, backlog) -> routes.compute(id,
 					(any, known) -> new InboxRoute(id, backlog.messages(), oldest(backlog), catchUp(backlog),
 							(known != null) ? known.expired() : 0, backlog.missing(),
-							(control != null && backlog.missing()) ? control.candidates(id) : List.of())));
+							candidates.getOrDefault(id, List.of()))));
 		return new SessionDescription.Inbox(inbox.bytes(), inbox.maxBytes(), inbox.unrouted(),
 				List.copyOf(routes.values()),
 				(control != null) ? control.orders().stream().map(InboxDescriber::describe).toList() : List.of());

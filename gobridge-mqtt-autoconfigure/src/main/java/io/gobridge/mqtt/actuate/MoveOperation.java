@@ -23,7 +23,9 @@ record MoveOperation(BacklogTarget source) {
 			return Responses.conflict("Route '" + this.source.route() + "' has no stranded backlog, and only such a "
 					+ "one can be moved. Resume the route if it is paused, or remove it first");
 		}
-		List<String> candidates = this.source.control().candidates(this.source.route());
+		List<String> candidates = this.source.control()
+			.candidates(this.source.route()::equals)
+			.getOrDefault(this.source.route(), List.of());
 		if (!candidates.contains(targetRoute)) {
 			return Responses.badRequest("Field 'targetRoute' must be another route of this session that matches the "
 					+ "topics of the backlog; "

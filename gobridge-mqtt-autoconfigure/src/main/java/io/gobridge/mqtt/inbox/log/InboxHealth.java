@@ -176,7 +176,7 @@ public final class InboxHealth {
 
 	private String howToMakeRoom(boolean onVolume) {
 		String shrink = this.mostlyDeadLetters ? "Most of it is dead letters: let their store take them"
-				: "Find the route with the backlog";
+				: "Find the route with the backlog and let it catch up, or discard some of that with the mqtt endpoint";
 		String enlarge = onVolume ? "make room on the volume"
 				: "raise " + SessionSettings.prefix(this.session) + "inbox.max-size";
 		return shrink + ", or " + enlarge + ". " + Runbook.INBOX_FULL;

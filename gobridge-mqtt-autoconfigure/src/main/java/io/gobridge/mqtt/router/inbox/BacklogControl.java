@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 
 import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.inbox.queue.BacklogCount;
@@ -18,6 +20,8 @@ import io.gobridge.mqtt.inbox.queue.BacklogOrder;
 import io.gobridge.mqtt.inbox.queue.BacklogOrder.Action;
 import io.gobridge.mqtt.inbox.queue.BacklogScanner;
 import io.gobridge.mqtt.inbox.queue.BacklogSelection;
+import io.gobridge.mqtt.inbox.queue.QueueBacklog;
+import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.topic.TopicFilter;
@@ -94,20 +98,43 @@ public final class BacklogControl {
 		return this.feeds.stream().filter((feed) -> feed.key.route().equals(route)).toList();
 	}
 
-	/** The ids of the other routes that match topics of a stranded backlog, sorted. */
-	public List<String> candidates(String route) {
-		List<TopicFilter> filters = RoutePeers.parse(this.inbox.backlogs()
-			.stream()
-			.filter((backlog) -> !backlog.read() && backlog.key().route().equals(route))
-			.flatMap((backlog) -> backlog.key().filters().stream())
-			.distinct()
-			.toList());
-		return this.feeds.stream()
-			.filter((feed) -> !feed.isLeaving() && !feed.key.route().equals(route))
-			.filter((feed) -> RoutePeers.intersect(filters, feed.dispatch.route().registration().routedFilters()))
-			.map((feed) -> feed.key.route())
-			.sorted()
+	/** For some stranded backlogs, the sorted ids of the other routes that match them. */
+	public Map<String, List<String>> candidates(Predicate<String> stranded) {
+		Map<String, Set<TopicFilter>> backlogs = new HashMap<>();
+		for (QueueBacklog backlog : this.inbox.backlogs()) {
+			QueueKey key = backlog.key();
+			if (!backlog.read() && key.kind() == QueueKey.Kind.ROUTE && stranded.test(key.route())) {
+				backlogs.computeIfAbsent(key.route(), (absent) -> new HashSet<>())
+					.addAll(RoutePeers.parse(key.filters()));
+			}
+		}
+		if (backlogs.isEmpty()) {
+			return Map.of();
+		}
+		List<Subscription> subscriptions = this.feeds.stream()
+			.filter((feed) -> !feed.isLeaving())
+			.flatMap((feed) -> feed.dispatch.route()
+				.registration()
+				.routedFilters()
+				.stream()
+				.map((filter) -> new Subscription(feed.key.route(), filter)))
 			.toList();
+		Map<String, List<String>> candidates = new HashMap<>();
+		backlogs.forEach((route, filters) -> candidates.put(route, matching(route, filters, subscriptions)));
+		return candidates;
+	}
+
+	private static List<String> matching(String route, Set<TopicFilter> filters, List<Subscription> subscriptions) {
+		Set<String> ids = new TreeSet<>();
+		for (TopicFilter filter : filters) {
+			for (Subscription subscription : subscriptions) {
+				if (filter.intersects(subscription.filter)) {
+					ids.add(subscription.route);
+				}
+			}
+		}
+		ids.remove(route);
+		return List.copyOf(ids);
 	}
 
 	/**
@@ -174,6 +201,10 @@ public final class BacklogControl {
 			logger.warn("Session '{}': {} of {} messages for route '{}' {}. {}. docs/backlogs.md#progress", session(),
 					order.done(), order.total(), order.route(), done, outcome.message());
 		}
+	}
+
+	private record Subscription(String route, TopicFilter filter) {
+
 	}
 
 	private final class Feeds implements BacklogOperator.Routes {

@@ -197,6 +197,7 @@ class BacklogEndpointTests {
 					"management.endpoint.mqtt.show-values=" + showValues, "gobridge.mqtt.client-id=operated",
 					"gobridge.mqtt.url=" + this.broker.url(), "gobridge.mqtt.inbox.enabled=true",
 					"gobridge.mqtt.store.path=" + this.folder, "gobridge.mqtt.sessions.plain.client-id=plain",
+					"gobridge.mqtt.sessions.plain.url=" + this.broker.url(),
 					"gobridge.mqtt.sessions.plain.inbox.enabled=false")
 			.run((context) -> {
 				this.context = context;

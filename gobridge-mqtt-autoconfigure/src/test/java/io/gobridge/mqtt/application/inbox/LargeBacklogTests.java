@@ -193,7 +193,8 @@ class LargeBacklogTests {
 	}
 
 	private void killOnceUnderWay(int operation) {
-		JsonNode seen = await().until(() -> operation(operation), (now) -> now.path("done").asInt() > 0);
+		JsonNode seen = await().pollInterval(Duration.ofMillis(1))
+			.until(() -> operation(operation), (now) -> now.path("done").asInt() > 0);
 		this.lives.get(this.lives.size() - 1).kill();
 		System.out.printf("backlog: killed at %s%n", seen);
 	}

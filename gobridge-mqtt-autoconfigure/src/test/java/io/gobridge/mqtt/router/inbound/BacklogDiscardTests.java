@@ -29,7 +29,7 @@ class BacklogDiscardTests extends BacklogFixture {
 		assertThat(count.messages()).isEqualTo(300);
 		publishNumbers(300, 310);
 		BacklogOrder order = control().discard(count);
-		resume("route");
+		resumeOnceStored(order, "route");
 		resume("other");
 		assertCompleted(order, 300);
 		assertThat(handledBy("route")).isEqualTo(numbers("route", 300, 310, 1));
@@ -64,7 +64,7 @@ class BacklogDiscardTests extends BacklogFixture {
 		settle();
 		publishNumbers(100, 110);
 		BacklogOrder order = control().discard(count(BacklogSelection.of("route", null, first.plusMillis(1))));
-		resume("route");
+		resumeOnceStored(order, "route");
 		assertCompleted(order, 100);
 		assertThat(this.handled).isEqualTo(numbers("route", 100, 110, 1));
 	}

@@ -82,6 +82,15 @@ abstract class BacklogFixture extends KeyHoldFixture {
 		settle();
 	}
 
+	/** Resumes a route at the moment when an operator would get the answer. */
+	void resumeOnceStored(BacklogOrder order, String route) {
+		order.stored().thenRun(() -> {
+			this.router.dispatcher().resume(this.registry.find(route));
+			runLanes();
+		});
+		settle();
+	}
+
 	static void assertCompleted(BacklogOrder order, long done) {
 		assertThat(order.outcome()).isNotNull();
 		assertThat(order.outcome().completed()).isTrue();

@@ -19,9 +19,9 @@ class BacklogMoveTests extends BacklogFixture {
 	void goesAheadOfWhatTheTargetHasReadAhead() {
 		strand(300, paused("new", "a/+"), running("unrelated", "b"));
 		publishNumbers(300, 400);
-		assertThat(control().candidates("old")).containsExactly("new");
+		assertThat(control().candidates("old"::equals).get("old")).containsExactly("new");
 		BacklogOrder order = control().move("old", "new");
-		resume("new");
+		resumeOnceStored(order, "new");
 		assertCompleted(order, 300);
 		assertThat(this.handled).isEqualTo(numbers("new", 0, 400, 1));
 		assertThat(this.degradations.current()).isEmpty();
