@@ -10,6 +10,7 @@ import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.deadletter.TopicDeadLetterStore;
 import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,6 +53,11 @@ public final class DeadLetterLevel {
 		this.executor = executor;
 		this.clock = clock;
 		this.level = new Level(0, null, clock.nanoTime() - AGE.toNanos());
+	}
+
+	/** Whether the store publishes its records, which then cannot be listed. */
+	boolean isTopic() {
+		return this.store instanceof TopicDeadLetterStore;
 	}
 
 	long stored() {

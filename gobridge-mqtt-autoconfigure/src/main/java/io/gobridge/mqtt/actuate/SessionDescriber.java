@@ -57,7 +57,15 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock) {
 				connection(snapshot, parts.session().settings()), reconcile(parts, snapshot), routing(parts),
 				settlement(parts),
 				parts.routes().stream().map((route) -> describe(route, parts, failures.get(route.id()))).toList(),
-				outbox(parts), new InboxDescriber(parts, this.clock.now()).describe());
+				outbox(parts), new InboxDescriber(parts, this.clock.now()).describe(), deadLetterStore(parts));
+	}
+
+	private static String deadLetterStore(MqttSessionParts parts) {
+		DeadLetterLevel level = parts.deadLetters();
+		if (level == null) {
+			return "none";
+		}
+		return level.isTopic() ? "topic" : "readable";
 	}
 
 	private SessionDescription.@Nullable Outbox outbox(MqttSessionParts parts) {

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 @JsonInclude(JsonInclude.Include.ALWAYS)
 record SessionDescription(String state, @Nullable Boolean leader, List<DegradedDescription> degraded, String mode,
 		String clientId, String broker, Connection connection, Reconcile reconcile, Routing router,
-		Settlement settlement, List<RouteDescription> routes, @Nullable Outbox outbox, @Nullable Inbox inbox) {
+		Settlement settlement, List<RouteDescription> routes, @Nullable Outbox outbox, @Nullable Inbox inbox,
+		String deadLetterStore) {
 
 	/**
 	 * Why the session is degraded, one of possibly several reasons. The subject tells
