@@ -12,7 +12,7 @@ const PROBES = {
 
 /**
  * For each endpoint: path, writable and remedy from the context, whether writes are refused, and the values of
- * its last answer. For mqtt also the names of the sessions without an inbox.
+ * its last answer.
  */
 export const access = { mqtt: {}, mqttdeadletters: {} };
 

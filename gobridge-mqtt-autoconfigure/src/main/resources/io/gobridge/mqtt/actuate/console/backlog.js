@@ -10,6 +10,7 @@ import { bytes, duration, secondsSince, shorten, time } from "./format.js";
 import { get, send, urlOf } from "./http.js";
 import { ListingDialog } from "./listing.js";
 import { factList, moment, payloadView } from "./message.js";
+import { keepsDeadLetters } from "./model.js";
 import { askToDeadLetter, askToMove } from "./stranded.js";
 import { createRow } from "./table.js";
 
@@ -19,7 +20,7 @@ function askToSkip(route, message) {
 	return confirmAction({
 		title: "Skip 1 message?",
 		subtitle: message.topic,
-		content: ["It becomes a dead letter, and the route continues with the next message.",
+		content: ["It leaves the backlog and becomes a dead letter, which you can redrive later.",
 			...message.runningSince ? ["Its handler is interrupted, and may have done a part of its work."] : []],
 		label: "Skip 1",
 		className: "primary danger",
@@ -28,7 +29,7 @@ function askToSkip(route, message) {
 }
 
 function maySkip(route) {
-	return mayWrite("mqtt") && !route.stranded;
+	return mayWrite("mqtt") && keepsDeadLetters(route.session);
 }
 
 function openMessage(route, message, values) {
@@ -56,7 +57,7 @@ function addWrites(dialog, route) {
 	const add = (label, ask, className) => dialog.addButton(label, async () => await ask(route) && dialog.close(), className);
 	return [
 		route.stranded && route.candidates.length > 0 && add("Move", askToMove),
-		route.stranded && add("Make dead letters", askToDeadLetter),
+		route.stranded && keepsDeadLetters(route.session) && add("Make dead letters", askToDeadLetter),
 		add("Discard", askToDiscard, "danger")
 	].filter(Boolean);
 }

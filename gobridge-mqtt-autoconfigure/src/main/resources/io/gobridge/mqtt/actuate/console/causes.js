@@ -6,6 +6,7 @@ import { mayWrite } from "./access.js";
 import { $, button, element, setNotice, setText, setVisible } from "./dom.js";
 import { NONE, ago, count, failureText, shorten, simpleName, time, words } from "./format.js";
 import { openGroup } from "./letters.js";
+import { unlistedDeadLetters } from "./limits.js";
 import { askToDelete, askToRedrive } from "./runs.js";
 import { PagedTable, createRow } from "./table.js";
 
@@ -15,8 +16,10 @@ const COLUMNS = [["Cause", "name"], ["Route", "text route"], ["Count", "number c
 /** A store has one run at a time. */
 let isRunning = false;
 
+let isEmpty = false;
+
 function create(current) {
-	return createRow(COLUMNS, [element("strong"), element("code", "muted"), element("p", "detail")], [], [], [], [], [
+	return createRow(COLUMNS, [element("strong"), " ", element("code", "muted"), element("p", "detail")], [], [], [], [], [
 		button("Open", () => openGroup(current())),
 		button("Redrive", () => askToRedrive(current())),
 		button("Delete", () => askToDelete(current()), "danger")
@@ -52,17 +55,27 @@ const table = new PagedTable($("causes"), {
 	update
 });
 
-export function showCauses({ groups, run, remedy }) {
+export function showCauses({ groups, run }) {
 	const withSessions = new Set(groups.map(({ session }) => session)).size > 1;
+	isEmpty = groups.length === 0;
 	isRunning = run?.state === "RUNNING";
 	table.show(groups.map((group) => ({
 		...group,
 		key: JSON.stringify([group.session, group.route, group.code, group.exceptionClass]),
 		place: (withSessions ? `${group.session} / ` : "") + (group.route ?? NONE),
 		title: [words(group.code), simpleName(group.exceptionClass), group.route].filter(Boolean).join(" · ")
-	})), remedy ?? "No dead letters.");
+	})));
+	explainMissingCauses();
+}
+
+/** The sessions tell whether their dead letters can be listed, and may answer after the summary. */
+export function explainMissingCauses() {
+	if (isEmpty) {
+		table.show([], unlistedDeadLetters() || "No dead letters.");
+	}
 }
 
 export function showCausesUnavailable(text) {
+	isEmpty = false;
 	table.show([], text);
 }

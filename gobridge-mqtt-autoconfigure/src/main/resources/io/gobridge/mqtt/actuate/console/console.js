@@ -3,7 +3,7 @@
  */
 
 import { access, loadAccess } from "./access.js";
-import { showCauses, showCausesUnavailable } from "./causes.js";
+import { explainMissingCauses, showCauses, showCausesUnavailable } from "./causes.js";
 import { reportFailure, reportSuccess } from "./connection.js";
 import { get } from "./http.js";
 import { showLimits } from "./limits.js";
@@ -27,12 +27,12 @@ async function updateSessions() {
 	const sessions = Object.entries(answer.sessions).map(([name, session]) => ({ name, ...session }));
 	const routes = routesOf(sessions);
 	access.mqtt.values = answer.values;
-	access.mqtt.withoutInbox = sessions.filter(({ inbox, state }) => !inbox && state !== "STANDBY").map(({ name }) => name);
 	showVerdict(sessions);
 	showRouteTotals(routes);
 	showSessions(sessions, answer.retired);
 	showRoutes(routes, sessions.length > 1);
 	showSubscriptions(sessions);
+	explainMissingCauses();
 	return showOperations(sessions) ? PROGRESS_INTERVAL : SESSIONS_INTERVAL;
 }
 

@@ -6,11 +6,33 @@ import { access } from "./access.js";
 import { $, element, keep, setText } from "./dom.js";
 import { some } from "./format.js";
 import { urlOf } from "./http.js";
+import { sessionsWhere } from "./model.js";
 
 const FEATURES = {
 	mqtt: { all: "Sessions and routes", writes: "Pause, resume, skip, discard, move", values: "Payloads of backlogs" },
 	mqttdeadletters: { all: "Dead letters", writes: "Redrive, correct, delete", values: "Payloads of dead letters" }
 };
+
+const STORE_REMEDY = "Set gobridge.mqtt.dead-letter.store to embedded or jdbc.";
+
+const STORAGE_LIMITS = [{
+	feature: "Backlogs",
+	applies: ({ inbox, state }) => !inbox && !["STANDBY", "STOPPED"].includes(state),
+	explain: (names) => `Messages of session ${names} wait at the broker. Set gobridge.mqtt.inbox.enabled=true.`
+}, {
+	feature: "Dead letters, skip",
+	applies: ({ deadLetterStore }) => deadLetterStore === "none",
+	explain: (names) => `Dead letters of session ${names} are dropped. ${STORE_REMEDY}`
+}, {
+	feature: "Published dead letters",
+	applies: ({ deadLetterStore }) => deadLetterStore === "topic",
+	explain: (names) => `Dead letters of session ${names} go to a topic, and cannot be listed. ${STORE_REMEDY}`
+}];
+
+/** Why an empty list of dead letters does not mean that nothing has failed, or nothing. */
+export function unlistedDeadLetters() {
+	return storageLimits().filter(([feature]) => feature !== "Backlogs").map(([, text]) => text).join(" ");
+}
 
 function limitsOf(endpoint) {
 	const { path, writable, remedy, refused, values } = access[endpoint];
@@ -26,14 +48,15 @@ function limitsOf(endpoint) {
 	].filter(Boolean);
 }
 
-function inboxLimits() {
-	const { withoutInbox = [] } = access.mqtt;
-	return (withoutInbox.length === 0) ? [] : [["Backlogs: open, skip, discard",
-		`Messages of session ${some(withoutInbox)} wait at the broker. Set gobridge.mqtt.inbox.enabled=true to keep them here.`]];
+function storageLimits() {
+	return STORAGE_LIMITS.flatMap(({ feature, applies, explain }) => {
+		const names = sessionsWhere(applies);
+		return (names.length > 0) ? [[feature, explain(some(names))]] : [];
+	});
 }
 
 export function showLimits() {
-	const limits = [...Object.keys(FEATURES).flatMap(limitsOf), ...inboxLimits()];
+	const limits = [...Object.keys(FEATURES).flatMap(limitsOf), ...storageLimits()];
 	$("limits").hidden = $("limits-link").hidden = limits.length === 0;
 	keep($("limit-list"), limits, ([feature]) => feature,
 		([feature]) => element("div", "", element("dt", "", feature), element("dd")),

@@ -13,6 +13,8 @@ const PROBLEM_LABELS = { STUCK_HANDLER: "Stuck", OUTAGE: "Outage", HOLD_LIMIT: "
 
 let known = [];
 
+let knownSessions = [];
+
 /** The label and tone of a route, and its urgency: the lowest comes first. */
 function statusOf(route) {
 	if (route.stranded) {
@@ -66,9 +68,20 @@ function routesOfSession(session) {
 }
 
 export function routesOf(sessions) {
+	knownSessions = sessions;
 	known = sessions.flatMap(routesOfSession);
 	recordSamples(known);
 	return known.map((route) => Object.assign(route, statusOf(route)));
+}
+
+/** The names of the sessions in the last answer that pass a test. */
+export function sessionsWhere(test) {
+	return knownSessions.filter(test).map(({ name }) => name);
+}
+
+/** Without a store, making a message a dead letter would drop it, and the endpoint refuses. */
+export function keepsDeadLetters(session) {
+	return !sessionsWhere(({ deadLetterStore }) => deadLetterStore === "none").includes(session);
 }
 
 /** Whether the last answer lacked this route. False while there is no answer. */

@@ -27,7 +27,7 @@ function toggle(route) {
 }
 
 function create(current) {
-	return createRow(COLUMNS, [element("strong"), element("code", "muted"), element("p", "detail")],
+	return createRow(COLUMNS, [element("strong"), " ", element("code", "muted"), element("p", "detail")],
 		[element("span", "pill")], [], [], [], [], [], [createPlot()], [
 			button("Open", () => openBacklog(current())),
 			button("Move", () => askToMove(current())),

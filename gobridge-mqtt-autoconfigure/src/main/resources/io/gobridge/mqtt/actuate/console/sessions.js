@@ -47,7 +47,7 @@ function stateProblem({ state, connection, reconcile: { migration } }) {
 			remedy: "This one takes over when the other ends. Open the other's console to act on its messages." };
 	}
 	return CONNECTION_REMEDIES[state] && connection.lastError && { reason: "NOT_CONNECTED", problem: connection.lastError,
-		remedy: CONNECTION_REMEDIES[state], since: connection.lastErrors.at(-1)?.since };
+		remedy: CONNECTION_REMEDIES[state], since: connection.lastErrors[0]?.since };
 }
 
 /** Messages that no running route takes, before the session counts as degraded for it. */
