@@ -25,10 +25,16 @@ import org.springframework.boot.json.JsonWriter;
 
 /**
  * Lists or exports the backlog of a route for one caller.
+ *
+ * @param sanitized whether the application has sanitizers
  */
-record BacklogListing(BacklogTarget target, MessageDescriber describer, ValueAccess access, SecurityContext security) {
+record BacklogListing(BacklogTarget target, MessageDescriber describer, boolean sanitized, ValueAccess access,
+		SecurityContext security) {
 
 	private static final Logger logger = LoggerFactory.getLogger(BacklogListing.class);
+
+	private static final String SANITIZER_REMEDY = "A SanitizingFunction bean changes values of these messages; "
+			+ "select others, or let it pass their values";
 
 	private static final int DEFAULT_LIMIT = 100;
 
@@ -45,15 +51,16 @@ record BacklogListing(BacklogTarget target, MessageDescriber describer, ValueAcc
 		if (format != null && !"lines".equals(format)) {
 			return Responses.badRequest("Field 'format' may be 'lines', or left out");
 		}
-		if (values != null && !"required".equals(values)) {
-			return Responses.badRequest("Field 'values' may be 'required', or left out");
+		if (values != null && (format == null || !"required".equals(values))) {
+			return Responses.badRequest("Field 'values' may be 'required' with format=lines, or left out");
 		}
 		boolean shown = this.access.isShown(this.security);
-		if (values != null && !shown) {
-			return this.access.forbidden("values=required", this.security);
-		}
+
 		BacklogCursor cursor = new BacklogCursor(selection, (after != null) ? Long.parseLong(after) : 0);
-		return (format != null) ? export(cursor, shown) : list(cursor, (limit != null) ? limit : DEFAULT_LIMIT, shown);
+		if (format != null) {
+			return export(cursor, shown, values != null);
+		}
+		return list(cursor, (limit != null) ? limit : DEFAULT_LIMIT, shown);
 	}
 
 	private WebEndpointResponse<Object> list(BacklogCursor cursor, int limit, boolean shown) {
@@ -68,15 +75,34 @@ record BacklogListing(BacklogTarget target, MessageDescriber describer, ValueAcc
 		return new WebEndpointResponse<>(described);
 	}
 
-	private WebEndpointResponse<Object> export(BacklogCursor cursor, boolean shown) {
-		ExportedLines lines = new ExportedLines(this, cursor, shown);
-		if (!shown) {
-			logger.warn(
-					"Session '{}': the backlog of route '{}' is exported with masked values, so the export cannot "
-							+ "replace it. {}",
-					this.target.parts().name(), this.target.route(), this.access.remedy(this.security));
+	private WebEndpointResponse<Object> export(BacklogCursor cursor, boolean shown, boolean required) {
+		boolean masked = !shown || (this.sanitized && anyIsMasked(cursor));
+		String remedy = shown ? SANITIZER_REMEDY : this.access.remedy(this.security);
+		if (masked && required) {
+			return ValueAccess.forbidden("Nothing was exported, because values would be masked", remedy);
 		}
-		return EndpointHeaders.export(lines, shown);
+		ExportedLines lines = new ExportedLines(this, cursor.again(), shown);
+		if (masked) {
+			logger.warn("Session '{}': the backlog of route '{}' is exported with masked values, so the export is no "
+					+ "backup. {}", this.target.parts().name(), this.target.route(), remedy);
+		}
+		return EndpointHeaders.export(lines, !masked);
+	}
+
+	/** Reads all messages once more: the header goes out before the first of them. */
+	private boolean anyIsMasked(BacklogCursor cursor) {
+		BacklogPage page;
+		do {
+			page = read(cursor, MAX_LIMIT);
+			for (BacklogPage.Message message : page.messages()) {
+				if (Boolean.TRUE
+					.equals(this.describer.describe(message.delivery(), true).get(MessageDescriber.MASKED))) {
+					return true;
+				}
+			}
+		}
+		while (page.more());
+		return false;
 	}
 
 	private BacklogPage read(BacklogCursor cursor, int limit) {

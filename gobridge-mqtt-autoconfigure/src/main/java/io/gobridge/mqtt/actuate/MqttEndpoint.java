@@ -49,6 +49,8 @@ public final class MqttEndpoint {
 
 	private final MessageDescriber messages;
 
+	private final boolean sanitized;
+
 	private final ValueAccess access;
 
 	/**
@@ -77,6 +79,7 @@ public final class MqttEndpoint {
 			@Nullable Retirements retirements, Iterable<SanitizingFunction> sanitizers, Show showValues,
 			Set<String> roles) {
 		this.messages = new MessageDescriber(sanitizers);
+		this.sanitized = sanitizers.iterator().hasNext();
 		this.access = new ValueAccess("mqtt", showValues, roles);
 		this.retirements = retirements;
 		sessions.forEach((parts) -> this.sessions.put(parts.name(), parts));
@@ -159,7 +162,7 @@ public final class MqttEndpoint {
 	 * @param olderThan only those that were received before then
 	 * @param format {@code lines} for all of them, one JSON object per line; omit it for
 	 * a page
-	 * @param values {@code required} to be refused rather than get masked values
+	 * @param values {@code required} to refuse an export with masked values
 	 * @return 200 with {@code messages} and {@code next}, the {@code after} of the next
 	 * page or {@code null}; 400 for an invalid field; 403 if required values are masked;
 	 * 404 if there is no such session, route or backlog; 409 without an open inbox; 503
@@ -176,7 +179,7 @@ public final class MqttEndpoint {
 		}
 		return withRouteId(id, route,
 				(routeId) -> BacklogTarget.with(parts, routeId,
-						(target) -> new BacklogListing(target, this.messages, this.access, security)
+						(target) -> new BacklogListing(target, this.messages, this.sanitized, this.access, security)
 							.run(target.select(topicFilter, olderThan), after, limit, format, values)));
 	}
 

@@ -26,6 +26,8 @@ public final class BacklogCursor {
 	/** What a frame counts for besides its list, since small ones cost time too. */
 	private static final int FRAME_COST = 256;
 
+	private final long after;
+
 	private BacklogSelection selection;
 
 	/** All records before this sequence number have been visited. */
@@ -41,7 +43,13 @@ public final class BacklogCursor {
 	/** Creates a cursor that begins behind a sequence number. */
 	public BacklogCursor(BacklogSelection selection, long after) {
 		this.selection = selection;
+		this.after = after;
 		this.position = after + 1;
+	}
+
+	/** A cursor with the same start and end, once no request uses this one. */
+	public BacklogCursor again() {
+		return new BacklogCursor(this.selection, this.after);
 	}
 
 	/** Grows as long as the cursor advances. For any thread. */
@@ -65,7 +73,7 @@ public final class BacklogCursor {
 	}
 
 	void restart() {
-		this.position = 0;
+		this.position = this.after + 1;
 		this.segment = null;
 	}
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
+import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.test.context.runner.AbstractApplicationContextRunner;
@@ -78,6 +79,7 @@ class BacklogEndpointTests {
 			discardsOnlyWhatWasCounted();
 			movesAStrandedBacklog();
 			boundsPagesInBytes();
+			refusesAnExportThatASanitizerChanges();
 			namesTheKeyOfTheInbox();
 		});
 		assertThat(log).contains("an operator has asked for discarding 5 messages of route '" + ODD_ID + "' on a/1",
@@ -178,6 +180,14 @@ class BacklogEndpointTests {
 		assertThat(get(path + "&after=" + page.path("next").asString()).json().path("messages")).hasSize(2);
 	}
 
+	private void refusesAnExportThatASanitizerChanges() {
+		this.device.publish("large", 1, "secret");
+		String export = ROUTES + "-/backlog?route=with/slash&format=lines";
+		HttpAnswer refused = await().until(() -> get(export + "&values=required"), (answer) -> answer.status() == 403);
+		assertThat(refused.body()).contains("SanitizingFunction");
+		assertThat(get(export).body().lines()).hasSize(8).noneMatch((line) -> line.contains("secret"));
+	}
+
 	private void namesTheKeyOfTheInbox() {
 		this.context.getBean(MqttRouteRegistry.class)
 			.register(MqttRouteDefinition.builder("plain").session("plain").topic("c").handler((delivery) -> {
@@ -191,6 +201,8 @@ class BacklogEndpointTests {
 
 	private void run(AbstractApplicationContextRunner<?, ?, ?> runner, String showValues, Runnable test) {
 		runner.withUserConfiguration(Application.class)
+			.withBean(SanitizingFunction.class,
+					() -> (data) -> "secret".equals(data.getValue()) ? data.withSanitizedValue() : data)
 			.withInitializer(new ServerPortInfoApplicationContextInitializer())
 			.withPropertyValues("server.port=0", "server.address=127.0.0.1",
 					"management.endpoints.web.exposure.include=mqtt",

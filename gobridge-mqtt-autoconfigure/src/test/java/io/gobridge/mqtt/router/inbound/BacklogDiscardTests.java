@@ -1,12 +1,15 @@
 package io.gobridge.mqtt.router.inbound;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 
+import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.inbox.queue.BacklogCount;
 import io.gobridge.mqtt.inbox.queue.BacklogCursor;
 import io.gobridge.mqtt.inbox.queue.BacklogOrder;
 import io.gobridge.mqtt.inbox.queue.BacklogSelection;
+import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.junit.jupiter.api.Tag;
@@ -61,8 +64,12 @@ class BacklogDiscardTests extends BacklogFixture {
 		publishNumbers(0, 100);
 		Instant first = receivedAtOfFirst();
 		assertThat(count(BacklogSelection.of("route", null, first)).messages()).isZero();
-		settle();
-		publishNumbers(100, 110);
+		for (int number = 100; number < 110; number++) {
+			epoch().accept(new StoredDelivery("a/even", Integer.toString(number).getBytes(StandardCharsets.UTF_8), 1,
+					false, false, null, null, null, null, false, UserProperties.empty(), List.of(), "default",
+					first.plusMillis(1)), 1000 + number, NONE);
+			work();
+		}
 		BacklogOrder order = control().discard(count(BacklogSelection.of("route", null, first.plusMillis(1))));
 		resumeOnceStored(order, "route");
 		assertCompleted(order, 100);
