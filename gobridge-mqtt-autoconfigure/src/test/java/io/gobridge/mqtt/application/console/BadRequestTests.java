@@ -97,6 +97,8 @@ class BadRequestTests {
 					assertThat(post("letters", "{'action':'delete','route':5,'rate':50}").status()).as("as released")
 						.isEqualTo(202);
 					assertThat(get(ROUTE + "backlog?_=1").json().has("warning")).isFalse();
+					String id = get(ROUTE + "backlog").json().at("/messages/0/id").asString();
+					assertThat(post(ROUTE + "skip", "{'message':" + id + "}").status()).isEqualTo(200);
 				});
 		}
 	}
@@ -120,7 +122,8 @@ class BadRequestTests {
 
 	private void badBacklogChanges() {
 		for (String value : NO_STRINGS) {
-			assertRefused(ROUTE + "skip", "'message':" + value);
+			// An id is made of digits, so a whole number is one.
+			assertRefused(ROUTE + "skip", "'message':" + ("1".equals(value) ? "-1" : value));
 			assertRefused(ROUTE + "move", "'targetRoute':" + value);
 			assertRefused(ROUTE + "discard", "'topicFilter':" + value);
 			assertRefused(ROUTE + "discard", "'olderThan':" + value);
