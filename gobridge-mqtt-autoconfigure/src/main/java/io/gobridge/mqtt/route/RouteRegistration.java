@@ -28,6 +28,9 @@ public final class RouteRegistration {
 
 	private final @Nullable Deduplicator deduplicator;
 
+	/** Resolved once, since each later registration is checked against it. */
+	private final List<String> formerly;
+
 	private final @Nullable Integer inboxMinQos;
 
 	private final @Nullable Duration maxLag;
@@ -66,6 +69,7 @@ public final class RouteRegistration {
 		this.session = session;
 		this.declared = declared;
 		this.configuration = configuration;
+		this.formerly = configuration.formerly(definition.id());
 		this.inboxMinQos = configuration.inboxMinQos(definition.id(), session);
 		this.maxLag = configuration.maxLag(definition.id(), session);
 		this.state = definition.autoStartup() ? RouteState.RUNNING : RouteState.PAUSED;
@@ -84,7 +88,7 @@ public final class RouteRegistration {
 	 * @return the ids
 	 */
 	public List<String> formerly() {
-		return this.configuration.formerly(id());
+		return this.formerly;
 	}
 
 	/**
