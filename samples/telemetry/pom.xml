@@ -85,6 +85,17 @@
 			<scope>test</scope>
 		</dependency>
 		<dependency>
+			<!-- For the console's tests. Without Boot's security module, it secures no other test's application. -->
+			<groupId>org.springframework.security</groupId>
+			<artifactId>spring-security-config</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework.security</groupId>
+			<artifactId>spring-security-web</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
 			<!-- Reads the manifests of the documentation. -->
 			<groupId>io.fabric8</groupId>
 			<artifactId>kubernetes-model-apps</artifactId>

@@ -71,12 +71,14 @@ function drawBacklog(now) {
 }
 
 /** Shows what the session says about the route that stores the readings. */
-export function showInbox({ routes, inbox }) {
+export async function showInbox() {
+	// The other requests of the page tell why there is no answer.
+	const { routes, inbox } = await get("actuator/mqtt/default").catch(() => ({}));
 	const storing = ({ id }) => id === "telemetry";
 	const backlog = inbox?.routes.find(storing);
 	say($("duplicates"), count(routes?.find(storing)?.duplicates));
 	say($("backlog"), count(backlog?.backlog));
-	say($("backlog-note"), describe(backlog));
+	say($("backlog-note"), routes ? describe(backlog) : "unknown");
 	if (backlog) {
 		const now = serverTime();
 		backlogs.push({ at: now, messages: backlog.backlog });

@@ -1,5 +1,6 @@
 /*
- * The button for a device whose readings the table refuses.
+ * The buttons that cause dead letters: a device whose readings the table refuses, and an
+ * unreadable reading.
  */
 
 import { $, get, notice, reason, say, send } from "./page.js";
@@ -19,7 +20,14 @@ function failed(failure) {
 	notice($("device-notice"), `The broken device does not answer: ${reason(failure)}.`);
 }
 
+function sendUnreadable() {
+	send("POST", "readings/unreadable").then(
+		() => notice($("device-notice"), "The reading is sent, and becomes a dead letter. Correct it in the console."),
+		(failure) => notice($("device-notice"), `The reading was not sent: ${reason(failure)}.`));
+}
+
 export function startDevice() {
+	$("unreadable").addEventListener("click", sendUnreadable);
 	$("device-switch").addEventListener("click", () => send("PUT", "broken-device", { on: !on }).then(show, failed));
 	get("broken-device").then(show, failed);
 }

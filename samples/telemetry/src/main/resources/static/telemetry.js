@@ -1,13 +1,12 @@
 /*
- * Asks the application every second for its newest readings and for the state of its
- * session, and shows both. Texts that came over MQTT are only ever set as text.
+ * Asks the application every second for its newest readings, and shows them.
+ * Texts that came over MQTT are only ever set as text.
  */
 
 import { draw, swatch } from "./chart.js";
 import { showDatabase, showInbox } from "./database.js";
 import { startDevice } from "./device.js";
-import { showDeadLetters, showWaiting } from "./letters.js";
-import { $, count, element, get, keep, notice, reason, say, send, serverTime, time } from "./page.js";
+import { $, element, get, keep, notice, reason, say, serverTime, time } from "./page.js";
 
 const EVERY = 1_000;
 
@@ -21,24 +20,8 @@ const QUIET = 10_000;
 
 const TABLE_ROWS = 30;
 
-const SIGNS = { ok: "✓", warn: "!", busy: "…", bad: "✕", calm: "–" };
-
-const TONES = {
-	ACTIVE: "ok",
-	DEGRADED: "warn",
-	CONNECTING: "busy",
-	RECONCILING: "busy",
-	RECONNECTING: "busy",
-	STANDBY: "calm",
-	STOPPED: "calm",
-	MIGRATION_REQUIRED: "bad",
-	FAILED: "bad"
-};
-
 /** Of each site its readings, each once, and the number that its style comes from. */
 const sites = new Map();
-
-let sessionSeen;
 
 function freeIndex() {
 	const taken = new Set([...sites.values()].map(({ index }) => index));
@@ -146,74 +129,6 @@ async function readings() {
 	}
 }
 
-function showState(name, tone) {
-	const state = $("state");
-	if (state.dataset.tone !== tone) {
-		state.dataset.tone = tone;
-		state.querySelector(".sign").textContent = SIGNS[tone];
-	}
-	say($("state-name"), name);
-}
-
-/** Why the session is not active; of a chain of exceptions only the last. */
-function problem({ state, degraded, connection }) {
-	const text = state === "DEGRADED" ? degraded?.[0]?.problem : null;
-	return text?.replace(/: \S+Exception.* caused by (\w+\.)*/, ": ") ?? connection?.lastError;
-}
-
-function showSession(session, sessionName) {
-	const connection = session.connection ?? {};
-	showState(session.state, TONES[session.state] ?? "calm");
-	say($("broker"), session.broker ?? "–");
-	say($("client-id"), session.clientId ?? "–");
-	say($("session-present"), { true: "yes", false: "no" }[connection.sessionPresent] ?? "–");
-	say($("reconnects"), count(connection.reconnects));
-	say($("pending"), count(session.router?.pending));
-	say($("unsettled"), count(session.settlement?.unsettled));
-	notice($("session-notice"), TONES[session.state] === "ok" ? null : problem(session));
-	keep($("routes"), session.routes ?? [], ({ id }) => id, ({ id }) => {
-		const row = element("tr", "");
-		const name = element("th", id);
-		name.scope = "row";
-		const control = element("td", "", "number");
-		const button = element("button", "");
-		const path = `actuator/mqtt/${sessionName}/routes/${encodeURIComponent(id)}`;
-		button.type = "button";
-		button.addEventListener("click", () => send("POST", `${path}/${button.dataset.action}`).then(session, session));
-		control.append(button);
-		row.append(name, element("td", ""), element("td", "", "number"), element("td", "", "number"), control);
-		return row;
-	}, (row, { state, handled, failed }) => {
-		const [, stateCell, handledCell, failedCell, { firstChild: button }] = row.children;
-		say(stateCell, state);
-		say(handledCell, count(handled));
-		say(failedCell, count(failed));
-		const runs = state === "RUNNING";
-		button.dataset.action = runs ? "pause" : "resume";
-		button.title = runs ? "Pause" : "Resume";
-		button.setAttribute("aria-label", `${button.title} ${row.dataset.key}`);
-		say(button, runs ? "❚❚" : "▶");
-	});
-	showWaiting(session);
-	showInbox(session);
-}
-
-async function session() {
-	try {
-		const { sessions } = await get("actuator/mqtt");
-		const [name] = Object.keys(sessions).includes("default") ? ["default"] : Object.keys(sessions);
-		showSession(sessions[name], name);
-		sessionSeen = new Date();
-		$("session-facts").classList.remove("stale");
-	}
-	catch (failure) {
-		showState("UNREACHABLE", "bad");
-		$("session-facts").classList.add("stale");
-		notice($("session-notice"), `The application does not say how its session is: ${reason(failure)}.`
-			+ (sessionSeen ? ` Below is what it said at ${time.format(sessionSeen)}.` : ""));
-	}
-}
-
 async function repeat(task) {
 	const begun = performance.now();
 	await task();
@@ -224,6 +139,5 @@ new ResizeObserver(showChart).observe($("chart-frame"));
 document.querySelector("details").addEventListener("toggle", showTable);
 startDevice();
 repeat(readings);
-repeat(session);
+repeat(showInbox);
 repeat(showDatabase);
-repeat(showDeadLetters);

@@ -68,11 +68,10 @@ class PageTests {
 	}
 
 	@Test
-	void showsReadingsAndTheSession() {
+	void showsReadings() {
 		await().atMost(PATIENCE).untilAsserted(() -> {
-			assertThat(text("#state-name")).isEqualTo("ACTIVE");
 			assertThat(points()).isGreaterThan(6);
-			assertThat(text("#routes td:nth-child(3)")).matches("[1-9][\\d,.]*");
+			assertThat(number("#stored")).isPositive();
 		});
 		assertThat(this.browser.getTitle()).startsWith("Telemetry");
 		for (String site : List.of("greenhouse", "harbour", "summit")) {
@@ -81,12 +80,6 @@ class PageTests {
 			assertThat(evaluate("return document.getElementById('chart-description').textContent"))
 				.contains(site + ": ");
 		}
-		assertThat(text("#broker")).startsWith("mqtt://127.0.0.1:");
-		assertThat(text("#client-id")).isEqualTo("telemetry");
-		assertThat(text("#session-present")).isEqualTo("no");
-		assertThat(List.of(text("#reconnects"), text("#pending"), text("#unsettled")))
-			.allMatch((text) -> text.matches("\\d+"));
-		assertThat(text("#routes th")).isEqualTo("telemetry");
 		assertThat(requests()).contains(this.url + "telemetry.js").allMatch((request) -> request.startsWith(this.url));
 		assertThat(problems()).isEmpty();
 	}
@@ -110,24 +103,24 @@ class PageTests {
 	}
 
 	@Test
-	void showsDeadLettersAndWhatWaitsForAHandler(@Autowired MqttDeadLetters deadLetters) {
+	void linksToTheConsoleWithTheSessionAndItsDeadLetters(@Autowired MqttDeadLetters deadLetters) {
 		// Other classes share the store.
 		deadLetters.list(DeadLetterFilter.ALL, null, 1000).forEach((letter) -> deadLetters.delete(letter.id()));
 		open();
 		press("#unreadable");
-		await().atMost(PATIENCE).until(() -> text("#letters li").contains("conversion failed"));
-		press("#letters li button:first-child");
-		await().atMost(PATIENCE).until(() -> text("#letters-notice").contains("cannot be converted"));
-		press("#unreadable");
-		await().atMost(PATIENCE).until(() -> text("#letters-count").equals("2"));
-		press("#delete-all");
-		await().atMost(PATIENCE).until(() -> text("#letters-count").equals("0"));
-		await().atMost(PATIENCE).until(() -> text("#routes td").equals("RUNNING"));
-		press("#routes button");
-		await().atMost(PATIENCE).until(() -> text("#waiting li").startsWith("sensors/"));
-		assertThat(text("#routes td")).isEqualTo("PAUSED");
-		press("#routes button");
-		await().atMost(PATIENCE).until(() -> text("#waiting li").equals("no element"));
+		await().atMost(PATIENCE).until(() -> deadLetters.count() == 1);
+		press("#console");
+		ConsolePage console = new ConsolePage(this.browser);
+		console.awaitText("#sessions", "Active", "mqtt://127.0.0.1:", "telemetry");
+		console.awaitText("#routes", "telemetry", "Running");
+		console.pressInRow("#causes", "Conversion failed", "Open");
+		console.pressInRow(ConsolePage.DIALOG, "sensors/", "Open");
+		console.press("Redrive");
+		console.awaitText(ConsolePage.DIALOG + " [role=alert]", "cannot be converted");
+		console.press("Delete");
+		console.press("Delete 1");
+		console.awaitText("#causes", "No dead letters");
+		assertThat(deadLetters.count()).isZero();
 	}
 
 	@Test
@@ -135,11 +128,10 @@ class PageTests {
 			@Autowired MqttDeadLetters deadLetters) {
 		int lettersBefore = deadLetters.list(DeadLetterFilter.ALL, null, 1000).size();
 		await().atMost(PATIENCE).until(() -> text("#database-state").equals("up"));
-		type(Keys.TAB, Keys.ENTER);
+		type(Keys.TAB, Keys.TAB, Keys.ENTER);
 		await().atMost(PATIENCE).untilAsserted(() -> {
 			assertThat(text("#database-state")).isEqualTo("down");
-			assertThat(text("#state-name")).isEqualTo("DEGRADED");
-			assertThat(text("#session-notice")).contains("waits for a dependency").doesNotContain("caused by");
+			assertThat(session()).startsWith("{\"state\":\"DEGRADED\"").contains("waits for a dependency");
 			// Enough to include a reading that was sent twice.
 			assertThat(number("#backlog")).isGreaterThan(12);
 			assertThat(text("#backlog-note")).startsWith("oldest");
@@ -154,7 +146,7 @@ class PageTests {
 		type(Keys.SPACE);
 		await().atMost(PATIENCE.multipliedBy(2)).untilAsserted(() -> {
 			assertThat(text("#database-state")).isEqualTo("up");
-			assertThat(text("#state-name")).isEqualTo("ACTIVE");
+			assertThat(session()).startsWith("{\"state\":\"ACTIVE\"");
 			assertThat(number("#backlog")).isLessThan(5);
 			assertThat(number("#stored")).isGreaterThanOrEqualTo(sentDuringOutage);
 			assertThat(number("#duplicates")).isGreaterThanOrEqualTo(sentDuringOutage / 10).isPositive();
@@ -175,7 +167,7 @@ class PageTests {
 				.count() > 1);
 		long sent = number("#sent");
 		await().atMost(PATIENCE).until(() -> number("#stored") > sent);
-		assertThat(text("#state-name")).isEqualTo("ACTIVE");
+		assertThat(session()).startsWith("{\"state\":\"ACTIVE\"");
 		press("#device-switch");
 		await().atMost(PATIENCE).until(() -> text("#device-notice").isEmpty());
 		// It comes behind the bad readings, whose dead letters other tests would count.
@@ -188,17 +180,16 @@ class PageTests {
 
 	@Test
 	void saysSoWhenTheApplicationDoesNotAnswer() {
-		await().atMost(PATIENCE).until(() -> text("#state-name").equals("ACTIVE"));
+		await().atMost(PATIENCE).until(() -> points() > 0);
 		offline(true);
 		await().atMost(PATIENCE).untilAsserted(() -> {
-			assertThat(text("#state-name")).isEqualTo("UNREACHABLE");
-			assertThat(text("#session-notice")).contains("no connection").contains("Below is what it said at");
+			assertThat(text("#database-notice")).contains("no connection");
+			assertThat(text("#backlog-note")).isEqualTo("unknown");
 			assertThat(text("#readings-notice")).contains("cannot be fetched");
 		});
 		offline(false);
 		await().atMost(PATIENCE).untilAsserted(() -> {
-			assertThat(text("#state-name")).isEqualTo("ACTIVE");
-			assertThat(text("#session-notice")).isEmpty();
+			assertThat(text("#database-notice")).isEmpty();
 			assertThat(text("#readings-notice")).isEmpty();
 		});
 	}
@@ -209,6 +200,10 @@ class PageTests {
 				Map.of("width", 390, "height", 844, "deviceScaleFactor", 1, "mobile", true));
 		await().atMost(PATIENCE).until(() -> points() > 0);
 		assertThat(evaluate("return String(document.documentElement.scrollWidth)")).isEqualTo("390");
+	}
+
+	private String session() {
+		return evaluate("return fetch('actuator/mqtt/default').then((response) => response.text())");
 	}
 
 	private void press(String selector) {

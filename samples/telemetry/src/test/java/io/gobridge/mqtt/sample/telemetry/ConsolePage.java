@@ -1,0 +1,144 @@
+package io.gobridge.mqtt.sample.telemetry;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.logging.Level;
+
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.jspecify.annotations.Nullable;
+import org.openqa.selenium.By;
+import org.openqa.selenium.ElementNotInteractableException;
+import org.openqa.selenium.StaleElementReferenceException;
+import org.openqa.selenium.WebElement;
+import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.logging.LogEntry;
+import org.openqa.selenium.logging.LogType;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Reads and operates the console as a user does: by visible texts, with real clicks.
+ */
+final class ConsolePage {
+
+	/** The topmost dialog. */
+	static final String DIALOG = "dialog[open]:last-of-type";
+
+	private static final String FIND_BUTTON = """
+			const [scope, text, label] = arguments;
+			return [...document.querySelectorAll(scope)].filter((part) => part.innerText.replace(/\\s+/g, " ").includes(text))
+				.flatMap((part) => [...part.querySelectorAll("button")])
+				.find((button) => button.checkVisibility() && button.textContent === label
+					&& button.ariaDisabled !== "true" && button.ariaBusy !== "true") ?? null""";
+
+	private final ChromeDriver browser;
+
+	ConsolePage(ChromeDriver browser) {
+		this.browser = browser;
+	}
+
+	static ConditionFactory await() {
+		return Awaitility.await().atMost(Duration.ofSeconds(60)).pollDelay(Duration.ZERO).pollInSameThread();
+	}
+
+	/** Fills in Spring Security's login form, which the browser shows. */
+	void signIn(String user) {
+		await().until(() -> count("#username") == 1);
+		this.browser.findElement(By.id("username")).sendKeys(user);
+		this.browser.findElement(By.id("password")).sendKeys(DrillApplication.PASSWORD + "\n");
+		awaitText("h1", "MQTT console");
+	}
+
+	/** Presses a button of the topmost dialog. */
+	void press(String label) {
+		press(DIALOG + " > :is(footer, .heading)", "", label);
+	}
+
+	void pressInRow(String scope, String rowText, String label) {
+		press(scope + " tbody tr", rowText, label);
+	}
+
+	/**
+	 * Presses a button in the first element that matches the selector and has the text.
+	 */
+	void press(String selector, String text, String label) {
+		await().alias("'" + label + "' in " + selector + " with '" + text + "'")
+			.ignoreExceptionsMatching((ex) -> ex instanceof StaleElementReferenceException
+					|| ex instanceof ElementNotInteractableException)
+			.until(() -> click(this.browser.executeScript(FIND_BUTTON, selector, text, label)));
+	}
+
+	private static boolean click(@Nullable Object found) {
+		if (found instanceof WebElement button) {
+			button.click();
+		}
+		return found != null;
+	}
+
+	void closeDialog() {
+		press("✕");
+	}
+
+	void awaitDialogs(int open) {
+		await().untilAsserted(() -> assertThat(texts("dialog")).hasSize(open));
+	}
+
+	void fill(String selector, String text) {
+		WebElement field = this.browser.findElement(By.cssSelector(selector));
+		field.clear();
+		field.sendKeys(text);
+	}
+
+	void awaitText(String selector, String... parts) {
+		await().untilAsserted(() -> assertThat(text(selector)).contains(parts));
+	}
+
+	/** Awaits a row that has all of the texts. */
+	void awaitRow(String scope, String... parts) {
+		await().untilAsserted(() -> assertThat(rows(scope)).anySatisfy((row) -> assertThat(row).contains(parts)));
+	}
+
+	List<String> rows(String scope) {
+		return texts(scope + " tbody tr");
+	}
+
+	String text(String selector) {
+		return String.join("\n", texts(selector));
+	}
+
+	/** The text of each visible element that matches, with single spaces. */
+	List<String> texts(String selector) {
+		return ((List<?>) evaluate("""
+				return [...document.querySelectorAll(arguments[0])].filter((part) => part.checkVisibility())
+					.map((part) => part.innerText.replace(/\\s+/g, " ").trim())""", selector)).stream()
+			.map(String::valueOf)
+			.toList();
+	}
+
+	long count(String selector) {
+		return (Long) evaluate("return document.querySelectorAll(arguments[0]).length", selector);
+	}
+
+	Object evaluate(String script, Object... arguments) {
+		return Objects.requireNonNull(this.browser.executeScript(script, arguments));
+	}
+
+	/**
+	 * Script errors and violations of the Content-Security-Policy since the last call.
+	 * The browser also logs each refused request, which the page expects.
+	 */
+	List<String> errors() {
+		return this.browser.manage()
+			.logs()
+			.get(LogType.BROWSER)
+			.getAll()
+			.stream()
+			.filter((entry) -> entry.getLevel().intValue() >= Level.WARNING.intValue())
+			.map(LogEntry::getMessage)
+			.filter((message) -> !message.contains("Failed to load resource"))
+			.toList();
+	}
+
+}

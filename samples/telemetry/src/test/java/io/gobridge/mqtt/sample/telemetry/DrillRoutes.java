@@ -1,0 +1,70 @@
+package io.gobridge.mqtt.sample.telemetry;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+
+import io.gobridge.mqtt.route.MqttRoute;
+import io.gobridge.mqtt.route.TopicVariable;
+
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.EventListener;
+import org.springframework.jdbc.core.simple.JdbcClient;
+
+/**
+ * The handlers of {@link DrillApplication}, with their faults.
+ */
+class DrillRoutes {
+
+	private final JdbcClient jdbc;
+
+	private final Semaphore printer = new Semaphore(0);
+
+	private final List<String> printed = new CopyOnWriteArrayList<>();
+
+	private volatile boolean bugFixed;
+
+	DrillRoutes(JdbcClient jdbc) {
+		this.jdbc = jdbc;
+	}
+
+	@MqttRoute(id = "readings", topic = "meters/{meter}/reading")
+	void onReading(@TopicVariable String meter, MeterReading reading) {
+		if (reading.kwh() == 0 && !this.bugFixed) {
+			throw new ArithmeticException("/ by zero");
+		}
+		this.jdbc.sql("insert into meter_reading values (?, ?, ?)").params(reading.id(), meter, reading.kwh()).update();
+	}
+
+	/**
+	 * Hangs on "jam", and ignores interrupts. Quotes a text with markup in its failure.
+	 */
+	@MqttRoute(id = "reports", topic = "reports/#")
+	void onReport(String report) {
+		if (report.equals("jam")) {
+			this.printer.acquireUninterruptibly();
+			return;
+		}
+		if (report.contains("<")) {
+			throw new IllegalArgumentException("Cannot print " + report);
+		}
+		this.printed.add(report);
+	}
+
+	void fixBug() {
+		this.bugFixed = true;
+	}
+
+	List<String> printed() {
+		return this.printed;
+	}
+
+	@EventListener(ContextClosedEvent.class)
+	void clearJam() {
+		this.printer.release();
+	}
+
+	record MeterReading(int id, double kwh) {
+	}
+
+}
