@@ -134,6 +134,11 @@ record BacklogListing(BacklogTarget target, MessageDescriber describer, boolean 
 	 */
 	private static final class ExportedLines implements Enumeration<InputStream> {
 
+		/**
+		 * A server may send each element on its own, so it has about so many characters.
+		 */
+		private static final int CHUNK = 32 << 10;
+
 		private final JsonWriter<Object> json = JsonWriter.standard().withNewLineAtEnd();
 
 		private final BacklogListing listing;
@@ -173,9 +178,13 @@ record BacklogListing(BacklogTarget target, MessageDescriber describer, boolean 
 
 		@Override
 		public InputStream nextElement() {
-			String line = this.json
-				.writeToString(this.listing.describe(this.messages.next(), this.running, this.shown));
-			return new ByteArrayInputStream(line.getBytes(StandardCharsets.UTF_8));
+			StringBuilder lines = new StringBuilder();
+			do {
+				lines.append(
+						this.json.writeToString(this.listing.describe(this.messages.next(), this.running, this.shown)));
+			}
+			while (lines.length() < CHUNK && this.messages.hasNext());
+			return new ByteArrayInputStream(lines.toString().getBytes(StandardCharsets.UTF_8));
 		}
 
 	}

@@ -1,15 +1,12 @@
 package io.gobridge.mqtt.inbox.queue;
 
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.LongPredicate;
 
 import io.gobridge.mqtt.inbox.log.InboxLog;
 import io.gobridge.mqtt.inbox.queue.BacklogOrder.Action;
@@ -37,7 +34,7 @@ public final class BacklogOperator {
 	/** They run one after the other. */
 	private final Deque<QueueDiscard> discards = new ArrayDeque<>();
 
-	private volatile @Nullable Routes routes;
+	private volatile @Nullable OperatedRoutes routes;
 
 	private volatile boolean closed;
 
@@ -50,7 +47,7 @@ public final class BacklogOperator {
 	}
 
 	/** Continues the discards of an earlier run. Call it once, before any new order. */
-	public void attach(Routes routes) {
+	public void attach(OperatedRoutes routes) {
 		this.routes = routes;
 		List<BacklogOrder> resumed = this.orders.running(Action.DISCARD);
 		if (!resumed.isEmpty()) {
@@ -58,7 +55,7 @@ public final class BacklogOperator {
 		}
 	}
 
-	private Routes routes() {
+	private OperatedRoutes routes() {
 		return Objects.requireNonNull(this.routes);
 	}
 
@@ -241,23 +238,6 @@ public final class BacklogOperator {
 
 		/** An order is gone or has ended, which readers may have waited for. */
 		void changed();
-
-	}
-
-	/** What it needs of those who read the inbox. Called on the thread of the inbox. */
-	public interface Routes {
-
-		Instant now();
-
-		/**
-		 * Takes messages away from a route, wherever they wait in memory.
-		 * @return the sequence numbers of those that a handler keeps
-		 */
-		Set<Long> withdraw(String route, LongPredicate chosen);
-
-		void discarded(long messages);
-
-		void ended(BacklogOrder order);
 
 	}
 

@@ -32,7 +32,7 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 
 	private final BacklogOrder order;
 
-	private final BacklogOperator.Routes routes;
+	private final OperatedRoutes routes;
 
 	private final Runnable applySettlements;
 
@@ -51,7 +51,7 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 	/** How many records the current rewrite has dropped. */
 	private long dropped;
 
-	QueueDiscard(InboxLog<InboxQueue> log, QueueTable queues, BacklogOrder order, BacklogOperator.Routes routes,
+	QueueDiscard(InboxLog<InboxQueue> log, QueueTable queues, BacklogOrder order, OperatedRoutes routes,
 			Runnable applySettlements) {
 		this.log = log;
 		this.queues = queues;

@@ -20,6 +20,7 @@ import io.gobridge.mqtt.inbox.queue.BacklogOrder;
 import io.gobridge.mqtt.inbox.queue.BacklogOrder.Action;
 import io.gobridge.mqtt.inbox.queue.BacklogScanner;
 import io.gobridge.mqtt.inbox.queue.BacklogSelection;
+import io.gobridge.mqtt.inbox.queue.OperatedRoutes;
 import io.gobridge.mqtt.inbox.queue.QueueBacklog;
 import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.router.support.RouterContext;
@@ -207,7 +208,7 @@ public final class BacklogControl {
 
 	}
 
-	private final class Feeds implements BacklogOperator.Routes {
+	private final class Feeds implements OperatedRoutes {
 
 		@Override
 		public Instant now() {

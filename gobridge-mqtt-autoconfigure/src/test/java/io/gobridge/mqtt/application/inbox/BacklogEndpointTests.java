@@ -1,8 +1,10 @@
 package io.gobridge.mqtt.application.inbox;
 
+import java.net.ConnectException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -11,6 +13,7 @@ import io.gobridge.mqtt.application.HttpAnswer;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -69,6 +72,8 @@ class BacklogEndpointTests {
 
 	private int port;
 
+	private volatile boolean outage;
+
 	@Test
 	void springMvcWithValues(CapturedOutput log) {
 		run(new WebApplicationContextRunner(AnnotationConfigServletWebServerApplicationContext::new), "always", () -> {
@@ -81,6 +86,7 @@ class BacklogEndpointTests {
 			boundsPagesInBytes();
 			refusesAnExportThatASanitizerChanges();
 			namesTheKeyOfTheInbox();
+			discardsDuringAnOutage();
 		});
 		assertThat(log).contains("an operator has asked for discarding 5 messages of route '" + ODD_ID + "' on a/1",
 				"were moved to route 'heir'");
@@ -188,6 +194,24 @@ class BacklogEndpointTests {
 		assertThat(get(export).body().lines()).hasSize(8).noneMatch((line) -> line.contains("secret"));
 	}
 
+	private void discardsDuringAnOutage() {
+		this.outage = true;
+		this.handled.clear();
+		register("waiting", "waiting", true);
+		IntStream.range(0, 500).forEach((i) -> this.device.publish("waiting", 1, "old"));
+		String discard = ROUTES + "waiting/discard";
+		await().until(() -> get("mqtt/default").body().contains("OUTAGE"));
+		JsonNode counted = await().until(() -> post(discard, "{}").json(),
+				(answer) -> answer.path("count").asInt() == 500);
+		this.device.publish("waiting", 1, "later");
+		assertThat(post(discard, "{'confirm':" + counted.path("confirm") + "}").status()).isEqualTo(202);
+		this.outage = false;
+		await().atMost(Duration.ofMinutes(1)).until(() -> this.handled.contains("later"));
+		// A probe may have had the first at that moment.
+		assertThat(this.handled).hasSizeLessThanOrEqualTo(2);
+		await().until(() -> !get("mqtt/default").json().path("degraded").toString().contains("OUTAGE"));
+	}
+
 	private void namesTheKeyOfTheInbox() {
 		this.context.getBean(MqttRouteRegistry.class)
 			.register(MqttRouteDefinition.builder("plain").session("plain").topic("c").handler((delivery) -> {
@@ -222,15 +246,18 @@ class BacklogEndpointTests {
 
 	private void register(String id, String topic, boolean running) {
 		this.context.getBean(MqttRouteRegistry.class)
-			.register(MqttRouteDefinition.builder(id)
-				.topic(topic)
-				.autoStartup(running)
-				.handler((delivery) -> this.handled.add(new String(delivery.payload(), StandardCharsets.UTF_8)))
-				.build());
+			.register(MqttRouteDefinition.builder(id).topic(topic).autoStartup(running).handler(this::handle).build());
 		await().until(() -> get("mqtt/default").json()
 			.at("/reconcile/subscriptions")
 			.valueStream()
 			.anyMatch((known) -> known.path("filter").asString().equals(topic) && known.path("grantedQos").isNumber()));
+	}
+
+	private void handle(MqttDelivery delivery) throws ConnectException {
+		if (this.outage) {
+			throw new ConnectException("Connection refused");
+		}
+		this.handled.add(new String(delivery.payload(), StandardCharsets.UTF_8));
 	}
 
 	private void publish(int from, int to, int backlog) {
