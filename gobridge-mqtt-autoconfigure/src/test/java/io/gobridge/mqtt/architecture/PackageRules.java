@@ -56,7 +56,7 @@ final class PackageRules {
 		edges.put("deduplication", List.of("route", "store", "transaction"));
 		edges.put("outbox", List.of("transaction", "store", "publish", "session", "message", "topic"));
 		edges.put("deadletter", List.of("store", "publish", "session", "message"));
-		edges.put("inbox", List.of("store", "deadletter", "session", "message"));
+		edges.put("inbox", List.of("store", "deadletter", "session", "message", "topic"));
 		edges.put("router", List.of("transaction", "route", "plan", "session", "inbox", "deadletter", "publish",
 				"message", "topic"));
 		edges.put("reconcile", List.of("plan", "ledger", "session", "router", "topic"));
