@@ -12,6 +12,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
+import javax.sql.DataSource;
+
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.dao.ConcurrencyFailureException;
@@ -39,6 +41,8 @@ final class JdbcMessageKeys implements MessageKeys {
 
 	private final HandlerTransaction transaction;
 
+	private final DataSource dataSource;
+
 	private final byte[] application;
 
 	private final LongSupplier expiry;
@@ -50,6 +54,7 @@ final class JdbcMessageKeys implements MessageKeys {
 	JdbcMessageKeys(KeyDatabases databases, HandlerTransaction transaction, String application, LongSupplier expiry) {
 		this.databases = databases;
 		this.transaction = transaction;
+		this.dataSource = transaction.dataSource();
 		this.application = application.getBytes(StandardCharsets.UTF_8);
 		this.expiry = expiry;
 	}
@@ -62,7 +67,12 @@ final class JdbcMessageKeys implements MessageKeys {
 		for (int attempt = 1;; attempt++) {
 			Claim claim = new Claim(table, rows, redriven);
 			try {
-				return this.transaction.execute(() -> work.run(claim.make()));
+				return this.transaction.execute(() -> {
+					ConnectionAbort abort = new ConnectionAbort(this.dataSource);
+					try (abort) {
+						return work.run(claim.make());
+					}
+				});
 			}
 			catch (ConcurrencyFailureException ex) {
 				if (claim.made || attempt == ATTEMPTS) {
