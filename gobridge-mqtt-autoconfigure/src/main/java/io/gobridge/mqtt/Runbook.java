@@ -78,10 +78,7 @@ public enum Runbook {
 	SESSION_LOST,
 
 	/** The broker sends more unacknowledged messages than it was told to. */
-	RECEIVE_MAXIMUM_EXCEEDED,
-
-	/** A handler still works on a message that an operator has skipped. */
-	ABANDONED_CALL;
+	RECEIVE_MAXIMUM_EXCEEDED;
 
 	private final String address = "docs/operations/runbooks.md#" + name().toLowerCase(Locale.ROOT).replace('_', '-');
 

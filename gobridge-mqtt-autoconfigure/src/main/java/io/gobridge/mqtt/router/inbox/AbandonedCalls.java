@@ -42,7 +42,7 @@ public final class AbandonedCalls {
 			throw new RedriveException(RedriveException.Reason.STILL_RUNNING,
 					"It was skipped, and the call of the handler that had it is still running, so both might take "
 							+ "effect. Redrive it when that call has ended, or after a restart. "
-							+ Runbook.ABANDONED_CALL);
+							+ Runbook.STUCK_HANDLER);
 		}
 	}
 
@@ -75,7 +75,7 @@ public final class AbandonedCalls {
 							+ letters.get(0) + others + ")",
 					"The route continues, but the dead letter cannot be redriven before the call ends. A thread dump "
 							+ "shows what it waits for: restore that, or restart the application. "
-							+ Runbook.ABANDONED_CALL);
+							+ Runbook.STUCK_HANDLER);
 		});
 	}
 

@@ -87,7 +87,7 @@ class SkipOverHttpTests {
 		assertThat(get(letter).path("code").asString()).isEqualTo("SKIPPED");
 		assertThat(skip("bookings", "{\"message\": " + id + "}").status()).isEqualTo(409);
 		assertThat(this.context.getBean(MqttSession.class).state()).isEqualTo(SessionState.DEGRADED);
-		assertThat(get("mqtt/default").path("degraded").toString()).contains("ABANDONED_CALL", "#abandoned-call");
+		assertThat(get("mqtt/default").path("degraded").toString()).contains("ABANDONED_CALL", "#stuck-handler");
 		HttpAnswer refused = post(letter + "/redrive", "{}");
 		assertThat(refused.status()).isEqualTo(409);
 		assertThat(refused.body()).contains("still running");
