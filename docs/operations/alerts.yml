@@ -93,7 +93,7 @@ groups:
       - alert: MqttMessagesNotHandled
         expr: |
           gobridge_mqtt_session_degradations{
-            reason=~"stuck-handler|window-full|recovery-pending|messages-wait|redelivery-repeats"
+            reason=~"stuck-handler|abandoned-call|window-full|recovery-pending|messages-wait|redelivery-repeats"
           } > 0
         for: 1m
         labels:
