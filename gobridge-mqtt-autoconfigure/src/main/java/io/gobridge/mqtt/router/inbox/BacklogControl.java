@@ -20,6 +20,7 @@ import io.gobridge.mqtt.inbox.queue.BacklogOrder;
 import io.gobridge.mqtt.inbox.queue.BacklogOrder.Action;
 import io.gobridge.mqtt.inbox.queue.BacklogScanner;
 import io.gobridge.mqtt.inbox.queue.BacklogSelection;
+import io.gobridge.mqtt.inbox.queue.DiscardTokens;
 import io.gobridge.mqtt.inbox.queue.OperatedRoutes;
 import io.gobridge.mqtt.inbox.queue.QueueBacklog;
 import io.gobridge.mqtt.inbox.queue.QueueKey;

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.router.inbox;
+package io.gobridge.mqtt.inbox.queue;
 
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -10,8 +10,6 @@ import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-import io.gobridge.mqtt.inbox.queue.BacklogCount;
-import io.gobridge.mqtt.inbox.queue.BacklogSelection;
 import io.gobridge.mqtt.store.FieldWriter;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
@@ -30,9 +28,6 @@ public final class DiscardTokens {
 	private static final int SIGNATURE_BYTES = 12;
 
 	private byte @Nullable [] secret;
-
-	DiscardTokens() {
-	}
 
 	public String issue(BacklogCount count) {
 		BacklogSelection selection = count.selection();
