@@ -62,8 +62,8 @@ final class PackageRules {
 		edges.put("reconcile", List.of("plan", "ledger", "session", "router", "topic"));
 		edges.put("integration", List.of("route", "publish", "session", "message", "topic"));
 		edges.put("retire", List.of("ledger", "store", "session", "message", "topic"));
-		edges.put("actuate", List.of("retire", "reconcile", "router", "deadletter", "outbox", "route", "publish",
-				"session", "store", "message", "topic"));
+		edges.put("actuate", List.of("retire", "reconcile", "router", "inbox", "deadletter", "outbox", "route",
+				"publish", "session", "store", "message", "topic"));
 		edges.put("engine", List.of("actuate", "retire", "reconcile", "router", "inbox", "deadletter", "outbox",
 				"route", "publish", "transport", "session", "ledger", "store", "plan", "message", "topic"));
 		edges.put("docker.compose", List.of("autoconfigure"));
