@@ -9,7 +9,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-import io.gobridge.mqtt.actuate.MqttMeters;
 import io.gobridge.mqtt.actuate.TimerDescriptions;
 import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttMetricsAutoConfiguration;
@@ -21,6 +20,7 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -80,7 +80,7 @@ class MetersPageTests {
 					}).build());
 				MeterRegistry registry = new SimpleMeterRegistry();
 				registry.config().meterFilter(context.getBean(TimerDescriptions.class));
-				context.getBean(MqttMeters.class).bindTo(registry);
+				context.getBeansOfType(MeterBinder.class).values().forEach((binder) -> binder.bindTo(registry));
 				String page = HEAD + "## Counters\n\n" + rows(registry, Meter.Type.COUNTER) + "\n## Gauges\n\n"
 						+ rows(registry, Meter.Type.GAUGE) + TIMERS + timers(registry);
 				new GeneratedPage("docs/appendix/meters.md").isUpToDate(page);
