@@ -31,4 +31,12 @@ public record WriteFailure(boolean permanent, boolean tooLarge, String problem, 
 				known.getRemedy(), known);
 	}
 
+	/**
+	 * Whether the store has named the problem itself.
+	 * @return {@code false} if the problem is the text of some other exception
+	 */
+	public boolean isClassified() {
+		return this.cause instanceof StoreException;
+	}
+
 }

@@ -18,7 +18,6 @@ import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.Degradation;
-import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -167,7 +166,7 @@ public abstract class RetryingWriter {
 	void degraded(WriteFailure failure, String meanwhile) {
 		String remedy = meanwhile + " " + failure.remedy();
 		Throwable cause = failure.cause();
-		if (cause instanceof StoreException) {
+		if (failure.isClassified()) {
 			degraded(failure.problem(), remedy);
 		}
 		else {
