@@ -7,7 +7,7 @@ import { Dialog, confirmAction } from "./dialog.js";
 import { askToDiscard } from "./discard.js";
 import { button, element, setVisible } from "./dom.js";
 import { bytes, duration, secondsSince, shorten, time } from "./format.js";
-import { get, send, urlOf } from "./http.js";
+import { get, send } from "./http.js";
 import { ListingDialog } from "./listing.js";
 import { factList, moment, payloadView } from "./message.js";
 import { keepsDeadLetters } from "./model.js";
@@ -58,7 +58,7 @@ function addWrites(dialog, route) {
 	return [
 		route.stranded && route.candidates.length > 0 && add("Move", askToMove),
 		route.stranded && keepsDeadLetters(route.session) && add("Make dead letters", askToDeadLetter),
-		add("Discard", askToDiscard, "danger")
+		add("Discard", () => askToDiscard(route, dialog.topicFilter), "danger")
 	].filter(Boolean);
 }
 
@@ -68,19 +68,19 @@ export function openBacklog(listedRoute) {
 	let values;
 	const dialog = new ListingDialog(route.stranded ? "Stranded backlog" : "Backlog", `${route.session} / ${route.id}`, {
 		columns: COLUMNS,
+		path,
+		exportName: `backlog-${route.id}`,
 		async fetchPage(range) {
 			const page = await get(path, range);
 			values = page.values;
 			route.backlog = page.backlog;
-			return { ...page, total: page.backlog };
+			return { ...page, total: range.topicFilter ? null : page.backlog };
 		},
 		createRow: (message) => createMessageRow(dialog, route, message, values),
 		loaded({ messages }) {
-			setVisible(exportLink, values.shown && messages.length > 0);
 			writes.forEach((write) => setVisible(write, messages.length > 0));
 		}
 	});
-	const exportLink = dialog.addExport(urlOf(path, { format: "lines", values: "required" }), `backlog-${route.id}`);
 	const writes = mayWrite("mqtt") ? addWrites(dialog, route) : [];
-	[exportLink, ...writes].forEach((action) => action.hidden = true);
+	writes.forEach((action) => action.hidden = true);
 }

@@ -6,7 +6,7 @@ import { access, routePath } from "./access.js";
 import { Dialog, field, input, select } from "./dialog.js";
 import { element, setVisible } from "./dom.js";
 import { count, plural } from "./format.js";
-import { send, serverTime, urlOf } from "./http.js";
+import { exportUrl, send, serverTime } from "./http.js";
 
 const UNITS = [["minutes", 60_000], ["hours", 3_600_000], ["days", 86_400_000]];
 
@@ -45,9 +45,10 @@ class DiscardDialog extends Dialog {
 	/** The selection that is being counted, or was; then with its count and token. */
 	#offer = null;
 
-	constructor(route) {
+	constructor(route, topicFilter) {
 		super("Discard messages?", `${route.session} / ${route.id}`);
 		this.#route = route;
+		this.#topicFilter.value = topicFilter ?? "";
 		const fields = element("div", "fields", field("Topic filter", this.#topicFilter), field("Older than", this.#age, this.#unit));
 		fields.addEventListener("input", () => this.#withdraw("Count the messages that this selects."));
 		fields.addEventListener("keydown", (event) => event.key === "Enter" && this.#recount.click());
@@ -105,7 +106,7 @@ class DiscardDialog extends Dialog {
 			" will be discarded without being handled. This cannot be undone. Later ones stay.");
 		this.#confirm.textContent = `Discard ${count(offer.count)}`;
 		this.#confirm.ariaDisabled = "false";
-		this.#export.href = urlOf(`${routePath(this.#route)}/backlog`, { ...offer.selection, format: "lines", values: "required" });
+		this.#export.href = exportUrl(`${routePath(this.#route)}/backlog`, offer.selection);
 		setVisible(this.#export, access.mqtt.values.shown);
 	}
 
@@ -124,6 +125,6 @@ class DiscardDialog extends Dialog {
 }
 
 /** Resolves to whether it was started. */
-export function askToDiscard(route) {
-	return new DiscardDialog(route).closed;
+export function askToDiscard(route, topicFilter) {
+	return new DiscardDialog(route, topicFilter).closed;
 }

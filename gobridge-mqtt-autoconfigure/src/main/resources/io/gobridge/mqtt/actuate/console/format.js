@@ -68,8 +68,9 @@ export function words(constant) {
 	return constant[0] + constant.slice(1).toLowerCase().replaceAll("_", " ");
 }
 
+/** Capitalizes a first word, but not a key or a topic. */
 export function sentence(text) {
-	return text ? text[0].toUpperCase() + text.slice(1) + (/[.!?]$/.test(text) ? "" : ".") : "";
+	return text ? text.replace(/^[a-z](?=[a-z]* )/, (first) => first.toUpperCase()) + (/[.!?]$/.test(text) ? "" : ".") : "";
 }
 
 export function simpleName(className) {

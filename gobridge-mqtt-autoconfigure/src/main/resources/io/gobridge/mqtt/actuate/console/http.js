@@ -35,6 +35,11 @@ export function urlOf(path, parameters = {}) {
 	return url.href;
 }
 
+/** The endpoint refuses it rather than write masked payloads. */
+export function exportUrl(path, filter) {
+	return urlOf(path, { ...filter, format: "lines", values: "required" });
+}
+
 function syncClock(response) {
 	const date = Date.parse(response.headers.get("Date")) + 500;
 	if (Math.abs(date - serverTime()) > 2_000) {

@@ -8,15 +8,16 @@ import { NONE, ago, shorten, time } from "./format.js";
 import { get } from "./http.js";
 import { openLetter } from "./letter.js";
 import { ListingDialog } from "./listing.js";
-import { addGroupExport } from "./runs.js";
 import { createRow } from "./table.js";
 
 const COLUMNS = [["Topic", "name"], ["Exception", "text excerpt"], ["Failed", "number time"], ["Actions", "actions"]];
 
 export function openGroup(group) {
-	let exportLink;
 	const dialog = new ListingDialog("Dead letters", group.title, {
 		columns: COLUMNS,
+		path: access.mqttdeadletters.path,
+		parameters: group.filter,
+		exportName: `dead-letters-${group.code.toLowerCase()}`,
 		async fetchPage(range) {
 			const page = await get(access.mqttdeadletters.path, { ...group.filter, ...range });
 			return { ...page, messages: page.deadLetters, total: page.matching };
@@ -26,9 +27,6 @@ export function openGroup(group) {
 				lastRedrive && element("p", "detail", `Redrive failed ${ago(lastRedrive.at)}`)],
 			[shorten(exceptionMessage ?? NONE, 190)],
 			[time(failedAt)],
-			[button("Open", () => dialog.attempt(() => openLetter(id).finally(() => dialog.reload())))]),
-		loaded({ values }) {
-			exportLink ??= values.shown ? addGroupExport(dialog, group.filter) : null;
-		}
+			[button("Open", () => dialog.attempt(() => openLetter(id).finally(() => dialog.reload())))])
 	});
 }

@@ -1,10 +1,11 @@
 /*
- * A dialog that lists messages a page at a time.
+ * A dialog that lists messages a page at a time, narrows them by a topic filter, and exports them.
  */
 
-import { Dialog } from "./dialog.js";
+import { Dialog, input } from "./dialog.js";
 import { button, element, keep, setNotice, setText, setVisible } from "./dom.js";
 import { count } from "./format.js";
+import { exportUrl } from "./http.js";
 import { createTable } from "./table.js";
 
 const PAGE_SIZE = 20;
@@ -18,7 +19,17 @@ export class ListingDialog extends Dialog {
 
 	#nextPage = null;
 
+	/** Only the answer to the latest request is shown. */
+	#requests = 0;
+
 	#table;
+
+	#filter = input({ type: "search", placeholder: "Topic filter, such as sensors/+/temperature", ariaLabel: "Topic filter" });
+
+	#export;
+
+	/** The topic filter of the messages that are shown, or null. */
+	topicFilter = null;
 
 	#masked = Object.assign(element("p", "notice"), { hidden: true });
 
@@ -33,16 +44,19 @@ export class ListingDialog extends Dialog {
 	#pager = element("div", "pager", this.#range, button("Refresh", () => this.reload()), this.#previous, this.#next);
 
 	/**
-	 * Options: columns, createRow(message), loaded(page), and fetchPage({ after, limit }), which gives
-	 * { messages, next, total, values }.
+	 * Options: columns, createRow(message), optionally loaded(page), the export's path, parameters and
+	 * exportName, and fetchPage({ after, limit, topicFilter }), which gives { messages, next, values } and any total.
 	 */
 	constructor(title, subtitle, options) {
 		super(title, subtitle, "wide");
 		this.#options = options;
 		this.#table = Object.assign(createTable(options.columns), { hidden: true, ariaLabel: title });
 		this.#previous.hidden = this.#next.hidden = true;
-		this.body.append(this.#masked, this.#table, this.#empty);
+		this.#filter.addEventListener("change", () => this.#applyFilter());
+		this.#filter.addEventListener("input", () => this.#filter.value === "" && this.#applyFilter());
+		this.body.append(this.#filter, this.#masked, this.#table, this.#empty);
 		this.footer.append(this.#pager);
+		this.#export = Object.assign(this.addExport("", options.exportName), { hidden: true });
 		this.reload();
 	}
 
@@ -50,10 +64,18 @@ export class ListingDialog extends Dialog {
 		return this.#load(this.#pages);
 	}
 
-	async #load(pages) {
+	#applyFilter() {
+		return this.#load(this.#pages.slice(0, 1), this.#filter.value || null);
+	}
+
+	async #load(pages, topicFilter = this.topicFilter) {
+		const request = ++this.#requests;
 		await this.attempt(async () => {
 			const { after, offset } = pages.at(-1);
-			const page = await this.#options.fetchPage({ after, limit: PAGE_SIZE });
+			const page = await this.#options.fetchPage({ after, limit: PAGE_SIZE, topicFilter });
+			if (request !== this.#requests) {
+				return;
+			}
 			if (page.messages.length === 0 && pages.length > 1) {
 				await this.#load(pages.slice(0, 1));
 				return;
@@ -62,6 +84,7 @@ export class ListingDialog extends Dialog {
 				this.body.scrollTop = 0;
 			}
 			this.#pages = pages;
+			this.topicFilter = topicFilter;
 			this.#nextPage = page.next && { after: page.next, offset: offset + page.messages.length };
 			this.#show(page, offset);
 		});
@@ -78,11 +101,15 @@ export class ListingDialog extends Dialog {
 		this.#table.hidden = messages.length === 0;
 		setNotice(this.#empty, (messages.length === 0) ? "No messages." : null);
 		const last = offset + messages.length;
-		setText(this.#range, (last > 0) ? `${count(offset + 1)}–${count(last)} of ${count(Math.max(total, last))}` : "");
+		const ofTotal = (total != null) ? ` of ${count(Math.max(total, last))}` : "";
+		setText(this.#range, (last > 0) ? `${count(offset + 1)}–${count(last)}${ofTotal}` : "");
+		const { path, parameters } = this.#options;
+		this.#export.href = exportUrl(path, { ...parameters, topicFilter: this.topicFilter });
+		setVisible(this.#export, values.shown && messages.length > 0);
 		[this.#previous, this.#next].forEach((turn) => setVisible(turn, offset > 0 || Boolean(page.next)));
 		this.#previous.ariaDisabled = String(offset === 0);
 		this.#next.ariaDisabled = String(!page.next);
-		this.#options.loaded(page);
+		this.#options.loaded?.(page);
 	}
 
 }

@@ -6,13 +6,8 @@ import { access } from "./access.js";
 import { Dialog, field, input } from "./dialog.js";
 import { element } from "./dom.js";
 import { count, plural } from "./format.js";
-import { get, send, urlOf } from "./http.js";
+import { exportUrl, get, send } from "./http.js";
 import { isRouteMissing } from "./model.js";
-
-export function addGroupExport(dialog, filter) {
-	return dialog.addExport(urlOf(access.mqttdeadletters.path, { ...filter, format: "lines", values: "required" }),
-		`dead-letters-${filter.code}`.toLowerCase());
-}
 
 /** Asks for another route where a dead letter's own is gone. */
 export function targetRouteField({ session, route }) {
@@ -81,7 +76,7 @@ export function askToDelete(group) {
 		prepare(dialog, filter) {
 			const { shown, remedy } = access.mqttdeadletters.values;
 			if (shown) {
-				addGroupExport(dialog, filter);
+				dialog.addExport(exportUrl(access.mqttdeadletters.path, filter), `dead-letters-${group.code.toLowerCase()}`);
 			}
 			else {
 				dialog.body.append(element("p", "notice", `You cannot export their payloads first. ${remedy}`));

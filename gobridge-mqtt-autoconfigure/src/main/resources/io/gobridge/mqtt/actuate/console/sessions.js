@@ -24,11 +24,25 @@ const STATES = Object.keys(TONES);
 /** Problems of a session that are listed at first, and after "Show more". */
 const PROBLEM_LIMITS = { collapsed: 4, expanded: 100 };
 
+/** Sessions that are listed before "Show all". */
+const SESSION_LIMIT = 5;
+
 const CONNECTION_REMEDIES = {
 	CONNECTING: "The session keeps trying. Check the broker, the network and the credentials.",
 	RECONNECTING: "The session keeps trying. Check the broker, the network and the credentials.",
 	FAILED: "The session does not try again. Remove the cause, and restart the application."
 };
+
+let described = [];
+
+let showsAll = false;
+
+const toggle = $("sessions").appendChild(button("", () => {
+	showsAll = !showsAll;
+	render();
+}, "more"));
+
+toggle.hidden = true;
 
 export function toneOf({ state }) {
 	return TONES[state] ?? "calm";
@@ -40,14 +54,14 @@ export function byUrgency(first, second) {
 
 function stateProblem({ state, connection, reconcile: { migration } }) {
 	if (migration) {
-		return { reason: state, problem: migration.reason, remedy: migration.waysOut.map(sentence).join("\n") };
+		return { reason: state, problem: migration.reason, tone: "bad", remedy: migration.waysOut.map(sentence).join("\n") };
 	}
 	if (state === "STANDBY") {
 		return { reason: state, problem: "Another instance has this session", tone: "calm",
 			remedy: "This one takes over when the other ends. Open the other's console to act on its messages." };
 	}
 	return CONNECTION_REMEDIES[state] && connection.lastError && { reason: "NOT_CONNECTED", problem: connection.lastError,
-		remedy: CONNECTION_REMEDIES[state], since: connection.lastErrors[0]?.since };
+		remedy: CONNECTION_REMEDIES[state], since: connection.lastErrors[0]?.since, tone: "bad" };
 }
 
 /** Messages that no running route takes, before the session counts as degraded for it. */
@@ -57,8 +71,7 @@ function waitingProblem({ degraded, router: { waiting } }) {
 		reason: "MESSAGES_WAIT",
 		problem: `No running route takes the messages on ${some(waiting.map(({ topic }) => topic))}`,
 		remedy: "Resume the route, or add one.",
-		since: waiting[0].since,
-		tone: "warn"
+		since: waiting[0].since
 	};
 }
 
@@ -113,9 +126,9 @@ function updateProblem(item, { reason, problem, remedy, since, tone }) {
 
 function showProblems(item) {
 	const [, list, more] = item.children;
-	const { problems, tone } = item.session;
+	const { problems } = item.session;
 	const shown = problems.slice(0, item.expanded ? PROBLEM_LIMITS.expanded : PROBLEM_LIMITS.collapsed)
-		.map((problem, index) => ({ tone, ...problem, key: String(index) }));
+		.map((problem, index) => ({ tone: "warn", ...problem, key: String(index) }));
 	keep(list, shown, ({ key }) => key, createProblem, updateProblem);
 	setVisible(more, problems.length > PROBLEM_LIMITS.collapsed);
 	setText(more, item.expanded ? "Show fewer" : `Show more of ${plural(problems.length, "problem")}`);
@@ -141,14 +154,22 @@ function updateSession(item, session) {
 	showProblems(item);
 }
 
+function render() {
+	keep($("session-list"), showsAll ? described : described.slice(0, SESSION_LIMIT), ({ key }) => key, createSession,
+		updateSession);
+	setVisible(toggle, described.length > SESSION_LIMIT);
+	setText(toggle, showsAll ? "Show fewer" : `Show all ${plural(described.length, "session")}`);
+}
+
 export function showSessions(sessions, retired) {
-	const described = [...[...sessions].sort(byUrgency).map(describeSession),
+	described = [...[...sessions].sort(byUrgency).map(describeSession),
 		...retired.filter(({ problem }) => problem).map(describeRetired)];
-	keep($("session-list"), described, ({ key }) => key, createSession, updateSession);
+	render();
 	setNotice($("sessions-empty"), (described.length === 0) ? "No sessions. Set gobridge.mqtt.url to connect to a broker." : null);
 }
 
 export function showSessionsUnavailable(text) {
-	$("session-list").replaceChildren();
+	described = [];
+	render();
 	setNotice($("sessions-empty"), text);
 }

@@ -219,7 +219,13 @@ class ConsoleTests {
 		publish("reports/keep/1", "kept");
 		this.page.awaitText("#total-backlog .value", "2");
 		this.page.pressInRow("#routes", "reports", "Open");
+		this.page.awaitText(DIALOG, "1–2 of 2");
+		this.page.fill(DIALOG + " input", "+/keep/+\n");
+		await().untilAsserted(() -> assertThat(this.page.rows(DIALOG)).singleElement().asString().contains("kept"));
+		assertThat(export().lines()).singleElement().asString().contains("kept");
 		this.page.press("Discard");
+		this.page.awaitText(DIALOG, "1 message will be discarded");
+		this.page.fill(DIALOG + " input", "\n");
 		this.page.awaitText(DIALOG, "2 messages will be discarded");
 		this.page.fill(DIALOG + " input[type=number]", "5\n");
 		this.page.awaitText(DIALOG, "No message matches");
@@ -287,6 +293,17 @@ class ConsoleTests {
 				DrillApplication.PASSWORD);
 		type(Keys.SPACE);
 		this.page.awaitRow("#routes", "reports", "Running");
+
+		assertThat(this.page.evaluate("""
+				const { poll, refresh } = await import("/actuator/mqttconsole/poller.js");
+				let runs = 0;
+				Object.defineProperty(document, "hidden", { value: true, configurable: true });
+				poll(() => new Promise(() => runs++));
+				const whileHidden = runs;
+				delete document.hidden;
+				refresh();
+				refresh();
+				return [whileHidden, runs]""")).as("polls while hidden, and at a time").isEqualTo(List.of(0L, 1L));
 
 		setOffline(true);
 		this.page.awaitText("#connection", "No connection", "The figures are from");
