@@ -41,6 +41,9 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 
 	private final Map<String, RouteRegistration> routes = new LinkedHashMap<>();
 
+	// The routes that have earlier ids, so that a new route is not checked against all.
+	private final Map<String, RouteRegistration> successors = new LinkedHashMap<>();
+
 	private final Map<String, SessionDemands> demands = new HashMap<>();
 
 	private final Map<String, List<RouteLimit>> limits = new HashMap<>();
@@ -141,9 +144,12 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 
 	private void add(RouteRegistration route) {
 		check(route);
-		FormerIdCheck.check(route, this.routes.values());
+		FormerIdCheck.check(route, this.routes, this.successors.values());
 		demands(route.session()).add(route);
 		this.routes.put(route.id(), route);
+		if (!route.formerly().isEmpty()) {
+			this.successors.put(route.id(), route);
+		}
 	}
 
 	private CompletableFuture<Void> tell(RouteRegistryListener listener, RouteRegistration route) {
@@ -252,6 +258,7 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 
 	private void forget(RouteRegistration route) {
 		this.routes.remove(route.id());
+		this.successors.remove(route.id());
 		demands(route.session()).remove(route);
 	}
 

@@ -1,6 +1,8 @@
 package io.gobridge.mqtt.route;
 
 import java.util.Collection;
+import java.util.Map;
+import java.util.Objects;
 
 /** Refuses a route whose {@code formerly} names an id that it cannot have had. */
 final class FormerIdCheck {
@@ -8,18 +10,21 @@ final class FormerIdCheck {
 	private FormerIdCheck() {
 	}
 
-	/** Checks a route that is being added, and the others against it. */
-	static void check(RouteRegistration added, Collection<RouteRegistration> others) {
+	/**
+	 * Checks a route that is being added, and the others against it.
+	 * @param routes the others, by id
+	 * @param successors those of them that have earlier ids
+	 */
+	static void check(RouteRegistration added, Map<String, RouteRegistration> routes,
+			Collection<RouteRegistration> successors) {
 		if (added.formerly().stream().anyMatch(String::isBlank)) {
 			throw refusal(added, "has an empty id", "List the earlier ids of the route, or remove the key.");
 		}
 		if (added.formerly().contains(added.id())) {
 			throw refusal(added, "names the route's own id", "List only its earlier ids, or remove the key.");
 		}
-		for (RouteRegistration other : others) {
-			checkPair(added, other);
-			checkPair(other, added);
-		}
+		added.formerly().stream().map(routes::get).filter(Objects::nonNull).forEach((other) -> checkPair(added, other));
+		successors.forEach((successor) -> checkPair(successor, added));
 	}
 
 	/** The old id may stay with another part of a route that was split. */

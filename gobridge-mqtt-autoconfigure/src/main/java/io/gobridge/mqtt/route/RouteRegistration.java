@@ -28,7 +28,6 @@ public final class RouteRegistration {
 
 	private final @Nullable Deduplicator deduplicator;
 
-	/** Resolved once, since each later registration is checked against it. */
 	private final List<String> formerly;
 
 	private final @Nullable Integer inboxMinQos;
