@@ -71,7 +71,7 @@ final class DeadLetterCatalog {
 	 */
 	static DeadLetterSearch search(DeadLetterStore store, DeadLetterQuery query, Predicate<String> topics) {
 		if (store instanceof JdbcDeadLetterStore database) {
-			return database.search(query, topics);
+			return database.search(query);
 		}
 		DeadLetterFilter filter = query.filter();
 		return new PagedSearch((after, limit) -> store.list(filter, after, limit),

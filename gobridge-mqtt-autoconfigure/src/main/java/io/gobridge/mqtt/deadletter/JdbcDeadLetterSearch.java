@@ -5,31 +5,27 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.store.JdbcStore;
+import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.util.StringUtils;
 
 /**
- * Lets the database select, count and group dead letters. Only a topic filter that LIKE
- * cannot express is applied here, to rows that are read in pages. Reads no payloads.
+ * Lets the database select, count and group dead letters. Reads no payloads.
  */
 final class JdbcDeadLetterSearch implements DeadLetterSearch {
 
 	private static final String GROUP = "SESSION_NAME, ROUTE, ERROR_CODE, EXCEPTION_CLASS";
 
-	private static final String SINGLE_ROW = GROUP
-			+ ", TOPIC, 1 AS RECORDS, FAILED_AT AS FIRST_AT, FAILED_AT AS LAST_AT";
+	private static final String SINGLE_ROW = GROUP + ", 1 AS RECORDS, FAILED_AT AS FIRST_AT, FAILED_AT AS LAST_AT";
 
 	private static final int ROWS_PER_STATEMENT = 500;
 
@@ -40,19 +36,16 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 
 	private final JdbcDeadLetterTable table;
 
-	private final Predicate<String> topics;
-
 	private final StringBuilder conditions = new StringBuilder("1 = 1");
 
 	private final List<Object> parameters = new ArrayList<>();
 
-	/** Whether the conditions alone select exactly what the query does. */
-	private final boolean exact;
+	/** The LIKE pattern for the first levels of a topic, if a filter needs one. */
+	private @Nullable String firstLevels;
 
-	JdbcDeadLetterSearch(JdbcStore store, JdbcDeadLetterTable table, DeadLetterQuery query, Predicate<String> topics) {
+	JdbcDeadLetterSearch(JdbcStore store, JdbcDeadLetterTable table, DeadLetterQuery query) {
 		this.store = store;
 		this.table = table;
-		this.topics = topics;
 		DeadLetterFilter filter = query.filter();
 		requireText("SESSION_NAME", filter.session());
 		requireText("ROUTE", filter.route());
@@ -60,7 +53,9 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 		requireCode(filter.code());
 		requireTime("FAILED_AT >= ?", filter.from());
 		requireTime("FAILED_AT < ?", filter.until());
-		this.exact = filter.topicFilter() == null || requireTopic(filter.topicFilter());
+		if (filter.topicFilter() != null) {
+			requireTopic(TopicFilter.of(filter.topicFilter()).matchFilter());
+		}
 		if (query.routeAbsent()) {
 			require("ROUTE IS NULL");
 		}
@@ -99,28 +94,23 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 	}
 
 	/**
-	 * Narrows the rows to those whose topic may match a valid filter.
-	 * @return whether all of those do
+	 * A {@code %} stands for one level only if the text has no more slashes than the
+	 * pattern.
 	 */
-	private boolean requireTopic(String filter) {
-		if (filter.startsWith("$")) {
-			// It may be a shared subscription, whose prefix is no part of a topic.
-			return false;
-		}
-		require("TOPIC NOT LIKE '$%'");
-		if ("#".equals(filter)) {
-			return true;
+	private void requireTopic(String filter) {
+		if (filter.startsWith("+") || filter.startsWith("#")) {
+			require("TOPIC LIKE '_%' AND TOPIC NOT LIKE '$%'");
 		}
 		String pattern = filter.replaceAll("[!%_]", "!$0").replace('+', '%');
 		if (filter.endsWith("/#")) {
 			String parent = pattern.substring(0, pattern.length() - 2);
-			require("(TOPIC LIKE ? ESCAPE '!' OR TOPIC LIKE ? ESCAPE '!')", parent, parent + "/%");
-			// Here a % may stand for several levels.
-			return !filter.contains("+");
+			require("(TOPIC LIKE ? ESCAPE '!' OR TOPIC LIKE ? ESCAPE '!') AND TOPIC LIKE '_%'", parent, parent + "/%");
+			this.firstLevels = filter.contains("+") ? parent : null;
 		}
-		require("TOPIC LIKE ? ESCAPE '!' AND CHAR_LENGTH(TOPIC) - CHAR_LENGTH(REPLACE(TOPIC, '/', '')) = ?", pattern,
-				filter.chars().filter((character) -> character == '/').count());
-		return true;
+		else if (!"#".equals(filter)) {
+			require("TOPIC LIKE ? ESCAPE '!' AND CHAR_LENGTH(TOPIC) - CHAR_LENGTH(REPLACE(TOPIC, '/', '')) = ?",
+					pattern, StringUtils.countOccurrencesOf(filter, "/"));
+		}
 	}
 
 	/** Rounds up, since rows have whole milliseconds. */
@@ -132,11 +122,19 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 	}
 
 	private JdbcClient.StatementSpec select(JdbcTemplate template, String columns, String rest) {
-		return this.table.ownRows(template, "SELECT " + columns, this.conditions + rest).params(this.parameters);
+		String pattern = this.firstLevels;
+		if (pattern == null) {
+			return this.table.ownRows(template, "SELECT " + columns, this.conditions + rest).params(this.parameters);
+		}
+		String levels = JdbcDeadLetterTable.firstLevels(template, StringUtils.countOccurrencesOf(pattern, "/") + 1);
+		return this.table
+			.ownRows(template, "SELECT " + columns, this.conditions + " AND " + levels + " LIKE ? ESCAPE '!'" + rest)
+			.params(this.parameters)
+			.param(pattern);
 	}
 
-	/** A page of what meets the conditions; the topic filter may select less. */
-	List<DeadLetterMetadata> candidates(@Nullable String after, int limit) {
+	@Override
+	public List<DeadLetterMetadata> list(@Nullable String after, int limit) {
 		if (limit <= 0) {
 			return List.of();
 		}
@@ -149,22 +147,13 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 	}
 
 	@Override
-	public List<DeadLetterMetadata> list(@Nullable String after, int limit) {
-		return new PagedSearch(this::candidates, (metadata) -> this.topics.test(metadata.topic()), (ids) -> Map.of())
-			.list(after, limit);
-	}
-
-	@Override
 	public long count() {
-		if (!this.exact) {
-			return groupsByTopic().stream().mapToLong(DeadLetterGroup::count).sum();
-		}
 		return this.store.<Long>call((template) -> select(template, "COUNT(*)", "").query(Long.class).single());
 	}
 
 	@Override
 	public List<DeadLetterGroup> groups() {
-		return this.exact ? this.store.call(this::groups) : groupsByTopic();
+		return this.store.call(this::groups);
 	}
 
 	private List<DeadLetterGroup> groups(JdbcTemplate template) {
@@ -193,51 +182,11 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 		return tally.groups();
 	}
 
-	private List<DeadLetterGroup> groupsByTopic() {
-		GroupTally tally = new GroupTally();
-		String after = "";
-		while (after != null) {
-			String position = after;
-			Page page = this.store.call((template) -> page(template, position));
-			page.selected.forEach(tally::add);
-			after = page.next;
-		}
-		return tally.groups();
-	}
-
-	private Page page(JdbcTemplate template, String after) {
-		boolean redrives = this.table.recordsRedrives(template);
-		List<DeadLetterGroup> selected = new ArrayList<>();
-		AtomicInteger rows = new AtomicInteger();
-		AtomicReference<String> last = new AtomicReference<>(after);
-		RowCallbackHandler add = (row) -> {
-			rows.incrementAndGet();
-			last.set(row.getString("ID"));
-			if (this.topics.test(row.getString("TOPIC"))) {
-				boolean redriven = redrives && row.getObject("REDRIVE_AT") != null;
-				selected.add(group(row, redriven ? JdbcDeadLetterTable.redrive(row) : null));
-			}
-		};
-		select(template, "ID, " + SINGLE_ROW + (redrives ? ", " + JdbcDeadLetterTable.REDRIVE : ""),
-				" AND ID > ? ORDER BY ID LIMIT " + ROWS_PER_STATEMENT)
-			.param(after)
-			.query(add);
-		return new Page(selected, (rows.get() == ROWS_PER_STATEMENT) ? last.get() : null);
-	}
-
 	private static DeadLetterGroup group(ResultSet row, @Nullable FailedRedrive redrive) throws SQLException {
 		return new DeadLetterGroup(row.getString("SESSION_NAME"), row.getString("ROUTE"),
 				DeadLetterCode.ofStored(row.getString("ERROR_CODE")), row.getString("EXCEPTION_CLASS"),
 				row.getLong("RECORDS"), Instant.ofEpochMilli(row.getLong("FIRST_AT")),
 				Instant.ofEpochMilli(row.getLong("LAST_AT")), redrive);
-	}
-
-	/**
-	 * The selected rows of one statement, each as a group of one.
-	 *
-	 * @param next where the next statement begins, or {@code null} after the last
-	 */
-	private record Page(List<DeadLetterGroup> selected, @Nullable String next) {
 	}
 
 }

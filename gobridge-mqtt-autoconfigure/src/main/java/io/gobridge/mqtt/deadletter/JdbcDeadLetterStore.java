@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 
 import io.gobridge.mqtt.store.JdbcLease;
 import io.gobridge.mqtt.store.JdbcStore;
@@ -132,15 +131,11 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 
 	@Override
 	public List<DeadLetterMetadata> list(DeadLetterFilter filter, @Nullable String after, int limit) {
-		return search(DeadLetterQuery.of(filter), (topic) -> true).candidates(after, limit);
+		return search(DeadLetterQuery.of(filter)).list(after, limit);
 	}
 
-	/**
-	 * Prepares a search in the database.
-	 * @param topics whether a topic matches the query's topic filter
-	 */
-	JdbcDeadLetterSearch search(DeadLetterQuery query, Predicate<String> topics) {
-		return new JdbcDeadLetterSearch(this.store, this.table, query, topics);
+	DeadLetterSearch search(DeadLetterQuery query) {
+		return new JdbcDeadLetterSearch(this.store, this.table, query);
 	}
 
 	@Override

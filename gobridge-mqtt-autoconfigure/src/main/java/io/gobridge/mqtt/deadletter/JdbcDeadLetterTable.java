@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.deadletter;
 
+import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Types;
@@ -92,6 +93,18 @@ final class JdbcDeadLetterTable {
 
 	static SqlParameterValue text(@Nullable String value) {
 		return new SqlParameterValue(Types.VARCHAR, value);
+	}
+
+	/**
+	 * The first levels of the topic, or all if it has fewer. SQL has no standard for it.
+	 */
+	static String firstLevels(JdbcTemplate template, int count) {
+		String product = template.execute((Connection connection) -> connection.getMetaData().getDatabaseProductName());
+		return switch (String.valueOf(product)) {
+			case "PostgreSQL" -> "ARRAY_TO_STRING((STRING_TO_ARRAY(TOPIC, '/'))[1:" + count + "], '/')";
+			case "MariaDB", "MySQL" -> "SUBSTRING_INDEX(TOPIC, '/', " + count + ")";
+			default -> "REGEXP_SUBSTR(TOPIC, '^[^/]*(/[^/]*){0," + (count - 1) + "}')";
+		};
 	}
 
 	/** An IN list of this many parameters. */

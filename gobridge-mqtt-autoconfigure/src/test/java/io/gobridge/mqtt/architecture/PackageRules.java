@@ -55,7 +55,7 @@ final class PackageRules {
 		edges.put("route", List.of("transaction", "plan", "publish", "message", "topic"));
 		edges.put("deduplication", List.of("route", "store", "transaction"));
 		edges.put("outbox", List.of("transaction", "store", "publish", "session", "message", "topic"));
-		edges.put("deadletter", List.of("store", "publish", "session", "message"));
+		edges.put("deadletter", List.of("store", "publish", "session", "message", "topic"));
 		edges.put("inbox", List.of("store", "deadletter", "session", "message", "topic"));
 		edges.put("router", List.of("transaction", "route", "plan", "session", "inbox", "deadletter", "publish",
 				"message", "topic"));

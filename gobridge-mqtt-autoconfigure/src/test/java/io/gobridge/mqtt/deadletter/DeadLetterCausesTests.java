@@ -133,15 +133,22 @@ class DeadLetterCausesTests {
 
 	private void checkTopicFilters() {
 		List<String> topics = List.of("a", "A", "a ", "a/", "/a", "/", "a/b", "a//b", "a/b/c", "a/x/b/c", "ab/c",
-				"a%/c", "a_/c", "a!/c", "a\\/c", "$SYS/a", "ä/\uD83D\uDE00");
-		topics.forEach((topic) -> this.store.write(TestDeadLetters.of("topics", "a", topic, 0)).join());
+				"a%/c", "a_/c", "a!/c", "a\\/c", "$SYS/a", "ä/\uD83D\uDE00", "a/x/y/b", "a/b/b/b", "a/x/b ", "a/x/bc",
+				"//b", "$SYS/a/b", "a" + "/x".repeat(20_000) + "/b");
+		// A malformed packet may have no topic.
+		Stream.concat(topics.stream(), Stream.of(""))
+			.forEach((topic) -> this.store.write(TestDeadLetters.of("topics", "a", topic, 0)).join());
 		List<String> wildcards = List.of("#", "+", "+/+", "+/#", "/#", "a/#", "a/+", "a/+/c", "a/+/b/#", "+/b/#",
-				"a%/#", "a_/+", "$SYS/#", "$share/g/a/+");
-		for (String filter : Stream.concat(topics.stream(), wildcards.stream()).toList()) {
+				"a%/#", "a_/+", "$SYS/#", "$share/g/a/+", "$share/g/#", "$share/g/$SYS/+/#", "+/+/#", "+/+/b/#",
+				"+/a/#", "/+/#", "a%/+/#", "ä/+/#");
+		for (String filter : Stream.concat(topics.stream().filter((topic) -> topic.length() < 100), wildcards.stream())
+			.toList()) {
 			List<String> expected = topics.stream().filter(TopicFilter.of(filter)::matches).toList();
 			DeadLetterQuery query = DeadLetterQuery
 				.of(DeadLetterFilter.ALL.withSession("topics").withTopicFilter(filter));
 			assertThat(letters().count(query)).as(filter).isEqualTo(expected.size());
+			assertThat(this.store.list(query.filter(), null, 100)).as("the rows read for " + filter)
+				.hasSameSizeAs(expected);
 			assertThat(letters().search(query, null, 100)).as(filter)
 				.extracting(DeadLetterMetadata::topic)
 				.containsExactlyInAnyOrderElementsOf(expected);

@@ -76,9 +76,10 @@ class ManyDeadLettersTests {
 		assertThat(groups).filteredOn((group) -> group.lastRedrive() != null).hasSize(1);
 		assertThat(timed(name + " count", () -> letters.count(DeadLetterQuery.ALL.withGroup(groups.get(0)))))
 			.isEqualTo(size / 4);
-		for (String topics : List.of("t/+", "+/#")) {
+		for (String topics : List.of("t/+", "+/#", "t/+/#")) {
 			DeadLetterQuery query = DeadLetterQuery.of(DeadLetterFilter.ALL.withTopicFilter(topics));
 			assertThat(timed(name + " summary of " + topics, () -> letters.summary(query))).isEqualTo(groups);
+			assertThat(timed(name + " count of " + topics, () -> letters.count(query))).isEqualTo(size);
 		}
 	}
 
