@@ -8,11 +8,14 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.http.MediaType;
+import org.springframework.util.ClassUtils;
 
 /**
  * Turns the JSON body of a write operation into its arguments. Spring Boot reads a map of
@@ -40,6 +43,11 @@ public final class EndpointBodyReader {
 	/** Within the limit of a Java string. */
 	private static final int MAX_CORRECTION_SIZE = 1 << 29;
 
+	private static final boolean JACKSON_PRESENT = ClassUtils.isPresent("tools.jackson.databind.json.JsonMapper",
+			EndpointBodyReader.class.getClassLoader());
+
+	private final BeanFactory beans;
+
 	private final ExposedEndpoints endpoints;
 
 	private final Supplier<Collection<MqttSessionParts>> sessions;
@@ -48,8 +56,11 @@ public final class EndpointBodyReader {
 	 * Creates the reader.
 	 * @param endpoints where the operations are
 	 * @param sessions supplies the sessions, whose largest payload bounds a correction
+	 * @param beans may have the application's JSON mapper
 	 */
-	public EndpointBodyReader(ExposedEndpoints endpoints, Supplier<Collection<MqttSessionParts>> sessions) {
+	public EndpointBodyReader(ExposedEndpoints endpoints, Supplier<Collection<MqttSessionParts>> sessions,
+			BeanFactory beans) {
+		this.beans = beans;
 		this.endpoints = endpoints;
 		this.sessions = sessions;
 	}
@@ -79,12 +90,25 @@ public final class EndpointBodyReader {
 	}
 
 	/**
-	 * Reads a body.
+	 * Reads a body, also one that only the application's mapper takes for JSON.
 	 * @param body its first bytes, more than the limit if it is too large
 	 * @param selectors the variables of the path, which a field would override
 	 */
+	Map<String, @Nullable String> arguments(byte[] body, int limit, @Nullable MediaType type, Map<?, ?> selectors) {
+		Map<String, @Nullable String> arguments = read(body, limit, type, selectors);
+		boolean unreadable = body.length <= limit && arguments.keySet().equals(Set.of(INVALID));
+		byte[] standard = (unreadable && JACKSON_PRESENT) ? JsonNormalizer.normalize(body, charset(type), this.beans)
+				: null;
+		return (standard != null) ? read(standard, limit, null, selectors) : arguments;
+	}
+
+	private static Charset charset(@Nullable MediaType type) {
+		return Objects.requireNonNullElse((type != null) ? type.getCharset() : null, StandardCharsets.UTF_8);
+	}
+
+	/** Reads standard JSON. */
 	static Map<String, @Nullable String> read(byte[] body, int limit, @Nullable MediaType type, Map<?, ?> selectors) {
-		Charset charset = Objects.requireNonNullElse((type != null) ? type.getCharset() : null, StandardCharsets.UTF_8);
+		Charset charset = charset(type);
 		if (body.length > limit) {
 			return tooLarge(new String(body, charset), limit);
 		}

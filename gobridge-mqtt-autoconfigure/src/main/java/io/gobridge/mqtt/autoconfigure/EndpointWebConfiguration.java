@@ -5,13 +5,14 @@ import io.gobridge.mqtt.actuate.EndpointExceptionAdvice;
 import io.gobridge.mqtt.actuate.ExposedEndpoints;
 import io.gobridge.mqtt.engine.SessionEngines;
 
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.web.WebEndpointProperties;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointsSupplier;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
-import org.springframework.context.annotation.Configuration;
 
 /**
  * What Spring MVC and WebFlux share. Jersey gets none of it, and so no console, whose
@@ -29,8 +30,8 @@ class EndpointWebConfiguration {
 
 	@Bean
 	EndpointBodyReader mqttEndpointBodyReader(ExposedEndpoints mqttExposedEndpoints,
-			ObjectProvider<SessionEngines> engines) {
-		return new EndpointBodyReader(mqttExposedEndpoints, () -> engines.getObject().parts());
+			ObjectProvider<SessionEngines> engines, BeanFactory beans) {
+		return new EndpointBodyReader(mqttExposedEndpoints, () -> engines.getObject().parts(), beans);
 	}
 
 	@Bean

@@ -1,0 +1,42 @@
+package io.gobridge.mqtt.actuate;
+
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.json.JsonMapper;
+
+import org.springframework.beans.factory.BeanFactory;
+
+/**
+ * Rewrites what only the application's mapper can read as standard JSON in UTF-8. Jackson
+ * detects UTF-16, and may be set to allow comments or single quotes. Loaded only with
+ * Jackson.
+ */
+final class JsonNormalizer {
+
+	private JsonNormalizer() {
+	}
+
+	/** The body in standard form, or {@code null} if the mapper finds no object in it. */
+	static byte @Nullable [] normalize(byte[] body, Charset charset, BeanFactory beans) {
+		ObjectReader reader = beans.getBeanProvider(JsonMapper.class)
+			.getIfUnique(JsonMapper::shared)
+			.reader()
+			// The last of two values could widen a filter.
+			.with(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY);
+		try {
+			JsonNode tree = charset.name().startsWith("UTF-") ? reader.readTree(body)
+					: reader.readTree(new String(body, charset));
+			return tree.isObject() ? tree.toString().getBytes(StandardCharsets.UTF_8) : null;
+		}
+		catch (JacksonException ex) {
+			return null;
+		}
+	}
+
+}
