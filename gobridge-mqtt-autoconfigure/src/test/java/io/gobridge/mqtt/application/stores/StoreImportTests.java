@@ -18,9 +18,11 @@ import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
+import io.gobridge.mqtt.deadletter.DeadLetterQuery;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.deadletter.EmbeddedDeadLetterStore;
 import io.gobridge.mqtt.deadletter.EmbeddedRetryStore;
+import io.gobridge.mqtt.deadletter.FailedRedrive;
 import io.gobridge.mqtt.deadletter.JdbcDeadLetterStore;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.deadletter.RedriveResult;
@@ -405,7 +407,10 @@ class StoreImportTests {
 					"gobridge.mqtt.route.retry-later.initial-interval=1h");
 	}
 
-	/** Leaves a dead letter, a retry, three outbox messages and a subscription. */
+	/**
+	 * Leaves a dead letter with a failed redrive, a retry, three outbox messages and a
+	 * subscription.
+	 */
 	private void fill(ApplicationContextRunner application) {
 		application.run((context) -> {
 			SessionEngine engine = awaitActive(context);
@@ -414,6 +419,7 @@ class StoreImportTests {
 			await()
 				.until(() -> engine.router().storedRetries() == 1 && context.getBean(MqttDeadLetters.class).count() == 1
 						&& engine.router().snapshot().unsettled() == 0);
+			context.getBean(MqttDeadLetters.class).redriveAll(DeadLetterFilter.ALL, 100).join();
 			engine.stop().join();
 			for (String payload : List.of("1", "2", "3")) {
 				engine.template().publishDurably("out", payload).stored().join();
@@ -434,6 +440,9 @@ class StoreImportTests {
 				SessionEngine engine = awaitActive(context);
 				MqttDeadLetters letters = context.getBean(MqttDeadLetters.class);
 				assertThat(letters.count()).isOne();
+				assertThat(letters.summary(DeadLetterQuery.ALL).get(0).lastRedrive())
+					.extracting(FailedRedrive::exceptionMessage)
+					.isEqualTo("A bug");
 				assertThat(letters.redriveAll(DeadLetterFilter.ALL, 100).join().succeeded()).isOne();
 				engine.template().publishDurably("out", "4");
 				await().untilAsserted(() -> {
