@@ -7,10 +7,10 @@ import io.gobridge.mqtt.runtime.ValueFreeText;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the mark of {@link ValueFreeText} with a dead letter: its identifier ends with a
- * checksum of the marked text. So every store keeps the mark, also a custom one, and it
- * is void as soon as any version replaces the text. Records of earlier versions have
- * none.
+ * Keeps the mark of {@link ValueFreeText} with a dead letter: its identifier has form 2,
+ * which ends with a checksum of the marked text. So every store keeps the mark, also a
+ * custom one, and it is void as soon as any version replaces the text. Records of earlier
+ * versions have none.
  */
 final class MessageSeal {
 

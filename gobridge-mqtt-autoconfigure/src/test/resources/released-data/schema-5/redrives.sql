@@ -1,0 +1,1 @@
+UPDATE GOBRIDGE_DEAD_LETTER SET REDRIVE_AT = 1777629660000, REDRIVE_MESSAGE = 'It could not be converted', REDRIVE_EXCEPTION_CLASS = 'io.gobridge.mqtt.route.MqttConversionException', REDRIVE_EXCEPTION_MESSAGE = 'No valid Zähler', REDRIVE_VALUE_FREE = TRUE WHERE ID = 'bare';
