@@ -139,8 +139,29 @@ final class EndpointSurface {
 		call(DEAD_LETTER_BACKLOG, "unknown", null);
 		this.application.strandBacklog();
 		awaitValue(HEALTH, "inbox", "/details/inbox/routes/0/missing", "true");
+		backlogs();
 		call(DEAD_LETTER_BACKLOG, "removed", null);
 		awaitValue(LIST + "?code={code}", "ROUTE_MISSING", "/deadLetters/0/route", "removed");
+	}
+
+	/** Leaves the last of the stranded messages. */
+	private void backlogs() throws Exception {
+		String route = "mqtt/inbox/routes/{id}/";
+		String id = call("GET " + route + "backlog?limit=1", "removed", null).at("/messages/0/id").asString();
+		call("GET " + route + "backlog?format=lines", "removed", null);
+		call("GET " + route + "backlog?format=lines&values=required", "removed", null);
+		call("GET " + route + "backlog", "unknown", null);
+		call("POST " + route + "skip", "removed", "{}");
+		call("POST " + route + "skip", "removed", "{\"message\": \"" + id + "\"}");
+		call("POST " + route + "skip", "removed", "{\"message\": \"" + id + "\"}");
+		String selection = "{\"topicFilter\": \"removed/discarded\", \"olderThan\": \"2999-01-01T00:00:00Z\"";
+		String token = call("POST " + route + "discard", "removed", selection + "}").path("confirm").asString();
+		call("POST " + route + "discard", "removed", selection + ", \"confirm\": \"" + token + "\"}");
+		awaitValue(SESSION, "inbox", "/inbox/operations/0/state", "COMPLETED");
+		call("POST " + route + "move", "removed", "{}");
+		call("POST " + route + "move", "slow", "{\"targetRoute\": \"heir\"}");
+		call("POST " + route + "move", "removed", "{\"targetRoute\": \"heir\"}");
+		awaitValue(SESSION, "inbox", "/inbox/operations/1/state", "COMPLETED");
 	}
 
 	private void drain() throws Exception {

@@ -128,9 +128,20 @@ record ProbeApplication(ApplicationContext context, ScriptedBroker broker, Scrip
 				.build())
 			.join();
 		routes().pause("removed").join();
-		deliver(this.inboxBroker, "removed/a", BACKLOG + 1, BACKLOG + 1);
-		await().until(() -> connection(this.inboxBroker).packets(PacketType.PUBACK).size() > BACKLOG);
+		int id = BACKLOG;
+		for (String topic : List.of("skipped", "discarded", "moved", "a")) {
+			id++;
+			deliver(this.inboxBroker, "removed/" + topic, id, id);
+		}
+		await().until(() -> connection(this.inboxBroker).packets(PacketType.PUBACK).size() == BACKLOG + 4);
 		routes().unregister("removed").join();
+		routes()
+			.register(MqttRouteDefinition.builder("heir")
+				.session("inbox")
+				.topic("removed/moved")
+				.handler(MqttDelivery::topic)
+				.build())
+			.join();
 	}
 
 	private MqttRouteRegistry routes() {
