@@ -91,6 +91,12 @@ class SkipOverHttpTests {
 		HttpAnswer refused = post(letter + "/redrive", "{}");
 		assertThat(refused.status()).isEqualTo(409);
 		assertThat(refused.body()).contains("still running");
+		assertThat(post("mqttdeadletters", "{\"action\": \"redrive\", \"route\": \"bookings\"}").status())
+			.isEqualTo(202);
+		JsonNode run = await().until(() -> get("mqttdeadletters").path("run"),
+				(state) -> !state.path("state").asString().equals("RUNNING"));
+		assertThat(run.path("succeeded").asInt()).isZero();
+		assertThat(run.path("failed").asInt()).isOne();
 		await().until(() -> bookings().contains("next"));
 
 		this.application.bookingsEnd.release(2);

@@ -24,12 +24,16 @@ import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.engine.OldestArrival;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.inbox.queue.BacklogCount;
+import io.gobridge.mqtt.inbox.queue.BacklogCursor;
+import io.gobridge.mqtt.inbox.queue.BacklogSelection;
 import io.gobridge.mqtt.publish.DurablePublish;
 import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.publish.PublishOptions;
 import io.gobridge.mqtt.retire.RetirementState;
 import io.gobridge.mqtt.retire.Retirements;
+import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.StoreException;
@@ -361,6 +365,44 @@ class StandbyTests {
 		standby.context.stop();
 		standby.context.start();
 		standby.reach(SessionState.ACTIVE);
+	}
+
+	@Test
+	void discardIsContinuedAfterTheTakeover(CapturedOutput output) {
+		// A small window leaves most of the backlog on the disk.
+		Instance first = leaveBacklog(start("session.receive-maximum=10"));
+		Instance second = start().route(this.id, true).reach(SessionState.STANDBY);
+		Router router = first.engine().router();
+		try (TestClient publisher = TestClient.connect(broker.port())) {
+			IntStream.range(1, 100).forEach((number) -> publisher.publish(this.id, 1, "backlog"));
+		}
+		BacklogCount count = await().until(() -> count(router).join(), (counted) -> counted.messages() == 100);
+		publish("later");
+		await().until(() -> count(router).join().messages() == 101);
+		await().until(() -> stopsInDiscard(router, count));
+		first.close();
+		await().until(() -> second.handled.contains("later"));
+		assertThat(second.handled).containsExactly("later");
+		assertThat(output).contains("continuing with discarding 100 messages");
+	}
+
+	private static CompletableFuture<BacklogCount> count(Router router) {
+		return router.backlogs().scanner().count(new BacklogCursor(BacklogSelection.of("route", null, null), 0));
+	}
+
+	/** Only the thread of the inbox can be sure to come ahead of the first step. */
+	private static boolean stopsInDiscard(Router router, BacklogCount count) {
+		Thread caller = Thread.currentThread();
+		CompletableFuture<Boolean> stops = new CompletableFuture<>();
+		count(router).thenRun(() -> {
+			if (Thread.currentThread() == caller) {
+				stops.complete(false);
+			}
+			else {
+				router.backlogs().discard(count).stored().thenRun(router::stop).thenRun(() -> stops.complete(true));
+			}
+		});
+		return stops.join();
 	}
 
 	@Test

@@ -222,6 +222,43 @@ class SkipRunningTests extends SkipFixture {
 		awaitCalls("bad", "next");
 	}
 
+	/** After a crash, the messages that were in handlers run one at a time. */
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void aSuspectGivesUpItsTurnOrItsWaitForOne(boolean waiting) throws IOException {
+		deploy(hanging("r", "a"), hanging("other", "b"));
+		publish("a", "bad", "next");
+		publish("b", "other");
+		until(() -> this.calls.size() == 2);
+		crash();
+		this.calls.clear();
+		deploy(hanging("r", "a").autoStartup(false), hanging("other", "b").autoStartup(false));
+		resume(waiting ? "other" : "r");
+		until(() -> this.calls.size() == 1);
+		resume(waiting ? "r" : "other");
+
+		DeadLetter letter = skip(1);
+
+		until(() -> this.calls.containsAll(List.of("next", "other")));
+		assertThat(text(letter.delivery())).isEqualTo("bad");
+		endHangs();
+		awaitEndOfCall(letter);
+		assertThat(this.letters).hasSize(1);
+		assertThat(this.calls).doesNotHaveDuplicates();
+	}
+
+	private MqttRouteDefinitionBuilder hanging(String id, String topic) {
+		return running(id, topic).handler((delivery) -> {
+			if (!called(delivery).equals("next")) {
+				hang();
+			}
+		});
+	}
+
+	private void resume(String route) {
+		this.router.dispatcher().resume(this.registry.find(route));
+	}
+
 	/** It holds up no stop, but the redrive. */
 	private void assertStillRuns(DeadLetter letter) {
 		awaitIdle();
