@@ -61,6 +61,8 @@ public final class ClosedInbox implements AutoCloseable {
 	public void moveTo(ClosedInbox target) {
 		UnaryOperator<QueueKey> keys = target.queues.history().append(this.queues.history());
 		target.queues.orders().takeOver(this.queues.orders());
+		// An id that an operator has noted must not name another of these messages.
+		target.log.neverUse(this.log.nextSequence() - 1);
 		this.log.space().deleteReserveFile();
 		Qos0Mark mark = new Qos0Mark(this.directory.path());
 		if (mark.isSet()) {

@@ -725,7 +725,6 @@ public final class Inbox {
 
 		@Override
 		public void checkpoint() throws IOException {
-
 			IOException failure = null;
 			boolean stored = false;
 			// Both files, so that either is enough. A failure for lack of room releases

@@ -275,6 +275,20 @@ public final class InboxLog<O extends RecordOwner> {
 	}
 
 	/**
+	 * Reads when the first unfinished record of an owner was received. Otherwise that is
+	 * estimated from the last finished one, until a reader has it.
+	 */
+	public void measureOldest(O owner) throws IOException {
+		for (Segment<O> segment : this.segments.values()) {
+			if (segment.shares.containsKey(owner)) {
+				owner.oldest = owner.oldestInUseOr(segment.measureOldest(owner, this.owners));
+				this.dirty = true;
+				return;
+			}
+		}
+	}
+
+	/**
 	 * Stores the progress, and deletes the segments that are finished.
 	 * @param all whether the last segment goes too, however small
 	 */

@@ -132,6 +132,20 @@ public final class Segment<O extends RecordOwner> {
 		this.advancing = true;
 	}
 
+	/** Corrects and returns the time of the first record of an owner that has some. */
+	long measureOldest(O owner, InboxRecord.OwnerLookup<O> owners) throws IOException {
+		Share share = Objects.requireNonNull(this.shares.get(owner));
+		for (FrameFile.Frame frame = frameAt(FrameFile.START); frame != null; frame = frameAt(frame.end())) {
+			for (InboxRecord<O> record : InboxRecord.decode(frame, owners)) {
+				if (record.owners().contains(owner) && owner.isUnfinished(record.sequence())) {
+					share.oldest = record.receivedAt();
+					return share.oldest;
+				}
+			}
+		}
+		return share.oldest;
+	}
+
 	/** Counts a record once for each owner that has not finished it. */
 	long unfinishedCount() {
 		return this.shares.values().stream().mapToLong((share) -> share.count).sum();

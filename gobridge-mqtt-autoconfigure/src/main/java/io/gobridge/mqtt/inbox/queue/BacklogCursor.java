@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 
 import io.gobridge.mqtt.inbox.log.InboxLog;
 import io.gobridge.mqtt.inbox.log.InboxRecord;
@@ -67,9 +68,10 @@ public final class BacklogCursor {
 	}
 
 	/** Leaves out the queues from a number on, unless it has such an end already. */
-	void endWithQueue(long number) {
-		this.selection = this.selection.endingAt(this.selection.endSequence(),
-				Math.min(number, this.selection.endQueue()));
+	void endWithQueue(LongSupplier number) {
+		if (this.selection.endQueue() == Long.MAX_VALUE) {
+			this.selection = this.selection.endingAt(this.selection.endSequence(), number.getAsLong());
+		}
 	}
 
 	void restart() {

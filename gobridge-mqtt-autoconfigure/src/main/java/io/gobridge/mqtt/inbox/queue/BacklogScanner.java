@@ -169,7 +169,8 @@ public final class BacklogScanner {
 
 		@Override
 		boolean advance() {
-			this.cursor.endWithQueue(BacklogScanner.this.queues.nextNumber());
+			// Or a discard would also take what a running move brings after the count.
+			this.cursor.endWithQueue(BacklogScanner.this.queues::sealQueues);
 			return super.advance();
 		}
 

@@ -37,8 +37,9 @@ public record BacklogSelection(String route, @Nullable TopicFilter topicFilter, 
 	 * Whether it includes a record of its queues, as far as the list of a frame tells.
 	 */
 	boolean mayInclude(long sequence, long receivedAt) {
+		// A record knows only its millisecond, so all of that must be over.
 		return sequence < this.endSequence
-				&& (this.olderThan == null || Instant.ofEpochMilli(receivedAt).isBefore(this.olderThan));
+				&& (this.olderThan == null || !Instant.ofEpochMilli(receivedAt + 1).isAfter(this.olderThan));
 	}
 
 	boolean matches(byte[] value) {

@@ -86,7 +86,23 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 		if (step == BacklogCursor.Step.ENDED || this.inUse.size() > this.parked / WITHDRAWALS) {
 			withdraw();
 		}
+		if (step == BacklogCursor.Step.ENDED) {
+			measureAges();
+		}
 		return step;
+	}
+
+	private void measureAges() {
+		for (InboxQueue queue : this.queues.all()) {
+			try {
+				if (this.order.selection().includes(queue)) {
+					this.log.measureOldest(queue);
+				}
+			}
+			catch (IOException ex) {
+				// The estimate stays, and whoever reads the record reports the failure.
+			}
+		}
 	}
 
 	@Override

@@ -59,6 +59,7 @@ public final class QueueSweep {
 
 	/** Sorts the next segment, and returns whether there was one. */
 	public boolean advance() throws IOException {
+		this.targets.values().removeIf(this.queues::isSealed);
 		long limit = Math.max(this.position, this.end);
 		for (Segment<InboxQueue> segment : this.log.segments().subMap(this.position, limit).values()) {
 			if (this.sources.stream().anyMatch((queue) -> segment.lastSequenceOf(queue) >= 0)) {
@@ -95,8 +96,10 @@ public final class QueueSweep {
 		return record.owners().stream().filter((queue) -> isToBeSorted(record, queue)).map(InboxQueue::key).toList();
 	}
 
+	/** A record that is being skipped stays where the skip looks for it. */
 	private boolean isToBeSorted(InboxRecord<InboxQueue> record, InboxQueue queue) {
-		return this.sources.contains(queue) && record.sequence() < this.end && queue.isUnfinished(record.sequence());
+		return this.sources.contains(queue) && record.sequence() < this.end && queue.isUnfinished(record.sequence())
+				&& !queue.barred.contains(record.sequence());
 	}
 
 	private MqttDelivery message(InboxRecord<InboxQueue> record, byte[] value) {

@@ -34,6 +34,8 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 	/** The first number that the checkpoint did not know. */
 	private long firstNewNumber = 1;
 
+	private long sealedBelow;
+
 	public RouteHistory history() {
 		return this.history;
 	}
@@ -55,9 +57,18 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 		return stranded;
 	}
 
-	/** No queue has this number, or a higher one. */
-	long nextNumber() {
+	/**
+	 * Has all records that are moved from now on go to new queues.
+	 * @return a number that only such later queues reach
+	 */
+	long sealQueues() {
+		this.sealedBelow = this.nextNumber;
 		return this.nextNumber;
+	}
+
+	/** Whether records that are moved have to go to another queue. */
+	boolean isSealed(InboxQueue queue) {
+		return queue.number < this.sealedBelow;
 	}
 
 	Collection<InboxQueue> all() {

@@ -3,7 +3,6 @@ package io.gobridge.mqtt.inbox.queue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 
 import io.gobridge.mqtt.inbox.log.InboxLog;
@@ -27,20 +26,20 @@ public final class SingleRecords {
 
 	private final Runnable applySettlements;
 
-	private final Runnable rewritten;
+	private final Runnable removed;
 
 	/**
 	 * Creates it for one inbox.
 	 * @param applySettlements finishes the records that readers have settled by now
-	 * @param rewritten runs after a segment was replaced
+	 * @param removed runs after a removal, which may have replaced a segment
 	 */
 	public SingleRecords(InboxLog<InboxQueue> log, QueueTable queues, String session, Runnable applySettlements,
-			Runnable rewritten) {
+			Runnable removed) {
 		this.log = log;
 		this.queues = queues;
 		this.session = session;
 		this.applySettlements = applySettlements;
-		this.rewritten = rewritten;
+		this.removed = removed;
 	}
 
 	/** Whether any record has had this sequence number. */
@@ -51,37 +50,40 @@ public final class SingleRecords {
 	/** Returns {@code null} if the backlog of the route lacks the record. */
 	public @Nullable Found find(String route, long sequence) throws IOException {
 		this.applySettlements.run();
-		Map.Entry<Long, Segment<InboxQueue>> floor = this.log.segments().floorEntry(sequence);
-		if (floor == null) {
-			return null;
+		BacklogCursor cursor = cursor(route, sequence - 1, sequence);
+		List<Found> found = new ArrayList<>(1);
+		walk(cursor,
+				(record, owners, selected) -> found.add(new Found(route, cursor.segment(), record.withOwners(owners))));
+		return found.isEmpty() ? null : found.get(0);
+	}
+
+	private static BacklogCursor cursor(String route, long after, long last) {
+		return new BacklogCursor(BacklogSelection.of(route, null, null).endingAt(last + 1, Long.MAX_VALUE), after);
+	}
+
+	private void walk(BacklogCursor cursor, BacklogCursor.Visitor visitor) throws IOException {
+		BacklogCursor.Step step;
+		do {
+			step = cursor.advance(this.log, this.queues, visitor);
 		}
-		Segment<InboxQueue> segment = floor.getValue();
-		List<InboxRecord<InboxQueue>> records = new ArrayList<>(1);
-		segment.scan(this.queues, (record) -> {
-			if (record.sequence() == sequence) {
-				records.add(record);
-			}
-		});
-		if (records.isEmpty()) {
-			return null;
+		while (step == BacklogCursor.Step.CONTINUES);
+		if (step == BacklogCursor.Step.AWAITS_REPAIR) {
+			throw new IOException(cursor.segment().path.getFileName() + " is damaged, and waits for its repair");
 		}
-		InboxRecord<InboxQueue> record = records.get(0);
-		List<InboxQueue> owners = record.unfinishedOwners()
-			.stream()
-			.filter((queue) -> queue.key.kind() == QueueKey.Kind.ROUTE && queue.key.route().equals(route))
-			.toList();
-		return owners.isEmpty() ? null : new Found(segment, record.withOwners(owners));
 	}
 
 	/** A record in the backlog of a route. Valid until the inbox does other work. */
 	public final class Found {
+
+		private final String route;
 
 		private final Segment<InboxQueue> segment;
 
 		/** With the queues of the route as its only owners. */
 		private final InboxRecord<InboxQueue> record;
 
-		private Found(Segment<InboxQueue> segment, InboxRecord<InboxQueue> record) {
+		private Found(String route, Segment<InboxQueue> segment, InboxRecord<InboxQueue> record) {
+			this.route = route;
 			this.segment = segment;
 			this.record = record;
 		}
@@ -108,15 +110,36 @@ public final class SingleRecords {
 
 		/** Finishes it for the route. That is durable with the next checkpoint. */
 		public void remove() throws IOException {
-			long sequence = this.record.sequence();
-			for (InboxQueue queue : this.record.owners()) {
-				SingleRecords.this.log.finish(queue, sequence, this.record.size(), this.record.receivedAt());
-			}
+			finish();
 			// The progress of a queue cannot name a record that it has yet to read.
 			if (!this.record.unfinishedOwners().isEmpty()) {
-				rewrite();
+				try {
+					rewrite();
+				}
+				catch (IOException ex) {
+					// Such as for lack of room. This costs memory instead.
+					passUnread();
+					finish();
+				}
 			}
-			this.record.owners().forEach((queue) -> queue.barred.remove(sequence));
+			this.record.owners().forEach((queue) -> queue.barred.remove(this.record.sequence()));
+			SingleRecords.this.removed.run();
+		}
+
+		private void finish() {
+			for (InboxQueue queue : this.record.owners()) {
+				SingleRecords.this.log.finish(queue, this.record.sequence(), this.record.size(),
+						this.record.receivedAt());
+			}
+		}
+
+		private void passUnread() throws IOException {
+			walk(cursor(this.route, 0, this.record.sequence()), (other, owners, selected) -> {
+				owners.stream()
+					.filter((queue) -> !queue.wasHandedOut(other.sequence()))
+					.forEach((queue) -> queue.pass(other.sequence()));
+				return true;
+			});
 		}
 
 		private void rewrite() throws IOException {
@@ -125,7 +148,6 @@ public final class SingleRecords {
 					(other, value) -> (other.sequence() == this.record.sequence())
 							? other.owners().stream().filter(keeps).toList() : other.owners())
 				.run(List.of(this.segment));
-			SingleRecords.this.rewritten.run();
 		}
 
 	}

@@ -228,12 +228,11 @@ public final class MessageSkipper {
 
 		private boolean remove(SingleRecords records) throws IOException {
 			SingleRecords.Found found = records.find(this.route, this.sequence);
-			// A sweep may have moved it to another queue of the route, past the bar.
-			if (found == null || !withdraw()) {
-				return false;
+			// A discard may have been first.
+			if (found != null) {
+				found.remove();
 			}
-			found.remove();
-			return true;
+			return found != null;
 		}
 
 	}

@@ -2,9 +2,13 @@ package io.gobridge.mqtt.router.inbound;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.inbox.queue.BacklogCount;
 import io.gobridge.mqtt.inbox.queue.BacklogOrder;
+import io.gobridge.mqtt.router.inbox.SkipResult;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.store.PowerLossDisk;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,6 +67,22 @@ class BacklogWithoutRoomTests extends BacklogFixture {
 		deploy(running("route", "a/#"), running("other", "a/#"));
 		assertThat(handledBy("route")).isEqualTo(numbers("route", 0, topicFilter.equals("#") ? 0 : 200, 2));
 		assertThat(handledBy("other")).isEqualTo(numbers("other", 0, 200, 1));
+	}
+
+	@Test
+	void skipNeedsNoRoomToRewriteAFile() {
+		this.deadLetters = new HeldDeadLetters();
+		deploy(paused("route", "a/#"));
+		publishNumbers(0, 200);
+		settle();
+		this.disk.faults().fillUp();
+		CompletableFuture<SkipResult> skip = this.router.skip("route", 100);
+		pass(Duration.ofSeconds(12));
+		assertThat(skip).isCompletedWithValueMatching(SkipResult.Skipped.class::isInstance);
+		deploy(running("route", "a/#"));
+		List<String> others = new ArrayList<>(numbers("route", 0, 200, 1));
+		others.remove("route:99");
+		assertThat(this.handled).isEqualTo(others);
 	}
 
 	@Test
