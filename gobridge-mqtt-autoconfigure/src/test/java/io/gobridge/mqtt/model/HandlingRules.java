@@ -35,6 +35,9 @@ final class HandlingRules {
 
 	private final Set<Work> begun = new HashSet<>();
 
+	/** Unlike the above, also those that have lost their place. */
+	private final Set<Work> called = new HashSet<>();
+
 	private final Map<Line, Integer> newest = new HashMap<>();
 
 	/** Like the two above, for one process and including the stranded backlogs. */
@@ -69,6 +72,7 @@ final class HandlingRules {
 		this.violations.unless(handler.subscribes(message.topic), "Foreign topic: ", handler.describe(), " gets ",
 				message);
 		this.violations.unless(!message.skippedFor.contains(handler), "Skipped: ", handler, " gets ", message);
+		this.called.add(new Work(handler, message));
 		// The journal is flushed before each call. A future is settled by another thread.
 		this.inProgress.removeIf((work) -> !work.handler.asynchronous);
 		if (message.keepsItsPlace()) {
@@ -109,6 +113,14 @@ final class HandlingRules {
 	void skipRequested(InboxMessage message) {
 		message.skips++;
 		this.left.values().removeIf((number) -> number == message.number);
+	}
+
+	/** A handler must not get it, unless it has begun it or another copy may exist. */
+	void discarded(DeployedHandler handler, InboxMessage message) {
+		if (message.resends == 0 && !message.leftToBroker && isEntitled(handler, message)
+				&& !this.called.contains(new Work(handler, message))) {
+			message.skippedFor.add(handler);
+		}
 	}
 
 	void succeeds(DeployedHandler handler, InboxMessage message) {

@@ -25,6 +25,9 @@ enum InboxEvent {
 	HEALTHY_KEYS_CHECKED, HOLD_LIMIT, REGISTERED_AGAIN, RECEIVED_WHILE_STOPPING,
 
 	// These need an operator who skips.
-	SKIPPED, SKIPPED_IN_CALL
+	SKIPPED, SKIPPED_IN_CALL,
+
+	// And these one who discards and moves.
+	DISCARD_STORED, MOVE_STORED
 
 }

@@ -47,10 +47,10 @@ final class InboxMessage {
 
 	boolean sent;
 
-	/** The handlers for which an operator's skip of its only copy has succeeded. */
+	/** The handlers for which an operator has skipped or discarded its only copy. */
 	final Set<DeployedHandler> skippedFor = new HashSet<>();
 
-	/** How often an operator has asked to skip it, which may cut a call short. */
+	/** How often an operator has asked to skip or discard it. */
 	int skips;
 
 	/** Whether a stop with the preset has left it unacknowledged. */

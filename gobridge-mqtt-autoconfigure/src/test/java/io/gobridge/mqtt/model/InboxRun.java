@@ -89,6 +89,8 @@ final class InboxRun implements HandlerCalls.Host {
 
 	private final IsolationRules isolation;
 
+	private final BacklogRequests requests;
+
 	private final int largestPayload;
 
 	private int processNumber;
@@ -138,6 +140,7 @@ final class InboxRun implements HandlerCalls.Host {
 		this.isolation = new IsolationRules(skips ? new Violations(false) : violations, this::count, this.clock,
 				this.setup.maxRetries(), () -> this.volume.faults.failedReads() > 0);
 		this.calls = new HandlerCalls(this, violations, this.rules, preset ? this.isolation : null, this.faults);
+		this.requests = new BacklogRequests(this, this.deployment, this.rules, violations, this::messageOf);
 		violations.trace(this.setup);
 	}
 
@@ -146,7 +149,7 @@ final class InboxRun implements HandlerCalls.Host {
 			boolean tracing) {
 		Violations violations = new Violations(tracing);
 		try (InboxFiles files = new InboxFiles()) {
-			boolean skips = script.stream().anyMatch((step) -> step.action() == InboxStep.Action.SKIP);
+			boolean skips = script.stream().anyMatch((step) -> step.action().isOfOperator());
 			InboxRun run = new InboxRun(seed, preset, skips, files, violations, counters);
 			try {
 				run.play(script);
@@ -262,6 +265,8 @@ final class InboxRun implements HandlerCalls.Host {
 			case PASS_MINUTES -> pass(this.faults.failsForAll() ? SIX_MINUTES : 1, () -> false);
 			case REGISTER_AGAIN -> registerAgain();
 			case SKIP -> skip();
+			case DISCARD -> request(this.requests::discard);
+			case MOVE -> request(this.requests::move);
 			case AWAIT_HEALTHY_KEYS -> awaitHealthyKeys();
 			default -> {
 				if (!this.deployment.handlers.isEmpty()) {
@@ -271,6 +276,11 @@ final class InboxRun implements HandlerCalls.Host {
 				}
 			}
 		}
+	}
+
+	private void request(Runnable request) {
+		request.run();
+		runTasks(this.random.nextInt(8));
 	}
 
 	/**
@@ -741,6 +751,7 @@ final class InboxRun implements HandlerCalls.Host {
 			count(InboxEvent.VOLUME_ENLARGED);
 			this.volume.enlarge();
 		}
+		require(this.requests::haveEnded, "A discard or move does not end");
 		require(this::isDrained, "The backlogs do not drain");
 		require(() -> stranded().equals(this.process.reported(Reason.INBOX_STRANDED)),
 				"The stranded backlogs are not those reported");
@@ -752,6 +763,9 @@ final class InboxRun implements HandlerCalls.Host {
 			return isDrained() && stranded().isEmpty() && this.queued.isEmpty() && this.inFlight.isEmpty()
 					&& !hasProblems();
 		}, "The problems do not clear");
+		this.messages.stream()
+			.filter((message) -> !HandlingRules.isAccountedFor(message))
+			.forEach(this.requests::creditMoves);
 		this.messages.stream().filter((message) -> !HandlingRules.isAccountedFor(message)).forEach(this::checkLoss);
 	}
 

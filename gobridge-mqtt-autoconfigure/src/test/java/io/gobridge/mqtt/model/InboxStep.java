@@ -40,6 +40,16 @@ record InboxStep(Action action, int seed) {
 			.toList();
 	}
 
+	/** The same script with an operator who also discards and moves backlogs. */
+	static List<InboxStep> withOrders(List<InboxStep> script) {
+		List<Action> requests = List.of(Action.DISCARD, Action.DISCARD, Action.MOVE, Action.MOVE, Action.SKIP);
+		return script.stream().flatMap((step) -> {
+			int choice = Math.floorMod(step.seed, 2 * requests.size());
+			return (choice >= requests.size()) ? Stream.of(step)
+					: Stream.of(step, new InboxStep(requests.get(choice), step.seed + 1));
+		}).toList();
+	}
+
 	enum Action {
 
 		PUBLISH(14), WORK(8), RUN_SOME_TASKS(8), COMPLETE_CALLS(4), PASS_TIME(8), PAUSE_OR_RESUME(3), HEAL(4),
@@ -52,8 +62,8 @@ record InboxStep(Action action, int seed) {
 		BREAK_DEVICE(4), BREAK_TENANT(4), BREAK_DEPENDENCY(3), MEND_HANDLERS(3), AWAIT_HEALTHY_KEYS(4), PASS_MINUTES(1),
 		REGISTER_AGAIN(2),
 
-		// Only where it is inserted.
-		SKIP(0);
+		// Only where they are inserted.
+		SKIP(0), DISCARD(0), MOVE(0);
 
 		private static final Set<Action> OF_DISK = EnumSet.range(FILL_VOLUME, BREAK_VOLUME);
 
@@ -61,6 +71,10 @@ record InboxStep(Action action, int seed) {
 
 		Action(int weight) {
 			this.weight = weight;
+		}
+
+		boolean isOfOperator() {
+			return this.weight == 0;
 		}
 
 	}

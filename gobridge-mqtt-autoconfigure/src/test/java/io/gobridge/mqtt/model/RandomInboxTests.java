@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
+import static java.util.function.UnaryOperator.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
@@ -57,34 +59,47 @@ class RandomInboxTests {
 
 	@Test
 	void noMessageIsLostMisroutedOrRepeated() {
-		search(false, false, RUNS, EnumSet.range(InboxEvent.KILL_BETWEEN_STEPS, InboxEvent.LOST_WITH_DAMAGE_REPORT));
+		search(false, identity(), RUNS,
+				EnumSet.range(InboxEvent.KILL_BETWEEN_STEPS, InboxEvent.LOST_WITH_DAMAGE_REPORT));
 	}
 
 	@Test
 	void withThePresetAFailureHoldsBackOnlyItsKey() {
-		search(true, false, PRESET_RUNS, EnumSet.range(InboxEvent.QOS_0_STORED, InboxEvent.RECEIVED_WHILE_STOPPING));
+		search(true, identity(), PRESET_RUNS,
+				EnumSet.range(InboxEvent.QOS_0_STORED, InboxEvent.RECEIVED_WHILE_STOPPING));
 	}
 
 	@Test
 	void aSkippedMessageIsADeadLetterAndNoOtherIsLost() {
-		search(false, true, SKIP_RUNS, EnumSet.of(InboxEvent.SKIPPED));
-		search(true, true, SKIP_RUNS, EnumSet.of(InboxEvent.SKIPPED, InboxEvent.SKIPPED_IN_CALL));
+		search(false, InboxStep::withSkips, SKIP_RUNS, EnumSet.of(InboxEvent.SKIPPED));
+		search(true, InboxStep::withSkips, SKIP_RUNS, EnumSet.of(InboxEvent.SKIPPED, InboxEvent.SKIPPED_IN_CALL));
 	}
 
-	private static void search(boolean preset, boolean skips, int defaultRuns, Set<InboxEvent> expected) {
+	@Test
+	void aDiscardOrMoveLosesAndRepeatsNoOtherMessage() {
+		search(false, InboxStep::withOrders, SKIP_RUNS, EnumSet.of(InboxEvent.DISCARD_STORED));
+	}
+
+	@Test
+	void norDoesItWithThePreset() {
+		search(true, InboxStep::withOrders, SKIP_RUNS, EnumSet.of(InboxEvent.DISCARD_STORED));
+	}
+
+	private static void search(boolean preset, UnaryOperator<List<InboxStep>> operator, int defaultRuns,
+			Set<InboxEvent> expected) {
 		int runs = Integer.getInteger("model.runs", defaultRuns);
 		long first = Long.getLong("model.seed", 1);
 		Map<InboxEvent, Long> counters = new EnumMap<>(InboxEvent.class);
 		Map<Long, String> failures = new TreeMap<>();
 		for (long seed = first; seed < first + runs; seed++) {
-			Violations violations = InboxRun.play(seed, preset, script(seed, preset, skips), counters, false);
+			Violations violations = InboxRun.play(seed, preset, script(seed, preset, operator), counters, false);
 			if (!violations.isEmpty()) {
 				failures.put(seed, violations.first());
 			}
 		}
 		System.out.println("Random inbox: " + runs + " runs from seed " + first + ": " + counters);
 		failures.forEach((seed, violation) -> System.out.println("Run " + seed + ": " + violation));
-		failures.forEach((seed, violation) -> report(seed, preset, skips, violation));
+		failures.forEach((seed, violation) -> report(seed, preset, operator, violation));
 		if (runs >= defaultRuns) {
 			assertThat(expected).filteredOn((event) -> event != InboxEvent.VOLUME_ENLARGED)
 				.allSatisfy((event) -> assertThat(counters.getOrDefault(event, 0L)).as("%s", event)
@@ -105,21 +120,21 @@ class RandomInboxTests {
 			1556, a pause flushes the journal
 			""")
 	void faultThatWasFoundStaysFixed(long seed, String rule) {
-		Violations violations = InboxRun.play(seed, false, script(seed, false, false), new EnumMap<>(InboxEvent.class),
-				false);
+		Violations violations = InboxRun.play(seed, false, script(seed, false, identity()),
+				new EnumMap<>(InboxEvent.class), false);
 		if (!violations.isEmpty()) {
-			report(seed, false, false, rule + ": " + violations.first());
+			report(seed, false, identity(), rule + ": " + violations.first());
 		}
 	}
 
-	private static List<InboxStep> script(long seed, boolean preset, boolean skips) {
+	private static List<InboxStep> script(long seed, boolean preset, UnaryOperator<List<InboxStep>> operator) {
 		List<InboxStep> script = InboxStep.script(new Random(~seed * 0x9E3779B97F4A7C15L), STEPS, preset);
-		return skips ? InboxStep.withSkips(script) : script;
+		return operator.apply(script);
 	}
 
-	private static void report(long seed, boolean preset, boolean skips, String violation) {
+	private static void report(long seed, boolean preset, UnaryOperator<List<InboxStep>> operator, String violation) {
 		Map<InboxEvent, Long> ignored = new EnumMap<>(InboxEvent.class);
-		List<InboxStep> shrunk = Shrinking.shrink(script(seed, preset, skips),
+		List<InboxStep> shrunk = Shrinking.shrink(script(seed, preset, operator),
 				(shorter) -> !InboxRun.play(seed, preset, shorter, ignored, false).isEmpty());
 		InboxRun.play(seed, preset, shrunk, ignored, true).trace.forEach(System.out::println);
 		fail("Run %d (-Dmodel.seed=%d -Dmodel.runs=1): %s", seed, seed, violation);

@@ -1,0 +1,157 @@
+package io.gobridge.mqtt.model;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+import io.gobridge.mqtt.inbox.queue.BacklogCount;
+import io.gobridge.mqtt.inbox.queue.BacklogCursor;
+import io.gobridge.mqtt.inbox.queue.BacklogOrder;
+import io.gobridge.mqtt.inbox.queue.BacklogSelection;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.router.inbox.BacklogControl;
+import io.gobridge.mqtt.topic.TopicFilter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An operator who discards and moves backlogs during an {@link InboxRun}. A discard
+ * excuses only the loss of the messages that were listed when they were counted.
+ */
+final class BacklogRequests {
+
+	private static final List<String> FILTERS = List.of("#", "s/1/+", "s/+/t", "s/2/t");
+
+	private final HandlerCalls.Host run;
+
+	private final Deployment deployment;
+
+	private final HandlingRules rules;
+
+	private final Violations violations;
+
+	private final Function<MqttDelivery, InboxMessage> messages;
+
+	/** The lineages whose backlogs were moved to each handler. */
+	private final Map<DeployedHandler, Set<DeployedHandler>> moved = new HashMap<>();
+
+	private @Nullable Offer offer;
+
+	BacklogRequests(HandlerCalls.Host run, Deployment deployment, HandlingRules rules, Violations violations,
+			Function<MqttDelivery, InboxMessage> messages) {
+		this.run = run;
+		this.deployment = deployment;
+		this.rules = rules;
+		this.violations = violations;
+		this.messages = messages;
+	}
+
+	/** Confirms the last count of this process, or else asks for one. */
+	void discard() {
+		BacklogControl control = this.run.process().router.backlogs();
+		Offer offer = this.offer;
+		this.offer = null;
+		if (offer != null && offer.control == control) {
+			confirm(offer);
+			return;
+		}
+		Random random = this.run.random();
+		List<String> routes = this.run.process().router.inbox().routes().keySet().stream().sorted().toList();
+		if (!routes.isEmpty()) {
+			TopicFilter filter = random.nextBoolean() ? TopicFilter.of(Deployment.pick(FILTERS, random)) : null;
+			BacklogSelection selection = BacklogSelection.of(Deployment.pick(routes, random), filter, null);
+			control.scanner().count(new BacklogCursor(selection, 0)).thenAccept((count) -> {
+				this.violations.trace("counted ", count);
+				list(new Offer(control, count, new ArrayList<>()), new BacklogCursor(count.selection(), 0));
+			});
+		}
+	}
+
+	private void list(Offer offer, BacklogCursor cursor) {
+		offer.control.scanner().page(cursor, 1000).thenAccept((page) -> {
+			page.messages().forEach((listed) -> offer.messages.add(this.messages.apply(listed.delivery())));
+			this.violations.unless(offer.messages.size() <= offer.count.messages(), "Not counted: ", offer);
+			if (page.more()) {
+				list(offer, cursor);
+			}
+			else {
+				this.offer = offer;
+			}
+		});
+	}
+
+	private void confirm(Offer offer) {
+		String route = offer.count.selection().route();
+		if (isBusy(offer.control, route)) {
+			return;
+		}
+		this.violations.trace("discard for ", route, " of ", offer.messages);
+		Set<DeployedHandler> lineage = Set.copyOf(this.deployment.lineageOf(route));
+		for (InboxMessage message : offer.messages) {
+			this.rules.skipRequested(message);
+			message.outcomes.add(lineage);
+			message.servedDirectly.addAll(lineage);
+		}
+		offer.control.discard(offer.count).stored().thenRun(() -> {
+			if (!this.run.isKilled() && !offer.messages.isEmpty()) {
+				this.run.note(InboxEvent.DISCARD_STORED);
+				this.deployment.handlers.stream()
+					.filter((handler) -> handler.id.equals(route))
+					.forEach((handler) -> offer.messages.forEach((message) -> this.rules.discarded(handler, message)));
+			}
+		});
+	}
+
+	/** A move assumes that its target is no earlier route under a new id. */
+	void move() {
+		BacklogControl control = this.run.process().router.backlogs();
+		for (Map.Entry<String, List<String>> stranded : new TreeMap<>(control.candidates((id) -> true)).entrySet()) {
+			String route = stranded.getKey();
+			List<DeployedHandler> targets = this.deployment.handlers.stream()
+				.filter((handler) -> stranded.getValue().contains(handler.id) && handler.lineage.size() == 1
+						&& handler.formerly.containsAll(handler.earlierIds))
+				.toList();
+			if (!targets.isEmpty() && !isBusy(control, route)) {
+				DeployedHandler target = Deployment.pick(targets, this.run.random());
+				this.moved.computeIfAbsent(target, (absent) -> new HashSet<>())
+					.addAll(this.deployment.lineageOf(route));
+				this.violations.trace("move of ", route, " to ", target);
+				this.rules.routesChange();
+				control.move(route, target.id).stored().thenRun(() -> this.run.note(InboxEvent.MOVE_STORED));
+				return;
+			}
+		}
+	}
+
+	/** A target gets a message once, even if its own backlog had it too. */
+	void creditMoves(InboxMessage message) {
+		this.moved.forEach((target, sources) -> {
+			if (message.outcomes.stream().anyMatch((served) -> served.contains(target))) {
+				message.outcomes.add(Set.copyOf(sources));
+			}
+		});
+	}
+
+	/** Whether every discard and move has ended. */
+	boolean haveEnded() {
+		return this.run.process().router.backlogs()
+			.orders()
+			.stream()
+			.map(BacklogOrder::outcome)
+			.allMatch(Objects::nonNull);
+	}
+
+	private static boolean isBusy(BacklogControl control, String route) {
+		return control.orders().stream().anyMatch((order) -> order.route().equals(route) && order.outcome() == null);
+	}
+
+	private record Offer(BacklogControl control, BacklogCount count, List<InboxMessage> messages) {
+	}
+
+}
