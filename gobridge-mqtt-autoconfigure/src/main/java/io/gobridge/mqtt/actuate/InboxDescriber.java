@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import io.gobridge.mqtt.actuate.SessionDescription.InboxRoute;
-import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.inbox.queue.BacklogOrder;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.router.inbox.BacklogControl;
