@@ -29,6 +29,7 @@ record DeadLetterListing(MqttDeadLetters deadLetters, DeadLetterDescriber descri
 	WebEndpointResponse<Object> page(SecurityContext security, DeadLetterQuery query, @Nullable String after,
 			int size) {
 		boolean shown = this.access.isShown(security);
+		Map<String, @Nullable Object> run = run(shown);
 		List<Map<String, @Nullable Object>> records = new ArrayList<>();
 		String position = after;
 		long chars = 0;
@@ -40,43 +41,50 @@ record DeadLetterListing(MqttDeadLetters deadLetters, DeadLetterDescriber descri
 				.lastRedrives(fetched.stream().map(DeadLetterMetadata::id).toList());
 			for (DeadLetterMetadata metadata : fetched) {
 				if (records.size() == size || chars >= MAX_PAGE_CHARS) {
-					return page(security, query, records, position);
+					return page(security, query, records, position, run);
 				}
 				records.add(this.describer.metadata(metadata, redrives.get(metadata.id()), shown));
 				position = metadata.id();
 				chars += metadata.topic().length() + Objects.toString(metadata.removedFilter(), "").length();
 			}
 			if (fetched.size() < wanted) {
-				return page(security, query, records, null);
+				return page(security, query, records, null, run);
 			}
 		}
 	}
 
 	private WebEndpointResponse<Object> page(SecurityContext security, DeadLetterQuery query,
-			List<Map<String, @Nullable Object>> records, @Nullable String next) {
+			List<Map<String, @Nullable Object>> records, @Nullable String next,
+			@Nullable Map<String, @Nullable Object> run) {
 		long stored = this.deadLetters.count();
 		Map<String, @Nullable Object> page = new LinkedHashMap<>();
 		page.put("deadLetters", records);
 		page.put("next", next);
 		page.put("matching", query.equals(DeadLetterQuery.ALL) ? stored : this.deadLetters.count(query));
-		return withState(security, page, stored);
+		return withState(security, page, stored, run);
 	}
 
 	WebEndpointResponse<Object> summary(SecurityContext security, DeadLetterQuery query) {
 		boolean shown = this.access.isShown(security);
+		Map<String, @Nullable Object> run = run(shown);
 		List<DeadLetterGroup> groups = this.deadLetters.summary(query);
 		long matching = groups.stream().mapToLong(DeadLetterGroup::count).sum();
 		Map<String, @Nullable Object> summary = new LinkedHashMap<>();
 		summary.put("groups", groups.stream().map((group) -> this.describer.group(group, query, shown)).toList());
 		summary.put("matching", matching);
-		return withState(security, summary, query.equals(DeadLetterQuery.ALL) ? matching : this.deadLetters.count());
+		return withState(security, summary, query.equals(DeadLetterQuery.ALL) ? matching : this.deadLetters.count(),
+				run);
+	}
+
+	/** Read before the stores, so that a run that has ended comes with its results. */
+	private @Nullable Map<String, @Nullable Object> run(boolean shown) {
+		return this.deadLetters.progress().map((run) -> this.describer.run(run, shown)).orElse(null);
 	}
 
 	private WebEndpointResponse<Object> withState(SecurityContext security, Map<String, @Nullable Object> body,
-			long stored) {
-		boolean shown = this.access.isShown(security);
+			long stored, @Nullable Map<String, @Nullable Object> run) {
 		body.put("stored", stored);
-		body.put("run", this.deadLetters.progress().map((run) -> this.describer.run(run, shown)).orElse(null));
+		body.put("run", run);
 		body.put("values", this.access.describe(security));
 		return new WebEndpointResponse<>(body);
 	}
