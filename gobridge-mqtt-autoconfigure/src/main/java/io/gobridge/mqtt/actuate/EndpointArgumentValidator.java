@@ -74,11 +74,13 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 	private @Nullable Object read(OperationInvoker invoker, InvocationContext context, List<OperationParameter> known) {
 		for (Map.Entry<String, Object> argument : context.getArguments().entrySet()) {
 			String name = argument.getKey();
-			boolean unknown = find(name, known) == null;
-			if (unknown && !isForOthers(name) && !onlyWarns(context)) {
+			if (isForOthers(name) || onlyWarns(context)) {
+				continue;
+			}
+			if (find(name, known) == null) {
 				return badRequest(name, unknown(known));
 			}
-			if (!unknown && argument.getValue() instanceof Collection) {
+			if (argument.getValue() instanceof Collection) {
 				return badRequest(name, SINGLE_VALUE);
 			}
 		}

@@ -42,7 +42,15 @@ class ReleasedBodyTests {
 				assertRefused(context, "{'action': 'delete', 'route': 'a', 'route': null, 'session': 's'}", "JSON");
 				assertRefused(context, "{\"action\": \"delete\", \"route\": a}", "field 'route'");
 				assertRefused(context, "['delete']", "JSON object");
+				assertListsWithRepeatedParameter(context);
 			});
+	}
+
+	private void assertListsWithRepeatedParameter(ApplicationContext context) throws Exception {
+		HttpResponse<String> response = this.client.send(
+				HttpRequest.newBuilder(WebStack.url(context, "/actuator/mqttdeadletters?limit=5&limit=5")).build(),
+				HttpResponse.BodyHandlers.ofString());
+		assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
 	}
 
 	private void assertDeletes(ApplicationContext context, String body, String charset) throws Exception {
