@@ -90,8 +90,8 @@ public final class InboxReadScheduler {
 	public void release(RecordSorter sorter, Predicate<InboxQueue> unsorted) {
 		List<InboxQueue> undecided = this.queues.all()
 			.stream()
-			.filter((queue) -> queue.backlog() > 0
-					&& (queue.reader != null || unsorted.test(queue) || !sorter.concerns(queue.key)))
+			.filter((queue) -> queue.backlog() > 0 && (queue.reader != null || unsorted.test(queue)
+					|| !sorter.concerns(queue.key) || sorter.defers(queue.key)))
 			.toList();
 		for (List<InboxReader> readers : this.open.values()) {
 			InboxReader reader = readers.get(0);

@@ -39,6 +39,11 @@ public interface RecordSorter {
 		return MoveResult.UNDECIDED;
 	}
 
+	/** Whether the next sorter will decide about the records of a key that it leaves. */
+	default boolean defers(QueueKey key) {
+		return false;
+	}
+
 	/** Whether records of a key may go to a route, now or later. */
 	boolean mayGive(QueueKey key, QueueKey route);
 

@@ -140,6 +140,12 @@ final class BacklogSorter implements RecordSorter {
 		return this.expectations.awaited.test(target) ? MoveResult.UNDECIDED : MoveResult.TARGET_MISSING;
 	}
 
+	/** No heir is inferred during a move, but one may be for what that leaves. */
+	@Override
+	public boolean defers(QueueKey key) {
+		return key.kind() == Kind.ROUTE && this.expectations.targetOf(key.route()) != null;
+	}
+
 	private TakeoverPlan plan(QueueKey key) {
 		return this.plans.computeIfAbsent(key, TakeoverPlan::new);
 	}

@@ -71,6 +71,19 @@ class BacklogOverlapTests extends BacklogFixture {
 	}
 
 	@Test
+	void anHeirWaitsForWhatAMoveLeaves() {
+		deploy(paused("old", "a/#"));
+		publishNumbers(0, 10);
+		deploy(paused("even", "a/even"));
+		control().move("old", "even");
+		start(paused("even", "a/even"), running("heir", "a/#"));
+		receive("a/odd", "11");
+		settle();
+
+		assertThat(handledBy("heir")).isEqualTo(numbers("heir", 1, 12, 2));
+	}
+
+	@Test
 	void aSkippedMessageIsNotTakenOver() {
 		deploy(paused("old", "a/#"));
 		publishNumbers(0, 4);
