@@ -74,13 +74,11 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 	private @Nullable Object read(OperationInvoker invoker, InvocationContext context, List<OperationParameter> known) {
 		for (Map.Entry<String, Object> argument : context.getArguments().entrySet()) {
 			String name = argument.getKey();
-			if (isForOthers(name) || onlyWarns(context)) {
-				continue;
-			}
-			if (find(name, known) == null) {
+			boolean unknown = find(name, known) == null;
+			if (unknown && !isForOthers(name) && !onlyWarns(context)) {
 				return badRequest(name, unknown(known));
 			}
-			if (argument.getValue() instanceof Collection) {
+			if (!unknown && argument.getValue() instanceof Collection && !takesRepeats(name, context)) {
 				return badRequest(name, SINGLE_VALUE);
 			}
 		}
@@ -116,6 +114,11 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 	private boolean onlyWarns(InvocationContext context) {
 		return "mqttdeadletters".equals(this.endpoint.toLowerCaseString())
 				&& !"summary".equals(context.getArguments().get("id"));
+	}
+
+	/** The released parameters of a released read may be given twice. */
+	private boolean takesRepeats(String parameter, InvocationContext context) {
+		return onlyWarns(context) && (isLenient(parameter) || Set.of("after", "limit", "format").contains(parameter));
 	}
 
 	private static boolean receives(OperationParameter parameter, Map.Entry<String, Object> argument) {
