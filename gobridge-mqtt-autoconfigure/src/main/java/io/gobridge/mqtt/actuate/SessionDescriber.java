@@ -110,9 +110,11 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock) {
 			Function<String, @Nullable Object> masking) {
 		String cause = parts.session().causeText(degradation);
 		Object visible = (cause != null) ? masking.apply(cause) : null;
+		String skippable = parts.router().watch().skippable(degradation);
 		return new SessionDescription.DegradedDescription(degradation.reason().name(), degradation.subject(),
 				degradation.problem() + ((visible != null) ? ": " + visible : ""), degradation.remedy(),
-				degradation.since());
+				degradation.since(),
+				(skippable != null) ? new SessionDescription.Skip(degradation.subject(), skippable) : null);
 	}
 
 	private static SessionDescription.Connection connection(SessionSnapshot snapshot, SessionSettings settings) {

@@ -22,7 +22,13 @@ record SessionDescription(String state, @Nullable Boolean leader, List<DegradedD
 	 * Why the session is degraded, one of possibly several reasons. The subject tells
 	 * apart those of one reason, such as a route's id, and may be empty.
 	 */
-	record DegradedDescription(String reason, String subject, String problem, String remedy, Instant since) {
+	@JsonInclude(JsonInclude.Include.ALWAYS)
+	record DegradedDescription(String reason, String subject, String problem, String remedy, Instant since,
+			@Nullable Skip skip) {
+	}
+
+	/** What a skip request has to name to free a stuck route. */
+	record Skip(String route, String message) {
 	}
 
 	@JsonInclude(JsonInclude.Include.ALWAYS)

@@ -18,11 +18,15 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
  * Makes one message of a backlog a dead letter, and answers when that is durable. It
- * needs no confirmation, since the message is not lost.
+ * needs no confirmation, since the message is not lost. It also abandons a redrive or a
+ * stored retry.
  */
 record SkipOperation(MqttSessionParts parts, String route) {
 
 	private static final Pattern ID = Pattern.compile("[0-9]{1,18}");
+
+	/** That of a dead letter or a stored retry, which is always longer. */
+	private static final Pattern STORED_ID = Pattern.compile("[0-9a-z]{28,64}");
 
 	private static final Duration PATIENCE = Duration.ofSeconds(15);
 
@@ -34,11 +38,21 @@ record SkipOperation(MqttSessionParts parts, String route) {
 	}
 
 	private WebEndpointResponse<Object> perform(@Nullable String message, boolean routeExists) {
+		boolean stored = message != null && STORED_ID.matcher(message).matches();
+		// First, since a route that was removed may still have a call.
+		if (message != null && stored
+				&& this.parts.router().abandon(this.route, message) instanceof SkipResult.Skipped skipped) {
+			return respond(skipped, message);
+		}
 		if (!routeExists && !isStranded()) {
 			return Responses.notFound();
 		}
 		if (message == null) {
 			return badId("is required");
+		}
+		if (stored) {
+			return Responses.conflict("Route '" + this.route + "' has no redrive or stored retry " + message
+					+ " now: it has ended, or another route or instance has it");
 		}
 		if (!ID.matcher(message).matches()) {
 			return badId("is not an id");
@@ -96,8 +110,8 @@ record SkipOperation(MqttSessionParts parts, String route) {
 	}
 
 	private static WebEndpointResponse<Object> badId(String problem) {
-		return Responses
-			.badRequest("Field 'message' " + problem + ". Give the id of a message in the backlog's listing");
+		return Responses.badRequest("Field 'message' " + problem
+				+ ". Give the id of a message in the backlog's listing, or in the report of a stuck handler");
 	}
 
 }

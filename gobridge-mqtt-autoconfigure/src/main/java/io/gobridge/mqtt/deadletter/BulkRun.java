@@ -2,13 +2,16 @@ package io.gobridge.mqtt.deadletter;
 
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -35,9 +38,18 @@ final class BulkRun implements Runnable {
 	/** How long the handlers have to finish when the run is stopped. */
 	private static final int LAST_SECONDS = 10;
 
+	/** How long the store has to note the redrives that were abandoned. */
+	private static final int NOTING_SECONDS = 2;
+
 	private final DeadLetterCatalog catalog;
 
 	private final Function<DeadLetterCatalog.Found, CompletableFuture<RedriveResult>> redriver;
+
+	/** Gives up the redrive of the dead letter with an id. */
+	private final Consumer<String> abandoner;
+
+	/** The ids of those that are with their routes, newest first. */
+	private final Deque<String> inHand = new ConcurrentLinkedDeque<>();
 
 	private final Action action;
 
@@ -69,13 +81,17 @@ final class BulkRun implements Runnable {
 
 	private volatile End end = End.NONE;
 
+	private volatile boolean cancelled;
+
 	private final Tenure tenure;
 
 	/** Only used on the thread of the run. */
 	private long nextAt;
 
 	BulkRun(DeadLetterCatalog catalog, Function<DeadLetterCatalog.Found, CompletableFuture<RedriveResult>> redriver,
-			Action action, DeadLetterQuery query, int perSecond, InstantSource clock, LongSupplier nanoTime) {
+			Consumer<String> abandoner, Action action, DeadLetterQuery query, int perSecond, InstantSource clock,
+			LongSupplier nanoTime) {
+		this.abandoner = abandoner;
 		this.catalog = catalog;
 		this.redriver = redriver;
 		this.action = action;
@@ -162,6 +178,7 @@ final class BulkRun implements Runnable {
 					this.hands.release(permits);
 					return;
 				}
+				this.inHand.addFirst(ids.get(0));
 				this.redriver.apply(found.get()).thenAccept((result) -> redriven(result, permits));
 				return;
 			}
@@ -169,6 +186,7 @@ final class BulkRun implements Runnable {
 	}
 
 	private void redriven(RedriveResult result, int permits) {
+		this.inHand.remove(result.id());
 		switch (result.outcome()) {
 			case HANDLED -> this.succeeded.incrementAndGet();
 			case FAILED -> {
@@ -200,8 +218,10 @@ final class BulkRun implements Runnable {
 		while (!done && isStillOurs()) {
 			done = this.hands.tryAcquire(IN_HAND, 100, TimeUnit.MILLISECONDS);
 		}
-		if (!done) {
-			this.hands.tryAcquire(IN_HAND, LAST_SECONDS, TimeUnit.SECONDS);
+		if (!done && !this.hands.tryAcquire(IN_HAND, LAST_SECONDS, TimeUnit.SECONDS) && this.cancelled) {
+			// Newest first, or the next one would begin on a lane that was just freed.
+			List.copyOf(this.inHand).forEach(this.abandoner);
+			this.hands.tryAcquire(IN_HAND, NOTING_SECONDS, TimeUnit.SECONDS);
 		}
 	}
 
@@ -221,6 +241,15 @@ final class BulkRun implements Runnable {
 
 	private void fail(String message) {
 		this.problem = message;
+		stop();
+	}
+
+	/**
+	 * Stops, and abandons the calls that do not end. A shutdown leaves those to the
+	 * sessions instead.
+	 */
+	void cancel() {
+		this.cancelled = true;
 		stop();
 	}
 

@@ -61,12 +61,21 @@ final class DeadLetterRedriver {
 			byte @Nullable [] correction) {
 		String id = found.deadLetter().id();
 		if (!this.running.add(id)) {
-			return refused(id, "It is being redriven");
+			return refused(id, "It is being redriven").thenApply(Attempt::result);
 		}
 		try {
 			return dispatch(found.deadLetter(), targetRoute, correction)
-				.thenCompose((result) -> settleAsync(found, result, correction != null))
-				.whenComplete((result, ex) -> this.running.remove(id));
+				.thenCompose((attempt) -> settleAsync(found, attempt, correction != null).whenComplete((result, ex) -> {
+					this.running.remove(id);
+					if (attempt.thrown() instanceof AbandonedRedriveException abandonment) {
+						awaitLateEnd(found, abandonment, correction != null);
+					}
+				}))
+				.whenComplete((result, ex) -> {
+					if (ex != null) {
+						this.running.remove(id);
+					}
+				});
 		}
 		catch (RuntimeException ex) {
 			this.running.remove(id);
@@ -78,7 +87,20 @@ final class DeadLetterRedriver {
 		return this.running.contains(id);
 	}
 
-	private CompletableFuture<RedriveResult> dispatch(DeadLetter deadLetter, @Nullable String targetRoute,
+	/** Gives up the redrive of a dead letter, in whichever session has it. */
+	void abandon(String id) {
+		this.redrives.values().forEach((redrive) -> redrive.abandon(id));
+	}
+
+	/** Only after the abandonment was noted, which the end of the call replaces. */
+	private void awaitLateEnd(DeadLetterCatalog.Found found, AbandonedRedriveException abandonment, boolean corrected) {
+		abandonment.kept().complete(null);
+		abandonment.lateEnd()
+			.thenAcceptAsync((text) -> record(found,
+					new RedriveResult(found.deadLetter().id(), Outcome.FAILED, text, null), corrected), this.threads);
+	}
+
+	private CompletableFuture<Attempt> dispatch(DeadLetter deadLetter, @Nullable String targetRoute,
 			byte @Nullable [] correction) {
 		if (targetRoute == null) {
 			return deliver(deadLetter, correction);
@@ -93,7 +115,7 @@ final class DeadLetterRedriver {
 						+ LogText.escaped(topic) + "'" + remedy(deadLetter));
 	}
 
-	private CompletableFuture<RedriveResult> deliver(DeadLetter deadLetter, byte @Nullable [] correction) {
+	private CompletableFuture<Attempt> deliver(DeadLetter deadLetter, byte @Nullable [] correction) {
 		String id = deadLetter.id();
 		String session = deadLetter.metadata().session();
 		Redrive redrive = this.redrives.get(configuredSession(session));
@@ -113,9 +135,9 @@ final class DeadLetterRedriver {
 			throw new IllegalArgumentException("Field 'payload' has " + correction.length + " bytes, but session '"
 					+ session + "' takes " + redrive.maxPayloadSize() + " at most (session.max-payload-size)");
 		}
-		return begin(redrive, (correction != null) ? deadLetter.corrected(correction) : deadLetter)
-			.handle((handled, thrown) -> (thrown != null) ? failed(deadLetter, thrown)
-					: new RedriveResult(id, Outcome.HANDLED, null, null));
+		return begin(redrive, (correction != null) ? deadLetter.corrected(correction) : deadLetter).handle(
+				(handled, thrown) -> (thrown != null) ? new Attempt(failed(deadLetter, thrown), Futures.unwrap(thrown))
+						: new Attempt(new RedriveResult(id, Outcome.HANDLED, null, null), null));
 	}
 
 	/** A session that was ended is named after the one that it belonged to. */
@@ -125,8 +147,14 @@ final class DeadLetterRedriver {
 	}
 
 	/** Deletes the record or notes the failure, off the handler's thread. */
-	private CompletableFuture<RedriveResult> settleAsync(DeadLetterCatalog.Found found, RedriveResult result,
+	private CompletableFuture<RedriveResult> settleAsync(DeadLetterCatalog.Found found, Attempt attempt,
 			boolean corrected) {
+		RedriveResult result = attempt.result();
+		if (attempt.thrown() instanceof RedriveException ex && ex.reason() == RedriveException.Reason.STILL_RUNNING) {
+			// As a note, the refusal would outlast the call, and might hide how that
+			// ended.
+			return CompletableFuture.completedFuture(result);
+		}
 		boolean handled = result.outcome() == Outcome.HANDLED;
 		return CompletableFuture.completedFuture(result)
 			.thenApplyAsync((same) -> handled ? delete(found) : record(found, result, corrected), this.threads)
@@ -162,8 +190,9 @@ final class DeadLetterRedriver {
 		}
 	}
 
-	private static CompletableFuture<RedriveResult> refused(String id, String message) {
-		return CompletableFuture.completedFuture(new RedriveResult(id, Outcome.FAILED, message, null));
+	private static CompletableFuture<Attempt> refused(String id, String message) {
+		return CompletableFuture
+			.completedFuture(new Attempt(new RedriveResult(id, Outcome.FAILED, message, null), null));
 	}
 
 	private String remedy(DeadLetter deadLetter) {
@@ -180,6 +209,9 @@ final class DeadLetterRedriver {
 		if (failure instanceof RedriveException ex && ex.reason() != RedriveException.Reason.REJECTED) {
 			String remedy = (ex.reason() == RedriveException.Reason.NO_ROUTE) ? remedy(deadLetter) : "";
 			return new RedriveResult(id, Outcome.FAILED, ex.getMessage() + remedy, null);
+		}
+		if (failure instanceof AbandonedRedriveException) {
+			return new RedriveResult(id, Outcome.FAILED, failure.getMessage(), null);
 		}
 		if (failure instanceof NotHandledException step) {
 			return new RedriveResult(id, Outcome.FAILED, step.getMessage(), step.getCause());
@@ -205,6 +237,10 @@ final class DeadLetterRedriver {
 	private static RedriveResult notDeleted(String id, Throwable ex) {
 		return new RedriveResult(id, Outcome.NOT_DELETED, "It was handled, but cannot be deleted: " + ex.getMessage(),
 				null);
+	}
+
+	/** What came of a redrive, and what its session has failed it with. */
+	private record Attempt(RedriveResult result, @Nullable Throwable thrown) {
 	}
 
 }

@@ -18,6 +18,14 @@ public interface Redrive {
 	CompletableFuture<Void> redrive(DeadLetter deadLetter);
 
 	/**
+	 * Gives up a redrive that has not ended, so that it fails and its route continues.
+	 * Does not block. By default it does nothing.
+	 * @param deadLetter the identifier of the dead letter
+	 */
+	default void abandon(String deadLetter) {
+	}
+
+	/**
 	 * Returns the size that a corrected payload may have.
 	 * @return the limit in bytes; none by default
 	 */
@@ -37,6 +45,11 @@ public interface Redrive {
 			@Override
 			public CompletableFuture<Void> redrive(DeadLetter deadLetter) {
 				return delegate.redrive(deadLetter);
+			}
+
+			@Override
+			public void abandon(String deadLetter) {
+				delegate.abandon(deadLetter);
 			}
 
 			@Override

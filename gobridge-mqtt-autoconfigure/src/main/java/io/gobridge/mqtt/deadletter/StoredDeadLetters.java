@@ -191,8 +191,8 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 		}
 		// Counts before the stores are held, and fails here if the topic filter is
 		// invalid.
-		BulkRun run = new BulkRun(this.catalog, (found) -> this.redriver.redrive(found, targetRoute, null), action,
-				query, perSecond, this.clock, this.nanoTime);
+		BulkRun run = new BulkRun(this.catalog, (found) -> this.redriver.redrive(found, targetRoute, null),
+				this.redriver::abandon, action, query, perSecond, this.clock, this.nanoTime);
 		this.lock.lock();
 		try {
 			if (isRunning()) {
@@ -200,8 +200,9 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 			}
 			if (!this.catalog.hold()) {
 				this.catalog.release();
-				throw new IllegalStateException("Another instance that shares the store has a run. If it has died, "
-						+ "this one can begin in 15 s");
+				throw new IllegalStateException("The store is held for a run: another instance has one, or a process "
+						+ "ended during one, perhaps this application before its restart. Ask again 15 s after "
+						+ "this answer. If that is refused too, the run is alive: wait for its end, or stop it there");
 			}
 			this.run = run;
 			logger.info("{} dead letters, at most {} a second", verb(action), perSecond);
@@ -243,7 +244,7 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 	public void stopRun() {
 		BulkRun run = this.run;
 		if (run != null) {
-			run.stop();
+			run.cancel();
 		}
 	}
 
@@ -271,7 +272,10 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 
 	@Override
 	public void stop() {
-		stopRun();
+		BulkRun run = this.run;
+		if (run != null) {
+			run.stop();
+		}
 	}
 
 	@Override

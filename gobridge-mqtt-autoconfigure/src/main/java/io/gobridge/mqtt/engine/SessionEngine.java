@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 import io.gobridge.mqtt.actuate.MqttSessionParts;
+import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterDirection;
 import io.gobridge.mqtt.deadletter.Redrive;
 import io.gobridge.mqtt.plan.SubscriptionPlan;
@@ -179,12 +180,23 @@ public final class SessionEngine implements AutoCloseable {
 	 * Gives dead letters to their routes again, or publishes them again.
 	 */
 	public Redrive redrive() {
-		return (deadLetter) -> {
-			AbandonedCalls.checkRedrive(deadLetter.id());
-			return (deadLetter.metadata().direction() == DeadLetterDirection.OUT)
-					? UnsentDeadLetters.publish(deadLetter.delivery(), template())
-					: router().redrive(deadLetter.delivery(), deadLetter.metadata().route())
-						.exceptionallyCompose((failure) -> CompletableFuture.failedFuture(Redelivery.explain(failure)));
+		return new Redrive() {
+
+			@Override
+			public CompletableFuture<Void> redrive(DeadLetter deadLetter) {
+				AbandonedCalls.checkRedrive(deadLetter.id());
+				return (deadLetter.metadata().direction() == DeadLetterDirection.OUT)
+						? UnsentDeadLetters.publish(deadLetter.delivery(), template())
+						: router().redrive(deadLetter.id(), deadLetter.delivery(), deadLetter.metadata().route())
+							.exceptionallyCompose(
+									(failure) -> CompletableFuture.failedFuture(Redelivery.explain(failure)));
+			}
+
+			@Override
+			public void abandon(String deadLetter) {
+				router().abandon(null, deadLetter);
+			}
+
 		};
 	}
 

@@ -192,6 +192,7 @@ public final class Deduplicator {
 	public static void awaitPublishes() throws Exception {
 		IgnoredPublishes.awaitIndependent();
 		if (HandlerShift.isRelieved()) {
+			AbandonableCall.rollsBackCurrent();
 			throw new AbandonableCall.AbandonedException();
 		}
 	}

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.runtime;
 
 import java.time.Instant;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AbandonableCall {
 
+	private static final int MAX_CAUSES = 20;
+
 	private final Thread thread = Thread.currentThread();
 
 	private final @Nullable HandlerShift shift = HandlerShift.current();
@@ -24,7 +27,7 @@ public final class AbandonableCall {
 
 	private final CompletableFuture<Void> abandonment = new CompletableFuture<>();
 
-	private final CompletableFuture<Void> end = new CompletableFuture<>();
+	private final CompletableFuture<Ending> end = new CompletableFuture<>();
 
 	/** Held while the thread is interrupted, which may block. */
 	private final Mutex interrupting = new Mutex();
@@ -33,6 +36,8 @@ public final class AbandonableCall {
 	private volatile State state = State.ON_THREAD;
 
 	private volatile boolean abandoned;
+
+	private volatile @Nullable Ending known;
 
 	/**
 	 * Begins a call on the calling thread.
@@ -55,8 +60,47 @@ public final class AbandonableCall {
 		}
 	}
 
+	/** The call that the calling thread is in will not commit its transaction. */
+	public static void rollsBackCurrent() {
+		HandlerShift shift = HandlerShift.current();
+		if (shift != null && shift.call != null) {
+			shift.call.endsAs(Ending.ROLLED_BACK);
+		}
+	}
+
+	/** Says how it ends, where its result would not tell. */
+	public void endsAs(Ending ending) {
+		this.known = ending;
+	}
+
+	/** The handler has thrown. Only for the thread that began the call. */
+	public void threw(Throwable failure) {
+		endsAs(this.abandoned ? ending(failure) : Ending.FAILED);
+		returned(null);
+	}
+
+	private Ending ending(@Nullable Throwable failure) {
+		Ending known = this.known;
+		if (known != null) {
+			return known;
+		}
+		if (failure == null) {
+			return Ending.RETURNED;
+		}
+		Throwable cause = failure;
+		// Causes may form a cycle.
+		for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
+			if (cause instanceof InterruptedException || cause instanceof CancellationException
+					|| cause instanceof AbandonedException) {
+				return Ending.CUT_SHORT;
+			}
+			cause = cause.getCause();
+		}
+		return Ending.FAILED;
+	}
+
 	/**
-	 * The handler has returned or thrown. Only for the thread that began the call.
+	 * The handler has returned. Only for the thread that began the call.
 	 * @param stage its unfinished work, if any
 	 * @return that stage, which also fails when the call is abandoned
 	 */
@@ -72,15 +116,15 @@ public final class AbandonableCall {
 			this.interrupting.run(Thread::interrupted);
 		}
 		if (stage == null) {
-			this.end.complete(null);
+			this.end.complete(ending(null));
 			return null;
 		}
 		CompletableFuture<@Nullable Object> outcome = stage.toCompletableFuture().newIncompleteFuture();
 		this.abandonment.thenRun(() -> outcome.completeExceptionally(new AbandonedException()));
 		stage.whenComplete((value, failure) -> {
-			Throwable thrown = enter(State.ENDED) ? failure : new AbandonedException();
-			this.end.complete(null);
-			Futures.complete(outcome, value, thrown);
+			boolean counts = enter(State.ENDED);
+			this.end.complete((counts && failure != null) ? Ending.FAILED : ending(failure));
+			Futures.complete(outcome, value, counts ? failure : new AbandonedException());
 		});
 		return outcome;
 	}
@@ -149,9 +193,26 @@ public final class AbandonableCall {
 		return this.abandoned;
 	}
 
-	/** Runs an action when the handler's work has ended, even if it was abandoned. */
-	public void whenEnded(Runnable action) {
-		this.end.thenRun(action);
+	/** Completes when the handler's work has ended, even if it was abandoned. */
+	public CompletionStage<Ending> end() {
+		return this.end;
+	}
+
+	/** How a call has ended. */
+	public enum Ending {
+
+		/** The handler has done its work. */
+		RETURNED,
+
+		/** The handler has thrown. */
+		FAILED,
+
+		/** The handler has returned, and its transaction was kept from committing. */
+		ROLLED_BACK,
+
+		/** The interrupt or the cancellation has ended it, or no handler was reached. */
+		CUT_SHORT
+
 	}
 
 	private enum State {

@@ -4,7 +4,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 
+import io.gobridge.mqtt.deadletter.AbandonedRedriveException;
 import io.gobridge.mqtt.deadletter.NotHandledException;
 import io.gobridge.mqtt.deadletter.RedriveException;
 import io.gobridge.mqtt.deadletter.RedriveException.Reason;
@@ -17,6 +19,7 @@ import io.gobridge.mqtt.router.AttemptContext;
 import io.gobridge.mqtt.router.lane.LaneTask;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.settlement.DeferredAcknowledgment;
+import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.ValueFreeText;
@@ -31,6 +34,11 @@ import org.jspecify.annotations.Nullable;
 public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowledgment.Target {
 
 	private final RouteDispatch dispatch;
+
+	private final OpenRedeliveries open;
+
+	/** That of the dead letter or the stored retry. */
+	private final String id;
 
 	private final MqttDelivery delivery;
 
@@ -52,9 +60,16 @@ public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowled
 
 	private volatile @Nullable Observation observation;
 
+	private volatile @Nullable AbandonableCall call;
+
+	private volatile @Nullable AbandonedRedriveException abandonment;
+
 	private Interception interception = Interception.NONE;
 
-	private Redelivery(RouteDispatch dispatch, MqttDelivery delivery, int attempts, boolean byOperator) {
+	private Redelivery(RouteDispatch dispatch, OpenRedeliveries open, String id, MqttDelivery delivery, int attempts,
+			boolean byOperator) {
+		this.open = open;
+		this.id = id;
 		this.dispatch = dispatch;
 		this.delivery = delivery;
 		this.attempts = attempts;
@@ -67,8 +82,8 @@ public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowled
 	 * @param matching the routes that run and whose filters match
 	 * @return completes when all of them have succeeded
 	 */
-	public static CompletableFuture<Void> begin(MqttDelivery delivery, @Nullable String route,
-			List<RouteDispatch> matching) {
+	public static CompletableFuture<Void> begin(OpenRedeliveries open, String id, MqttDelivery delivery,
+			@Nullable String route, List<RouteDispatch> matching) {
 		List<RouteDispatch> routes = matching.stream()
 			.filter((taker) -> route == null || taker.route().id().equals(route))
 			.toList();
@@ -79,9 +94,23 @@ public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowled
 									+ LogText.escaped(delivery.topic()) + "'"
 							: "No running route wants topic '" + LogText.escaped(delivery.topic()) + "'"));
 		}
-		return CompletableFuture.allOf(routes.stream()
-			.map((taker) -> new Redelivery(taker, delivery, 0, true).offer())
-			.toArray(CompletableFuture[]::new));
+		List<Redelivery> all = routes.stream()
+			.map((taker) -> new Redelivery(taker, open, id, delivery, 0, true))
+			.toList();
+		return CompletableFuture.allOf(all.stream().map(Redelivery::offer).toArray(CompletableFuture[]::new))
+			.exceptionallyCompose((failure) -> CompletableFuture.failedFuture(abandonmentOr(failure, all)));
+	}
+
+	/** An abandoned call matters more than the failure of another route. */
+	private static Throwable abandonmentOr(Throwable failure, List<Redelivery> all) {
+		Throwable reported = failure;
+		for (Redelivery redelivery : all) {
+			AbandonedRedriveException abandonment = redelivery.abandonment;
+			if (abandonment != null && (reported == failure || redelivery.call != null)) {
+				reported = abandonment;
+			}
+		}
+		return reported;
 	}
 
 	/**
@@ -89,8 +118,9 @@ public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowled
 	 * @param attempts how often it was handled before
 	 * @return completes when it was handled
 	 */
-	public static CompletableFuture<Void> begin(MqttDelivery delivery, int attempts, RouteDispatch taker) {
-		return new Redelivery(taker, delivery, attempts, false).offer();
+	public static CompletableFuture<Void> begin(OpenRedeliveries open, String id, MqttDelivery delivery, int attempts,
+			RouteDispatch taker) {
+		return new Redelivery(taker, open, id, delivery, attempts, false).offer();
 	}
 
 	/**
@@ -114,10 +144,72 @@ public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowled
 	}
 
 	private CompletableFuture<Void> offer() {
+		this.open.add(this);
+		this.handled.whenComplete((none, failure) -> close());
 		if (!route().lane(this.delivery.topic()).offer(this)) {
 			discarded();
 		}
 		return this.handled;
+	}
+
+	/** A handler that has acknowledged by hand may still hang. */
+	private void close() {
+		AbandonableCall call = this.call;
+		if (call == null || call.isAbandoned()) {
+			this.open.remove(this);
+		}
+		else {
+			call.end().thenRun(() -> this.open.remove(this));
+		}
+	}
+
+	public String id() {
+		return this.id;
+	}
+
+	public boolean isStoredRetry() {
+		return !this.byOperator;
+	}
+
+	public boolean isSettled() {
+		return this.settled.get();
+	}
+
+	/** Whether a handler has it, in a session that has not been stopped since. */
+	public boolean isWithHandler() {
+		return this.call != null && this.abandonment == null && !this.dispatch.life().isStopped();
+	}
+
+	/** Returns whether the call may take place; otherwise it was abandoned just now. */
+	boolean joins(AbandonableCall call) {
+		// In this order, since an abandonment does the reverse.
+		this.call = call;
+		return !this.settled.get();
+	}
+
+	/**
+	 * Takes it away from its route, which continues. Never blocks.
+	 * @param watcher gets the call, if it has begun, before anybody learns of the failure
+	 * @return what it fails with, or {@code null} if it was settled
+	 */
+	public @Nullable AbandonedRedriveException abandon(BiConsumer<AbandonableCall, AbandonedRedriveException> watcher) {
+		if (!this.settled.compareAndSet(false, true)) {
+			return null;
+		}
+		AbandonableCall call = this.call;
+		AbandonedRedriveException abandonment = new AbandonedRedriveException(call != null);
+		this.abandonment = abandonment;
+		if (call != null) {
+			route().lane(this.delivery.topic()).abandon(call);
+			watcher.accept(call, abandonment);
+		}
+		this.handled.completeExceptionally(abandonment);
+		return abandonment;
+	}
+
+	@Override
+	public boolean stale() {
+		return this.abandonment != null;
 	}
 
 	@Override
@@ -129,7 +221,7 @@ public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowled
 		}
 		CompletionStage<?> stage;
 		try {
-			stage = this.dispatch.attempt(this);
+			stage = this.dispatch.attemptAgain(this);
 		}
 		catch (Throwable ex) {
 			attemptFailed(ex);

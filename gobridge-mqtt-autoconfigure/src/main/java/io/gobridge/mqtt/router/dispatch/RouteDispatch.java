@@ -184,6 +184,7 @@ public final class RouteDispatch {
 			}
 		}
 		finally {
+			running.endsAs(AbandonableCall.Ending.CUT_SHORT);
 			running.returned(null);
 		}
 	}
@@ -353,12 +354,6 @@ public final class RouteDispatch {
 			return attemptUnrecorded(call, null);
 		}
 		List<RoutedDelivery> received = call.received();
-		if (received.isEmpty()) {
-			// A redrive is not recorded, and its crash is not that of the message before
-			// it.
-			recorder.flush();
-			return attemptUnrecorded(call, null);
-		}
 		recorder.called(received);
 		AbandonableCall running = newCall(recorder, received);
 		CompletionStage<?> stage;
@@ -369,8 +364,29 @@ public final class RouteDispatch {
 			stage = attemptUnrecorded(call, running);
 		}
 		catch (Throwable ex) {
-			running.returned(null);
+			running.threw(ex);
 			recorder.flush();
+			throw ex;
+		}
+		return running.returned(stage);
+	}
+
+	/** The same for a redrive or a stored retry, which can always be abandoned. */
+	@Nullable CompletionStage<?> attemptAgain(Redelivery call) throws Exception {
+		// It is not recorded, and its crash is not that of the message before it.
+		this.recorder.flush();
+		AbandonableCall running = new AbandonableCall(this.clock.now(), () -> {
+		});
+		CompletionStage<?> stage;
+		try {
+			if (!call.joins(running)) {
+				running.endsAs(AbandonableCall.Ending.CUT_SHORT);
+				return running.returned(null);
+			}
+			stage = attemptUnrecorded(call, running);
+		}
+		catch (Throwable ex) {
+			running.threw(ex);
 			throw ex;
 		}
 		return running.returned(stage);

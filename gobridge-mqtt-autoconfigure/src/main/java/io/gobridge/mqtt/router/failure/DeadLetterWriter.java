@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.router.failure;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -12,6 +13,7 @@ import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.deadletter.FailedRedrive;
 import io.gobridge.mqtt.deadletter.WriteFailure;
 import io.gobridge.mqtt.router.AttemptContext;
 import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
@@ -19,6 +21,7 @@ import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterStatistics.DeadLetterOutcome;
 import io.gobridge.mqtt.router.support.RouterStatistics.Event;
 import io.gobridge.mqtt.runtime.Backoff;
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -141,6 +144,19 @@ public final class DeadLetterWriter extends RetryingWriter {
 		this.awaited.put(id, stored);
 		stored.thenRun(() -> this.awaited.remove(id));
 		return stored;
+	}
+
+	/** Notes on a stored record how an abandoned call has ended. Never blocks. */
+	public void noteLateEnd(String id, String text) {
+		FailedRedrive note = new FailedRedrive(this.context.clock().now(), text, null, null, false);
+		((this.reserve != null) ? List.of(this.store, this.reserve) : List.of(this.store))
+			.forEach((holder) -> CompletableFuture.completedFuture(note)
+				.thenAcceptAsync((same) -> holder.recordRedrive(id, note), this.context.ports().callers())
+				.exceptionally((failure) -> {
+					logger.warn("Session '{}': the end of an abandoned call could not be noted on dead letter {}: {}",
+							this.context.settings().session(), id, Futures.unwrap(failure).getClass().getName());
+					return null;
+				}));
 	}
 
 	/** Reports a store that neither takes nor refuses a record, until it takes one. */

@@ -130,6 +130,7 @@ public final class ReplySender implements ReplyHandling {
 
 	private CompletableFuture<Void> sendPart(@Nullable Object result, Origin origin) {
 		if (origin.isAbandoned() && !(result instanceof StreamedReplies)) {
+			Objects.requireNonNull(origin.running()).endsAs(AbandonableCall.Ending.RETURNED);
 			// A stream ends with this failure too, when it offers its next part.
 			return CompletableFuture.failedFuture(new AbandonableCall.AbandonedException());
 		}

@@ -16,12 +16,15 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.deadletter.AbandonedRedriveException;
 import io.gobridge.mqtt.deadletter.DeadLetter;
+import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.RedriveException;
 import io.gobridge.mqtt.deadletter.RetryStore;
 import io.gobridge.mqtt.deadletter.StoredRetry;
 import io.gobridge.mqtt.route.MqttFailureDecision;
+import io.gobridge.mqtt.router.dispatch.OpenRedeliveries;
 import io.gobridge.mqtt.router.dispatch.Redelivery;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.router.dispatch.RouteTable;
@@ -75,6 +78,8 @@ public final class StoredRetries {
 
 	private final Supplier<RouteTable> routes;
 
+	private final OpenRedeliveries redeliveries;
+
 	private final SessionLoop loop;
 
 	private final SessionClock clock;
@@ -118,7 +123,8 @@ public final class StoredRetries {
 	 * @param routes the routes whose filters match a topic, with what is paused
 	 */
 	public StoredRetries(RouterContext context, RetryLater later, @Nullable DeadLetterWriter deadLetters,
-			Supplier<RouteTable> routes, FailureLog log) {
+			Supplier<RouteTable> routes, OpenRedeliveries redeliveries, FailureLog log) {
+		this.redeliveries = redeliveries;
 		this.session = context.settings().session();
 		this.later = later;
 		this.store = later.store();
@@ -311,7 +317,7 @@ public final class StoredRetries {
 			release(message, LONGEST_WAIT);
 		}
 		else {
-			Redelivery.begin(message.message().delivery(), metadata.attempts(), route)
+			Redelivery.begin(this.redeliveries, message.id(), message.message().delivery(), metadata.attempts(), route)
 				.whenComplete((none, failure) -> ended(message, route, failure));
 		}
 	}
@@ -322,6 +328,10 @@ public final class StoredRetries {
 			return;
 		}
 		Throwable failure = Futures.unwrap(thrown);
+		if (failure instanceof AbandonedRedriveException abandonment) {
+			skipped(message, route.route(), abandonment);
+			return;
+		}
 		if (!(failure instanceof RedriveException undecided)) {
 			CompletableFuture<@Nullable MqttFailureDecision> decided = new CompletableFuture<>();
 			track(decided.thenAccept((decision) -> {
@@ -347,6 +357,24 @@ public final class StoredRetries {
 				failed(message, route.route(), HandlingFailure.leftByHandler(), MqttFailureDecision.RETRY_LATER);
 			case NO_ROUTE, STOPPED -> release(message, Duration.ZERO);
 		}
+	}
+
+	/** Like any message that an operator skips, it becomes a dead letter. */
+	private void skipped(StoredRetry message, Route route, AbandonedRedriveException abandonment) {
+		DeadLetter skipped = message.message()
+			.failedAgain(DeadLetterCode.SKIPPED, null, "an operator has skipped this message", this.clock.now());
+		DeadLetterWriter writes = this.deadLetters;
+		if (writes != null) {
+			writes.whenStored(message.id()).thenRun(() -> {
+				abandonment.kept().complete(null);
+				abandonment.lateEnd().thenAccept((text) -> writes.noteLateEnd(message.id(), text));
+			});
+		}
+		keep(message, skipped, (metadata) -> {
+			route.registration().countDeadLettered();
+			this.statistics.failed(route.id(), RouterStatistics.FailureOutcome.DEAD_LETTERED);
+			this.errorReplies.givenUp(skipped.delivery(), DeadLetterCode.SKIPPED, Runnable::run);
+		});
 	}
 
 	@RunsOn(RunsOn.Kind.HANDLER)

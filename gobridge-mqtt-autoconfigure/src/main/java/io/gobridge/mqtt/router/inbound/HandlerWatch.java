@@ -6,7 +6,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import io.gobridge.mqtt.Runbook;
@@ -14,6 +16,8 @@ import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.router.dispatch.FailureHandling;
+import io.gobridge.mqtt.router.dispatch.OpenRedeliveries;
+import io.gobridge.mqtt.router.dispatch.Redelivery;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.inbox.InboxRouting;
@@ -50,6 +54,14 @@ public final class HandlerWatch {
 
 	private final Supplier<@Nullable InboxRouting> inbox;
 
+	private final OpenRedeliveries redeliveries;
+
+	/** A skip makes a dead letter. */
+	private final boolean canSkip;
+
+	/** The id of the message that each stuck route can skip. */
+	private final Map<String, String> skippable = new ConcurrentHashMap<>();
+
 	private final RouterStatistics statistics;
 
 	private final SessionLoop loop;
@@ -85,7 +97,10 @@ public final class HandlerWatch {
 	private long leftSince;
 
 	HandlerWatch(RouterContext context, Supplier<List<RouteDispatch>> routes,
-			Supplier<@Nullable AcknowledgmentTracker> connection, Supplier<@Nullable InboxRouting> inbox) {
+			Supplier<@Nullable AcknowledgmentTracker> connection, Supplier<@Nullable InboxRouting> inbox,
+			OpenRedeliveries redeliveries) {
+		this.redeliveries = redeliveries;
+		this.canSkip = context.ports().deadLetters() != null;
 		this.inbox = inbox;
 		this.settings = context.settings();
 		this.routes = routes;
@@ -112,6 +127,14 @@ public final class HandlerWatch {
 		return this.troubles.current();
 	}
 
+	/**
+	 * What a skip request has to name to end a problem.
+	 * @return the id of a message of the route that is its subject, or {@code null}
+	 */
+	public @Nullable String skippable(Degradation problem) {
+		return (problem.reason() == Degradation.Reason.STUCK_HANDLER) ? this.skippable.get(problem.subject()) : null;
+	}
+
 	/** The session starts, and has no thread yet. */
 	void reset() {
 		this.looking = false;
@@ -124,6 +147,10 @@ public final class HandlerWatch {
 		if (epoch != null) {
 			this.brokerQueue.begin(epoch);
 		}
+		keepLooking();
+	}
+
+	void keepLooking() {
 		this.loop.execute(() -> {
 			if (!this.looking) {
 				this.looking = true;
@@ -145,20 +172,27 @@ public final class HandlerWatch {
 		reportStuck(epoch);
 		windowFull(epoch);
 		recoveryPending(epoch);
-		if (epoch != null || this.inbox.get() != null || !this.troubles.current().isEmpty()) {
+		if (epoch != null || this.inbox.get() != null || !this.troubles.current().isEmpty()
+				|| !this.redeliveries.all().isEmpty()) {
 			this.looking = true;
 			next();
 		}
 	}
 
 	private void reportStuck(@Nullable AcknowledgmentTracker epoch) {
-		Map<String, Participant> stuck = stuck(epoch);
+		Map<String, Stuck> stuck = stuck(epoch);
 		for (Degradation trouble : this.troubles.current()) {
 			if (trouble.reason() == Degradation.Reason.STUCK_HANDLER && !stuck.containsKey(trouble.subject())) {
 				this.troubles.end(trouble.reason(), trouble.subject());
 			}
 		}
+		this.skippable.keySet().retainAll(stuck.keySet());
 		stuck.forEach(this::stuck);
+	}
+
+	/** A route has lost a redrive or a stored retry. */
+	void abandoned() {
+		this.loop.execute(() -> reportStuck(this.connection.get()));
 	}
 
 	/** A route has lost a delivery, which may have been the one that it was stuck on. */
@@ -185,7 +219,7 @@ public final class HandlerWatch {
 	}
 
 	/** The delivery of each route that a handler has been working on for too long. */
-	private Map<String, Participant> stuck(@Nullable AcknowledgmentTracker epoch) {
+	private Map<String, Stuck> stuck(@Nullable AcknowledgmentTracker epoch) {
 		InboxRouting inbox = this.inbox.get();
 		if (inbox != null && inbox.isStalled()) {
 			// The lanes wait for the journal, and the disk is reported itself.
@@ -194,7 +228,12 @@ public final class HandlerWatch {
 		}
 		long now = this.clock.nanoTime();
 		Map<Work, Long> next = new HashMap<>();
-		Map<String, Participant> stuck = new HashMap<>();
+		Map<String, Stuck> stuck = new HashMap<>();
+		Predicate<Work> overdue = (work) -> {
+			long since = this.begun.getOrDefault(work, now);
+			next.put(work, since);
+			return now - since >= this.settings.stuckAfter().toNanos();
+		};
 		Consumer<Participant> visitor = (delivery) -> {
 			if (delivery instanceof RoutedDelivery routed && routed.isWithdrawn()) {
 				return;
@@ -203,10 +242,8 @@ public final class HandlerWatch {
 			if (work.probe() == 0 && delivery instanceof RoutedDelivery routed && routed.route().waitsOutOutage()) {
 				return;
 			}
-			long since = this.begun.getOrDefault(work, now);
-			next.put(work, since);
-			if (now - since >= this.settings.stuckAfter().toNanos()) {
-				stuck.merge(delivery.routeId(), delivery, HandlerWatch::likelierCause);
+			if (overdue.test(work)) {
+				stuck.merge(delivery.routeId(), describe(delivery), HandlerWatch::likelierCause);
 			}
 		};
 		for (RouteDispatch dispatch : this.routes.get()) {
@@ -225,17 +262,31 @@ public final class HandlerWatch {
 		if (inbox != null) {
 			inbox.claimed().forEach(ifBegun);
 		}
+		for (Redelivery redelivery : this.redeliveries.all()) {
+			if (redelivery.isWithHandler() && !redelivery.route().waitsOutOutage()
+					&& overdue.test(new Work(redelivery, 0))) {
+				stuck.merge(redelivery.routeId(), describe(redelivery), HandlerWatch::likelierCause);
+			}
+		}
 		this.begun = next;
 		return stuck;
 	}
 
 	/** The rest of a batch waits while one of its messages is called alone. */
-	private static Participant likelierCause(Participant first, Participant other) {
-		return (!isInHandler(first) && isInHandler(other)) ? other : first;
+	private static Stuck likelierCause(Stuck first, Stuck other) {
+		return (!first.inHandler() && other.inHandler()) ? other : first;
 	}
 
-	private static boolean isInHandler(Participant delivery) {
-		return delivery instanceof RoutedDelivery routed && routed.runningSince() != null;
+	private Stuck describe(Participant delivery) {
+		String id = skippableId(delivery);
+		return new Stuck(delivery.delivery().topic(), (id != null) ? " (id " + id + ")" : "", this.canSkip ? id : null,
+				delivery instanceof RoutedDelivery routed && routed.runningSince() != null);
+	}
+
+	private static Stuck describe(Redelivery redelivery) {
+		return new Stuck(redelivery.delivery().topic(),
+				(redelivery.isStoredRetry() ? " (stored retry " : " (redrive of dead letter ") + redelivery.id() + ")",
+				redelivery.isSettled() ? null : redelivery.id(), true);
 	}
 
 	/** Whether its handler is done, and a store that is reported itself holds it up. */
@@ -256,15 +307,17 @@ public final class HandlerWatch {
 			.anyMatch((other) -> other.waitsOutOutage() && other.id().equals(route));
 	}
 
-	private void stuck(String route, Participant delivery) {
+	private void stuck(String route, Stuck message) {
 		String prefix = SessionSettings.prefix(this.settings.session());
-		String id = skippableId(delivery);
-		String skip = (id != null) ? "To make the message a dead letter and continue, POST {\"message\": \"" + id
-				+ "\"} to /actuator/mqtt/" + this.settings.session() + "/routes/" + route + "/skip. " : "";
+		String id = message.skippable();
+		this.skippable.compute(route, (same, earlier) -> id);
+		String skip = (id != null) ? "To continue and keep the message as a dead letter, skip it in the console, "
+				+ "or POST {\"message\": \"" + id + "\"} to " + this.settings.session() + "/routes/" + route
+				+ "/skip of the mqtt endpoint. " : "";
 		this.troubles.begin(Degradation.Reason.STUCK_HANDLER, route,
-				"route '" + route + "' has not settled a message on "
-						+ TopicNames.printable(delivery.delivery().topic()) + ((id != null) ? " (id " + id + ")" : "")
-						+ " that its handler began more than " + seconds(this.settings.stuckAfter()) + " ago",
+				"route '" + route + "' has not settled a message on " + TopicNames.printable(message.topic())
+						+ message.name() + " that its handler began more than " + seconds(this.settings.stuckAfter())
+						+ " ago",
 				"A thread dump shows what the handler waits for; one that acknowledges by hand may have forgotten to. "
 						+ "A JDBC call needs socketTimeout in its URL. Raise " + prefix
 						+ "route.stuck-after if handlers may take that long. " + skip + Runbook.STUCK_HANDLER);
@@ -420,7 +473,16 @@ public final class HandlerWatch {
 	}
 
 	/** Each probe is timed by itself, since it may wait for a pool's timeout. */
-	private record Work(Participant delivery, int probe) {
+	private record Work(Object delivery, int probe) {
+	}
+
+	/**
+	 * A message that a handler has had for too long.
+	 *
+	 * @param name follows its topic in the report
+	 * @param skippable the id that a skip request takes, if there is one
+	 */
+	private record Stuck(String topic, String name, @Nullable String skippable, boolean inHandler) {
 	}
 
 }

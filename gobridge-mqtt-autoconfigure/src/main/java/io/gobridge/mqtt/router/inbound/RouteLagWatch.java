@@ -197,7 +197,8 @@ public final class RouteLagWatch {
 				return "The route waits for a dependency: restore that.";
 			}
 			if (this.heldKeys > 0) {
-				return "The route holds back failing keys: fix the causes that heldKeys in the mqtt endpoint names.";
+				return "The route holds back failing keys: fix their causes. The console names one, "
+						+ "and the mqtt endpoint lists them in heldKeys.";
 			}
 			return "This ends when the route has caught up. If it does not, speed up its handler or raise its "
 					+ "concurrency; raise route.max-lag if it may be that far behind.";

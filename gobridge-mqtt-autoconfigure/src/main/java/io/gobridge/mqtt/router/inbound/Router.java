@@ -20,6 +20,7 @@ import io.gobridge.mqtt.plan.WantedSubscription;
 import io.gobridge.mqtt.route.Deduplicator;
 import io.gobridge.mqtt.router.dispatch.BatchTiming;
 import io.gobridge.mqtt.router.dispatch.BrokerWindow;
+import io.gobridge.mqtt.router.dispatch.OpenRedeliveries;
 import io.gobridge.mqtt.router.dispatch.Redelivery;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.router.dispatch.RouteTable;
@@ -86,6 +87,8 @@ public final class Router implements InboundFlow, ContinuedIntake {
 
 	private final ScaleInDrain scaleIn;
 
+	private final OpenRedeliveries redeliveries = new OpenRedeliveries();
+
 	private final MessageSkipper skipper;
 
 	private final BiFunction<Path, Executor, InboxRouting> inboxes;
@@ -117,8 +120,8 @@ public final class Router implements InboundFlow, ContinuedIntake {
 				: null;
 		this.deadLetters = deadLetters;
 		RetryLater later = ports.retryLater();
-		this.retries = (later != null)
-				? new StoredRetries(this.context, later, deadLetters, () -> dispatcher().table(), log) : null;
+		this.retries = (later != null) ? new StoredRetries(this.context, later, deadLetters, () -> dispatcher().table(),
+				this.redeliveries, log) : null;
 		BatchTiming batches = new BatchTiming(new BrokerWindow(settings.receiveMaximum(), clock), this::unacknowledged,
 				loop);
 		this.routes = new RouteSet(this.context, lanes, deadLetters, this.retries, batches, log);
@@ -128,8 +131,9 @@ public final class Router implements InboundFlow, ContinuedIntake {
 				batches, log.limit(), this.discarded);
 		this.scaleIn = new ScaleInDrain(loop, this::activity, ports.replies());
 		this.surplus = new Surplus(settings, loop, clock, ports.recovery());
-		this.watch = new HandlerWatch(this.context, this.dispatcher::running, this::connection, this.routes::inbox);
-		this.skipper = new MessageSkipper(this.context, deadLetters, this.watch::withdrawn);
+		this.watch = new HandlerWatch(this.context, this.dispatcher::running, this::connection, this.routes::inbox,
+				this.redeliveries);
+		this.skipper = new MessageSkipper(this.context, deadLetters, this.redeliveries, this.watch::withdrawn);
 		this.lag = new RouteLagWatch(this.context, this.dispatcher::running, this.watch::activities);
 	}
 
@@ -221,6 +225,15 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	/** See {@link MessageSkipper#skip}. */
 	public CompletableFuture<SkipResult> skip(String route, long message) {
 		return this.skipper.skip(this.routes.inbox(), route, message);
+	}
+
+	/** See {@link MessageSkipper#abandon}. */
+	public SkipResult abandon(@Nullable String route, String id) {
+		SkipResult result = this.skipper.abandon(route, id);
+		if (result instanceof SkipResult.Skipped) {
+			this.watch.abandoned();
+		}
+		return result;
 	}
 
 	/** See {@link MessageSkipper#hasSkippedFor}. */
@@ -519,6 +532,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 
 	/**
 	 * Hands a dead letter to the current handler of its route again, on its lane.
+	 * @param id that of the dead letter
 	 * @param delivery the message
 	 * @param route the id of the route that could not handle it, or {@code null} if it
 	 * had none: then every running route whose filter matches the topic gets it
@@ -526,10 +540,16 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	 * {@code RedriveException} if there is none, it is paused or the session is stopped,
 	 * and otherwise with what the handler threw
 	 */
-	public CompletableFuture<Void> redrive(MqttDelivery delivery, @Nullable String route) {
+	public CompletableFuture<Void> redrive(String id, MqttDelivery delivery, @Nullable String route) {
 		RouteTable table = this.dispatcher.table();
-		return Redelivery.begin(delivery, RouteSuccessor.of(route, table.matching(delivery.topic())),
+		CompletableFuture<Void> handled = Redelivery.begin(this.redeliveries, id, delivery,
+				RouteSuccessor.of(route, table.matching(delivery.topic())),
 				isStopping() ? List.of() : table.running(delivery.topic()));
+		if (!handled.isDone()) {
+			// A redrive needs no connection.
+			this.watch.keepLooking();
+		}
+		return handled;
 	}
 
 	@Override

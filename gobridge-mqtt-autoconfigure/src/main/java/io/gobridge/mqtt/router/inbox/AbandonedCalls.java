@@ -1,17 +1,22 @@
 package io.gobridge.mqtt.router.inbox;
 
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.deadletter.RedriveException;
+import io.gobridge.mqtt.runtime.AbandonableCall.Ending;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.Degradations;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The calls of one session that still run although their messages were skipped. They
@@ -19,17 +24,25 @@ import io.gobridge.mqtt.session.Degradations;
  */
 public final class AbandonedCalls {
 
-	/** Of all sessions, since a redrive may name the route of another. */
-	private static final Set<String> DEAD_LETTERS = ConcurrentHashMap.newKeySet();
+	private static final Logger logger = LoggerFactory.getLogger(AbandonedCalls.class);
+
+	/**
+	 * How many calls have each dead letter. Of all sessions, since a redrive may name the
+	 * route of another.
+	 */
+	private static final Map<String, Integer> DEAD_LETTERS = new ConcurrentHashMap<>();
+
+	private final String session;
 
 	private final Degradations degradations;
 
 	private final Mutex lock = new Mutex();
 
-	/** The route of each call, by the id of its dead letter, oldest first. */
-	private final Map<String, String> routes = new LinkedHashMap<>();
+	/** Oldest first. */
+	private final Set<Call> calls = new LinkedHashSet<>();
 
-	AbandonedCalls(Degradations degradations) {
+	AbandonedCalls(String session, Degradations degradations) {
+		this.session = session;
 		this.degradations = degradations;
 	}
 
@@ -38,32 +51,50 @@ public final class AbandonedCalls {
 	 * @throws RedriveException if one does
 	 */
 	public static void checkRedrive(String deadLetter) {
-		if (DEAD_LETTERS.contains(deadLetter)) {
+		if (DEAD_LETTERS.containsKey(deadLetter)) {
 			throw new RedriveException(RedriveException.Reason.STILL_RUNNING,
 					"It was skipped, and the call of the handler that had it is still running, so both might take "
-							+ "effect. Redrive it when that call has ended, or after a restart. "
+							+ "effect. When that call has ended, check what it did before you redrive. "
 							+ Runbook.STUCK_HANDLER);
 		}
 	}
 
-	/** Keeps a dead letter from being redriven until a call has ended. */
-	void add(String route, String deadLetter, AbandonableCall call) {
-		DEAD_LETTERS.add(deadLetter);
-		this.lock.run(() -> this.routes.put(deadLetter, route));
-		call.whenEnded(() -> {
-			DEAD_LETTERS.remove(deadLetter);
-			this.lock.run(() -> this.routes.remove(deadLetter));
+	/**
+	 * Keeps a dead letter from being redriven until a call has ended.
+	 * @param lateEnd gets a text for the dead letter, unless the call was cut short
+	 */
+	void add(String route, String deadLetter, AbandonableCall call, Consumer<String> lateEnd) {
+		Call entry = new Call(route, deadLetter, call);
+		DEAD_LETTERS.merge(deadLetter, 1, Integer::sum);
+		this.lock.run(() -> this.calls.add(entry));
+		call.end().thenAccept((ending) -> {
+			String text = describe(ending);
+			logger.atLevel((ending == Ending.CUT_SHORT) ? Level.INFO : Level.WARN)
+				.log("Session '{}', route '{}', dead letter {}: {}", this.session, route, deadLetter, text);
+			if (ending != Ending.CUT_SHORT) {
+				lateEnd.accept(text);
+			}
+			DEAD_LETTERS.computeIfPresent(deadLetter, (same, count) -> (count > 1) ? count - 1 : null);
+			this.lock.run(() -> this.calls.remove(entry));
 			report(route);
 		});
+	}
+
+	private static String describe(Ending ending) {
+		return "The abandoned call of the handler " + switch (ending) {
+			case RETURNED -> "has returned normally, so a redrive may repeat its effects. Check them first";
+			case FAILED -> "has failed. Check whether it has left effects that a redrive would repeat";
+			case ROLLED_BACK -> "has ended, and its transaction was rolled back";
+			case CUT_SHORT -> "was cut short";
+		};
 	}
 
 	/** Degrades the session if a route has such calls, and otherwise ends that. */
 	void report(String route) {
 		this.lock.run(() -> {
-			List<String> letters = this.routes.entrySet()
-				.stream()
-				.filter((call) -> call.getValue().equals(route))
-				.map(Map.Entry::getKey)
+			List<String> letters = this.calls.stream()
+				.filter((call) -> call.route().equals(route))
+				.map(Call::deadLetter)
 				.toList();
 			if (letters.isEmpty()) {
 				this.degradations.end(Reason.ABANDONED_CALL, route);
@@ -74,9 +105,12 @@ public final class AbandonedCalls {
 					"the handler of route '" + route + "' still works on a message that was skipped (dead letter "
 							+ letters.get(0) + others + ")",
 					"The route continues, but the dead letter cannot be redriven before the call ends. A thread dump "
-							+ "shows what it waits for: restore that, or restart the application. "
-							+ Runbook.STUCK_HANDLER);
+							+ "shows what it waits for: restore that, or restart the application. The call may still take "
+							+ "effect, so check what it did before you redrive. " + Runbook.STUCK_HANDLER);
 		});
+	}
+
+	private record Call(String route, String deadLetter, AbandonableCall call) {
 	}
 
 }

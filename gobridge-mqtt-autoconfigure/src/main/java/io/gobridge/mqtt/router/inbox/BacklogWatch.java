@@ -91,9 +91,9 @@ final class BacklogWatch {
 			.begin(Reason.INBOX_STRANDED, id,
 					"the inbox holds " + messages + " messages for route '" + id
 							+ "', which does not exist or has changed. They came through " + LogText.some(filters),
-					"Restore the route, or use the mqtt endpoint to move them to another route, discard them or "
-							+ "turn them into dead letters. Or set " + "gobridge.mqtt.routes.<id>.formerly=" + id
-							+ " for a route that subscribes to their topics, "
+					"Restore the route, or move them to another route, discard them or turn them into dead letters, "
+							+ "in the console or with the mqtt endpoint. Or set gobridge.mqtt.routes.<id>.formerly="
+							+ id + " for a route that subscribes to their topics, "
 							+ "and add that route's own earlier ids: it then gets those that it cannot have handled. "
 							+ Runbook.INBOX_STRANDED);
 	}

@@ -118,8 +118,8 @@ final class HoldAccount {
 			.begin(Reason.HOLD_LIMIT, this.route,
 					"route '" + this.route + "' holds back as many messages as it can keep track of, "
 							+ "so all of its keys wait",
-					"Remove the cause of the failures, which the mqtt endpoint shows for each held key, "
-							+ "or enlarge the heap. " + Runbook.HELD_KEYS);
+					"Remove the cause of the failures, or enlarge the heap. The console names a held key, "
+							+ "and the mqtt endpoint lists them with their causes. " + Runbook.HELD_KEYS);
 	}
 
 	private void endReport() {

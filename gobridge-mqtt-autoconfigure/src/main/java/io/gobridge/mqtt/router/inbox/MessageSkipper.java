@@ -8,14 +8,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.Runbook;
+import io.gobridge.mqtt.deadletter.AbandonedRedriveException;
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.inbox.queue.SingleRecords;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.RouteRegistration;
+import io.gobridge.mqtt.router.dispatch.OpenRedeliveries;
+import io.gobridge.mqtt.router.dispatch.Redelivery;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.failure.DeadLetterWriter;
 import io.gobridge.mqtt.router.support.RouterContext;
@@ -39,11 +43,16 @@ public final class MessageSkipper {
 
 	private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
+	/** How long the report of an abandoned redrive waits for the store. */
+	private static final Duration REPORT_DELAY = Duration.ofSeconds(2);
+
 	private final RouterContext context;
 
 	private final @Nullable DeadLetterWriter deadLetters;
 
 	private final Consumer<RoutedDelivery> withdrawn;
+
+	private final OpenRedeliveries redeliveries;
 
 	private final AbandonedCalls calls;
 
@@ -55,12 +64,13 @@ public final class MessageSkipper {
 	 * Creates it.
 	 * @param withdrawn is told of each delivery that a route has lost
 	 */
-	public MessageSkipper(RouterContext context, @Nullable DeadLetterWriter deadLetters,
+	public MessageSkipper(RouterContext context, @Nullable DeadLetterWriter deadLetters, OpenRedeliveries redeliveries,
 			Consumer<RoutedDelivery> withdrawn) {
+		this.redeliveries = redeliveries;
 		this.context = context;
 		this.deadLetters = deadLetters;
 		this.withdrawn = withdrawn;
-		this.calls = new AbandonedCalls(context.ports().degradations());
+		this.calls = new AbandonedCalls(context.settings().session(), context.ports().degradations());
 	}
 
 	/** Whether a route has lost a message to it, which may have been its last. */
@@ -101,6 +111,35 @@ public final class MessageSkipper {
 				this.underWay.remove(subject);
 				Futures.complete(result, outcome, failure);
 			});
+		return result;
+	}
+
+	/**
+	 * Takes a redrive or a stored retry away from its route. Never blocks.
+	 * @param route its id, or {@code null} for all routes
+	 * @param id that of the dead letter or the stored retry
+	 */
+	public SkipResult abandon(@Nullable String route, String id) {
+		SkipResult result = SkipResult.Refusal.SETTLED;
+		for (Redelivery redelivery : this.redeliveries.all()) {
+			String taker = redelivery.route().id();
+			if (!redelivery.id().equals(id) || (route != null && !route.equals(taker))) {
+				continue;
+			}
+			AbandonedRedriveException abandonment = redelivery
+				.abandon((call, failure) -> this.calls.add(taker, id, call, failure.lateEnd()::complete));
+			if (abandonment != null) {
+				logger.warn("Session '{}': an operator has taken the {} {} away from route '{}'",
+						this.context.settings().session(),
+						redelivery.isStoredRetry() ? "stored retry" : "redrive of dead letter", id, taker);
+				// Not at once, since most calls end as soon as they are interrupted.
+				result = new SkipResult.Skipped(id,
+						abandonment.kept()
+							.copy()
+							.completeOnTimeout(null, REPORT_DELAY.toMillis(), TimeUnit.MILLISECONDS)
+							.thenRun(() -> this.calls.report(taker)));
+			}
+		}
 		return result;
 	}
 
@@ -163,8 +202,8 @@ public final class MessageSkipper {
 		}
 
 		private CompletableFuture<SkipResult> keep(DeadLetter letter) {
-			boolean interrupted = watchCalls(letter);
 			CompletableFuture<Void> stored = this.writer.whenStored(letter.id());
+			boolean interrupted = watchCalls(letter, stored);
 			return this.writer.write(() -> letter, this.routing::isOpen, null).thenCompose((metadata) -> {
 				report(letter, interrupted);
 				return removeRecord(true);
@@ -180,12 +219,13 @@ public final class MessageSkipper {
 		}
 
 		/** Returns whether the message was in a call. */
-		private boolean watchCalls(DeadLetter letter) {
+		private boolean watchCalls(DeadLetter letter, CompletableFuture<Void> stored) {
 			boolean any = false;
 			for (RoutedDelivery delivery : this.deliveries) {
 				AbandonableCall call = delivery.call();
 				if (call != null && call.isAbandoned()) {
-					MessageSkipper.this.calls.add(this.route, letter.id(), call);
+					MessageSkipper.this.calls.add(this.route, letter.id(), call,
+							(text) -> stored.thenRun(() -> this.writer.noteLateEnd(letter.id(), text)));
 					any = true;
 				}
 			}

@@ -299,7 +299,7 @@ class InterceptorTests extends ConfiguredRouterFixture {
 	}
 
 	private CompletableFuture<Void> redrive(String text) {
-		CompletableFuture<Void> redriven = this.router.redrive(delivered("a/a", text, 1), "r");
+		CompletableFuture<Void> redriven = this.router.redrive("id", delivered("a/a", text, 1), "r");
 		runLanes();
 		return redriven;
 	}

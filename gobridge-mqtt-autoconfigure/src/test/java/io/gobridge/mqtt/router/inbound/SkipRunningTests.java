@@ -200,8 +200,8 @@ class SkipRunningTests extends SkipFixture {
 		awaitCalls("bad");
 		pass(Duration.ofSeconds(6));
 		assertThat(this.router.watch().troubles()).singleElement()
-			.satisfies((stuck) -> assertThat(stuck.text()).contains("(id 1)", "{\"message\": \"1\"}",
-					"/actuator/mqtt/test/routes/r/skip"));
+			.satisfies((stuck) -> assertThat(stuck.text()).contains("(id 1)", "{\"message\": \"1\"}", "console",
+					" test/routes/r/skip of the mqtt endpoint"));
 
 		skip(1);
 

@@ -1,0 +1,27 @@
+package io.gobridge.mqtt.router.dispatch;
+
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The redrives and stored retries that the routes of a session have now. Neither a
+ * connection nor the inbox knows of them. Safe for any thread.
+ */
+public final class OpenRedeliveries {
+
+	private final Set<Redelivery> open = ConcurrentHashMap.newKeySet();
+
+	void add(Redelivery redelivery) {
+		this.open.add(redelivery);
+	}
+
+	void remove(Redelivery redelivery) {
+		this.open.remove(redelivery);
+	}
+
+	public List<Redelivery> all() {
+		return List.copyOf(this.open);
+	}
+
+}
