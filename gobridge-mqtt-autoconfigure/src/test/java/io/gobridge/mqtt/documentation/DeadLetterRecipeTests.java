@@ -44,6 +44,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * Runs the commands of the page "Dead letters" as they stand.
@@ -110,6 +111,22 @@ class DeadLetterRecipeTests {
 		assertThat(awaitRun().path("stored").asInt()).isEqualTo(5);
 		assertThat(readings.database.queryForList("SELECT KWH FROM READING", Double.class))
 			.containsExactlyInAnyOrder(21.5, 7.0, 1.0, 1.0, 1.0);
+	}
+
+	@Test
+	void manyPayloadsAreCorrectedFromAnExport() throws Exception {
+		assumeTrue(new ProcessBuilder("bash", "-c", "command -v jq").start().waitFor() == 0, "needs jq");
+		start();
+		fail(2, COMMA);
+		fail(1, "{\"meter\": \"known\", \"kwh\": 3,25}");
+		fail(1, "no 'reading'\n\\ \"at\" all");
+
+		assertThat(shell("gsub", "").lines().map((line) -> json(line).path("redrive").asString()))
+			.containsExactly("HANDLED", "HANDLED", "HANDLED", "FAILED");
+
+		assertThat(this.context.getBean(Readings.class).database.queryForList("SELECT KWH FROM READING", Double.class))
+			.containsExactlyInAnyOrder(21.5, 21.5, 3.25);
+		assertThat(stored()).isOne();
 	}
 
 	private void checkCorrections(String id) throws Exception {
