@@ -201,8 +201,8 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 			if (!this.catalog.hold()) {
 				this.catalog.release();
 				throw new IllegalStateException("The store is held for a run: another instance has one, or a process "
-						+ "ended during one, perhaps this application before its restart. Ask again 15 s after "
-						+ "this answer. If that is refused too, the run is alive: wait for its end, or stop it there");
+						+ "ended during one, perhaps this application before its restart. Ask again in 15 s. "
+						+ "If that is refused too, the run is alive: wait for its end, or stop it there");
 			}
 			this.run = run;
 			logger.info("{} dead letters, at most {} a second", verb(action), perSecond);

@@ -14,11 +14,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.Mockito.doReturn;
 import static org.mockito.Mockito.mock;
 
 class BulkRunTests {
+
+	@Test
+	void aRefusalDoesNotClaimThatAnotherInstanceExists() {
+		DeadLetterStore held = mock(DeadLetterStore.class);
+		doReturn(false).when(held).hold();
+		StoredDeadLetters letters = new StoredDeadLetters(List.of(held), Map.of(), (filter) -> (topic) -> true,
+				Runnable::run, InstantSource.system(), System::nanoTime);
+		assertThatIllegalStateException().isThrownBy(() -> letters.redriveAll(DeadLetterFilter.ALL, 1))
+			.withMessageContainingAll("before its restart", "Ask again in 15 s", "refused too");
+	}
 
 	@Test
 	void renewsItsHoldAndEndsWhenAnotherInstanceHasTakenOver(@TempDir Path directory) {
