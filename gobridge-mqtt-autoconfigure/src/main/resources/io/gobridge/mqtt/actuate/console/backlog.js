@@ -6,7 +6,7 @@ import { mayWrite, routePath } from "./access.js";
 import { Dialog, confirmAction } from "./dialog.js";
 import { askToDiscard } from "./discard.js";
 import { button, element, setVisible } from "./dom.js";
-import { bytes, duration, secondsSince, shorten, time } from "./format.js";
+import { bytes, duration, secondsSince, sentence, shorten, time } from "./format.js";
 import { get, send } from "./http.js";
 import { ListingDialog } from "./listing.js";
 import { factList, moment, payloadView } from "./message.js";
@@ -16,20 +16,32 @@ import { createRow } from "./table.js";
 
 const COLUMNS = [["Topic", "name"], ["Payload", "text excerpt"], ["Received", "number time"], ["Actions", "actions"]];
 
-function askToSkip(route, message) {
+const INTERRUPTION = "Its handler is interrupted, and may have done a part of its work.";
+
+function confirmSkip(route, id, subtitle, content) {
 	return confirmAction({
 		title: "Skip 1 message?",
-		subtitle: message.topic,
-		content: ["It leaves the backlog and becomes a dead letter, which you can redrive later.",
-			...message.runningSince ? ["Its handler is interrupted, and may have done a part of its work."] : []],
+		subtitle,
+		content,
 		label: "Skip 1",
 		className: "primary danger",
-		action: () => send("POST", `${routePath(route)}/skip`, { message: message.id }).then(() => "The message is a dead letter.")
+		action: () => send("POST", `${routePath(route)}/skip`, { message: id }).then(() => "The message is a dead letter.")
 	});
 }
 
-function maySkip(route) {
-	return mayWrite("mqtt") && keepsDeadLetters(route.session);
+function askToSkip(route, message) {
+	return confirmSkip(route, message.id, message.topic,
+		["It leaves the backlog and becomes a dead letter, which you can redrive later.", ...message.runningSince ? [INTERRUPTION] : []]);
+}
+
+/** The message that a problem names may be a dead letter already, whose redrive hangs. */
+export function askToSkipStuck({ session, problem, skip: { route, message } }) {
+	return confirmSkip({ session, id: route }, message, `${session} / ${route}`,
+		[sentence(problem), "The message is kept as a dead letter, which you can redrive later.", INTERRUPTION]);
+}
+
+export function maySkip({ session }) {
+	return mayWrite("mqtt") && keepsDeadLetters(session);
 }
 
 function openMessage(route, message, values) {

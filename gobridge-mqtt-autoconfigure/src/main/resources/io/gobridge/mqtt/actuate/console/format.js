@@ -81,6 +81,12 @@ export function shorten(text, length) {
 	return (text.length > length) ? `${text.slice(0, length)}…` : text;
 }
 
+/** Leaves out the middle, since the message of an exception often ends with its root cause. */
+export function abridge(text, length) {
+	const head = Math.floor(length / 3);
+	return (text.length > length) ? `${text.slice(0, head)} … ${text.slice(head - length)}` : text;
+}
+
 /** The first few of a list, and how many follow. */
 export function some(names, limit = 3) {
 	return names.slice(0, limit).join(", ") + ((names.length > limit) ? ` and ${count(names.length - limit)} more` : "");

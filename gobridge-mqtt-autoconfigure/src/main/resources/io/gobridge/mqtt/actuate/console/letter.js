@@ -8,7 +8,7 @@ import { element } from "./dom.js";
 import { count, failureText, words } from "./format.js";
 import { get, send } from "./http.js";
 import { factList, moment, payloadView } from "./message.js";
-import { targetRouteField } from "./runs.js";
+import { redriveForm } from "./runs.js";
 
 function factsOf(letter) {
 	const { lastRedrive } = letter;
@@ -47,9 +47,9 @@ function askToDelete(letter, path) {
 }
 
 function addActions(dialog, letter, path, view) {
-	const target = targetRouteField(letter);
+	const form = redriveForm(letter);
 	let correction = () => ({});
-	dialog.body.append(...target.elements);
+	dialog.body.append(...form.elements);
 	dialog.addButton("Delete", async () => await askToDelete(letter, path) && dialog.close(), "danger");
 	if (letter.values.shown) {
 		const correct = dialog.addButton("Correct", () => {
@@ -59,9 +59,10 @@ function addActions(dialog, letter, path, view) {
 		});
 	}
 	const redrive = dialog.addButton("Redrive", async () => {
-		const result = await send("POST", `${path}/redrive`, { ...correction(), ...target.fields() });
+		const result = await send("POST", `${path}/redrive`, { ...correction(), ...form.fields() });
 		dialog.finish((result.redrive === "RUNNING") ? result.message : "The message is handled, and its dead letter is gone.");
 	}, "primary");
+	form.guard(redrive);
 }
 
 /** Resolves when its dialog has closed. */

@@ -4,7 +4,7 @@
 
 import { access } from "./access.js";
 import { button, element } from "./dom.js";
-import { NONE, ago, shorten, time } from "./format.js";
+import { NONE, abridge, ago, shorten, time } from "./format.js";
 import { get } from "./http.js";
 import { openLetter } from "./letter.js";
 import { ListingDialog } from "./listing.js";
@@ -25,7 +25,7 @@ export function openGroup(group) {
 		createRow: ({ id, topic, exceptionMessage, failedAt, lastRedrive }) => createRow(COLUMNS,
 			[element("code", "", shorten(topic, 200)),
 				lastRedrive && element("p", "detail", `Redrive failed ${ago(lastRedrive.at)}`)],
-			[shorten(exceptionMessage ?? NONE, 190)],
+			[abridge(exceptionMessage ?? NONE, 270)],
 			[time(failedAt)],
 			[button("Open", () => dialog.attempt(() => openLetter(id).finally(() => dialog.reload())))])
 	});

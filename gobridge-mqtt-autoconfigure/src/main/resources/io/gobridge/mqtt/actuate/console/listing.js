@@ -4,7 +4,7 @@
 
 import { Dialog, input } from "./dialog.js";
 import { button, element, keep, setNotice, setText, setVisible } from "./dom.js";
-import { count } from "./format.js";
+import { count, shorten } from "./format.js";
 import { exportUrl } from "./http.js";
 import { createTable } from "./table.js";
 
@@ -99,10 +99,11 @@ export class ListingDialog extends Dialog {
 		keep(this.#table.tBodies[0], messages, ({ id, runningSince, lastRedrive }) => `${id} ${runningSince} ${lastRedrive?.at}`,
 			this.#options.createRow, () => {});
 		this.#table.hidden = messages.length === 0;
-		setNotice(this.#empty, (messages.length === 0) ? "No messages." : null);
+		const matching = this.topicFilter ? ` matching ${shorten(this.topicFilter, 40)}` : "";
+		setNotice(this.#empty, (messages.length === 0) ? `No messages${matching}.` : null);
 		const last = offset + messages.length;
 		const ofTotal = (total != null) ? ` of ${count(Math.max(total, last))}` : "";
-		setText(this.#range, (last > 0) ? `${count(offset + 1)}–${count(last)}${ofTotal}` : "");
+		setText(this.#range, (last > 0) ? `${count(offset + 1)}–${count(last)}${ofTotal}${matching}` : "");
 		const { path, parameters } = this.#options;
 		this.#export.href = exportUrl(path, { ...parameters, topicFilter: this.topicFilter });
 		setVisible(this.#export, values.shown && messages.length > 0);

@@ -29,6 +29,9 @@ function statusOf(route) {
 	if (route.state === "STOPPED") {
 		return { label: "Stopped", tone: "calm", urgency: 5 };
 	}
+	if (route.standby) {
+		return { label: "Standby", tone: "calm", urgency: 7 };
+	}
 	if (route.lag >= NOTABLE_LAG) {
 		return { label: "Behind", tone: "warn", urgency: 3 };
 	}
@@ -63,8 +66,12 @@ function routesOfSession(session) {
 	const reasons = new Map(Object.keys(PROBLEM_LABELS).reverse().flatMap((named) => session.degraded
 		.filter(({ reason }) => reason === named)
 		.map(({ subject }) => [subject, named])));
-	return [...routes.values()].map((route) => Object.assign(route,
-		{ session: session.name, problem: reasons.get(route.id), key: JSON.stringify([session.name, route.id]) }));
+	return [...routes.values()].map((route) => Object.assign(route, {
+		session: session.name,
+		standby: session.state === "STANDBY",
+		problem: reasons.get(route.id),
+		key: JSON.stringify([session.name, route.id])
+	}));
 }
 
 export function routesOf(sessions) {
@@ -84,7 +91,12 @@ export function keepsDeadLetters(session) {
 	return !sessionsWhere(({ deadLetterStore }) => deadLetterStore === "none").includes(session);
 }
 
+/** The ids of the routes in the last answer, of all sessions. */
+export function routeIds() {
+	return [...new Set(known.filter(({ state }) => state).map(({ id }) => id))];
+}
+
 /** Whether the last answer lacked this route. False while there is no answer. */
 export function isRouteMissing(session, id) {
-	return known.length > 0 && !known.some((route) => route.session === session && route.id === id && route.state);
+	return knownSessions.length > 0 && !known.some((route) => route.session === session && route.id === id && route.state);
 }

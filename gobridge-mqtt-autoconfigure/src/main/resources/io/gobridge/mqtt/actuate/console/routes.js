@@ -6,7 +6,7 @@ import { mayWrite, routePath } from "./access.js";
 import { openBacklog } from "./backlog.js";
 import { askToDiscard } from "./discard.js";
 import { $, button, element, setNotice, setPill, setText, setTone, setVisible } from "./dom.js";
-import { count, duration, plural, rate, some } from "./format.js";
+import { count, duration, plural, rate, simpleName, some } from "./format.js";
 import { send } from "./http.js";
 import { NOTABLE_LAG } from "./model.js";
 import { createPlot, drawPlot } from "./plot.js";
@@ -18,6 +18,15 @@ const COLUMNS = [["Route", "name"], ["State", "state"], ["Rate", "number rate"],
 	["Lag", "number"], ["Handled", "number"], ["Failed", "number"], ["Last 2 min", "trend"], ["Actions", "actions"]];
 
 const NAMES = new Intl.Collator("en", { numeric: true });
+
+/** Why a key is held. */
+const HOLD_CAUSES = {
+	RETRY: "waiting for a retry",
+	THROTTLED: "repeated failures",
+	OUTAGE: "outage",
+	INFERRED_OUTAGE: "probable outage",
+	UNTRIED: "not tried yet"
+};
 
 let showsSessions = false;
 
@@ -36,9 +45,20 @@ function create(current) {
 		]);
 }
 
+/** The first few causes, each with one of its keys. */
+function causesOf(heldKeys) {
+	const causes = new Map();
+	for (const { key, cause, exception } of heldKeys) {
+		// The exception is a chain of classes, outermost first.
+		const text = (HOLD_CAUSES[cause] ?? cause) + (exception ? ` (${simpleName(exception.split(/[, ]/)[0])})` : "");
+		causes.set(text, causes.get(text) ?? `${text}, such as ${key}`);
+	}
+	return [...causes.values()].slice(0, 3).join("; ");
+}
+
 function detailOf({ heldKeyCount, heldKeys, catchUp, lag }) {
 	return [
-		heldKeyCount > 0 && `${plural(heldKeyCount, "key")} held, such as ${heldKeys[0]?.key}`,
+		heldKeyCount > 0 && `${plural(heldKeyCount, "key")} held: ${causesOf(heldKeys)}`,
 		catchUp > 0 && lag >= NOTABLE_LAG && `Catches up in ${duration(catchUp)}`
 	].filter(Boolean).join(" · ");
 }
@@ -48,7 +68,8 @@ function updateActions([open, move, discard, pause], route) {
 	setVisible(open, route.backlog != null);
 	setVisible(move, writable && route.stranded && route.candidates.length > 0);
 	setVisible(discard, writable && route.stranded);
-	setVisible(pause, writable && ["RUNNING", "PAUSED"].includes(route.state));
+	// A pause on a standby would not stop the instance that handles the messages.
+	setVisible(pause, writable && (route.state === "PAUSED" || (route.state === "RUNNING" && !route.standby)));
 	setText(pause, (route.state === "RUNNING") ? "Pause" : "Resume");
 	for (const action of [open, move, discard, pause]) {
 		action.ariaLabel = `${action.textContent} ${(action === pause) ? "route" : "the backlog of"} ${route.id}`;

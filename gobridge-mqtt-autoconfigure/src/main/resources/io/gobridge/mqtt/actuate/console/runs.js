@@ -3,19 +3,48 @@
  */
 
 import { access } from "./access.js";
-import { Dialog, field, input } from "./dialog.js";
-import { element } from "./dom.js";
+import { Dialog, field, input, select } from "./dialog.js";
+import { element, setTone } from "./dom.js";
 import { count, plural } from "./format.js";
 import { exportUrl, get, send } from "./http.js";
-import { isRouteMissing } from "./model.js";
+import { isRouteMissing, routeIds } from "./model.js";
 
-/** Asks for another route where a dead letter's own is gone. */
-export function targetRouteField({ session, route }) {
-	const target = input({ placeholder: "The id of a route that matches the topic" });
+/**
+ * Asks for another route where a dead letter's own is gone, or had other topics. The page cannot see formerly, so
+ * leaving the route to the endpoint is a choice too.
+ */
+function targetRouteField({ session, route, code }) {
+	const isGone = Boolean(route) && isRouteMissing(session, route);
+	const ids = (isGone || code === "ROUTE_MISSING") ? routeIds() : [];
+	if (!isGone && ids.length === 0) {
+		return { elements: [], fields: () => ({}), guard() {} };
+	}
+	const target = select([["Choose a route that matches the topic", ""], ...ids.map((id) => [id, id]),
+		...isGone ? [[`The route that names ${route} in formerly`, ""]] : []]);
 	return {
-		elements: (route && isRouteMissing(session, route)) ? [field("Its route is gone. Redrive to", target)] : [],
-		fields: () => target.value.trim() ? { targetRoute: target.value.trim() } : {}
+		elements: [field(isGone ? "Its route is gone. Redrive to" : "Its route was gone, or had other topics. Redrive to", target)],
+		fields: () => target.value ? { targetRoute: target.value } : {},
+		guard(confirm) {
+			const update = () => confirm.ariaDisabled = String(target.selectedIndex === 0);
+			target.addEventListener("change", update);
+			update();
+		}
 	};
+}
+
+/**
+ * What a dialog adds before a dead letter or a group is redriven: its elements, fields() for the request, and
+ * guard(button), which disables the button while a choice is missing.
+ */
+export function redriveForm(subject) {
+	const form = targetRouteField(subject);
+	if (subject.code === "SKIPPED") {
+		const warning = element("p", "notice", "A skipped call may have had its effect, even after the skip. "
+			+ "Check that first: a redrive calls the handler again.");
+		setTone(warning, "warn");
+		form.elements.unshift(warning);
+	}
+	return form;
 }
 
 /** The group up to its last failure. The bound is exclusive, and a date has only milliseconds. */
@@ -27,6 +56,7 @@ async function countMatching(filter) {
 	return (await get(access.mqttdeadletters.path, { ...filter, limit: 1 })).matching;
 }
 
+/** Returns the button that confirms. */
 function askToRun(group, { verb, className, explain, fields, prepare }) {
 	const filter = boundedFilter(group);
 	const dialog = new Dialog(`${verb} dead letters?`, group.title);
@@ -53,18 +83,19 @@ function askToRun(group, { verb, className, explain, fields, prepare }) {
 	}
 
 	show(group.count);
+	return confirm;
 }
 
 export function askToRedrive(group) {
 	const rate = input({ type: "number", min: 1, value: 100 });
-	const target = targetRouteField(group);
-	askToRun(group, {
+	const form = redriveForm(group);
+	form.guard(askToRun(group, {
 		verb: "Redrive",
 		className: "primary",
 		explain: " will be handled again, oldest first. Those that fail stay.",
-		fields: () => ({ ...rate.value && { rate: rate.value }, ...target.fields() }),
-		prepare: (dialog) => dialog.body.append(field("Messages a second, at most", rate), ...target.elements)
-	});
+		fields: () => ({ ...rate.value && { rate: rate.value }, ...form.fields() }),
+		prepare: (dialog) => dialog.body.append(field("Messages a second, at most", rate), ...form.elements)
+	}));
 }
 
 export function askToDelete(group) {

@@ -2,9 +2,10 @@
  * The sessions, each with its problems and their remedies.
  */
 
-import { $, button, element, keep, setNotice, setPill, setText, setTone, setVisible } from "./dom.js";
-import { bytes, count, duration, plural, secondsSince, sentence, some, words } from "./format.js";
+import { $, button, element, keep, setNotice, setPill, setText, setVisible } from "./dom.js";
+import { bytes, count, plural, secondsSince, sentence, some, words } from "./format.js";
 import { NOTABLE_LAG } from "./model.js";
+import { showProblems } from "./problems.js";
 
 /** The tone of each state, most urgent first. */
 const TONES = {
@@ -20,9 +21,6 @@ const TONES = {
 };
 
 const STATES = Object.keys(TONES);
-
-/** Problems of a session that are listed at first, and after "Show more". */
-const PROBLEM_LIMITS = { collapsed: 4, expanded: 100 };
 
 /** Sessions that are listed before "Show all". */
 const SESSION_LIMIT = 5;
@@ -44,12 +42,17 @@ const toggle = $("sessions").appendChild(button("", () => {
 
 toggle.hidden = true;
 
-export function toneOf({ state }) {
-	return TONES[state] ?? "calm";
+/** As in health, any problem degrades a session that otherwise works. */
+export function stateOf({ state, degraded }) {
+	return (["ACTIVE", "STANDBY"].includes(state) && degraded.length > 0) ? "DEGRADED" : state;
+}
+
+export function toneOf(session) {
+	return TONES[stateOf(session)] ?? "calm";
 }
 
 export function byUrgency(first, second) {
-	return STATES.indexOf(first.state) - STATES.indexOf(second.state);
+	return STATES.indexOf(stateOf(first)) - STATES.indexOf(stateOf(second));
 }
 
 function stateProblem({ state, connection, reconcile: { migration } }) {
@@ -57,7 +60,8 @@ function stateProblem({ state, connection, reconcile: { migration } }) {
 		return { reason: state, problem: migration.reason, tone: "bad", remedy: migration.waysOut.map(sentence).join("\n") };
 	}
 	if (state === "STANDBY") {
-		return { reason: state, problem: "Another instance has this session", tone: "calm",
+		return { reason: state, tone: "calm",
+			problem: "Another instance has this session. This one stands by, and knows nothing of the other's backlogs",
 			remedy: "This one takes over when the other ends. Open the other's console to act on its messages." };
 	}
 	return CONNECTION_REMEDIES[state] && connection.lastError && { reason: "NOT_CONNECTED", problem: connection.lastError,
@@ -75,14 +79,14 @@ function waitingProblem({ degraded, router: { waiting } }) {
 	};
 }
 
-function factsOf({ broker, clientId, connection, inbox, outbox, settlement }) {
+function factsOf({ state, broker, clientId, connection, inbox, outbox, settlement }) {
 	return [
 		["Broker", broker],
 		["Client", clientId],
 		connection.protocol && ["MQTT", connection.protocol],
 		["Reconnects", count(connection.reconnects)],
 		["Unsettled", count(settlement.unsettled)],
-		["Inbox", inbox ? `${bytes(inbox.bytes)} of ${bytes(inbox.maxBytes)}` : "none"],
+		(inbox || state !== "STANDBY") && ["Inbox", inbox ? `${bytes(inbox.bytes)} of ${bytes(inbox.maxBytes)}` : "none"],
 		inbox?.unrouted > 0 && ["Unrouted", count(inbox.unrouted)],
 		outbox?.records > 0 && ["Outbox", count(outbox.records)]
 	].filter(Boolean);
@@ -92,7 +96,7 @@ function describeSession(session) {
 	return {
 		key: session.name,
 		name: session.name,
-		state: words(session.state),
+		state: words(stateOf(session)),
 		tone: toneOf(session),
 		facts: factsOf(session),
 		problems: [stateProblem(session), ...session.degraded, waitingProblem(session)].filter(Boolean)
@@ -110,48 +114,17 @@ function describeRetired({ session, clientId, broker, state, problem, since }) {
 	};
 }
 
-function createProblem() {
-	return element("li", "problem", element("p", "reason", element("strong"), element("span", "muted")),
-		element("div", "", element("p"), element("p", "remedy")));
-}
-
-function updateProblem(item, { reason, problem, remedy, since, tone }) {
-	const [label, texts] = item.children;
-	setTone(item, tone);
-	setText(label.firstChild, words(reason));
-	setText(label.lastChild, since ? `for ${duration(secondsSince(since))}` : "");
-	setText(texts.firstChild, sentence(problem));
-	setNotice(texts.lastChild, remedy);
-}
-
-function showProblems(item) {
-	const [, list, more] = item.children;
-	const { problems } = item.session;
-	const shown = problems.slice(0, item.expanded ? PROBLEM_LIMITS.expanded : PROBLEM_LIMITS.collapsed)
-		.map((problem, index) => ({ tone: "warn", ...problem, key: String(index) }));
-	keep(list, shown, ({ key }) => key, createProblem, updateProblem);
-	setVisible(more, problems.length > PROBLEM_LIMITS.collapsed);
-	setText(more, item.expanded ? "Show fewer" : `Show more of ${plural(problems.length, "problem")}`);
-}
-
 function createSession({ name }) {
-	const item = element("li", "session",
-		element("div", "summary", element("h3", "", name), element("span", "pill"), element("dl", "facts")),
-		element("ul"),
-		button("", () => {
-			item.expanded = !item.expanded;
-			showProblems(item);
-		}));
-	return item;
+	return element("li", "session",
+		element("div", "summary", element("h3", "", name), element("span", "pill"), element("dl", "facts")), element("ul"));
 }
 
 function updateSession(item, session) {
 	const [, state, facts] = item.firstChild.children;
-	item.session = session;
 	setPill(state, session.state, session.tone);
 	keep(facts, session.facts, ([name]) => name, ([name]) => element("div", "", element("dt", "", name), element("dd")),
 		(fact, [, value]) => setText(fact.lastChild, value));
-	showProblems(item);
+	showProblems(item.lastChild, session.name, session.problems);
 }
 
 function render() {

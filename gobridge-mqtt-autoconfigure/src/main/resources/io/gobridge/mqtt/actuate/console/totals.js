@@ -5,7 +5,7 @@
 import { $, setPill, setText, setTone } from "./dom.js";
 import { NONE, count, duration, plural, rate, words } from "./format.js";
 import { NOTABLE_LAG } from "./model.js";
-import { byUrgency, toneOf } from "./sessions.js";
+import { byUrgency, stateOf, toneOf } from "./sessions.js";
 
 function setVerdict(text, tone) {
 	$("verdict").hidden = !text;
@@ -20,8 +20,8 @@ export function showVerdict(sessions) {
 		setVerdict("");
 		return;
 	}
-	const alike = sessions.filter(({ state }) => state === worst.state).length;
-	setVerdict(words(worst.state) + ((alike < sessions.length) ? `: ${alike} of ${sessions.length}` : ""), toneOf(worst));
+	const alike = sessions.filter((session) => stateOf(session) === stateOf(worst)).length;
+	setVerdict(words(stateOf(worst)) + ((alike < sessions.length) ? `: ${alike} of ${sessions.length}` : ""), toneOf(worst));
 }
 
 export function showStaleVerdict() {
@@ -47,8 +47,15 @@ export function showRouteTotals(routes) {
 	const tone = isBehind ? "warn" : null;
 	const whereabouts = (waiting > 0) ? `in ${plural(waiting, "route")}` : "nothing waits";
 	setTotal("rate", rate(sum(routes, "rate")), `${count(sum(routes, "handled") ?? 0)} since the start`);
-	setTotal("backlog", count(backlog), (backlog == null && routes.length > 0) ? "no inbox" : whereabouts, backlog && tone);
-	setTotal("lag", (routes.length > 0) ? duration(slowest?.lag ?? 0) : NONE, isBehind ? slowest.id : "no route is behind", tone);
+	const standsBy = routes.some(({ standby }) => standby);
+	if (standsBy && !backlog && routes.every(({ standby }) => standby)) {
+		["backlog", "lag"].forEach((name) => setTotal(name, NONE, "unknown on a standby"));
+		return;
+	}
+	const partly = (note) => standsBy ? "without the other instance" : note;
+	setTotal("backlog", count(backlog), partly((backlog == null && routes.length > 0) ? "no inbox" : whereabouts), backlog && tone);
+	setTotal("lag", (routes.length > 0) ? duration(slowest?.lag ?? 0) : NONE,
+		isBehind ? slowest.id : partly("no route is behind"), tone);
 }
 
 export function showDeadLetterTotal({ stored, groups }) {

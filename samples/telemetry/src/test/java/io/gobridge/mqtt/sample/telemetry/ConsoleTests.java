@@ -77,12 +77,12 @@ class ConsoleTests {
 
 	@Test
 	void anOperatorPlaysTheDrill() {
-		start();
+		// A handler counts as stuck after a minute by default.
+		start("gobridge.mqtt.route.stuck-after=1s");
 		publishDrill();
 		await().until(() -> rows() == 1500 && deadLetters() == 500);
 		publish("reports/monday", "jam");
 		publish("reports/tuesday", "behind the jam");
-		strand("legacy", "legacy/a", "legacy/b", "legacy/c");
 		open("operator");
 
 		this.page.awaitRow("#causes", "Conversion failed", "readings 200");
@@ -109,6 +109,10 @@ class ConsoleTests {
 		assertThat(bean(JdbcClient.class).sql("select kwh from meter_reading where id = 0").query(Double.class).list())
 			.containsExactly(1.5);
 
+		this.page.awaitText("#sessions", "default Degraded", "Stuck handler", "reports/monday");
+		this.page.awaitText("#verdict", "Degraded");
+		strand("legacy", "legacy/a", "legacy/b", "legacy/c");
+
 		this.page.pressInRow("#routes", "reports", "Open");
 		this.page.pressInRow(DIALOG, "In a handler", "Skip");
 		this.page.awaitText(DIALOG, "reports/monday", "interrupted");
@@ -117,6 +121,10 @@ class ConsoleTests {
 		this.page.closeDialog();
 		this.page.awaitRow("#causes", "Skipped", "reports 1");
 		await().untilAsserted(() -> assertThat(bean(DrillRoutes.class).printed()).containsExactly("behind the jam"));
+		this.page.pressInRow("#causes", "Skipped", "Redrive");
+		this.page.awaitText(DIALOG, "may have had its effect");
+		this.page.closeDialog();
+		this.page.awaitDialogs(0);
 
 		this.page.awaitRow("#routes", "legacy", "Stranded");
 		this.page.pressInRow("#routes", "legacy", "Discard");
@@ -142,7 +150,7 @@ class ConsoleTests {
 		this.page.awaitText("#limits", "POST /actuator/mqtt.", "POST /actuator/mqttdeadletters.", "OPERATOR");
 		this.page.awaitRow("#routes", "legacy", "Stranded");
 		this.page.awaitRow("#causes", "Handler failed");
-		assertThat(this.page.texts("button")).containsOnly("Open");
+		assertThat(this.page.texts("button:not([aria-expanded])")).containsOnly("Open");
 		for (String[] place : new String[][] { { "#causes", "Handler failed" }, { "#routes", "legacy" } }) {
 			this.page.pressInRow(place[0], place[1], "Open");
 			this.page.pressInRow(DIALOG, "/", "Open");
@@ -222,6 +230,7 @@ class ConsoleTests {
 		this.page.awaitText(DIALOG, "1–2 of 2");
 		this.page.fill(DIALOG + " input", "+/keep/+\n");
 		await().untilAsserted(() -> assertThat(this.page.rows(DIALOG)).singleElement().asString().contains("kept"));
+		assertThat(this.page.text(DIALOG + " .pager")).contains("1–1 matching +/keep/+");
 		assertThat(export().lines()).singleElement().asString().contains("kept");
 		this.page.press("Discard");
 		this.page.awaitText(DIALOG, "1 message will be discarded");
@@ -340,14 +349,19 @@ class ConsoleTests {
 	}
 
 	@Test
-	void aStandbySaysWhyItHasNoDeadLetters() {
+	void aStandbySaysWhyItHasNoBacklogsOrDeadLetters() {
 		start();
 		Environment first = bean(Environment.class);
 		start(first.resolvePlaceholders("gobridge.mqtt.store.path=${gobridge.mqtt.store.path}"),
 				first.resolvePlaceholders("gobridge.mqtt.client-id=${gobridge.mqtt.client-id}"),
 				"gobridge.mqtt.store.on-locked=wait");
 		open("operator");
-		this.page.awaitText("#sessions", "Standby", "Another instance");
+		this.page.awaitText("#sessions", "Standby", "Another instance", "knows nothing of the other's backlogs");
+		assertThat(this.page.texts(":is(#total-backlog, #total-lag) .note")).containsExactly("unknown on a standby",
+				"unknown on a standby");
+		assertThat(this.page.text("#sessions")).doesNotContain("Inbox");
+		assertThat(this.page.rows("#routes")).hasSize(2).allMatch((row) -> row.contains("Standby"));
+		assertThat(this.page.texts("#routes button")).isEmpty();
 		this.page.awaitText("#causes-notice", "this instance stands by");
 		assertThat(this.page.text("#causes")).doesNotContain("No dead letters");
 		assertThat(this.page.texts("#connection")).isEmpty();
