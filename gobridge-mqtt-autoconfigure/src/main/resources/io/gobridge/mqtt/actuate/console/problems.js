@@ -4,7 +4,7 @@
 
 import { askToSkipStuck, maySkip } from "./backlog.js";
 import { button, element, keep, setNotice, setText, setTone, setVisible } from "./dom.js";
-import { count, duration, secondsSince, sentence, shorten, some, words } from "./format.js";
+import { abridge, count, duration, secondsSince, sentence, shorten, some, words } from "./format.js";
 
 /** Characters of a problem and of its remedy in a closed box. */
 const BRIEF = 200;
@@ -40,11 +40,12 @@ function updateEntry(entry, problem) {
 }
 
 function createBox() {
-	const box = element("li", "problem", element("p", "reason", element("strong"), element("span", "muted")),
-		element("div", "", element("ul"), element("p", "others", element("span", "muted"), button("", () => {
-			box.isOpen = !box.isOpen;
-			updateBox(box, box.group);
-		}))));
+	const toggle = button("", () => {
+		box.isOpen = !box.isOpen;
+		updateBox(box, box.group);
+	});
+	const box = element("li", "problem", element("p", "reason", element("strong"), element("span", "muted"), toggle),
+		element("div", "", element("ul"), element("p", "others muted")));
 	box.isOpen = false;
 	return box;
 }
@@ -56,25 +57,24 @@ function describeOthers(others) {
 
 function updateBox(box, group) {
 	const { session, reason, tone, problems } = group;
-	const [label, { children: [list, footer] }] = box.children;
-	const [note, toggle] = footer.children;
+	const [[name, age, toggle], [list, note]] = [...box.children].map(({ children }) => children);
 	const longest = problems.reduce((most, { since }) => since ? Math.max(most, secondsSince(since)) : most, null);
-	const fit = (text) => (box.isOpen || !text) ? text : shorten(text, BRIEF);
+	const fit = (text, cut) => (box.isOpen || !text) ? text : cut(text, BRIEF);
 	const shown = problems.slice(0, box.isOpen ? LIMIT : 1);
 	const others = problems.slice(shown.length);
 	box.group = group;
 	setTone(box, tone);
-	setText(label.firstChild, words(reason));
-	setText(label.lastChild, (longest != null) ? `for ${duration(longest)}` : "");
+	setText(name, words(reason));
+	setText(age, (longest != null) ? `for ${duration(longest)}` : "");
 	keep(list, shown.map((problem, index) => ({
 		...problem,
 		session,
-		text: fit(sentence(problem.problem)),
+		text: fit(sentence(problem.problem), abridge),
 		// Problems in a row share a remedy that is the same.
-		advice: (problem.remedy === shown[index + 1]?.remedy) ? null : fit(problem.remedy)
+		advice: (problem.remedy === shown[index + 1]?.remedy) ? null : fit(problem.remedy, shorten)
 	})), ({ subject }) => subject ?? "", createEntry, updateEntry);
 	setNotice(note, (others.length > 0) ? describeOthers(others) : null);
-	setVisible(footer, problems.length > 1 || [sentence(problems[0].problem), problems[0].remedy].some((text) => text?.length > BRIEF));
+	setVisible(toggle, problems.length > 1 || [sentence(problems[0].problem), problems[0].remedy].some((text) => text?.length > BRIEF));
 	setText(toggle, box.isOpen ? "Show less" : "Show more");
 	toggle.ariaExpanded = String(box.isOpen);
 }
