@@ -84,7 +84,8 @@ export function shorten(text, length) {
 /** Leaves out the middle, since the message of an exception often ends with its root cause. */
 export function abridge(text, length) {
 	const head = Math.floor(length / 3);
-	return (text.length > length) ? `${text.slice(0, head)} … ${text.slice(head - length)}` : text;
+	return (text.length > length)
+		? `${text.slice(0, head).replace(/\s\S{0,20}$/, "")} … ${text.slice(head - length).replace(/^\S{0,20}\s/, "")}` : text;
 }
 
 /** The first few of a list, and how many follow. */

@@ -51,14 +51,14 @@ function causesOf(heldKeys) {
 	for (const { key, cause, exception } of heldKeys) {
 		// The exception is a chain of classes, outermost first.
 		const text = (HOLD_CAUSES[cause] ?? cause) + (exception ? ` (${simpleName(exception.split(/[, ]/)[0])})` : "");
-		causes.set(text, causes.get(text) ?? `${text}, such as ${key}`);
+		causes.set(text, causes.get(text) ?? `${key}: ${text}`);
 	}
 	return [...causes.values()].slice(0, 3).join("; ");
 }
 
 function detailOf({ heldKeyCount, heldKeys, catchUp, lag }) {
 	return [
-		heldKeyCount > 0 && `${plural(heldKeyCount, "key")} held: ${causesOf(heldKeys)}`,
+		heldKeyCount > 0 && `${plural(heldKeyCount, "key")} held, such as ${causesOf(heldKeys)}`,
 		catchUp > 0 && lag >= NOTABLE_LAG && `Catches up in ${duration(catchUp)}`
 	].filter(Boolean).join(" · ");
 }

@@ -49,7 +49,7 @@ export function showSubscriptions(sessions) {
 		name: (sessions.length > 1) ? `${name}: ${subscription.filter}` : subscription.filter
 	})));
 	table.show(subscriptions.sort((first, second) => STATES.indexOf(first.state) - STATES.indexOf(second.state)),
-		"No subscriptions.");
+		sessions.some(({ state }) => state === "STANDBY") ? "A standby subscribes when it takes over." : "No subscriptions.");
 }
 
 export function showSubscriptionsUnavailable(text) {
