@@ -33,6 +33,23 @@ final class ConsolePage {
 				.find((button) => button.checkVisibility() && button.textContent === label
 					&& button.ariaDisabled !== "true" && button.ariaBusy !== "true") ?? null""";
 
+	/**
+	 * A poll may move a button between aim and click. Such a click is swallowed, and
+	 * leaves {@code missed} set.
+	 */
+	private static final String AIM = """
+			const [button] = arguments;
+			removeEventListener("click", window.aim, true);
+			window.missed = true;
+			window.aim = (event) => {
+				window.missed = !button.contains(event.target);
+				if (window.missed) {
+					event.preventDefault();
+					event.stopPropagation();
+				}
+			};
+			addEventListener("click", window.aim, { capture: true, once: true })""";
+
 	private final ChromeDriver browser;
 
 	ConsolePage(ChromeDriver browser) {
@@ -70,11 +87,13 @@ final class ConsolePage {
 			.until(() -> click(this.browser.executeScript(FIND_BUTTON, selector, text, label)));
 	}
 
-	private static boolean click(@Nullable Object found) {
-		if (found instanceof WebElement button) {
-			button.click();
+	private boolean click(@Nullable Object found) {
+		if (!(found instanceof WebElement button)) {
+			return false;
 		}
-		return found != null;
+		this.browser.executeScript(AIM, button);
+		button.click();
+		return (Boolean) evaluate("return !window.missed");
 	}
 
 	void closeDialog() {
