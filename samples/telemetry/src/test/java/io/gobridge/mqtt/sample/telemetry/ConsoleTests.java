@@ -82,7 +82,8 @@ class ConsoleTests {
 		publishDrill();
 		await().until(() -> rows() == 1500 && deadLetters() == 500);
 		publish("reports/monday", "jam");
-		publish("reports/tuesday", "behind the jam");
+		publish("reports/tuesday", "jam");
+		publish("reports/wednesday", "behind the jam");
 		open("operator");
 
 		this.page.awaitRow("#causes", "Conversion failed", "readings 200");
@@ -113,13 +114,18 @@ class ConsoleTests {
 		this.page.awaitText("#verdict", "Degraded");
 		strand("legacy", "legacy/a", "legacy/b", "legacy/c");
 
+		this.page.press(".problem li", "reports/monday", "Skip");
+		this.page.awaitText(DIALOG, "reports/monday", "interrupted");
+		this.page.press("Skip 1");
+		this.page.awaitDialogs(0);
+		await().until(() -> bean(DrillRoutes.class).jammed() == 2);
 		this.page.pressInRow("#routes", "reports", "Open");
 		this.page.pressInRow(DIALOG, "In a handler", "Skip");
-		this.page.awaitText(DIALOG, "reports/monday", "interrupted");
+		this.page.awaitText(DIALOG, "reports/tuesday", "interrupted");
 		this.page.press("Skip 1");
 		this.page.awaitDialogs(1);
 		this.page.closeDialog();
-		this.page.awaitRow("#causes", "Skipped", "reports 1");
+		this.page.awaitRow("#causes", "Skipped", "reports 2");
 		await().untilAsserted(() -> assertThat(bean(DrillRoutes.class).printed()).containsExactly("behind the jam"));
 		this.page.pressInRow("#causes", "Skipped", "Redrive");
 		this.page.awaitText(DIALOG, "may have had its effect");
@@ -136,7 +142,7 @@ class ConsoleTests {
 		assertThat(
 				bean(JdbcClient.class).sql("select count(distinct id) from meter_reading").query(Long.class).single())
 			.isEqualTo(1801);
-		assertThat(deadLetters()).isEqualTo(199 + 1);
+		assertThat(deadLetters()).isEqualTo(199 + 2);
 	}
 
 	@Test

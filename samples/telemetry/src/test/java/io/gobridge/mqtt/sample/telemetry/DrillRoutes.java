@@ -55,13 +55,18 @@ class DrillRoutes {
 		this.bugFixed = true;
 	}
 
+	/** How many calls hang. */
+	int jammed() {
+		return this.printer.getQueueLength();
+	}
+
 	List<String> printed() {
 		return this.printed;
 	}
 
 	@EventListener(ContextClosedEvent.class)
 	void clearJam() {
-		this.printer.release();
+		this.printer.release(Integer.MAX_VALUE);
 	}
 
 	record MeterReading(int id, double kwh) {
