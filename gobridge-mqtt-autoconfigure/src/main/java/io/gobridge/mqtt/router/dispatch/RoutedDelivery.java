@@ -84,6 +84,8 @@ public final class RoutedDelivery
 
 	private volatile int runningProbe;
 
+	private long failuresBeforeCall;
+
 	/** Its latest call, if it may be withdrawn. */
 	private volatile @Nullable AbandonableCall call;
 
@@ -398,6 +400,15 @@ public final class RoutedDelivery
 	/** Whether its handler has acknowledged it, or another attempt has settled it. */
 	public boolean isAcknowledged() {
 		return this.acknowledged || (this.settlement != null && this.settlement.isSettledByOther());
+	}
+
+	/** How many messages of an isolating route had failed when its call began. */
+	public long failuresBeforeCall() {
+		return this.failuresBeforeCall;
+	}
+
+	public void failuresBeforeCall(long failures) {
+		this.failuresBeforeCall = failures;
 	}
 
 	/** Returns {@code true} once for a message, however often it was held. */

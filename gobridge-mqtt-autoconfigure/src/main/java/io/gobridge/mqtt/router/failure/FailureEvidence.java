@@ -67,6 +67,12 @@ final class FailureEvidence {
 	/** The number of the last success of a message that had waited for an outage. */
 	private long lastRecovery;
 
+	/** How many messages have begun to fail. */
+	private volatile long firstFailures;
+
+	/** How many of those had done so before a call began that has succeeded. */
+	private long failuresBeforeSuccess;
+
 	private long lastKeyFailed;
 
 	private long nextTest;
@@ -104,6 +110,16 @@ final class FailureEvidence {
 		}
 	}
 
+	/** How many messages have begun to fail. Any thread may ask at any time. */
+	long firstFailures() {
+		return this.firstFailures;
+	}
+
+	/** The call of the last success began after so many {@link #firstFailures()}. */
+	void succeededAfter(long failures) {
+		this.failuresBeforeSuccess = Math.max(this.failuresBeforeSuccess, failures);
+	}
+
 	/** The last success was that of a message in an outage, which was therefore real. */
 	void recovered() {
 		this.lastRecovery = this.successes;
@@ -118,6 +134,8 @@ final class FailureEvidence {
 		if (message.successesBefore < 0
 				|| (message.outageFailures > 0 && message.successesBefore < this.lastRecovery)) {
 			message.successesBefore = this.successes;
+			message.failureNumber = this.firstFailures + 1;
+			this.firstFailures = message.failureNumber;
 		}
 		String id = shorten(key);
 		if (!mayBeOutage || this.broken.containsKey(id)) {
@@ -167,6 +185,18 @@ final class FailureEvidence {
 		return this.outage;
 	}
 
+	/**
+	 * Whether a message keeps the normal policy in an outage that rests on old retries
+	 * like its own. Every key may be stuck behind a bad message, and then only those
+	 * behind them can tell: they succeed, or are the new failures that prove the outage.
+	 * A call that was already running when the message failed says nothing against it,
+	 * nor does the end of an outage.
+	 */
+	boolean predatesUnprovenOutage(FailureHistory message) {
+		return this.outage && this.failing.size() < OUTAGE_KEYS && !isNews(message)
+				&& message.failureNumber <= this.failuresBeforeSuccess && message.successesBefore >= this.lastRecovery;
+	}
+
 	/** Whether a message that has not been tried has to wait for a turn to probe. */
 	boolean delays(String key) {
 		return this.failing.size() >= UNDELAYED_KEYS && !isServed(key);
@@ -206,7 +236,8 @@ final class FailureEvidence {
 	 * @return whether that shows its key to be broken
 	 */
 	boolean retriesUsedUp(String key, FailureHistory message, boolean rests) {
-		if (this.successes == message.successesBefore) {
+		// A broken key would not count, and the outage could never be proven.
+		if (this.successes == message.successesBefore || (rests && predatesUnprovenOutage(message))) {
 			return false;
 		}
 		this.failingAgain.remove(shorten(key));

@@ -25,6 +25,9 @@ final class FailureHistory {
 	/** The successes of the route at the first failure, or -1 before it. */
 	long successesBefore = -1;
 
+	/** The number of that failure among the route's first failures, from 1. */
+	long failureNumber;
+
 	/** How many of its failures in a row were put down to an outage. */
 	int outageFailures;
 

@@ -127,7 +127,7 @@ public final class KeyIsolation {
 	}
 
 	private boolean waitsForInferredOutage(String key, FailureHistory history) {
-		if (!this.evidence.isOutage() || history.testsOutage) {
+		if (!this.evidence.isOutage() || history.testsOutage || this.evidence.predatesUnprovenOutage(history)) {
 			return false;
 		}
 		history.testsOutage = this.evidence.takeTest(key);
@@ -279,6 +279,7 @@ public final class KeyIsolation {
 			return false;
 		}
 		this.callsBegun.setOpaque(lane(delivery), this.clock.nanoTime());
+		delivery.failuresBeforeCall(this.evidence.firstFailures());
 		if (!this.held.hasOutage()) {
 			return false;
 		}
@@ -308,6 +309,7 @@ public final class KeyIsolation {
 			this.held.succeeded(key, this.lock.get(() -> {
 				boolean othersWait = this.held.hasOutage();
 				this.evidence.succeeded(key, othersWait);
+				this.evidence.succeededAfter(delivery.failuresBeforeCall());
 				if (!othersWait) {
 					this.branches.clear();
 				}

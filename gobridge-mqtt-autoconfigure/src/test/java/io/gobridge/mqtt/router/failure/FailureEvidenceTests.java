@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.router.failure;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.session.SteppedClock;
@@ -44,6 +45,36 @@ class FailureEvidenceTests {
 		this.evidence.succeeded("good", false);
 		this.evidence.failed("bad", message, true);
 		assertThat(this.evidence.isFailing()).isFalse();
+	}
+
+	@Test
+	void oldRetriesKeepTheirPolicyUntilFiveNewFailuresProveTheOutage() {
+		List<FailureHistory> old = inferOutageFromOldRetries(false);
+		assertThat(old).allMatch(this.evidence::predatesUnprovenOutage);
+		assertThat(this.evidence.retriesUsedUp("old0", old.get(0), true)).isFalse();
+		failKeys(3);
+		assertThat(this.evidence.predatesUnprovenOutage(old.get(1))).isTrue();
+		fail("old0");
+		assertThat(old).noneMatch(this.evidence::predatesUnprovenOutage);
+	}
+
+	@Test
+	void successesBetweenTwoOutagesAreNoEvidenceAgainstOldRetries() {
+		assertThat(inferOutageFromOldRetries(true)).noneMatch(this.evidence::predatesUnprovenOutage);
+	}
+
+	private List<FailureHistory> inferOutageFromOldRetries(boolean afterOutage) {
+		List<FailureHistory> old = IntStream.range(0, 4).mapToObj((i) -> fail("old" + i)).toList();
+		IntStream.range(0, 5).forEach((i) -> this.evidence.succeeded("good", afterOutage));
+		this.evidence.succeededAfter(this.evidence.firstFailures());
+		if (afterOutage) {
+			this.evidence.recovered();
+		}
+		FailureHistory latest = fail("good");
+		IntStream.range(0, 4).forEach((i) -> this.evidence.failed("old" + i, old.get(i), true));
+		assertThat(this.evidence.isOutage()).isTrue();
+		assertThat(this.evidence.predatesUnprovenOutage(latest)).isFalse();
+		return old;
 	}
 
 	@Test

@@ -1,8 +1,11 @@
 package io.gobridge.mqtt.router.inbound;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
+import io.gobridge.mqtt.route.MqttRouteDefinition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,11 +23,47 @@ class OutageAfterBadDevicesTests extends IsolatingRouterFixture {
 	private static final Duration RETRIES = Duration.ofSeconds(4);
 
 	@ParameterizedTest
-	@CsvSource({ "PLAIN,10", "PLAIN,46", "PLAIN,49", "BATCH,46" })
+	@CsvSource({ "PLAIN,10", "PLAIN,45", "BATCH,45" })
 	void messagesThatAreStillRetriedWaitForTheOutage(Style style, int bad) {
 		deploy(readings(style));
 		failBesideSuccesses(bad);
 		failAll();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "PLAIN,46", "PLAIN,49", "BATCH,46", "MANUAL,49", "FUTURE,49" })
+	void withFewerThanFiveOtherKeysOnlyMessagesThatFailedBeforeAreGivenUp(Style style, int bad) {
+		deploy(readings(style));
+		failBesideSuccesses(bad);
+		sendInOutage();
+		// A lucky call must not find the keys broken.
+		this.fault = (reading) -> (reading.device() < DEVICES) ? own() : null;
+		send(DEVICES);
+		sendInOutage();
+		assertThat(isDegraded()).isTrue();
+		List<Reading> givenUp = this.letters.stream().map((letter) -> Reading.of(letter.delivery())).toList();
+		assertThat(givenUp).isNotEmpty().allMatch((reading) -> reading.device() < bad && reading.number() == 0);
+		givenUp.forEach((reading) -> this.sent.get(reading.device()).remove(0));
+		this.letters.clear();
+		this.fault = (reading) -> null;
+		awaitAllInOrder();
+	}
+
+	@Test
+	void callsThatBeganBeforeAnOutageAreNoEvidenceAgainstItsMessages() {
+		CompletableFuture<Void> slow = new CompletableFuture<>();
+		deploy(MqttRouteDefinition.builder("readings").topic("meters/#").asyncHandler((delivery, acknowledgment) -> {
+			Reading reading = Reading.of(delivery);
+			return (reading.device() == 0 && reading.number() < 5) ? slow : CompletableFuture.failedFuture(own());
+		}));
+		send(0, 0, 0, 0, 0);
+		send(1, 2, 3, 4);
+		slow.complete(null);
+		work();
+		send(0);
+		pass(RETRIES.multipliedBy(3));
+		assertThat(this.letters).isEmpty();
+		assertThat(isDegraded()).isTrue();
 	}
 
 	@Test
@@ -75,12 +114,16 @@ class OutageAfterBadDevicesTests extends IsolatingRouterFixture {
 		assertThat(isDegraded()).isFalse();
 	}
 
-	private void failAll() {
+	private void sendInOutage() {
 		this.fault = (reading) -> own();
 		for (int second = 0; second < 20; second++) {
 			send(IntStream.range(0, DEVICES));
 			pass(Duration.ofSeconds(1));
 		}
+	}
+
+	private void failAll() {
+		sendInOutage();
 		assertThat(this.letters.size()).as("dead letters").isZero();
 		assertThat(isDegraded()).isTrue();
 		this.fault = (reading) -> null;
