@@ -105,8 +105,9 @@ public final class AbandonedCalls {
 					"the handler of route '" + route + "' still works on a message that was skipped (dead letter "
 							+ letters.get(0) + others + ")",
 					"The route continues, but the dead letter cannot be redriven before the call ends. A thread dump "
-							+ "shows what it waits for: restore that, or restart the application. The call may still take "
-							+ "effect, so check what it did before you redrive. " + Runbook.STUCK_HANDLER);
+							+ "shows what it waits for: restore that, or restart the application. "
+							+ "The call may still take effect, so check what it did before you redrive. "
+							+ Runbook.STUCK_HANDLER);
 		});
 	}
 
