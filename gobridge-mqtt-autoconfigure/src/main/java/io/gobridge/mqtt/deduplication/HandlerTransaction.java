@@ -2,6 +2,7 @@ package io.gobridge.mqtt.deduplication;
 
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 
 import javax.sql.DataSource;
@@ -18,6 +19,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.annotation.TransactionManagementConfigurer;
 import org.springframework.transaction.interceptor.NoRollbackRuleAttribute;
 import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute;
@@ -28,10 +30,13 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 import io.gobridge.mqtt.route.Deduplicator;
+import io.gobridge.mqtt.route.key.RouteTransaction;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.MethodTarget;
+import io.gobridge.mqtt.store.JdbcTransactions;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
 import io.gobridge.mqtt.transaction.TransactionAdvice;
 
@@ -39,15 +44,26 @@ import io.gobridge.mqtt.transaction.TransactionAdvice;
  * The transaction that the engine begins around a handler. It has the manager, isolation
  * and timeout of the handler's own {@code @Transactional}, which then joins it.
  */
-public final class HandlerTransaction {
+public final class HandlerTransaction implements RouteTransaction {
 
 	private static final Logger logger = LoggerFactory.getLogger(HandlerTransaction.class);
+
+	private static final String KEYS = "deduplicateBy";
+
+	private static final ThreadLocal<@Nullable Execution> CURRENT = new ThreadLocal<>();
+
+	/** The attribute of the route that asks for the transaction. */
+	private final String setting;
+
+	private final SingletonSupplier<JdbcTransactions> connections = SingletonSupplier
+		.of(() -> new JdbcTransactions(dataSource()));
 
 	private final PlatformTransactionManager manager;
 
 	private final TransactionDefinition definition;
 
-	private HandlerTransaction(PlatformTransactionManager manager, TransactionDefinition definition) {
+	private HandlerTransaction(PlatformTransactionManager manager, TransactionDefinition definition, String setting) {
+		this.setting = setting;
 		this.manager = manager;
 		this.definition = definition;
 	}
@@ -59,6 +75,15 @@ public final class HandlerTransaction {
 	 * join
 	 */
 	public static HandlerTransaction of(ListableBeanFactory beans, @Nullable MethodTarget method) {
+		return of(beans, method, KEYS);
+	}
+
+	/** The same for a route that has a transaction size. */
+	public static HandlerTransaction shared(ListableBeanFactory beans, @Nullable MethodTarget method) {
+		return of(beans, method, "transactionSize");
+	}
+
+	private static HandlerTransaction of(ListableBeanFactory beans, @Nullable MethodTarget method, String setting) {
 		// Never one that an earlier handler has left open on the thread.
 		DefaultTransactionDefinition definition = new DefaultTransactionDefinition(
 				TransactionDefinition.PROPAGATION_REQUIRES_NEW);
@@ -66,7 +91,7 @@ public final class HandlerTransaction {
 		if (method != null) {
 			definition.setName(ClassUtils.getQualifiedMethodName(method.declared(), method.type()));
 			for (TransactionAdvice advice : TransactionAdvice.of(method.bean(), method.declared(), method.type())) {
-				check(advice.attribute(), method);
+				check(advice.attribute(), method, setting);
 				if (manager == null) {
 					definition.setIsolationLevel(advice.attribute().getIsolationLevel());
 					definition.setTimeout(advice.attribute().getTimeout());
@@ -74,32 +99,34 @@ public final class HandlerTransaction {
 				}
 			}
 		}
-		manager = (manager != null) ? manager : defaultManager(beans);
+		manager = (manager != null) ? manager : defaultManager(beans, setting);
 		if (!(manager instanceof PlatformTransactionManager platform)) {
-			throw unsuitable(manager);
+			throw unsuitable(manager, setting);
 		}
-		return new HandlerTransaction(platform, definition);
+		return new HandlerTransaction(platform, definition, setting);
 	}
 
-	private static void check(TransactionAttribute attribute, MethodTarget method) {
+	private static void check(TransactionAttribute attribute, MethodTarget method, String setting) {
+		boolean keyed = KEYS.equals(setting);
 		int propagation = attribute.getPropagationBehavior();
 		if (propagation != TransactionDefinition.PROPAGATION_REQUIRED
 				&& propagation != TransactionDefinition.PROPAGATION_MANDATORY
 				&& propagation != TransactionDefinition.PROPAGATION_SUPPORTS) {
 			throw new InvalidHandlerException(
-					"deduplicateBy begins a transaction for key and handler, which the handler's " + "@Transactional ("
-							+ attribute + ") would not join",
-					"Use the propagation REQUIRED, or remove deduplicateBy.");
+					setting + " begins a transaction for " + (keyed ? "key and handler" : "several messages")
+							+ ", which the handler's @Transactional (" + attribute + ") would not join",
+					"Use the propagation REQUIRED, or remove " + setting + ".");
 		}
 		if (attribute.isReadOnly()) {
-			throw new InvalidHandlerException(
-					"deduplicateBy writes a key, but the handler's @Transactional is readOnly",
-					"Remove readOnly or deduplicateBy.");
+			throw new InvalidHandlerException(setting + (keyed ? " writes a key" : " shares a transaction that writes")
+					+ ", but the handler's @Transactional is readOnly", "Remove readOnly or " + setting + ".");
 		}
 		if (attribute instanceof RuleBasedTransactionAttribute rules
 				&& rules.getRollbackRules().stream().anyMatch(NoRollbackRuleAttribute.class::isInstance)) {
-			logger.warn("MQTT route {} de-duplicates, so every exception rolls back and noRollbackFor has no effect. "
-					+ "Catch such exceptions in the handler", method.description());
+			logger.warn(
+					"MQTT route {} {}, so every exception rolls back and noRollbackFor has no effect. "
+							+ "Catch such exceptions in the handler",
+					method.description(), keyed ? "de-duplicates" : "shares transactions");
 		}
 	}
 
@@ -124,7 +151,7 @@ public final class HandlerTransaction {
 		return advice.interceptor().getTransactionManager();
 	}
 
-	private static TransactionManager defaultManager(ListableBeanFactory beans) {
+	private static TransactionManager defaultManager(ListableBeanFactory beans, String setting) {
 		TransactionManagementConfigurer configurer = beans.getBeanProvider(TransactionManagementConfigurer.class)
 			.getIfUnique();
 		TransactionManager manager = (configurer != null) ? configurer.annotationDrivenTransactionManager()
@@ -133,16 +160,17 @@ public final class HandlerTransaction {
 			return manager;
 		}
 		List<String> names = List.of(beans.getBeanNamesForType(PlatformTransactionManager.class));
-		throw names.isEmpty() ? new InvalidHandlerException(
-				"deduplicateBy needs a database, but there is no transaction manager",
-				"Add spring-boot-starter-jdbc or spring-boot-starter-data-jpa with a DataSource, or remove deduplicateBy.")
-				: new InvalidHandlerException("deduplicateBy needs one transaction manager, but there are " + names,
+		throw names.isEmpty()
+				? new InvalidHandlerException(setting + " needs a database, but there is no transaction manager",
+						"Add spring-boot-starter-jdbc or spring-boot-starter-data-jpa with a DataSource, or remove "
+								+ setting + ".")
+				: new InvalidHandlerException(setting + " needs one transaction manager, but there are " + names,
 						"Make one @Primary, or name it in the handler's @Transactional.");
 	}
 
-	private static InvalidHandlerException unsuitable(TransactionManager manager) {
+	private static InvalidHandlerException unsuitable(TransactionManager manager, String setting) {
 		return new InvalidHandlerException(
-				"deduplicateBy needs a database, but the transaction manager " + manager.getClass().getName()
+				setting + " needs a database, but the transaction manager " + manager.getClass().getName()
 						+ " has no DataSource",
 				"Name a JDBC or JPA transaction manager in the handler's @Transactional, or make one @Primary.");
 	}
@@ -153,16 +181,14 @@ public final class HandlerTransaction {
 		if (getter != null && ReflectionUtils.invokeMethod(getter, this.manager) instanceof DataSource dataSource) {
 			return dataSource;
 		}
-		throw unsuitable(this.manager);
+		throw unsuitable(this.manager, this.setting);
 	}
 
-	/**
-	 * Runs work in a new transaction, which any exception rolls back.
-	 * @param <T> the type of the result
-	 * @return the result, after the commit
-	 */
+	@Override
 	public <T> T execute(Callable<T> work) throws Exception {
-		TransactionStatus status = this.manager.getTransaction(this.definition);
+		Execution execution = new Execution(this.manager.getTransaction(this.definition));
+		Execution outer = CURRENT.get();
+		CURRENT.set(execution);
 		T result;
 		try {
 			result = work.call();
@@ -171,11 +197,55 @@ public final class HandlerTransaction {
 			}
 		}
 		catch (Throwable failure) {
-			rollBack(status, failure);
+			rollBack(execution.status, failure);
 			throw failure;
 		}
-		this.manager.commit(status);
+		finally {
+			CURRENT.set(outer);
+		}
+		try {
+			this.manager.commit(execution.status);
+		}
+		catch (RuntimeException | Error ex) {
+			if (execution.shield == null || !execution.shield.absorbs(ex)) {
+				throw ex;
+			}
+		}
 		return result;
+	}
+
+	@Override
+	public boolean isSameAs(RouteTransaction other) {
+		return other instanceof HandlerTransaction that && this.manager == that.manager
+				&& this.definition.getIsolationLevel() == that.definition.getIsolationLevel()
+				&& this.definition.getTimeout() == that.definition.getTimeout();
+	}
+
+	@Override
+	public void containAfterCommitFailures() {
+		if (TransactionSynchronizationManager.isSynchronizationActive()) {
+			AfterCommitShield shield = new AfterCommitShield();
+			TransactionSynchronizationManager.registerSynchronization(shield);
+			current().shield = shield;
+		}
+	}
+
+	@Override
+	public void guard() {
+		SavepointGuard.set(this.connections.obtain());
+	}
+
+	@Override
+	public void flush() {
+		TransactionStatus status = current().status;
+		if (status.isRollbackOnly()) {
+			throw new UnexpectedRollbackException("The handler has marked its transaction as rollback-only");
+		}
+		status.flush();
+	}
+
+	private static Execution current() {
+		return Objects.requireNonNull(CURRENT.get());
 	}
 
 	/** Of the two failures, one that shows an outage must reach the route. */
@@ -190,6 +260,19 @@ public final class HandlerTransaction {
 			}
 			failure.addSuppressed(ex);
 		}
+	}
+
+	/** The transaction whose work a thread runs. */
+	private static final class Execution {
+
+		private final TransactionStatus status;
+
+		private @Nullable AfterCommitShield shield;
+
+		Execution(TransactionStatus status) {
+			this.status = status;
+		}
+
 	}
 
 	/**

@@ -36,6 +36,7 @@ import org.springframework.util.ClassUtils;
 import io.gobridge.mqtt.route.MqttAttempt;
 import io.gobridge.mqtt.route.MqttHandlerInterceptor;
 import io.gobridge.mqtt.route.key.MessageKeys;
+import io.gobridge.mqtt.route.key.RouteTransaction;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.MethodTarget;
 import io.gobridge.mqtt.runtime.SessionClock;
@@ -103,7 +104,7 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 		KeyDatabases databases = Objects.requireNonNullElse(this.databases.putIfAbsent(dataSource, created), created);
 		prepareCurrent(databases);
 		if (databases == created && databases.isRouted()) {
-			warnOfRouting();
+			warnOfRouting("deduplicateBy", "keys and rows");
 			prepareTargets(databases);
 		}
 		Duration kept = Collections.min(List.of(this.retention.apply(session), FOREVER));
@@ -112,14 +113,29 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 				() -> this.clock.now().plus(kept).toEpochMilli());
 	}
 
-	private void warnOfRouting() {
+	@Override
+	public RouteTransaction transaction(@Nullable MethodTarget method) {
+		HandlerTransaction transaction = HandlerTransaction.shared(this.beans, method);
+		DataSource dataSource = transaction.dataSource();
+		if (!this.databases.containsKey(dataSource) && new KeyDatabases(dataSource, this.creates).isRouted()) {
+			warnOfRouting("transactionSize", "rows");
+		}
+		return transaction;
+	}
+
+	@Override
+	public SessionClock clock() {
+		return this.clock;
+	}
+
+	private void warnOfRouting(String setting, String writes) {
 		if (Stream.of(this.beans.getBeanNamesForType(MqttHandlerInterceptor.class)).anyMatch(this::maySetUpAttempts)) {
 			return;
 		}
-		logger
-			.warn("deduplicateBy begins its transaction before the handler and its aspects run, and the DataSource is "
-					+ "an AbstractRoutingDataSource. If they choose the database, keys and rows go to the default one. "
-					+ "Choose it in beforeAttempt of an MqttHandlerInterceptor bean, which runs before the transaction");
+		logger.warn("{} begins its transaction before the handler and its aspects run, and the DataSource is "
+				+ "an AbstractRoutingDataSource. If they choose the database, {} go to the default one. "
+				+ "Choose it in beforeAttempt of an MqttHandlerInterceptor bean, which runs before the transaction",
+				setting, writes);
 	}
 
 	/**

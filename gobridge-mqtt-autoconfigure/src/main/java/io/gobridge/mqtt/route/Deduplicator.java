@@ -5,21 +5,14 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.core.ResolvableType;
-
-import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
-import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.publish.IgnoredPublishes;
 import io.gobridge.mqtt.route.key.KeyExpression;
 import io.gobridge.mqtt.route.key.KeyScope;
@@ -27,10 +20,7 @@ import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
 import io.gobridge.mqtt.route.key.MissingKeyException;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
-import io.gobridge.mqtt.route.method.MethodTarget;
 import io.gobridge.mqtt.route.method.Settled;
-import io.gobridge.mqtt.route.result.ReturnValues;
-import io.gobridge.mqtt.route.result.StreamedReplies;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.HandlerShift;
 
@@ -39,8 +29,6 @@ import io.gobridge.mqtt.runtime.HandlerShift;
  * transaction that records their keys. Thread-safe.
  */
 public final class Deduplicator {
-
-	private static final String SYNCHRONOUS = "Finish the work before the handler returns, or remove deduplicateBy.";
 
 	private final StagedHandler handler;
 
@@ -96,42 +84,16 @@ public final class Deduplicator {
 					"deduplicateBy needs an explicit id: it is part of every key, and renaming the bean or method would forget them",
 					"Set the id of @MqttRoute.");
 		}
-		if (route.ackMode() == AckMode.MANUAL) {
-			throw new InvalidHandlerException(
-					"deduplicateBy commits when the handler returns, but with ackMode MANUAL it may finish outside that transaction",
-					"Remove ackMode or deduplicateBy.");
-		}
-		if (!(route.handler() instanceof StagedHandler handler)) {
-			throw outsideTransaction("an asyncHandler returns a future");
-		}
-		for (HandlerMethod method : handler.methods()) {
-			MethodTarget target = method.target();
-			ResolvableType result = ResolvableType.forMethodReturnType(target.declared(), target.type());
-			if (target.isSuspending()) {
-				throw outsideTransaction("a suspending function continues later");
-			}
-			if (ReturnValues.mayBeUnfinished(result)) {
-				throw outsideTransaction("it returns a " + result + ", which stands for a future result");
-			}
-		}
-		return handler;
-	}
-
-	private static InvalidHandlerException outsideTransaction(String why) {
-		return new InvalidHandlerException(
-				"deduplicateBy commits when the handler returns, but " + why + ", outside that transaction",
-				SYNCHRONOUS);
+		return TransactionSetting.DEDUPLICATE_BY.checkedHandler(route);
 	}
 
 	/**
 	 * Converts a message and computes its key. Needs no database.
 	 * @throws Exception if it cannot be converted, or has no key
 	 */
-	public Keyed read(MqttDelivery delivery, Acknowledgment acknowledgment) throws Exception {
-		EarlySettlement early = new EarlySettlement(acknowledgment);
-		StagedHandler.Input input = this.handler.prepare(delivery, early);
+	public TransactedMessage read(MqttDelivery delivery, Acknowledgment acknowledgment) throws Exception {
 		try {
-			return new Keyed(input, this.expression.key(delivery, input.payload()), early);
+			return new TransactedMessage(this.handler, delivery, acknowledgment, this.expression);
 		}
 		catch (MissingKeyException ex) {
 			throw MqttDeduplicationException.missing(ex);
@@ -154,9 +116,14 @@ public final class Deduplicator {
 		catch (MqttBatchException ex) {
 			throw (this.handler instanceof BatchRouteHandler && ex.getCause() instanceof Exception cause) ? cause : ex;
 		}
-		catch (GivenBackException ex) {
+		catch (TransactedMessage.GivenBackException ex) {
 			return null;
 		}
+		return conclude(committed, duplicate);
+	}
+
+	/** Acts on the verdict of a single message, and returns its replies. */
+	@Nullable CompletionStage<?> conclude(Committed committed, Runnable duplicate) {
 		Verdict verdict = committed.verdicts().get(0);
 		if (verdict == Verdict.REUSED) {
 			throw keyReused();
@@ -174,13 +141,17 @@ public final class Deduplicator {
 	 * @throws MqttBatchException with an index into these messages; none was handled
 	 * @throws Exception if they were not handled, or if that is unknown
 	 */
-	public Committed handle(List<Keyed> messages, boolean redriven) throws Exception {
-		MessageKeys store = Objects.requireNonNull(this.stores.get(messages.get(0).input.method()));
-		return store.transact(messages.stream().map((message) -> message.key).toList(), redriven, (verdicts) -> {
-			CompletionStage<?> replies = finished(call(messages, verdicts));
+	public Committed handle(List<TransactedMessage> messages, boolean redriven) throws Exception {
+		return transact(messages, redriven, (verdicts) -> {
+			CompletionStage<?> replies = call(messages, verdicts);
 			awaitPublishes();
 			return new Committed(verdicts, replies);
 		});
+	}
+
+	<T> T transact(List<TransactedMessage> messages, boolean redriven, MessageKeys.Work<T> work) throws Exception {
+		MessageKeys store = Objects.requireNonNull(this.stores.get(messages.get(0).input().method()));
+		return store.transact(messages.stream().map(TransactedMessage::key).toList(), redriven, work);
 	}
 
 	/**
@@ -212,14 +183,18 @@ public final class Deduplicator {
 		return MqttDeduplicationException.reused(this.expression.text());
 	}
 
-	private @Nullable CompletionStage<?> call(List<Keyed> messages, List<Verdict> verdicts) throws Exception {
+	private @Nullable CompletionStage<?> call(List<TransactedMessage> messages, List<Verdict> verdicts)
+			throws Exception {
 		int[] fresh = IntStream.range(0, messages.size()).filter((i) -> verdicts.get(i) == Verdict.NEW).toArray();
 		if (fresh.length == 0) {
 			return null;
 		}
 		if (this.handler instanceof BatchRouteHandler batch) {
 			try {
-				return batch.handle(Arrays.stream(fresh).mapToObj((i) -> messages.get(i).input.element()).toList());
+				List<Object> elements = Arrays.stream(fresh)
+					.mapToObj((i) -> messages.get(i).input().element())
+					.toList();
+				return TransactedMessage.finished(batch.handle(elements), TransactionSetting.DEDUPLICATE_BY);
 			}
 			catch (MqttBatchException ex) {
 				int index = (ex.index() < fresh.length) ? fresh[ex.index()] : messages.size();
@@ -227,48 +202,7 @@ public final class Deduplicator {
 						Objects.requireNonNullElse(ex.getCause(), ex));
 			}
 		}
-		Keyed message = messages.get(0);
-		CompletionStage<?> stage = ((StagedHandler.Call) message.input.element()).call();
-		if (message.early.end()) {
-			throw new GivenBackException();
-		}
-		return stage;
-	}
-
-	/** A method that is declared to return {@code Object} may still return a future. */
-	private static @Nullable CompletionStage<?> finished(@Nullable CompletionStage<?> stage) throws Exception {
-		if (stage == null) {
-			return null;
-		}
-		CompletableFuture<@Nullable Object> result = ReturnValues.resolve(stage);
-		try {
-			if (result.isDone() && !(result.get() instanceof StreamedReplies)) {
-				return result;
-			}
-		}
-		catch (ExecutionException ex) {
-			throw (ex.getCause() instanceof Exception cause) ? cause : ex;
-		}
-		throw new IllegalStateException(
-				"The handler returned unfinished work, which cannot commit with the key of its message. "
-						+ SYNCHRONOUS);
-	}
-
-	/** A converted message with its key. */
-	public static final class Keyed {
-
-		private final StagedHandler.Input input;
-
-		private final MessageKeys.Key key;
-
-		private final EarlySettlement early;
-
-		private Keyed(StagedHandler.Input input, MessageKeys.Key key, EarlySettlement early) {
-			this.input = input;
-			this.key = key;
-			this.early = early;
-		}
-
+		return messages.get(0).call();
 	}
 
 	/**
@@ -278,54 +212,6 @@ public final class Deduplicator {
 	 * @param replies what the router has yet to send, or {@code null}
 	 */
 	public record Committed(List<Verdict> verdicts, @Nullable CompletionStage<?> replies) {
-	}
-
-	/**
-	 * Lets a handler settle before it returns. A message that it gives back must not keep
-	 * its key, and one that it acknowledges must still wait for the commit.
-	 */
-	private static final class EarlySettlement implements Acknowledgment {
-
-		private final AtomicReference<@Nullable Boolean> givenBack = new AtomicReference<>();
-
-		private final Acknowledgment target;
-
-		EarlySettlement(Acknowledgment target) {
-			this.target = target;
-		}
-
-		/** Refuses further calls, and returns whether the message was given back. */
-		boolean end() {
-			return Boolean.TRUE.equals(this.givenBack.compareAndExchange(null, false));
-		}
-
-		@Override
-		public CompletableFuture<SettlementResult> acknowledge() {
-			return settle(false, () -> CompletableFuture.completedFuture(SettlementResult.WRITTEN));
-		}
-
-		@Override
-		public CompletableFuture<SettlementResult> reject(String reason) {
-			return settle(true, () -> this.target.reject(reason));
-		}
-
-		@Override
-		public CompletableFuture<SettlementResult> redeliver() {
-			return settle(true, this.target::redeliver);
-		}
-
-		private CompletableFuture<SettlementResult> settle(boolean back,
-				Supplier<CompletableFuture<SettlementResult>> how) {
-			return this.givenBack.compareAndSet(null, back) ? how.get() : Settled.INSTANCE.acknowledge();
-		}
-
-	}
-
-	/** Rolls back for a handler that has rejected its message or wants it again. */
-	private static final class GivenBackException extends Exception {
-
-		private static final long serialVersionUID = 1L;
-
 	}
 
 }

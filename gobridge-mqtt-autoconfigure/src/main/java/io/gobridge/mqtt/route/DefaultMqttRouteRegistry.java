@@ -115,16 +115,17 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 		}
 		// Outside the lock, since it creates beans and reaches the database.
 		Deduplicator deduplicator = Deduplicator.of(definition, session, this.configuration, this.settings);
-		if (deduplicator == null && definition.handler() instanceof StagedHandler handler) {
+		TransactionalHandler transactional = TransactionalHandler.of(definition, this.configuration, deduplicator);
+		if (deduplicator == null && transactional == null && definition.handler() instanceof StagedHandler handler) {
 			handler.methods().forEach(HandlerMethod::warnIfFailureCommits);
 		}
-		CompletableFuture<Void> registered = register(definition, session, declared, deduplicator);
+		CompletableFuture<Void> registered = register(definition, session, declared, deduplicator, transactional);
 		changed(session, definition.id());
 		return registered;
 	}
 
 	private CompletableFuture<Void> register(MqttRouteDefinition definition, String session, boolean declared,
-			@Nullable Deduplicator deduplicator) {
+			@Nullable Deduplicator deduplicator, @Nullable TransactionalHandler transactional) {
 		return this.lock.get(() -> {
 			RouteRegistration existing = this.routes.get(definition.id());
 			if (existing != null) {
@@ -132,7 +133,7 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 						definition.description());
 			}
 			RouteRegistration route = new RouteRegistration(definition, session, declared, this.configuration,
-					deduplicator);
+					deduplicator, transactional);
 			RouteRegistryListener listener = this.listeners.get(session);
 			if (listener == null) {
 				add(route);

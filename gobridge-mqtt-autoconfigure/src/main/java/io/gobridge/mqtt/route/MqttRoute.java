@@ -166,6 +166,19 @@ public @interface MqttRoute {
 	String deduplicateBy() default "";
 
 	/**
+	 * The maximum number of messages that share a JDBC or JPA transaction. The method is
+	 * still called for each. A transaction takes only messages that already wait, and
+	 * begins no call after 50 ms. Messages are settled and replies are sent after the
+	 * commit.
+	 * <p>
+	 * Any failure up to the commit rolls back, and the messages are repeated singly, so
+	 * their effects outside the database repeat. The method must finish its work before
+	 * it returns, and cannot take batches.
+	 * @return a number from 1; empty if the engine is to share no transaction
+	 */
+	String transactionSize() default "";
+
+	/**
 	 * What is handled in order if {@link #concurrency()} is more than 1: a variable that
 	 * all topics of the route have, for example {@code {site}}. Messages with the same
 	 * value are then handled one after the other, whatever their topics.

@@ -211,6 +211,15 @@ public final class MqttRouteDefinition {
 		return this.origin.deduplicateBy;
 	}
 
+	/**
+	 * How many messages may share a transaction.
+	 * @return a number from 1, or 0 if the route does not say
+	 * @see MqttRoute#transactionSize()
+	 */
+	public int transactionSize() {
+		return this.origin.transactionSize;
+	}
+
 	boolean hasExplicitId() {
 		return this.origin.explicitId;
 	}

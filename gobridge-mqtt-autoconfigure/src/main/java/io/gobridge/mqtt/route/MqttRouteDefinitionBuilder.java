@@ -56,6 +56,8 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 
 	@Nullable String deduplicateBy;
 
+	int transactionSize;
+
 	boolean explicitId = true;
 
 	boolean autoStartup = true;
@@ -232,6 +234,19 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	 */
 	public MqttRouteDefinitionBuilder deduplicateBy(@Nullable String expression) {
 		this.deduplicateBy = (expression == null || expression.isEmpty()) ? null : expression;
+		return this;
+	}
+
+	/**
+	 * Sets how many messages may share a transaction. Registration fails for an
+	 * {@link #asyncHandler}, for {@link AckMode#MANUAL} and for batches.
+	 * @param size the maximum number of messages, from 1
+	 * @return this
+	 * @see MqttRoute#transactionSize()
+	 */
+	public MqttRouteDefinitionBuilder transactionSize(int size) {
+		require(size >= 1, "transactionSize must be at least 1, not " + size);
+		this.transactionSize = size;
 		return this;
 	}
 

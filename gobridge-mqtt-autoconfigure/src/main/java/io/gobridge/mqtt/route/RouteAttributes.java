@@ -52,6 +52,10 @@ record RouteAttributes(ConfigurableBeanFactory beanFactory, String description) 
 		if (!concurrency.isEmpty()) {
 			builder.concurrency(number("concurrency", concurrency));
 		}
+		String transactionSize = text("transactionSize", annotation.transactionSize());
+		if (!transactionSize.isEmpty()) {
+			builder.transactionSize(number("transactionSize", transactionSize));
+		}
 		if (!text("awaitCompletion", annotation.awaitCompletion()).isEmpty()) {
 			builder.awaitCompletion(bool("awaitCompletion", annotation.awaitCompletion()));
 		}

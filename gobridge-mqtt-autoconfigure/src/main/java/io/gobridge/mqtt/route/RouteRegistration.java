@@ -28,6 +28,8 @@ public final class RouteRegistration {
 
 	private final @Nullable Deduplicator deduplicator;
 
+	private final @Nullable TransactionalHandler transactional;
+
 	private final List<String> formerly;
 
 	private final @Nullable Integer inboxMinQos;
@@ -60,7 +62,9 @@ public final class RouteRegistration {
 	private volatile List<TopicFilter> routed;
 
 	RouteRegistration(MqttRouteDefinition definition, String session, boolean declared,
-			RouteConfiguration configuration, @Nullable Deduplicator deduplicator) {
+			RouteConfiguration configuration, @Nullable Deduplicator deduplicator,
+			@Nullable TransactionalHandler transactional) {
+		this.transactional = transactional;
 		this.deduplicator = deduplicator;
 		this.definition = definition;
 		this.wanted = definition;
@@ -128,6 +132,14 @@ public final class RouteRegistration {
 	 */
 	public @Nullable Deduplicator deduplicator() {
 		return this.deduplicator;
+	}
+
+	/**
+	 * What calls the handler of a route that has a transaction size.
+	 * @return {@code null} for any other route
+	 */
+	public @Nullable TransactionalHandler transactionalHandler() {
+		return this.transactional;
 	}
 
 	/**

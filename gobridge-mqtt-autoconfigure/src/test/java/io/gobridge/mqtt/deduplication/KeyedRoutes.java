@@ -22,6 +22,7 @@ import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
+import io.gobridge.mqtt.route.TransactedMessage;
 import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
 import io.gobridge.mqtt.route.method.Settled;
 
@@ -88,7 +89,7 @@ final class KeyedRoutes {
 
 	private List<Verdict> handle(String route, boolean redriven, String... payloads) throws Exception {
 		Deduplicator deduplicator = deduplicator(route);
-		List<Deduplicator.Keyed> messages = new ArrayList<>();
+		List<TransactedMessage> messages = new ArrayList<>();
 		for (String payload : payloads) {
 			messages.add(deduplicator.read(
 					new DeduplicationStartupTests.Delivery("a", payload.getBytes(StandardCharsets.UTF_8)),

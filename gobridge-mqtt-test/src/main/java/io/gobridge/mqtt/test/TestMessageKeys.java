@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import io.gobridge.mqtt.deduplication.HandlerTransaction;
 import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.route.key.MessageKeys.Key;
 import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
+import io.gobridge.mqtt.route.key.RouteTransaction;
 import io.gobridge.mqtt.route.method.MethodTarget;
 
 /**
@@ -43,10 +45,7 @@ final class TestMessageKeys implements MessageKeys.Factory {
 
 	@Override
 	public MessageKeys open(String session, @Nullable MethodTarget method) {
-		ClassLoader loader = this.beans.getBeanClassLoader();
-		boolean transactional = ClassUtils.isPresent(MANAGER, loader)
-				&& this.beans.getBeanNamesForType(ClassUtils.resolveClassName(MANAGER, loader)).length > 0;
-		HandlerTransaction transaction = transactional ? HandlerTransaction.of(this.beans, method) : null;
+		HandlerTransaction transaction = hasManager() ? HandlerTransaction.of(this.beans, method) : null;
 		return new MessageKeys() {
 
 			// A key includes its route and topic, so only one lane uses it at a time.
@@ -55,11 +54,24 @@ final class TestMessageKeys implements MessageKeys.Factory {
 				Map<ByteBuffer, Set<ByteBuffer>> written = new HashMap<>();
 				List<Verdict> verdicts = keys.stream().map((key) -> judge(key, redriven, written)).toList();
 				T result = (transaction != null) ? transaction.execute(() -> work.run(verdicts)) : work.run(verdicts);
+				written.clear();
+				keys.subList(0, work.usedKeys(keys.size())).forEach((key) -> judge(key, redriven, written));
 				TestMessageKeys.this.known.putAll(written);
 				return result;
 			}
 
 		};
+	}
+
+	@Override
+	public RouteTransaction transaction(@Nullable MethodTarget method) {
+		return hasManager() ? HandlerTransaction.shared(this.beans, method) : Callable::call;
+	}
+
+	private boolean hasManager() {
+		ClassLoader loader = this.beans.getBeanClassLoader();
+		return ClassUtils.isPresent(MANAGER, loader)
+				&& this.beans.getBeanNamesForType(ClassUtils.resolveClassName(MANAGER, loader)).length > 0;
 	}
 
 	private Verdict judge(Key key, boolean redriven, Map<ByteBuffer, Set<ByteBuffer>> written) {

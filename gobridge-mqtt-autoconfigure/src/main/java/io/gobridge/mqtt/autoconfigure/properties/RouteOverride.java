@@ -39,6 +39,7 @@ import io.gobridge.mqtt.topic.RetainHandling;
  * @param formerly the earlier ids of the route, whose backlog and keys it takes over
  * @param inboxMinQos the lowest quality of service that goes through the inbox, 0 or 1
  * @param maxLag the age of its oldest message beyond which the session is degraded
+ * @param transactionSize how many messages share a transaction at most
  */
 public record RouteOverride(@Nullable String session, @Nullable Integer qos, @Nullable String group,
 		@Nullable Boolean noLocal, @Nullable Boolean retainAsPublished, @Nullable RetainHandling retainHandling,
@@ -47,7 +48,7 @@ public record RouteOverride(@Nullable String session, @Nullable Integer qos, @Nu
 		@Nullable String deduplicateBy, @Nullable String failureHandler, @Nullable Boolean autoStartup,
 		@Nullable Integer batchSize, @DurationUnit(ChronoUnit.FOREVER) @Nullable Duration batchTimeout,
 		@Nullable Retry retry, @Nullable List<String> formerly, @Nullable Integer inboxMinQos,
-		@DurationUnit(ChronoUnit.SECONDS) @Nullable Duration maxLag) {
+		@DurationUnit(ChronoUnit.SECONDS) @Nullable Duration maxLag, @Nullable Integer transactionSize) {
 
 	/**
 	 * The same keys as those of {@code route.retry}.

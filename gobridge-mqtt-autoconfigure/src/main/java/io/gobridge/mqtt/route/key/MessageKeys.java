@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.MethodTarget;
+import io.gobridge.mqtt.runtime.SessionClock;
 
 /**
  * Port for the keys of the messages that one handler has handled. Thread-safe.
@@ -101,10 +102,19 @@ public interface MessageKeys {
 		 */
 		T run(List<Verdict> verdicts) throws Exception;
 
+		/**
+		 * Tells how far the work has come, once it has run. The other keys must not stay
+		 * recorded. The work for redriven messages uses all.
+		 * @param offered the number of keys
+		 * @return how many of them it has used, from the first on
+		 */
+		default int usedKeys(int offered) {
+			return offered;
+		}
+
 	}
 
-	/** Finds the store of a handler when its route is registered. */
-	@FunctionalInterface
+	/** Finds the store and the transaction of a handler when its route is registered. */
 	interface Factory {
 
 		/**
@@ -115,6 +125,22 @@ public interface MessageKeys {
 		 * @throws InvalidHandlerException if keys cannot commit with the handler's work
 		 */
 		MessageKeys open(String session, @Nullable MethodTarget method);
+
+		/**
+		 * Finds the transaction that messages share. Needs no store.
+		 * @param method the handler method, or {@code null} for a lambda
+		 * @return the transaction, of the same kind as those of the handler's store
+		 * @throws InvalidHandlerException if the handler would not take part in it
+		 */
+		RouteTransaction transaction(@Nullable MethodTarget method);
+
+		/**
+		 * Returns the clock that ends shared transactions.
+		 * @return the clock
+		 */
+		default SessionClock clock() {
+			return SessionClock.SYSTEM;
+		}
 
 	}
 

@@ -10,6 +10,7 @@ import io.gobridge.mqtt.message.DeliveryContext;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.BatchRouteHandler;
 import io.gobridge.mqtt.route.Deduplicator;
+import io.gobridge.mqtt.route.TransactedMessage;
 import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.router.AttemptContext;
 import io.gobridge.mqtt.router.lane.Route;
@@ -124,7 +125,7 @@ final class BatchAttempt implements HandlerCall {
 		}
 		// With de-duplication the transaction is ours, and its outcome is known.
 		Deduplicator.Committed committed = this.deduplicator
-			.handle(this.elements.stream().map((element) -> (Deduplicator.Keyed) element.value()).toList(), false);
+			.handle(this.elements.stream().map((element) -> (TransactedMessage) element.value()).toList(), false);
 		this.verdicts = committed.verdicts();
 		return committed.replies();
 	}

@@ -1,17 +1,13 @@
 package io.gobridge.mqtt.router.dispatch;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.router.lane.Lane;
-import io.gobridge.mqtt.router.lane.LaneTask;
 import io.gobridge.mqtt.router.settlement.Settlement;
-import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionLoop;
 
 /**
@@ -23,19 +19,13 @@ import io.gobridge.mqtt.runtime.SessionLoop;
  * nothing more to wait for. With interceptors, each group may reach the size of a batch,
  * and all are handed over when the first one does.
  */
-final class LaneBatch implements LaneTask {
-
-	private final Lane lane;
+final class LaneBatch extends LaneCollector {
 
 	private final BatchCalls calls;
 
 	private final BatchTiming timing;
 
-	private final Mutex lock = new Mutex();
-
-	/** Guarded by the lock, like the timer. */
-	private List<RoutedDelivery> waiting = new ArrayList<>();
-
+	/** Guarded by the lock. */
 	private SessionLoop.Cancellable timer = () -> {
 	};
 
@@ -44,9 +34,6 @@ final class LaneBatch implements LaneTask {
 
 	/** Bytes of the QoS 0 budget that the waiting messages hold; guarded by the lock. */
 	private long charged;
-
-	/** Whether this is in the lane, as a task. */
-	private final AtomicBoolean asked = new AtomicBoolean();
 
 	/** Whether the source delivers no more before something is settled. */
 	private volatile BooleanSupplier full;
@@ -58,7 +45,7 @@ final class LaneBatch implements LaneTask {
 	private volatile boolean finishing;
 
 	LaneBatch(Lane lane, BatchCalls calls, BatchTiming timing) {
-		this.lane = lane;
+		super(lane);
 		this.calls = calls;
 		this.timing = timing;
 		this.full = timing::isFull;
@@ -68,6 +55,7 @@ final class LaneBatch implements LaneTask {
 		this.full = full;
 	}
 
+	@Override
 	@RunsOn(RunsOn.Kind.HANDLER)
 	void add(RoutedDelivery delivery) {
 		boolean complete = false;
@@ -133,16 +121,15 @@ final class LaneBatch implements LaneTask {
 		}
 	}
 
-	private List<RoutedDelivery> take() {
+	@Override
+	List<RoutedDelivery> take() {
 		this.lock.lock();
 		try {
 			this.timer.cancel();
 			this.due = false;
 			this.charged = 0;
 			this.groupSizes.clear();
-			List<RoutedDelivery> taken = this.waiting;
-			this.waiting = new ArrayList<>(taken.size());
-			return taken;
+			return super.take();
 		}
 		finally {
 			this.lock.unlock();
@@ -156,16 +143,6 @@ final class LaneBatch implements LaneTask {
 	}
 
 	/**
-	 * Makes the lane check whether there is anything left to wait for.
-	 */
-	void ask() {
-		// A lane that was stopped refuses; then it never hands anything over.
-		if (this.asked.compareAndSet(false, true) && !this.lane.offer(this)) {
-			this.asked.set(false);
-		}
-	}
-
-	/**
 	 * From now on everything is handed over at once. Anyone who then asks whether the
 	 * lane is idle does not overlook what waits here, because its task is in the lane.
 	 */
@@ -175,21 +152,14 @@ final class LaneBatch implements LaneTask {
 	}
 
 	@Override
-	public void run() {
-		// In this order: a thread that finds this in the lane has made its change before
-		// it is read here.
-		this.asked.set(false);
+	void reached() {
 		if (this.due || this.finishing || this.full.getAsBoolean()) {
 			handOver();
 		}
 		this.calls.flushProgress();
 	}
 
-	int size() {
-		return this.lock.get(() -> this.waiting.size());
-	}
-
-	/** The connection of some of them has ended. */
+	@Override
 	void purge() {
 		this.lock.run(() -> {
 			this.waiting.removeIf(RoutedDelivery::stale);
@@ -199,11 +169,6 @@ final class LaneBatch implements LaneTask {
 				this.timer.cancel();
 			}
 		});
-	}
-
-	@Override
-	public void discarded() {
-		take().forEach(RoutedDelivery::discarded);
 	}
 
 }

@@ -17,6 +17,8 @@ import io.gobridge.mqtt.publish.IgnoredPublishes;
 import io.gobridge.mqtt.route.BatchRouteHandler;
 import io.gobridge.mqtt.route.Deduplicator;
 import io.gobridge.mqtt.route.MqttRouteHandler;
+import io.gobridge.mqtt.route.TransactionalHandler;
+import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.route.result.ReturnValues;
 import io.gobridge.mqtt.router.ReceiveObservations;
 import io.gobridge.mqtt.router.lane.HandlerLife;
@@ -43,6 +45,8 @@ public final class RouteDispatch {
 
 	private final @Nullable Deduplicator deduplicator;
 
+	private final @Nullable TransactionalHandler transactional;
+
 	private final FailureHandling failures;
 
 	private final RouterStatistics statistics;
@@ -51,6 +55,9 @@ public final class RouteDispatch {
 
 	/** One for each lane of a batch route, so that a topic never spans two. */
 	private final List<LaneBatch> batches = new ArrayList<>(0);
+
+	/** Those batches, or one for each lane of a route that shares transactions. */
+	private final List<LaneCollector> collectors = new ArrayList<>(0);
 
 	private final HandlerLife life;
 
@@ -74,6 +81,7 @@ public final class RouteDispatch {
 		this.route = route;
 		this.handler = route.definition().handler();
 		this.deduplicator = route.registration().deduplicator();
+		this.transactional = route.registration().transactionalHandler();
 		this.manual = route.definition().ackMode() == AckMode.MANUAL;
 		this.failures = failures;
 		this.statistics = context.statistics();
@@ -89,11 +97,21 @@ public final class RouteDispatch {
 			for (int i = 0; i < route.lanes(); i++) {
 				this.batches.add(new LaneBatch(route.lane(i), calls, timing));
 			}
+			this.collectors.addAll(this.batches);
+		}
+		else if (this.transactional != null && route.definition().transactionSize() > 1) {
+			for (int i = 0; i < route.lanes(); i++) {
+				this.collectors.add(new TransactionCollector(route.lane(i), this, this.transactional));
+			}
 		}
 	}
 
 	public HandlerLife life() {
 		return this.life;
+	}
+
+	ReceiveObservations observations() {
+		return this.observations;
 	}
 
 	/** Whether the handler settles its messages itself. */
@@ -123,6 +141,9 @@ public final class RouteDispatch {
 	}
 
 	private @Nullable CompletionStage<?> handle(SingleCall call, boolean redriven) throws Exception {
+		if (this.transactional != null) {
+			return this.transactional.handle(call.delivery(), call, redriven, call::duplicate);
+		}
 		return (this.deduplicator == null) ? this.handler.handle(call.delivery(), call)
 				: this.deduplicator.handle(call.delivery(), call, redriven, call::duplicate);
 	}
@@ -136,15 +157,15 @@ public final class RouteDispatch {
 	}
 
 	/**
-	 * Puts a delivery into the batch of its lane.
+	 * Puts a delivery into the collector of its lane.
 	 * @return {@code false} if each is handled by itself
 	 */
 	boolean collects(RoutedDelivery delivery) {
-		if (this.batches.isEmpty()) {
+		if (this.collectors.isEmpty()) {
 			return false;
 		}
 		if (intercept(delivery)) {
-			this.batches.get(this.route.laneIndex(delivery.delivery().topic())).add(delivery);
+			this.collectors.get(this.route.laneIndex(delivery.delivery().topic())).add(delivery);
 		}
 		return true;
 	}
@@ -237,7 +258,7 @@ public final class RouteDispatch {
 		for (int trimmed = this.route.trimRedeliverable(); trimmed > 0; trimmed--) {
 			this.statistics.add(RouterStatistics.Event.STALE_PURGED);
 		}
-		this.batches.forEach(LaneBatch::purge);
+		this.collectors.forEach(LaneCollector::purge);
 	}
 
 	/**
@@ -251,7 +272,7 @@ public final class RouteDispatch {
 	 * How many deliveries it has taken that no handler has begun with.
 	 */
 	public int queued() {
-		return this.route.queued() + this.batches.stream().mapToInt(LaneBatch::size).sum();
+		return Math.max(0, this.route.queued() + this.collectors.stream().mapToInt(LaneCollector::queued).sum());
 	}
 
 	/**
@@ -354,14 +375,30 @@ public final class RouteDispatch {
 			return attemptUnrecorded(call, null);
 		}
 		List<RoutedDelivery> received = call.received();
+		return recorded(received, (running) -> {
+			if (running != null && !join(running, received)) {
+				throw new AbandonableCall.AbandonedException();
+			}
+			return attemptUnrecorded(call, running);
+		});
+	}
+
+	/** Runs work on messages as one call that is recorded and can be abandoned. */
+	@Nullable CompletionStage<?> recorded(List<RoutedDelivery> received, RecordedWork work) throws Exception {
+		return recorded(this.recorder, received, work);
+	}
+
+	/** Only the source of the route decides whether the call can be abandoned. */
+	private @Nullable CompletionStage<?> recorded(CallRecorder recorder, List<RoutedDelivery> received,
+			RecordedWork work) throws Exception {
+		if (this.recorder == CallRecorder.NONE) {
+			return work.run(null);
+		}
 		recorder.called(received);
 		AbandonableCall running = newCall(recorder, received);
 		CompletionStage<?> stage;
 		try {
-			if (!join(running, received)) {
-				throw new AbandonableCall.AbandonedException();
-			}
-			stage = attemptUnrecorded(call, running);
+			stage = work.run(running);
 		}
 		catch (Throwable ex) {
 			running.threw(ex);
@@ -438,6 +475,49 @@ public final class RouteDispatch {
 	}
 
 	/**
+	 * Sends the replies of a message whose shared transaction has committed, and settles.
+	 * @param published completes when the ignored durable publishes are stored
+	 */
+	void committed(RoutedDelivery delivery, MessageKeys.Verdict verdict, @Nullable CompletionStage<?> returned,
+			@Nullable CompletableFuture<Void> published) {
+		if (verdict == MessageKeys.Verdict.DUPLICATE) {
+			delivery.duplicate();
+			return;
+		}
+		if (verdict == MessageKeys.Verdict.REUSED) {
+			this.failures.failed(delivery, Objects.requireNonNull(this.deduplicator).keyReused());
+			return;
+		}
+		CompletionStage<?> stage;
+		try {
+			stage = (returned != null) ? reply(delivery, returned) : null;
+		}
+		catch (Throwable ex) {
+			this.failures.failed(delivery, ex);
+			return;
+		}
+		if (published != null) {
+			stage = (stage != null) ? stage.thenCompose((done) -> published) : published;
+		}
+		if (stage == null) {
+			delivery.completed();
+		}
+		else {
+			follow(delivery, stage);
+		}
+	}
+
+	/** No code of the application runs, so the journal is not told. */
+	private @Nullable CompletionStage<?> reply(RoutedDelivery delivery, CompletionStage<?> returned) throws Exception {
+		return recorded(CallRecorder.NONE, delivery.received(), (running) -> {
+			if (running != null && !delivery.joins(running)) {
+				throw new AbandonableCall.AbandonedException();
+			}
+			return complete(delivery, returned, running);
+		});
+	}
+
+	/**
 	 * Continues with the replies of a redelivered request whose handler has succeeded.
 	 * @return whether it is such a request
 	 */
@@ -489,6 +569,14 @@ public final class RouteDispatch {
 				this.asynchronous.decrementAndGet();
 			}
 		});
+	}
+
+	/** Gets its call, or {@code null} if the route's calls cannot be abandoned. */
+	@FunctionalInterface
+	interface RecordedWork {
+
+		@Nullable CompletionStage<?> run(@Nullable AbandonableCall running) throws Exception;
+
 	}
 
 }

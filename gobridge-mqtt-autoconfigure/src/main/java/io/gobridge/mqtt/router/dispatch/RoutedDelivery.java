@@ -95,6 +95,12 @@ public final class RoutedDelivery
 	/** Ends its wait for a retry. */
 	private volatile @Nullable CompletableFuture<Void> withdrawal;
 
+	/** Whether it has had its call in a shared transaction that is still open. */
+	private volatile boolean awaitsCommit;
+
+	/** Whether it may share no transaction any more. */
+	private volatile boolean singledOut;
+
 	/** Bytes charged to the lane at QoS 0, until the handler is done. */
 	private int charge;
 
@@ -196,6 +202,7 @@ public final class RoutedDelivery
 	/** Returns whether the call may take place; otherwise it was withdrawn just now. */
 	boolean joins(AbandonableCall call) {
 		// In this order, since a withdrawal does the reverse.
+		this.awaitsCommit = false;
 		this.call = call;
 		return !this.withdrawn;
 	}
@@ -211,10 +218,13 @@ public final class RoutedDelivery
 	 */
 	public @Nullable Instant runningSince() {
 		AbandonableCall call = this.call;
-		if (call == null || call.isAbandoned() || isSettled()) {
-			return null;
-		}
-		return (call.isRunning() || this.returned) ? call.since() : null;
+		return (call != null && isRunning() && !this.awaitsCommit) ? call.since() : null;
+	}
+
+	/** Whether its handler has it, or an open transaction that it shares. */
+	public boolean isRunning() {
+		AbandonableCall call = this.call;
+		return call != null && !call.isAbandoned() && !isSettled() && (call.isRunning() || this.returned);
 	}
 
 	/**
@@ -318,6 +328,23 @@ public final class RoutedDelivery
 		this.attempts++;
 	}
 
+	/** A shared transaction has failed, which is not held against its messages. */
+	void uncountAttempt() {
+		this.attempts--;
+	}
+
+	void awaitCommit() {
+		this.awaitsCommit = true;
+	}
+
+	void singleOut() {
+		this.singledOut = true;
+	}
+
+	boolean isSingledOut() {
+		return this.singledOut;
+	}
+
 	public void beginProbe() {
 		this.runningProbe = ++this.probes;
 	}
@@ -360,7 +387,7 @@ public final class RoutedDelivery
 	 * Keeps the diagnostic context of the thread for what is logged about this delivery
 	 * later. An observation ends with the attempt, and takes its trace off the thread.
 	 */
-	private void keepDiagnosticContext() {
+	void keepDiagnosticContext() {
 		this.context = context().withDiagnostics();
 	}
 

@@ -202,7 +202,8 @@ public final class HandlerWatch {
 			return;
 		}
 		Lane lane = lane(delivery);
-		boolean endsBatch = call.isAbandoned() && delivery.route().definition().batch() != null;
+		boolean endsBatch = call.isAbandoned() && (delivery.route().definition().batch() != null
+				|| delivery.route().definition().transactionSize() > 0);
 		this.loop.execute(() -> {
 			if (endsBatch) {
 				// The other messages of its batch begin anew.

@@ -510,7 +510,7 @@ final class RouteFeed {
 				if (!chosen.test(receipt.entry.sequence())) {
 					continue;
 				}
-				if ((!evenRunning && receipt.routed().runningSince() != null) || !receipt.revoke()) {
+				if ((!evenRunning && receipt.routed().isRunning()) || !receipt.revoke()) {
 					result.kept().add(receipt.entry.sequence());
 					continue;
 				}

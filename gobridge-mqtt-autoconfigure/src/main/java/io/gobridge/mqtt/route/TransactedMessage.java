@@ -1,0 +1,129 @@
+package io.gobridge.mqtt.route;
+
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+
+import io.gobridge.mqtt.message.Acknowledgment;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.SettlementResult;
+import io.gobridge.mqtt.route.key.KeyExpression;
+import io.gobridge.mqtt.route.key.MessageKeys;
+import io.gobridge.mqtt.route.method.Settled;
+import io.gobridge.mqtt.route.result.ReturnValues;
+import io.gobridge.mqtt.route.result.StreamedReplies;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A converted message whose handler is called in a transaction of the engine.
+ */
+public final class TransactedMessage {
+
+	private final EarlySettlement early;
+
+	private final StagedHandler.Input input;
+
+	private final MessageKeys.@Nullable Key key;
+
+	/**
+	 * Converts a message. Needs no database.
+	 * @param expression computes its key, if the route de-duplicates
+	 */
+	TransactedMessage(StagedHandler handler, MqttDelivery delivery, Acknowledgment acknowledgment,
+			@Nullable KeyExpression expression) throws Exception {
+		this.early = new EarlySettlement(acknowledgment);
+		this.input = handler.prepare(delivery, this.early);
+		this.key = (expression != null) ? expression.key(delivery, this.input.payload()) : null;
+	}
+
+	StagedHandler.Input input() {
+		return this.input;
+	}
+
+	MessageKeys.Key key() {
+		return Objects.requireNonNull(this.key);
+	}
+
+	/**
+	 * Calls a handler of single messages.
+	 * @return the replies to send after the commit, or {@code null}
+	 * @throws Exception if the transaction must roll back
+	 */
+	public @Nullable CompletionStage<?> call() throws Exception {
+		CompletionStage<?> stage = ((StagedHandler.Call) this.input.element()).call();
+		if (this.early.end()) {
+			throw new GivenBackException();
+		}
+		return finished(stage, (this.key != null) ? TransactionSetting.DEDUPLICATE_BY : TransactionSetting.SIZE);
+	}
+
+	/** A method that is declared to return {@code Object} may still return a future. */
+	static @Nullable CompletionStage<?> finished(@Nullable CompletionStage<?> stage, TransactionSetting setting)
+			throws Exception {
+		if (stage == null) {
+			return null;
+		}
+		CompletableFuture<@Nullable Object> result = ReturnValues.resolve(stage);
+		try {
+			if (result.isDone() && !(result.get() instanceof StreamedReplies)) {
+				return result;
+			}
+		}
+		catch (ExecutionException ex) {
+			throw (ex.getCause() instanceof Exception cause) ? cause : ex;
+		}
+		throw setting.unfinishedWork();
+	}
+
+	/**
+	 * Lets a handler settle before it returns. A message that it gives back must not
+	 * commit, and one that it acknowledges must still wait for the commit.
+	 */
+	private static final class EarlySettlement implements Acknowledgment {
+
+		private final AtomicReference<@Nullable Boolean> givenBack = new AtomicReference<>();
+
+		private final Acknowledgment target;
+
+		EarlySettlement(Acknowledgment target) {
+			this.target = target;
+		}
+
+		/** Refuses further calls, and returns whether the message was given back. */
+		boolean end() {
+			return Boolean.TRUE.equals(this.givenBack.compareAndExchange(null, false));
+		}
+
+		@Override
+		public CompletableFuture<SettlementResult> acknowledge() {
+			return settle(false, () -> CompletableFuture.completedFuture(SettlementResult.WRITTEN));
+		}
+
+		@Override
+		public CompletableFuture<SettlementResult> reject(String reason) {
+			return settle(true, () -> this.target.reject(reason));
+		}
+
+		@Override
+		public CompletableFuture<SettlementResult> redeliver() {
+			return settle(true, this.target::redeliver);
+		}
+
+		private CompletableFuture<SettlementResult> settle(boolean back,
+				Supplier<CompletableFuture<SettlementResult>> how) {
+			return this.givenBack.compareAndSet(null, back) ? how.get() : Settled.INSTANCE.acknowledge();
+		}
+
+	}
+
+	/** Rolls back for a handler that has rejected its message or wants it again. */
+	static final class GivenBackException extends Exception {
+
+		private static final long serialVersionUID = 1L;
+
+	}
+
+}

@@ -1,0 +1,46 @@
+package io.gobridge.mqtt.route.key;
+
+import java.util.concurrent.Callable;
+
+/**
+ * Port for the transactions that the engine begins around one handler. Thread-safe.
+ */
+public interface RouteTransaction {
+
+	/**
+	 * Runs work in a new transaction, which any exception rolls back.
+	 * @param <T> the type of the result
+	 * @param work called at most once
+	 * @return the result, after the commit
+	 * @throws Exception if the work or the database failed
+	 */
+	<T> T execute(Callable<T> work) throws Exception;
+
+	/**
+	 * Whether another handler can run in the same transaction.
+	 * @param other the transaction of that handler
+	 * @return whether manager, isolation and timeout are the same
+	 */
+	default boolean isSameAs(RouteTransaction other) {
+		return true;
+	}
+
+	/**
+	 * Keeps the failure of an after-commit callback of the current transaction from its
+	 * caller and from the other callbacks.
+	 */
+	default void containAfterCommitFailures() {
+	}
+
+	/** Makes the commit of the current transaction fail if the database has undone it. */
+	default void guard() {
+	}
+
+	/**
+	 * Writes what a call has left pending in the current transaction.
+	 * @throws RuntimeException if the transaction cannot commit any more
+	 */
+	default void flush() {
+	}
+
+}
