@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import javax.sql.DataSource;
@@ -70,7 +71,7 @@ final class JdbcMessageKeys implements MessageKeys {
 				return this.transaction.execute(() -> {
 					ConnectionAbort abort = new ConnectionAbort(this.dataSource);
 					try (abort) {
-						return work.run(claim.make());
+						return claim.run(work);
 					}
 				});
 			}
@@ -167,7 +168,33 @@ final class JdbcMessageKeys implements MessageKeys {
 			this.redriven = redriven;
 		}
 
-		List<Verdict> make() {
+		<T> T run(Work<T> work) throws Exception {
+			List<Verdict> verdicts = make();
+			T result = work.run(verdicts);
+			releaseFrom(work.usedKeys(this.keys.size()), verdicts);
+			return result;
+		}
+
+		/** Deletes the rows of the messages that the work has left for later. */
+		private void releaseFrom(int used, List<Verdict> verdicts) {
+			List<byte[]> unused = IntStream.range(used, this.keys.size())
+				.filter((i) -> verdicts.get(i) == Verdict.NEW)
+				.mapToObj((i) -> this.keys.get(i).value())
+				.toList();
+			if (!unused.isEmpty()) {
+				int kept = verdicts.subList(0, used).indexOf(Verdict.NEW);
+				this.written = (kept >= 0) ? this.keys.get(kept).value() : null;
+				this.table.release(unused, this.id);
+			}
+		}
+
+		private void requireIntact() {
+			if (this.written != null) {
+				this.table.requireIntact(this.written, this.id);
+			}
+		}
+
+		private List<Verdict> make() {
 			ApplicationTransaction transaction = this.table.transaction();
 			Map<byte[], Key> first = new TreeMap<>(Arrays::compareUnsigned);
 			this.keys.forEach((key) -> first.putIfAbsent(key.value(), key));
@@ -181,11 +208,10 @@ final class JdbcMessageKeys implements MessageKeys {
 					.find(this.keys.stream().flatMap((key) -> Stream.of(key.value(), withPayload(key))).toList());
 				verdicts = this.keys.stream().map((key) -> judge(key, first.get(key.value()) == key, rows)).toList();
 			}
-			byte[] written = this.written;
-			if (written != null) {
+			if (this.written != null) {
 				// Runs after the application's before-commit callbacks, which may catch
 				// errors too.
-				transaction.<Runnable>check(this, () -> () -> this.table.requireIntact(written, this.id));
+				transaction.<Runnable>check(this, () -> this::requireIntact);
 			}
 			this.made = true;
 			return verdicts;

@@ -124,6 +124,13 @@ final class KeyTable {
 		return found;
 	}
 
+	/** Deletes keys that this transaction has inserted. */
+	void release(List<byte[]> keys, long claim) {
+		parts(keys).forEach(
+				(part) -> this.jdbc.update("DELETE FROM GOBRIDGE_MESSAGE_KEY WHERE " + anyOf(part) + " AND CLAIM = ?",
+						Stream.concat(part.stream(), Stream.of(claim)).toArray()));
+	}
+
 	/** Keeps a key at least until a time. */
 	void keep(byte[] key, long expiresAt) {
 		this.jdbc.update("UPDATE GOBRIDGE_MESSAGE_KEY SET EXPIRES_AT = ? WHERE KEY_DIGEST = ? AND EXPIRES_AT < ?",
