@@ -99,6 +99,7 @@ final class MqttRouteConfiguration implements RouteConfiguration, SmartInitializ
 			}
 			atLeastOne(keys + "concurrency", route.concurrency());
 			atLeastOne(keys + "batch-size", route.batchSize());
+			atLeastOne(keys + "transaction-size", route.transactionSize());
 			return RetryMapper.map(keys + "retry.", route.retry());
 		}
 		catch (InvalidSettingException ex) {
@@ -190,6 +191,7 @@ final class MqttRouteConfiguration implements RouteConfiguration, SmartInitializ
 		map.from(route::onFailure).to(builder::onFailure);
 		map.from(route::onOutage).to(builder::onOutage);
 		map.from(route::deduplicateBy).to(builder::deduplicateBy);
+		map.from(route::transactionSize).to(builder::transactionSize);
 		map.from(route::failureHandler).as((name) -> failureHandler(configured, name)).to(builder::failureHandler);
 		map.from(route::autoStartup).to(builder::autoStartup);
 		map.from(route::batchSize).to(builder::batchSize);

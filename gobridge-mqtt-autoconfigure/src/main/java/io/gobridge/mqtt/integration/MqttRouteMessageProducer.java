@@ -293,15 +293,18 @@ public class MqttRouteMessageProducer extends MessageProducerSupport {
 		}
 	}
 
-	/** The key commits when the send returns, so the flow must have finished by then. */
+	/**
+	 * The engine commits when the send returns, so the flow must have finished by then.
+	 */
 	private void requireDeduplicableFlow() {
 		RouteRegistration route = (this.registered != null && registry() instanceof DefaultMqttRouteRegistry own)
 				? own.find(this.registered) : null;
-		if (route == null || route.deduplicator() == null) {
+		if (route == null || (route.deduplicator() == null && route.transactionalHandler() == null)) {
 			return;
 		}
 		String problem = null;
-		if (this.routeId == null) {
+		boolean keyed = route.deduplicator() != null;
+		if (keyed && this.routeId == null) {
 			problem = "has no explicit id, which is part of every key. Set its route id";
 		}
 		else if (getErrorChannel() != null) {
@@ -313,7 +316,8 @@ public class MqttRouteMessageProducer extends MessageProducerSupport {
 		}
 		if (problem != null) {
 			throw new IllegalStateException("MQTT route '" + route.id()
-					+ "' de-duplicates, but its inbound channel adapter " + problem + ", or remove deduplicateBy");
+					+ (keyed ? "' de-duplicates" : "' shares transactions") + ", but its inbound channel adapter "
+					+ problem + ", or remove " + (keyed ? "deduplicateBy" : "transactionSize"));
 		}
 	}
 
