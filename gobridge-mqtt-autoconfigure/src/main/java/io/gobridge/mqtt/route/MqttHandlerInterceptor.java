@@ -34,7 +34,8 @@ public interface MqttHandlerInterceptor {
 
 	/**
 	 * Names the group of a message that all interceptors have accepted, such as its
-	 * tenant. Messages share a batch only if each interceptor gives them the same group.
+	 * tenant. Messages share a batch or a transaction only if each interceptor gives them
+	 * the same group.
 	 * @param route the id of the route
 	 * @param delivery the message
 	 * @return the name that this interceptor gets as {@link MqttAttempt#group()}, or

@@ -98,6 +98,9 @@ public final class RoutedDelivery
 	/** Whether it has had its call in a shared transaction that is still open. */
 	private volatile boolean awaitsCommit;
 
+	/** Whether it is the latest message of a shared transaction that is still open. */
+	private volatile boolean inSharedCall;
+
 	/** Whether it may share no transaction any more. */
 	private volatile boolean singledOut;
 
@@ -333,8 +336,21 @@ public final class RoutedDelivery
 		this.attempts--;
 	}
 
-	void awaitCommit() {
+	/** Its turn in a shared transaction has come. */
+	void beginSharedCall() {
+		countAttempt();
+		this.inSharedCall = true;
+	}
+
+	/** Another message has its turn, or the transaction has ended. */
+	void endSharedCall() {
+		this.inSharedCall = false;
 		this.awaitsCommit = true;
+	}
+
+	/** Tells the message that holds up a shared transaction, also without an inbox. */
+	public boolean isInSharedCall() {
+		return this.inSharedCall;
 	}
 
 	void singleOut() {

@@ -16,6 +16,7 @@ import io.gobridge.mqtt.route.TransactedMessage;
 import io.gobridge.mqtt.route.TransactionalHandler;
 import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
 import io.gobridge.mqtt.router.HandlerAttempt;
+import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.HandlerShift;
 import io.micrometer.observation.Observation;
@@ -40,6 +41,8 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 
 	/** The first has begun; each other one begins when its turn comes. */
 	private final List<RoutedDelivery> deliveries;
+
+	private final Lane lane;
 
 	private final TransactionLimit limit;
 
@@ -75,6 +78,7 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 		this.dispatch = dispatch;
 		this.handler = handler;
 		this.deliveries = deliveries;
+		this.lane = dispatch.route().lane(deliveries.get(0).delivery().topic());
 		this.limit = limit;
 		this.putBack = putBack;
 		this.replies = new CompletionStage<?>[deliveries.size()];
@@ -97,6 +101,7 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 			repeatSingly();
 		}
 		else {
+			this.deliveries.get(this.admitted - 1).endSharedCall();
 			this.limit.committed(this.admitted, this.callNanos);
 			putBackFrom(this.admitted);
 			conclude();
@@ -109,7 +114,7 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 
 	private @Nullable Throwable attempt() {
 		// From here on, a connection or a lock that never comes counts as a stuck call.
-		first().countAttempt();
+		first().beginSharedCall();
 		FailureHandling.CallScope call = this.dispatch.failures().beginCall(first());
 		IgnoredPublishes ignored = IgnoredPublishes.start();
 		try (call) {
@@ -174,7 +179,7 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 			this.firstCallAt = now;
 			return true;
 		}
-		if (now - this.firstCallAt >= TransactionLimit.DURATION.toNanos() || isInterrupted()) {
+		if (now - this.firstCallAt >= TransactionLimit.DURATION.toNanos() || mustEnd()) {
 			return false;
 		}
 		RoutedDelivery delivery = this.deliveries.get(index);
@@ -182,15 +187,14 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 			this.refused = index;
 			return false;
 		}
-		this.deliveries.get(index - 1).awaitCommit();
-		delivery.countAttempt();
+		this.deliveries.get(index - 1).endSharedCall();
+		delivery.beginSharedCall();
 		this.admitted = index + 1;
 		return true;
 	}
 
-	private boolean isInterrupted() {
-		return HandlerShift.isRelieved() || this.dispatch.life().isStopped()
-				|| first().route().lane(first().delivery().topic()).isPaused();
+	private boolean mustEnd() {
+		return HandlerShift.isRelieved() || this.dispatch.life().isStopped() || this.lane.isPaused();
 	}
 
 	@Override
@@ -210,6 +214,7 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 
 	private void repeatSingly() {
 		for (RoutedDelivery delivery : this.deliveries.subList(0, this.admitted)) {
+			delivery.endSharedCall();
 			delivery.singleOut();
 			if (!delivery.isSettled()) {
 				delivery.uncountAttempt();

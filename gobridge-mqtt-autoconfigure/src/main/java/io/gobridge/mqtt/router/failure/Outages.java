@@ -111,9 +111,11 @@ public final class Outages {
 
 	/** Whether a failure is an outage, on a route that waits them out. */
 	boolean isOutage(Throwable failure) {
-		// Its key has committed: a probe would find a duplicate, and hide the loss.
+		// It has committed. With a key, a probe would find a duplicate and hide the loss;
+		// without, it would repeat every message of a shared transaction.
+		boolean committed = deduplicates() || this.route.definition().transactionSize() > 0;
 		return waits() && this.failures.contains(failure)
-				&& !(failure instanceof IgnoredPublishes.NotStoredException && deduplicates());
+				&& !(failure instanceof IgnoredPublishes.NotStoredException && committed);
 	}
 
 	/**
