@@ -1,0 +1,256 @@
+package io.gobridge.mqtt.deduplication;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.deadletter.DeadLetterFilter;
+import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
+import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.message.Acknowledgment;
+import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
+import io.gobridge.mqtt.route.MqttRoute;
+import io.gobridge.mqtt.route.RouteRegistration;
+import io.gobridge.mqtt.router.inbound.Router;
+import io.gobridge.mqtt.router.support.RouteActivity;
+import io.gobridge.mqtt.session.MqttSession;
+import io.gobridge.mqtt.session.SessionState;
+import io.gobridge.mqtt.session.SteppedClock;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.messaging.handler.annotation.SendTo;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+import static org.awaitility.Awaitility.await;
+
+/**
+ * An application whose route shares transactions, on a clock that only the test moves. A
+ * message with a negative id blocks the lane while a test queues its own.
+ */
+final class SharingApplication implements AutoCloseable {
+
+	final SteppedClock clock = new SteppedClock();
+
+	final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+
+	final JdbcTemplate jdbc;
+
+	final TestClient peer;
+
+	private final List<Call> calls = new CopyOnWriteArrayList<>();
+
+	private final Semaphore blocked = new Semaphore(0);
+
+	private final Semaphore free = new Semaphore(0);
+
+	private int blockers;
+
+	/** Runs in the handler, after its insert. */
+	volatile Script script = (id, acknowledgment) -> {
+	};
+
+	SharingApplication(MosquittoBroker broker, DataSource database, boolean jpa,
+			Consumer<AnnotationConfigApplicationContext> beans, String... settings) {
+		HikariDataSource pool = new HikariDataSource();
+		pool.setDataSource(database);
+		this.jdbc = new JdbcTemplate(pool);
+		this.jdbc.execute("create table stored (id int, life int)");
+		TestPropertyValues.of(Stream
+			.concat(Stream.of("url=" + broker.url(), "client-id=" + UUID.randomUUID(), "jdbc.initialize-schema=always",
+					"ledger.store=jdbc", "dead-letter.store=jdbc", "publish.outbox.store=jdbc",
+					"route.retry.initial-interval=1ms", "route.retry.max-retries=1"), Stream.of(settings))
+			.map("gobridge.mqtt."::concat)).and("spring.application.name=meters").applyTo(this.context);
+		this.context.registerBean(HikariDataSource.class, () -> pool);
+		if (jpa) {
+			this.context.registerBean("entityManagerFactory", LocalContainerEntityManagerFactoryBean.class,
+					() -> entityManagerFactory(pool));
+		}
+		this.context.registerBean(PlatformTransactionManager.class,
+				() -> jpa ? new JpaTransactionManager() : new JdbcTransactionManager(pool));
+		this.context.registerBean(
+				JdbcDeduplication.class, () -> new JdbcDeduplication(this.context.getBeanFactory(), "meters",
+						(session) -> Duration.ofDays(7), (connection) -> true, this.clock, () -> null),
+				(definition) -> definition.setPrimary(true));
+		this.context.registerBean(Routes.class,
+				() -> new Routes(this, this.context.getBeanProvider(EntityManagerFactory.class)));
+		beans.accept(this.context);
+		this.context.register(Transactions.class, JacksonAutoConfiguration.class, MqttJdbcAutoConfiguration.class,
+				GoBridgeMqttAutoConfiguration.class);
+		this.context.refresh();
+		await().until(() -> this.context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+		this.peer = TestClient.connect(broker.port());
+		this.peer.subscribe("stored", 1);
+	}
+
+	private static LocalContainerEntityManagerFactoryBean entityManagerFactory(DataSource database) {
+		LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
+		factory.setDataSource(database);
+		factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+		factory.setPackagesToScan(SharingApplication.class.getPackageName());
+		return factory;
+	}
+
+	static List<Integer> range(int first, int last) {
+		return IntStream.rangeClosed(first, last).boxed().toList();
+	}
+
+	DefaultMqttRouteRegistry registry() {
+		return this.context.getBean(DefaultMqttRouteRegistry.class);
+	}
+
+	RouteRegistration route() {
+		return registry().find("readings");
+	}
+
+	/** Lets the messages from 1 on wait in the lane, and then frees it. */
+	void deliver(int count) {
+		deliver(range(1, count).stream().map((id) -> "a {\"id\":" + id + "}").toList());
+	}
+
+	/** The same for messages that are each a device, a space and a payload. */
+	void deliver(List<String> messages) {
+		deliver(messages, 1);
+	}
+
+	void deliver(List<String> messages, int qos) {
+		send("a {\"id\":-" + ++this.blockers + "}", 1).join();
+		await().until(this.blocked::tryAcquire);
+		messages.stream().map((message) -> send(message, qos)).toList().forEach(CompletableFuture::join);
+		await().until(() -> queued() == messages.size());
+		this.free.release();
+	}
+
+	CompletableFuture<?> send(String message, int qos) {
+		String[] parts = message.split(" ", 2);
+		return this.peer.publishAsync("readings/" + parts[0], qos, parts[1].getBytes(StandardCharsets.UTF_8),
+				(properties) -> {
+				});
+	}
+
+	int queued() {
+		return router().watch().activities().getOrDefault("readings", RouteActivity.IDLE).queued();
+	}
+
+	Router router() {
+		return this.context.getBean(SessionEngines.class).parts().get(0).router();
+	}
+
+	void awaitHandled(int count) {
+		await().until(() -> route().snapshot().handled(), (handled) -> handled == count + this.blockers);
+	}
+
+	List<DeadLetterMetadata> awaitDeadLetters(int count) {
+		return await().until(() -> this.context.getBean(MqttDeadLetters.class).list(DeadLetterFilter.ALL, null, 100),
+				(letters) -> letters.size() == count);
+	}
+
+	List<Integer> rows() {
+		return this.jdbc.queryForList("select id from stored order by id", Integer.class);
+	}
+
+	/** The calls of each transaction, whatever its outcome. */
+	Collection<List<Integer>> transactions() {
+		Map<Object, List<Integer>> ids = this.calls.stream()
+			.collect(Collectors.groupingBy(Call::transaction, LinkedHashMap::new,
+					Collectors.mapping(Call::id, Collectors.toList())));
+		return ids.values();
+	}
+
+	List<Integer> replies() {
+		return this.peer.messages().stream().map((reply) -> Integer.valueOf(reply.payload())).toList();
+	}
+
+	@Override
+	public void close() {
+		this.context.close();
+		this.peer.close();
+	}
+
+	@FunctionalInterface
+	interface Script {
+
+		void run(int id, Acknowledgment acknowledgment) throws Exception;
+
+	}
+
+	record Reading(int id) {
+	}
+
+	private record Call(Object transaction, int id) {
+	}
+
+	@EnableTransactionManagement
+	static class Transactions {
+
+	}
+
+	static class Routes {
+
+		private final SharingApplication application;
+
+		private final ObjectProvider<EntityManagerFactory> entities;
+
+		Routes(SharingApplication application, ObjectProvider<EntityManagerFactory> entities) {
+			this.application = application;
+			this.entities = entities;
+		}
+
+		@MqttRoute(id = "readings", topic = "readings/+", transactionSize = "10")
+		@SendTo("stored")
+		@Transactional
+		String store(Reading reading, Acknowledgment acknowledgment) throws Exception {
+			if (reading.id() < 0) {
+				this.application.blocked.release();
+				this.application.free.acquire();
+				return null;
+			}
+			Object transaction = TransactionSynchronizationManager.getResource(this.application.jdbc.getDataSource());
+			this.application.calls.add(new Call(transaction, reading.id()));
+			EntityManagerFactory factory = this.entities.getIfAvailable();
+			if (factory != null) {
+				EntityManager manager = SharedEntityManagerCreator.createSharedEntityManager(factory);
+				manager.persist(new KilledApplication.Stored(reading.id(), 0));
+			}
+			else {
+				this.application.jdbc.update("insert into stored (id, life) values (?, 0)", reading.id());
+			}
+			this.application.script.run(reading.id(), acknowledgment);
+			return String.valueOf(reading.id());
+		}
+
+	}
+
+}
