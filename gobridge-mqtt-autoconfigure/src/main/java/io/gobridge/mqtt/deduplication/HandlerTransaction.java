@@ -3,6 +3,7 @@ package io.gobridge.mqtt.deduplication;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 
 import javax.sql.DataSource;
@@ -54,6 +55,8 @@ public final class HandlerTransaction implements RouteTransaction {
 
 	/** The attribute of the route that asks for the transaction. */
 	private final String setting;
+
+	private final SingletonSupplier<Optional<DataSource>> dataSource = SingletonSupplier.of(this::findDataSource);
 
 	private final SingletonSupplier<JdbcTransactions> connections = SingletonSupplier
 		.of(() -> new JdbcTransactions(dataSource()));
@@ -175,13 +178,15 @@ public final class HandlerTransaction implements RouteTransaction {
 				"Name a JDBC or JPA transaction manager in the handler's @Transactional, or make one @Primary.");
 	}
 
-	/** By reflection, since {@code spring-orm} is no dependency. */
 	DataSource dataSource() {
+		return this.dataSource.obtain().orElseThrow(() -> unsuitable(this.manager, this.setting));
+	}
+
+	/** By reflection, since {@code spring-orm} is no dependency. */
+	private Optional<DataSource> findDataSource() {
 		Method getter = ClassUtils.getMethodIfAvailable(this.manager.getClass(), "getDataSource");
-		if (getter != null && ReflectionUtils.invokeMethod(getter, this.manager) instanceof DataSource dataSource) {
-			return dataSource;
-		}
-		throw unsuitable(this.manager, this.setting);
+		Object found = (getter != null) ? ReflectionUtils.invokeMethod(getter, this.manager) : null;
+		return (found instanceof DataSource dataSource) ? Optional.of(dataSource) : Optional.empty();
 	}
 
 	@Override
@@ -191,7 +196,7 @@ public final class HandlerTransaction implements RouteTransaction {
 		CURRENT.set(execution);
 		T result;
 		try {
-			result = work.call();
+			result = callAbortably(work);
 			if (TransactionSynchronizationManager.isSynchronizationActive()) {
 				TransactionSynchronizationManager.registerSynchronization(new AwaitPublishes());
 			}
@@ -212,6 +217,15 @@ public final class HandlerTransaction implements RouteTransaction {
 			}
 		}
 		return result;
+	}
+
+	/** A store of keys watches the connection itself. */
+	private <T> T callAbortably(Callable<T> work) throws Exception {
+		ConnectionAbort abort = KEYS.equals(this.setting) ? null
+				: this.dataSource.obtain().map(ConnectionAbort::new).orElse(null);
+		try (abort) {
+			return work.call();
+		}
 	}
 
 	@Override

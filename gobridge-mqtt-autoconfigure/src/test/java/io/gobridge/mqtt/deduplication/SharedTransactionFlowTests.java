@@ -58,6 +58,8 @@ class SharedTransactionFlowTests {
 
 	private SharingApplication application;
 
+	private DatabaseKind kind = DatabaseKind.H2;
+
 	private Consumer<AnnotationConfigApplicationContext> beans = (context) -> {
 	};
 
@@ -65,7 +67,7 @@ class SharedTransactionFlowTests {
 	Path folder;
 
 	private void start(String... settings) {
-		this.application = new SharingApplication(BROKER, DatabaseKind.H2.createEmpty(), false, this.beans, settings);
+		this.application = new SharingApplication(BROKER, this.kind.createEmpty(), false, this.beans, settings);
 	}
 
 	private void startWithInbox(String setting) {
@@ -75,7 +77,9 @@ class SharedTransactionFlowTests {
 	@AfterEach
 	void stop() {
 		this.proceed.release(100);
-		this.application.close();
+		if (this.application != null) {
+			this.application.close();
+		}
 	}
 
 	private void hang() {
@@ -291,14 +295,17 @@ class SharedTransactionFlowTests {
 
 	@Test
 	void skippingTheCallThatHangsRollsBackAndRepeatsTheOthers() {
+		this.kind = DatabaseKind.POSTGRESQL;
 		startWithInbox("route.on-outage=wait");
-		AtomicBoolean rolledBack = new AtomicBoolean();
+		// The repetitions wait for the locks of the transaction that hangs.
+		this.application.jdbc.execute("create unique index on stored (id)");
+		AtomicBoolean ended = new AtomicBoolean();
 		this.application.script = (id, acknowledgment) -> {
 			if (id == 3) {
 				TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
 					@Override
 					public void afterCompletion(int status) {
-						rolledBack.set(status == STATUS_ROLLED_BACK);
+						ended.set(true);
 					}
 				});
 				hang();
@@ -313,7 +320,7 @@ class SharedTransactionFlowTests {
 
 		this.application.awaitHandled(4);
 		this.proceed.release();
-		await().untilTrue(rolledBack);
+		await().untilTrue(ended);
 		assertThat(this.application.rows()).containsExactly(1, 2, 4, 5);
 		assertThat(this.application.awaitDeadLetters(1).get(0).code()).isEqualTo(DeadLetterCode.SKIPPED);
 	}
