@@ -21,7 +21,6 @@ import io.gobridge.mqtt.route.MqttAttempt;
 import io.gobridge.mqtt.route.MqttHandler;
 import io.gobridge.mqtt.route.MqttHandlerInterceptor;
 import io.gobridge.mqtt.route.MqttRoute;
-import io.gobridge.mqtt.route.RouteState;
 import io.gobridge.mqtt.router.ReceiveObservations;
 import io.gobridge.mqtt.router.inbox.SkipResult;
 import io.gobridge.mqtt.session.MqttSession;
@@ -185,8 +184,7 @@ class SharedTransactionFlowTests {
 		this.application.deliver(5);
 		await().until(this.reached::tryAcquire);
 
-		this.application.registry().pause("readings");
-		await().until(() -> this.application.route().state() == RouteState.PAUSED);
+		this.application.registry().pause("readings").join();
 		this.proceed.release();
 
 		this.application.awaitHandled(2);
