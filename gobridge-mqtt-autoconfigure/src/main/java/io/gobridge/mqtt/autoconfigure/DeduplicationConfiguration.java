@@ -51,7 +51,8 @@ final class DeduplicationConfiguration {
 		Predicate<Connection> creates = (connection) -> modes.contains(DatabaseInitializationMode.ALWAYS)
 				|| (modes.contains(DatabaseInitializationMode.EMBEDDED) && isEmbedded(connection));
 		return new JdbcDeduplication(beanFactory, environment.getProperty("spring.application.name", ""),
-				(session) -> properties.connection(session).getRoute().getDeduplicationRetention(), creates,
+				(session) -> properties.connection(session).getRoute().getDeduplicationRetention(),
+				(session) -> properties.connection(session).getRoute().getDeduplicationKeys(), creates,
 				SessionClock.SYSTEM, oldestWaiting(beanFactory));
 	}
 

@@ -33,6 +33,7 @@ import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.util.ClassUtils;
 
+import io.gobridge.mqtt.route.DeduplicationKeys;
 import io.gobridge.mqtt.route.MqttAttempt;
 import io.gobridge.mqtt.route.MqttHandlerInterceptor;
 import io.gobridge.mqtt.route.key.MessageKeys;
@@ -61,6 +62,8 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 
 	private final Function<String, Duration> retention;
 
+	private final Function<String, DeduplicationKeys> kind;
+
 	private final Predicate<Connection> creates;
 
 	private final SessionClock clock;
@@ -77,16 +80,19 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 	 * @param beans has the transaction managers
 	 * @param application part of every key; may be empty
 	 * @param retention how long keys are kept, by the name of the session
+	 * @param kind how new keys are stored, by the name of the session
 	 * @param creates whether a missing table may be created in a database
 	 * @param clock tells when keys expire
 	 * @param oldestWaiting when the oldest message arrived that waits for a handler;
 	 * {@code null} if none waits, and the epoch if that is unknown
 	 */
 	public JdbcDeduplication(ListableBeanFactory beans, String application, Function<String, Duration> retention,
-			Predicate<Connection> creates, SessionClock clock, Supplier<@Nullable Instant> oldestWaiting) {
+			Function<String, DeduplicationKeys> kind, Predicate<Connection> creates, SessionClock clock,
+			Supplier<@Nullable Instant> oldestWaiting) {
 		this.beans = beans;
 		this.application = application;
 		this.retention = retention;
+		this.kind = kind;
 		this.creates = creates;
 		this.clock = clock;
 		this.cleaner = new KeyCleaner(this.databases.values(), new ExpiryCutoff(clock, oldestWaiting));
@@ -100,7 +106,7 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 					+ "application that has the same database and route id");
 		}
 		DataSource dataSource = transaction.dataSource();
-		KeyDatabases created = new KeyDatabases(dataSource, this.creates);
+		KeyDatabases created = new KeyDatabases(dataSource, this.creates, this.application);
 		KeyDatabases databases = Objects.requireNonNullElse(this.databases.putIfAbsent(dataSource, created), created);
 		prepareCurrent(databases);
 		if (databases == created && databases.isRouted()) {
@@ -109,7 +115,7 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 		}
 		Duration kept = Collections.min(List.of(this.retention.apply(session), FOREVER));
 		this.cleaner.schedule(kept);
-		return new JdbcMessageKeys(databases, transaction, this.application,
+		return new JdbcMessageKeys(databases, transaction, this.application, this.kind.apply(session),
 				() -> this.clock.now().plus(kept).toEpochMilli());
 	}
 
@@ -117,7 +123,8 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 	public RouteTransaction transaction(@Nullable MethodTarget method) {
 		HandlerTransaction transaction = HandlerTransaction.shared(this.beans, method);
 		DataSource dataSource = transaction.dataSource();
-		if (!this.databases.containsKey(dataSource) && new KeyDatabases(dataSource, this.creates).isRouted()) {
+		if (!this.databases.containsKey(dataSource)
+				&& new KeyDatabases(dataSource, this.creates, this.application).isRouted()) {
 			warnOfRouting("transactionSize", "rows");
 		}
 		return transaction;

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.deduplication;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -9,7 +10,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.jdbc.BadSqlGrammarException;
 
+import io.gobridge.mqtt.route.DeduplicationKeys;
 import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.transaction.ApplicationTransaction;
 
@@ -31,7 +32,8 @@ import io.gobridge.mqtt.transaction.ApplicationTransaction;
  * is the digest of both.
  * <p>
  * Keys that have aliases are looked up first. A message that is known under an alias is
- * then judged under that digest, in the same way as any other.
+ * then judged under that one, in the same way as any other. While the table may hold the
+ * kind of key that this store does not write, each key has an alias of that kind.
  */
 final class JdbcMessageKeys implements MessageKeys {
 
@@ -46,17 +48,25 @@ final class JdbcMessageKeys implements MessageKeys {
 
 	private final byte[] application;
 
+	private final SortedKeyFormat sorted;
+
+	private final DeduplicationKeys kind;
+
 	private final LongSupplier expiry;
 
 	/**
 	 * Creates a store.
+	 * @param kind how new keys are stored
 	 * @param expiry when a key that is written now expires, in epoch milliseconds
 	 */
-	JdbcMessageKeys(KeyDatabases databases, HandlerTransaction transaction, String application, LongSupplier expiry) {
+	JdbcMessageKeys(KeyDatabases databases, HandlerTransaction transaction, String application, DeduplicationKeys kind,
+			LongSupplier expiry) {
 		this.databases = databases;
 		this.transaction = transaction;
 		this.dataSource = transaction.dataSource();
 		this.application = application.getBytes(StandardCharsets.UTF_8);
+		this.sorted = new SortedKeyFormat(application);
+		this.kind = kind;
 		this.expiry = expiry;
 	}
 
@@ -64,7 +74,8 @@ final class JdbcMessageKeys implements MessageKeys {
 	public <T> T transact(List<Key> keys, boolean redriven, Work<T> work) throws Exception {
 		KeyTable table = this.databases.current();
 		table.schema().prepare();
-		List<Key> rows = resolveAliases(table, keys.stream().map(this::ofApplication).toList());
+		List<DeduplicationKeys> kinds = kindsIn(table);
+		List<StoredKey> rows = resolveAliases(table, keys.stream().map((key) -> candidates(key, kinds)).toList());
 		for (int attempt = 1;; attempt++) {
 			Claim claim = new Claim(table, rows, redriven);
 			try {
@@ -86,62 +97,78 @@ final class JdbcMessageKeys implements MessageKeys {
 		}
 	}
 
-	private Key ofApplication(Key key) {
-		List<Alias> aliases = key.aliases()
-			.stream()
-			.map((alias) -> new Alias(Key.digest(this.application, alias.value()), alias.ambiguous()))
-			.toList();
-		return new Key(Key.digest(this.application, key.value()), key.payload(), aliases);
+	/** The kind that is written, and then the other if the table may hold it. */
+	private List<DeduplicationKeys> kindsIn(KeyTable table) {
+		DeduplicationKeys other = (this.kind == DeduplicationKeys.SORTED) ? DeduplicationKeys.DIGEST
+				: DeduplicationKeys.SORTED;
+		return table.census().mayHold(other) ? List.of(this.kind, other) : List.of(this.kind);
+	}
+
+	/** The key that a new message gets, and then its aliases. */
+	private List<StoredKey> candidates(Key key, List<DeduplicationKeys> kinds) {
+		List<Alias> names = new ArrayList<>();
+		names.add(new Alias(key.value(), key.series(), false));
+		names.addAll(key.aliases());
+		List<StoredKey> candidates = new ArrayList<>();
+		for (Alias name : names) {
+			byte[] digest = Key.digest(this.application, name.value());
+			for (DeduplicationKeys kind : kinds) {
+				byte[] value = (kind == DeduplicationKeys.SORTED)
+						? this.sorted.key(digest, name.series(), KeyNumbers.in(key.text())) : digest;
+				candidates.add(new StoredKey(value, key.payload(), kind, name.ambiguous()));
+			}
+		}
+		return candidates;
 	}
 
 	/**
 	 * Reads in a transaction of its own. In the handler's, a read before the insert would
 	 * fix MariaDB's snapshot too early, and make serializable transactions conflict.
 	 */
-	private List<Key> resolveAliases(KeyTable table, List<Key> keys) throws Exception {
-		List<byte[]> digests = keys.stream()
-			.filter((key) -> !key.aliases().isEmpty())
-			.flatMap(JdbcMessageKeys::candidates)
-			.flatMap((candidate) -> Stream.of(candidate.value(), withPayload(candidate)))
+	private List<StoredKey> resolveAliases(KeyTable table, List<List<StoredKey>> keys) throws Exception {
+		List<byte[]> aliases = keys.stream()
+			.flatMap((candidates) -> candidates.stream().skip(1))
+			.map(StoredKey::value)
 			.toList();
-		if (digests.isEmpty()) {
-			return keys;
-		}
 		try {
-			Map<ByteBuffer, KeyTable.Row> rows = this.transaction.execute(() -> table.find(digests));
-			return keys.stream().map((key) -> resolve(key, rows)).toList();
+			Map<ByteBuffer, KeyTable.Row> rows = aliases.isEmpty() ? Map.of()
+					: this.transaction.execute(() -> findIfAnyKnown(table, aliases, keys));
+			return keys.stream().map((candidates) -> resolve(candidates, rows)).toList();
 		}
 		catch (BadSqlGrammarException ex) {
 			throw table.schema().refused(ex);
 		}
 	}
 
-	/** Prefers a digest that knows the payload, and then one that knows the key. */
-	private static Key resolve(Key key, Map<ByteBuffer, KeyTable.Row> rows) {
-		Stream<Key> samePayload = candidates(key).filter((candidate) -> isRecorded(candidate, rows));
-		Stream<Key> sameKey = candidates(key, (alias) -> !alias.ambiguous())
-			.filter((candidate) -> rows.containsKey(ByteBuffer.wrap(candidate.value())));
-		return Stream.concat(samePayload, sameKey).findFirst().orElse(key);
+	/** Most messages are new, and for those the aliases alone tell enough. */
+	private static Map<ByteBuffer, KeyTable.Row> findIfAnyKnown(KeyTable table, List<byte[]> aliases,
+			List<List<StoredKey>> keys) {
+		if (table.find(aliases).isEmpty()) {
+			return Map.of();
+		}
+		return findWithPayloads(table, keys.stream().flatMap(List::stream).toList());
 	}
 
-	private static Stream<Key> candidates(Key key) {
-		return candidates(key, (alias) -> true);
+	private static Map<ByteBuffer, KeyTable.Row> findWithPayloads(KeyTable table, List<StoredKey> keys) {
+		return table.find(keys.stream().flatMap((key) -> Stream.of(key.value(), key.withPayload().value())).toList());
 	}
 
-	private static Stream<Key> candidates(Key key, Predicate<Alias> included) {
-		return Stream.concat(Stream.of(key),
-				key.aliases().stream().filter(included).map((alias) -> new Key(alias.value(), key.payload())));
+	/** Prefers a candidate that knows the payload, and then one that knows the key. */
+	private static StoredKey resolve(List<StoredKey> candidates, Map<ByteBuffer, KeyTable.Row> rows) {
+		if (rows.isEmpty()) {
+			return candidates.get(0);
+		}
+		Stream<StoredKey> samePayload = candidates.stream().filter((candidate) -> isRecorded(candidate, rows));
+		Stream<StoredKey> sameKey = candidates.stream()
+			.filter((candidate) -> !candidate.ambiguous() && rows.containsKey(ByteBuffer.wrap(candidate.value())));
+		return Stream.concat(samePayload, sameKey).findFirst().orElse(candidates.get(0));
 	}
 
 	/** Whether a key is known with this payload, as its first or as a redriven one. */
-	private static boolean isRecorded(Key key, Map<ByteBuffer, KeyTable.Row> rows) {
+	private static boolean isRecorded(StoredKey key, Map<ByteBuffer, KeyTable.Row> rows) {
 		KeyTable.Row row = rows.get(ByteBuffer.wrap(key.value()));
-		return row != null
-				&& (Arrays.equals(row.payload(), key.payload()) || rows.containsKey(ByteBuffer.wrap(withPayload(key))));
-	}
-
-	private static byte[] withPayload(Key key) {
-		return Key.digest(key.value(), key.payload());
+		return row != null && (Arrays.equals(row.payload(), key.payload())
+				|| rows.containsKey(ByteBuffer.wrap(key.withPayload().value())));
 	}
 
 	/** The keys of one transaction. */
@@ -153,7 +180,7 @@ final class JdbcMessageKeys implements MessageKeys {
 
 		private final long expiresAt = JdbcMessageKeys.this.expiry.getAsLong();
 
-		private final List<Key> keys;
+		private final List<StoredKey> keys;
 
 		private final boolean redriven;
 
@@ -162,7 +189,7 @@ final class JdbcMessageKeys implements MessageKeys {
 
 		private boolean made;
 
-		Claim(KeyTable table, List<Key> keys, boolean redriven) {
+		Claim(KeyTable table, List<StoredKey> keys, boolean redriven) {
 			this.table = table;
 			this.keys = keys;
 			this.redriven = redriven;
@@ -196,7 +223,7 @@ final class JdbcMessageKeys implements MessageKeys {
 
 		private List<Verdict> make() {
 			ApplicationTransaction transaction = this.table.transaction();
-			Map<byte[], Key> first = new TreeMap<>(Arrays::compareUnsigned);
+			Map<byte[], StoredKey> first = new TreeMap<>(Arrays::compareUnsigned);
 			this.keys.forEach((key) -> first.putIfAbsent(key.value(), key));
 			List<Verdict> verdicts;
 			if (this.table.insert(List.copyOf(first.values()), this.id, this.expiresAt) == this.keys.size()) {
@@ -204,8 +231,7 @@ final class JdbcMessageKeys implements MessageKeys {
 				verdicts = Collections.nCopies(this.keys.size(), Verdict.NEW);
 			}
 			else {
-				Map<ByteBuffer, KeyTable.Row> rows = this.table
-					.find(this.keys.stream().flatMap((key) -> Stream.of(key.value(), withPayload(key))).toList());
+				Map<ByteBuffer, KeyTable.Row> rows = findWithPayloads(this.table, this.keys);
 				verdicts = this.keys.stream().map((key) -> judge(key, first.get(key.value()) == key, rows)).toList();
 			}
 			if (this.written != null) {
@@ -217,7 +243,7 @@ final class JdbcMessageKeys implements MessageKeys {
 			return verdicts;
 		}
 
-		private Verdict judge(Key key, boolean first, Map<ByteBuffer, KeyTable.Row> rows) {
+		private Verdict judge(StoredKey key, boolean first, Map<ByteBuffer, KeyTable.Row> rows) {
 			KeyTable.Row row = rows.get(ByteBuffer.wrap(key.value()));
 			if (row == null) {
 				throw new ConcurrencyFailureException("A known key was deleted before it could be read");
@@ -232,13 +258,13 @@ final class JdbcMessageKeys implements MessageKeys {
 			if (!this.redriven) {
 				return Verdict.REUSED;
 			}
-			byte[] second = withPayload(key);
+			StoredKey second = key.withPayload();
 			// The second row is only found through the first.
 			this.table.keep(key.value(), this.expiresAt);
-			if (this.table.insert(List.of(new Key(second, key.payload())), this.id, this.expiresAt) == 0) {
+			if (this.table.insert(List.of(second), this.id, this.expiresAt) == 0) {
 				return Verdict.DUPLICATE;
 			}
-			this.written = second;
+			this.written = second.value();
 			return Verdict.NEW;
 		}
 

@@ -91,14 +91,14 @@ final class KeyCleaner implements AutoCloseable {
 			.toArray(CompletableFuture<?>[]::new));
 	}
 
-	/** Deletes in steps, so that no transaction holds many locks. */
 	private void deleteExpired(Database database, long expiredBy) {
 		try {
-			boolean more = true;
-			while (more && !this.timer.isShutdown()) {
-				database.direct.schema().prepare();
-				more = database.direct.deleteExpired(expiredBy);
+			if (this.timer.isShutdown()) {
+				return;
 			}
+			database.direct.schema().prepare();
+			database.sweep.run(expiredBy, this.timer::isShutdown);
+			database.direct.updateCensus();
 			database.warned = false;
 		}
 		catch (RuntimeException ex) {

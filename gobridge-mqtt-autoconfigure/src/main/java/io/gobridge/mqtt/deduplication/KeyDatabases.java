@@ -41,12 +41,15 @@ final class KeyDatabases {
 
 	private final Predicate<Connection> creates;
 
+	private final SortedKeyFormat.KeyRange sortedRange;
+
 	private final Map<DataSource, Database> databases = new ConcurrentHashMap<>();
 
-	KeyDatabases(DataSource dataSource, Predicate<Connection> creates) {
+	KeyDatabases(DataSource dataSource, Predicate<Connection> creates, String application) {
 		this.dataSource = dataSource;
 		this.router = routerIn(dataSource);
 		this.creates = creates;
+		this.sortedRange = new SortedKeyFormat(application).range();
 	}
 
 	boolean isRouted() {
@@ -99,8 +102,9 @@ final class KeyDatabases {
 
 	private Database database(DataSource target, String name) {
 		return this.databases.computeIfAbsent(target, (absent) -> {
-			KeyTable selected = new KeyTable(this.dataSource, this.creates);
-			return new Database(name, selected, isRouted() ? new KeyTable(target, this.creates) : selected);
+			KeyCensus census = new KeyCensus(this.sortedRange);
+			KeyTable selected = new KeyTable(this.dataSource, this.creates, census);
+			return new Database(name, selected, isRouted() ? new KeyTable(target, this.creates, census) : selected);
 		});
 	}
 
@@ -131,6 +135,9 @@ final class KeyDatabases {
 		/** For any thread. */
 		final KeyTable direct;
 
+		/** For the cleaner's task. */
+		final ExpirySweep sweep;
+
 		/** Whether a task of the cleaner is queued or running for it. */
 		final AtomicBoolean busy = new AtomicBoolean();
 
@@ -144,6 +151,7 @@ final class KeyDatabases {
 			this.name = name;
 			this.selected = selected;
 			this.direct = direct;
+			this.sweep = new ExpirySweep(direct);
 		}
 
 	}

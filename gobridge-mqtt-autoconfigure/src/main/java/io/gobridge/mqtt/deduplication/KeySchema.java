@@ -38,13 +38,16 @@ final class KeySchema {
 
 	private final Predicate<Connection> creates;
 
+	private final KeyCensus census;
+
 	private volatile String platform = "<platform>";
 
 	private volatile boolean ready;
 
-	KeySchema(DataSource dataSource, Predicate<Connection> creates) {
+	KeySchema(DataSource dataSource, Predicate<Connection> creates, KeyCensus census) {
 		this.dataSource = dataSource;
 		this.creates = creates;
+		this.census = census;
 	}
 
 	/** The id of the database in Spring Boot's terms, once it has been prepared. */
@@ -94,6 +97,7 @@ final class KeySchema {
 		connection.setAutoCommit(true);
 		try (Statement statement = connection.createStatement()) {
 			probeOrCreate(connection, statement);
+			this.census.update(connection);
 		}
 		catch (SQLException ex) {
 			if (DatabaseFailures.isUnavailable(ex) || !connection.isValid(VALIDATION_TIMEOUT_SECONDS)) {

@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DuplicateKeyException;
+import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.transaction.CannotCreateTransactionException;
 
-import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.JdbcTransactions;
 import io.gobridge.mqtt.transaction.ApplicationTransaction;
@@ -44,6 +44,8 @@ final class KeyTable {
 
 	private static final String SKIP_KNOWN = " ON CONFLICT (KEY_DIGEST) DO NOTHING";
 
+	private static final String COLUMNS = "SELECT KEY_DIGEST, PAYLOAD_DIGEST, CLAIM FROM GOBRIDGE_MESSAGE_KEY WHERE ";
+
 	private final JdbcTemplate jdbc;
 
 	private final JdbcTransactions transactions;
@@ -52,11 +54,18 @@ final class KeyTable {
 
 	private final JdbcStore store;
 
-	KeyTable(DataSource dataSource, Predicate<Connection> creates) {
+	private final KeyCensus census;
+
+	KeyTable(DataSource dataSource, Predicate<Connection> creates, KeyCensus census) {
+		this.census = census;
 		this.jdbc = new JdbcTemplate(dataSource, true);
 		this.store = new JdbcStore(dataSource, Runnable::run);
 		this.transactions = this.store.transactions();
-		this.schema = new KeySchema(dataSource, creates);
+		this.schema = new KeySchema(dataSource, creates, census);
+	}
+
+	KeyCensus census() {
+		return this.census;
 	}
 
 	KeySchema schema() {
@@ -69,7 +78,7 @@ final class KeyTable {
 	 * @param keys distinct, and sorted so that two batches cannot deadlock
 	 * @return how many were inserted
 	 */
-	int insert(List<MessageKeys.Key> keys, long claim, long expiresAt) {
+	int insert(List<StoredKey> keys, long claim, long expiresAt) {
 		return switch (this.schema.platform()) {
 			case "postgresql" -> (keys.size() == 1)
 					? this.jdbc.update("INSERT" + INTO + "VALUES " + ROW + SKIP_KNOWN, values(keys, claim, expiresAt))
@@ -85,20 +94,20 @@ final class KeyTable {
 	}
 
 	/** One prepared statement for every size of batch. */
-	private int insertArrays(List<MessageKeys.Key> keys, long claim, long expiresAt) {
+	private int insertArrays(List<StoredKey> keys, long claim, long expiresAt) {
 		return this.jdbc.update("INSERT" + INTO + "SELECT K, P, ?, ? FROM UNNEST(?, ?) AS BATCH (K, P)" + SKIP_KNOWN,
 				(statement) -> {
 					Connection connection = statement.getConnection();
 					statement.setLong(1, claim);
 					statement.setLong(2, expiresAt);
 					statement.setArray(3, connection.createArrayOf("bytea",
-							keys.stream().map(MessageKeys.Key::value).toArray(byte[][]::new)));
+							keys.stream().map(StoredKey::value).toArray(byte[][]::new)));
 					statement.setArray(4, connection.createArrayOf("bytea",
-							keys.stream().map(MessageKeys.Key::payload).toArray(byte[][]::new)));
+							keys.stream().map(StoredKey::payload).toArray(byte[][]::new)));
 				});
 	}
 
-	private int insertOne(MessageKeys.Key key, long claim, long expiresAt) {
+	private int insertOne(StoredKey key, long claim, long expiresAt) {
 		try {
 			return this.jdbc.update("INSERT" + INTO + "VALUES " + ROW, values(List.of(key), claim, expiresAt));
 		}
@@ -107,7 +116,7 @@ final class KeyTable {
 		}
 	}
 
-	private static Object[] values(List<MessageKeys.Key> keys, long claim, long expiresAt) {
+	private static Object[] values(List<StoredKey> keys, long claim, long expiresAt) {
 		return keys.stream()
 			.flatMap((key) -> Stream.<Object>of(key.value(), key.payload(), claim, expiresAt))
 			.toArray();
@@ -118,9 +127,18 @@ final class KeyTable {
 		Map<ByteBuffer, Row> found = new HashMap<>();
 		RowCallbackHandler collect = (row) -> found.put(ByteBuffer.wrap(row.getBytes(1)),
 				new Row(row.getBytes(2), row.getLong(3)));
-		parts(keys).forEach((part) -> this.jdbc.query(
-				"SELECT KEY_DIGEST, PAYLOAD_DIGEST, CLAIM FROM GOBRIDGE_MESSAGE_KEY WHERE " + anyOf(part), collect,
-				part.toArray()));
+		if (this.schema.platform().equals("postgresql")) {
+			// With a list of keys, a plan from when the table was small would scan it.
+			this.jdbc.query(
+					"SELECT FOUND.* FROM UNNEST(?) AS WANTED (K), LATERAL (" + COLUMNS
+							+ "KEY_DIGEST = K LIMIT 1) AS FOUND",
+					(statement) -> statement.setArray(1,
+							statement.getConnection().createArrayOf("bytea", keys.toArray(byte[][]::new))),
+					collect);
+		}
+		else {
+			parts(keys).forEach((part) -> this.jdbc.query(COLUMNS + anyOf(part), collect, part.toArray()));
+		}
 		return found;
 	}
 
@@ -182,33 +200,57 @@ final class KeyTable {
 				cause);
 	}
 
-	/**
-	 * Deletes some expired keys, in a short transaction of its own.
-	 * @return whether there may be more
-	 */
-	boolean deleteExpired(long now) {
-		return this.store.call((template) -> {
-			List<byte[]> expired = template
-				.query("SELECT KEY_DIGEST FROM GOBRIDGE_MESSAGE_KEY WHERE EXPIRES_AT <= ? ORDER BY EXPIRES_AT LIMIT "
-						+ PART, (row, number) -> row.getBytes(1), now);
-			if (!expired.isEmpty()) {
-				template.update("DELETE FROM GOBRIDGE_MESSAGE_KEY WHERE " + anyOf(expired) + " AND EXPIRES_AT <= ?",
-						Stream.concat(expired.stream(), Stream.of(now)).toArray());
+	/** Reads the keys that expire first in a period, in a transaction of its own. */
+	List<ExpiredKey> findExpired(long from, long to, int limit) {
+		List<ExpiredKey> expired = this.store.call((template) -> {
+			if (this.schema.platform().equals("postgresql")) {
+				// With old statistics, it would read and sort all expired keys each time.
+				template.execute("SET LOCAL enable_sort = off");
 			}
-			return expired.size() == PART;
+			return template.query(
+					"SELECT KEY_DIGEST, EXPIRES_AT FROM GOBRIDGE_MESSAGE_KEY WHERE EXPIRES_AT BETWEEN ? AND ? ORDER BY EXPIRES_AT LIMIT "
+							+ limit,
+					(row, number) -> new ExpiredKey(row.getBytes(1), row.getLong(2)), from, to);
 		});
+		expired.forEach((each) -> this.census.expired(each.key()));
+		return expired;
+	}
+
+	/**
+	 * Deletes keys in a transaction of its own, unless they were kept or written again.
+	 * @param expired one part, in the order of expiry
+	 */
+	void delete(List<ExpiredKey> expired) {
+		List<byte[]> keys = expired.stream().map(ExpiredKey::key).toList();
+		Object[] arguments = Stream.concat(keys.stream(), Stream.of(expired.get(keys.size() - 1).expiresAt()))
+			.toArray();
+		// The sum keeps the database from choosing the index of the expiry.
+		this.store.call((template) -> template
+			.update("DELETE FROM GOBRIDGE_MESSAGE_KEY WHERE " + anyOf(keys) + " AND EXPIRES_AT + 0 <= ?", arguments));
+	}
+
+	/** Finds out which kinds of key there are, in a transaction of its own. */
+	void updateCensus() {
+		this.store.call((template) -> template.execute((ConnectionCallback<Boolean>) (connection) -> {
+			this.census.update(connection);
+			return true;
+		}));
 	}
 
 	private static String anyOf(List<byte[]> keys) {
 		return "KEY_DIGEST IN (?" + ", ?".repeat(keys.size() - 1) + ")";
 	}
 
-	private static <T> Stream<List<T>> parts(List<T> all) {
+	/** Splits a list into as many as one statement takes. */
+	static <T> Stream<List<T>> parts(List<T> all) {
 		return IntStream.iterate(0, (from) -> from < all.size(), (from) -> from + PART)
 			.mapToObj((from) -> all.subList(from, Math.min(from + PART, all.size())));
 	}
 
 	record Row(byte[] payload, long claim) {
+	}
+
+	record ExpiredKey(byte[] key, long expiresAt) {
 	}
 
 }

@@ -32,6 +32,7 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.util.Assert;
 
+import io.gobridge.mqtt.route.DeduplicationKeys;
 import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.route.key.MessageKeys.Key;
 import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
@@ -146,8 +147,8 @@ class JdbcMessageKeysTests {
 		this.instances.get(0).deleteExpired();
 		assertThat(record(keys, keys(0, 1200))).containsOnly(Verdict.DUPLICATE);
 		this.clock.advance(Duration.ofMillis(1));
-		assertThat(new KeyTable(this.pool, (connection) -> false).deleteExpired(this.clock.now().toEpochMilli()))
-			.isTrue();
+		new ExpirySweep(new KeyTable(this.pool, (connection) -> false, new KeyCensus(SortedKeyFormat.DIGESTS)))
+			.run(this.clock.now().toEpochMilli(), () -> true);
 		assertThat(rows()).isEqualTo(701);
 		this.instances.get(0).deleteExpired();
 		assertThat(rows()).as("the redriven message and the key that it is found by").isEqualTo(2);
@@ -181,7 +182,8 @@ class JdbcMessageKeysTests {
 	private MessageKeys instance(String application) {
 		JdbcDeduplication instance = new JdbcDeduplication(
 				new StaticListableBeanFactory(Map.of("manager", new JdbcTransactionManager(this.pool))), application,
-				(session) -> RETENTION, (connection) -> this.creates, this.clock, () -> null);
+				(session) -> RETENTION, (session) -> DeduplicationKeys.DIGEST, (connection) -> this.creates, this.clock,
+				() -> null);
 		this.instances.add(instance);
 		return instance.open("default", null);
 	}

@@ -53,7 +53,7 @@ public final class KeyedApplication {
 	/**
 	 * Delivers a message on each topic, and returns the topics that reached a handler.
 	 */
-	public static List<String> deliver(DataSource database, List<String> topics) {
+	public static List<String> deliver(DataSource database, List<String> topics, String... properties) {
 		List<String> handled = new ArrayList<>();
 		try (ScriptedBroker broker = ScriptedBroker.run().autoRespond()) {
 			new ApplicationContextRunner()
@@ -64,6 +64,7 @@ public final class KeyedApplication {
 				.withPropertyValues("spring.application.name=billing", "gobridge.mqtt.url=" + broker.url(),
 						"gobridge.mqtt.jdbc.initialize-schema=never",
 						"gobridge.mqtt.route.deduplication-retention=36500d")
+				.withPropertyValues(properties)
 				.run((context) -> {
 					await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
 					ScriptedConnection connection = broker.connections().get(0);

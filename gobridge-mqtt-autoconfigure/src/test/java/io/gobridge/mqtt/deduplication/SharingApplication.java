@@ -27,6 +27,7 @@ import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.message.Acknowledgment;
+import io.gobridge.mqtt.route.DeduplicationKeys;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.RouteRegistration;
@@ -100,9 +101,9 @@ final class SharingApplication implements AutoCloseable {
 		}
 		this.context.registerBean(PlatformTransactionManager.class,
 				() -> jpa ? new JpaTransactionManager() : new JdbcTransactionManager(pool));
-		this.context.registerBean(
-				JdbcDeduplication.class, () -> new JdbcDeduplication(this.context.getBeanFactory(), "meters",
-						(session) -> Duration.ofDays(7), (connection) -> true, this.clock, () -> null),
+		this.context.registerBean(JdbcDeduplication.class,
+				() -> new JdbcDeduplication(this.context.getBeanFactory(), "meters", (session) -> Duration.ofDays(7),
+						(session) -> DeduplicationKeys.DIGEST, (connection) -> true, this.clock, () -> null),
 				(definition) -> definition.setPrimary(true));
 		this.context.registerBean(Routes.class,
 				() -> new Routes(this, this.context.getBeanProvider(EntityManagerFactory.class)));

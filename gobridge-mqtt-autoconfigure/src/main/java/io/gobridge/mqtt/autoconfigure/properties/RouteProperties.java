@@ -11,6 +11,7 @@ import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.convert.DurationUnit;
 
 import io.gobridge.mqtt.route.BatchRollback;
+import io.gobridge.mqtt.route.DeduplicationKeys;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.route.OnOutage;
 
@@ -81,6 +82,13 @@ public final class RouteProperties {
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration deduplicationRetention = Duration.ofDays(7);
+
+	/**
+	 * How a route that de-duplicates stores new keys. With 'sorted', inserts stay cheap
+	 * in a large table if devices count upwards, but versions without this setting do not
+	 * see the keys. Keys of the other kind are looked up until they have expired.
+	 */
+	private DeduplicationKeys deduplicationKeys = DeduplicationKeys.DIGEST;
 
 	/**
 	 * How many times a message that is left to the broker may come back before it becomes
@@ -199,6 +207,14 @@ public final class RouteProperties {
 
 	public void setDeduplicationRetention(Duration deduplicationRetention) {
 		this.deduplicationRetention = deduplicationRetention;
+	}
+
+	public DeduplicationKeys getDeduplicationKeys() {
+		return this.deduplicationKeys;
+	}
+
+	public void setDeduplicationKeys(DeduplicationKeys deduplicationKeys) {
+		this.deduplicationKeys = deduplicationKeys;
 	}
 
 	public int getMaxRedeliveries() {

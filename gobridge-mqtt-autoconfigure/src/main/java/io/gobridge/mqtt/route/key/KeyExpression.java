@@ -2,6 +2,7 @@ package io.gobridge.mqtt.route.key;
 
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -42,7 +43,7 @@ import io.gobridge.mqtt.route.method.InvalidHandlerException;
  * <p>
  * The encoding of a value is a stored format. Form 1 has the value as it was converted.
  * Form 2 adds the digits that the conversion of a JSON decimal has lost, and is used only
- * if it has lost some.
+ * if it has lost some. The text and the series of a key are stored too, in sorted keys.
  */
 public final class KeyExpression {
 
@@ -55,6 +56,9 @@ public final class KeyExpression {
 	/** Values may be cyclic. */
 	private static final int MAX_DEPTH = 8;
 
+	/** How much of each end of a binary value is read as a number. */
+	private static final int NUMBER_BYTES = 5;
+
 	private final String text;
 
 	private final Evaluator evaluator;
@@ -65,7 +69,7 @@ public final class KeyExpression {
 	private final KeyScope scope;
 
 	/** The id of the route, and then its earlier ones. */
-	private final List<byte[]> routeIds;
+	private final List<String> routeIds;
 
 	private final boolean readsPayload;
 
@@ -82,10 +86,7 @@ public final class KeyExpression {
 			Supplier<DocumentReader> documents) {
 		this.text = text;
 		this.scope = scope;
-		this.routeIds = Stream.concat(Stream.of(scope.id()), scope.formerly().stream())
-			.distinct()
-			.map(KeyExpression::bytes)
-			.toList();
+		this.routeIds = Stream.concat(Stream.of(scope.id()), scope.formerly().stream()).distinct().toList();
 		this.evaluator = Evaluator.of(text);
 		this.boxingEvaluator = KotlinDetector.isKotlinReflectPresent() ? Evaluator.of(text, ValueClassAccessor.create())
 				: null;
@@ -130,16 +131,17 @@ public final class KeyExpression {
 	public MessageKeys.Key key(MqttDelivery delivery, @Nullable Object payload) throws Exception {
 		Object readable = (this.document != null && payload != null && isRaw(payload.getClass()))
 				? this.document.read(delivery) : payload;
+		StringBuilder text = new StringBuilder();
 		byte[] value;
 		try {
-			value = value(delivery, readable);
+			value = value(delivery, readable, text);
 		}
 		catch (MissingKeyException ex) {
 			throw (this.readsPayload && delivery.payload().length == 0)
 					? missing("finds none in an empty payload, such as a deleted retained message") : ex;
 		}
 		byte[] exact = exactValue(delivery, readable, value);
-		return keyOf(delivery, (exact != null) ? List.of(exact, value) : List.of(value));
+		return keyOf(delivery, (exact != null) ? List.of(exact, value) : List.of(value), text.toString());
 	}
 
 	/**
@@ -147,16 +149,18 @@ public final class KeyExpression {
 	 * its aliases.
 	 * @param forms the encodings of the value, newest first
 	 */
-	private MessageKeys.Key keyOf(MqttDelivery delivery, List<byte[]> forms) {
+	private MessageKeys.Key keyOf(MqttDelivery delivery, List<byte[]> forms, String text) {
 		byte[] topic = bytes(delivery.topic());
 		List<MessageKeys.Alias> digests = new ArrayList<>();
-		for (byte[] route : this.routeIds) {
+		for (String id : this.routeIds) {
+			byte[] route = bytes(id);
+			int series = (id + '\0' + delivery.topic()).hashCode();
 			for (int i = 0; i < forms.size(); i++) {
-				digests.add(new MessageKeys.Alias(MessageKeys.Key.digest(route, topic, forms.get(i)), i > 0));
+				digests.add(new MessageKeys.Alias(MessageKeys.Key.digest(route, topic, forms.get(i)), series, i > 0));
 			}
 		}
 		return new MessageKeys.Key(digests.get(0).value(), MessageKeys.Key.digest(delivery.payload()),
-				digests.subList(1, digests.size()));
+				digests.get(0).series(), text, digests.subList(1, digests.size()));
 	}
 
 	/** The value in form 2, or {@code null} if form 1 has all its digits. */
@@ -169,10 +173,10 @@ public final class KeyExpression {
 		try {
 			// Unless the JSON gives the same value, the conversion has done more than
 			// round.
-			if (!Arrays.equals(value, value(delivery, json.rounded()))) {
+			if (!Arrays.equals(value, value(delivery, json.rounded(), new StringBuilder()))) {
 				return null;
 			}
-			byte[] exact = value(delivery, json.exact());
+			byte[] exact = value(delivery, json.exact(), new StringBuilder());
 			return Arrays.equals(value, exact) ? null : MessageKeys.Key.digest(FORM_2, value, exact);
 		}
 		catch (MissingKeyException ex) {
@@ -181,7 +185,8 @@ public final class KeyExpression {
 		}
 	}
 
-	private byte[] value(MqttDelivery delivery, @Nullable Object payload) throws ReflectiveOperationException {
+	private byte[] value(MqttDelivery delivery, @Nullable Object payload, StringBuilder text)
+			throws ReflectiveOperationException {
 		Root root = new Root(delivery, payload, this::variables);
 		Object value;
 		try {
@@ -192,9 +197,9 @@ public final class KeyExpression {
 			if (this.boxingEvaluator == null) {
 				throw ex;
 			}
-			return encode(evaluate(this.boxingEvaluator, root), true, 0);
+			return encode(evaluate(this.boxingEvaluator, root), true, 0, text);
 		}
-		return encode(value, false, 0);
+		return encode(value, false, 0, text);
 	}
 
 	private Map<String, String> variables(String topic) {
@@ -221,8 +226,12 @@ public final class KeyExpression {
 		}
 	}
 
-	/** Encodes a value so that every instance and every run gets the same bytes. */
-	private byte[] encode(@Nullable Object any, boolean unwrap, int depth) throws ReflectiveOperationException {
+	/**
+	 * Encodes a value so that every instance and every run gets the same bytes.
+	 * @param text receives each part, followed by a slash
+	 */
+	private byte[] encode(@Nullable Object any, boolean unwrap, int depth, StringBuilder text)
+			throws ReflectiveOperationException {
 		Object value = (any instanceof Optional<?> optional) ? optional.orElse(null) : any;
 		value = unwrap ? ValueClassAccessor.unwrap(value) : value;
 		value = JACKSON_PRESENT ? JsonNodeAccessor.plain(value) : value;
@@ -235,20 +244,29 @@ public final class KeyExpression {
 			value = content;
 		}
 		if (value instanceof byte[] content && content.length > 0) {
+			appendEnds(content, text);
 			return content;
 		}
 		List<?> parts = parts(value);
 		if (parts == null) {
-			return bytes(scalar(value));
+			String scalar = scalar(value);
+			text.append(scalar).append('/');
+			return bytes(scalar);
 		}
 		if (parts.isEmpty() || depth == MAX_DEPTH) {
 			throw missing(parts.isEmpty() ? "is empty" : "is nested too deeply");
 		}
 		byte[][] encoded = new byte[parts.size()][];
 		for (int i = 0; i < encoded.length; i++) {
-			encoded[i] = encode(parts.get(i), unwrap, depth + 1);
+			encoded[i] = encode(parts.get(i), unwrap, depth + 1, text);
 		}
 		return MessageKeys.Key.digest(encoded);
+	}
+
+	private static void appendEnds(byte[] content, StringBuilder text) {
+		int length = Math.min(content.length, NUMBER_BYTES);
+		text.append(new BigInteger(1, content, 0, length)).append('/');
+		text.append(new BigInteger(1, content, content.length - length, length)).append('/');
 	}
 
 	private static @Nullable List<?> parts(Object value) throws ReflectiveOperationException {

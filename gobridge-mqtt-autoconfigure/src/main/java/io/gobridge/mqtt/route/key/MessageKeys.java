@@ -32,12 +32,14 @@ public interface MessageKeys {
 	 *
 	 * @param value the SHA-256 digest of route id, topic and the expression's value
 	 * @param payload the SHA-256 digest of the payload
+	 * @param series the hash code of route id and topic, by which keys can be sorted
+	 * @param text the parts of the expression's value, by which a series can be sorted
 	 * @param aliases other digests under which the message may have been recorded
 	 */
-	record Key(byte[] value, byte[] payload, List<Alias> aliases) {
+	record Key(byte[] value, byte[] payload, int series, String text, List<Alias> aliases) {
 
 		public Key(byte[] value, byte[] payload) {
-			this(value, payload, List.of());
+			this(value, payload, 0, "", List.of());
 		}
 
 		/**
@@ -66,10 +68,11 @@ public interface MessageKeys {
 	 * The digest of a key under an earlier route id, or in an earlier form.
 	 *
 	 * @param value the digest
+	 * @param series the hash code of that route id and the topic
 	 * @param ambiguous whether other keys have the same digest, so that it only counts
 	 * together with the same payload
 	 */
-	record Alias(byte[] value, boolean ambiguous) {
+	record Alias(byte[] value, int series, boolean ambiguous) {
 	}
 
 	/** What is known of a key. */

@@ -146,6 +146,7 @@ class ConfigurationMetadataTests {
 		table.put("route.outage-timeout", "1h");
 		table.put("route.batch-rollback", "call-site");
 		table.put("route.deduplication-retention", "7d");
+		table.put("route.deduplication-keys", "digest");
 		table.put("inbox.enabled", "false");
 		table.put("inbox.min-qos", "1");
 		table.put("preset", "none");

@@ -1,0 +1,66 @@
+package io.gobridge.mqtt.deduplication;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+
+import io.gobridge.mqtt.deduplication.SortedKeyFormat.KeyRange;
+import io.gobridge.mqtt.route.DeduplicationKeys;
+
+/**
+ * Knows which kinds of key one database may hold for the application, and so whether a
+ * route must look up the kind that it does not write. It learns this from the table
+ * alone, so it needs no clock and nothing that outlives a restart.
+ * <p>
+ * A table without digests proves little, since an older instance may write one at any
+ * moment. So digests are ruled out only if a sorted key has expired too: then nobody has
+ * written one for a whole retention beside sorted keys.
+ * <p>
+ * The queries are not run for each message, because they pass every deleted index entry
+ * until the database has vacuumed.
+ */
+final class KeyCensus {
+
+	/** From the top, where keys that count upwards are the last to be deleted. */
+	private static final String ANY_KEY = "SELECT KEY_DIGEST FROM GOBRIDGE_MESSAGE_KEY WHERE KEY_DIGEST BETWEEN ? AND ? ORDER BY KEY_DIGEST DESC LIMIT 1";
+
+	private final KeyRange sortedRange;
+
+	private volatile boolean sortedKeyExpired;
+
+	private volatile boolean sortedKeys = true;
+
+	private volatile boolean digests = true;
+
+	KeyCensus(KeyRange sortedRange) {
+		this.sortedRange = sortedRange;
+	}
+
+	boolean mayHold(DeduplicationKeys kind) {
+		return (kind == DeduplicationKeys.SORTED) ? this.sortedKeys : this.digests;
+	}
+
+	void expired(byte[] key) {
+		if (!this.sortedKeyExpired && this.sortedRange.contains(key)) {
+			this.sortedKeyExpired = true;
+		}
+	}
+
+	/** Reads the table; at startup and after each clean-up. */
+	void update(Connection connection) throws SQLException {
+		this.sortedKeys = holdsAny(connection, this.sortedRange);
+		this.digests = !this.sortedKeyExpired || holdsAny(connection, SortedKeyFormat.DIGESTS);
+	}
+
+	private static boolean holdsAny(Connection connection, KeyRange range) throws SQLException {
+		try (PreparedStatement statement = connection.prepareStatement(ANY_KEY)) {
+			statement.setBytes(1, range.first());
+			statement.setBytes(2, range.last());
+			try (ResultSet rows = statement.executeQuery()) {
+				return rows.next();
+			}
+		}
+	}
+
+}

@@ -1,0 +1,111 @@
+package io.gobridge.mqtt.deduplication;
+
+import java.math.BigDecimal;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The first and the last number in the text of a key's value. One of them is usually what
+ * counts upwards, whatever constant or random text surrounds it. A date with a time, a
+ * version 7 UUID and a ULID are one number each. Signs are ignored, since counting
+ * downwards stays on few pages too.
+ * <p>
+ * This is part of the {@link SortedKeyFormat stored format}.
+ *
+ * @param count how many numbers the text has
+ * @param first unsigned
+ * @param last unsigned; the same as the first if there is one number
+ */
+record KeyNumbers(int count, long first, long last) {
+
+	private static final KeyNumbers NONE = new KeyNumbers(0, 0, 0);
+
+	private static final String BASE_32 = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
+
+	private static final Pattern NUMBER = Pattern.compile(
+			"""
+					(?=\\p{XDigit})(?:(?<time>\\d{4}-\\d\\d-\\d\\d[T ]\\d\\d:\\d\\d)(?::(?<seconds>\\d\\d)(?:[.,](?<fraction>\\d++))?)?\
+					(?:[+-]\\d\\d:?\\d\\d)?\
+					|(?<uuid>\\p{XDigit}{8}-\\p{XDigit}{4})-7\\p{XDigit}{3}-\\p{XDigit}{4}-\\p{XDigit}{12}\
+					|(?<!\\p{Alnum})(?!\\d{26})(?<ulid>0[0-9A-HJKMNP-TV-Z]{9})[0-9A-HJKMNP-TV-Z]{16}(?!\\p{Alnum})\
+					|(?<decimal>\\d\\.\\d{1,20}E\\+?\\d\\d?|\\d{10}\\.\\d{1,20})(?!\\d)\
+					|(?<digits>\\d++))""");
+
+	/** As many as always fit an unsigned long. */
+	private static final int MAX_DIGITS = 19;
+
+	private static final int HEAD_DIGITS = 12;
+
+	private static final int TAIL_DIGITS = 9;
+
+	static KeyNumbers in(String text) {
+		int digits = 0;
+		while (digits < text.length() && text.charAt(digits) >= '0' && text.charAt(digits) <= '9') {
+			digits++;
+		}
+		if (digits > 0 && digits == text.length() - 1 && text.endsWith("/")) {
+			// A counter and the slash behind it are spared the pattern.
+			return NONE.andDigits(text.substring(0, digits));
+		}
+		KeyNumbers numbers = NONE;
+		Matcher match = NUMBER.matcher(text);
+		while (match.find()) {
+			numbers = numbers.and(match);
+		}
+		return numbers;
+	}
+
+	private KeyNumbers and(Matcher match) {
+		String digits = match.group("digits");
+		if (digits != null) {
+			return andDigits(digits);
+		}
+		if (match.group("time") != null) {
+			return and(millis(match));
+		}
+		if (match.group("uuid") != null) {
+			return and(Long.parseLong(match.group("uuid").replace("-", ""), 16));
+		}
+		if (match.group("ulid") != null) {
+			return and(match.group("ulid")
+				.chars()
+				.mapToLong(BASE_32::indexOf)
+				.reduce(0, (sum, digit) -> sum * 32 + digit));
+		}
+		// Epoch seconds with a fraction, which a double writes with an exponent
+		return and(new BigDecimal(match.group("decimal")).movePointRight(3).longValue());
+	}
+
+	/** A number that is too long counts as two: its head and its tail. */
+	private KeyNumbers andDigits(String digits) {
+		int end = digits.length();
+		int start = 0;
+		while (start < end - 1 && digits.charAt(start) == '0') {
+			start++;
+		}
+		if (end - start <= MAX_DIGITS) {
+			return and(Long.parseUnsignedLong(digits, start, end, 10));
+		}
+		return and(Long.parseLong(digits, start, start + HEAD_DIGITS, 10))
+			.and(Long.parseLong(digits, end - TAIL_DIGITS, end, 10));
+	}
+
+	private KeyNumbers and(long number) {
+		return new KeyNumbers(this.count + 1, (this.count == 0) ? number : this.first, number);
+	}
+
+	/** Needs only to ascend, so every month has 31 days and no date is invalid. */
+	private static long millis(Matcher match) {
+		String time = match.group("time");
+		long days = (Long.parseLong(time, 0, 4, 10) * 12 + Long.parseLong(time, 5, 7, 10)) * 31
+				+ Long.parseLong(time, 8, 10, 10);
+		long minutes = (days * 24 + Long.parseLong(time, 11, 13, 10)) * 60 + Long.parseLong(time, 14, 16, 10);
+		return minutes * 60_000 + leading(match, "seconds", 2) * 1000 + leading(match, "fraction", 3);
+	}
+
+	private static long leading(Matcher match, String group, int digits) {
+		String text = match.group(group);
+		return (text != null) ? Long.parseLong(text + "00", 0, digits, 10) : 0;
+	}
+
+}

@@ -1,0 +1,22 @@
+package io.gobridge.mqtt.route;
+
+/**
+ * How a route that de-duplicates stores the keys of new messages. Both kinds fit the same
+ * table, and keys of the other kind are looked up until they have expired.
+ */
+public enum DeduplicationKeys {
+
+	/**
+	 * As digests, which every version can read. Each insert changes a random page of the
+	 * index, so inserts slow down as the table grows.
+	 */
+	DIGEST,
+
+	/**
+	 * Sorted by route, topic and the numbers or times in the value, so that a device that
+	 * counts upwards keeps inserting into the same page. A version without this setting
+	 * does not see such keys.
+	 */
+	SORTED
+
+}
