@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Deployment implements AutoCloseable {
 
+	static final String APPLICATION = "readings";
+
 	private final Setup setup;
 
 	private final Path directory;
@@ -62,7 +64,7 @@ final class Deployment implements AutoCloseable {
 	}
 
 	private ApplicationProcess launch() throws IOException {
-		return launch("readings", store());
+		return launch(APPLICATION, store());
 	}
 
 	/** The name is also the client identifier, and the one that the database sees. */

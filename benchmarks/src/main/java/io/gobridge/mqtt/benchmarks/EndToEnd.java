@@ -45,6 +45,9 @@ final class EndToEnd {
 			new RolloutComparison(testbed).run();
 			new BrokenDeviceComparison(testbed).run();
 			new RateComparison(testbed).run();
+			if (options.parts().contains(Part.KEYS)) {
+				new KeyComparison(testbed).run();
+			}
 			if (options.parts().contains(Part.BACKLOG)) {
 				new BacklogRun(testbed, Setup.INBOX).run();
 				new BacklogRun(testbed, Setup.PRESET).run();

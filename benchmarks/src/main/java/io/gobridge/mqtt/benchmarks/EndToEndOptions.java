@@ -23,13 +23,14 @@ import org.springframework.util.StringUtils;
  * @param deployments how many deployments in a row the gaps are measured in
  * @param patience how long rows are awaited behind the readings of broken devices
  * @param routeWindow GoBridge's Receive Maximum while rows a second are measured
+ * @param storedKeys how many de-duplication keys a large table has
  * @param backlog how long the backlog grows
  * @param backlogIngest the route that gets the backlog
  * @param applicationArguments further arguments of the applications' JVMs
  * @param keep whether logs and stores are kept after a successful run
  */
 record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders, double scale, int kills,
-		int deployments, Duration patience, int routeWindow, Duration backlog, Ingest backlogIngest,
+		int deployments, Duration patience, int routeWindow, int storedKeys, Duration backlog, Ingest backlogIngest,
 		List<String> applicationArguments, boolean keep) {
 
 	static EndToEndOptions from(Properties properties) {
@@ -39,14 +40,13 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 		for (String name : reader.text("parts", "all").split(",")) {
 			parts.addAll(Part.named(name.strip()));
 		}
-		List<String> names = Stream
-			.concat(Setup.ALL.stream().map(Setup::name), Stream.of(JdbcLoop.PLAIN, JdbcLoop.WITH_KEYS))
+		List<String> names = Stream.concat(Setup.ALL.stream().map(Setup::name), JdbcLoop.names(Ingest.ROW).stream())
 			.toList();
 		return new EndToEndOptions(common, parts, common.choose(names, Function.identity()),
 				Double.parseDouble(reader.text("scale", "1")), reader.number("kills", 3),
 				reader.number("deployments", 20), reader.seconds("patience", 5),
 				reader.number("rows.receive-maximum", RateComparison.RECEIVE_MAXIMUM),
-				reader.seconds("backlog.seconds", 600),
+				reader.number("stored-keys", 10_000_000), reader.seconds("backlog.seconds", 600),
 				Ingest.valueOf(reader.text("backlog.route", "batch").toUpperCase(Locale.ROOT)),
 				List.of(StringUtils.tokenizeToStringArray(reader.text("app.args", ""), " ")),
 				Boolean.parseBoolean(reader.text("keep", "false")));
@@ -71,7 +71,7 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 
 		OUTAGE("events"), BURST("events"), PAUSE("events"), KILLS("events"), QOS0("events"), DEPLOYMENT("events"),
 		METERS("events"), GAP("gaps"), SHARED_GAP("gaps"), FLEET_CONSTRAINT("fleet"), FLEET_EXCEPTION("fleet"),
-		ROW("rates"), BATCH("rates"), INTAKE("rates"), BACKLOG("backlog");
+		ROW("rates"), BATCH("rates"), INTAKE("rates"), KEYS("keys"), BACKLOG("backlog");
 
 		private final String group;
 

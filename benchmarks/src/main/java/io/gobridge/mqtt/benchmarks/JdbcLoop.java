@@ -4,8 +4,10 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.sql.Savepoint;
 import java.sql.Statement;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 import org.springframework.core.io.ClassPathResource;
@@ -13,13 +15,18 @@ import org.springframework.jdbc.datasource.init.ScriptUtils;
 
 /**
  * The database's ceiling: a route's statements on one connection, without broker, JSON or
- * Spring. With keys, they are those of the engine's {@code KeyTable}.
+ * Spring. With keys, they are those of the engine's {@code KeyTable}. With shared
+ * transactions, each row is still a statement of its own.
  */
 final class JdbcLoop extends RateTrack {
 
 	static final String PLAIN = "jdbc";
 
 	static final String WITH_KEYS = "jdbc-dedup";
+
+	static final String SHARED = "jdbc-tx";
+
+	static final String SHARED_WITH_KEYS = "jdbc-tx-dedup";
 
 	static final String KEY_TABLE = "gobridge_message_key";
 
@@ -41,14 +48,21 @@ final class JdbcLoop extends RateTrack {
 
 	private final boolean withKeys;
 
+	private final boolean batched;
+
 	private final Connection connection;
 
 	JdbcLoop(String id, PostgreSql database, Ingest ingest) throws SQLException {
 		super(id);
 		this.table = new ReadingTable(database);
-		this.size = (ingest == Ingest.BATCH) ? Ingest.BATCH_SIZE : 1;
-		this.withKeys = id.equals(WITH_KEYS);
+		this.batched = ingest == Ingest.BATCH;
+		this.size = (this.batched || id.startsWith(SHARED)) ? Ingest.BATCH_SIZE : 1;
+		this.withKeys = id.equals(WITH_KEYS) || id.equals(SHARED_WITH_KEYS);
 		this.connection = DriverManager.getConnection(this.table.url());
+	}
+
+	static List<String> names(Ingest ingest) {
+		return (ingest == Ingest.ROW) ? List.of(WITH_KEYS, PLAIN, SHARED_WITH_KEYS, SHARED) : List.of(WITH_KEYS, PLAIN);
 	}
 
 	@Override
@@ -68,7 +82,12 @@ final class JdbcLoop extends RateTrack {
 				if (this.withKeys) {
 					insertKeys(keys);
 				}
+				// How the engine notices an aborted transaction that has no keys
+				Savepoint guard = id().equals(SHARED) ? this.connection.setSavepoint() : null;
 				insertRows(rows, first);
+				if (guard != null) {
+					this.connection.releaseSavepoint(guard);
+				}
 				if (this.withKeys) {
 					// How the engine notices an aborted transaction
 					check.execute("select 1");
@@ -85,13 +104,16 @@ final class JdbcLoop extends RateTrack {
 			rows.setLong(1, id);
 			rows.setString(2, Ingest.site(id));
 			rows.setDouble(3, Workload.CELSIUS);
-			if (this.size == 1) {
-				rows.executeUpdate();
-				return;
+			if (this.batched) {
+				rows.addBatch();
 			}
-			rows.addBatch();
+			else {
+				rows.executeUpdate();
+			}
 		}
-		rows.executeBatch();
+		if (this.batched) {
+			rows.executeBatch();
+		}
 	}
 
 	private void insertKeys(PreparedStatement keys) throws SQLException {

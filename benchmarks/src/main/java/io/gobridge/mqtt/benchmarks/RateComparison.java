@@ -3,17 +3,13 @@ package io.gobridge.mqtt.benchmarks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.benchmarks.EndToEndOptions.Part;
+import io.gobridge.mqtt.benchmarks.RateRounds.Target;
 
 import org.springframework.util.function.ThrowingFunction;
 
@@ -25,6 +21,11 @@ final class RateComparison {
 
 	private static final List<Setup> SETUPS = List.of(Setup.SPRING_INTEGRATION, Setup.HIVEMQ, Setup.GOBRIDGE,
 			Setup.INBOX, Setup.PRESET, Setup.INBOX_DEDUP);
+
+	/** Their batches would be those of other setups. */
+	private static final List<Setup> ROW_SETUPS = List.of(Setup.PRESET_DEDUP, Setup.PRESET_TX, Setup.PRESET_TX_DEDUP);
+
+	private static final String FASTEST_PEER = "fastest peer";
 
 	/**
 	 * The default, and never reached. Mosquitto 2.0 exceeds a window once it is full, and
@@ -49,30 +50,42 @@ final class RateComparison {
 			new Target(STUB, Setup.PRESET.name(), Setup.INBOX.name(), 90),
 			new Target(BROKER, Setup.PRESET.name(), Setup.INBOX.name(), 90),
 			new Target(ROW, Setup.PRESET.name(), Setup.INBOX.name(), 90),
-			new Target(BATCH, Setup.PRESET.name(), Setup.INBOX.name(), 90));
+			new Target(BATCH, Setup.PRESET.name(), Setup.INBOX.name(), 90),
+			new Target(ROW, Setup.PRESET.name(), FASTEST_PEER, Target.NONE),
+			new Target(ROW, Setup.PRESET_TX.name(), FASTEST_PEER, 300),
+			new Target(ROW, Setup.PRESET_TX.name(), JdbcLoop.SHARED, 70),
+			new Target(ROW, Setup.PRESET_DEDUP.name(), FASTEST_PEER, Target.NONE),
+			new Target(ROW, Setup.PRESET_TX_DEDUP.name(), FASTEST_PEER, 200),
+			new Target(ROW, Setup.PRESET_TX_DEDUP.name(), JdbcLoop.SHARED_WITH_KEYS, Target.NONE));
 
 	private final Testbed testbed;
 
 	private final Options options;
 
-	/** The rates of all rounds, by comparison and contender. */
-	private final Map<List<String>, double[]> rates = new HashMap<>();
+	private final RateRounds rounds;
 
 	RateComparison(Testbed testbed) {
 		this.testbed = testbed;
 		this.options = testbed.options().common();
+		this.rounds = new RateRounds(testbed);
 	}
 
 	void run() throws Exception {
 		Set<Part> parts = this.testbed.options().parts();
 		if (parts.contains(Part.ROW) || parts.contains(Part.BATCH)) {
-			this.testbed.deploy(SETUPS.stream().map(this::withWindow).map(Setup::withRaisedQueue).toList(),
+			List<Setup> setups = new ArrayList<>(SETUPS);
+			if (parts.contains(Part.ROW)) {
+				setups.addAll(ROW_SETUPS);
+			}
+			this.testbed.deploy(setups.stream().map(this::withWindow).map(Setup::withRaisedQueue).toList(),
 					List.of("-Xms512m", "-Xmx512m"), (all) -> {
 						this.testbed.note("Warming up the applications");
-						// Only batches pass enough messages for the compiler to finish in
-						// time.
+						// Only batches and shared transactions pass enough messages for
+						// the compiler to finish in time.
 						for (Deployment deployment : all) {
-							warmUp(new StoringTrack(deployment, Ingest.BATCH), this.options.warmup().multipliedBy(2));
+							Ingest ingest = deployment.setup().sharesTransactions() ? Ingest.ROW : Ingest.BATCH;
+							RateRounds.warmUp(new StoringTrack(deployment, ingest),
+									this.options.warmup().multipliedBy(2));
 						}
 						if (parts.contains(Part.BATCH)) {
 							compare(BATCH, "Rows", storing(all, Ingest.BATCH));
@@ -88,7 +101,8 @@ final class RateComparison {
 			compare(BROKER, "Messages", intake((contender) -> new IntakeTrack(contender, window)));
 			compare(STUB, "Messages", intake((contender) -> new ReceivingTrack(contender, workload, window)));
 		}
-		printTargets();
+		this.rounds.addFastest(ROW, FASTEST_PEER, List.of(Setup.SPRING_INTEGRATION.name(), Setup.HIVEMQ.name()));
+		this.rounds.printTargets(TARGETS);
 	}
 
 	private Setup withWindow(Setup setup) {
@@ -97,8 +111,13 @@ final class RateComparison {
 
 	private List<Track> storing(List<Deployment> all, Ingest ingest) throws SQLException {
 		List<Track> tracks = new ArrayList<>();
-		all.forEach((deployment) -> tracks.add(new StoringTrack(deployment, ingest)));
-		for (String loop : List.of(JdbcLoop.WITH_KEYS, JdbcLoop.PLAIN)) {
+		for (Deployment deployment : all) {
+			String name = deployment.setup().name();
+			if (ingest == Ingest.ROW || SETUPS.stream().map(Setup::name).anyMatch(name::equals)) {
+				tracks.add(new StoringTrack(deployment, ingest));
+			}
+		}
+		for (String loop : JdbcLoop.names(ingest)) {
 			if (this.testbed.options().includes(loop)) {
 				tracks.add(new JdbcLoop(loop, this.testbed.database(), ingest));
 			}
@@ -117,63 +136,7 @@ final class RateComparison {
 	}
 
 	private void compare(String title, String unit, List<Track> tracks) throws InterruptedException {
-		try {
-			this.testbed.note("%s: warm-up", title);
-			for (Track track : tracks) {
-				warmUp(track, this.options.warmup().dividedBy(2));
-			}
-			List<Track> order = new ArrayList<>(tracks);
-			for (int round = 1; round <= this.options.runs(); round++) {
-				this.testbed.note("%s: round %d of %d", title, round, this.options.runs());
-				for (Track track : order) {
-					track.measure(track.messagesIn(this.options.runTime()));
-				}
-				Collections.reverse(order);
-			}
-		}
-		finally {
-			for (Track track : tracks) {
-				track.stop();
-			}
-		}
-		this.testbed.print(
-				"%n**%s**, %d rounds%n%n| Client | %s/s, median | Slowest round | Fastest round |%n|---|---|---|---|",
-				title, this.options.runs(), unit);
-		for (Track track : tracks) {
-			Result result = track.result();
-			if (!result.complete()) {
-				throw new IllegalStateException(title + ": " + track.id() + " failed", result.failure());
-			}
-			double[] rates = result.samples().stream().mapToDouble(Sample::messagesPerSecond).toArray();
-			this.rates.put(List.of(title, track.id()), rates);
-			Spread spread = Spread.of(rates);
-			this.testbed.print("| `%s` | %,.0f | %,.0f | %,.0f |", track.id(), spread.median(), spread.min(),
-					spread.max());
-		}
-	}
-
-	private static void warmUp(Track track, Duration time) throws InterruptedException {
-		track.start();
-		track.warmUp(time);
-	}
-
-	private void printTargets() {
-		String header = "%n**Targets**, as ratios within each round%n%n| Comparison | Client | Against | Median | Range | Target |%n|---|---|---|---|---|---|%n";
-		for (Target target : TARGETS) {
-			double[] ours = this.rates.get(List.of(target.comparison(), target.contender()));
-			double[] theirs = this.rates.get(List.of(target.comparison(), target.yardstick()));
-			if (ours != null && theirs != null) {
-				Spread ratio = Spread
-					.of(IntStream.range(0, ours.length).mapToDouble((i) -> 100 * ours[i] / theirs[i]).toArray());
-				this.testbed.print(header + "| %s | `%s` | `%s` | %.0f %% | %.0f–%.0f %% | %d %%, %s |",
-						target.comparison(), target.contender(), target.yardstick(), ratio.median(), ratio.min(),
-						ratio.max(), target.percent(), (ratio.median() >= target.percent()) ? "met" : "missed");
-				header = "";
-			}
-		}
-	}
-
-	private record Target(String comparison, String contender, String yardstick, int percent) {
+		this.rounds.compare(title, unit, tracks, (track) -> track.messagesIn(this.options.runTime()));
 	}
 
 }

@@ -18,6 +18,10 @@ abstract class RateTrack extends Track {
 		super(id);
 	}
 
+	/** Comes before a run; not timed. */
+	void prepare(int messages) {
+	}
+
 	/** Passes this many messages from beginning to end. */
 	abstract void transfer(int messages) throws Exception;
 
@@ -29,6 +33,7 @@ abstract class RateTrack extends Track {
 		// Whole batches, so that the last one does not wait for its timeout.
 		int messages = wanted - wanted % Ingest.BATCH_SIZE;
 		try {
+			prepare(messages);
 			long start = System.nanoTime();
 			transfer(messages);
 			double rate = messages * 1e9 / (System.nanoTime() - start);

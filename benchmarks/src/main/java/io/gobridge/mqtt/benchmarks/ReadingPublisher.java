@@ -57,7 +57,11 @@ final class ReadingPublisher implements AutoCloseable {
 	}
 
 	static byte[] payload(long id) {
-		String json = "{\"id\": " + id + ", \"celsius\": " + Workload.CELSIUS + "}";
+		return payload(id, "");
+	}
+
+	private static byte[] payload(long id, String further) {
+		String json = "{\"id\": " + id + ", \"celsius\": " + Workload.CELSIUS + further + "}";
 		return (json + " ".repeat(PAYLOAD_SIZE - json.length())).getBytes(StandardCharsets.US_ASCII);
 	}
 
@@ -67,6 +71,10 @@ final class ReadingPublisher implements AutoCloseable {
 
 	void reading(Fleet fleet, long id) throws IOException {
 		publish(fleet.topic(id), fleet.qos(), payload(id));
+	}
+
+	void reading(KeyedTraffic traffic, long message, long id) throws IOException {
+		publish(traffic.topic(message), 1, payload(id, ", \"key\": \"" + traffic.value(message) + "\""));
 	}
 
 	/** Publishes an alarm that carries its {@link System#nanoTime() time}. */
@@ -94,6 +102,10 @@ final class ReadingPublisher implements AutoCloseable {
 	 * @param handled tells how many of them have been handled
 	 */
 	void flood(Ingest ingest, int messages, int ahead, LongSupplier handled) throws IOException, TimeoutException {
+		flood((id) -> reading(ingest, id), messages, ahead, handled);
+	}
+
+	void flood(Source source, int messages, int ahead, LongSupplier handled) throws IOException, TimeoutException {
 		long end = System.nanoTime() + Track.TIMEOUT.toNanos();
 		int id = 0;
 		for (long done = 0; done < messages; done = handled.getAsLong()) {
@@ -101,7 +113,7 @@ final class ReadingPublisher implements AutoCloseable {
 				throw new TimeoutException("Only " + done + " of " + messages + " messages were handled");
 			}
 			while (id < Math.min(messages, done + ahead)) {
-				reading(ingest, ++id);
+				source.publish(++id);
 			}
 			flush();
 			LockSupport.parkNanos(2_000_000);
@@ -121,6 +133,13 @@ final class ReadingPublisher implements AutoCloseable {
 	@Override
 	public void close() throws IOException {
 		this.socket.close();
+	}
+
+	/** Publishes the reading with a number. */
+	interface Source {
+
+		void publish(long id) throws IOException;
+
 	}
 
 }

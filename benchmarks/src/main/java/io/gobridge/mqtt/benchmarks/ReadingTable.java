@@ -52,13 +52,17 @@ final class ReadingTable {
 	 * Fails unless readings 1 to {@code readings} are there once, and empties all data.
 	 */
 	void verifyAndClear(long readings) throws Exception {
-		// A de-duplicating route commits after its handler has counted.
+		verify(readings);
+		clear();
+	}
+
+	void verify(long readings) throws Exception {
+		// The engine's transaction commits after the handler has counted.
 		Await.until(readings + " rows", Duration.ofSeconds(10), () -> countSites(readings, readings, 1) > 0);
 		Count count = count(1, readings);
 		if (count.missing() > 0 || count.doubled() > 0) {
 			throw new IllegalStateException("Of " + readings + " rows: " + count);
 		}
-		clear();
 	}
 
 	/** Empties the table, and the de-duplication keys if there are any. */

@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
+import org.jspecify.annotations.Nullable;
+
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -79,8 +81,9 @@ final class Readings {
 	 *
 	 * @param id its number
 	 * @param celsius its value
+	 * @param key what {@link KeyedTraffic} is de-duplicated by
 	 */
-	public record Reading(long id, double celsius) {
+	public record Reading(long id, double celsius, @Nullable String key) {
 	}
 
 }

@@ -38,11 +38,30 @@ record Setup(String name, String client, List<String> properties, boolean raised
 
 	static final Setup INBOX_DEDUP = INBOX.deduplicating();
 
+	static final Setup PRESET_DEDUP = PRESET.deduplicating();
+
+	private static final String TRANSACTION_SIZE = "gobridge.mqtt.routes.row.transaction-size=" + Ingest.BATCH_SIZE;
+
+	static final Setup PRESET_TX = PRESET.variant("tx", TRANSACTION_SIZE);
+
+	static final Setup PRESET_TX_DEDUP = PRESET_TX.deduplicating();
+
+	static final Setup DIGESTS = storingKeys("digest");
+
+	static final Setup SORTED = storingKeys("sorted");
+
 	static final List<Setup> ALL = List.of(SPRING_INTEGRATION, HIVEMQ, HIVEMQ_WIDE, GOBRIDGE, GOBRIDGE_WIDE, INBOX,
-			PRESET, DEDUP, INBOX_DEDUP);
+			PRESET, DEDUP, INBOX_DEDUP, PRESET_DEDUP, PRESET_TX, PRESET_TX_DEDUP, DIGESTS, SORTED);
 
 	private static Setup of(String client) {
 		return new Setup(client, client, List.of(), false);
+	}
+
+	/** The preset, with a batch route for {@link KeyedTraffic}. */
+	private static Setup storingKeys(String kind) {
+		return GOBRIDGE.variant(kind, "gobridge.mqtt.preset=resilient",
+				"gobridge.mqtt.route.deduplication-keys=" + kind,
+				"gobridge.mqtt.routes.batch.deduplicate-by=payload.key", "gobridge.mqtt.jdbc.initialize-schema=always");
 	}
 
 	private Setup deduplicating() {
@@ -65,6 +84,10 @@ record Setup(String name, String client, List<String> properties, boolean raised
 
 	Setup withRaisedQueue() {
 		return new Setup(this.name, this.client, this.properties, true);
+	}
+
+	boolean sharesTransactions() {
+		return this.properties.contains(TRANSACTION_SIZE);
 	}
 
 	boolean isGoBridge() {

@@ -1,0 +1,89 @@
+package io.gobridge.mqtt.benchmarks;
+
+import java.io.IOException;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.TimeoutException;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/**
+ * A batch route that de-duplicates, on one table of keys. Each run begins just after a
+ * checkpoint, when the first change of any page is logged whole.
+ */
+final class KeyTrack extends RateTrack {
+
+	private final Deployment deployment;
+
+	private final KeyedTraffic traffic;
+
+	private final StoredKeys keys;
+
+	private final JdbcTemplate sql;
+
+	private long firstMessage;
+
+	private long walAtStart;
+
+	private double walPerRow;
+
+	KeyTrack(Deployment deployment, KeyedTraffic traffic, StoredKeys keys) {
+		super(id(deployment.setup(), traffic, keys.size()));
+		this.deployment = deployment;
+		this.traffic = traffic;
+		this.keys = keys;
+		this.sql = PostgreSql.sql(deployment.table().url());
+	}
+
+	static String id(Setup setup, KeyedTraffic traffic, int storedKeys) {
+		return String.format(Locale.ROOT, "%s, %s, %,d keys", setup.name(), traffic.id(), storedKeys);
+	}
+
+	@Override
+	void connect() {
+		this.deployment.table().clear();
+	}
+
+	@Override
+	void prepare(int messages) {
+		this.firstMessage = this.keys.swapIn(messages);
+		this.sql.execute("checkpoint");
+		this.walAtStart = walPosition();
+	}
+
+	@Override
+	void transfer(int messages) throws IOException, TimeoutException {
+		long before = this.deployment.stored();
+		ReadingPublisher publisher = this.deployment.publisher();
+		publisher.flood((id) -> publisher.reading(this.traffic, this.firstMessage + id - 1, id), messages, AHEAD,
+				() -> this.deployment.stored() - before);
+	}
+
+	@Override
+	void finish(int messages) throws Exception {
+		this.deployment.table().verify(messages);
+		this.walPerRow = (double) (walPosition() - this.walAtStart) / messages;
+		this.keys.requireKeyOf(this.traffic, this.firstMessage);
+		this.keys.swapOut();
+		this.deployment.table().clear();
+	}
+
+	private long walPosition() {
+		return Objects.requireNonNull(this.sql.queryForObject("select pg_current_wal_lsn() - '0/0'", Long.class));
+	}
+
+	/** Of the last run, for key and reading together. */
+	double walPerRow() {
+		return this.walPerRow;
+	}
+
+	StoredKeys keys() {
+		return this.keys;
+	}
+
+	@Override
+	void disconnect() {
+		// The deployment serves other tracks too.
+	}
+
+}

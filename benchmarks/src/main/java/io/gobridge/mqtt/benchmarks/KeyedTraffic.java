@@ -1,0 +1,37 @@
+package io.gobridge.mqtt.benchmarks;
+
+import java.util.Locale;
+import java.util.SplittableRandom;
+import java.util.UUID;
+
+/**
+ * Numbered messages from 1,000 devices in turn, each with the value of its key.
+ */
+enum KeyedTraffic {
+
+	/** Each device counts upwards. */
+	COUNTING,
+
+	/** Each message has a random UUID. */
+	RANDOM;
+
+	static final int DEVICES = 1000;
+
+	String id() {
+		return name().toLowerCase(Locale.ROOT);
+	}
+
+	String topic(long message) {
+		return Ingest.BATCH.topic("site-" + message % DEVICES);
+	}
+
+	String value(long message) {
+		if (this == COUNTING) {
+			return Long.toString(message / DEVICES);
+		}
+		SplittableRandom random = new SplittableRandom(message);
+		long version4 = (random.nextLong() & ~0xF000L) | 0x4000;
+		return new UUID(version4, random.nextLong()).toString();
+	}
+
+}
