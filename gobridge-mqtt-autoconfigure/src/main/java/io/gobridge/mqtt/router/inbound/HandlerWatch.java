@@ -281,7 +281,8 @@ public final class HandlerWatch {
 	private Stuck describe(Participant delivery) {
 		String id = skippableId(delivery);
 		return new Stuck(delivery.delivery().topic(), (id != null) ? " (id " + id + ")" : "", this.canSkip ? id : null,
-				delivery instanceof RoutedDelivery routed && (routed.runningSince() != null || routed.isInSharedCall()));
+				delivery instanceof RoutedDelivery routed
+						&& (routed.runningSince() != null || routed.isInSharedCall()));
 	}
 
 	private static Stuck describe(Redelivery redelivery) {
