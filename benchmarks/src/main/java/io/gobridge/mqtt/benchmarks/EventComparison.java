@@ -26,8 +26,8 @@ final class EventComparison {
 
 	/** No client can help while it is down, so the brokers must hold the downtime. */
 	private static final List<Setup> KILLED = Stream
-		.of(Setup.INBOX_DEDUP, Setup.DEDUP, Setup.PRESET, Setup.INBOX, Setup.GOBRIDGE, Setup.SPRING_INTEGRATION,
-				Setup.HIVEMQ)
+		.of(Setup.PRESET_TX_DEDUP, Setup.PRESET_DEDUP, Setup.INBOX_DEDUP, Setup.DEDUP, Setup.PRESET_TX, Setup.PRESET,
+				Setup.INBOX, Setup.GOBRIDGE, Setup.SPRING_INTEGRATION, Setup.HIVEMQ)
 		.map(Setup::withRaisedQueue)
 		.toList();
 
