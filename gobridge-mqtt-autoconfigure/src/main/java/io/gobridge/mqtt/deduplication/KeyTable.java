@@ -142,11 +142,16 @@ final class KeyTable {
 		return found;
 	}
 
+	/** Whether a read leaves this transaction without a snapshot or locks. */
+	boolean isReadCommitted() {
+		Integer isolation = this.jdbc.execute((ConnectionCallback<Integer>) Connection::getTransactionIsolation);
+		return isolation != null && isolation == Connection.TRANSACTION_READ_COMMITTED;
+	}
+
 	/** Deletes keys that this transaction has inserted. */
 	void release(List<byte[]> keys, long claim) {
-		parts(keys).forEach(
-				(part) -> this.jdbc.update("DELETE FROM GOBRIDGE_MESSAGE_KEY WHERE " + anyOf(part) + " AND CLAIM = ?",
-						Stream.concat(part.stream(), Stream.of(claim)).toArray()));
+		parts(keys).forEach((part) -> this.jdbc.update(deleteOf(part) + " AND CLAIM = ?",
+				Stream.concat(part.stream(), Stream.of(claim)).toArray()));
 	}
 
 	/** Keeps a key at least until a time. */
@@ -225,8 +230,7 @@ final class KeyTable {
 		Object[] arguments = Stream.concat(keys.stream(), Stream.of(expired.get(keys.size() - 1).expiresAt()))
 			.toArray();
 		// The sum keeps the database from choosing the index of the expiry.
-		this.store.call((template) -> template
-			.update("DELETE FROM GOBRIDGE_MESSAGE_KEY WHERE " + anyOf(keys) + " AND EXPIRES_AT + 0 <= ?", arguments));
+		this.store.call((template) -> template.update(deleteOf(keys) + " AND EXPIRES_AT + 0 <= ?", arguments));
 	}
 
 	/** Finds out which kinds of key there are, in a transaction of its own. */
@@ -235,6 +239,17 @@ final class KeyTable {
 			this.census.update(connection);
 			return true;
 		}));
+	}
+
+	/**
+	 * For a large share of the table, InnoDB would scan and lock all of it, and so wait
+	 * for every open handler.
+	 */
+	private String deleteOf(List<byte[]> keys) {
+		return switch (this.schema.platform()) {
+			case "mariadb", "mysql" -> "DELETE GOBRIDGE_MESSAGE_KEY FROM GOBRIDGE_MESSAGE_KEY FORCE INDEX (PRIMARY)";
+			default -> "DELETE FROM GOBRIDGE_MESSAGE_KEY";
+		} + " WHERE " + anyOf(keys);
 	}
 
 	private static String anyOf(List<byte[]> keys) {
