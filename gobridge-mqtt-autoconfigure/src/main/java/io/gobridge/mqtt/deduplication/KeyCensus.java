@@ -4,6 +4,8 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 import io.gobridge.mqtt.deduplication.SortedKeyFormat.KeyRange;
 import io.gobridge.mqtt.route.DeduplicationKeys;
@@ -18,7 +20,8 @@ import io.gobridge.mqtt.route.DeduplicationKeys;
  * written one for a whole retention beside sorted keys.
  * <p>
  * The queries are not run for each message, because they pass every deleted index entry
- * until the database has vacuumed.
+ * until the database has vacuumed. For the same reason, a kind that no route asks about
+ * is just assumed to exist once sorted keys are being deleted.
  */
 final class KeyCensus {
 
@@ -26,6 +29,8 @@ final class KeyCensus {
 	private static final String ANY_KEY = "SELECT KEY_DIGEST FROM GOBRIDGE_MESSAGE_KEY WHERE KEY_DIGEST BETWEEN ? AND ? ORDER BY KEY_DIGEST DESC LIMIT 1";
 
 	private final KeyRange sortedRange;
+
+	private final Set<DeduplicationKeys> asked = ConcurrentHashMap.newKeySet();
 
 	private volatile boolean sortedKeyExpired;
 
@@ -38,6 +43,9 @@ final class KeyCensus {
 	}
 
 	boolean mayHold(DeduplicationKeys kind) {
+		if (!this.asked.contains(kind)) {
+			this.asked.add(kind);
+		}
 		return (kind == DeduplicationKeys.SORTED) ? this.sortedKeys : this.digests;
 	}
 
@@ -49,8 +57,12 @@ final class KeyCensus {
 
 	/** Reads the table; at startup and after each clean-up. */
 	void update(Connection connection) throws SQLException {
-		this.sortedKeys = holdsAny(connection, this.sortedRange);
-		this.digests = !this.sortedKeyExpired || holdsAny(connection, SortedKeyFormat.DIGESTS);
+		if (!this.sortedKeyExpired) {
+			this.sortedKeys = holdsAny(connection, this.sortedRange);
+			return;
+		}
+		this.sortedKeys = !this.asked.contains(DeduplicationKeys.SORTED) || holdsAny(connection, this.sortedRange);
+		this.digests = !this.asked.contains(DeduplicationKeys.DIGEST) || holdsAny(connection, SortedKeyFormat.DIGESTS);
 	}
 
 	private static boolean holdsAny(Connection connection, KeyRange range) throws SQLException {

@@ -97,8 +97,13 @@ final class KeyCleaner implements AutoCloseable {
 				return;
 			}
 			database.direct.schema().prepare();
-			database.sweep.run(expiredBy, this.timer::isShutdown);
-			database.direct.updateCensus();
+			try {
+				database.sweep.run(expiredBy, this.timer::isShutdown);
+			}
+			finally {
+				// Otherwise a failing deletion would hide the other kind of key.
+				database.direct.updateCensus();
+			}
 			database.warned = false;
 		}
 		catch (RuntimeException ex) {
