@@ -8,8 +8,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.WeakHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -54,6 +56,9 @@ final class JdbcMessageKeys implements MessageKeys {
 
 	private final LongSupplier expiry;
 
+	/** Whether the handler's transaction reads committed, as a look-up has found out. */
+	private final Map<KeyTable, Boolean> readCommitted = Collections.synchronizedMap(new WeakHashMap<>());
+
 	/**
 	 * Creates a store.
 	 * @param kind how new keys are stored
@@ -75,7 +80,7 @@ final class JdbcMessageKeys implements MessageKeys {
 		KeyTable table = this.databases.current();
 		table.schema().prepare();
 		List<DeduplicationKeys> kinds = kindsIn(table);
-		List<StoredKey> rows = resolveAliases(table, keys.stream().map((key) -> candidates(key, kinds)).toList());
+		Supplier<List<StoredKey>> rows = lookUp(table, keys.stream().map((key) -> candidates(key, kinds)).toList());
 		for (int attempt = 1;; attempt++) {
 			Claim claim = new Claim(table, rows, redriven);
 			try {
@@ -122,31 +127,38 @@ final class JdbcMessageKeys implements MessageKeys {
 	}
 
 	/**
-	 * Reads in a transaction of its own. In the handler's, a read before the insert would
-	 * fix MariaDB's snapshot too early, and make serializable transactions conflict.
+	 * Returns what gives the handler's transaction its keys. Unless that is known to read
+	 * committed, the aliases are read now, in another one: a read before the insert would
+	 * fix a snapshot too early, and make serializable transactions conflict.
 	 */
-	private List<StoredKey> resolveAliases(KeyTable table, List<List<StoredKey>> keys) throws Exception {
-		List<byte[]> aliases = keys.stream()
-			.flatMap((candidates) -> candidates.stream().skip(1))
-			.map(StoredKey::value)
-			.toList();
+	private Supplier<List<StoredKey>> lookUp(KeyTable table, List<List<StoredKey>> keys) throws Exception {
+		if (keys.stream().allMatch((candidates) -> candidates.size() == 1)
+				|| this.readCommitted.getOrDefault(table, false)) {
+			return () -> resolveAliases(table, keys);
+		}
 		try {
-			Map<ByteBuffer, KeyTable.Row> rows = aliases.isEmpty() ? Map.of()
-					: this.transaction.execute(() -> findIfAnyKnown(table, aliases, keys));
-			return keys.stream().map((candidates) -> resolve(candidates, rows)).toList();
+			List<StoredKey> resolved = this.transaction.execute(() -> {
+				if (!this.readCommitted.containsKey(table)) {
+					this.readCommitted.put(table, table.isReadCommitted());
+				}
+				return resolveAliases(table, keys);
+			});
+			return () -> resolved;
 		}
 		catch (BadSqlGrammarException ex) {
 			throw table.schema().refused(ex);
 		}
 	}
 
-	/** Most messages are new, and for those the aliases alone tell enough. */
-	private static Map<ByteBuffer, KeyTable.Row> findIfAnyKnown(KeyTable table, List<byte[]> aliases,
-			List<List<StoredKey>> keys) {
-		if (table.find(aliases).isEmpty()) {
-			return Map.of();
-		}
-		return findWithPayloads(table, keys.stream().flatMap(List::stream).toList());
+	private static List<StoredKey> resolveAliases(KeyTable table, List<List<StoredKey>> keys) {
+		List<byte[]> aliases = keys.stream()
+			.flatMap((candidates) -> candidates.stream().skip(1))
+			.map(StoredKey::value)
+			.toList();
+		// Most messages are new, and for those the aliases alone tell enough.
+		Map<ByteBuffer, KeyTable.Row> rows = (aliases.isEmpty() || table.find(aliases).isEmpty()) ? Map.of()
+				: findWithPayloads(table, keys.stream().flatMap(List::stream).toList());
+		return keys.stream().map((candidates) -> resolve(candidates, rows)).toList();
 	}
 
 	private static Map<ByteBuffer, KeyTable.Row> findWithPayloads(KeyTable table, List<StoredKey> keys) {
@@ -180,22 +192,25 @@ final class JdbcMessageKeys implements MessageKeys {
 
 		private final long expiresAt = JdbcMessageKeys.this.expiry.getAsLong();
 
-		private final List<StoredKey> keys;
+		private final Supplier<List<StoredKey>> lookUp;
 
 		private final boolean redriven;
+
+		private List<StoredKey> keys = List.of();
 
 		/** One of the rows that this transaction has written. */
 		private byte @Nullable [] written;
 
 		private boolean made;
 
-		Claim(KeyTable table, List<StoredKey> keys, boolean redriven) {
+		Claim(KeyTable table, Supplier<List<StoredKey>> lookUp, boolean redriven) {
 			this.table = table;
-			this.keys = keys;
+			this.lookUp = lookUp;
 			this.redriven = redriven;
 		}
 
 		<T> T run(Work<T> work) throws Exception {
+			this.keys = this.lookUp.get();
 			List<Verdict> verdicts = make();
 			T result = work.run(verdicts);
 			releaseFrom(work.usedKeys(this.keys.size()), verdicts);

@@ -1,12 +1,9 @@
 package io.gobridge.mqtt.deduplication;
 
 import java.nio.charset.StandardCharsets;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
@@ -21,7 +18,6 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 
@@ -36,8 +32,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 class SortedKeysTests {
 
 	private static final String SORTED = "gobridge.mqtt.route.deduplication-keys=sorted";
-
-	private final AtomicInteger transactions = new AtomicInteger();
 
 	@ParameterizedTest
 	@EnumSource
@@ -85,7 +79,7 @@ class SortedKeysTests {
 	@ParameterizedTest
 	@EnumSource
 	void digestsAreLookedUpUntilNoneIsLeftAndASortedKeyHasExpired(DatabaseKind kind) {
-		DataSource database = counted(kind.createEmpty());
+		WatchedDatabase database = new WatchedDatabase(kind.createEmpty());
 		KeyedRoutes.application(database).run((older) -> sorted(database).run((newer) -> {
 			KeyedRoutes digests = routes(older, "readings");
 			KeyedRoutes sorted = routes(newer, "readings");
@@ -93,11 +87,11 @@ class SortedKeysTests {
 			expireAll(database);
 			digests.handle("readings", reading(2, 0));
 			cleanUp(newer);
-			assertThat(transactionsFor(sorted, 3)).as("a digest is left").isEqualTo(2);
+			assertThat(lookUpsFor(database, sorted, 3)).as("a digest is left").isOne();
 
 			expireAll(database);
 			cleanUp(newer);
-			assertThat(transactionsFor(sorted, 4)).isOne();
+			assertThat(lookUpsFor(database, sorted, 4)).isZero();
 
 			digests.handle("readings", reading(5, 0));
 			cleanUp(newer);
@@ -108,18 +102,18 @@ class SortedKeysTests {
 	@ParameterizedTest
 	@EnumSource
 	void afterSwitchingBackTheyCountUntilTheyHaveExpired(DatabaseKind kind) {
-		DataSource database = counted(kind.createEmpty());
+		WatchedDatabase database = new WatchedDatabase(kind.createEmpty());
 		sorted(database).run((context) -> routes(context, "readings").handle("readings", reading(1, 0)));
 		KeyedRoutes.application(database)
 			.withPropertyValues("spring.application.name=other")
-			.run((context) -> assertThat(transactionsFor(routes(context, "readings"), 1)).isOne());
+			.run((context) -> assertThat(lookUpsFor(database, routes(context, "readings"), 1)).isZero());
 		KeyedRoutes.application(database).run((context) -> {
 			KeyedRoutes routes = routes(context, "readings");
 			assertThat(routes.handle("readings", reading(1, 0), reading(1, 1), reading(2, 0)))
 				.containsExactly(Verdict.DUPLICATE, Verdict.REUSED, Verdict.NEW);
 			expireAll(database);
 			cleanUp(context);
-			assertThat(transactionsFor(routes, 3)).isOne();
+			assertThat(lookUpsFor(database, routes, 3)).isZero();
 		});
 	}
 
@@ -137,8 +131,8 @@ class SortedKeysTests {
 
 	@Test
 	void eachTenantsDatabaseEndsTheLookUpByItself() {
-		DataSource north = counted(DatabaseKind.H2.createEmpty());
-		DataSource south = counted(DatabaseKind.H2.createEmpty());
+		WatchedDatabase north = new WatchedDatabase(DatabaseKind.H2.createEmpty());
+		WatchedDatabase south = new WatchedDatabase(DatabaseKind.H2.createEmpty());
 		AtomicReference<String> tenant = new AtomicReference<>("north");
 		AbstractRoutingDataSource router = new AbstractRoutingDataSource() {
 			@Override
@@ -155,7 +149,7 @@ class SortedKeysTests {
 			assertThat(routes.handle("readings", reading(1, 0))).containsExactly(Verdict.NEW);
 			expireAll(south);
 			cleanUp(context);
-			assertThat(transactionsFor(routes, 2)).isOne();
+			assertThat(lookUpsFor(south, routes, 2)).isZero();
 			tenant.set("north");
 			assertThat(routes.handle("readings", reading(1, 0))).containsExactly(Verdict.DUPLICATE);
 		});
@@ -193,20 +187,10 @@ class SortedKeysTests {
 		return routes;
 	}
 
-	private DataSource counted(DataSource database) {
-		return new DelegatingDataSource(database) {
-			@Override
-			public Connection getConnection() throws SQLException {
-				SortedKeysTests.this.transactions.incrementAndGet();
-				return super.getConnection();
-			}
-		};
-	}
-
-	private int transactionsFor(KeyedRoutes routes, int id) throws Exception {
-		this.transactions.set(0);
+	private static long lookUpsFor(WatchedDatabase database, KeyedRoutes routes, int id) throws Exception {
+		database.reset();
 		assertThat(routes.handle("readings", reading(id, 0))).containsExactly(Verdict.NEW);
-		return this.transactions.get();
+		return database.lookUps();
 	}
 
 	private static void expireAll(DataSource database) {

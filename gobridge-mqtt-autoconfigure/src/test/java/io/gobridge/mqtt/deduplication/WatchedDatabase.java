@@ -1,0 +1,65 @@
+package io.gobridge.mqtt.deduplication;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import javax.sql.DataSource;
+
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+
+/** Counts the transactions and look-ups of keys, and can refuse to delete. */
+final class WatchedDatabase extends DelegatingDataSource {
+
+	private final List<String> calls = new CopyOnWriteArrayList<>();
+
+	private volatile boolean deletes = true;
+
+	WatchedDatabase(DataSource database) {
+		super(database);
+	}
+
+	void refuseDeletes() {
+		this.deletes = false;
+	}
+
+	void reset() {
+		this.calls.clear();
+	}
+
+	long transactions() {
+		return this.calls.stream().filter((call) -> call.equals("commit") || call.equals("rollback")).count();
+	}
+
+	/** Without the check before a commit, which follows the insert. */
+	long lookUps() {
+		return this.calls.stream()
+			.takeWhile((call) -> !call.startsWith("INSERT"))
+			.filter((call) -> call.contains("SELECT KEY_DIGEST, PAYLOAD_DIGEST"))
+			.count();
+	}
+
+	@Override
+	public Connection getConnection() throws SQLException {
+		Connection connection = super.getConnection();
+		return (Connection) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] { Connection.class },
+				(proxy, method, arguments) -> {
+					String call = method.getName().equals("prepareStatement") ? (String) arguments[0]
+							: method.getName();
+					if (!this.deletes && call.startsWith("DELETE")) {
+						throw new SQLException("permission denied", "42501");
+					}
+					this.calls.add(call);
+					try {
+						return call.equals("equals") ? proxy == arguments[0] : method.invoke(connection, arguments);
+					}
+					catch (InvocationTargetException ex) {
+						throw ex.getCause();
+					}
+				});
+	}
+
+}
