@@ -85,8 +85,7 @@ final class SharingApplication implements AutoCloseable {
 
 	SharingApplication(MosquittoBroker broker, DataSource database, boolean jpa,
 			Consumer<AnnotationConfigApplicationContext> beans, String... settings) {
-		HikariDataSource pool = new HikariDataSource();
-		pool.setDataSource(database);
+		HikariDataSource pool = (database instanceof HikariDataSource given) ? given : pooled(database);
 		this.jdbc = new JdbcTemplate(pool);
 		this.jdbc.execute("create table stored (id int, life int)");
 		TestPropertyValues.of(Stream
@@ -114,6 +113,12 @@ final class SharingApplication implements AutoCloseable {
 		await().until(() -> this.context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
 		this.peer = TestClient.connect(broker.port());
 		this.peer.subscribe("stored", 1);
+	}
+
+	static HikariDataSource pooled(DataSource database) {
+		HikariDataSource pool = new HikariDataSource();
+		pool.setDataSource(database);
+		return pool;
 	}
 
 	private static LocalContainerEntityManagerFactoryBean entityManagerFactory(DataSource database) {
