@@ -16,7 +16,14 @@ final class AfterCommitShield implements TransactionSynchronization {
 
 	private static final Logger logger = LoggerFactory.getLogger(AfterCommitShield.class);
 
+	private final Runnable first;
+
 	private boolean committed;
+
+	/** Takes what runs ahead of the callbacks, any of which may hang. */
+	AfterCommitShield(Runnable first) {
+		this.first = first;
+	}
 
 	@Override
 	public int getOrder() {
@@ -25,6 +32,7 @@ final class AfterCommitShield implements TransactionSynchronization {
 
 	@Override
 	public void afterCommit() {
+		this.first.run();
 		List<TransactionSynchronization> all = TransactionSynchronizationManager.getSynchronizations();
 		List<TransactionSynchronization> later = all.subList(all.indexOf(this) + 1, all.size());
 		if (later.size() <= 1) {
@@ -35,7 +43,8 @@ final class AfterCommitShield implements TransactionSynchronization {
 			try {
 				synchronization.afterCommit();
 			}
-			catch (RuntimeException | Error ex) {
+			catch (Throwable ex) {
+				// Kotlin throws checked exceptions too.
 				report(ex);
 			}
 		}

@@ -198,7 +198,7 @@ public final class HandlerTransaction implements RouteTransaction {
 		try {
 			result = callAbortably(work);
 			if (TransactionSynchronizationManager.isSynchronizationActive()) {
-				TransactionSynchronizationManager.registerSynchronization(new AwaitPublishes());
+				TransactionSynchronizationManager.registerSynchronization(new LastBeforeCommit(execution));
 			}
 		}
 		catch (Throwable failure) {
@@ -211,7 +211,7 @@ public final class HandlerTransaction implements RouteTransaction {
 		try {
 			this.manager.commit(execution.status);
 		}
-		catch (RuntimeException | Error ex) {
+		catch (Throwable ex) {
 			if (execution.shield == null || !execution.shield.absorbs(ex)) {
 				throw ex;
 			}
@@ -236,9 +236,9 @@ public final class HandlerTransaction implements RouteTransaction {
 	}
 
 	@Override
-	public void containAfterCommitFailures() {
+	public void containAfterCommitFailures(Runnable committed) {
 		if (TransactionSynchronizationManager.isSynchronizationActive()) {
-			AfterCommitShield shield = new AfterCommitShield();
+			AfterCommitShield shield = new AfterCommitShield(committed);
 			TransactionSynchronizationManager.registerSynchronization(shield);
 			current().shield = shield;
 		}
@@ -291,12 +291,22 @@ public final class HandlerTransaction implements RouteTransaction {
 
 	/**
 	 * Registered last, so it follows the application's before-commit callbacks, which may
-	 * publish too.
+	 * publish or ask for a rollback too.
 	 */
-	private static final class AwaitPublishes implements TransactionSynchronization {
+	private static final class LastBeforeCommit implements TransactionSynchronization {
+
+		private final Execution execution;
+
+		LastBeforeCommit(Execution execution) {
+			this.execution = execution;
+		}
 
 		@Override
 		public void beforeCommit(boolean readOnly) {
+			if (this.execution.shield != null && this.execution.status.isRollbackOnly()) {
+				// Spring would commit and report a rollback, so all would be repeated.
+				throw new IllegalStateException("A before-commit callback has marked the transaction as rollback-only");
+			}
 			try {
 				Deduplicator.awaitPublishes();
 			}

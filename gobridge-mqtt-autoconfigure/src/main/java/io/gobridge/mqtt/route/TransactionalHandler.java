@@ -114,7 +114,8 @@ public final class TransactionalHandler {
 		TransactedMessage message = read(delivery, acknowledgment);
 		try {
 			Deduplicator.Committed committed = transact(List.of(message), redriven, (verdicts) -> {
-				transaction(message).containAfterCommitFailures();
+				transaction(message).containAfterCommitFailures(() -> {
+				});
 				CompletionStage<?> replies = (verdicts.get(0) == Verdict.NEW) ? message.call() : null;
 				Deduplicator.awaitPublishes();
 				return new Deduplicator.Committed(verdicts, replies);
@@ -157,6 +158,9 @@ public final class TransactionalHandler {
 		/** Throws if the transaction must not commit. */
 		void beforeCommit();
 
+		/** Gets the result early, since an after-commit callback may never return. */
+		void committed(List<Verdict> verdicts);
+
 	}
 
 	private final class SharedWork implements MessageKeys.Work<List<Verdict>> {
@@ -175,7 +179,7 @@ public final class TransactionalHandler {
 		@Override
 		public List<Verdict> run(List<Verdict> verdicts) throws Exception {
 			RouteTransaction transaction = transaction(this.messages.get(0));
-			transaction.containAfterCommitFailures();
+			transaction.containAfterCommitFailures(() -> this.caller.committed(verdicts.subList(0, this.admitted)));
 			// Keys reveal a rollback themselves.
 			if (TransactionalHandler.this.deduplicator == null) {
 				transaction.guard();

@@ -28,8 +28,9 @@ public interface RouteTransaction {
 	/**
 	 * Keeps the failure of an after-commit callback of the current transaction from its
 	 * caller and from the other callbacks.
+	 * @param committed runs after the commit, ahead of those callbacks
 	 */
-	default void containAfterCommitFailures() {
+	default void containAfterCommitFailures(Runnable committed) {
 	}
 
 	/** Makes the commit of the current transaction fail if the database has undone it. */

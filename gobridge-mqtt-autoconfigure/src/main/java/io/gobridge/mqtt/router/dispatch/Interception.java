@@ -6,6 +6,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttAttempt;
@@ -14,12 +16,16 @@ import io.gobridge.mqtt.route.MqttHandlerInterceptor;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.route.result.ReturnValues;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What the interceptors have said about a message. Runs its attempts between their
  * callbacks.
  */
 final class Interception {
+
+	private static final Logger logger = LoggerFactory.getLogger(Interception.class);
 
 	/** The application has no interceptors. */
 	static final Interception NONE = new Interception(List.of(), List.of(), null);
@@ -106,6 +112,31 @@ final class Interception {
 			throw error;
 		}
 		throw (outcome instanceof Exception exception) ? exception : new CompletionException(outcome);
+	}
+
+	/**
+	 * The same for work that ends its own transaction. A failure of an interceptor after
+	 * that is only logged, since another attempt would double what has committed.
+	 */
+	@Nullable CompletionStage<?> aroundTransaction(String route, List<MqttDelivery> deliveries,
+			Callable<@Nullable CompletionStage<?>> work) throws Exception {
+		AtomicReference<@Nullable CompletionStage<?>> replies = new AtomicReference<>();
+		AtomicBoolean ended = new AtomicBoolean();
+		try {
+			around(route, deliveries, () -> {
+				replies.set(work.call());
+				ended.set(true);
+				return null;
+			});
+		}
+		catch (Throwable ex) {
+			if (!ended.get()) {
+				throw ex;
+			}
+			logger.error("Route '{}': an interceptor failed after the transaction had ended. "
+					+ "What has committed is not repeated", route, ex);
+		}
+		return replies.get();
 	}
 
 	/** Returns the failure of an interceptor, which still counts as entered. */

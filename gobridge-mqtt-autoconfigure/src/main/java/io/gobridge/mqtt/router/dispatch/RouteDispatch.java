@@ -137,6 +137,10 @@ public final class RouteDispatch {
 		if (interception == Interception.NONE) {
 			return handle(call, redriven);
 		}
+		if (this.transactional != null) {
+			return interception.aroundTransaction(this.route.id(), List.of(call.delivery()),
+					() -> handle(call, redriven));
+		}
 		return interception.around(this.route.id(), List.of(call.delivery()), () -> handle(call, redriven));
 	}
 

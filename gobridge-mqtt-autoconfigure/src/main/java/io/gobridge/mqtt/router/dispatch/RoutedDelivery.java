@@ -169,6 +169,10 @@ public final class RoutedDelivery
 		if (this.settlement == null) {
 			this.dispatch.statistics().shed(RouterStatistics.Shed.CLOSING);
 		}
+		else if (this.singledOut && (this.dispatch.life().isStopped() || !this.dispatch.life().mayBegin())) {
+			// It may have begun, and then a QoS 2 redelivery would wait for it for good.
+			leave();
+		}
 	}
 
 	@Override
@@ -355,6 +359,31 @@ public final class RoutedDelivery
 
 	void singleOut() {
 		this.singledOut = true;
+	}
+
+	/** Whether its source delivers it again unless it is settled. */
+	boolean canComeAgain() {
+		return this.settlement != null && this.settlement.canRedeliver();
+	}
+
+	/**
+	 * Leaves a message that was rolled back to the broker, if its connection has ended.
+	 * Having begun, it would otherwise be repeated here and come again too. At QoS 2, the
+	 * redelivery waits for this one instead.
+	 * @return whether it did
+	 */
+	boolean leavesToNextConnection() {
+		boolean leaves = this.singledOut && this.delivery.qos() == 1 && canComeAgain() && !isOwed();
+		if (leaves) {
+			leave();
+		}
+		return leaves;
+	}
+
+	private void leave() {
+		if (takeSettlement()) {
+			leaveAndTell();
+		}
 	}
 
 	boolean isSingledOut() {

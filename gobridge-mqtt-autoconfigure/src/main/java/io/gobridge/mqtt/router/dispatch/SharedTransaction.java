@@ -8,8 +8,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.DeliveryContext;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.publish.DurablePublishFuture;
 import io.gobridge.mqtt.publish.IgnoredPublishes;
 import io.gobridge.mqtt.route.TransactedMessage;
@@ -55,9 +57,6 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 
 	private @Nullable AbandonableCall running;
 
-	/** One for each message that has committed. */
-	private List<Verdict> verdicts = List.of();
-
 	/** Completes when the ignored durable publishes of all calls are stored. */
 	private @Nullable CompletableFuture<Void> published;
 
@@ -65,8 +64,11 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 
 	private long callNanos;
 
-	/** Read by the thread that relieves this one, like the field below. */
+	/** Read by the thread that relieves this one, like the two fields below. */
 	private volatile int admitted = 1;
+
+	/** One for each message that has committed. */
+	private volatile List<Verdict> verdicts = List.of();
 
 	/** The index of a message that was refused its begin, and so has left the lane. */
 	private volatile int refused = -1;
@@ -87,7 +89,7 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 	@RunsOn(RunsOn.Kind.HANDLER)
 	void run() {
 		Throwable[] failure = new Throwable[1];
-		HandlerShift.run(() -> failure[0] = attempt(), this::repeatSingly);
+		HandlerShift.run(() -> failure[0] = attempt(), this::finish);
 		if (HandlerShift.isRelieved()) {
 			return;
 		}
@@ -95,9 +97,12 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 			logger.debug("Route '{}': a shared transaction failed with {}. Its {} messages are repeated singly",
 					first().routeId(), failure[0].getClass().getName(), this.admitted);
 			this.limit.rolledBack();
-			repeatSingly();
 		}
-		else if (this.verdicts.isEmpty()) {
+		finish();
+	}
+
+	private void finish() {
+		if (this.verdicts.isEmpty()) {
 			repeatSingly();
 		}
 		else {
@@ -139,8 +144,8 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 		if (interception == Interception.NONE) {
 			return transact();
 		}
-		return interception.around(first().routeId(), this.deliveries.stream().map(RoutedDelivery::delivery).toList(),
-				this::transact);
+		return interception.aroundTransaction(first().routeId(),
+				this.deliveries.stream().map(RoutedDelivery::delivery).toList(), this::transact);
 	}
 
 	private boolean joins(RoutedDelivery delivery) {
@@ -159,7 +164,7 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 	private void read() {
 		for (RoutedDelivery delivery : this.deliveries) {
 			try {
-				TransactedMessage message = this.handler.read(delivery.delivery(), delivery);
+				TransactedMessage message = this.handler.read(delivery.delivery(), Postponed.INSTANCE);
 				if (!this.messages.isEmpty() && !this.handler.canShare(this.messages.get(0), message)) {
 					return;
 				}
@@ -207,9 +212,18 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 	@Override
 	public void beforeCommit() {
 		this.callNanos = this.handler.clock().nanoTime() - this.firstCallAt;
-		if (this.deliveries.subList(0, this.admitted).stream().anyMatch(RoutedDelivery::isWithdrawn)) {
+		List<RoutedDelivery> called = this.deliveries.subList(0, this.admitted);
+		if (called.stream().anyMatch(RoutedDelivery::isWithdrawn)) {
 			throw new CancellationException("An operator has taken a message away from this transaction");
 		}
+		if (this.dispatch.life().isStopped() && called.stream().allMatch(RoutedDelivery::canComeAgain)) {
+			throw new CancellationException("The session has stopped, so the messages cannot be settled");
+		}
+	}
+
+	@Override
+	public void committed(List<Verdict> verdicts) {
+		this.verdicts = verdicts;
 	}
 
 	private void repeatSingly() {
@@ -242,6 +256,32 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 						this.published);
 			}
 		}, this::conclude);
+	}
+
+	/**
+	 * Giving a message back only rolls back, and counts when the message is repeated
+	 * alone. Here another message may be the cause, and a redelivery would take the
+	 * earlier ones of its topic with it.
+	 */
+	private enum Postponed implements Acknowledgment {
+
+		INSTANCE;
+
+		@Override
+		public CompletableFuture<SettlementResult> acknowledge() {
+			return CompletableFuture.completedFuture(SettlementResult.WRITTEN);
+		}
+
+		@Override
+		public CompletableFuture<SettlementResult> reject(String reason) {
+			return redeliver();
+		}
+
+		@Override
+		public CompletableFuture<SettlementResult> redeliver() {
+			return CompletableFuture.completedFuture(SettlementResult.STALE);
+		}
+
 	}
 
 	/** Each call is observed in the trace of its own message. */

@@ -77,7 +77,8 @@ final class TransactionCollector extends LaneCollector {
 	private List<RoutedDelivery> takeNext() {
 		while (size() > 0) {
 			RoutedDelivery first = this.lock.get(() -> this.waiting.isEmpty() ? null : this.waiting.remove(0));
-			if (first != null && !this.dispatch.failures().turnsAway(first) && first.begins()) {
+			if (first != null && !first.leavesToNextConnection() && !this.dispatch.failures().turnsAway(first)
+					&& first.begins()) {
 				return runsAlone(first) ? List.of(first) : withFollowers(first);
 			}
 		}
