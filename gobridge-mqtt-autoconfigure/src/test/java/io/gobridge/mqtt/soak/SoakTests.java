@@ -24,7 +24,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * An application that works for a long time needs no more memory, threads, sockets and
  * disk at the end than at the beginning, and has handled every message.
- * {@code -Dsoak.minutes=15} is the run that the documentation shows.
+ * {@code -Dsoak.minutes=15} makes it longer.
  */
 @Tag("slow")
 @Timeout(value = 2, unit = TimeUnit.HOURS)
@@ -77,18 +77,13 @@ class SoakTests {
 					published, application.ask("repeated"), this.reconnects, this.guests);
 		}
 		finally {
-			Files.write(target(), Sample.table(this.samples));
+			Files.write(Path.of("target/soak.csv"), Sample.table(this.samples));
 		}
 		assertFlat("heap", Sample::heap, 3 << 20);
 		assertFlat("threads", Sample::threads, 3);
 		assertFlat("files", Sample::files, 3);
 		// It is rewritten when it has grown to 4 MiB.
 		assertThat(this.samples).extracting(Sample::store).allSatisfy((store) -> assertThat(store).isLessThan(5 << 20));
-	}
-
-	private static Path target() {
-		return (Boolean.getBoolean("docs.write") && MINUTES >= 15) ? Path.of("../docs/images/soak.csv")
-				: Path.of("target/soak.csv");
 	}
 
 	private int work(Remote application, TestClient peer, TcpTap tap) throws Exception {

@@ -190,7 +190,7 @@ class KillTests {
 				this.folder.resolve("life-" + number), this.folder.resolve("log"));
 	}
 
-	/** The row of {@code docs/faults.md}. */
+	/** Prints what was sent, handled, handled twice and lost. */
 	private void report(String what, List<KilledProcess> lives, long nanos) {
 		int[] twice = new int[3];
 		BitSet seen = new BitSet(MESSAGES + 1);
