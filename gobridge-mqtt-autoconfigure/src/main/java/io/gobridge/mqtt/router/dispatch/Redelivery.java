@@ -3,7 +3,6 @@ package io.gobridge.mqtt.router.dispatch;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 
 import io.gobridge.mqtt.deadletter.AbandonedRedriveException;
@@ -16,6 +15,7 @@ import io.gobridge.mqtt.route.MqttConversionException;
 import io.gobridge.mqtt.route.MqttDeduplicationException;
 import io.gobridge.mqtt.route.PayloadValidationException;
 import io.gobridge.mqtt.router.AttemptContext;
+import io.gobridge.mqtt.router.dispatch.DeliveryProgress.Acknowledged;
 import io.gobridge.mqtt.router.lane.LaneTask;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.settlement.DeferredAcknowledgment;
@@ -49,14 +49,11 @@ public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowled
 	 */
 	private final boolean byOperator;
 
-	private final AtomicBoolean settled = new AtomicBoolean();
+	private final DeliveryProgress progress = new DeliveryProgress();
 
 	private final CompletableFuture<Void> handled = new CompletableFuture<>();
 
 	private final CompletableFuture<Void> returned = new CompletableFuture<>();
-
-	/** Whether an acknowledgement waits for a commit. */
-	private volatile boolean deferred;
 
 	private volatile @Nullable Observation observation;
 
@@ -172,7 +169,7 @@ public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowled
 	}
 
 	public boolean isSettled() {
-		return this.settled.get();
+		return !this.progress.state().isOpen();
 	}
 
 	/** Whether a handler has it, in a session that has not been stopped since. */
@@ -184,7 +181,7 @@ public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowled
 	boolean joins(AbandonableCall call) {
 		// In this order, since an abandonment does the reverse.
 		this.call = call;
-		return !this.settled.get();
+		return !isSettled();
 	}
 
 	/**
@@ -193,7 +190,7 @@ public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowled
 	 * @return what it fails with, or {@code null} if it was settled
 	 */
 	public @Nullable AbandonedRedriveException abandon(BiConsumer<AbandonableCall, AbandonedRedriveException> watcher) {
-		if (!this.settled.compareAndSet(false, true)) {
+		if (!this.progress.revoke()) {
 			return null;
 		}
 		AbandonableCall call = this.call;
@@ -241,7 +238,7 @@ public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowled
 		if (this.interception != Interception.SKIPPED) {
 			return false;
 		}
-		if (this.settled.compareAndSet(false, true)) {
+		if (ends(DeliveryState.SETTLED)) {
 			route().registration().countSkipped();
 			this.handled.complete(null);
 		}
@@ -255,12 +252,13 @@ public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowled
 
 	@Override
 	public @Nullable CompletionStage<?> attempt() throws Exception {
+		this.progress.beginAttempt();
 		return this.dispatch.call(this, this.byOperator);
 	}
 
 	@Override
 	public void duplicate() {
-		if (this.settled.compareAndSet(false, true)) {
+		if (ends(DeliveryState.SETTLED)) {
 			route().registration().countDuplicate();
 			this.handled.complete(null);
 		}
@@ -298,6 +296,9 @@ public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowled
 		else if (!this.dispatch.isManual()) {
 			acknowledgeNow();
 		}
+		else {
+			this.progress.moveTo(DeliveryState.AWAITS_ACK);
+		}
 		this.returned.complete(null);
 	}
 
@@ -311,15 +312,27 @@ public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowled
 	}
 
 	private void fail(Throwable failure) {
-		if (this.settled.compareAndSet(false, true)) {
+		if (ends(DeliveryState.LEFT)) {
 			this.handled.completeExceptionally(failure);
 		}
 	}
 
+	/** Returns {@code true} once, to the thread that then reports the outcome. */
+	private boolean ends(DeliveryState end) {
+		boolean first = this.progress.moveTo(DeliveryState.SETTLING);
+		if (first) {
+			this.progress.moveTo(end);
+		}
+		return first;
+	}
+
+	private boolean isDeferred() {
+		return this.progress.acknowledged() == Acknowledged.DEFERRED;
+	}
+
 	@Override
 	public CompletableFuture<SettlementResult> acknowledge() {
-		return (this.deferred || this.settled.get())
-				? CompletableFuture.completedFuture(SettlementResult.ALREADY_SETTLED)
+		return (isDeferred() || isSettled()) ? CompletableFuture.completedFuture(SettlementResult.ALREADY_SETTLED)
 				: DeferredAcknowledgment.acknowledge(this);
 	}
 
@@ -330,18 +343,18 @@ public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowled
 
 	@Override
 	public void acknowledgmentDeferred() {
-		this.deferred = true;
+		this.progress.acknowledged(Acknowledged.DEFERRED);
 	}
 
 	@Override
 	public void acknowledgmentRolledBack() {
-		this.deferred = false;
+		this.progress.acknowledged(Acknowledged.ROLLED_BACK);
 		this.returned.thenRun(() -> fail(new DeferredAcknowledgment.RolledBackException()));
 	}
 
 	@Override
 	public CompletableFuture<SettlementResult> acknowledgeNow() {
-		if (!this.settled.compareAndSet(false, true)) {
+		if (!ends(DeliveryState.SETTLED)) {
 			return CompletableFuture.completedFuture(SettlementResult.ALREADY_SETTLED);
 		}
 		route().registration().countHandled();
@@ -360,7 +373,7 @@ public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowled
 	}
 
 	private CompletableFuture<SettlementResult> giveBack(Reason reason, String why) {
-		if (this.deferred || !this.settled.compareAndSet(false, true)) {
+		if (isDeferred() || !ends(DeliveryState.LEFT)) {
 			return CompletableFuture.completedFuture(SettlementResult.ALREADY_SETTLED);
 		}
 		this.handled.completeExceptionally(new RedriveException(reason, why));

@@ -13,6 +13,7 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.route.SourcedAcknowledgment;
 import io.gobridge.mqtt.router.AttemptContext;
+import io.gobridge.mqtt.router.dispatch.DeliveryProgress.Acknowledged;
 import io.gobridge.mqtt.router.lane.LaneTask;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.settlement.DeferredAcknowledgment;
@@ -30,17 +31,11 @@ import org.jspecify.annotations.Nullable;
 public final class RoutedDelivery
 		implements LaneTask, SingleCall, SourcedAcknowledgment, DeferredAcknowledgment.Target, Settlement.Participant {
 
-	private static final VarHandle SETTLED;
-
 	private static final VarHandle CHARGE;
-
-	private static final VarHandle RETURNED;
 
 	static {
 		try {
-			SETTLED = MethodHandles.lookup().findVarHandle(RoutedDelivery.class, "settled", boolean.class);
 			CHARGE = MethodHandles.lookup().findVarHandle(RoutedDelivery.class, "charge", int.class);
-			RETURNED = MethodHandles.lookup().findVarHandle(RoutedDelivery.class, "returned", boolean.class);
 		}
 		catch (ReflectiveOperationException ex) {
 			throw new ExceptionInInitializerError(ex);
@@ -56,19 +51,7 @@ public final class RoutedDelivery
 	/** The same message on its way through another route. */
 	private final Settlement.@Nullable Participant sibling;
 
-	@SuppressWarnings("FieldMayBeFinal")
-	private volatile boolean settled;
-
-	private volatile boolean acknowledged;
-
-	/** Whether an acknowledgement waits for a commit. */
-	private volatile boolean deferred;
-
-	/** Whether an acknowledgement was rolled back and no retry has followed. */
-	private volatile boolean rolledBack;
-
-	/** Whether a handler that acknowledges manually has returned without doing so. */
-	private volatile boolean returned;
+	private final DeliveryProgress progress = new DeliveryProgress();
 
 	/** Of the last attempt that was observed, has failed or may still fail. */
 	private volatile @Nullable AttemptContext context;
@@ -89,14 +72,8 @@ public final class RoutedDelivery
 	/** Its latest call, if it may be withdrawn. */
 	private volatile @Nullable AbandonableCall call;
 
-	/** Whether an operator has taken it away, so that no outcome of it counts. */
-	private volatile boolean withdrawn;
-
 	/** Ends its wait for a retry. */
 	private volatile @Nullable CompletableFuture<Void> withdrawal;
-
-	/** Whether it has had its call in a shared transaction that is still open. */
-	private volatile boolean awaitsCommit;
 
 	/** The open shared transaction of which it is the latest message. */
 	private volatile @Nullable SharedTransaction sharedCall;
@@ -208,10 +185,10 @@ public final class RoutedDelivery
 
 	/** Returns whether the call may take place; otherwise it was withdrawn just now. */
 	boolean joins(AbandonableCall call) {
+		this.progress.move(DeliveryState.AWAITS_COMMIT, DeliveryState.RUNNING);
 		// In this order, since a withdrawal does the reverse.
-		this.awaitsCommit = false;
 		this.call = call;
-		return !this.withdrawn;
+		return !isWithdrawn();
 	}
 
 	/** Its latest call, unless the route has no inbox. */
@@ -225,13 +202,15 @@ public final class RoutedDelivery
 	 */
 	public @Nullable Instant runningSince() {
 		AbandonableCall call = this.call;
-		return (call != null && isRunning() && !this.awaitsCommit) ? call.since() : null;
+		return (call != null && isRunning() && this.progress.state() != DeliveryState.AWAITS_COMMIT) ? call.since()
+				: null;
 	}
 
 	/** Whether its handler has it, or an open transaction that it shares. */
 	public boolean isRunning() {
 		AbandonableCall call = this.call;
-		return call != null && !call.isAbandoned() && !isSettled() && (call.isRunning() || this.returned);
+		return call != null && !call.isAbandoned() && !isSettled()
+				&& (call.isRunning() || this.progress.state() == DeliveryState.AWAITS_ACK);
 	}
 
 	/**
@@ -239,7 +218,7 @@ public final class RoutedDelivery
 	 * @return {@code false} if one of them was first
 	 */
 	public boolean revokeSettlement() {
-		return SETTLED.compareAndSet(this, false, true);
+		return this.progress.revoke();
 	}
 
 	/**
@@ -247,7 +226,7 @@ public final class RoutedDelivery
 	 * @param abandons whether a call that it is in is abandoned
 	 */
 	public void withdraw(boolean abandons) {
-		this.withdrawn = true;
+		this.progress.moveTo(DeliveryState.WITHDRAWN);
 		AbandonableCall call = this.call;
 		if (abandons && call != null) {
 			route().lane(this.delivery.topic()).abandon(call);
@@ -259,14 +238,14 @@ public final class RoutedDelivery
 	}
 
 	public boolean isWithdrawn() {
-		return this.withdrawn;
+		return this.progress.state() == DeliveryState.WITHDRAWN;
 	}
 
 	/** Completes when it is withdrawn. For one wait at a time. */
 	public CompletionStage<Void> withdrawal() {
 		CompletableFuture<Void> withdrawal = new CompletableFuture<>();
 		this.withdrawal = withdrawal;
-		if (this.withdrawn) {
+		if (isWithdrawn()) {
 			withdrawal.complete(null);
 		}
 		return withdrawal;
@@ -300,9 +279,6 @@ public final class RoutedDelivery
 	@Override
 	public @Nullable CompletionStage<?> attempt() throws Exception {
 		countAttempt();
-		if (this.rolledBack) {
-			this.rolledBack = false;
-		}
 		@Nullable CompletionStage<?> stage = null;
 		try {
 			stage = this.dispatch.call(this, false);
@@ -333,11 +309,18 @@ public final class RoutedDelivery
 
 	void countAttempt() {
 		this.attempts++;
+		this.progress.beginAttempt();
+	}
+
+	/** An attempt has failed, and another may follow. */
+	public void waits() {
+		this.progress.moveTo(DeliveryState.WAITING);
 	}
 
 	/** A shared transaction has failed, which is not held against its messages. */
 	void uncountAttempt() {
 		this.attempts--;
+		this.progress.moveTo(DeliveryState.QUEUED);
 	}
 
 	/** Its turn in a shared transaction has come. */
@@ -349,7 +332,7 @@ public final class RoutedDelivery
 	/** Another message has its turn, or the transaction has ended. */
 	void endSharedCall() {
 		this.sharedCall = null;
-		this.awaitsCommit = true;
+		this.progress.moveTo(DeliveryState.AWAITS_COMMIT);
 	}
 
 	/** Tells the message that holds up a shared transaction, also without an inbox. */
@@ -474,12 +457,13 @@ public final class RoutedDelivery
 
 	@Override
 	public boolean isSettled() {
-		return this.settled || (this.settlement != null && this.settlement.isTaken());
+		return !this.progress.state().isOpen() || (this.settlement != null && this.settlement.isTaken());
 	}
 
 	/** Whether its handler has acknowledged it, or another attempt has settled it. */
 	public boolean isAcknowledged() {
-		return this.acknowledged || (this.settlement != null && this.settlement.isSettledByOther());
+		return this.progress.acknowledged() == Acknowledged.YES
+				|| (this.settlement != null && this.settlement.isSettledByOther());
 	}
 
 	/** How many messages of an isolating route had failed when its call began. */
@@ -493,7 +477,7 @@ public final class RoutedDelivery
 
 	/** Returns {@code true} once for a message, however often it was held. */
 	private boolean settles() {
-		return SETTLED.compareAndSet(this, false, true) && (this.settlement == null || this.settlement.take());
+		return this.progress.moveTo(DeliveryState.SETTLING) && (this.settlement == null || this.settlement.take());
 	}
 
 	/**
@@ -517,7 +501,7 @@ public final class RoutedDelivery
 
 	@Override
 	public CompletableFuture<SettlementResult> acknowledge() {
-		return (isSettled() || this.deferred) ? alreadySettled() : DeferredAcknowledgment.acknowledge(this);
+		return (isSettled() || isDeferred()) ? alreadySettled() : DeferredAcknowledgment.acknowledge(this);
 	}
 
 	@Override
@@ -527,14 +511,12 @@ public final class RoutedDelivery
 
 	@Override
 	public void acknowledgmentDeferred() {
-		this.deferred = true;
-		this.rolledBack = false;
+		this.progress.acknowledged(Acknowledged.DEFERRED);
 	}
 
 	@Override
 	public void acknowledgmentRolledBack() {
-		this.deferred = false;
-		this.rolledBack = true;
+		this.progress.acknowledged(Acknowledged.ROLLED_BACK);
 		retryIfRolledBack();
 	}
 
@@ -549,18 +531,22 @@ public final class RoutedDelivery
 			if (this.settlement != null && !needsRetry()) {
 				this.settlement.handlerReturned();
 			}
-			this.returned = true;
+			this.progress.moveTo(DeliveryState.AWAITS_ACK);
 			retryIfRolledBack();
 		}
 	}
 
 	private boolean needsRetry() {
-		return this.rolledBack && !isSettled();
+		return this.progress.acknowledged() == Acknowledged.ROLLED_BACK && !isSettled();
+	}
+
+	private boolean isDeferred() {
+		return this.progress.acknowledged() == Acknowledged.DEFERRED;
 	}
 
 	/** Nothing else would settle a message whose handler has already returned. */
 	private void retryIfRolledBack() {
-		if (needsRetry() && RETURNED.compareAndSet(this, true, false)) {
+		if (needsRetry() && this.progress.move(DeliveryState.AWAITS_ACK, DeliveryState.WAITING)) {
 			this.dispatch.follow(this,
 					CompletableFuture.failedFuture(new DeferredAcknowledgment.RolledBackException()));
 		}
@@ -571,7 +557,7 @@ public final class RoutedDelivery
 		if (!settles()) {
 			return alreadySettled();
 		}
-		this.acknowledged = true;
+		this.progress.acknowledged(Acknowledged.YES);
 		this.dispatch.route().registration().countHandled();
 		this.dispatch.failures().succeeded(this);
 		return inContext(releaseAndTell());
@@ -579,13 +565,13 @@ public final class RoutedDelivery
 
 	@Override
 	public CompletableFuture<SettlementResult> reject(String reason) {
-		return this.deferred ? alreadySettled()
+		return isDeferred() ? alreadySettled()
 				: DeferredAcknowledgment.guard(inContext(this.dispatch.failures().rejected(this, reason)), this);
 	}
 
 	@Override
 	public CompletableFuture<SettlementResult> redeliver() {
-		return this.deferred ? alreadySettled()
+		return isDeferred() ? alreadySettled()
 				: DeferredAcknowledgment.guard(inContext(this.dispatch.failures().redeliver(this)), this);
 	}
 
@@ -621,6 +607,7 @@ public final class RoutedDelivery
 	 * Acknowledges on behalf of this route, once it has taken the settlement.
 	 */
 	void release() {
+		this.progress.moveTo(DeliveryState.SETTLED);
 		releaseCharge();
 		if (this.settlement != null) {
 			try {
@@ -655,6 +642,7 @@ public final class RoutedDelivery
 	 * it what follows on the same topic.
 	 */
 	public CompletableFuture<SettlementResult> leaveAndTell() {
+		this.progress.moveTo(DeliveryState.LEFT);
 		if (this.settlement != null) {
 			this.settlement.leave(this);
 		}

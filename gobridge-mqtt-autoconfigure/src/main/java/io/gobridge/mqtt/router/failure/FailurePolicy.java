@@ -484,6 +484,7 @@ public final class FailurePolicy implements FailureHandling {
 		private Outcome retry(MqttFailureDecision first, boolean hasTurn) {
 			boolean due = hasTurn;
 			for (MqttFailureDecision decision = first;; decision = decision(false)) {
+				this.delivery.waits();
 				boolean probes = decision == MqttFailureDecision.DEFAULT;
 				Outcome instead = probes ? insteadOfProbe(due) : insteadOfRetry(decision);
 				if (instead != null) {
