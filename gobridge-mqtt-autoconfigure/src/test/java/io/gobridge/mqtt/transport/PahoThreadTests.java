@@ -39,6 +39,9 @@ class PahoThreadTests {
 
 	private final PrintStream standardError = System.err;
 
+	/** Other tests share the JVM, and Paho may keep threads of their clients. */
+	private final Set<Thread> earlier = Thread.getAllStackTraces().keySet();
+
 	private final WireFixture wire = new WireFixture();
 
 	@BeforeEach
@@ -55,10 +58,11 @@ class PahoThreadTests {
 		assertThat(this.errors.toString(StandardCharsets.UTF_8)).doesNotContain("Exception");
 	}
 
-	private static Set<String> threads() {
+	private Set<String> threads() {
 		return Thread.getAllStackTraces()
 			.keySet()
 			.stream()
+			.filter((thread) -> !this.earlier.contains(thread))
 			.map(Thread::getName)
 			.filter((name) -> name.startsWith("MQTT ")
 					|| (name.startsWith("gobridge-mqtt-test-") && !name.endsWith("-timer")))
