@@ -19,28 +19,28 @@ import io.gobridge.mqtt.session.InboundFlow;
 import org.jspecify.annotations.Nullable;
 
 /** A stepped router whose routes have the configuration of an application. */
-abstract class ConfiguredRouterFixture extends RouterFixture {
+public abstract class ConfiguredRouterFixture extends RouterFixture {
 
-	static final Duration BATCH_TIMEOUT = Duration.ofSeconds(5);
+	public static final Duration BATCH_TIMEOUT = Duration.ofSeconds(5);
 
 	private InboundFlow.@Nullable OfEpoch epoch;
 
 	private int packetId;
 
-	abstract RouteConfiguration configuration();
+	public abstract RouteConfiguration configuration();
 
 	@Override
-	void route(MqttRouteDefinition definition) {
+	public void route(MqttRouteDefinition definition) {
 		DefaultMqttRouteRegistry registry = new DefaultMqttRouteRegistry(List.of("default"), "default", () -> {
 			throw new IllegalStateException("No route converts payloads");
 		}, configuration());
 		registry.register(definition);
 		this.routes.addAll(registry.routes("default"));
-		this.router.dispatcher().routes(this.routes, plan());
+		useRoutes(this.routes, plan());
 	}
 
 	/** A batch route that cannot convert a text that ends in an exclamation mark. */
-	MqttRouteDefinitionBuilder batches(int size, Function<List<String>, @Nullable CompletionStage<?>> handler) {
+	public MqttRouteDefinitionBuilder batches(int size, Function<List<String>, @Nullable CompletionStage<?>> handler) {
 		return MqttRouteDefinition.builder("r").topic("{site}/+").asyncHandler(new BatchRouteHandler() {
 
 			@Override
@@ -62,11 +62,11 @@ abstract class ConfiguredRouterFixture extends RouterFixture {
 		}).batch(new MqttBatch(size, BATCH_TIMEOUT));
 	}
 
-	void converts(String text) {
+	public void converts(String text) {
 	}
 
 	/** Delivers each text on the topic of its first letter. */
-	void accept(String... texts) {
+	public void accept(String... texts) {
 		if (this.epoch == null) {
 			this.epoch = open(1, false);
 		}
@@ -76,11 +76,11 @@ abstract class ConfiguredRouterFixture extends RouterFixture {
 		runLanes();
 	}
 
-	RouteRegistration registration() {
+	public RouteRegistration registration() {
 		return this.routes.get(0);
 	}
 
-	static String text(MqttDelivery delivery) {
+	public static String text(MqttDelivery delivery) {
 		return new String(delivery.payload(), StandardCharsets.UTF_8);
 	}
 

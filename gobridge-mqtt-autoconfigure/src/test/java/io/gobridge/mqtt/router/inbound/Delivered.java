@@ -12,7 +12,7 @@ import io.gobridge.mqtt.message.BareDelivery;
  * @param qos the quality of service
  * @param duplicate whether the broker had sent it before
  */
-record Delivered(String topic, String text, int qos, boolean duplicate) implements BareDelivery {
+public record Delivered(String topic, String text, int qos, boolean duplicate) implements BareDelivery {
 
 	@Override
 	public byte[] payload() {

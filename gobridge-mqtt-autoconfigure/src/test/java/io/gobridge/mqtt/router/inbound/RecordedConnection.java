@@ -20,24 +20,24 @@ import org.jspecify.annotations.Nullable;
  * Writes down which acknowledgements would have left, and lets the test answer what is
  * asked of the broker.
  */
-final class RecordedConnection implements BareConnection {
+public final class RecordedConnection implements BareConnection {
 
-	final List<String> written = new CopyOnWriteArrayList<>();
+	public final List<String> written = new CopyOnWriteArrayList<>();
 
 	/** What was to be written, whether it was or not. */
-	final List<String> attempts = new CopyOnWriteArrayList<>();
+	public final List<String> attempts = new CopyOnWriteArrayList<>();
 
 	/** SUBSCRIBE and UNSUBSCRIBE packets that have no answer, the oldest first. */
-	final Deque<String> asked = new ArrayDeque<>();
+	public final Deque<String> asked = new ArrayDeque<>();
 
 	private final Deque<CompletableFuture<SubscriptionAck>> answers = new ArrayDeque<>();
 
 	/** Thrown instead of writing. */
-	volatile @Nullable Error failure;
+	public volatile @Nullable Error failure;
 
-	volatile boolean up = true;
+	public volatile boolean up = true;
 
-	ConnectionEpoch epoch(long number, boolean sessionPresent) {
+	public ConnectionEpoch epoch(long number, boolean sessionPresent) {
 		ConnAck ack = new ConnAck(ProtocolVersion.MQTT_5, sessionPresent, 65535, 2, true, null, 0, true, true, true,
 				null, null, null, null, null);
 		return TestEpochs.of(number, ack, this);
@@ -96,7 +96,7 @@ final class RecordedConnection implements BareConnection {
 		return answer;
 	}
 
-	void answer(Integer... codes) {
+	public void answer(Integer... codes) {
 		this.asked.remove();
 		this.answers.remove().complete(new SubscriptionAck(List.of(codes), null));
 	}

@@ -6,6 +6,7 @@ import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.message.BareDelivery;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
+import io.gobridge.mqtt.router.inbox.InboxRouterFixture;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,7 +27,7 @@ class RouteLagTests extends InboxRouterFixture {
 	}
 
 	@Override
-	void deploy(MqttRouteDefinitionBuilder... declared) {
+	public void deploy(MqttRouteDefinitionBuilder... declared) {
 		super.deploy(declared);
 		this.router.lag().start();
 	}

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.router.inbound;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.router.ReceiveObservations;
+import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.support.ErrorReplies;
 import io.gobridge.mqtt.router.support.InboundMemory;
@@ -46,72 +48,72 @@ import org.springframework.core.convert.support.DefaultConversionService;
 /**
  * A router that is stepped: lanes and timers run only when the test lets them.
  */
-abstract class RouterFixture {
+public abstract class RouterFixture {
 
-	static final Duration GRACE = Duration.ofSeconds(30);
+	public static final Duration GRACE = Duration.ofSeconds(30);
 
 	private static final Duration NEVER = Duration.ofDays(1000);
 
-	static final int[] NONE = {};
+	public static final int[] NONE = {};
 
-	final Deque<Runnable> lanes = new ArrayDeque<>();
+	public final Deque<Runnable> lanes = new ArrayDeque<>();
 
 	/** Gets the lanes that have something to run. */
-	Executor executor = this.lanes::add;
+	public Executor executor = this.lanes::add;
 
-	final List<RouteRegistration> routes = new ArrayList<>();
+	public final List<RouteRegistration> routes = new ArrayList<>();
 
-	final List<String> handled = new ArrayList<>();
+	public final List<String> handled = new ArrayList<>();
 
-	final List<Acknowledgment> acknowledgments = new ArrayList<>();
+	public final List<Acknowledgment> acknowledgments = new ArrayList<>();
 
-	final RecordedConnection connection = new RecordedConnection();
+	public final RecordedConnection connection = new RecordedConnection();
 
-	final SteppedClock clock = new SteppedClock();
+	public final SteppedClock clock = new SteppedClock();
 
-	final SteppedLoop loop = new SteppedLoop(this.clock);
+	public final SteppedLoop loop = new SteppedLoop(this.clock);
 
-	final List<String> orphans = new ArrayList<>();
+	public final List<String> orphans = new ArrayList<>();
 
-	@Nullable DeadLetterStore deadLetters;
+	public @Nullable DeadLetterStore deadLetters;
 
-	@Nullable DeadLetterStore reserve;
+	public @Nullable DeadLetterStore reserve;
 
-	@Nullable RetryLater retryLater;
+	public @Nullable RetryLater retryLater;
 
-	final List<DeadLetterMetadata> deadLettered = new ArrayList<>();
+	public final List<DeadLetterMetadata> deadLettered = new ArrayList<>();
 
-	final Degradations degradations = new Degradations("test", this.clock);
+	public final Degradations degradations = new Degradations("test", this.clock);
 
 	/** The spacing of each reconnect that was asked for. */
-	final List<Duration> recoveries = new ArrayList<>();
+	public final List<Duration> recoveries = new ArrayList<>();
 
 	/** Completes the futures that the application has. */
-	Executor callers = Runnable::run;
+	public Executor callers = Runnable::run;
 
-	int maxRedeliveries = 3;
+	public int maxRedeliveries = 3;
 
 	/** Never, or the watch over the handlers would be seen among the timers. */
-	Duration stuckAfter = NEVER.multipliedBy(8);
+	public Duration stuckAfter = NEVER.multipliedBy(8);
 
-	Duration retryInterval = Duration.ofMillis(1);
+	public Duration retryInterval = Duration.ofMillis(1);
 
-	boolean durable = true;
+	public boolean durable = true;
 
-	long maxHeldBytes = Long.MAX_VALUE;
+	public long maxHeldBytes = Long.MAX_VALUE;
 
-	RouterSettings.Inbox inbox = RouterSettings.Inbox.OFF;
+	public RouterSettings.Inbox inbox = RouterSettings.Inbox.OFF;
 
-	Router router = router(AckOrder.RECEIVED, 8);
+	public Router router = router(AckOrder.RECEIVED, 8);
 
-	Router router(AckOrder order, int receiveMaximum) {
+	public Router router(AckOrder order, int receiveMaximum) {
 		RouterContext context = context(order, receiveMaximum);
 		return new Router(context.settings(),
 				new LaneSettings((lane) -> this.executor.execute(lane), receiveMaximum, 4, 1), this.loop, this.clock,
 				context.ports());
 	}
 
-	RouterContext context(AckOrder order, int receiveMaximum) {
+	public RouterContext context(AckOrder order, int receiveMaximum) {
 		return new RouterContext(
 				new RouterSettings("test", this.durable, receiveMaximum, this.maxHeldBytes, order, OnFailure.DROP,
 						GRACE, new RouterSettings.Retry(2, this.retryInterval, 1.0, this.retryInterval),
@@ -130,40 +132,40 @@ abstract class RouterFixture {
 		}
 	}
 
-	void route(MqttRouteDefinition definition) {
+	public void route(MqttRouteDefinition definition) {
 		DefaultMqttRouteRegistry registry = new DefaultMqttRouteRegistry(List.of("default"), "default",
 				() -> new HandlerMethodSettings(DefaultConversionService.getSharedInstance(), List.of(), null,
 						List.of(), null, null));
 		registry.register(definition);
 		this.routes.addAll(registry.routes("default"));
-		this.router.dispatcher().routes(this.routes, plan());
+		useRoutes(this.routes, plan());
 	}
 
-	SubscriptionPlan plan() {
+	public SubscriptionPlan plan() {
 		return SubscriptionPlan.of(this.routes.stream().flatMap((route) -> route.demands(false).stream()).toList());
 	}
 
 	/**
 	 * Says what the application wants: the filters of the routes and these.
 	 */
-	void wanted(String... filters) {
+	public void wanted(String... filters) {
 		coverage(List.of(filters), List.of());
 	}
 
-	void coverage(List<String> held, List<String> removed) {
+	public void coverage(List<String> held, List<String> removed) {
 		List<TopicFilter> all = new ArrayList<>(held.stream().map(TopicFilter::of).toList());
 		this.routes.forEach((route) -> all.addAll(route.definition().filters()));
 		this.router.coverage(Coverage.of(all, removed.stream().map(TopicFilter::of).toList(), Map.of()));
 	}
 
-	MqttRouteDefinition automatic(String id, String topic) {
+	public MqttRouteDefinition automatic(String id, String topic) {
 		return MqttRouteDefinition.builder(id)
 			.topic(topic)
 			.handler((delivery) -> this.handled.add(id + ":" + ((Delivered) delivery).text()))
 			.build();
 	}
 
-	MqttRouteDefinition manual(String id, String topic) {
+	public MqttRouteDefinition manual(String id, String topic) {
 		return MqttRouteDefinition.builder(id)
 			.topic(topic)
 			.ackMode(AckMode.MANUAL)
@@ -174,7 +176,7 @@ abstract class RouterFixture {
 			.build();
 	}
 
-	MqttRouteDefinition failing(String id, String topic, OnFailure onFailure, Throwable failure) {
+	public MqttRouteDefinition failing(String id, String topic, OnFailure onFailure, Throwable failure) {
 		return MqttRouteDefinition.builder(id).topic(topic).onFailure(onFailure).handler((delivery) -> {
 			this.handled.add(id);
 			sneakyThrow(failure);
@@ -182,20 +184,20 @@ abstract class RouterFixture {
 	}
 
 	@SuppressWarnings("unchecked")
-	static <T extends Throwable> void sneakyThrow(Throwable failure) throws T {
+	public static <T extends Throwable> void sneakyThrow(Throwable failure) throws T {
 		throw (T) failure;
 	}
 
 	/** When the timers are due. */
-	List<Duration> timers() {
+	public List<Duration> timers() {
 		return this.loop.delays().stream().filter((delay) -> delay.compareTo(NEVER) < 0).toList();
 	}
 
-	InboundFlow.OfEpoch open(long number, boolean sessionPresent) {
+	public InboundFlow.OfEpoch open(long number, boolean sessionPresent) {
 		return this.router.open(this.connection.epoch(number, sessionPresent));
 	}
 
-	void runLanes() {
+	public void runLanes() {
 		Runnable lane;
 		while ((lane = this.lanes.poll()) != null) {
 			lane.run();
@@ -203,20 +205,20 @@ abstract class RouterFixture {
 	}
 
 	/** What the broker sends again on a later connection. */
-	static Delivered again(String topic, String text, int qos) {
+	public static Delivered again(String topic, String text, int qos) {
 		return new Delivered(topic, text, qos, true);
 	}
 
-	static Delivered delivered(String topic, String text, int qos) {
+	public static Delivered delivered(String topic, String text, int qos) {
 		return new Delivered(topic, text, qos, false);
 	}
 
-	static PoisonMessage poison(Poison kind, int qos, int packetId) {
+	public static PoisonMessage poison(Poison kind, int qos, int packetId) {
 		return new PoisonMessage(kind, "not allowed", (kind == Poison.MALFORMED) ? 0x83 : 0,
 				delivered("po\nison", "cut", qos), 1_000_000, packetId);
 	}
 
-	static PoisonMessage again(PoisonMessage poison) {
+	public static PoisonMessage again(PoisonMessage poison) {
 		MqttDelivery first = poison.delivery();
 		return new PoisonMessage(poison.kind(), poison.problem(), poison.reasonCode(),
 				again(first.topic(), "cut", first.qos()), poison.payloadSize(), poison.packetId());
@@ -231,9 +233,35 @@ abstract class RouterFixture {
 			.identifier();
 	}
 
-	void retire(InboundFlow.OfEpoch epoch) {
-		((InboundPacketHandler) epoch).epoch().retire();
+	public void retire(InboundFlow.OfEpoch epoch) {
+		epochOf(epoch).retire();
 		epoch.retired();
+	}
+
+	public static ConnectionEpoch epochOf(InboundFlow.OfEpoch flow) {
+		return ((InboundPacketHandler) flow).epoch();
+	}
+
+	// The dispatcher is package-private. Tests of other packages reach it here.
+
+	public void useRoutes(Collection<RouteRegistration> routes, SubscriptionPlan plan) {
+		this.router.dispatcher().routes(routes, plan);
+	}
+
+	public void pauseRoute(RouteRegistration route) {
+		this.router.dispatcher().pause(route);
+	}
+
+	public void resumeRoute(RouteRegistration route) {
+		this.router.dispatcher().resume(route);
+	}
+
+	public boolean isDrained(RouteRegistration route) {
+		return this.router.dispatcher().isDrained(route);
+	}
+
+	public List<RouteDispatch> dispatches() {
+		return this.router.dispatcher().running();
 	}
 
 }

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.router.AckOrder;
+import io.gobridge.mqtt.router.inbox.InboxQos0Fixture;
 import io.gobridge.mqtt.router.support.ReplyIntake;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterPorts;
@@ -19,7 +20,7 @@ class ScaleInDrainTests extends InboxQos0Fixture {
 	private static final String REPLIES = "replies";
 
 	@Override
-	RouterContext context(AckOrder order, int receiveMaximum) {
+	public RouterContext context(AckOrder order, int receiveMaximum) {
 		RouterContext context = super.context(order, receiveMaximum);
 		RouterPorts plain = context.ports();
 		RouterPorts ports = new RouterPorts(plain.recovery(), plain.orphans(), plain.observations(), null, null,

@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.router.inbound;
 
+import io.gobridge.mqtt.router.inbox.InboxRouterFixture;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;

@@ -1,0 +1,283 @@
+package io.gobridge.mqtt.router.failure;
+
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+
+import io.gobridge.mqtt.deadletter.DeadLetter;
+import io.gobridge.mqtt.message.AckMode;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.BatchRouteHandler;
+import io.gobridge.mqtt.route.MqttBatch;
+import io.gobridge.mqtt.route.MqttRouteDefinition;
+import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
+import io.gobridge.mqtt.route.OnFailure;
+import io.gobridge.mqtt.router.AckOrder;
+import io.gobridge.mqtt.router.inbound.Router;
+import io.gobridge.mqtt.router.inbox.InboxRouterFixture;
+import io.gobridge.mqtt.router.support.HeldKey;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.session.Degradation.Reason;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * A stepped router that isolates failures, with the default retries. Only the scheduler
+ * of probes has threads and ticks in real time, so there are fewer probes than in
+ * production.
+ */
+abstract class IsolatingRouterFixture extends InboxRouterFixture {
+
+	static final Duration STEP = Duration.ofMillis(100);
+
+	private static final int RECEIVE_MAXIMUM = 192;
+
+	/** The numbers that were sent, and those that were stored, by device. */
+	final Map<Integer, List<Integer>> sent = new HashMap<>();
+
+	final Map<Integer, List<Integer>> stored = new HashMap<>();
+
+	final List<DeadLetter> letters = new ArrayList<>();
+
+	/** What the handler throws for a reading, if anything. */
+	Function<Reading, @Nullable Exception> fault = (reading) -> null;
+
+	IntFunction<String> topics = (device) -> "meters/" + device;
+
+	int failedCalls;
+
+	Duration outageTimeout = Duration.ofHours(1);
+
+	private final Queue<Runnable> runnable = new ConcurrentLinkedQueue<>();
+
+	private int unsynced;
+
+	@BeforeEach
+	void isolate() {
+		this.executor = this::execute;
+		this.deadLetters = new HeldDeadLetters() {
+
+			@Override
+			public CompletableFuture<Void> write(DeadLetter letter) {
+				IsolatingRouterFixture.this.letters.add(letter);
+				return CompletableFuture.completedFuture(null);
+			}
+
+		};
+	}
+
+	private void execute(Runnable task) {
+		if (task.getClass().getName().startsWith(ProbeScheduler.class.getName())) {
+			Thread thread = new Thread(task);
+			thread.setDaemon(true);
+			thread.start();
+		}
+		else {
+			this.runnable.add(task);
+		}
+	}
+
+	@Override
+	public void work() {
+		do {
+			for (Runnable task = this.runnable.poll(); task != null; task = this.runnable.poll()) {
+				task.run();
+			}
+			this.loop.runReady();
+		}
+		while (!this.runnable.isEmpty());
+		this.unsynced = 0;
+	}
+
+	@Override
+	public Router router(AckOrder order, int receiveMaximum) {
+		return super.router(order, RECEIVE_MAXIMUM);
+	}
+
+	@Override
+	public RouterContext context(AckOrder order, int receiveMaximum) {
+		RouterContext context = super.context(order, receiveMaximum);
+		RouterSettings plain = context.settings();
+		// The first router is made before the fields of this class are set.
+		RouterSettings.Outages outages = (this.outageTimeout != null)
+				? new RouterSettings.Outages(plain.outages().onOutage(), List.of(), this.outageTimeout, false)
+				: plain.outages();
+		return new RouterContext(
+				new RouterSettings(plain.session(), true, receiveMaximum, plain.maxHeldBytes(), order,
+						OnFailure.DEAD_LETTER, GRACE,
+						new RouterSettings.Retry(3, Duration.ofMillis(500), 2, Duration.ofSeconds(10)),
+						plain.maxRedeliveries(), plain.stuckAfter(), false, false, plain.memory(),
+						new RouterSettings.Inbox(true, maxSize(), false, 1, true, false), outages),
+				context.ports(), context.statistics(), this.loop, this.clock);
+	}
+
+	MqttRouteDefinitionBuilder readings(Style style) {
+		MqttRouteDefinitionBuilder route = MqttRouteDefinition.builder("readings").topic("meters/#");
+		return switch (style) {
+			case PLAIN -> route.handler((delivery) -> store(List.of(Reading.of(delivery))));
+			case MANUAL -> route.ackMode(AckMode.MANUAL).handler((delivery, acknowledgment) -> {
+				store(List.of(Reading.of(delivery)));
+				acknowledgment.acknowledge();
+			});
+			case FUTURE -> route.asyncHandler((delivery, acknowledgment) -> storeLater(Reading.of(delivery)));
+			case BATCH -> route.asyncHandler(new Batches()).batch(new MqttBatch(50, STEP.dividedBy(2)));
+		};
+	}
+
+	private CompletionStage<?> storeLater(Reading reading) {
+		try {
+			store(List.of(reading));
+			return CompletableFuture.completedFuture(null);
+		}
+		catch (Exception ex) {
+			return CompletableFuture.failedFuture(ex);
+		}
+	}
+
+	/** Stores all or nothing. */
+	private void store(List<Reading> readings) throws Exception {
+		for (Reading reading : readings) {
+			Exception failure = this.fault.apply(reading);
+			if (failure != null) {
+				this.failedCalls++;
+				throw failure;
+			}
+		}
+		readings.forEach((reading) -> numbers(this.stored, reading.device()).add(reading.number()));
+	}
+
+	static List<Integer> numbers(Map<Integer, List<Integer>> readings, int device) {
+		return readings.computeIfAbsent(device, (any) -> new ArrayList<>());
+	}
+
+	/** Each of these devices sends its next reading, and the route does what it can. */
+	void send(IntStream devices) {
+		devices.forEach((device) -> {
+			List<Integer> numbers = numbers(this.sent, device);
+			receive(this.topics.apply(device), device + " " + numbers.size());
+			numbers.add(numbers.size());
+			if (++this.unsynced == RECEIVE_MAXIMUM) {
+				work();
+			}
+		});
+		work();
+	}
+
+	void send(int... devices) {
+		send(IntStream.of(devices));
+	}
+
+	@Override
+	public void pass(Duration time) {
+		for (long steps = time.dividedBy(STEP); steps > 0; steps--) {
+			this.loop.advance(STEP);
+			work();
+		}
+	}
+
+	/** Lets time pass, slowly enough for probes to get their turns. */
+	void passUntil(BooleanSupplier condition) {
+		long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+		while (!condition.getAsBoolean()) {
+			assertThat(System.nanoTime() - deadline).as("time beyond the deadline").isNegative();
+			pass(STEP);
+			LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
+		}
+	}
+
+	/** Lets the longest delay between probes pass, and waits until one has failed. */
+	void awaitProbe() {
+		int before = this.failedCalls;
+		pass(Duration.ofSeconds(6));
+		await().pollInSameThread().until(() -> {
+			work();
+			return this.failedCalls > before;
+		});
+	}
+
+	boolean isServed(int device) {
+		return numbers(this.stored, device).size() >= numbers(this.sent, device).size();
+	}
+
+	/** Waits for all readings, and checks that each was stored once, in order. */
+	void awaitAllInOrder() {
+		passUntil(() -> this.sent.keySet().stream().allMatch(this::isServed));
+		assertThat(this.stored).isEqualTo(this.sent);
+		assertThat(this.letters).isEmpty();
+		assertThat(isDegraded()).isFalse();
+		assertThat(heldKeys()).isEmpty();
+	}
+
+	boolean isDegraded() {
+		return !reported(Reason.OUTAGE).isEmpty();
+	}
+
+	List<HeldKey> heldKeys() {
+		return this.router.watch().failures().get("readings").heldKeys(Integer.MAX_VALUE);
+	}
+
+	List<Integer> attemptsOfLetters() {
+		return this.letters.stream().map((letter) -> letter.metadata().attempts()).toList();
+	}
+
+	static Exception foreignKey() {
+		return new SQLException("No such meter", "23503");
+	}
+
+	static Exception databaseDown() {
+		return new SQLException("Connection refused", "08001");
+	}
+
+	static Exception own() {
+		return new IllegalStateException("The billing service says no");
+	}
+
+	enum Style {
+
+		PLAIN, MANUAL, FUTURE, BATCH
+
+	}
+
+	record Reading(int device, int number) {
+
+		static Reading of(MqttDelivery delivery) {
+			String[] parts = new String(delivery.payload(), StandardCharsets.UTF_8).split(" ");
+			return new Reading(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]));
+		}
+
+	}
+
+	private final class Batches implements BatchRouteHandler {
+
+		@Override
+		public Object read(MqttDelivery delivery) {
+			return Reading.of(delivery);
+		}
+
+		@Override
+		public @Nullable CompletionStage<?> handle(List<Object> elements) throws Exception {
+			store(elements.stream().map(Reading.class::cast).toList());
+			return null;
+		}
+
+	}
+
+}

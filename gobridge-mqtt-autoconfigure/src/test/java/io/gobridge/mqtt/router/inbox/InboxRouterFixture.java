@@ -1,0 +1,225 @@
+package io.gobridge.mqtt.router.inbox;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+
+import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
+import io.gobridge.mqtt.route.MqttRouteDefinition;
+import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
+import io.gobridge.mqtt.route.RouteConfiguration;
+import io.gobridge.mqtt.route.RouteRegistration;
+import io.gobridge.mqtt.router.AckOrder;
+import io.gobridge.mqtt.router.inbound.RouterFixture;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.Degradation.Reason;
+import io.gobridge.mqtt.session.InboundFlow;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.util.FileSystemUtils;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/** A stepped router with an inbox, which lives through several deployments. */
+public abstract class InboxRouterFixture extends RouterFixture {
+
+	static final int WINDOW = 8;
+
+	/** The value of {@code formerly} by route, from the next deployment on. */
+	final Map<String, List<String>> formerly = new HashMap<>();
+
+	/** The value of {@code inbox-min-qos} by route. */
+	final Map<String, Integer> inboxMinQos = new HashMap<>();
+
+	/** The value of {@code max-lag} for all routes. */
+	public @Nullable Duration maxLag;
+
+	@TempDir
+	Path directory;
+
+	DefaultMqttRouteRegistry registry = newRegistry();
+
+	private InboundFlow.@Nullable OfEpoch epoch;
+
+	private int packetId;
+
+	private int copies;
+
+	@Override
+	public RouterContext context(AckOrder order, int receiveMaximum) {
+		RouterContext context = super.context(order, receiveMaximum);
+		RouterSettings plain = context.settings();
+		return new RouterContext(
+				new RouterSettings(plain.session(), true, receiveMaximum, plain.maxHeldBytes(), order,
+						plain.onFailure(), GRACE, plain.retry(), plain.maxRedeliveries(), plain.stuckAfter(), false,
+						false, plain.memory(), inboxSettings(), plain.outages()),
+				context.ports(), context.statistics(), this.loop, this.clock);
+	}
+
+	RouterSettings.Inbox inboxSettings() {
+		return new RouterSettings.Inbox(true, maxSize(), false);
+	}
+
+	public long maxSize() {
+		return 16 << 20;
+	}
+
+	/** Works on the files of the inbox. */
+	Executor inboxThread() {
+		return this.loop;
+	}
+
+	Path inbox() {
+		return this.directory.resolve("inbox-" + this.copies);
+	}
+
+	/** Stops what runs, starts these routes, and lets them handle what they get. */
+	public void deploy(MqttRouteDefinitionBuilder... declared) {
+		start(declared);
+		settle();
+	}
+
+	/** The same, before the inbox has done any work. */
+	public void start(MqttRouteDefinitionBuilder... declared) {
+		stop();
+		this.registry = newRegistry();
+		Stream.of(declared).forEach((route) -> this.registry.declare(route.build()));
+		this.router = router(AckOrder.RECEIVED, WINDOW);
+		this.router.start(inbox(), inboxThread());
+		applyRoutes();
+		this.epoch = open(1, true);
+	}
+
+	private DefaultMqttRouteRegistry newRegistry() {
+		Map<String, List<String>> ids = Map.copyOf(this.formerly);
+		return new DefaultMqttRouteRegistry(List.of("default"), "default", () -> {
+			throw new IllegalStateException("No converters");
+		}, new RouteConfiguration() {
+
+			@Override
+			public @Nullable String configure(String id, MqttRouteDefinitionBuilder builder) {
+				return null;
+			}
+
+			@Override
+			public List<String> formerly(String id) {
+				return ids.getOrDefault(id, List.of());
+			}
+
+			@Override
+			public @Nullable Integer inboxMinQos(String id, String session) {
+				return InboxRouterFixture.this.inboxMinQos.get(id);
+			}
+
+			@Override
+			public @Nullable Duration maxLag(String id, String session) {
+				return InboxRouterFixture.this.maxLag;
+			}
+
+		});
+	}
+
+	/** Tells the router what the registry has now. */
+	void applyRoutes() {
+		List<RouteRegistration> before = List.copyOf(this.routes);
+		this.routes.clear();
+		this.routes.addAll(this.registry.routes("default"));
+		useRoutes(this.routes, plan());
+		before.forEach(this::isDrained);
+		wanted();
+	}
+
+	@AfterEach
+	public void stop() {
+		if (this.epoch != null) {
+			this.epoch = null;
+			this.router.stop();
+			this.loop.runReady();
+			this.lanes.clear();
+			this.routes.clear();
+		}
+	}
+
+	/** The next deployment finds the files as they are now. */
+	public void crash() throws IOException {
+		Path running = inbox();
+		this.copies++;
+		Files.createDirectories(inbox());
+		FileSystemUtils.copyRecursively(running, inbox());
+		stop();
+	}
+
+	public void publish(String topic, String... texts) {
+		for (String text : texts) {
+			receive(topic, text);
+			work();
+		}
+	}
+
+	/** A message arrives, and nothing runs yet. */
+	public void receive(String topic, String text) {
+		this.packetId = this.packetId % 65_535 + 1;
+		Objects.requireNonNull(this.epoch).accept(delivered(topic, text, 1), this.packetId, NONE);
+	}
+
+	/** The current connection. */
+	public InboundFlow.OfEpoch epoch() {
+		return Objects.requireNonNull(this.epoch);
+	}
+
+	/** Runs the inbox and the handlers, without time passing. */
+	public void work() {
+		do {
+			runLanes();
+			this.loop.runReady();
+		}
+		while (!this.lanes.isEmpty());
+	}
+
+	/** Lets the time of a checkpoint pass. */
+	public void settle() {
+		pass(Duration.ofSeconds(1));
+	}
+
+	public void pass(Duration time) {
+		work();
+		for (long millis = 0; millis < time.toMillis(); millis += 500) {
+			this.loop.advance(Duration.ofMillis(500));
+			work();
+		}
+	}
+
+	public MqttRouteDefinitionBuilder running(String id, String... filters) {
+		return MqttRouteDefinition.builder(id)
+			.topic(filters)
+			.handler((delivery) -> this.handled.add(id + ":" + new String(delivery.payload(), UTF_8)));
+	}
+
+	public MqttRouteDefinitionBuilder paused(String id, String... filters) {
+		return running(id, filters).autoStartup(false);
+	}
+
+	/** The subjects of the problems of one kind. */
+	public List<String> reported(Reason reason) {
+		List<String> subjects = new ArrayList<>();
+		for (Degradation problem : this.degradations.current()) {
+			if (problem.reason() == reason) {
+				subjects.add(problem.subject());
+			}
+		}
+		return subjects;
+	}
+
+}

@@ -1,0 +1,45 @@
+package io.gobridge.mqtt.router.inbox;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+import io.gobridge.mqtt.deadletter.DeadLetterCode;
+import io.gobridge.mqtt.inbox.queue.BacklogOrder;
+import io.gobridge.mqtt.router.failure.HeldDeadLetters;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.util.FileSystemUtils;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+/** Continues the inboxes that a release left behind when it was killed. */
+class ReleasedBacklogTests extends BacklogFixture {
+
+	@Test
+	void journalTellsOfTheThirdCrashWithOneMessage() throws IOException {
+		HeldDeadLetters letters = new HeldDeadLetters();
+		this.deadLetters = letters;
+		restore("inbox-crashed");
+		deploy(running("route", "a/#"));
+		assertThat(this.handled).containsExactly("route:behind");
+		assertThat(letters.records)
+			.extracting((letter) -> letter.metadata().topic(), (letter) -> letter.metadata().code())
+			.containsExactly(tuple("a/fatal", DeadLetterCode.PROCESS_CRASHED));
+	}
+
+	@Test
+	void storedDiscardAndMoveAreCarriedOut() throws IOException {
+		restore("inbox-orders");
+		deploy(running("route", "a/#"), running("new", "b/+"));
+		assertThat(this.handled).containsExactlyInAnyOrder("route:kept", "route:later", "new:moved");
+		assertThat(control().orders()).extracting(BacklogOrder::action)
+			.containsExactly(BacklogOrder.Action.DISCARD, BacklogOrder.Action.DISCARD, BacklogOrder.Action.MOVE);
+		control().orders().forEach((order) -> assertCompleted(order, 1));
+	}
+
+	private void restore(String fixture) throws IOException {
+		FileSystemUtils.copyRecursively(Path.of("src/test/resources/released-data/c798cb40", fixture), inbox());
+	}
+
+}

@@ -1,0 +1,136 @@
+package io.gobridge.mqtt.router.inbox;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
+
+import io.gobridge.mqtt.deadletter.DeadLetter;
+import io.gobridge.mqtt.deadletter.DeadLetterCode;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.MqttRouteDefinition;
+import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
+import io.gobridge.mqtt.route.OnFailure;
+import io.gobridge.mqtt.router.failure.HeldDeadLetters;
+import io.gobridge.mqtt.router.lane.LaneThreads;
+import io.gobridge.mqtt.router.support.RouterSettings;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * A router whose lanes have threads, virtual ones from Java 21 on. Its time stands still
+ * unless a test lets it pass, so only a skip ends a wait. The messages of a test have the
+ * ids 1, 2, 3 and so on.
+ */
+abstract class SkipFixture extends InboxRouterFixture {
+
+	/** The texts with which the handler was called. */
+	final List<String> calls = new CopyOnWriteArrayList<>();
+
+	final List<DeadLetter> letters = new CopyOnWriteArrayList<>();
+
+	private final Semaphore release = new Semaphore(0);
+
+	boolean isolate;
+
+	@BeforeEach
+	void useThreads() {
+		this.executor = (Runtime.version().feature() >= 21) ? LaneThreads.virtual("test")
+				: LaneThreads.platform("test");
+		this.retryInterval = Duration.ofHours(1);
+		this.deadLetters = new HeldDeadLetters() {
+			@Override
+			public CompletableFuture<Void> write(DeadLetter letter) {
+				SkipFixture.this.letters.add(letter);
+				return CompletableFuture.completedFuture(null);
+			}
+		};
+	}
+
+	@Override
+	RouterSettings.Inbox inboxSettings() {
+		return new RouterSettings.Inbox(true, maxSize(), false, 1, this.isolate, false);
+	}
+
+	/** Ignores interrupts until {@link #endHangs()}. */
+	void hang() {
+		this.release.acquireUninterruptibly();
+		this.release.release();
+	}
+
+	@AfterEach
+	void endHangs() {
+		this.release.release();
+	}
+
+	MqttRouteDefinitionBuilder route() {
+		return MqttRouteDefinition.builder("r").topic("#").onFailure(OnFailure.DEAD_LETTER);
+	}
+
+	/** A route that does something special with the text "bad". */
+	MqttRouteDefinitionBuilder route(Misbehaviour onBad) {
+		return route().handler((delivery) -> {
+			if (called(delivery).equals("bad")) {
+				onBad.run();
+			}
+		});
+	}
+
+	String called(MqttDelivery delivery) {
+		this.calls.add(text(delivery));
+		return text(delivery);
+	}
+
+	static String text(MqttDelivery delivery) {
+		return new String(delivery.payload(), StandardCharsets.UTF_8);
+	}
+
+	void until(BooleanSupplier condition) {
+		await().pollInSameThread().pollInterval(Duration.ofMillis(2)).until(() -> {
+			work();
+			return condition.getAsBoolean();
+		});
+	}
+
+	void awaitCalls(String... texts) {
+		until(() -> this.calls.size() >= texts.length);
+		assertThat(this.calls).containsExactly(texts);
+	}
+
+	SkipResult ask(String route, long id) {
+		CompletableFuture<SkipResult> result = this.router.skip(route, id);
+		until(result::isDone);
+		return result.join();
+	}
+
+	/** Skips a message of the route "r", and returns its dead letter. */
+	DeadLetter skip(long id) {
+		int before = this.letters.size();
+		assertThat(ask("r", id)).isInstanceOf(SkipResult.Skipped.class);
+		until(() -> this.letters.size() > before);
+		DeadLetter letter = this.letters.get(before);
+		assertThat(letter.metadata().code()).isEqualTo(DeadLetterCode.SKIPPED);
+		return letter;
+	}
+
+	/** Lets time pass until neither inbox nor lanes have anything left. */
+	void awaitIdle() {
+		until(() -> {
+			this.loop.advance(Duration.ofMillis(100));
+			return this.router.backlog() == 0 && this.router.areHandlersIdle();
+		});
+	}
+
+	interface Misbehaviour {
+
+		void run() throws Exception;
+
+	}
+
+}

@@ -1,0 +1,21 @@
+package io.gobridge.mqtt.router.settlement;
+
+import io.gobridge.mqtt.router.inbound.RouterFixture;
+import io.gobridge.mqtt.session.ConnectionListener.Poison;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Azure Event Grid ends the connection over a PUBACK with a failure code.
+ */
+class PoisonAcknowledgmentTests extends RouterFixture {
+
+	@Test
+	void aMalformedMessageIsAcknowledgedWithSuccess() {
+		open(1, false).poison(poison(Poison.MALFORMED, 1, 7));
+		this.loop.runReady();
+		assertThat(this.connection.written).containsExactly("PUBACK 7");
+	}
+
+}
