@@ -5,6 +5,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 
+import io.micrometer.observation.Observation;
+import org.jspecify.annotations.Nullable;
+
 import io.gobridge.mqtt.deadletter.AbandonedRedriveException;
 import io.gobridge.mqtt.deadletter.NotHandledException;
 import io.gobridge.mqtt.deadletter.RedriveException;
@@ -15,16 +18,15 @@ import io.gobridge.mqtt.route.MqttConversionException;
 import io.gobridge.mqtt.route.MqttDeduplicationException;
 import io.gobridge.mqtt.route.PayloadValidationException;
 import io.gobridge.mqtt.router.AttemptContext;
-import io.gobridge.mqtt.router.dispatch.DeliveryProgress.Acknowledged;
 import io.gobridge.mqtt.router.lane.LaneTask;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.settlement.DeferredAcknowledgment;
+import io.gobridge.mqtt.router.settlement.DeliveryProgress;
+import io.gobridge.mqtt.router.settlement.DeliveryState;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.ValueFreeText;
-import io.micrometer.observation.Observation;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A dead letter on its way through a route again. The broker knows nothing of it:
@@ -54,6 +56,8 @@ public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowled
 	private final CompletableFuture<Void> handled = new CompletableFuture<>();
 
 	private final CompletableFuture<Void> returned = new CompletableFuture<>();
+
+	private volatile boolean deferred;
 
 	private volatile @Nullable Observation observation;
 
@@ -190,7 +194,7 @@ public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowled
 	 * @return what it fails with, or {@code null} if it was settled
 	 */
 	public @Nullable AbandonedRedriveException abandon(BiConsumer<AbandonableCall, AbandonedRedriveException> watcher) {
-		if (!this.progress.revoke()) {
+		if (!ends(DeliveryState.WITHDRAWN)) {
 			return null;
 		}
 		AbandonableCall call = this.call;
@@ -327,7 +331,7 @@ public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowled
 	}
 
 	private boolean isDeferred() {
-		return this.progress.acknowledged() == Acknowledged.DEFERRED;
+		return this.deferred;
 	}
 
 	@Override
@@ -343,12 +347,12 @@ public final class Redelivery implements LaneTask, SingleCall, DeferredAcknowled
 
 	@Override
 	public void acknowledgmentDeferred() {
-		this.progress.acknowledged(Acknowledged.DEFERRED);
+		this.deferred = true;
 	}
 
 	@Override
 	public void acknowledgmentRolledBack() {
-		this.progress.acknowledged(Acknowledged.ROLLED_BACK);
+		this.deferred = false;
 		this.returned.thenRun(() -> fail(new DeferredAcknowledgment.RolledBackException()));
 	}
 

@@ -8,22 +8,24 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
+import io.micrometer.observation.Observation;
+import org.jspecify.annotations.Nullable;
+
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.route.SourcedAcknowledgment;
 import io.gobridge.mqtt.router.AttemptContext;
-import io.gobridge.mqtt.router.dispatch.DeliveryProgress.Acknowledged;
 import io.gobridge.mqtt.router.lane.LaneTask;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.settlement.DeferredAcknowledgment;
+import io.gobridge.mqtt.router.settlement.DeliveryProgress;
+import io.gobridge.mqtt.router.settlement.DeliveryState;
 import io.gobridge.mqtt.router.settlement.Settlement;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.Futures;
-import io.micrometer.observation.Observation;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One delivery on its way through one route: runs the handler and settles once.
@@ -51,19 +53,16 @@ public final class RoutedDelivery
 	/** The same message on its way through another route. */
 	private final Settlement.@Nullable Participant sibling;
 
-	private final DeliveryProgress progress = new DeliveryProgress();
+	private final DeliveryProgress progress;
+
+	/** Apart from the state, since its transaction may end during a call or after it. */
+	private volatile Deferral deferral = Deferral.NONE;
 
 	/** Of the last attempt that was observed, has failed or may still fail. */
 	private volatile @Nullable AttemptContext context;
 
 	/** What the interceptors said; {@code null} until they are asked. */
 	private @Nullable Interception interception;
-
-	/** Attempts run one after the other, each seen by the next. */
-	private int attempts;
-
-	/** How many of the attempts were probes during an outage, which are no retries. */
-	private int probes;
 
 	private volatile int runningProbe;
 
@@ -88,10 +87,7 @@ public final class RoutedDelivery
 		this.dispatch = dispatch;
 		this.delivery = delivery;
 		this.settlement = settlement;
-		if (settlement != null) {
-			this.attempts = settlement.earlierAttempts();
-			this.probes = settlement.earlierProbes();
-		}
+		this.progress = (settlement != null) ? settlement.progress() : new DeliveryProgress();
 		this.sibling = (settlement != null) ? settlement.join(this) : null;
 	}
 
@@ -214,14 +210,6 @@ public final class RoutedDelivery
 	}
 
 	/**
-	 * Takes the right to settle from everybody who has this delivery.
-	 * @return {@code false} if one of them was first
-	 */
-	public boolean revokeSettlement() {
-		return this.progress.revoke();
-	}
-
-	/**
 	 * Its source has taken it back for good: ends its wait, and ignores what follows.
 	 * @param abandons whether a call that it is in is abandoned
 	 */
@@ -307,9 +295,12 @@ public final class RoutedDelivery
 		return route().id();
 	}
 
+	/** An attempt begins, which makes up for an acknowledgement that was rolled back. */
 	void countAttempt() {
-		this.attempts++;
 		this.progress.beginAttempt();
+		if (this.deferral == Deferral.ROLLED_BACK) {
+			this.deferral = Deferral.NONE;
+		}
 	}
 
 	/** An attempt has failed, and another may follow. */
@@ -317,10 +308,8 @@ public final class RoutedDelivery
 		this.progress.moveTo(DeliveryState.WAITING);
 	}
 
-	/** A shared transaction has failed, which is not held against its messages. */
-	void uncountAttempt() {
-		this.attempts--;
-		this.progress.moveTo(DeliveryState.QUEUED);
+	public DeliveryProgress progress() {
+		return this.progress;
 	}
 
 	/** Its turn in a shared transaction has come. */
@@ -382,7 +371,7 @@ public final class RoutedDelivery
 	}
 
 	public void beginProbe() {
-		this.runningProbe = ++this.probes;
+		this.runningProbe = this.progress.countProbe();
 	}
 
 	public void endProbe() {
@@ -399,9 +388,8 @@ public final class RoutedDelivery
 		return this.runningProbe;
 	}
 
-	@Override
 	public int probes() {
-		return this.probes;
+		return this.progress.probes();
 	}
 
 	/**
@@ -438,7 +426,7 @@ public final class RoutedDelivery
 
 	@Override
 	public int attempts() {
-		return this.attempts;
+		return this.progress.attempts();
 	}
 
 	@Override
@@ -457,13 +445,12 @@ public final class RoutedDelivery
 
 	@Override
 	public boolean isSettled() {
-		return !this.progress.state().isOpen() || (this.settlement != null && this.settlement.isTaken());
+		return !this.progress.state().isOpen() ;
 	}
 
-	/** Whether its handler has acknowledged it, or another attempt has settled it. */
+	/** Whether its source knows that the route is done with it. */
 	public boolean isAcknowledged() {
-		return this.progress.acknowledged() == Acknowledged.YES
-				|| (this.settlement != null && this.settlement.isSettledByOther());
+		return this.progress.state() == DeliveryState.SETTLED;
 	}
 
 	/** How many messages of an isolating route had failed when its call began. */
@@ -477,7 +464,7 @@ public final class RoutedDelivery
 
 	/** Returns {@code true} once for a message, however often it was held. */
 	private boolean settles() {
-		return this.progress.moveTo(DeliveryState.SETTLING) && (this.settlement == null || this.settlement.take());
+		return this.progress.moveTo(DeliveryState.SETTLING) ;
 	}
 
 	/**
@@ -511,12 +498,12 @@ public final class RoutedDelivery
 
 	@Override
 	public void acknowledgmentDeferred() {
-		this.progress.acknowledged(Acknowledged.DEFERRED);
+		this.deferral = Deferral.AWAITS_COMMIT;
 	}
 
 	@Override
 	public void acknowledgmentRolledBack() {
-		this.progress.acknowledged(Acknowledged.ROLLED_BACK);
+		this.deferral = Deferral.ROLLED_BACK;
 		retryIfRolledBack();
 	}
 
@@ -537,16 +524,16 @@ public final class RoutedDelivery
 	}
 
 	private boolean needsRetry() {
-		return this.progress.acknowledged() == Acknowledged.ROLLED_BACK && !isSettled();
+		return this.deferral == Deferral.ROLLED_BACK && !isSettled();
 	}
 
 	private boolean isDeferred() {
-		return this.progress.acknowledged() == Acknowledged.DEFERRED;
+		return this.deferral == Deferral.AWAITS_COMMIT;
 	}
 
 	/** Nothing else would settle a message whose handler has already returned. */
 	private void retryIfRolledBack() {
-		if (needsRetry() && this.progress.move(DeliveryState.AWAITS_ACK, DeliveryState.WAITING)) {
+		if (needsRetry() && !stale() && this.progress.move(DeliveryState.AWAITS_ACK, DeliveryState.WAITING)) {
 			this.dispatch.follow(this,
 					CompletableFuture.failedFuture(new DeferredAcknowledgment.RolledBackException()));
 		}
@@ -557,7 +544,7 @@ public final class RoutedDelivery
 		if (!settles()) {
 			return alreadySettled();
 		}
-		this.progress.acknowledged(Acknowledged.YES);
+
 		this.dispatch.route().registration().countHandled();
 		this.dispatch.failures().succeeded(this);
 		return inContext(releaseAndTell());
@@ -661,6 +648,13 @@ public final class RoutedDelivery
 
 	public @Nullable Settlement settlement() {
 		return this.settlement;
+	}
+
+	/** What has become of an acknowledgement that was made in a transaction. */
+	private enum Deferral {
+
+		NONE, AWAITS_COMMIT, ROLLED_BACK
+
 	}
 
 }

@@ -8,6 +8,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
+import io.micrometer.observation.Observation;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.DeliveryContext;
@@ -22,10 +27,6 @@ import io.gobridge.mqtt.router.HandlerAttempt;
 import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.HandlerShift;
-import io.micrometer.observation.Observation;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One transaction for several messages of one group. To interceptors, the crash journal
@@ -252,7 +253,7 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 			delivery.endSharedCall();
 			delivery.singleOut();
 			if (!delivery.isSettled()) {
-				delivery.uncountAttempt();
+				delivery.progress().undoAttempt();
 			}
 		}
 		putBackFrom(0);

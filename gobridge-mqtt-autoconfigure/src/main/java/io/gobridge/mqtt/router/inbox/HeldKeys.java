@@ -12,13 +12,15 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.LongPredicate;
 
+import org.jspecify.annotations.Nullable;
+
 import io.gobridge.mqtt.inbox.queue.InboxEntry;
 import io.gobridge.mqtt.inbox.queue.InboxReader;
 import io.gobridge.mqtt.router.lane.Route;
+import io.gobridge.mqtt.router.settlement.DeliveryProgress;
 import io.gobridge.mqtt.router.settlement.KeyHold;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionLoop;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of one route whose messages are parked in the inbox. It parks what would
@@ -102,7 +104,8 @@ final class HeldKeys {
 		}
 		Hold hold = key.waiting;
 		key.credit = 1;
-		park(key, receipt.entry, receipt.handOver(state));
+		receipt.progress.heldWith(state);
+		park(key, receipt.entry, receipt.progress);
 		release(receipt, false);
 		return hold;
 	}
@@ -119,7 +122,7 @@ final class HeldKeys {
 			this.account.beginWait();
 		}
 		key.credit = 1;
-		park(key, receipt.entry, DeliveryHistory.REPEATED);
+		park(key, receipt.entry, new DeliveryProgress(0, true));
 		release(receipt, true);
 		return true;
 	}
@@ -144,25 +147,21 @@ final class HeldKeys {
 	 * @param kept gets those that the handler of an earlier attempt is settling
 	 */
 	void withdraw(LongPredicate chosen, Set<Long> kept) {
-		BiPredicate<Long, DeliveryHistory> withdraws = (sequence, history) -> {
-			if (!chosen.test(sequence)) {
-				return false;
-			}
-			SharedSettlement shared = history.settlement();
-			if (shared != null && !shared.revoke()) {
+		BiPredicate<Long, DeliveryProgress> withdraws = (sequence, progress) -> {
+			boolean revoked = progress.revoke();
+			if (!revoked) {
 				kept.add(sequence);
-				return false;
 			}
-			return true;
+			return revoked;
 		};
 		for (Recall recall : this.recalls) {
-			if (!this.withdrawnRecalls.contains(recall.sequence) && withdraws.test(recall.sequence, recall.history)) {
+			if (chosen.test(recall.sequence) && !this.withdrawnRecalls.contains(recall.sequence) && withdraws.test(recall.sequence, recall.progress)) {
 				this.withdrawnRecalls.add(recall.sequence);
 			}
 		}
 		for (KeyBacklog key : List.copyOf(this.keys.values())) {
 			long oldest = key.oldestParked();
-			key.removeParked(withdraws);
+			key.removeParked(chosen, withdraws);
 			if (key.oldestParked() != oldest) {
 				endWaits(key);
 			}
@@ -211,7 +210,7 @@ final class HeldKeys {
 	boolean parks(InboxEntry entry) {
 		KeyBacklog key = keyBlocking(entry);
 		if (key != null) {
-			park(key, entry, DeliveryHistory.NONE);
+			park(key, entry, new DeliveryProgress());
 			advance(key);
 		}
 		return key != null;
@@ -221,7 +220,7 @@ final class HeldKeys {
 	boolean parks(InboxReceipt receipt) {
 		KeyBacklog key = keyBlocking(receipt.entry);
 		if (key != null) {
-			park(key, receipt.entry, receipt.handOver(receipt.heldState()));
+			park(key, receipt.entry, receipt.progress);
 			release(receipt, true);
 			advance(key);
 			return true;
@@ -238,8 +237,8 @@ final class HeldKeys {
 		return (key != null && key.blocks(entry.sequence())) ? key : null;
 	}
 
-	private void park(KeyBacklog key, InboxEntry entry, DeliveryHistory history) {
-		key.park(entry.sequence(), history);
+	private void park(KeyBacklog key, InboxEntry entry, DeliveryProgress progress) {
+		key.park(entry.sequence(), progress);
 		this.reader.park(entry);
 	}
 
@@ -327,7 +326,8 @@ final class HeldKeys {
 
 	private void recall(KeyBacklog key) {
 		long sequence = key.oldestParked();
-		this.recalls.add(new Recall(key, sequence, key.takeOldest()));
+		DeliveryProgress progress = key.takeOldest();
+		this.recalls.add(new Recall(key, sequence, progress, progress.heldWith() != null));
 		this.reading = true;
 		this.reader.recall(sequence);
 	}
@@ -347,7 +347,7 @@ final class HeldKeys {
 			}
 			else if (entry != null) {
 				this.offered = this.offered + 1;
-				return new InboxReceipt(feed, entry, recall.history, recall);
+				return new InboxReceipt(feed, entry, recall.progress, recall);
 			}
 			release(recall, true);
 		}
@@ -380,13 +380,10 @@ final class HeldKeys {
 	 *
 	 * @param key whose it is
 	 * @param sequence which it is
-	 * @param history what its delivery takes over
+	 * @param progress what its delivery continues
+	 * @param isTrial whether it was held itself, and did not only wait behind another
 	 */
-	record Recall(KeyBacklog key, long sequence, DeliveryHistory history) {
-
-		boolean isTrial() {
-			return this.history.state() != null;
-		}
+	record Recall(KeyBacklog key, long sequence, DeliveryProgress progress, boolean isTrial) {
 
 	}
 

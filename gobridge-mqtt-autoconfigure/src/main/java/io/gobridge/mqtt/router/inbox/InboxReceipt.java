@@ -3,14 +3,16 @@ package io.gobridge.mqtt.router.inbox;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
+import org.jspecify.annotations.Nullable;
+
 import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.inbox.queue.InboxEntry;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
+import io.gobridge.mqtt.router.settlement.DeliveryProgress;
 import io.gobridge.mqtt.router.settlement.KeyHold;
 import io.gobridge.mqtt.router.settlement.Settlement;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What one route owes the inbox for one delivery of a message. A redelivery gets a new
@@ -22,13 +24,13 @@ final class InboxReceipt implements Settlement {
 
 	final MqttDelivery delivery;
 
-	final DeliveryHistory history;
+	final DeliveryProgress progress;
 
 	private final RouteFeed feed;
 
 	volatile State state = State.WAITING;
 
-	volatile @Nullable Participant participant;
+	@Nullable Participant participant;
 
 	/** Whether an earlier message with the same order key was left to the inbox. */
 	boolean overtakes;
@@ -42,65 +44,12 @@ final class InboxReceipt implements Settlement {
 	/** Set while it is a parked message that has come back and has not passed. */
 	HeldKeys.@Nullable Recall recall;
 
-	/** Set once the message has been parked after an attempt. */
-	volatile @Nullable SharedSettlement shared;
-
-	/** Whether it has taken the shared settlement. */
-	private volatile boolean settles;
-
-	InboxReceipt(RouteFeed feed, InboxEntry entry, DeliveryHistory history, HeldKeys.@Nullable Recall recall) {
+	InboxReceipt(RouteFeed feed, InboxEntry entry, DeliveryProgress progress, HeldKeys.@Nullable Recall recall) {
 		this.feed = feed;
 		this.entry = entry;
-		this.history = history;
+		this.progress = progress;
 		this.recall = recall;
-		this.delivery = history.repeated() ? StoredDelivery.of(entry.delivery()).asDuplicate() : entry.delivery();
-		SharedSettlement shared = history.settlement();
-		if (shared != null) {
-			this.shared = shared;
-			shared.current = this;
-		}
-	}
-
-	/** This delivery is parked: returns what the next one takes over. */
-	DeliveryHistory handOver(@Nullable Object heldState) {
-		Participant participant = Objects.requireNonNull(this.participant);
-		if (this.shared == null && participant.attempts() > 0) {
-			this.shared = new SharedSettlement();
-			// In this order: a handler that settles right now may not see it yet.
-			if (participant.isSettled()) {
-				takeShared();
-			}
-		}
-		SharedSettlement shared = this.shared;
-		if (shared != null) {
-			shared.current = null;
-		}
-		return new DeliveryHistory(heldState, participant.attempts(), participant.probes(), this.history.repeated(),
-				shared);
-	}
-
-	boolean takeShared() {
-		SharedSettlement shared = Objects.requireNonNull(this.shared);
-		this.settles |= !shared.taken;
-		shared.taken = true;
-		return this.settles;
-	}
-
-	@Override
-	public boolean isSettledByOther() {
-		return isTaken() && !this.settles;
-	}
-
-	/**
-	 * The receipt that its settlement applies to, or {@code null} while that is parked.
-	 */
-	@Nullable InboxReceipt current() {
-		return (this.settles && this.state == State.REPLACED) ? Objects.requireNonNull(this.shared).current : this;
-	}
-
-	/** What the next round takes over. A held message that has not begun keeps all. */
-	DeliveryHistory historyAfterLeaving() {
-		return (heldState() != null && !this.begun) ? this.history : DeliveryHistory.REPEATED;
+		this.delivery = progress.isRepeated() ? StoredDelivery.of(entry.delivery()).asDuplicate() : entry.delivery();
 	}
 
 	/** Its delivery, which it has from the moment that its feed has offered it. */
@@ -113,15 +62,7 @@ final class InboxReceipt implements Settlement {
 	 * @return {@code false} if one of them is settling it
 	 */
 	boolean revoke() {
-		SharedSettlement shared = this.shared;
-		if (this.state == State.LEFT) {
-			routed().revokeSettlement();
-			return true;
-		}
-		if (isSettledByOther()) {
-			return Objects.requireNonNull(shared).revoke();
-		}
-		return routed().revokeSettlement() && (shared == null || shared.revoke());
+		return this.progress.revoke() || this.state == State.LEFT;
 	}
 
 	/** Whether its route has it, and has not decided about it. */
@@ -184,29 +125,13 @@ final class InboxReceipt implements Settlement {
 	}
 
 	@Override
-	public boolean take() {
-		return this.shared == null || this.feed.take(this);
-	}
-
-	@Override
-	public boolean isTaken() {
-		SharedSettlement shared = this.shared;
-		return shared != null && shared.taken;
-	}
-
-	@Override
 	public @Nullable Object heldState() {
-		return this.history.state();
+		return this.progress.heldWith();
 	}
 
 	@Override
-	public int earlierAttempts() {
-		return this.history.attempts();
-	}
-
-	@Override
-	public int earlierProbes() {
-		return this.history.probes();
+	public DeliveryProgress progress() {
+		return this.progress;
 	}
 
 	@Override

@@ -5,10 +5,13 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.LongPredicate;
+
+import org.jspecify.annotations.Nullable;
 
 import io.gobridge.mqtt.inbox.queue.SequenceTable;
 import io.gobridge.mqtt.router.inbox.HeldKeys.Hold;
-import org.jspecify.annotations.Nullable;
+import io.gobridge.mqtt.router.settlement.DeliveryProgress;
 
 /**
  * The messages of one order key, from its first hold until they have all come back.
@@ -56,8 +59,8 @@ final class KeyBacklog {
 	/** The messages that are only on disk. */
 	private final SequenceTable parked = new SequenceTable(0);
 
-	/** Of the parked messages that have one. */
-	private final Map<Long, DeliveryHistory> histories = new HashMap<>(2);
+	/** Of the parked messages, unless it is blank. */
+	private final Map<Long, DeliveryProgress> progress = new HashMap<>(2);
 
 	KeyBacklog(String name, HoldAccount account) {
 		this.name = name;
@@ -78,42 +81,43 @@ final class KeyBacklog {
 		return this.parked.first() < sequence || this.trial < sequence || this.returning.lower(sequence) != null;
 	}
 
-	void park(long sequence, DeliveryHistory history) {
+	void park(long sequence, DeliveryProgress progress) {
 		this.parked.put(sequence);
 		this.account.charge(HoldAccount.MESSAGE_BYTES);
-		if (!history.equals(DeliveryHistory.NONE)) {
-			this.histories.put(sequence, history);
-			this.account.charge(bytes(history));
+		if (!progress.isBlank()) {
+			this.progress.put(sequence, progress);
+			this.account.charge(bytes(progress));
 		}
 	}
 
-	private static int bytes(DeliveryHistory history) {
-		return (history.state() != null) ? HoldAccount.OBJECT_BYTES : 2 * HoldAccount.MESSAGE_BYTES;
+	private static int bytes(DeliveryProgress progress) {
+		return (progress.heldWith() != null) ? HoldAccount.OBJECT_BYTES : 2 * HoldAccount.MESSAGE_BYTES;
 	}
 
 	long oldestParked() {
 		return this.parked.first();
 	}
 
-	/** Counts the oldest parked message as under way, and returns its history. */
-	DeliveryHistory takeOldest() {
+	/** Counts the oldest parked message as under way, and returns its progress. */
+	DeliveryProgress takeOldest() {
 		long sequence = this.parked.first();
 		this.returning.add(sequence);
 		this.underWay++;
 		return forget(sequence);
 	}
 
-	private DeliveryHistory forget(long sequence) {
+	private DeliveryProgress forget(long sequence) {
 		this.parked.remove(sequence);
-		DeliveryHistory history = this.histories.remove(sequence);
-		this.account.charge(-HoldAccount.MESSAGE_BYTES - ((history != null) ? bytes(history) : 0));
-		return (history != null) ? history : DeliveryHistory.NONE;
+		DeliveryProgress progress = this.progress.remove(sequence);
+		this.account.charge(-HoldAccount.MESSAGE_BYTES - ((progress != null) ? bytes(progress) : 0));
+		return (progress != null) ? progress : new DeliveryProgress();
 	}
 
-	/** Forgets the parked messages that a condition accepts, given their history. */
-	void removeParked(BiPredicate<Long, DeliveryHistory> condition) {
+	/** Forgets the chosen messages, except those whose progress the condition refuses. */
+	void removeParked(LongPredicate chosen, BiPredicate<Long, DeliveryProgress> condition) {
 		for (long sequence = this.parked.first(); sequence != NONE; sequence = this.parked.ceiling(sequence + 1)) {
-			if (condition.test(sequence, this.histories.getOrDefault(sequence, DeliveryHistory.NONE))) {
+			DeliveryProgress progress = this.progress.get(sequence);
+			if (chosen.test(sequence) && (progress == null || condition.test(sequence, progress))) {
 				forget(sequence);
 			}
 		}
@@ -134,7 +138,8 @@ final class KeyBacklog {
 	}
 
 	private boolean isOldestHeld() {
-		return this.histories.getOrDefault(this.parked.first(), DeliveryHistory.NONE).state() != null;
+		DeliveryProgress oldest = this.progress.get(this.parked.first());
+		return oldest != null && oldest.heldWith() != null;
 	}
 
 	boolean isEmpty() {

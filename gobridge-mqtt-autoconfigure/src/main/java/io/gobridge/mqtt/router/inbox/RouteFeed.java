@@ -15,6 +15,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.inbox.queue.InboxEntry;
 import io.gobridge.mqtt.inbox.queue.InboxReader;
@@ -26,6 +30,8 @@ import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.inbox.InboxReceipt.State;
 import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
+import io.gobridge.mqtt.router.settlement.DeliveryProgress;
+import io.gobridge.mqtt.router.settlement.DeliveryState;
 import io.gobridge.mqtt.router.settlement.KeyHold;
 import io.gobridge.mqtt.router.settlement.Settlement.Participant;
 import io.gobridge.mqtt.router.support.RouterContext;
@@ -35,9 +41,6 @@ import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.Loss;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.topic.TopicNames;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Feeds one route from the inbox as a broker would: in order, within a window of
@@ -86,8 +89,8 @@ final class RouteFeed {
 	/** How many recalled messages may be under way, on top of the window. */
 	private final int recallShare;
 
-	/** In order of arrival. Guarded by the lock, like the fields below. */
-	private final Map<InboxEntry, InboxReceipt> unsettled = new LinkedHashMap<>();
+	/** By sequence number, in order of arrival. Guarded by the lock, like the fields below. */
+	private final Map<Long, InboxReceipt> unsettled = new LinkedHashMap<>();
 
 	/** The order keys of the messages that were left in this round, and not parked. */
 	private final Set<Object> heldBack = new HashSet<>();
@@ -168,7 +171,7 @@ final class RouteFeed {
 				}
 				this.allowance--;
 				if (!this.held.parks(entry)) {
-					offer(new InboxReceipt(this, entry, DeliveryHistory.NONE, null));
+					offer(new InboxReceipt(this, entry, new DeliveryProgress(), null));
 				}
 			}
 			this.unsettledCount = inWindow();
@@ -200,7 +203,7 @@ final class RouteFeed {
 	}
 
 	private void offer(InboxReceipt receipt) {
-		this.unsettled.put(receipt.entry, receipt);
+		this.unsettled.put(receipt.entry.sequence(), receipt);
 		if (RouteDispatch.offer(this.route, receipt.delivery, receipt) > 0) {
 			this.stopping = true;
 		}
@@ -212,7 +215,7 @@ final class RouteFeed {
 			if (receipt.isStale() || receipt.state == State.LEFT || receipt.state == State.SETTLED) {
 				return false;
 			}
-			if (receipt.isSettledByOther()) {
+			if (receipt.state == State.WAITING && !receipt.progress.state().isOpen()) {
 				followEarlierDecision(receipt);
 				return false;
 			}
@@ -248,7 +251,7 @@ final class RouteFeed {
 
 	private void parked(InboxReceipt receipt) {
 		receipt.state = State.REPLACED;
-		this.unsettled.remove(receipt.entry);
+		this.unsettled.remove(receipt.entry.sequence());
 		pump();
 	}
 
@@ -289,18 +292,18 @@ final class RouteFeed {
 	private void settle(InboxReceipt settled, boolean unhandled) {
 		this.lock.lock();
 		try {
-			InboxReceipt receipt = settled.current();
+			InboxReceipt receipt = current(settled);
 			if (!isOpen() || (receipt != null && !receipt.isPending())) {
 				return;
 			}
 			settled.state = State.SETTLED;
 			if (receipt == null) {
 				this.reader.settle(settled.entry);
-				decideParked(settled);
+				this.held.endWait(settled);
 			}
 			else {
 				receipt.state = State.SETTLED;
-				this.unsettled.remove(receipt.entry);
+				this.unsettled.remove(receipt.entry.sequence());
 				this.reader.settle(receipt.entry);
 				this.held.passed(receipt, unhandled || receipt != settled);
 			}
@@ -315,27 +318,29 @@ final class RouteFeed {
 		}
 	}
 
-	boolean take(InboxReceipt receipt) {
-		return this.lock.get(receipt::takeShared);
-	}
-
-	/** The handler of an earlier attempt has settled or left a message that is parked. */
-	private void decideParked(InboxReceipt earlier) {
-		Objects.requireNonNull(earlier.shared).outcome = earlier.state;
-		this.held.endWait(earlier);
+	/**
+	 * The receipt that a settlement applies to, or {@code null} while the message is
+	 * parked. A handler may have kept the acknowledgment of an earlier attempt.
+	 */
+	private @Nullable InboxReceipt current(InboxReceipt receipt) {
+		if (receipt.state != State.REPLACED || receipt.progress.state().isOpen()) {
+			return receipt;
+		}
+		InboxReceipt current = this.unsettled.get(receipt.entry.sequence());
+		return (current == null || current.progress == receipt.progress) ? current : receipt;
 	}
 
 	/**
-	 * Such a message has come back. It waits if its dead letter is still being written.
+	 * The handler of an earlier attempt has decided about a message that has come back. It waits if its dead letter is still being written.
 	 */
 	private void followEarlierDecision(InboxReceipt receipt) {
 		receipt.state = State.CLAIMED;
 		receipt.begun = true;
-		State outcome = Objects.requireNonNull(receipt.shared).outcome;
-		if (outcome == State.SETTLED) {
+		DeliveryState outcome = receipt.progress.state();
+		if (outcome == DeliveryState.SETTLED) {
 			settle(receipt, true);
 		}
-		else if (outcome == State.LEFT) {
+		else if (outcome == DeliveryState.LEFT) {
 			leave(receipt);
 		}
 	}
@@ -343,10 +348,10 @@ final class RouteFeed {
 	void leave(InboxReceipt left) {
 		this.lock.lock();
 		try {
-			InboxReceipt receipt = left.current();
+			InboxReceipt receipt = current(left);
 			if (receipt == null) {
 				left.state = State.LEFT;
-				decideParked(left);
+				this.held.endWait(left);
 				return;
 			}
 			Participant participant = receipt.participant;
@@ -361,7 +366,7 @@ final class RouteFeed {
 				this.context.loop().schedule(this::nextRound, this.rounds.next());
 			}
 			if (isolates() && !this.stopping && this.held.leave(receipt)) {
-				this.unsettled.remove(receipt.entry);
+				this.unsettled.remove(receipt.entry.sequence());
 				pump();
 			}
 			else if (this.heldBack.add(participant.orderKey())) {
@@ -405,10 +410,9 @@ final class RouteFeed {
 			receipts.sort(Comparator.comparingLong((receipt) -> receipt.entry.sequence()));
 			for (InboxReceipt receipt : receipts) {
 				if (!this.stopping && receipt.state != State.CLAIMED) {
-					DeliveryHistory history = (receipt.state == State.LEFT) ? receipt.historyAfterLeaving()
-							: receipt.history;
+					DeliveryProgress progress = (receipt.state == State.LEFT) ? new DeliveryProgress(0, true) : receipt.progress;
 					receipt.state = State.REPLACED;
-					offer(new InboxReceipt(this, receipt.entry, history, receipt.recall));
+					offer(new InboxReceipt(this, receipt.entry, progress, receipt.recall));
 				}
 			}
 		}
@@ -537,7 +541,7 @@ final class RouteFeed {
 	private void withdraw(InboxReceipt receipt, boolean abandons) {
 		receipt.state = State.WITHDRAWN;
 		receipt.routed().withdraw(abandons);
-		this.unsettled.remove(receipt.entry);
+		this.unsettled.remove(receipt.entry.sequence());
 		this.reader.release(receipt.entry);
 		this.held.passed(receipt, true);
 	}
@@ -545,10 +549,10 @@ final class RouteFeed {
 	/** Since when a handler has each message that one has now, by sequence number. */
 	Map<Long, Instant> runningSince() {
 		Map<Long, Instant> running = new HashMap<>();
-		this.lock.run(() -> this.unsettled.forEach((entry, receipt) -> {
+		this.lock.run(() -> this.unsettled.forEach((sequence, receipt) -> {
 			Instant since = receipt.routed().runningSince();
 			if (since != null) {
-				running.put(entry.sequence(), since);
+				running.put(sequence, since);
 			}
 		}));
 		return running;
@@ -558,7 +562,7 @@ final class RouteFeed {
 	void close() {
 		this.lock.run(() -> {
 			stop();
-			this.unsettled.keySet().forEach(this.reader::release);
+			this.unsettled.values().forEach((receipt) -> this.reader.release(receipt.entry));
 		});
 		this.reader.close();
 	}

@@ -2,9 +2,10 @@ package io.gobridge.mqtt.router.settlement;
 
 import java.util.concurrent.CompletableFuture;
 
+import org.jspecify.annotations.Nullable;
+
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What the routes of one message owe its source. Dispatch and failure handling know the
@@ -61,37 +62,14 @@ public interface Settlement {
 		return null;
 	}
 
-	/**
-	 * Takes the right to settle a message that was held, which its deliveries share.
-	 * @return {@code false} if another of them has it
-	 */
-	default boolean take() {
-		return true;
-	}
-
-	/** Whether a delivery of a message that was held has taken the right to settle. */
-	default boolean isTaken() {
-		return false;
-	}
-
-	/** Whether that delivery is another one. */
-	default boolean isSettledByOther() {
-		return false;
-	}
-
 	/** What the message was last held with, or {@code null} if it was not. */
 	default @Nullable Object heldState() {
 		return null;
 	}
 
-	/** How often the handler was called before the message was put back. */
-	default int earlierAttempts() {
-		return 0;
-	}
-
-	/** How many of those attempts were probes. */
-	default int earlierProbes() {
-		return 0;
+	/** The progress that a route's delivery of the message begins with or continues. */
+	default DeliveryProgress progress() {
+		return new DeliveryProgress();
 	}
 
 	/** The handler has returned without a failure, and settles the message later. */
@@ -122,11 +100,6 @@ public interface Settlement {
 
 		/** How often its handler has been called. */
 		int attempts();
-
-		/** How many of those calls were probes. */
-		default int probes() {
-			return 0;
-		}
 
 		boolean isSettled();
 

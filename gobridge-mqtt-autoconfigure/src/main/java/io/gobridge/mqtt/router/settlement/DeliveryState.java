@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.router.dispatch;
+package io.gobridge.mqtt.router.settlement;
 
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -9,7 +9,7 @@ import java.util.Set;
  * Where a message is on its way through one route, and where it may go from there. The
  * diagram in {@code docs/architecture.md} shows the same table.
  */
-enum DeliveryState {
+public enum DeliveryState {
 
 	/** In a lane or a batch, without a call. */
 	QUEUED,
@@ -63,7 +63,7 @@ enum DeliveryState {
 	}
 
 	/** Whether the right to settle is still free. */
-	boolean isOpen() {
+	public boolean isOpen() {
 		return leadsTo(SETTLING);
 	}
 

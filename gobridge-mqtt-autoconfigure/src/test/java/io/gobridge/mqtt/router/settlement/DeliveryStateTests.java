@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.router.dispatch;
+package io.gobridge.mqtt.router.settlement;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,8 +11,6 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-
-import io.gobridge.mqtt.router.dispatch.DeliveryProgress.Acknowledged;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -46,27 +44,21 @@ class DeliveryStateTests {
 	@EnumSource
 	void anOperatorCannotRevokeWhatSomebodySettles(DeliveryState from) {
 		DeliveryProgress progress = in(from);
-		assertThat(progress.revoke()).isEqualTo(OPEN.contains(from));
+		assertThat(progress.revoke()).isEqualTo(OPEN.contains(from) || from == DeliveryState.LEFT);
 		assertThat(progress.moveTo(DeliveryState.SETTLING)).isFalse();
 	}
 
 	@Test
-	void anAttemptForgetsARollbackButNoOpenTransaction() {
-		DeliveryProgress progress = in(DeliveryState.WAITING);
-		progress.acknowledged(Acknowledged.DEFERRED);
+	void aRolledBackSharedTransactionUsesUpNoAttempt() {
+		DeliveryProgress progress = new DeliveryProgress();
 		progress.beginAttempt();
-		assertThat(progress.acknowledged()).isEqualTo(Acknowledged.DEFERRED);
-		progress.acknowledged(Acknowledged.ROLLED_BACK);
-		progress.beginAttempt();
-		assertThat(progress.acknowledged()).isEqualTo(Acknowledged.NO);
-	}
+		progress.moveTo(DeliveryState.AWAITS_COMMIT);
+		assertThat(progress.isBlank()).isFalse();
 
-	@Test
-	void aLateRollbackDoesNotUndoAnAcknowledgement() {
-		DeliveryProgress progress = in(DeliveryState.SETTLED);
-		progress.acknowledged(Acknowledged.YES);
-		progress.acknowledged(Acknowledged.ROLLED_BACK);
-		assertThat(progress.acknowledged()).isEqualTo(Acknowledged.YES);
+		progress.undoAttempt();
+
+		assertThat(progress.state()).isEqualTo(DeliveryState.QUEUED);
+		assertThat(progress.attempts()).isZero();
 	}
 
 	private static DeliveryProgress in(DeliveryState state) {
