@@ -142,7 +142,8 @@ class SharedTransactionEndingTests {
 		this.application.deliver(3);
 
 		assertRowsBeforeNext(4, range(1, 3));
-		assertThat(notified).startsWith(1, 2, 3);
+		// Message 4 may share the transaction, whose rows show before its callbacks end.
+		await().untilAsserted(() -> assertThat(notified).isEqualTo(range(1, 4)));
 	}
 
 	@Test
