@@ -6,6 +6,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import io.gobridge.mqtt.actuate.MqttSessionParts;
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterDirection;
@@ -16,11 +20,11 @@ import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.reconcile.FilterReconciler;
 import io.gobridge.mqtt.retire.StoredWork;
 import io.gobridge.mqtt.route.OnFailure;
-import io.gobridge.mqtt.router.dispatch.Redelivery;
+import io.gobridge.mqtt.router.dispatch.RedriveSource;
 import io.gobridge.mqtt.router.inbound.RoutePlanner;
 import io.gobridge.mqtt.router.inbound.Router;
-import io.gobridge.mqtt.router.support.InboxSnapshot;
 import io.gobridge.mqtt.router.inbox.AbandonedCalls;
+import io.gobridge.mqtt.router.support.InboxSnapshot;
 import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.Election;
@@ -30,9 +34,6 @@ import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.gobridge.mqtt.store.ContainerLayer;
 import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.store.StoreOwner;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Starts and stops the components of one session, which {@link SessionAssembly} creates.
@@ -195,7 +196,7 @@ public final class SessionEngine implements AutoCloseable {
 						? UnsentDeadLetters.publish(deadLetter.delivery(), template())
 						: router().redrive(deadLetter.id(), deadLetter.delivery(), deadLetter.metadata().route())
 							.exceptionallyCompose(
-									(failure) -> CompletableFuture.failedFuture(Redelivery.explain(failure)));
+									(failure) -> CompletableFuture.failedFuture(RedriveSource.explain(failure)));
 			}
 
 			@Override

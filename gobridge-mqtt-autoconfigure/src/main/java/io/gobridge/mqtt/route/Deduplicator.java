@@ -22,7 +22,6 @@ import io.gobridge.mqtt.route.key.MissingKeyException;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.Settled;
 import io.gobridge.mqtt.runtime.AbandonableCall;
-import io.gobridge.mqtt.runtime.HandlerShift;
 
 /**
  * Calls the handler of a route with the messages that it has not handled before, in the
@@ -173,7 +172,7 @@ public final class Deduplicator {
 	 */
 	public static void awaitPublishes() throws Exception {
 		IgnoredPublishes.awaitIndependent();
-		if (HandlerShift.isRelieved()) {
+		if (AbandonableCall.isCurrentAbandoned()) {
 			AbandonableCall.rollsBackCurrent();
 			throw new AbandonableCall.AbandonedException();
 		}

@@ -9,6 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 
+import org.jspecify.annotations.Nullable;
+
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.publish.IgnoredPublishes;
@@ -18,9 +20,8 @@ import io.gobridge.mqtt.route.key.RouteTransaction;
 import io.gobridge.mqtt.route.key.SharingObstacle;
 import io.gobridge.mqtt.route.key.TransactionSharing;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
-import io.gobridge.mqtt.runtime.HandlerShift;
+import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.SessionClock;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Calls the handler of a route that has a transaction size, for one or several messages
@@ -157,7 +158,7 @@ public final class TransactionalHandler {
 		}
 		catch (Exception ex) {
 			SharingObstacle obstacle = found.get();
-			if (obstacle == null || !obstacle.isInAnyTransaction() || HandlerShift.isRelieved()) {
+			if (obstacle == null || !obstacle.isInAnyTransaction() || AbandonableCall.isCurrentAbandoned()) {
 				throw ex;
 			}
 			this.sharing.suspend(obstacle);

@@ -5,6 +5,8 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,9 +19,11 @@ public final class AbandonableCall {
 
 	private static final int MAX_CAUSES = 20;
 
+	private static final ThreadLocal<@Nullable AbandonableCall> CURRENT = new ThreadLocal<>();
+
 	private final Thread thread = Thread.currentThread();
 
-	private final @Nullable HandlerShift shift = HandlerShift.current();
+	private final Supplier<Consumer<Runnable>> relief;
 
 	private final Instant since;
 
@@ -42,29 +46,36 @@ public final class AbandonableCall {
 	/**
 	 * Begins a call on the calling thread.
 	 * @param afterReturn runs once: when the handler has returned, or on the thread that
-	 * relieves this one
+	 * takes over from this one
+	 * @param relief ends the work of this thread if the call is abandoned on it, and
+	 * returns what starts its successor
 	 */
-	public AbandonableCall(Instant since, Runnable afterReturn) {
+	public AbandonableCall(Instant since, Runnable afterReturn, Supplier<Consumer<Runnable>> relief) {
 		this.since = since;
 		this.afterReturn = afterReturn;
-		if (this.shift != null) {
-			this.shift.call = this;
-		}
+		this.relief = relief;
+		CURRENT.set(this);
+	}
+
+	/** Whether the calling thread is in a call that does not count any more. */
+	public static boolean isCurrentAbandoned() {
+		AbandonableCall call = CURRENT.get();
+		return call != null && call.abandoned;
 	}
 
 	/** Has work cancelled if the call that the calling thread is in is abandoned. */
 	public static void cancelWithCurrent(Runnable cancel) {
-		HandlerShift shift = HandlerShift.current();
-		if (shift != null && shift.call != null) {
-			shift.call.abandonment.thenRun(cancel);
+		AbandonableCall call = CURRENT.get();
+		if (call != null) {
+			call.abandonment.thenRun(cancel);
 		}
 	}
 
 	/** The call that the calling thread is in will not commit its transaction. */
 	public static void rollsBackCurrent() {
-		HandlerShift shift = HandlerShift.current();
-		if (shift != null && shift.call != null) {
-			shift.call.endsAs(Ending.ROLLED_BACK);
+		AbandonableCall call = CURRENT.get();
+		if (call != null) {
+			call.endsAs(Ending.ROLLED_BACK);
 		}
 	}
 
@@ -105,9 +116,7 @@ public final class AbandonableCall {
 	 * @return that stage, which also fails when the call is abandoned
 	 */
 	public @Nullable CompletionStage<?> returned(@Nullable CompletionStage<?> stage) {
-		if (this.shift != null) {
-			this.shift.call = null;
-		}
+		CURRENT.set(null);
 		if (enter((stage != null) ? State.IN_STAGE : State.ENDED)) {
 			this.afterReturn.run();
 		}
@@ -138,39 +147,24 @@ public final class AbandonableCall {
 	/**
 	 * Abandons the call, unless it has ended. Never blocks.
 	 * @param threads run the interrupt and the cancellations, which may block
-	 * @param successor runs what the thread of the call had left to do
+
 	 */
-	public void abandon(Executor threads, Executor successor) {
-		Runnable remainder = null;
+	public void abandon(Executor threads) {
+		Consumer<Runnable> successor = null;
 		synchronized (this) {
 			if (this.abandoned || this.state == State.ENDED) {
 				return;
 			}
 			if (this.state == State.ON_THREAD) {
-				remainder = relieveThread();
+				successor = this.relief.get();
 			}
 			this.abandoned = true;
 		}
-		if (remainder != null) {
+		if (successor != null) {
 			threads.execute(this::interrupt);
-			successor.execute(remainder);
+			successor.accept(this.afterReturn);
 		}
 		threads.execute(() -> this.abandonment.complete(null));
-	}
-
-	private Runnable relieveThread() {
-		if (this.shift == null) {
-			return this.afterReturn;
-		}
-		Runnable remainders = this.shift.relieve();
-		return () -> {
-			try {
-				this.afterReturn.run();
-			}
-			finally {
-				remainders.run();
-			}
-		};
 	}
 
 	private void interrupt() {

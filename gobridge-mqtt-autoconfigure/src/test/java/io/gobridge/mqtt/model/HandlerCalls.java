@@ -7,10 +7,11 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
+import org.jspecify.annotations.Nullable;
+
 import io.gobridge.mqtt.model.HandlerFaults.Failure;
 import io.gobridge.mqtt.route.MqttBatchException;
-import io.gobridge.mqtt.runtime.HandlerShift;
-import org.jspecify.annotations.Nullable;
+import io.gobridge.mqtt.runtime.AbandonableCall;
 
 /** The handlers of an {@link InboxRun}. They tell the rules of each call. */
 final class HandlerCalls {
@@ -127,7 +128,7 @@ final class HandlerCalls {
 		if (this.host.isKilled()) {
 			return;
 		}
-		if (HandlerShift.isRelieved()) {
+		if (AbandonableCall.isCurrentAbandoned()) {
 			this.host.note(InboxEvent.SKIPPED_IN_CALL);
 			return;
 		}

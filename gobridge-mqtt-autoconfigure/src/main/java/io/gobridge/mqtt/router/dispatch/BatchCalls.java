@@ -2,12 +2,17 @@ package io.gobridge.mqtt.router.dispatch;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import org.jspecify.annotations.Nullable;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.publish.IgnoredPublishes;
@@ -17,12 +22,10 @@ import io.gobridge.mqtt.route.Deduplicator;
 import io.gobridge.mqtt.route.MqttBatch;
 import io.gobridge.mqtt.route.MqttBatchException;
 import io.gobridge.mqtt.route.key.MessageKeys;
-import io.gobridge.mqtt.router.lane.HandlerLife;
+import io.gobridge.mqtt.router.lane.Worker;
 import io.gobridge.mqtt.runtime.AbandonableCall;
-import io.gobridge.mqtt.runtime.HandlerShift;
 import io.gobridge.mqtt.transaction.DeclaredTransaction;
 import io.gobridge.mqtt.transaction.RollbackWatch;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Calls the handler of a batch route, and finds out which message of a batch has failed.
@@ -37,7 +40,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class BatchCalls {
 
-	private final RouteDispatch dispatch;
+	private final CallRunner runner;
+
+private final FailureHandling failures;
 
 	private final BatchRouteHandler handler;
 
@@ -45,17 +50,16 @@ final class BatchCalls {
 
 	private final MqttBatch batch;
 
-	private final HandlerLife life;
-
 	private final BatchRollback rollback;
 
-	BatchCalls(RouteDispatch dispatch, BatchRouteHandler handler, HandlerLife life) {
-		this.dispatch = dispatch;
+	BatchCalls(CallRunner runner, FailureHandling failures, BatchRouteHandler handler) {
+		this.runner = runner;
+this.failures = failures;
 		this.handler = handler;
-		this.deduplicator = dispatch.deduplicator();
-		this.batch = Objects.requireNonNull(dispatch.route().definition().batch());
-		this.life = life;
-		this.rollback = dispatch.route().registration().batchRollback();
+		this.deduplicator = runner.route().registration().deduplicator();
+		this.batch = Objects.requireNonNull(runner.route().definition().batch());
+
+		this.rollback = runner.route().registration().batchRollback();
 	}
 
 	MqttBatch batch() {
@@ -64,95 +68,103 @@ final class BatchCalls {
 
 	/** Records the progress that the lane has left to its next call. */
 	void flushProgress() {
-		this.dispatch.recorder().flush();
+		this.runner.recorder().flush();
 	}
 
 	@RunsOn(RunsOn.Kind.HANDLER)
 	void handle(List<RoutedDelivery> batch) {
-		HandlerShift.run(() -> begin(batch), () -> handleUnsettled(batch));
-	}
-
-	/** Begins a batch anew, since the thread that had it hangs in a call. */
-	private void handleUnsettled(List<RoutedDelivery> batch) {
-		List<RoutedDelivery> unsettled = batch.stream().filter((delivery) -> !delivery.isSettled()).toList();
-		if (!unsettled.isEmpty()) {
-			abortOnError(unsettled, () -> handle(unsettled));
-		}
-	}
-
-	private static void abortOnError(List<RoutedDelivery> batch, Runnable work) {
-		try {
-			work.run();
-		}
-		catch (Error ex) {
-			batch.forEach((delivery) -> delivery.settledOrUnwritten(ex));
-			throw ex;
-		}
-	}
-
-	private void begin(List<RoutedDelivery> batch) {
 		boolean intercepted = batch.get(0).interception() != Interception.NONE;
 		List<RoutedDelivery> begun = batch.stream().filter(RoutedDelivery::begins).toList();
 		Deque<Element> left = new ArrayDeque<>(begun.size());
 		for (RoutedDelivery delivery : intercepted ? BatchGrouper.arrange(begun) : begun) {
-			left.add(new Element(delivery, this.dispatch.recorder().isSuspect(delivery)));
+			left.add(new Element(delivery, this.runner.recorder().isSuspect(delivery)));
 		}
-		if (!intercepted && !left.isEmpty()) {
+		if (intercepted || left.isEmpty()) {
+			callNext(left, left.size());
+		}
+		else {
 			readAhead(left);
 		}
-		handle(batch, left, left.size());
 	}
 
-	/** Whether the rest of a batch follows a message that waits out an outage. */
-	private boolean postpones(List<RoutedDelivery> batch, Deque<Element> left, int together) {
-		return this.dispatch.failures()
-			.postpones(batch.get(0), () -> abortOnError(batch,
-					() -> HandlerShift.run(() -> handle(batch, left, together), () -> handleUnsettled(batch))));
+	/** Takes a step with the rest of a batch, after the retries of a failed message. */
+	private static void then(Deque<Element> left, Runnable step) {
+		Worker.then(() -> RoutedDelivery.abortOnError(deliveries(left), step));
 	}
 
-	private void handle(List<RoutedDelivery> batch, Deque<Element> left, int first) {
-		int together = first;
-		while (!left.isEmpty() && !HandlerShift.isRelieved()) {
-			if (postpones(batch, left, together)) {
-				break;
+	private static List<RoutedDelivery> deliveries(Collection<Element> elements) {
+		return elements.stream().map(Element::delivery).toList();
+	}
+
+	/** Makes the next call, unless the rest has to wait for an outage to end. */
+	private void callNext(Deque<Element> left, int together) {
+		Runnable again = () -> then(left, () -> callNext(left, together));
+		if (left.isEmpty() || this.failures.postpones(left.element().delivery, again)) {
+			flushProgress();
+			return;
+		}
+		List<Element> taken = take(left, together);
+		if (taken.isEmpty() || taken.get(0).isUnreadable()) {
+			again.run();
+			taken.forEach((alone) -> this.failures.failed(alone.delivery, Objects.requireNonNull(alone.failure)));
+			return;
+		}
+		RollbackWatch watch = new RollbackWatch(this.rollback == BatchRollback.CALL_SITE);
+		HandlerCall call = this.runner.batch(deliveries(taken), () -> values(taken), watch);
+		this.runner.callBatch(call, this.failures.beginCall(call.first()), (none, failure) -> {
+			if (failure instanceof AbandonableCall.AbandonedException) {
+				beginAnew(Stream.concat(taken.stream(), left.stream()));
 			}
-			List<Element> taken = take(left, together);
-			if (taken.isEmpty()) {
-				continue;
-			}
-			RollbackWatch watch = new RollbackWatch(this.rollback == BatchRollback.CALL_SITE);
-			BatchAttempt attempt = new BatchAttempt(taken, this::read, this.handler, this.deduplicator, watch);
-			Throwable failure = call(attempt, taken.size(), watch);
-			if (HandlerShift.isRelieved() || failure instanceof AbandonableCall.AbandonedException) {
-				putBackUnread(taken, left);
-				continue;
-			}
-			if (failure != null && taken.stream().anyMatch(Element::isUnreadable)) {
+			else if (failure != null && taken.stream().anyMatch(Element::isUnreadable)) {
 				putBackUnreadableFirst(taken, left);
-				continue;
-			}
-			List<Element> part = attempt.elements(MessageKeys.Verdict.NEW);
-			settleKnownKeys(attempt);
-			if (failure == null || part.isEmpty()) {
-				part.forEach((element) -> element.delivery.succeeded());
-				together = Math.min(2 * together, this.batch.size());
-			}
-			else if (failure instanceof IgnoredPublishes.NotStoredException) {
-				// Finding the message would repeat a handler that has succeeded.
-				part.forEach((element) -> this.dispatch.failures().failed(element.delivery, failure));
+				again.run();
 			}
 			else {
-				together = failed(part, failure, watch, left);
+				settle(call, taken, left, together, watch, (failure == null && watch.wasAborted(taken.size()))
+						? new IllegalStateException("The database rolled back the batch after an SQL error that the handler caught") : failure);
 			}
-		}
-		this.dispatch.recorder().flush();
+		});
 	}
 
-	/** A call that was abandoned may still use the values that it got. */
-	private static void putBackUnread(List<Element> taken, Deque<Element> left) {
-		for (int i = taken.size() - 1; i >= 0; i--) {
-			left.addFirst(new Element(taken.get(i).delivery, taken.get(i).suspect));
+	/** Reads them again too, since the abandoned call may still use its values. */
+	private void beginAnew(Stream<Element> elements) {
+		List<RoutedDelivery> rest = elements.map(Element::delivery).filter((other) -> !other.isSettled()).toList();
+		if (!rest.isEmpty()) {
+			Worker.then(() -> RoutedDelivery.abortOnError(rest, () -> handle(rest)));
 		}
+	}
+
+	private List<Object> values(List<Element> elements) throws Exception {
+		Throwable unreadable = read(elements);
+		if (unreadable != null) {
+			throw (unreadable instanceof Exception exception) ? exception : new CompletionException(unreadable);
+		}
+		return elements.stream().map(Element::value).toList();
+	}
+
+	private void settle(HandlerCall call, List<Element> taken, Deque<Element> left, int together, RollbackWatch watch,
+			@Nullable Throwable failure) {
+		List<RoutedDelivery> part = call.deliveries(MessageKeys.Verdict.NEW);
+		call.deliveries(MessageKeys.Verdict.DUPLICATE).forEach(RoutedDelivery::duplicate);
+		if (failure == null || part.isEmpty()) {
+			then(left, () -> callNext(left, Math.min(2 * together, this.batch.size())));
+			part.forEach(RoutedDelivery::succeeded);
+		}
+		else if (failure instanceof IgnoredPublishes.NotStoredException) {
+			// Finding the message would repeat a handler that has succeeded.
+			then(left, () -> callNext(left, together));
+			fail(part, () -> failure);
+		}
+		else {
+			Set<RoutedDelivery> called = new HashSet<>(part);
+			failed(taken.stream().filter((element) -> called.contains(element.delivery)).toList(), failure, watch, left);
+		}
+		fail(call.deliveries(MessageKeys.Verdict.REUSED), () -> Objects.requireNonNull(this.deduplicator).keyReused());
+	}
+
+	/** Each has its retries before the next one fails. */
+	private void fail(List<RoutedDelivery> deliveries, Supplier<Throwable> failure) {
+		Worker.thenEach(deliveries, (delivery) -> RoutedDelivery.abortOnError(List.of(delivery), () -> this.failures.failed(delivery, failure.get())));
 	}
 
 	/**
@@ -161,20 +173,21 @@ final class BatchCalls {
 	 */
 	private void readAhead(Deque<Element> left) {
 		List<Element> elements = left.stream().filter((element) -> !element.suspect).toList();
-		List<RoutedDelivery> deliveries = elements.stream().map(Element::delivery).toList();
-		CallRecorder recorder = this.dispatch.recorder();
-		recorder.called(deliveries);
 		// A converter may wait for a dependency too.
-		FailureHandling.CallScope call = this.dispatch.failures().beginCall(left.element().delivery);
-		try (call) {
-			this.dispatch.prepare(recorder, deliveries, () -> read(elements));
-		}
-		if (elements.stream().anyMatch(Element::isUnreadable)) {
-			recorder.flush();
-			List<Element> all = List.copyOf(left);
-			left.clear();
-			putBackUnreadableFirst(all, left);
-		}
+		CallScope scope = this.failures.beginCall(left.element().delivery);
+		this.runner.prepare(deliveries(elements), () -> read(elements), scope, (none, failure) -> {
+			if (failure instanceof AbandonableCall.AbandonedException) {
+				beginAnew(left.stream());
+				return;
+			}
+			if (elements.stream().anyMatch(Element::isUnreadable)) {
+				flushProgress();
+				List<Element> all = List.copyOf(left);
+				left.clear();
+				putBackUnreadableFirst(all, left);
+			}
+			then(left, () -> callNext(left, left.size()));
+		});
 	}
 
 	/**
@@ -202,7 +215,7 @@ final class BatchCalls {
 		List<Element> rest = new ArrayList<>(taken.size());
 		Set<String> keysOfRest = new HashSet<>();
 		for (Element element : taken) {
-			String key = this.dispatch.route().orderKey(element.delivery.delivery().topic());
+			String key = this.runner.route().orderKey(element.delivery.delivery().topic());
 			if (!element.isUnreadable() || (keysOfRest.contains(key) && mayBecomeReadable(element))) {
 				rest.add(element);
 				keysOfRest.add(key);
@@ -216,79 +229,47 @@ final class BatchCalls {
 	}
 
 	private boolean mayBecomeReadable(Element element) {
-		return element.failure != null && this.dispatch.failures().mayPass(element.failure);
+		return element.failure != null && this.failures.mayPass(element.failure);
 	}
 
 	/**
 	 * Takes the next messages of one group, except those behind one on the same topic
 	 * that was left to the broker or held since the batch began, and none once the route
-	 * has ended in an outage. An unreadable message that is next fails here, and nothing
-	 * is taken. One that is likely to fail is taken alone, unless its key is held.
+	 * has ended in an outage. One that is unreadable or likely to fail is taken alone, unless its key is held.
 	 */
 	private List<Element> take(Deque<Element> left, int most) {
 		List<Element> taken = new ArrayList<>(Math.min(most, left.size()));
-		FailureHandling failures = this.dispatch.failures();
+
 		Object group = left.element().group();
 		while (taken.size() < most && !left.isEmpty() && left.element().group().equals(group)) {
 			if (left.element().isUnreadable() && !taken.isEmpty()) {
 				break;
 			}
 			Element next = left.remove();
-			if (failures.turnsAway(next.delivery) || !next.delivery.begins()) {
+			if (this.failures.turnsAway(next.delivery) || !next.delivery.begins()) {
 				continue;
 			}
-			boolean alone = failures.runsAlone(next.delivery);
+			boolean alone = this.failures.runsAlone(next.delivery);
 			if (alone && !taken.isEmpty()) {
 				left.addFirst(next);
 				break;
 			}
-			if (alone && failures.holdsBack(next.delivery)) {
+			if (alone && this.failures.holdsBack(next.delivery)) {
 				continue;
 			}
-			if (next.failure != null) {
-				failures.failed(next.delivery, next.failure);
-				break;
-			}
 			taken.add(next);
-			if (alone) {
+if (alone || next.isUnreadable()) {
 				break;
 			}
 		}
 		return taken;
 	}
 
-	private void settleKnownKeys(BatchAttempt attempt) {
-		if (this.deduplicator != null) {
-			attempt.elements(MessageKeys.Verdict.DUPLICATE).forEach((element) -> element.delivery.duplicate());
-			for (Element element : attempt.elements(MessageKeys.Verdict.REUSED)) {
-				this.dispatch.failures().failed(element.delivery, this.deduplicator.keyReused());
-			}
-		}
-	}
-
-	private @Nullable Throwable call(BatchAttempt attempt, int size, RollbackWatch watch) {
-		FailureHandling.CallScope call = this.dispatch.failures().beginCall(attempt.first());
-		try (call) {
-			CompletionStage<?> stage = this.dispatch.attempt(attempt);
-			if (stage != null) {
-				this.life.await(stage);
-			}
-			return watch.wasAborted(size) ? new IllegalStateException(
-					"The database rolled back the batch after an SQL error that the handler caught") : null;
-		}
-		catch (Throwable ex) {
-			return ex;
-		}
-		finally {
-			watch.stop();
-		}
-	}
-
 	/**
 	 * Settles what is known, and puts back what is not.
-	 * @return how many messages the next call gets
+
 	 */
-	private int failed(List<Element> part, Throwable failure, RollbackWatch watch, Deque<Element> left) {
+	private void failed(List<Element> part, Throwable failure, RollbackWatch watch, Deque<Element> left) {
 		int handled = 0;
 		int again = 1;
 		Throwable cause = failure;
@@ -306,20 +287,21 @@ final class BatchCalls {
 			// The failed message may wait for its retry before any further call.
 			flushProgress();
 		}
-		int next = handled;
-		if (known) {
-			this.dispatch.failures().failed(part.get(next++).delivery, cause);
-		}
-		boolean stopping = this.life.isStopping();
+		int next = known ? handled + 1 : 0;
 		for (int i = part.size() - 1; i >= next; i--) {
 			left.addFirst(part.get(i));
 		}
-		if (stopping && !HandlerShift.isRelieved()) {
-			while (!left.isEmpty()) {
-				this.dispatch.failures().leave(left.remove().delivery, cause);
+		int together = known ? this.batch.size() : again;
+		Throwable reason = cause;
+		then(left, () -> {
+			while (this.runner.life().isStopping() && !left.isEmpty()) {
+				this.failures.leave(left.remove().delivery, reason);
 			}
+			callNext(left, together);
+		});
+		if (known) {
+			this.failures.failed(part.get(handled).delivery, cause);
 		}
-		return known ? this.batch.size() : again;
 	}
 
 	private boolean isRolledBack(MqttBatchException failure, RollbackWatch watch) {

@@ -1,37 +1,109 @@
 package io.gobridge.mqtt.router.dispatch;
 
 import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+
+import io.micrometer.observation.Observation;
+import org.jspecify.annotations.Nullable;
 
 import io.gobridge.mqtt.message.DeliveryContext;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.router.AttemptContext;
 import io.gobridge.mqtt.router.HandlerAttempt;
-import io.gobridge.mqtt.router.lane.Route;
 
-/** A handler attempt, with what dispatch needs to send its replies. */
-public interface HandlerCall extends HandlerAttempt {
+/**
+ * One attempt of a handler, with one message or a batch. It is observed as one, in the
+ * trace of its first message.
+ */
+public final class HandlerCall implements HandlerAttempt {
 
-	Route route();
+	private final List<RoutedDelivery> deliveries;
 
-	/**
-	 * Settles a message that an interceptor refuses.
-	 * @return whether it did, so that there is no attempt
-	 */
-	boolean skips();
+	private final int earlierAttempts;
 
-	/** The context for work that follows the attempt. */
-	AttemptContext context();
+	private final Body body;
+
+	/** One for each message of a batch once their keys have committed, otherwise none. */
+	private List<MessageKeys.Verdict> verdicts = List.of();
+
+	HandlerCall(List<RoutedDelivery> deliveries, int earlierAttempts, Body body) {
+		this.deliveries = deliveries;
+		this.earlierAttempts = earlierAttempts;
+		this.body = body;
+	}
+
+	RoutedDelivery first() {
+		return this.deliveries.get(0);
+	}
+
+	void committed(List<MessageKeys.Verdict> verdicts) {
+		this.verdicts = verdicts;
+	}
+
+	/** The messages with a verdict. All count as new unless their keys have committed. */
+	List<RoutedDelivery> deliveries(MessageKeys.Verdict verdict) {
+		if (this.verdicts.isEmpty()) {
+			return (verdict == MessageKeys.Verdict.NEW) ? this.deliveries : List.of();
+		}
+		return IntStream.range(0, this.deliveries.size())
+			.filter((i) -> this.verdicts.get(i) == verdict)
+			.mapToObj(this.deliveries::get)
+			.toList();
+	}
 
 	/** The messages of this attempt that came from the broker. */
-	List<RoutedDelivery> received();
+	public List<RoutedDelivery> received() {
+		return isRedriven() ? List.of() : deliveries(MessageKeys.Verdict.NEW);
+	}
 
-	@Override
-	default String routeId() {
-		return route().id();
+	/** The context for work that follows the attempt. */
+	public AttemptContext context() {
+		return first().context();
 	}
 
 	@Override
-	default DeliveryContext named() {
-		return route().context().on(delivery().topic());
+	public String routeId() {
+		return first().routeId();
+	}
+
+	@Override
+	public MqttDelivery delivery() {
+		return first().delivery();
+	}
+
+	@Override
+	public DeliveryContext named() {
+		return (this.deliveries.size() == 1) ? first().named() : first().route().context();
+	}
+
+	@Override
+	public int attempts() {
+		return this.earlierAttempts;
+	}
+
+	@Override
+	public boolean isRedriven() {
+		return first().isRedriven();
+	}
+
+	@Override
+	public void observed(Observation observation) {
+		this.deliveries.forEach((delivery) -> delivery.observed(observation));
+	}
+
+	@Override
+	public @Nullable CompletionStage<?> attempt() throws Exception {
+		return this.body.run(this);
+	}
+
+	/** What runs inside the observation. */
+	@FunctionalInterface
+	interface Body {
+
+		@Nullable CompletionStage<?> run(HandlerCall call) throws Exception;
+
 	}
 
 }

@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.router.lane.Lane;
-import io.gobridge.mqtt.router.settlement.Settlement;
+import io.gobridge.mqtt.router.lane.Worker;
 import io.gobridge.mqtt.runtime.SessionLoop;
 
 /**
@@ -60,8 +60,9 @@ final class LaneBatch extends LaneCollector {
 	void add(RoutedDelivery delivery) {
 		boolean complete = false;
 		if (delivery.interception() != Interception.SKIPPED) {
-			// Handled later, the failure of an interceptor might be out of date.
-			complete = isFullWith(delivery) || delivery.interception().hasFailed() || wasHeld(delivery);
+			// Handled later, the failure of an interceptor might be out of date. A
+// message that was held has had its wait.
+			complete = isFullWith(delivery) || delivery.interception().hasFailed() || delivery.progress().heldWith() != null;
 		}
 		else if (delivery.begins()) {
 			delivery.skips();
@@ -75,12 +76,6 @@ final class LaneBatch extends LaneCollector {
 		else if (this.finishing) {
 			ask();
 		}
-	}
-
-	/** Such a message has had its wait, and gets a call of its own. */
-	private static boolean wasHeld(RoutedDelivery delivery) {
-		Settlement settlement = delivery.settlement();
-		return settlement != null && settlement.heldState() != null;
 	}
 
 	private boolean isFullWith(RoutedDelivery delivery) {
@@ -110,14 +105,8 @@ final class LaneBatch extends LaneCollector {
 	private void handOver() {
 		List<RoutedDelivery> batch = take();
 		if (!batch.isEmpty()) {
-			try {
-				this.calls.handle(batch);
-			}
-			catch (Error ex) {
-				batch.forEach((delivery) -> delivery.settledOrUnwritten(ex));
-				throw ex;
-			}
-			this.timing.handled();
+			Worker.then(this.timing::handled);
+RoutedDelivery.abortOnError(batch, () -> this.calls.handle(batch));
 		}
 	}
 
@@ -153,10 +142,10 @@ final class LaneBatch extends LaneCollector {
 
 	@Override
 	void reached() {
-		if (this.due || this.finishing || this.full.getAsBoolean()) {
-			handOver();
-		}
-		this.calls.flushProgress();
+		Worker.then(this.calls::flushProgress);
+if (this.due || this.finishing || this.full.getAsBoolean()) {
+handOver();
+}
 	}
 
 	@Override

@@ -10,17 +10,17 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class OpenRedeliveries {
 
-	private final Set<Redelivery> open = ConcurrentHashMap.newKeySet();
+	private final Set<RedriveSource> open = ConcurrentHashMap.newKeySet();
 
-	void add(Redelivery redelivery) {
+	void add(RedriveSource redelivery) {
 		this.open.add(redelivery);
 	}
 
-	void remove(Redelivery redelivery) {
+	void remove(RedriveSource redelivery) {
 		this.open.remove(redelivery);
 	}
 
-	public List<Redelivery> all() {
+	public List<RedriveSource> all() {
 		return List.copyOf(this.open);
 	}
 

@@ -7,15 +7,19 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 import io.micrometer.observation.Observation;
 import org.jspecify.annotations.Nullable;
 
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.message.DeliveryContext;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.route.SourcedAcknowledgment;
 import io.gobridge.mqtt.router.AttemptContext;
+import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.lane.LaneTask;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.settlement.DeferredAcknowledgment;
@@ -28,10 +32,13 @@ import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.Futures;
 
 /**
- * One delivery on its way through one route: runs the handler and settles once.
+ * A message on its way through one route, whether it comes from the broker, the inbox or
+ * the dead-letter store. It is the handler's acknowledgment too. Its
+ * {@link DeliveryProgress} decides which thread settles it, and that thread tells the
+ * source.
  */
 public final class RoutedDelivery
-		implements LaneTask, SingleCall, SourcedAcknowledgment, DeferredAcknowledgment.Target, Settlement.Participant {
+		implements LaneTask, SourcedAcknowledgment, DeferredAcknowledgment.Target, Settlement.Participant {
 
 	private static final VarHandle CHARGE;
 
@@ -44,7 +51,12 @@ public final class RoutedDelivery
 		}
 	}
 
-	private final RouteDispatch dispatch;
+	private final CallRunner runner;
+
+	private final Recovery recovery;
+
+	/** What its lane does with it. */
+	private final Consumer<RoutedDelivery> turn;
 
 	private final MqttDelivery delivery;
 
@@ -74,17 +86,19 @@ public final class RoutedDelivery
 	/** Ends its wait for a retry. */
 	private volatile @Nullable CompletableFuture<Void> withdrawal;
 
-	/** The open shared transaction of which it is the latest message. */
-	private volatile @Nullable SharedTransaction sharedCall;
+	/** Rolls back the open shared transaction of which it is the latest message. */
+	private volatile @Nullable Runnable sharedCall;
 
 	/** Whether it may share no transaction any more. */
-	private volatile boolean singledOut;
+	private boolean singledOut;
 
 	/** Bytes charged to the lane at QoS 0, until the handler is done. */
 	private int charge;
 
-	RoutedDelivery(RouteDispatch dispatch, MqttDelivery delivery, @Nullable Settlement settlement) {
-		this.dispatch = dispatch;
+	RoutedDelivery(CallRunner runner, Recovery recovery, Consumer<RoutedDelivery> turn, MqttDelivery delivery, @Nullable Settlement settlement) {
+		this.runner = runner;
+this.recovery = recovery;
+this.turn = turn;
 		this.delivery = delivery;
 		this.settlement = settlement;
 		this.progress = (settlement != null) ? settlement.progress() : new DeliveryProgress();
@@ -104,7 +118,7 @@ public final class RoutedDelivery
 
 	void releaseCharge() {
 		if (this.charge != 0) {
-			route().lane(this.delivery.topic()).memory().release((int) CHARGE.getAndSet(this, 0));
+			lane().memory().release((int) CHARGE.getAndSet(this, 0));
 		}
 	}
 
@@ -140,9 +154,12 @@ public final class RoutedDelivery
 		releaseCharge();
 		// A QoS 1 or QoS 2 packet stays unacknowledged: the broker still has it.
 		if (this.settlement == null) {
-			this.dispatch.statistics().shed(RouterStatistics.Shed.CLOSING);
+			this.runner.statistics().shed(RouterStatistics.Shed.CLOSING);
 		}
-		else if (this.singledOut && (this.dispatch.life().isStopped() || !this.dispatch.life().mayBegin())) {
+		else if (isRedriven()) {
+leave();
+}
+else if (this.singledOut && (this.runner.life().isStopped() || !this.runner.life().mayBegin())) {
 			// It may have begun, and then a QoS 2 redelivery would wait for it for good.
 			leave();
 		}
@@ -151,19 +168,54 @@ public final class RoutedDelivery
 	@Override
 	@RunsOn(RunsOn.Kind.HANDLER)
 	public void run() {
+		abortOnError(List.of(this), () -> this.turn.accept(this));
+	}
+
+	/** An error of the engine, not the handler, would leave messages unsettled for good. */
+	public static void abortOnError(List<RoutedDelivery> deliveries, Runnable work) {
 		try {
-			if (!this.dispatch.resumes(this) && !this.dispatch.failures().turnsAway(this)
-					&& !this.dispatch.givesUp(this) && !this.dispatch.collects(this) && begins()
-					&& !this.dispatch.failures().holdsBack(this)) {
-				this.dispatch.invoke(this);
-			}
-			this.dispatch.ran(this);
+			work.run();
 		}
 		catch (Error ex) {
-			// Thrown by the engine, not the handler: nobody else would settle it.
-			settledOrUnwritten(ex);
+			deliveries.forEach((delivery) -> delivery.settledOrUnwritten(ex));
 			throw ex;
 		}
+	}
+
+	/** Calls the handler, and settles or recovers according to the outcome. */
+	void handle() {
+		this.runner.callSingle(this, this.recovery.beginCall(this), false, this::ended);
+	}
+
+	/** Its call has ended, as {@link CallRunner.Outcome} tells. */
+	void ended(@Nullable CompletionStage<?> stage, @Nullable Throwable failure) {
+		if (failure != null) {
+			this.recovery.failed(this, failure);
+		}
+		else if (stage != null) {
+			follow(stage);
+		}
+		else {
+			completed();
+		}
+	}
+
+	private void follow(CompletionStage<?> stage) {
+		long place = this.recovery.nextPlace();
+		AtomicInteger stages = route().stages();
+		stages.incrementAndGet();
+		stage.whenComplete((value, failure) -> {
+			if (failure != null) {
+				this.recovery.failedLater(this, place, Futures.unwrap(failure), stages::decrementAndGet);
+				return;
+			}
+			try {
+				completed();
+			}
+			finally {
+				stages.decrementAndGet();
+			}
+		});
 	}
 
 	/**
@@ -171,7 +223,7 @@ public final class RoutedDelivery
 	 * others.
 	 */
 	public boolean begins() {
-		if (this.dispatch.life().mayBegin() && (this.settlement == null || this.settlement.begin(this))) {
+		if (this.runner.life().mayBegin() && (this.settlement == null || this.settlement.begin(this))) {
 			return true;
 		}
 		stale();
@@ -217,7 +269,7 @@ public final class RoutedDelivery
 		this.progress.moveTo(DeliveryState.WITHDRAWN);
 		AbandonableCall call = this.call;
 		if (abandons && call != null) {
-			route().lane(this.delivery.topic()).abandon(call);
+			call.abandon(lane()::execute);
 		}
 		CompletableFuture<Void> withdrawal = this.withdrawal;
 		if (withdrawal != null) {
@@ -247,13 +299,12 @@ public final class RoutedDelivery
 		return this.interception;
 	}
 
-	@Override
-	public Interception interception() {
+	Interception interception() {
 		return Objects.requireNonNull(this.interception);
 	}
 
-	@Override
-	public boolean skips() {
+	/** Settles a message that an interceptor refuses, and returns whether it did. */
+boolean skips() {
 		if (intercept() != Interception.SKIPPED) {
 			return false;
 		}
@@ -262,27 +313,6 @@ public final class RoutedDelivery
 			release();
 		}
 		return true;
-	}
-
-	@Override
-	public @Nullable CompletionStage<?> attempt() throws Exception {
-		countAttempt();
-		@Nullable CompletionStage<?> stage = null;
-		try {
-			stage = this.dispatch.call(this, false);
-			if (stage == null && needsRetry() && this.dispatch.isManual()) {
-				throw new DeferredAcknowledgment.RolledBackException();
-			}
-		}
-		catch (Throwable ex) {
-			keepDiagnosticContext();
-			throw ex;
-		}
-		if (stage != null) {
-			// It may fail on any thread.
-			keepDiagnosticContext();
-		}
-		return stage;
 	}
 
 	@Override
@@ -313,9 +343,9 @@ public final class RoutedDelivery
 	}
 
 	/** Its turn in a shared transaction has come. */
-	void beginSharedCall(SharedTransaction transaction) {
+	void beginSharedCall(Runnable rollBack) {
 		countAttempt();
-		this.sharedCall = transaction;
+		this.sharedCall = rollBack;
 	}
 
 	/** Another message has its turn, or the transaction has ended. */
@@ -331,9 +361,9 @@ public final class RoutedDelivery
 
 	/** Its call is stuck: frees the locks of earlier messages in the same transaction. */
 	public void rollBackEarlierCalls() {
-		SharedTransaction transaction = this.sharedCall;
-		if (transaction != null) {
-			transaction.stuck();
+		Runnable rollBack = this.sharedCall;
+if (rollBack != null) {
+rollBack.run();
 		}
 	}
 
@@ -380,7 +410,7 @@ public final class RoutedDelivery
 
 	/** Lets the next process know how far it has come. May wait for the disk. */
 	public void flushProgress() {
-		this.dispatch.recorder().flush();
+		this.runner.recorder().flush();
 	}
 
 	/** The number of the probe that its handler is working on, or 0. */
@@ -392,18 +422,12 @@ public final class RoutedDelivery
 		return this.progress.probes();
 	}
 
-	/**
-	 * One attempt, waiting for a handler that completes later.
-	 */
-	public void attemptAndWait() throws Exception {
-		CompletionStage<?> stage = this.dispatch.attempt(this);
-		if (stage != null) {
-			this.dispatch.life().await(stage);
-		}
+	/** Calls the handler again, and waits for one that completes later. */
+	public void callAgain(CallScope scope, CallRunner.Outcome outcome) {
+		this.runner.callSingle(this, scope, true, outcome);
 	}
 
-	@Override
-	public void observed(Observation observation) {
+	void observed(Observation observation) {
 		this.context = new AttemptContext(named(), observation, null);
 	}
 
@@ -419,7 +443,7 @@ public final class RoutedDelivery
 	 * What is known on every thread that does something for this delivery.
 	 */
 	@Override
-	public AttemptContext context() {
+public AttemptContext context() {
 		AttemptContext kept = this.context;
 		return (kept != null) ? kept : new AttemptContext(named(), null, null);
 	}
@@ -429,9 +453,14 @@ public final class RoutedDelivery
 		return this.progress.attempts();
 	}
 
-	@Override
+	/** Whether it is a redrive or a stored retry. */
 	public boolean isRedriven() {
-		return false;
+		return this.settlement != null && this.settlement.origin() != Settlement.Origin.BROKER;
+	}
+
+	/** Only an operator, and no stored retry, decides that a reused key is a new message. */
+	boolean isRedrivenByOperator() {
+		return this.settlement != null && this.settlement.origin() == Settlement.Origin.REDRIVE;
 	}
 
 	/**
@@ -472,14 +501,14 @@ public final class RoutedDelivery
 	 */
 	void succeeded() {
 		if (settles()) {
-			this.dispatch.route().registration().countHandled();
-			this.dispatch.failures().succeeded(this);
+			this.runner.route().registration().countHandled();
+			this.recovery.succeeded(this);
 			release();
 		}
 	}
 
-	@Override
-	public void duplicate() {
+	/** The route has handled the message before: settles it without counting it as handled. */
+void duplicate() {
 		if (settles()) {
 			route().registration().countDuplicate();
 			release();
@@ -509,7 +538,7 @@ public final class RoutedDelivery
 
 	/** The handler has completed without failure. */
 	public void completed() {
-		if (!this.dispatch.isManual()) {
+		if (!this.runner.isManual()) {
 			succeeded();
 			return;
 		}
@@ -523,7 +552,7 @@ public final class RoutedDelivery
 		}
 	}
 
-	private boolean needsRetry() {
+	boolean needsRetry() {
 		return this.deferral == Deferral.ROLLED_BACK && !isSettled();
 	}
 
@@ -534,7 +563,7 @@ public final class RoutedDelivery
 	/** Nothing else would settle a message whose handler has already returned. */
 	private void retryIfRolledBack() {
 		if (needsRetry() && !stale() && this.progress.move(DeliveryState.AWAITS_ACK, DeliveryState.WAITING)) {
-			this.dispatch.follow(this,
+			follow(
 					CompletableFuture.failedFuture(new DeferredAcknowledgment.RolledBackException()));
 		}
 	}
@@ -545,21 +574,21 @@ public final class RoutedDelivery
 			return alreadySettled();
 		}
 
-		this.dispatch.route().registration().countHandled();
-		this.dispatch.failures().succeeded(this);
+		this.runner.route().registration().countHandled();
+		this.recovery.succeeded(this);
 		return inContext(releaseAndTell());
 	}
 
 	@Override
 	public CompletableFuture<SettlementResult> reject(String reason) {
 		return isDeferred() ? alreadySettled()
-				: DeferredAcknowledgment.guard(inContext(this.dispatch.failures().rejected(this, reason)), this);
+				: DeferredAcknowledgment.guard(inContext(this.recovery.rejected(this, reason)), this);
 	}
 
 	@Override
 	public CompletableFuture<SettlementResult> redeliver() {
 		return isDeferred() ? alreadySettled()
-				: DeferredAcknowledgment.guard(inContext(this.dispatch.failures().redeliver(this)), this);
+				: DeferredAcknowledgment.guard(inContext(this.recovery.redeliver(this)), this);
 	}
 
 	/**
@@ -586,7 +615,7 @@ public final class RoutedDelivery
 	}
 
 	public CompletableFuture<SettlementResult> alreadySettled() {
-		this.dispatch.statistics().result(SettlementResult.ALREADY_SETTLED);
+		this.runner.statistics().result(SettlementResult.ALREADY_SETTLED);
 		return CompletableFuture.completedFuture(SettlementResult.ALREADY_SETTLED);
 	}
 
@@ -598,7 +627,7 @@ public final class RoutedDelivery
 		releaseCharge();
 		if (this.settlement != null) {
 			try {
-				this.dispatch.failures().released(this);
+				this.recovery.released(this);
 			}
 			finally {
 				// Nobody else may settle it any more.
@@ -636,14 +665,16 @@ public final class RoutedDelivery
 		return CompletableFuture.completedFuture(SettlementResult.STALE);
 	}
 
-	@Override
 	public Route route() {
-		return this.dispatch.route();
+		return this.runner.route();
 	}
 
-	@Override
-	public List<RoutedDelivery> received() {
-		return List.of(this);
+	public Lane lane() {
+		return route().lane(this.delivery.topic());
+	}
+
+	DeliveryContext named() {
+		return route().context().on(this.delivery.topic());
 	}
 
 	public @Nullable Settlement settlement() {

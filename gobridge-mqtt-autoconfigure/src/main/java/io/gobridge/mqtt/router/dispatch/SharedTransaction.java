@@ -2,31 +2,27 @@ package io.gobridge.mqtt.router.dispatch;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
-import io.micrometer.observation.Observation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.Acknowledgment;
-import io.gobridge.mqtt.message.DeliveryContext;
-import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
-import io.gobridge.mqtt.publish.DurablePublishFuture;
-import io.gobridge.mqtt.publish.IgnoredPublishes;
 import io.gobridge.mqtt.route.TransactedMessage;
 import io.gobridge.mqtt.route.TransactionalHandler;
 import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
-import io.gobridge.mqtt.router.HandlerAttempt;
 import io.gobridge.mqtt.router.lane.Lane;
+import io.gobridge.mqtt.router.lane.Worker;
 import io.gobridge.mqtt.runtime.AbandonableCall;
-import io.gobridge.mqtt.runtime.HandlerShift;
 
 /**
  * One transaction for several messages of one group. To interceptors, the crash journal
@@ -39,7 +35,9 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 
 	private static final Logger logger = LoggerFactory.getLogger(SharedTransaction.class);
 
-	private final RouteDispatch dispatch;
+	private final CallRunner runner;
+
+private final FailureHandling failures;
 
 	private final TransactionalHandler handler;
 
@@ -59,9 +57,6 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 
 	private @Nullable AbandonableCall running;
 
-	/** Completes when the ignored durable publishes of all calls are stored. */
-	private @Nullable CompletableFuture<Void> published;
-
 	private long firstCallAt;
 
 	private long callNanos;
@@ -78,14 +73,13 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 	/** Taken by whoever finds the transaction stuck. */
 	private final AtomicReference<@Nullable Runnable> rollBack = new AtomicReference<>();
 
-	private int concluded;
-
-	SharedTransaction(RouteDispatch dispatch, TransactionalHandler handler, List<RoutedDelivery> deliveries,
+	SharedTransaction(CallRunner runner, FailureHandling failures, TransactionalHandler handler, List<RoutedDelivery> deliveries,
 			TransactionLimit limit, Consumer<List<RoutedDelivery>> putBack) {
-		this.dispatch = dispatch;
+		this.runner = runner;
+this.failures = failures;
 		this.handler = handler;
 		this.deliveries = deliveries;
-		this.lane = dispatch.route().lane(deliveries.get(0).delivery().topic());
+		this.lane = deliveries.get(0).lane();
 		this.limit = limit;
 		this.putBack = putBack;
 		this.replies = new CompletionStage<?>[deliveries.size()];
@@ -93,71 +87,38 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 
 	@RunsOn(RunsOn.Kind.HANDLER)
 	void run() {
-		Throwable[] failure = new Throwable[1];
-		HandlerShift.run(() -> failure[0] = attempt(), this::finish);
-		if (HandlerShift.isRelieved()) {
-			return;
-		}
-		if (failure[0] != null) {
-			logger.debug("Route '{}': a shared transaction failed with {}. Its {} messages are repeated singly",
-					first().routeId(), failure[0].getClass().getName(), this.admitted);
-			this.limit.rolledBack();
-		}
-		finish();
+		// From here on, a connection or a lock that never comes counts as a stuck call.
+		first().beginSharedCall(this::stuck);
+		this.runner.share(this.deliveries, this::transact, this.failures.beginCall(first()), this::ended);
 	}
 
-	private void finish() {
+	private void ended(@Nullable CompletionStage<?> published, @Nullable Throwable failure) {
+		if (failure != null && !(failure instanceof AbandonableCall.AbandonedException)) {
+			logger.debug("Route '{}': a shared transaction failed with {}. Its {} messages are repeated singly",
+					first().routeId(), failure.getClass().getName(), this.admitted);
+			this.limit.rolledBack();
+		}
 		if (this.verdicts.isEmpty()) {
 			repeatSingly();
+			return;
 		}
-		else {
-			this.deliveries.get(this.admitted - 1).endSharedCall();
-			this.limit.committed(this.admitted, this.callNanos);
-			putBackFrom(this.admitted);
-			conclude();
-		}
+		this.deliveries.get(this.admitted - 1).endSharedCall();
+		this.limit.committed(this.admitted, this.callNanos);
+		putBackFrom(this.admitted);
+		Worker.thenEach(IntStream.range(0, this.verdicts.size()).boxed().toList(),
+				(index) -> RoutedDelivery.abortOnError(this.deliveries, () -> conclude(index, published)));
 	}
 
 	private RoutedDelivery first() {
 		return this.deliveries.get(0);
 	}
 
-	private @Nullable Throwable attempt() {
-		// From here on, a connection or a lock that never comes counts as a stuck call.
-		first().beginSharedCall(this);
-		FailureHandling.CallScope call = this.dispatch.failures().beginCall(first());
-		IgnoredPublishes ignored = IgnoredPublishes.start();
-		try (call) {
-			this.dispatch.recorded(this.deliveries, this::intercepted);
-			return null;
-		}
-		catch (Throwable ex) {
-			return ex;
-		}
-		finally {
-			List<DurablePublishFuture> publishes = ignored.stop();
-			this.published = (publishes != null) ? IgnoredPublishes.stored(publishes) : null;
-		}
-	}
-
-	private @Nullable CompletionStage<?> intercepted(@Nullable AbandonableCall call) throws Exception {
-		this.running = call;
-		if (!joins(first())) {
-			throw new AbandonableCall.AbandonedException();
-		}
-		Interception interception = first().interception();
-		if (interception == Interception.NONE) {
-			return transact();
-		}
-		return interception.aroundTransaction(first().routeId(),
-				this.deliveries.stream().map(RoutedDelivery::delivery).toList(), this::transact);
-	}
-
 	private boolean joins(RoutedDelivery delivery) {
 		return this.running == null || delivery.joins(this.running);
 	}
 
-	private @Nullable CompletionStage<?> transact() throws Exception {
+	private @Nullable CompletionStage<?> transact(@Nullable AbandonableCall call) throws Exception {
+this.running = call;
 		read();
 		if (!this.messages.isEmpty()) {
 			this.verdicts = this.handler.handle(this.messages, this);
@@ -191,7 +152,7 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 	 * The current call may wait for a lock of an earlier one, on another connection,
 	 * where the database sees no deadlock. It is repeated with them once it has returned.
 	 */
-	void stuck() {
+	private void stuck() {
 		Runnable rollBack = (this.admitted > 1) ? this.rollBack.getAndSet(null) : null;
 		if (rollBack != null) {
 			this.lane.execute(rollBack);
@@ -214,21 +175,20 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 			return false;
 		}
 		this.deliveries.get(index - 1).endSharedCall();
-		delivery.beginSharedCall(this);
+		delivery.beginSharedCall(this::stuck);
 		this.admitted = index + 1;
 		return true;
 	}
 
 	private boolean mustEnd() {
-		return HandlerShift.isRelieved() || this.dispatch.life().isStopped() || this.lane.isPaused()
+		return AbandonableCall.isCurrentAbandoned() || this.runner.life().isStopped() || this.lane.isPaused()
 				|| !this.handler.sharing().isActive();
 	}
 
 	@Override
 	public void call(int index) throws Exception {
-		this.dispatch.observations().attempt(new ObservedCall(index));
-		// As the lane does between two messages.
-		this.dispatch.life().clearInterrupt();
+		this.runner.callShared(this.deliveries.get(index), this.messages.get(index),
+				(reply) -> this.replies[index] = reply);
 	}
 
 	@Override
@@ -238,7 +198,7 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 		if (called.stream().anyMatch(RoutedDelivery::isWithdrawn)) {
 			throw new CancellationException("An operator has taken a message away from this transaction");
 		}
-		if (this.dispatch.life().isStopped() && called.stream().allMatch(RoutedDelivery::canComeAgain)) {
+		if (this.runner.life().isStopped() && called.stream().allMatch(RoutedDelivery::canComeAgain)) {
 			throw new CancellationException("The session has stopped, so the messages cannot be settled");
 		}
 	}
@@ -269,15 +229,33 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 		this.putBack.accept(rest);
 	}
 
-	/** A wait for a reply can be abandoned too; another thread then continues here. */
-	private void conclude() {
-		HandlerShift.run(() -> {
-			while (!HandlerShift.isRelieved() && this.concluded < this.verdicts.size()) {
-				int index = this.concluded++;
-				this.dispatch.committed(this.deliveries.get(index), this.verdicts.get(index), this.replies[index],
-						this.published);
-			}
-		}, this::conclude);
+	/**
+	 * Sends the replies of a message that has committed, and settles it.
+	 * @param published completes when the ignored durable publishes are stored
+	 */
+	private void conclude(int index, @Nullable CompletionStage<?> published) {
+		RoutedDelivery delivery = this.deliveries.get(index);
+		CompletionStage<?> reply = this.replies[index];
+		if (this.verdicts.get(index) == Verdict.DUPLICATE) {
+			delivery.duplicate();
+		}
+		else if (this.verdicts.get(index) == Verdict.REUSED) {
+			delivery.ended(null, Objects.requireNonNull(delivery.route().registration().deduplicator()).keyReused());
+		}
+		else if (reply == null) {
+			delivery.ended(published, null);
+		}
+		else {
+			this.runner.reply(delivery, reply, (sent, failure) -> delivery.ended(both(sent, published), failure));
+		}
+	}
+
+	private static @Nullable CompletionStage<?> both(@Nullable CompletionStage<?> first,
+			@Nullable CompletionStage<?> second) {
+		if (first == null || second == null) {
+			return (first != null) ? first : second;
+		}
+		return first.thenCompose((done) -> second);
 	}
 
 	/**
@@ -302,60 +280,6 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 		@Override
 		public CompletableFuture<SettlementResult> redeliver() {
 			return CompletableFuture.completedFuture(SettlementResult.STALE);
-		}
-
-	}
-
-	/** Each call is observed in the trace of its own message. */
-	private final class ObservedCall implements HandlerAttempt {
-
-		private final int index;
-
-		private final RoutedDelivery routed;
-
-		ObservedCall(int index) {
-			this.index = index;
-			this.routed = SharedTransaction.this.deliveries.get(index);
-		}
-
-		@Override
-		public String routeId() {
-			return this.routed.routeId();
-		}
-
-		@Override
-		public MqttDelivery delivery() {
-			return this.routed.delivery();
-		}
-
-		@Override
-		public DeliveryContext named() {
-			return this.routed.named();
-		}
-
-		@Override
-		public int attempts() {
-			return this.routed.attempts() - 1;
-		}
-
-		@Override
-		public boolean isRedriven() {
-			return false;
-		}
-
-		@Override
-		public void observed(Observation observation) {
-			this.routed.observed(observation);
-		}
-
-		@Override
-		public @Nullable CompletionStage<?> attempt() throws Exception {
-			CompletionStage<?> reply = SharedTransaction.this.messages.get(this.index).call();
-			if (reply != null) {
-				this.routed.keepDiagnosticContext();
-				SharedTransaction.this.replies[this.index] = reply;
-			}
-			return null;
 		}
 
 	}

@@ -8,6 +8,7 @@ import java.util.Set;
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.route.TransactionalHandler;
 import io.gobridge.mqtt.router.lane.Lane;
+import io.gobridge.mqtt.router.lane.Worker;
 
 /**
  * Forms the shared transactions of one lane, from the messages that already wait in it.
@@ -18,17 +19,20 @@ import io.gobridge.mqtt.router.lane.Lane;
  */
 final class TransactionCollector extends LaneCollector {
 
-	private final RouteDispatch dispatch;
+	private final CallRunner runner;
+
+private final FailureHandling failures;
 
 	private final TransactionalHandler handler;
 
 	private final TransactionLimit limit;
 
-	TransactionCollector(Lane lane, RouteDispatch dispatch, TransactionalHandler handler) {
+	TransactionCollector(Lane lane, CallRunner runner, FailureHandling failures, TransactionalHandler handler) {
 		super(lane);
-		this.dispatch = dispatch;
+		this.runner = runner;
+this.failures = failures;
 		this.handler = handler;
-		this.limit = new TransactionLimit(dispatch.route().definition().transactionSize());
+		this.limit = new TransactionLimit(runner.route().definition().transactionSize());
 	}
 
 	@Override
@@ -51,33 +55,29 @@ final class TransactionCollector extends LaneCollector {
 
 	@Override
 	void reached() {
-		handleNext();
-		this.dispatch.recorder().flush();
+		Worker.then(this.runner.recorder()::flush);
+handleNext();
 	}
 
 	private void handleNext() {
 		List<RoutedDelivery> next = takeNext();
-		// Ahead of the call, from which this thread may never return.
+
 		askForRest();
-		try {
-			if (next.size() > 1) {
-				new SharedTransaction(this.dispatch, this.handler, next, this.limit, this::putBack).run();
+		RoutedDelivery.abortOnError(next, () -> {
+if (next.size() > 1) {
+				new SharedTransaction(this.runner, this.failures, this.handler, next, this.limit, this::putBack).run();
 			}
-			else if (!next.isEmpty() && !this.dispatch.failures().holdsBack(next.get(0))) {
-				this.dispatch.invoke(next.get(0));
+			else if (!next.isEmpty() && !this.failures.holdsBack(next.get(0))) {
+				next.get(0).handle();
 			}
-		}
-		catch (Error ex) {
-			next.forEach((delivery) -> delivery.settledOrUnwritten(ex));
-			throw ex;
-		}
+		});
 	}
 
 	/** Takes the messages of the next transaction, of which the first has begun. */
 	private List<RoutedDelivery> takeNext() {
 		while (size() > 0) {
 			RoutedDelivery first = this.lock.get(() -> this.waiting.isEmpty() ? null : this.waiting.remove(0));
-			if (first != null && !first.leavesToNextConnection() && !this.dispatch.failures().turnsAway(first)
+			if (first != null && !first.leavesToNextConnection() && !this.failures.turnsAway(first)
 					&& first.begins()) {
 				return (runsAlone(first) || !this.handler.sharing().isActive()) ? List.of(first) : withFollowers(first);
 			}
@@ -106,8 +106,8 @@ final class TransactionCollector extends LaneCollector {
 	}
 
 	private boolean runsAlone(RoutedDelivery delivery) {
-		return delivery.isSingledOut() || this.dispatch.recorder().isSuspect(delivery)
-				|| this.dispatch.failures().runsAlone(delivery);
+		return delivery.isSingledOut() || this.runner.recorder().isSuspect(delivery)
+				|| this.failures.runsAlone(delivery);
 	}
 
 	private void putBack(List<RoutedDelivery> deliveries) {

@@ -12,25 +12,27 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.route.MqttFailureDecision;
+import io.gobridge.mqtt.router.dispatch.CallScope;
 import io.gobridge.mqtt.router.dispatch.FailureHandling;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.failure.OutageLine.Outcome;
 import io.gobridge.mqtt.router.lane.HandlerLife;
 import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.lane.Route;
+import io.gobridge.mqtt.router.lane.Worker;
 import io.gobridge.mqtt.router.settlement.DeferredAcknowledgment;
 import io.gobridge.mqtt.router.settlement.Settlement;
 import io.gobridge.mqtt.router.support.HeldKey;
 import io.gobridge.mqtt.router.support.RouterSettings;
-import io.gobridge.mqtt.runtime.HandlerShift;
 import io.gobridge.mqtt.topic.TopicNames;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * What becomes of a delivery whose handler has failed: wait out an outage, retry in place
@@ -90,22 +92,16 @@ public final class FailurePolicy implements FailureHandling {
 
 	@Override
 	public void failed(RoutedDelivery delivery, Throwable failure) {
-		if (delivery.isWithdrawn() || HandlerShift.isRelieved()) {
+		if (delivery.isWithdrawn() ) {
 			return;
 		}
 		FailedDelivery failed = new FailedDelivery(delivery, nextPlace(), failure, () -> {
 		});
-		if (failed.begin() == Outcome.WAITS) {
-			line(delivery).add(failed, true);
-		}
-	}
-
-	private Lane lane(RoutedDelivery delivery) {
-		return this.route.lane(delivery.delivery().topic());
+		failed.begin(true);
 	}
 
 	private OutageLine line(RoutedDelivery delivery) {
-		return this.lines.computeIfAbsent(lane(delivery), (lane) -> new OutageLine(this.route, lane, this.probes));
+		return this.lines.computeIfAbsent(delivery.lane(), (lane) -> new OutageLine(this.route, lane, this.probes));
 	}
 
 	@Override
@@ -115,7 +111,7 @@ public final class FailurePolicy implements FailureHandling {
 
 	@Override
 	public boolean postpones(RoutedDelivery next, Runnable rest) {
-		OutageLine line = this.lines.isEmpty() ? null : this.lines.get(lane(next));
+		OutageLine line = this.lines.isEmpty() ? null : this.lines.get(next.lane());
 		return line != null && line.postpone(rest);
 	}
 
@@ -208,32 +204,6 @@ public final class FailurePolicy implements FailureHandling {
 		return settlement != null && !settlement.isOwed() && settlement.canRedeliver();
 	}
 
-	private @Nullable Throwable probe(RoutedDelivery delivery) {
-		delivery.beginProbe();
-		ProbeInterrupt interrupt = new ProbeInterrupt(this.life);
-		try (interrupt) {
-			return attempt(delivery);
-		}
-		finally {
-			delivery.endProbe();
-		}
-	}
-
-	/** Calls the handler again, and returns its failure if there is more to decide. */
-	private @Nullable Throwable attempt(RoutedDelivery delivery) {
-		try {
-			delivery.attemptAndWait();
-			if (this.life.isStopped()) {
-				return new CancellationException("The session stopped before the handler completed");
-			}
-			delivery.completed();
-			return null;
-		}
-		catch (Throwable ex) {
-			return ex;
-		}
-	}
-
 	/** Nobody is asked about a failure that our own interrupt has caused. */
 	private MqttFailureDecision decide(RoutedDelivery delivery, Throwable failure, int attempt, int counted,
 			boolean excused, UnaryOperator<MqttFailureDecision> review) {
@@ -259,11 +229,7 @@ public final class FailurePolicy implements FailureHandling {
 			return;
 		}
 		try {
-			this.retryLater.execute(() -> {
-				if (failed.beginLate() == Outcome.WAITS) {
-					line(delivery).add(failed, false);
-				}
-			});
+			this.retryLater.execute(() -> delivery.lane().runBeside(() -> failed.begin(false)));
 		}
 		catch (RejectedExecutionException ex) {
 			// Stopping: left unacknowledged.
@@ -383,6 +349,9 @@ public final class FailurePolicy implements FailureHandling {
 
 		private boolean held;
 
+/** How far its latest attempts have brought it. */
+private Outcome outcome = Outcome.ENDED;
+
 		/** Whether the timeout of an outage starts anew if the message is held. */
 		private boolean awaitsTurn;
 
@@ -403,60 +372,100 @@ public final class FailurePolicy implements FailureHandling {
 					: this.history.attempts + 1;
 		}
 
-		/** Handles a failure that has just happened. */
-		Outcome begin() {
-			return proceed(false);
-		}
-
-		/** The same for a future, which may be held behind others that have failed. */
-		Outcome beginLate() {
-			this.awaitsTurn = this.history.attempts == 0;
-			return begin();
+		/** Handles a failure that has just happened. It joins its line if it has to wait. */
+		void begin(boolean onLane) {
+			// A future may be held behind others that have failed.
+			this.awaitsTurn = !onLane && this.history.attempts == 0;
+			proceed(false, (outcome) -> {
+				if (outcome == Outcome.WAITS) {
+					line(this.delivery).add(this, onLane);
+				}
+			});
 		}
 
 		@Override
-		public Outcome resume() {
-			try {
-				return proceed(true);
-			}
-			catch (Error ex) {
-				// Thrown by the engine, not the handler: nobody else would settle it.
-				this.delivery.settledOrUnwritten(ex);
-				throw ex;
-			}
+		public void resume(Consumer<Outcome> then) {
+			proceed(true, then);
 		}
 
-		private Outcome proceed(boolean hasTurn) {
-			Outcome[] outcome = { Outcome.ENDED };
-			HandlerShift.run(() -> {
+		private void proceed(boolean hasTurn, Consumer<Outcome> then) {
+			this.outcome = Outcome.ENDED;
+			// Follows the retries, however they end.
+			Worker.then(() -> {
 				try {
-					outcome[0] = nextSteps(hasTurn);
+					conclude(this.outcome);
 				}
 				finally {
-					if (!HandlerShift.isRelieved()) {
-						conclude(outcome[0]);
-					}
+					then.accept(this.outcome);
 				}
-			}, () -> conclude(Outcome.ENDED));
-			return outcome[0];
+			});
+			step(() -> decideFirst(hasTurn));
 		}
 
-		private Outcome nextSteps(boolean hasTurn) {
-			boolean decided = this.wait != null;
+		private void step(Runnable step) {
+			Worker.then(() -> RoutedDelivery.abortOnError(List.of(this.delivery), step));
+		}
+
+		private void decideFirst(boolean hasTurn) {
 			if (this.delivery.isWithdrawn()) {
-				return Outcome.ENDED;
+				return;
 			}
-			if (!decided && this.delivery.isSettled()) {
+			if (this.wait != null) {
+				follow(MqttFailureDecision.DEFAULT, hasTurn);
+			}
+			else if (this.delivery.isSettled()) {
 				failedAfterSettling(this.delivery, this.failure);
-				return Outcome.ENDED;
 			}
-			if (!decided && FailurePolicy.this.stoppedInProbe) {
+			else if (FailurePolicy.this.stoppedInProbe) {
 				// Our interrupt may have caused it.
 				abandon(this.delivery, this.failure);
-				return Outcome.ENDED;
 			}
-			// By its first turn, the outage of a failed future may be over.
-			return retry(decided ? MqttFailureDecision.DEFAULT : decision(hasTurn), hasTurn);
+			else {
+				// By its first turn, the outage of a failed future may be over.
+				follow(decision(hasTurn), hasTurn);
+			}
+		}
+
+		/** Calls the handler again, unless the message has to wait or to end. */
+		private void follow(MqttFailureDecision decision, boolean hasTurn) {
+			this.delivery.waits();
+			boolean probes = decision == MqttFailureDecision.DEFAULT;
+			Outcome instead = probes ? insteadOfProbe(hasTurn) : insteadOfRetry(decision);
+			if (instead != null) {
+				this.outcome = instead;
+				return;
+			}
+			this.delivery.callAgain(probes ? beginProbe() : CallScope.NONE, (none, failure) -> called(probes, failure));
+		}
+
+		private CallScope beginProbe() {
+			this.delivery.beginProbe();
+			ProbeInterrupt interrupt = new ProbeInterrupt(FailurePolicy.this.life);
+			return () -> {
+				interrupt.close();
+				this.delivery.endProbe();
+			};
+		}
+
+		private void called(boolean probed, @Nullable Throwable thrown) {
+			HandlerLife life = FailurePolicy.this.life;
+			if (this.delivery.isWithdrawn()) {
+				return;
+			}
+			if (thrown == null && !life.isStopped()) {
+				this.delivery.completed();
+				this.outcome = Outcome.HANDLED;
+				return;
+			}
+			this.failure = (thrown != null) ? thrown
+					: new CancellationException("The session stopped before the handler completed");
+			if (probed && life.isStopping()) {
+				// Our interrupt may have caused it.
+				abandon(this.delivery, this.failure);
+				return;
+			}
+			this.attempt++;
+			step(() -> follow(decision(false), false));
 		}
 
 		private void conclude(Outcome outcome) {
@@ -478,33 +487,6 @@ public final class FailurePolicy implements FailureHandling {
 			}
 			finally {
 				this.ended.run();
-			}
-		}
-
-		private Outcome retry(MqttFailureDecision first, boolean hasTurn) {
-			boolean due = hasTurn;
-			for (MqttFailureDecision decision = first;; decision = decision(false)) {
-				this.delivery.waits();
-				boolean probes = decision == MqttFailureDecision.DEFAULT;
-				Outcome instead = probes ? insteadOfProbe(due) : insteadOfRetry(decision);
-				if (instead != null) {
-					return instead;
-				}
-				Throwable next = probes ? probe(this.delivery) : attempt(this.delivery);
-				if (this.delivery.isWithdrawn()) {
-					return Outcome.ENDED;
-				}
-				if (next == null) {
-					return Outcome.HANDLED;
-				}
-				if (probes && FailurePolicy.this.life.isStopping()) {
-					// Our interrupt may have caused it.
-					abandon(this.delivery, next);
-					return Outcome.ENDED;
-				}
-				this.failure = next;
-				this.attempt++;
-				due = false;
 			}
 		}
 
@@ -599,7 +581,7 @@ public final class FailurePolicy implements FailureHandling {
 		public boolean mayProbe() {
 			// A failed future needs its first turn to be decided and reported.
 			return this.wait == null
-					|| !(FailurePolicy.this.route.lane(0).isPaused() || this.wait.postponesProbe(this.failure));
+					|| !(FailurePolicy.this.route.isPaused() || this.wait.postponesProbe(this.failure));
 		}
 
 		@Override

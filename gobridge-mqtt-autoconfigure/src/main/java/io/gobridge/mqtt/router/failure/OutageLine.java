@@ -4,14 +4,13 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.Objects;
 import java.util.PriorityQueue;
+import java.util.function.Consumer;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.lane.Route;
-import io.gobridge.mqtt.runtime.HandlerShift;
+import io.gobridge.mqtt.router.lane.Worker;
 import io.gobridge.mqtt.runtime.Mutex;
 
 /**
@@ -20,8 +19,6 @@ import io.gobridge.mqtt.runtime.Mutex;
  * others follow it one at a time.
  */
 final class OutageLine implements ProbeScheduler.Waiter {
-
-	private static final Logger logger = LoggerFactory.getLogger(OutageLine.class);
 
 	private final Route route;
 
@@ -106,94 +103,44 @@ final class OutageLine implements ProbeScheduler.Waiter {
 	@Override
 	public void resume(ProbeScheduler.Turn turn) {
 		this.route.endWait();
-		this.lane.runBeside(() -> HandlerShift.run(() -> work(turn), () -> {
-			turn.end(false);
-			workOnRest();
-		}));
+		this.lane.runBeside(() -> resume(Objects.requireNonNull(oldest()), turn));
 	}
 
-	private void work(ProbeScheduler.Turn turn) {
-		Entry entry = Objects.requireNonNull(oldest());
-		Outcome outcome = proceed(entry);
-		turn.end(outcome == Outcome.HANDLED);
-		if (outcome == Outcome.WAITS) {
-			awaitTurn(entry);
-		}
-		else {
-			followOn();
-		}
-	}
-
-	private void workOnRest() {
-		HandlerShift.run(this::followOn, this::workOnRest);
-	}
-
-	/** Lets the others follow an entry that has ended, until one has to wait. */
-	private void followOn() {
-		for (Entry entry = next(); entry != null; entry = next()) {
-			if (proceed(entry) == Outcome.WAITS) {
+	/** Only the first entry needs a turn; the others follow, until one has to wait. */
+	private void resume(Entry entry, ProbeScheduler.@Nullable Turn turn) {
+		entry.resume((outcome) -> {
+			if (turn != null) {
+				turn.end(outcome == Outcome.HANDLED);
+			}
+			if (outcome == Outcome.WAITS) {
 				awaitTurn(entry);
-				return;
 			}
-		}
-	}
-
-	private Outcome proceed(Entry entry) {
-		Outcome[] outcome = { Outcome.ENDED };
-		HandlerShift.run(() -> outcome[0] = resume(entry), () -> this.lock.run(() -> this.entries.remove(entry)));
-		return outcome[0];
-	}
-
-	private Outcome resume(Entry entry) {
-		Outcome outcome = Outcome.ENDED;
-		try {
-			outcome = entry.resume();
-		}
-		catch (Throwable ex) {
-			logUnexpected(ex);
-		}
-		if (outcome != Outcome.WAITS) {
-			this.lock.run(() -> this.entries.remove(entry));
-		}
-		return outcome;
-	}
-
-	/** Returns the next entry, or finishes the lane's task and releases the lane. */
-	private @Nullable Entry next() {
-		while (true) {
-			if (HandlerShift.isRelieved()) {
-				return null;
+			else {
+				this.lock.run(() -> this.entries.remove(entry));
+				Worker.then(this::followOn);
 			}
-			Runnable task;
-			this.lock.lock();
-			try {
-				if (!this.entries.isEmpty()) {
-					return this.entries.peek();
-				}
-				task = this.rest;
+		});
+	}
+
+	/** Continues with the next entry, then the rest of the lane's task, then the lane. */
+	private void followOn() {
+		this.lock.<Runnable>get(() -> {
+			Entry next = this.entries.peek();
+			Runnable task = this.rest;
+			if (next != null) {
+				return () -> resume(next, null);
+			}
+			if (task != null) {
 				this.rest = null;
-				if (task == null) {
-					this.holding = false;
-					this.lane.finishTask();
-					break;
-				}
+				return () -> {
+					Worker.then(this::followOn);
+					task.run();
+				};
 			}
-			finally {
-				this.lock.unlock();
-			}
-			try {
-				task.run();
-			}
-			catch (Throwable ex) {
-				logUnexpected(ex);
-			}
-		}
-		this.lane.release();
-		return null;
-	}
-
-	private void logUnexpected(Throwable failure) {
-		logger.error("A task of {} failed unexpectedly. The lane continues with the next one", this.lane, failure);
+			this.holding = false;
+			this.lane.finishTask();
+			return this.lane::release;
+		}).run();
 	}
 
 	/** How far a message has come. */
@@ -227,8 +174,8 @@ final class OutageLine implements ProbeScheduler.Waiter {
 		/** See {@link ProbeScheduler.Waiter#mayProbe()}. */
 		boolean mayProbe();
 
-		/** Probes if it may, and continues until it has to wait again. */
-		Outcome resume();
+		/** Probes if it may, and continues in the steps of the calling worker until it has to wait again. */
+		void resume(Consumer<Outcome> then);
 
 	}
 

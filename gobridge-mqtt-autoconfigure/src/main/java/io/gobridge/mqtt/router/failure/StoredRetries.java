@@ -15,6 +15,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.deadletter.AbandonedRedriveException;
 import io.gobridge.mqtt.deadletter.DeadLetter;
@@ -25,7 +30,7 @@ import io.gobridge.mqtt.deadletter.RetryStore;
 import io.gobridge.mqtt.deadletter.StoredRetry;
 import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.router.dispatch.OpenRedeliveries;
-import io.gobridge.mqtt.router.dispatch.Redelivery;
+import io.gobridge.mqtt.router.dispatch.RedriveSource;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.router.dispatch.RouteTable;
 import io.gobridge.mqtt.router.lane.Route;
@@ -38,10 +43,6 @@ import io.gobridge.mqtt.router.support.RouterStatistics.Event;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * Hands messages that were stored for later to their routes again, each only once at a
@@ -317,7 +318,7 @@ public final class StoredRetries {
 			release(message, LONGEST_WAIT);
 		}
 		else {
-			Redelivery.begin(this.redeliveries, message.id(), message.message().delivery(), metadata.attempts(), route)
+			RedriveSource.begin(this.redeliveries, message.id(), message.message().delivery(), metadata.attempts(), route)
 				.whenComplete((none, failure) -> ended(message, route, failure));
 		}
 	}

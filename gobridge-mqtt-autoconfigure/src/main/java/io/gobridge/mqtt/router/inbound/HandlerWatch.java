@@ -11,13 +11,15 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
+
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.router.dispatch.FailureHandling;
 import io.gobridge.mqtt.router.dispatch.OpenRedeliveries;
-import io.gobridge.mqtt.router.dispatch.Redelivery;
+import io.gobridge.mqtt.router.dispatch.RedriveSource;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.inbox.InboxRouting;
@@ -39,7 +41,6 @@ import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.topic.TopicNames;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Watches what the routes have to do, and whether they make progress. Checks now and then
@@ -237,7 +238,7 @@ public final class HandlerWatch {
 			return now - since >= this.settings.stuckAfter().toNanos();
 		};
 		Consumer<Participant> visitor = (delivery) -> {
-			if (delivery instanceof RoutedDelivery routed && routed.isWithdrawn()) {
+			if (delivery instanceof RoutedDelivery routed && (routed.isWithdrawn() || routed.isRedriven())) {
 				return;
 			}
 			Work work = new Work(delivery, (delivery instanceof RoutedDelivery routed) ? routed.runningProbe() : 0);
@@ -267,10 +268,10 @@ public final class HandlerWatch {
 		if (inbox != null) {
 			inbox.claimed().forEach(ifBegun);
 		}
-		for (Redelivery redelivery : this.redeliveries.all()) {
-			if (redelivery.isWithHandler() && !redelivery.route().waitsOutOutage()
+		for (RedriveSource redelivery : this.redeliveries.all()) {
+			if (redelivery.isWithHandler() && !redelivery.routed().route().waitsOutOutage()
 					&& overdue.test(new Work(redelivery, 0))) {
-				stuck.merge(redelivery.routeId(), describe(redelivery), HandlerWatch::likelierCause);
+				stuck.merge(redelivery.routed().routeId(), describe(redelivery), HandlerWatch::likelierCause);
 			}
 		}
 		this.begun = next;
@@ -289,10 +290,10 @@ public final class HandlerWatch {
 				delivery instanceof RoutedDelivery routed && hasTransactionSize(routed.route()));
 	}
 
-	private static Stuck describe(Redelivery redelivery) {
-		return new Stuck(redelivery.delivery().topic(),
+	private static Stuck describe(RedriveSource redelivery) {
+		return new Stuck(redelivery.routed().delivery().topic(),
 				(redelivery.isStoredRetry() ? " (stored retry " : " (redrive of dead letter ") + redelivery.id() + ")",
-				redelivery.isSettled() ? null : redelivery.id(), true, hasTransactionSize(redelivery.route()));
+				redelivery.routed().isSettled() ? null : redelivery.id(), true, hasTransactionSize(redelivery.routed().route()));
 	}
 
 	private static boolean hasTransactionSize(Route route) {
@@ -377,7 +378,7 @@ public final class HandlerWatch {
 		return oldest != null && (oldest.routes().isEmpty() || this.routes.get()
 			.stream()
 			.map(RouteDispatch::route)
-			.anyMatch((route) -> route.lane(0).isPaused() && oldest.routes().contains(route.id())));
+			.anyMatch((route) -> route.isPaused() && oldest.routes().contains(route.id())));
 	}
 
 	/** Whether the oldest message waits without a handler, or for an outage to end. */

@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
+
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
@@ -25,7 +27,6 @@ import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.Degradations;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Degrades the session while the oldest message of a route is older than the route's
@@ -190,7 +191,7 @@ public final class RouteLagWatch {
 		}
 
 		String remedy() {
-			if (this.route.lane(0).isPaused()) {
+			if (this.route.isPaused()) {
 				return "The route is paused: resume it.";
 			}
 			if (this.route.waitsOutOutage()) {

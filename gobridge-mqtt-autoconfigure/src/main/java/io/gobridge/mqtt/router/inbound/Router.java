@@ -10,6 +10,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 
+import org.jspecify.annotations.Nullable;
+
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.deadletter.EmbeddedRetryStore;
@@ -21,7 +23,7 @@ import io.gobridge.mqtt.route.Deduplicator;
 import io.gobridge.mqtt.router.dispatch.BatchTiming;
 import io.gobridge.mqtt.router.dispatch.BrokerWindow;
 import io.gobridge.mqtt.router.dispatch.OpenRedeliveries;
-import io.gobridge.mqtt.router.dispatch.Redelivery;
+import io.gobridge.mqtt.router.dispatch.RedriveSource;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.router.dispatch.RouteTable;
 import io.gobridge.mqtt.router.failure.DeadLetterWriter;
@@ -54,7 +56,6 @@ import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.ContinuedIntake;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.InboundFlow;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Assembles the inbound side of a session, and starts and stops it. Lives as long as the
@@ -542,7 +543,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	 */
 	public CompletableFuture<Void> redrive(String id, MqttDelivery delivery, @Nullable String route) {
 		RouteTable table = this.dispatcher.table();
-		CompletableFuture<Void> handled = Redelivery.begin(this.redeliveries, id, delivery,
+		CompletableFuture<Void> handled = RedriveSource.begin(this.redeliveries, id, delivery,
 				RouteSuccessor.of(route, table.matching(delivery.topic())),
 				isStopping() ? List.of() : table.running(delivery.topic()));
 		if (!handled.isDone()) {

@@ -140,11 +140,6 @@ final class InboxReceipt implements Settlement {
 	}
 
 	@Override
-	public void requestRedelivery() {
-		// Leaving it has scheduled that.
-	}
-
-	@Override
 	public long round() {
 		return this.feed.round();
 	}

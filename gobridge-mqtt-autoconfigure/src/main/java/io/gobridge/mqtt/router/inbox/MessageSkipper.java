@@ -11,6 +11,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.deadletter.AbandonedRedriveException;
 import io.gobridge.mqtt.deadletter.DeadLetter;
@@ -19,7 +23,7 @@ import io.gobridge.mqtt.inbox.queue.SingleRecords;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.router.dispatch.OpenRedeliveries;
-import io.gobridge.mqtt.router.dispatch.Redelivery;
+import io.gobridge.mqtt.router.dispatch.RedriveSource;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.failure.DeadLetterWriter;
 import io.gobridge.mqtt.router.support.RouterContext;
@@ -28,9 +32,6 @@ import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.topic.TopicNames;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Makes single messages of a backlog dead letters, for as long as a session object lives.
@@ -121,8 +122,8 @@ public final class MessageSkipper {
 	 */
 	public SkipResult abandon(@Nullable String route, String id) {
 		SkipResult result = SkipResult.Refusal.SETTLED;
-		for (Redelivery redelivery : this.redeliveries.all()) {
-			String taker = redelivery.route().id();
+		for (RedriveSource redelivery : this.redeliveries.all()) {
+			String taker = redelivery.routed().route().id();
 			if (!redelivery.id().equals(id) || (route != null && !route.equals(taker))) {
 				continue;
 			}

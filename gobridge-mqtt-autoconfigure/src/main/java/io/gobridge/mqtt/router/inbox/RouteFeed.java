@@ -153,7 +153,7 @@ final class RouteFeed {
 	}
 
 	private boolean isPaused() {
-		return this.dispatch.route().lane(0).isPaused();
+		return this.dispatch.route().isPaused();
 	}
 
 	/** Hands the route what is ready and fits its window. */

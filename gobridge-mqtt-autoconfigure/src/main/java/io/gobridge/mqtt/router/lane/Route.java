@@ -35,6 +35,8 @@ public final class Route {
 
 	private final AtomicInteger waits = new AtomicInteger();
 
+	private final AtomicInteger stages = new AtomicInteger();
+
 	private volatile boolean removed;
 
 	private volatile BooleanSupplier backlog = () -> false;
@@ -72,6 +74,15 @@ public final class Route {
 	/** The route was unregistered, and only finishes what it has taken. */
 	public void remove() {
 		this.removed = true;
+	}
+
+	public boolean isPaused() {
+		return this.lanes[0].isPaused();
+	}
+
+	/** Counts the stages that handlers returned, until they or their retries have ended. */
+	public AtomicInteger stages() {
+		return this.stages;
 	}
 
 	public boolean isRemoved() {

@@ -17,7 +17,9 @@ public interface Settlement {
 	 * Adds a route's delivery of the message.
 	 * @return the one added before it, or {@code null}
 	 */
-	@Nullable Participant join(Participant participant);
+	default @Nullable Participant join(Participant participant) {
+return null;
+}
 
 	/** Whether a handler may begin. If not, the source delivers the message again. */
 	boolean begin(Participant participant);
@@ -25,7 +27,11 @@ public interface Settlement {
 	/** Whether the source has taken the message back before any handler began. */
 	boolean isStale();
 
-	/** Names the source in log lines: "the broker" or "the inbox". */
+	default Origin origin() {
+return Origin.BROKER;
+}
+
+/** Names the source in log lines: "the broker" or "the inbox". */
 	String source();
 
 	/** The id by which an operator can skip it, if its source gives one. */
@@ -77,16 +83,29 @@ public interface Settlement {
 	}
 
 	/** Asks the source to deliver again what was left to it. */
-	void requestRedelivery();
+	default void requestRedelivery() {
+}
 
 	/** Identifies the round of deliveries: a message that is left returns in another. */
-	long round();
+	default long round() {
+return 0;
+}
 
 	/** Has the message delivered again if an error may have cut its settlement short. */
 	void abort(Throwable failure);
 
 	/** The result, for a route that has just settled. */
 	CompletableFuture<SettlementResult> result();
+
+	/** Where a message comes from. */
+	enum Origin {
+
+		/** Directly or through the inbox. */
+		BROKER,
+
+		STORED_RETRY, REDRIVE
+
+	}
 
 	/** One route's delivery of a message. */
 	interface Participant {

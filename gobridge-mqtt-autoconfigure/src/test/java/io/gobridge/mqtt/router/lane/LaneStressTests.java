@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Races of {@link Lane} and {@link LaneQueue}.
+ * Races of {@link Lane}.
  */
 class LaneStressTests {
 

@@ -1,0 +1,380 @@
+package io.gobridge.mqtt.router.dispatch;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+
+import org.jspecify.annotations.Nullable;
+
+import io.gobridge.mqtt.message.AckMode;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.publish.DurablePublishFuture;
+import io.gobridge.mqtt.publish.IgnoredPublishes;
+import io.gobridge.mqtt.route.BatchRouteHandler;
+import io.gobridge.mqtt.route.Deduplicator;
+import io.gobridge.mqtt.route.MqttRouteHandler;
+import io.gobridge.mqtt.route.TransactedMessage;
+import io.gobridge.mqtt.route.TransactionalHandler;
+import io.gobridge.mqtt.route.result.ReturnValues;
+import io.gobridge.mqtt.router.lane.HandlerLife;
+import io.gobridge.mqtt.router.lane.Route;
+import io.gobridge.mqtt.router.lane.Worker;
+import io.gobridge.mqtt.router.settlement.AnsweredRequests;
+import io.gobridge.mqtt.router.settlement.DeferredAcknowledgment;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.router.support.RouterStatistics;
+import io.gobridge.mqtt.runtime.AbandonableCall;
+import io.gobridge.mqtt.transaction.ReadOnlyWatch;
+import io.gobridge.mqtt.transaction.RollbackWatch;
+
+/**
+ * Calls the handler of one route, and nothing else does. From the outside in, a call is
+ * journalled, made abandonable, watched for ignored publishes, observed and intercepted.
+ * <p>
+ * A method that takes an {@link Outcome} must be the last thing that a step of a
+ * {@link Worker} does. The outcome is reported exactly once: on the same thread, or on
+ * its successor if an operator abandons the call. Nothing that the application throws
+ * leaves this class, not even an {@link Error}.
+ */
+public final class CallRunner {
+
+	private final Route route;
+
+	private final MqttRouteHandler handler;
+
+	private final @Nullable Deduplicator deduplicator;
+
+	private final @Nullable TransactionalHandler transactional;
+
+	private final RouterContext context;
+
+	private final HandlerLife life;
+
+	private final ReplyHandling replies;
+
+	private final AnsweredRequests answered;
+
+	private final boolean awaitCompletion;
+
+	private volatile CallRecorder recorder = CallRecorder.NONE;
+
+	CallRunner(RouterContext context, Route route, HandlerLife life, ReplyHandling replies, AnsweredRequests answered) {
+		this.route = route;
+		this.handler = route.definition().handler();
+		this.deduplicator = route.registration().deduplicator();
+		this.transactional = route.registration().transactionalHandler();
+		this.context = context;
+		this.life = life;
+		this.replies = replies;
+		this.answered = answered;
+		this.awaitCompletion = Objects.requireNonNullElse(route.definition().awaitCompletion(),
+				context.settings().awaitCompletion());
+	}
+
+	Route route() {
+		return this.route;
+	}
+
+	HandlerLife life() {
+		return this.life;
+	}
+
+	RouterStatistics statistics() {
+		return this.context.statistics();
+	}
+
+	CallRecorder recorder() {
+		return this.recorder;
+	}
+
+	void recordCalls(CallRecorder recorder) {
+		this.recorder = recorder;
+	}
+
+	/** Whether the handler settles its messages itself. */
+	boolean isManual() {
+		return this.route.definition().ackMode() == AckMode.MANUAL;
+	}
+
+	/**
+	 * One attempt with one message. It includes the work that the return value stands
+	 * for, sending the replies, and storing ignored durable publishes.
+	 * @param awaits whether the outcome waits for a stage that the handler returns
+	 */
+	void callSingle(RoutedDelivery delivery, CallScope scope, boolean awaits, Outcome outcome) {
+		List<RoutedDelivery> deliveries = List.of(delivery);
+		run(deliveries, this.recorder, scope, awaits, outcome, (running) -> {
+			join(running, deliveries);
+			return delivery.skips() ? null
+					: attempt(new HandlerCall(deliveries, delivery.attempts(), (call) -> handle(delivery)), running);
+		});
+	}
+
+	private @Nullable CompletionStage<?> handle(RoutedDelivery delivery) throws Exception {
+		delivery.countAttempt();
+		try {
+			CompletionStage<?> stage = intercepted(List.of(delivery), () -> invoke(delivery));
+			if (stage != null) {
+				// It may fail on any thread.
+				delivery.keepDiagnosticContext();
+			}
+			else if (delivery.needsRetry() && isManual()) {
+				throw new DeferredAcknowledgment.RolledBackException();
+			}
+			return stage;
+		}
+		catch (Throwable ex) {
+			delivery.keepDiagnosticContext();
+			throw ex;
+		}
+	}
+
+	private @Nullable CompletionStage<?> invoke(RoutedDelivery delivery) throws Exception {
+		MqttDelivery message = delivery.delivery();
+		boolean byOperator = delivery.isRedrivenByOperator();
+		if (this.transactional != null) {
+			return this.transactional.handle(message, delivery, byOperator, delivery::duplicate);
+		}
+		return (this.deduplicator == null) ? this.handler.handle(message, delivery)
+				: this.deduplicator.handle(message, delivery, byOperator, delivery::duplicate);
+	}
+
+	/**
+	 * Prepares one attempt with a batch.
+	 * @param values reads the messages; converters need the context of the interceptors
+	 * as much as the handler does
+	 */
+	HandlerCall batch(List<RoutedDelivery> deliveries, Callable<List<Object>> values, RollbackWatch watch) {
+		return new HandlerCall(deliveries, deliveries.get(0).attempts(), (call) -> {
+			deliveries.forEach(RoutedDelivery::countAttempt);
+			return intercepted(deliveries, () -> invoke(call, values.call(), watch));
+		});
+	}
+
+	/** Makes that attempt, and waits for a stage that the handler returns. */
+	void callBatch(HandlerCall batch, CallScope scope, Outcome outcome) {
+		List<RoutedDelivery> deliveries = batch.received();
+		run(deliveries, this.recorder, scope, true, outcome, (running) -> {
+			join(running, deliveries);
+			return attempt(batch, running);
+		});
+	}
+
+	private @Nullable CompletionStage<?> invoke(HandlerCall call, List<Object> values, RollbackWatch watch)
+			throws Exception {
+		if (this.deduplicator != null) {
+			// The transaction is ours, and its outcome is known.
+			Deduplicator.Committed committed = this.deduplicator
+				.handle(values.stream().map(TransactedMessage.class::cast).toList(), false);
+			call.committed(committed.verdicts());
+			return committed.replies();
+		}
+		watch.start();
+		try {
+			CompletionStage<?> stage = ((BatchRouteHandler) this.handler).handle(values);
+			if (stage != null) {
+				watch.continuesElsewhere();
+			}
+			return stage;
+		}
+		finally {
+			// The transactions of interceptors say nothing about the handler's work.
+			watch.stop();
+		}
+	}
+
+	/**
+	 * Runs a shared transaction as one call. Its messages join the call when their turn
+	 * comes, and are observed singly in {@link #callShared}.
+	 * @param outcome its stage completes when the ignored durable publishes are stored
+	 */
+	void share(List<RoutedDelivery> deliveries, Work transaction, CallScope scope, Outcome outcome) {
+		AtomicReference<@Nullable CompletionStage<?>> published = new AtomicReference<>();
+		run(deliveries, this.recorder, scope, false, (none, failure) -> outcome.ended(published.get(), failure),
+				(running) -> {
+					join(running, deliveries.subList(0, 1));
+					IgnoredPublishes ignored = IgnoredPublishes.start();
+					try {
+						return intercepted(deliveries, () -> transaction.run(running));
+					}
+					finally {
+						List<DurablePublishFuture> publishes = ignored.stop();
+						published.set((publishes != null) ? IgnoredPublishes.stored(publishes) : null);
+					}
+				});
+	}
+
+	/**
+	 * Calls the handler within a shared transaction.
+	 * @param reply gets what the handler has returned, to be sent after the commit
+	 */
+	void callShared(RoutedDelivery delivery, TransactedMessage message, Consumer<CompletionStage<?>> reply)
+			throws Exception {
+		this.context.ports().observations().attempt(new HandlerCall(List.of(delivery), delivery.attempts() - 1, (call) -> {
+			CompletionStage<?> returned = message.call();
+			if (returned != null) {
+				delivery.keepDiagnosticContext();
+				reply.accept(returned);
+			}
+			return null;
+		}));
+		// As the lane does between two messages.
+		this.life.clearInterrupt();
+	}
+
+	/** Sends such a reply. No code of the application runs, so the journal is not told. */
+	void reply(RoutedDelivery delivery, CompletionStage<?> returned, Outcome outcome) {
+		List<RoutedDelivery> deliveries = List.of(delivery);
+		run(deliveries, CallRecorder.NONE, CallScope.NONE, false, outcome, (running) -> {
+			join(running, deliveries);
+			return complete(new HandlerCall(deliveries, delivery.attempts(), (call) -> returned), returned, running);
+		});
+	}
+
+	/** Runs interceptors or converters ahead of a batch. They may hang or crash too. */
+	void prepare(List<RoutedDelivery> deliveries, Runnable work, CallScope scope, Outcome outcome) {
+		run(deliveries, this.recorder, scope, false, outcome, (running) -> {
+			if (running != null) {
+				running.endsAs(AbandonableCall.Ending.CUT_SHORT);
+			}
+			join(running, deliveries);
+			work.run();
+			return null;
+		});
+	}
+
+	private void run(List<RoutedDelivery> deliveries, CallRecorder journal, CallScope scope, boolean awaits,
+			Outcome outcome, Work work) {
+		Worker worker = Worker.current();
+		CompletionStage<?> stage = null;
+		Throwable failure = null;
+		try (scope) {
+			// Only an inbox or the dead-letter store can take a message back.
+			boolean abandonable = this.recorder != CallRecorder.NONE
+					|| (!deliveries.isEmpty() && deliveries.get(0).isRedriven());
+			stage = abandonable ? runAbandonable(deliveries, journal, worker, outcome, work) : work.run(null);
+			if (awaits && stage != null) {
+				this.life.await(stage);
+				stage = null;
+			}
+		}
+		catch (Throwable ex) {
+			stage = null;
+			failure = ex;
+		}
+		if (!worker.isRelieved()) {
+			report(deliveries, outcome, stage, failure);
+		}
+	}
+
+	private @Nullable CompletionStage<?> runAbandonable(List<RoutedDelivery> deliveries, CallRecorder journal,
+			Worker worker, Outcome outcome, Work work) throws Exception {
+		journal.called(deliveries);
+		AbandonableCall running = new AbandonableCall(this.context.clock().now(), () -> journal.returned(deliveries),
+				() -> worker.relieve(() -> report(deliveries, outcome, null, new AbandonableCall.AbandonedException())));
+		CompletionStage<?> stage;
+		try {
+			stage = work.run(running);
+		}
+		catch (Throwable ex) {
+			running.threw(ex);
+			journal.flush();
+			throw ex;
+		}
+		return running.returned(stage);
+	}
+
+	private static void report(List<RoutedDelivery> deliveries, Outcome outcome, @Nullable CompletionStage<?> stage,
+			@Nullable Throwable failure) {
+		RoutedDelivery.abortOnError(deliveries, () -> outcome.ended(stage, failure));
+	}
+
+	/** Fails if an operator has withdrawn one of the messages just now. */
+	private static void join(@Nullable AbandonableCall running, List<RoutedDelivery> deliveries) {
+		boolean all = true;
+		for (int i = 0; running != null && i < deliveries.size(); i++) {
+			all &= deliveries.get(i).joins(running);
+		}
+		if (!all) {
+			Objects.requireNonNull(running).endsAs(AbandonableCall.Ending.CUT_SHORT);
+			throw new AbandonableCall.AbandonedException();
+		}
+	}
+
+	private @Nullable CompletionStage<?> intercepted(List<RoutedDelivery> deliveries,
+			Callable<@Nullable CompletionStage<?>> work) throws Exception {
+		Interception interception = deliveries.get(0).interception();
+		if (interception == Interception.NONE) {
+			return work.call();
+		}
+		List<MqttDelivery> messages = deliveries.stream().map(RoutedDelivery::delivery).toList();
+		return (this.transactional != null) ? interception.aroundTransaction(this.route.id(), messages, work)
+				: interception.around(this.route.id(), messages, work);
+	}
+
+	private @Nullable CompletionStage<?> attempt(HandlerCall call, @Nullable AbandonableCall running) throws Exception {
+		CompletionStage<?> returned;
+		List<DurablePublishFuture> publishes;
+		IgnoredPublishes ignored = IgnoredPublishes.start();
+		try {
+			returned = ReadOnlyWatch.during(() -> this.context.ports().observations().attempt(call));
+		}
+		finally {
+			publishes = ignored.stop();
+		}
+		CompletionStage<?> stage = (returned != null) ? complete(call, returned, running) : null;
+		return (publishes != null) ? afterStoring(stage, publishes) : stage;
+	}
+
+	private static CompletionStage<?> afterStoring(@Nullable CompletionStage<?> stage,
+			List<DurablePublishFuture> publishes) {
+		return (stage != null) ? stage.thenCompose((done) -> IgnoredPublishes.stored(publishes))
+				: IgnoredPublishes.stored(publishes);
+	}
+
+	private @Nullable CompletionStage<?> complete(HandlerCall call, CompletionStage<?> returned,
+			@Nullable AbandonableCall running) throws Exception {
+		CompletableFuture<?> stage = ReturnValues.resolve(returned).thenCompose((result) -> {
+			CompletableFuture<Void> sent = this.replies.send(result, call, running);
+			if (sent == null) {
+				return CompletableFuture.completedFuture(null);
+			}
+			if (!isManual()) {
+				call.received().forEach((request) -> this.answered.add(request.settlement(), request.delivery(), sent));
+			}
+			return sent;
+		});
+		this.replies.awaitBacklog(stage);
+		if (this.awaitCompletion) {
+			this.life.await(stage);
+			return null;
+		}
+		return stage;
+	}
+
+	/** Learns how a call has ended. It may make the next call, as a step may. */
+	@FunctionalInterface
+	public interface Outcome {
+
+		/**
+		 * The call has ended.
+		 * @param stage the handler's unfinished work, if it has not failed
+		 * @param failure what it has thrown
+		 */
+		void ended(@Nullable CompletionStage<?> stage, @Nullable Throwable failure);
+
+	}
+
+	/** Gets its call, or {@code null} if that cannot be abandoned. */
+	@FunctionalInterface
+	interface Work {
+
+		@Nullable CompletionStage<?> run(@Nullable AbandonableCall running) throws Exception;
+
+	}
+
+}

@@ -1,0 +1,284 @@
+package io.gobridge.mqtt.router.dispatch;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+
+import org.jspecify.annotations.Nullable;
+
+import io.gobridge.mqtt.deadletter.AbandonedRedriveException;
+import io.gobridge.mqtt.deadletter.NotHandledException;
+import io.gobridge.mqtt.deadletter.RedriveException;
+import io.gobridge.mqtt.deadletter.RedriveException.Reason;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.SettlementResult;
+import io.gobridge.mqtt.route.MqttConversionException;
+import io.gobridge.mqtt.route.MqttDeduplicationException;
+import io.gobridge.mqtt.route.PayloadValidationException;
+import io.gobridge.mqtt.router.settlement.DeliveryProgress;
+import io.gobridge.mqtt.router.settlement.DeliveryState;
+import io.gobridge.mqtt.router.settlement.Settlement;
+import io.gobridge.mqtt.runtime.AbandonableCall;
+import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.runtime.ValueFreeText;
+
+/**
+ * The source of a dead letter or stored retry that goes through a route again. The broker knows nothing of it: settling it means saying whether it was handled. It gets one attempt, and its store decides what follows a failure.
+ */
+public final class RedriveSource implements Settlement, Recovery {
+
+	private final OpenRedeliveries open;
+
+	/** That of the dead letter or the stored retry. */
+	private final String id;
+
+	private final CallRunner runner;
+
+	private final RoutedDelivery routed;
+
+	private final Origin origin;
+
+	private final DeliveryProgress progress;
+
+	private final CompletableFuture<Void> handled = new CompletableFuture<>();
+
+	private volatile @Nullable AbandonedRedriveException abandonment;
+
+	private RedriveSource(RouteDispatch dispatch, OpenRedeliveries open, String id, MqttDelivery delivery, int attempts,
+			Origin origin) {
+		this.open = open;
+		this.id = id;
+		this.origin = origin;
+		this.runner = dispatch.runner();
+		this.progress = new DeliveryProgress(attempts, false);
+		this.routed = new RoutedDelivery(this.runner, this, this::call, delivery, this);
+	}
+
+	/**
+	 * Hands a message to the lanes of routes.
+	 * @param route the id of the one route that may have it, or {@code null}
+	 * @param matching the routes that run and whose filters match
+	 * @return completes when all of them have succeeded
+	 */
+	public static CompletableFuture<Void> begin(OpenRedeliveries open, String id, MqttDelivery delivery,
+			@Nullable String route, List<RouteDispatch> matching) {
+		List<RouteDispatch> routes = matching.stream()
+			.filter((taker) -> route == null || taker.route().id().equals(route))
+			.toList();
+		if (routes.isEmpty()) {
+			return CompletableFuture.failedFuture(new RedriveException(Reason.NO_ROUTE,
+					(route != null)
+							? "Route '" + route + "' does not exist, is paused, or does not want topic '"
+									+ LogText.escaped(delivery.topic()) + "'"
+							: "No running route wants topic '" + LogText.escaped(delivery.topic()) + "'"));
+		}
+		List<RedriveSource> all = routes.stream()
+			.map((taker) -> new RedriveSource(taker, open, id, delivery, 0, Origin.REDRIVE))
+			.toList();
+		return CompletableFuture.allOf(all.stream().map(RedriveSource::offer).toArray(CompletableFuture[]::new))
+			.exceptionallyCompose((failure) -> CompletableFuture.failedFuture(abandonmentOr(failure, all)));
+	}
+
+	/** An abandoned call matters more than the failure of another route. */
+	private static Throwable abandonmentOr(Throwable failure, List<RedriveSource> all) {
+		Throwable reported = failure;
+		for (RedriveSource redelivery : all) {
+			AbandonedRedriveException abandonment = redelivery.abandonment;
+			if (abandonment != null && (reported == failure || redelivery.routed.call() != null)) {
+				reported = abandonment;
+			}
+		}
+		return reported;
+	}
+
+	/**
+	 * Hands a message to a lane of one route.
+	 * @param attempts how often it was handled before
+	 * @return completes when it was handled
+	 */
+	public static CompletableFuture<Void> begin(OpenRedeliveries open, String id, MqttDelivery delivery, int attempts,
+			RouteDispatch taker) {
+		return new RedriveSource(taker, open, id, delivery, attempts, Origin.STORED_RETRY).offer();
+	}
+
+	/**
+	 * Says at which step a redrive has failed, unless it was the handler.
+	 * @return the failure to report
+	 */
+	public static Throwable explain(Throwable thrown) {
+		Throwable failure = Futures.unwrap(thrown);
+		if (failure instanceof MqttConversionException) {
+			return new NotHandledException("It could not be converted", failure);
+		}
+		if (failure instanceof PayloadValidationException) {
+			return new NotHandledException("It is not valid", failure);
+		}
+		if (failure instanceof MqttDeduplicationException key) {
+			return new NotHandledException(key.isKeyReused() ? "Its key was used for another payload" : "It has no key",
+					failure);
+		}
+		ValueFreeText.unmark(failure);
+		return failure;
+	}
+
+	private CompletableFuture<Void> offer() {
+		this.open.add(this);
+		this.handled.whenComplete((none, failure) -> close());
+		if (!this.routed.lane().offer(this.routed)) {
+this.routed.discarded();
+		}
+		return this.handled;
+	}
+
+	/** A handler that has acknowledged by hand may still hang. */
+	private void close() {
+		AbandonableCall call = this.routed.call();
+		if (call == null || call.isAbandoned()) {
+			this.open.remove(this);
+		}
+		else {
+			call.end().thenRun(() -> this.open.remove(this));
+		}
+	}
+
+	@Override
+public String id() {
+		return this.id;
+	}
+
+	public boolean isStoredRetry() {
+		return this.origin == Origin.STORED_RETRY;
+	}
+
+	/** Whether a handler has it, in a session that has not been stopped since. */
+	public boolean isWithHandler() {
+		return this.routed.call() != null && this.abandonment == null && !this.runner.life().isStopped();
+	}
+
+	/**
+	 * Takes it away from its route, which continues. Never blocks.
+	 * @param watcher gets the call, if it has begun, before anybody learns of the failure
+	 * @return what it fails with, or {@code null} if it was settled
+	 */
+	public @Nullable AbandonedRedriveException abandon(BiConsumer<AbandonableCall, AbandonedRedriveException> watcher) {
+		if (!this.routed.takeSettlement()) {
+return null;
+}
+this.routed.withdraw(true);
+		AbandonableCall call = this.routed.call();
+		AbandonedRedriveException abandonment = new AbandonedRedriveException(call != null);
+		this.abandonment = abandonment;
+		if (call != null) {
+
+			watcher.accept(call, abandonment);
+		}
+		this.handled.completeExceptionally(abandonment);
+		return abandonment;
+	}
+
+	public RoutedDelivery routed() {
+		return this.routed;
+	}
+
+	private void call(RoutedDelivery delivery) {
+		if (!this.runner.life().mayBegin()) {
+			fail(new RedriveException(Reason.STOPPED, "The session is exclusive, and another instance leads it: ask that one"));
+			return;
+		}
+		// It is not journalled, and its crash is not that of the message before it.
+		this.runner.recorder().flush();
+		delivery.handle();
+	}
+
+	/**
+	 * The text of any other {@link RedriveException} than a rejection is taken for the
+	 * engine's, and shown to everybody.
+	 */
+	@Override
+	public void failed(RoutedDelivery delivery, Throwable failure) {
+		fail((Futures.unwrap(failure) instanceof RedriveException thrown)
+				? new RedriveException(Reason.REJECTED, String.valueOf(thrown.getMessage())) : failure);
+	}
+
+	@Override
+	public void failedLater(RoutedDelivery delivery, long place, Throwable failure, Runnable ended) {
+		failed(delivery, failure);
+		ended.run();
+	}
+
+	@Override
+	public CompletableFuture<SettlementResult> rejected(RoutedDelivery delivery, String reason) {
+		return fail(new RedriveException(Reason.REJECTED, reason));
+	}
+
+	@Override
+	public CompletableFuture<SettlementResult> redeliver(RoutedDelivery delivery) {
+		return fail(new RedriveException(Reason.POSTPONED, "The handler wants it later"));
+	}
+
+	private CompletableFuture<SettlementResult> fail(Throwable failure) {
+		if (!this.routed.takeSettlement()) {
+			return CompletableFuture.completedFuture(SettlementResult.ALREADY_SETTLED);
+		}
+		this.progress.moveTo(DeliveryState.LEFT);
+		this.handled.completeExceptionally(failure);
+		return result();
+	}
+
+	@Override
+	public void settledByRoute() {
+		this.handled.complete(null);
+	}
+
+	@Override
+	public void leave(Participant participant) {
+		abort(new RedriveException(Reason.STOPPED, "The session was stopped"));
+	}
+
+	@Override
+	public void abort(Throwable failure) {
+		this.handled.completeExceptionally(failure);
+	}
+
+	@Override
+	public CompletableFuture<SettlementResult> result() {
+		return CompletableFuture.completedFuture(SettlementResult.WRITTEN);
+	}
+
+	@Override
+	public DeliveryProgress progress() {
+		return this.progress;
+	}
+
+	@Override
+	public Origin origin() {
+		return this.origin;
+	}
+
+	@Override
+	public boolean begin(Participant participant) {
+		return !isStale();
+	}
+
+	@Override
+	public boolean isStale() {
+		return this.routed.isWithdrawn();
+	}
+
+	@Override
+	public String source() {
+		return "its store";
+	}
+
+	@Override
+	public boolean canRedeliver() {
+		return false;
+	}
+
+	@Override
+	public boolean isOwed() {
+		return true;
+	}
+
+}
