@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -22,7 +23,7 @@ import io.gobridge.mqtt.router.support.RouterStatistics.DeadLetterOutcome;
 import io.gobridge.mqtt.router.support.RouterStatistics.Event;
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.Futures;
-import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.RetriedWrite;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -115,7 +116,26 @@ public final class DeadLetterWriter extends RetryingWriter {
 			return writeToStore(letter, owed, context);
 		}
 		return CompletableFuture.supplyAsync(letter, Runnable::run)
-			.thenCompose((record) -> new BufferedWrite(buffer, record, owed, context).start());
+			.thenCompose((record) -> writeBuffered(buffer, record, owed, context));
+	}
+
+	/**
+	 * Only settled messages free a full volume, so a record must not wait for the inbox
+	 * for good. The inbox and the store take turns: both at once would write it twice.
+	 */
+	private CompletableFuture<DeadLetterMetadata> writeBuffered(Buffer buffer, DeadLetter record, BooleanSupplier owed,
+			@Nullable AttemptContext handler) {
+		Backoff waits = new Backoff(FIRST_WAIT, LAST_WAIT);
+		AtomicLong deadline = new AtomicLong();
+		BooleanSupplier waiting = () -> this.context.clock().nanoTime() - deadline.get() < 0;
+		BooleanSupplier overdue = () -> !waiting.getAsBoolean() && owed.getAsBoolean();
+		return new RetriedWrite<>(() -> {
+			deadline.set(this.context.clock().nanoTime() + waits.next().toNanos());
+			return buffer.keep(record, () -> waiting.getAsBoolean() && owed.getAsBoolean())
+				.thenApply((kept) -> record.metadata())
+				.exceptionallyCompose((failure) -> overdue.getAsBoolean()
+						? writeToStore(() -> record, () -> false, handler) : CompletableFuture.failedFuture(failure));
+		}, (failure, first) -> overdue.getAsBoolean(), Runnable::run).start();
 	}
 
 	@Override
@@ -252,68 +272,6 @@ public final class DeadLetterWriter extends RetryingWriter {
 		if (connection != null && this.left.compareAndSet(true, false)) {
 			connection.requestRedelivery();
 		}
-	}
-
-	/**
-	 * A record on its way into the inbox. Only settled messages free a full volume, so it
-	 * must not wait there for good. It is never offered to the inbox and the store at
-	 * once, which would write it twice.
-	 */
-	private final class BufferedWrite {
-
-		private final Buffer buffer;
-
-		private final DeadLetter record;
-
-		private final BooleanSupplier owed;
-
-		private final @Nullable AttemptContext handler;
-
-		private final Backoff waits = new Backoff(FIRST_WAIT, LAST_WAIT);
-
-		private final CompletableFuture<DeadLetterMetadata> durable = new CompletableFuture<>();
-
-		BufferedWrite(Buffer buffer, DeadLetter record, BooleanSupplier owed, @Nullable AttemptContext handler) {
-			this.buffer = buffer;
-			this.record = record;
-			this.owed = owed;
-			this.handler = handler;
-		}
-
-		CompletableFuture<DeadLetterMetadata> start() {
-			offerToBuffer();
-			return this.durable;
-		}
-
-		private void offerToBuffer() {
-			SessionClock clock = DeadLetterWriter.this.context.clock();
-			long deadline = clock.nanoTime() + this.waits.next().toNanos();
-			BooleanSupplier waiting = () -> clock.nanoTime() - deadline < 0;
-			this.buffer.keep(this.record, () -> waiting.getAsBoolean() && this.owed.getAsBoolean())
-				.whenComplete((kept, failure) -> {
-					if (failure == null) {
-						this.durable.complete(this.record.metadata());
-					}
-					else if (!waiting.getAsBoolean() && this.owed.getAsBoolean()) {
-						offerToStore();
-					}
-					else {
-						this.durable.completeExceptionally(failure);
-					}
-				});
-		}
-
-		private void offerToStore() {
-			writeToStore(() -> this.record, () -> false, this.handler).whenComplete((metadata, failure) -> {
-				if (failure == null) {
-					this.durable.complete(metadata);
-				}
-				else {
-					offerToBuffer();
-				}
-			});
-		}
-
 	}
 
 	/** Keeps records durably, and has them written later. */

@@ -41,6 +41,7 @@ import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.router.support.RouterStatistics.Event;
 import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.RetriedWrite;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 
@@ -180,9 +181,10 @@ public final class StoredRetries {
 		return !taking && this.unfinished.isEmpty();
 	}
 
-	private void track(CompletableFuture<?> step) {
+	private <T> CompletableFuture<T> track(CompletableFuture<T> step) {
 		this.unfinished.add(step);
 		step.whenComplete((none, failure) -> this.unfinished.remove(step));
+		return step;
 	}
 
 	boolean hasRoom() {
@@ -468,20 +470,21 @@ public final class StoredRetries {
 	 * what was handled is not handled again.
 	 */
 	private void end(StoredRetry message, Supplier<CompletableFuture<Void>> change) {
-		track(change.get().whenComplete((none, failure) -> {
-			if (failure != null && !this.stopped) {
-				this.statistics.add(Event.STORE_FAILED);
-				this.log.retriesUnread(failure);
-				this.loop.schedule(() -> end(message, change), LONGEST_WAIT);
-				return;
+		new RetriedWrite<>(() -> track(change.get()), (failure, first) -> {
+			if (this.stopped) {
+				return false;
 			}
+			this.statistics.add(Event.STORE_FAILED);
+			this.log.retriesUnread(failure);
+			return true;
+		}, (next) -> this.loop.schedule(next, LONGEST_WAIT)).start().whenComplete((none, failure) -> {
 			this.underWay.remove(message.id());
 			this.loop.execute(() -> {
 				if ((this.more || this.looking) && !this.stopped) {
 					lookIn(Duration.ZERO);
 				}
 			});
-		}));
+		});
 	}
 
 	/** Never cuts a record to fit, since its message will be handled again. */

@@ -30,6 +30,7 @@ import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterStatistics.FailureOutcome;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.RetriedWrite;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.topic.TopicNames;
 
@@ -207,7 +208,7 @@ public final class MessageSkipper {
 			boolean interrupted = watchCalls(letter, stored);
 			return this.writer.write(() -> letter, this.routing::isOpen, null).thenCompose((metadata) -> {
 				report(letter, interrupted);
-				return removeRecord(true);
+				return removeRecord();
 			})
 				.<SkipResult>thenApply((removed) -> new SkipResult.Skipped(letter.id(), stored))
 				.whenComplete((result, failure) -> {
@@ -249,22 +250,17 @@ public final class MessageSkipper {
 		}
 
 		/** Tries until the inbox closes, since the route would get it after a restart. */
-		private CompletableFuture<Boolean> removeRecord(boolean first) {
-			return this.routing.inbox().withRecordsDurably(this::remove).exceptionallyCompose((failure) -> {
-				if (!this.routing.isOpen()) {
-					return CompletableFuture.failedFuture(failure);
-				}
-				if (first) {
+		private CompletableFuture<Boolean> removeRecord() {
+			return new RetriedWrite<>(() -> this.routing.inbox().withRecordsDurably(this::remove), (failure, first) -> {
+				if (first && this.routing.isOpen()) {
 					logger.warn(
 							"Session '{}': the skipped message {} of route '{}' cannot be removed from the inbox "
 									+ "yet ({}). That is tried again. {}",
 							MessageSkipper.this.context.settings().session(), this.sequence, this.route,
 							Futures.unwrap(failure), Runbook.INBOX_FULL);
 				}
-				CompletableFuture<Void> due = new CompletableFuture<>();
-				MessageSkipper.this.context.loop().schedule(() -> due.complete(null), RETRY_DELAY);
-				return due.thenCompose((now) -> removeRecord(false));
-			});
+				return this.routing.isOpen();
+			}, (next) -> MessageSkipper.this.context.loop().schedule(next, RETRY_DELAY)).start();
 		}
 
 		private boolean remove(SingleRecords records) throws IOException {

@@ -1,0 +1,41 @@
+package io.gobridge.mqtt.runtime;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiPredicate;
+import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Repeats a write until it succeeds or is given up. Attempts never overlap, and are not
+ * chained, so that a long outage takes no memory.
+ *
+ * @param <T> the result of the write
+ * @param attempt makes one attempt
+ * @param again says whether another follows, given the failure and whether it is the
+ * first
+ * @param pause runs the next attempt when it is due
+ */
+public record RetriedWrite<T extends @Nullable Object>(Supplier<CompletableFuture<T>> attempt,
+		BiPredicate<Throwable, Boolean> again, Executor pause) {
+
+	/** Makes the first attempt on this thread, and returns the outcome of the last. */
+	public CompletableFuture<T> start() {
+		CompletableFuture<T> written = new CompletableFuture<>();
+		run(written, true);
+		return written;
+	}
+
+	private void run(CompletableFuture<T> written, boolean first) {
+		this.attempt.get().whenComplete((result, failure) -> {
+			if (failure != null && this.again.test(failure, first)) {
+				this.pause.execute(() -> run(written, false));
+			}
+			else {
+				Futures.complete(written, result, failure);
+			}
+		});
+	}
+
+}
