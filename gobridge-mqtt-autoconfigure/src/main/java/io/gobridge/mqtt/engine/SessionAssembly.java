@@ -137,7 +137,7 @@ final class SessionAssembly {
 				(this.outbox != null) ? this.outbox : DurablePublishing.none(name, losses));
 
 		this.deadLetters = store.deadLetters().create(this.template);
-		this.router = createRouter(ports.receiveObservations(), ports.clock());
+		this.router = createRouter(ports.receiveObservations(), ports.clock(), losses);
 		this.router.watch().brokerQueue().enable();
 		this.history = createHistory(election != null);
 		ReconcilerAdapter adapter = new ReconcilerAdapter(this.handle, this.router, this.replies,
@@ -164,7 +164,6 @@ final class SessionAssembly {
 
 	private void reportTo(Losses losses) {
 		this.session.statistics().reportTo(losses);
-		this.router.statistics().reportTo(losses);
 		this.messages.reportTo(losses);
 		if (this.outbox != null) {
 			this.outbox.reportTo(losses);
@@ -188,7 +187,7 @@ final class SessionAssembly {
 				this.callers);
 	}
 
-	private Router createRouter(ReceiveObservations observations, SessionClock clock) {
+	private Router createRouter(ReceiveObservations observations, SessionClock clock, Losses losses) {
 		ErrorReplies errorReplies = this.settings.errorReplies()
 				? new TemplateErrorReplies(this.template, this.settings.lanes().executor()) : ErrorReplies.NONE;
 		RouterPorts ports = new RouterPorts(this.recovery,
@@ -196,7 +195,7 @@ final class SessionAssembly {
 				this.deadLetters, this.store.reserve(), this::deadLettered, this.handle.degradations(), this.callers,
 				this.replies, errorReplies, this.store.retries(),
 				() -> this.handle.isOurs() && this.pauses.areRestored());
-		return new Router(this.settings.router(), this.settings.lanes(), this.loop, clock, ports);
+		return new Router(this.settings.router(), this.settings.lanes(), this.loop, clock, ports, losses);
 	}
 
 	private @Nullable RecordedHistory createHistory(boolean exclusive) {

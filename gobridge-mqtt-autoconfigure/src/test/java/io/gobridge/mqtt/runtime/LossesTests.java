@@ -70,9 +70,7 @@ class LossesTests {
 	}
 
 	private RouterStatistics statistics() {
-		RouterStatistics statistics = new RouterStatistics();
-		statistics.reportTo(this.losses);
-		return statistics;
+		return new RouterStatistics(this.losses);
 	}
 
 }

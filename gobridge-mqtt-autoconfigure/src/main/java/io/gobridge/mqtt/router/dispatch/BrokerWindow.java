@@ -13,6 +13,9 @@ import io.gobridge.mqtt.runtime.SessionClock;
  * It shows when a batch has waited for more while the broker was silent, and more comes
  * as soon as there are acknowledgements. That may be chance, so it is believed only for a
  * while, and not if the broker sends more after all.
+ * <p>
+ * The wire thread writes the time of arrival. The rest is one snapshot, replaced under
+ * the monitor, which an arrival takes only if it changes something.
  */
 public final class BrokerWindow {
 
@@ -27,15 +30,7 @@ public final class BrokerWindow {
 
 	private volatile long arrivedAt;
 
-	/** What was unacknowledged when the broker was silent, 0 for nothing to look at. */
-	private volatile int suspected;
-
-	/** When the acknowledgements for that were given, 0 for not yet. */
-	private volatile long acknowledgedAt;
-
-	private volatile int found = Integer.MAX_VALUE;
-
-	private volatile long foundAt;
+	private volatile Belief belief = new Belief(0, 0, Integer.MAX_VALUE, 0);
 
 	public BrokerWindow(int receiveMaximum, SessionClock clock) {
 		this.receiveMaximum = receiveMaximum;
@@ -43,8 +38,9 @@ public final class BrokerWindow {
 	}
 
 	boolean isFull(int unacknowledged) {
+		Belief belief = this.belief;
 		return unacknowledged >= this.receiveMaximum
-				|| (unacknowledged >= this.found && this.clock.nanoTime() - this.foundAt < BELIEVED.toNanos());
+				|| (unacknowledged >= belief.found && this.clock.nanoTime() - belief.foundAt < BELIEVED.toNanos());
 	}
 
 	/**
@@ -55,38 +51,49 @@ public final class BrokerWindow {
 	void arrived(int unacknowledged) {
 		long now = this.clock.nanoTime();
 		this.arrivedAt = now;
-		if (unacknowledged > this.found) {
-			this.found = Integer.MAX_VALUE;
+		Belief belief = this.belief;
+		if (belief.suspected > 0 || unacknowledged > belief.found) {
+			revise(unacknowledged, now);
 		}
-		int suspected = this.suspected;
-		if (suspected > 0) {
-			this.suspected = 0;
-			long acknowledged = this.acknowledgedAt;
-			// The first may come before the last acknowledgement has returned.
-			if (unacknowledged <= suspected && (acknowledged == 0 || now - acknowledged < PROMPT)) {
-				this.foundAt = now;
-				this.found = suspected;
-			}
-		}
+	}
+
+	private synchronized void revise(int unacknowledged, long now) {
+		Belief old = this.belief;
+		// The first may come before the last acknowledgement has returned.
+		boolean prompt = old.acknowledgedAt == 0 || now - old.acknowledgedAt < PROMPT;
+		this.belief = (old.suspected > 0 && unacknowledged <= old.suspected && prompt)
+				? new Belief(0, 0, old.suspected, now)
+				: new Belief(0, 0, (unacknowledged > old.found) ? Integer.MAX_VALUE : old.found, old.foundAt);
 	}
 
 	/**
 	 * A batch has waited for more, and nothing came.
 	 */
 	@RunsOn(RunsOn.Kind.SESSION)
-	void waited(Duration timeout, int unacknowledged) {
+	synchronized void waited(Duration timeout, int unacknowledged) {
 		if (this.clock.nanoTime() - this.arrivedAt >= timeout.toNanos() / 2) {
-			this.acknowledgedAt = 0;
-			this.suspected = unacknowledged;
+			this.belief = new Belief(unacknowledged, 0, this.belief.found, this.belief.foundAt);
 		}
 	}
 
 	/** A batch has been acknowledged. */
 	@RunsOn(RunsOn.Kind.HANDLER)
-	void acknowledged() {
-		if (this.suspected > 0) {
-			this.acknowledgedAt = this.clock.nanoTime();
+	synchronized void acknowledged() {
+		Belief old = this.belief;
+		if (old.suspected > 0) {
+			this.belief = new Belief(old.suspected, this.clock.nanoTime(), old.found, old.foundAt);
 		}
+	}
+
+	/**
+	 * What is known of the broker's own limit.
+	 *
+	 * @param suspected what was unacknowledged when the broker was silent, 0 for nothing
+	 * @param acknowledgedAt when the acknowledgements for that were given, 0 for not yet
+	 * @param found the limit
+	 * @param foundAt when it last showed
+	 */
+	private record Belief(int suspected, long acknowledgedAt, int found, long foundAt) {
 	}
 
 }

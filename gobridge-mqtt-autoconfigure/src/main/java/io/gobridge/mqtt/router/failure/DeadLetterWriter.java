@@ -36,6 +36,8 @@ import org.slf4j.LoggerFactory;
  * With an inbox, a record is durable there first, and the inbox writes it to the store.
  * So a store that is full or down holds up neither a route nor the acknowledgements. A
  * record that the inbox cannot take goes to whichever of the two has room first.
+ * <p>
+ * Its monitor guards its fields, and no store or callback is called under it.
  */
 public final class DeadLetterWriter extends RetryingWriter {
 
@@ -60,14 +62,14 @@ public final class DeadLetterWriter extends RetryingWriter {
 	/** Whether a message was left to the broker, and needs a new connection. */
 	private final AtomicBoolean left = new AtomicBoolean();
 
-	/** Since the store last took a record. Two threads may count two refusals as one. */
-	private volatile int refusals;
+	/** Since the store last took a record. */
+	private int refusals;
 
-	private volatile long avoidedUntil;
+	private long avoidedUntil;
 
-	private volatile @Nullable Buffer buffer;
+	private @Nullable Buffer buffer;
 
-	private volatile OnlyCopyTracker onlyCopies = new OnlyCopyTracker();
+	private OnlyCopyTracker onlyCopies = new OnlyCopyTracker();
 
 	/** Who waits for a record to reach the store, by its id. */
 	private final Map<String, CompletableFuture<Void>> awaited = new ConcurrentHashMap<>();
@@ -80,37 +82,40 @@ public final class DeadLetterWriter extends RetryingWriter {
 		this.connection = connection;
 	}
 
-	@Override
-	public void start() {
-		super.start();
+	/**
+	 * Begins a life of the session.
+	 * @param buffer where a record waits on its way to the store, unless it is of QoS 0
+	 */
+	public synchronized void start(@Nullable Buffer buffer) {
+		start();
+		this.buffer = buffer;
 		this.onlyCopies = new OnlyCopyTracker();
 	}
 
 	/** The tracker of the current life of the session. */
-	OnlyCopyTracker onlyCopies() {
+	synchronized OnlyCopyTracker onlyCopies() {
 		return this.onlyCopies;
 	}
 
 	/** Includes the replies that are still being sent, and may become such a record. */
 	@Override
 	public boolean holdsOnlyCopies() {
-		return !this.onlyCopies.isIdle() || super.holdsOnlyCopies();
+		return !onlyCopies().isIdle() || super.holdsOnlyCopies();
 	}
 
 	/** The stores are about to close, so no write is retried. */
 	public void stop() {
-		this.onlyCopies.close();
+		onlyCopies().close();
 	}
 
-	/** Sets where a record waits on its way to the store, unless it is of QoS 0. */
-	public void bufferIn(@Nullable Buffer buffer) {
-		this.buffer = buffer;
+	private synchronized @Nullable Buffer buffer() {
+		return this.buffer;
 	}
 
 	@Override
 	public CompletableFuture<DeadLetterMetadata> write(Supplier<DeadLetter> letter, BooleanSupplier owed,
 			@Nullable AttemptContext context) {
-		Buffer buffer = this.buffer;
+		Buffer buffer = buffer();
 		// The inbox takes only what is owed. Anything else gets one attempt at the store.
 		if (buffer == null || !owed.getAsBoolean()) {
 			return writeToStore(letter, owed, context);
@@ -150,7 +155,7 @@ public final class DeadLetterWriter extends RetryingWriter {
 
 	@Override
 	boolean isBuffered() {
-		return this.buffer != null;
+		return buffer() != null;
 	}
 
 	@Override
@@ -189,8 +194,7 @@ public final class DeadLetterWriter extends RetryingWriter {
 
 	@Override
 	void attempt(Write write) {
-		if (this.reserve != null && this.refusals >= REFUSALS
-				&& this.context.clock().nanoTime() - this.avoidedUntil < 0) {
+		if (this.reserve != null && avoidsStore()) {
 			divert(write, this.reserve);
 		}
 		else {
@@ -211,11 +215,19 @@ public final class DeadLetterWriter extends RetryingWriter {
 			}
 			if (failure.permanent()) {
 				refused();
-				this.refusals++;
-				this.avoidedUntil = this.context.clock().nanoTime() + AVOIDED.toNanos();
+				countRefusal();
 			}
 			failed(write, failure, this.reserve);
 		});
+	}
+
+	private synchronized void countRefusal() {
+		this.refusals++;
+		this.avoidedUntil = this.context.clock().nanoTime() + AVOIDED.toNanos();
+	}
+
+	private synchronized boolean avoidsStore() {
+		return this.refusals >= REFUSALS && this.context.clock().nanoTime() - this.avoidedUntil < 0;
 	}
 
 	private void divert(Write write, DeadLetterStore reserve) {
@@ -266,7 +278,9 @@ public final class DeadLetterWriter extends RetryingWriter {
 
 	@Override
 	void succeeded() {
-		this.refusals = 0;
+		synchronized (this) {
+			this.refusals = 0;
+		}
 		super.succeeded();
 		AcknowledgmentTracker connection = this.connection.get();
 		if (connection != null && this.left.compareAndSet(true, false)) {

@@ -88,7 +88,7 @@ public abstract class RetryingWriter {
 	}
 
 	/** Begins a life of the session: the timers of the previous one are gone. */
-	public void start() {
+	void start() {
 		this.probing.set(false);
 	}
 

@@ -30,6 +30,8 @@ import org.slf4j.LoggerFactory;
  * A broker does not disclose its window, so this watches the queues on our side: that of
  * each lane, and that of the connection as a whole. With an inbox, lanes hold up no
  * acknowledgement, and the queue in front of its disk takes their place.
+ * <p>
+ * The session's thread owns the state, and publishes the warning to any thread.
  */
 public final class BrokerQueueWatch {
 
@@ -58,15 +60,14 @@ public final class BrokerQueueWatch {
 
 	private final LogLimit limit;
 
-	private volatile boolean enabled;
+	/** Set while the session is assembled, before another thread knows of it. */
+	private boolean enabled;
 
-	private volatile @Nullable Path inbox;
+	private @Nullable Path inbox;
 
 	private volatile @Nullable Degradation warning;
 
-	/**
-	 * When the oldest message of the last check arrived; only for the session's thread.
-	 */
+	/** When the oldest message of the last check arrived. */
 	private @Nullable Instant lastOldest;
 
 	/** When a message was last found to have waited from one check to the next. */
@@ -89,7 +90,7 @@ public final class BrokerQueueWatch {
 
 	/** Tells it the directory of the inbox, in which all messages are stored. */
 	void storedIn(Path inbox) {
-		this.inbox = inbox;
+		this.context.loop().execute(() -> this.inbox = inbox);
 	}
 
 	/**

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * Turns the routes of a session, and the filters declared without a route, into the table
  * of the router and the plan of its subscriptions. The table takes effect before the
  * broker is asked to subscribe, so that no message arrives before its route.
+ * <p>
+ * One lock guards what is wanted. The session's thread carries out the changes.
  */
 public final class RoutePlanner implements RouteRegistryListener {
 
@@ -51,10 +53,10 @@ public final class RoutePlanner implements RouteRegistryListener {
 
 	private final Mutex lock = new Mutex();
 
-	/** Guarded by the lock, like the four fields below it. */
+	/** Guarded by the lock, like the five fields below it. */
 	private final Set<RouteRegistration> routes = new LinkedHashSet<>();
 
-	private volatile @Nullable Demand replies;
+	private @Nullable Demand replies;
 
 	private @Nullable CompletableFuture<Void> scheduled;
 
@@ -63,7 +65,7 @@ public final class RoutePlanner implements RouteRegistryListener {
 
 	private boolean started;
 
-	private volatile Consumer<CompletableFuture<?>> subscribing = (answered) -> {
+	private Consumer<CompletableFuture<?>> subscribing = (answered) -> {
 	};
 
 	/** For what is registered before the start; completes with the first plan. */
@@ -102,7 +104,7 @@ public final class RoutePlanner implements RouteRegistryListener {
 	 * @param listener gets the future of the broker's answer, on the registering thread
 	 */
 	public void onSubscribing(Consumer<CompletableFuture<?>> listener) {
-		this.subscribing = listener;
+		this.lock.run(() -> this.subscribing = listener);
 	}
 
 	/**
@@ -114,16 +116,11 @@ public final class RoutePlanner implements RouteRegistryListener {
 	public void start() {
 		this.scaleIn.plannedBy(() -> change(() -> {
 		}));
-		List<RouteRegistration> current;
-		this.lock.lock();
-		try {
+		List<RouteRegistration> current = this.lock.get(() -> {
 			this.started = true;
-			current = List.copyOf(this.routes);
 			track(this.first);
-		}
-		finally {
-			this.lock.unlock();
-		}
+			return List.copyOf(this.routes);
+		});
 		leaving(current).forEach(RouteRegistration::unroute);
 		SubscriptionPlan plan = plan(current);
 		this.routed.clear();
@@ -137,7 +134,7 @@ public final class RoutePlanner implements RouteRegistryListener {
 	public CompletableFuture<Void> registered(RouteRegistration route) {
 		CompletableFuture<Void> answered = change(() -> this.routes.add(route));
 		if (answered != this.first) {
-			this.subscribing.accept(answered);
+			this.lock.get(() -> this.subscribing).accept(answered);
 		}
 		return answered;
 	}
@@ -177,23 +174,14 @@ public final class RoutePlanner implements RouteRegistryListener {
 	}
 
 	private CompletableFuture<Void> change(Runnable change) {
-		this.lock.lock();
-		try {
+		return this.lock.get(() -> {
 			change.run();
 			if (!this.started) {
 				return this.first;
 			}
-			CompletableFuture<Void> future = this.scheduled;
-			if (future == null) {
-				// Changes that come before the loop gets to this one are carried out with
-				// it.
-				future = schedule();
-			}
-			return future;
-		}
-		finally {
-			this.lock.unlock();
-		}
+			// Changes that come before the loop gets to this one are carried out with it.
+			return (this.scheduled != null) ? this.scheduled : schedule();
+		});
 	}
 
 	private CompletableFuture<Void> schedule() {
@@ -220,15 +208,10 @@ public final class RoutePlanner implements RouteRegistryListener {
 	 */
 	@RunsOn(RunsOn.Kind.SESSION)
 	private void apply(CompletableFuture<Void> future) {
-		List<RouteRegistration> current;
-		this.lock.lock();
-		try {
+		List<RouteRegistration> current = this.lock.get(() -> {
 			this.scheduled = null;
-			current = new ArrayList<>(this.routes);
-		}
-		finally {
-			this.lock.unlock();
-		}
+			return List.copyOf(this.routes);
+		});
 		try {
 			// Before the plan, which must not have any of these filters.
 			Map<RouteRegistration, List<TopicFilter>> leaving = leaving(current);
@@ -247,7 +230,11 @@ public final class RoutePlanner implements RouteRegistryListener {
 
 	/** A session that drains keeps only the subscription for its replies. */
 	private SubscriptionPlan subscribed(SubscriptionPlan plan) {
-		return this.scaleIn.isRequested() ? SubscriptionPlan.of(Stream.ofNullable(this.replies).toList()) : plan;
+		return this.scaleIn.isRequested() ? SubscriptionPlan.of(replyDemands()) : plan;
+	}
+
+	private List<Demand> replyDemands() {
+		return this.lock.get(() -> Stream.ofNullable(this.replies).toList());
 	}
 
 	private static Map<RouteRegistration, List<TopicFilter>> leaving(List<RouteRegistration> routes) {
@@ -310,10 +297,7 @@ public final class RoutePlanner implements RouteRegistryListener {
 		for (RouteRegistration route : current) {
 			demands.addAll(route.demands(this.noLocal));
 		}
-		Demand forReplies = this.replies;
-		if (forReplies != null) {
-			demands.add(forReplies);
-		}
+		demands.addAll(replyDemands());
 		return SubscriptionPlan.of(demands);
 	}
 

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Assembles and holds the routes of a session: those that take deliveries, those of them
  * that are paused, and those that were removed and still have something to handle. The
- * dispatcher's lock guards the collections.
+ * dispatcher's lock guards the collections, and the change from one life to the next.
  */
 final class RouteSet {
 
@@ -68,11 +68,7 @@ final class RouteSet {
 
 	private final Map<RouteRegistration, RouteDispatch> draining = new HashMap<>();
 
-	private volatile HandlerLife life;
-
-	private ProbeScheduler probes;
-
-	private volatile @Nullable InboxRouting inbox;
+	private volatile Life life;
 
 	/** The number of the epoch with which the broker's session began. */
 	private volatile long sessionStart;
@@ -85,33 +81,34 @@ final class RouteSet {
 		this.retries = retries;
 		this.batches = batches;
 		this.log = log;
-		this.life = new HandlerLife(context.ports().ours(), context.clock());
-		this.probes = new ProbeScheduler(lanes.executor(), this.life);
+		this.life = newLife(null);
 		this.redeliveries = new Redeliveries(context.settings(), context.clock(), context.ports().degradations());
 		this.recoverer = new DeliveryRecoverer(context, this.redeliveries, deadLetters, retries, log);
 	}
 
 	/** Begins a new life, without routes. */
 	void start(@Nullable InboxRouting inbox) {
-		this.inbox = inbox;
 		this.dispatches.clear();
 		this.paused.clear();
 		this.draining.clear();
-		this.life = new HandlerLife(this.context.ports().ours(), this.context.clock());
-		this.probes = new ProbeScheduler(this.lanes.executor(), this.life);
+		this.life = newLife(inbox);
 		if (this.deadLetters != null) {
-			this.deadLetters.start();
-			this.deadLetters.bufferIn((inbox != null && inbox.isEnabled()) ? inbox::keep : null);
+			this.deadLetters.start((inbox != null && inbox.isEnabled()) ? inbox::keep : null);
 		}
+	}
+
+	private Life newLife(@Nullable InboxRouting inbox) {
+		HandlerLife handlers = new HandlerLife(this.context.ports().ours(), this.context.clock());
+		return new Life(handlers, new ProbeScheduler(this.lanes.executor(), handlers), inbox);
 	}
 
 	/** The inbox of this life, if there is one. */
 	@Nullable InboxRouting inbox() {
-		return this.inbox;
+		return this.life.inbox();
 	}
 
 	HandlerLife life() {
-		return this.life;
+		return this.life.handlers();
 	}
 
 	/** The broker has begun a new session, and redelivers nothing from before it. */
@@ -158,11 +155,12 @@ final class RouteSet {
 			this.retries.expect();
 		}
 		Executor executor = route.context().on(this.lanes.executor());
-		HandlerLife life = this.life;
+		HandlerLife life = life();
+		ProbeScheduler probes = this.life.probes();
 		Outages outages = new Outages(this.context, route, decisions.end(), life, this.log);
-		KeyIsolation isolation = new KeyIsolation(this.context, route, decisions, outages, this.probes, life, this.log);
+		KeyIsolation isolation = new KeyIsolation(this.context, route, decisions, outages, probes, life, this.log);
 		RouteDispatch dispatch = new RouteDispatch(this.context, route, life,
-				new FailurePolicy(route, decisions, outages, this.probes, isolation, this.recoverer, executor, life,
+				new FailurePolicy(route, decisions, outages, probes, isolation, this.recoverer, executor, life,
 						this.log),
 				new ReplySender(this.context, route, decisions.retry(), outages, life, executor, this.deadLetters,
 						this.log),
@@ -176,7 +174,7 @@ final class RouteSet {
 	}
 
 	private void withInbox(BiConsumer<InboxRouting, RouteDispatch> action, RouteDispatch dispatch) {
-		InboxRouting inbox = this.inbox;
+		InboxRouting inbox = inbox();
 		if (inbox != null) {
 			action.accept(inbox, dispatch);
 		}
@@ -233,7 +231,7 @@ final class RouteSet {
 		if (dispatch == null) {
 			return true;
 		}
-		InboxRouting inbox = this.inbox;
+		InboxRouting inbox = inbox();
 		if ((inbox != null && !inbox.isFinished(dispatch)) || !dispatch.stopIfIdle()) {
 			return false;
 		}
@@ -247,6 +245,10 @@ final class RouteSet {
 		List<RouteDispatch> all = new ArrayList<>(this.draining.values());
 		all.addAll(this.dispatches.values());
 		return all;
+	}
+
+	/** What the routes share from one start to the next. */
+	private record Life(HandlerLife handlers, ProbeScheduler probes, @Nullable InboxRouting inbox) {
 	}
 
 }

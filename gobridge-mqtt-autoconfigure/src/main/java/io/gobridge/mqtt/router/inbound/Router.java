@@ -10,6 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 
+import io.gobridge.mqtt.runtime.Losses;
 import org.jspecify.annotations.Nullable;
 
 import io.gobridge.mqtt.RunsOn;
@@ -104,6 +105,12 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	/** Whether the stop has left the inbox open. Used on the session's thread. */
 	private boolean closeDeferred;
 
+	/** Creates a router whose losses nobody observes. */
+	public Router(RouterSettings settings, LaneSettings lanes, SessionLoop loop, SessionClock clock,
+			RouterPorts ports) {
+		this(settings, lanes, loop, clock, ports, Losses.unobserved());
+	}
+
 	/**
 	 * Creates a router without routes.
 	 * @param settings how to route and settle
@@ -111,10 +118,11 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	 * @param loop the thread of the session
 	 * @param clock the time
 	 * @param ports what it is connected to
+	 * @param losses is told of what is lost
 	 */
-	public Router(RouterSettings settings, LaneSettings lanes, SessionLoop loop, SessionClock clock,
-			RouterPorts ports) {
-		this.context = new RouterContext(settings, ports, new RouterStatistics(), loop, clock);
+	public Router(RouterSettings settings, LaneSettings lanes, SessionLoop loop, SessionClock clock, RouterPorts ports,
+			Losses losses) {
+		this.context = new RouterContext(settings, ports, new RouterStatistics(losses), loop, clock);
 		FailureLog log = new FailureLog(settings.session(), new LogLimit(clock, loop::scheduleAtLatestOnClose));
 		DeadLetterStore store = ports.deadLetters();
 		DeadLetterWriter deadLetters = (store != null) ? new DeadLetterWriter(this.context, store, this::connection)

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Ends the intake of an instance that is about to be removed, until it is resumed or
  * restarted. The session unsubscribes, since a broker may keep giving an absent member of
  * a shared subscription its share. Its routes stay, and receive what the broker has
- * queued. Safe for any thread.
+ * queued. One lock guards every change; the wire thread reads the request without it.
  */
 public final class ScaleInDrain {
 
@@ -87,8 +87,7 @@ public final class ScaleInDrain {
 
 	/** Whether the broker has answered, and has since had nothing more to deliver. */
 	public boolean isBrokerQuiet() {
-		Request request = this.request;
-		return request != null && request.quietChecks == QUIET_CHECKS;
+		return this.lock.get(() -> this.request != null && this.request.quietChecks == QUIET_CHECKS);
 	}
 
 	/**
@@ -109,7 +108,7 @@ public final class ScaleInDrain {
 			InboundActivity activity = this.activity.get();
 			boolean quiet = !request.arrived.getAndSet(false) && activity.inFlight() == 0
 					&& activity.load() != Load.BLOCKED;
-			request.quietChecks = quiet ? Math.min(request.quietChecks + 1, QUIET_CHECKS) : 0;
+			this.lock.run(() -> request.quietChecks = quiet ? Math.min(request.quietChecks + 1, QUIET_CHECKS) : 0);
 			this.loop.schedule(() -> check(request), CHECK);
 		}
 	}
@@ -119,7 +118,7 @@ public final class ScaleInDrain {
 
 		private final AtomicBoolean arrived = new AtomicBoolean();
 
-		private volatile int quietChecks;
+		private int quietChecks;
 
 	}
 

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.deadletter.DeadLetter;
@@ -14,7 +13,6 @@ import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.deadletter.DeadLetterCodec;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.StoredDelivery;
-import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.inbox.queue.InboxEntry;
 import io.gobridge.mqtt.inbox.queue.InboxReader;
 import io.gobridge.mqtt.inbox.queue.QueueKey;
@@ -30,7 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes a backlog to the dead-letter store: finished dead letters, messages that no
- * route could get, or those of a missing route when an operator asks for it.
+ * route could get, or those of a missing route when an operator asks for it. The session's
+ * thread owns its state.
  */
 final class DeadLetterFeed {
 
@@ -44,20 +43,17 @@ final class DeadLetterFeed {
 
 	private final RouterContext context;
 
-	private final BooleanSupplier open;
+	private final InboxRouting routing;
 
 	private final LogLimit limit;
 
 	private final String route;
-
-	private final Inbox inbox;
 
 	private final InboxReader reader;
 
 	/** Completes with the number of dead letters once nothing is left. */
 	private final CompletableFuture<Long> done = new CompletableFuture<>();
 
-	/** Only for the session's thread, like the five fields below. */
 	private int writing;
 
 	private long written;
@@ -71,17 +67,13 @@ final class DeadLetterFeed {
 
 	private int writtenWhileStopping;
 
-	private volatile boolean stopping;
-
-	DeadLetterFeed(RouterContext context, Inbox inbox, QueueKey key, DeadLetterWriter writer, LogLimit limit,
-			BooleanSupplier open) {
+	DeadLetterFeed(RouterContext context, InboxRouting routing, QueueKey key, DeadLetterWriter writer, LogLimit limit) {
 		this.context = context;
 		this.writer = writer;
 		this.limit = limit;
 		this.route = key.route();
-		this.open = open;
-		this.inbox = inbox;
-		this.reader = inbox.reader(key, () -> context.loop().execute(this::pump));
+		this.routing = routing;
+		this.reader = routing.inbox().reader(key, () -> context.loop().execute(this::pump));
 	}
 
 	@RunsOn(RunsOn.Kind.SESSION)
@@ -91,7 +83,7 @@ final class DeadLetterFeed {
 			if (entry == null) {
 				break;
 			}
-			this.writtenWhileStopping += this.stopping ? 1 : 0;
+			this.writtenWhileStopping += isStopping() ? 1 : 0;
 			write(entry);
 		}
 		if (this.writing == 0 && this.reader.isExhausted()) {
@@ -103,7 +95,7 @@ final class DeadLetterFeed {
 	/** A stop still stores the dead letters of the last handlers, but no backlog. */
 	private boolean mayWrite() {
 		boolean flushing = this.route.isEmpty() && this.writtenWhileStopping < this.context.settings().receiveMaximum();
-		return !this.stopping || (flushing && this.open.getAsBoolean());
+		return !isStopping() || (flushing && this.routing.isOpen());
 	}
 
 	/** No route waits for these writes, so nothing else would notice a silent store. */
@@ -116,7 +108,7 @@ final class DeadLetterFeed {
 		Duration patience = this.context.settings().stuckAfter();
 		this.context.loop().schedule(() -> {
 			this.watching = false;
-			if (this.answers == before && this.open.getAsBoolean()) {
+			if (this.answers == before && this.routing.isOpen()) {
 				this.writer.unanswered(patience);
 			}
 			watch();
@@ -125,12 +117,12 @@ final class DeadLetterFeed {
 
 	private void write(InboxEntry entry) {
 		this.writing++;
-		this.writer.writeToStore(() -> letter(entry), this.open, null)
+		this.writer.writeToStore(() -> letter(entry), this.routing::isOpen, null)
 			.whenComplete((metadata, failure) -> this.context.loop().execute(() -> written(entry, metadata, failure)));
 	}
 
 	private void retryRefused() {
-		this.refused.forEach(this.stopping ? this.reader::release : this::write);
+		this.refused.forEach(isStopping() ? this.reader::release : this::write);
 		this.refused.clear();
 		pump();
 	}
@@ -140,7 +132,7 @@ final class DeadLetterFeed {
 		if (letter != null) {
 			this.written++;
 			this.reader.settle(entry);
-			this.inbox.flushJournalSoon();
+			this.routing.inbox().flushJournalSoon();
 			// A finished dead letter was logged by whoever gave its message up.
 			if (entry.key().kind() != QueueKey.Kind.DEAD_LETTER) {
 				log(letter);
@@ -217,12 +209,12 @@ final class DeadLetterFeed {
 		return this.writer.isFailing() || (this.writing == 0 && (drained || !mayWrite() || !this.refused.isEmpty()));
 	}
 
-	void stop() {
-		this.stopping = true;
+	/** The feed of a missing route ends with its result; the other one with the session. */
+	private boolean isStopping() {
+		return this.routing.isStopping() || (!this.route.isEmpty() && this.done.isDone());
 	}
 
 	void close() {
-		this.stopping = true;
 		this.reader.close();
 	}
 

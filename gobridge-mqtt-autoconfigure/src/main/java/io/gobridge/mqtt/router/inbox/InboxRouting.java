@@ -54,7 +54,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Connects the routes of a session to its inbox, from a start to the next stop. Changes
- * are made under the lock of the dispatcher.
+ * are made under the lock of the dispatcher. Its own monitor, taken inside that lock,
+ * guards what a sort reads and the changes of the phase.
  * <p>
  * An inbox that was switched off is opened too while it has a backlog. Each route then
  * uses it until it has caught up, so that order holds and the broker drops nothing.
@@ -94,21 +95,19 @@ public final class InboxRouting {
 	private final Set<RouteFeed> behindOnQos0 = ConcurrentHashMap.newKeySet();
 
 	/** The routes that were unregistered while others could still be expected. */
-	private final Set<String> unregistered = ConcurrentHashMap.newKeySet();
+	private final Set<String> unregistered = new HashSet<>();
 
 	/** The routes that are being removed, by their filters, until the next sort. */
 	private @Nullable Map<List<String>, List<QueueKey>> leaving;
 
 	/** Whether routes that are registered at run time have had their time to appear. */
-	private volatile boolean complete;
+	private boolean complete;
 
-	private volatile @Nullable Supplier<RecordSorter> sorter;
+	private @Nullable Supplier<RecordSorter> sorter;
 
 	private volatile boolean graceOver;
 
-	private volatile boolean stopping;
-
-	private volatile boolean open = true;
+	private volatile Phase phase = Phase.RUNNING;
 
 	/**
 	 * Opens the inbox.
@@ -134,19 +133,23 @@ public final class InboxRouting {
 		this.qos0 = new Qos0Intake(context, this.inbox);
 		this.control = new BacklogControl(context, this.inbox, this.feeds.values(), this::sortAgain, discarded);
 		if (deadLetters != null) {
-			this.deadLetterFeeds.add(new DeadLetterFeed(context, this.inbox,
-					this.waiting.of(QueueKey.Kind.DEAD_LETTER, List.of()).get(0), deadLetters, limit, this::isOpen));
+			this.deadLetterFeeds.add(new DeadLetterFeed(context, this,
+					this.waiting.of(QueueKey.Kind.DEAD_LETTER, List.of()).get(0), deadLetters, limit));
 		}
 		context.loop().schedule(() -> {
-			this.complete = true;
-			this.unregistered.clear();
-			sortAgain();
+			expectNoMoreRoutes();
 			resumeDeadLetters();
 		}, settings.unmatchedGrace());
 	}
 
+	private synchronized void expectNoMoreRoutes() {
+		this.complete = true;
+		this.unregistered.clear();
+		sortAgain();
+	}
+
 	private void changed() {
-		if (this.open) {
+		if (isOpen()) {
 			List<QueueBacklog> backlogs = this.inbox.backlogs();
 			this.watch.update(backlogs, this.graceOver, this.inbox::awaitsRoute);
 			RoutePeers.prune(this.inbox.history(), backlogs);
@@ -168,7 +171,11 @@ public final class InboxRouting {
 	}
 
 	boolean isOpen() {
-		return this.open;
+		return this.phase != Phase.CLOSED;
+	}
+
+	boolean isStopping() {
+		return this.phase != Phase.RUNNING;
 	}
 
 	/** Whether it takes new messages, and does not only drain. */
@@ -230,7 +237,7 @@ public final class InboxRouting {
 			this.behindOnQos0.add(feed);
 		}
 		this.feeds.put(route, feed);
-		if (this.stopping) {
+		if (isStopping()) {
 			feed.stop();
 		}
 	}
@@ -275,8 +282,10 @@ public final class InboxRouting {
 	public void finish(RouteDispatch route) {
 		feed(route).finish();
 		this.inbox.history().end(feed(route).key);
-		if (!this.complete) {
-			this.unregistered.add(route.route().id());
+		synchronized (this) {
+			if (!this.complete) {
+				this.unregistered.add(route.route().id());
+			}
 		}
 	}
 
@@ -312,7 +321,7 @@ public final class InboxRouting {
 
 	private synchronized void sortAgain() {
 		Supplier<RecordSorter> sorter = this.sorter;
-		if (sorter != null && this.open) {
+		if (sorter != null && isOpen()) {
 			this.inbox.sort(sorter.get());
 		}
 	}
@@ -410,7 +419,7 @@ public final class InboxRouting {
 
 	/** Whether wanted messages wait for a route past the grace window. */
 	public boolean hasWaiting() {
-		return this.graceOver && this.open && !waiting().isEmpty();
+		return this.graceOver && isOpen() && !waiting().isEmpty();
 	}
 
 	/** No message that may still reach a handler was received before this time. */
@@ -442,7 +451,7 @@ public final class InboxRouting {
 	 */
 	public CompletableFuture<Long> deadLetter(String route) {
 		RouteBacklog backlog = snapshot().routes().get(route);
-		if (this.stopping) {
+		if (isStopping()) {
 			throw new IllegalStateException("The session is stopped. Start it first");
 		}
 		if (backlog == null || !backlog.missing()) {
@@ -454,13 +463,13 @@ public final class InboxRouting {
 					+ SessionSettings.prefix(this.context.settings().session()) + "dead-letter.store");
 		}
 		BacklogOrder order = this.control.deadLetter(route);
-		DeadLetterFeed feed = new DeadLetterFeed(this.context, this.inbox, QueueKey.givingUp(route), this.deadLetters,
-				this.limit, this::isOpen);
+		DeadLetterFeed feed = new DeadLetterFeed(this.context, this, QueueKey.givingUp(route), this.deadLetters,
+				this.limit);
 		this.deadLetterFeeds.add(feed);
 		sortAgain();
 		return feed.done().whenComplete((count, failure) -> {
 			// After a stop, the next start continues.
-			if (failure == null || !this.stopping) {
+			if (failure == null || !isStopping()) {
 				this.inbox.operator()
 					.end(order, failure == null, (failure != null)
 							? Futures.unwrap(failure).getMessage() + ". The rest stays in the inbox; ask again" : null);
@@ -475,7 +484,7 @@ public final class InboxRouting {
 	private void resumeDeadLetters() {
 		for (BacklogOrder order : this.inbox.operator().running(BacklogOrder.Action.DEAD_LETTER)) {
 			String route = order.route();
-			if (this.stopping || this.deadLetterFeeds.stream().anyMatch((feed) -> feed.route().equals(route))) {
+			if (isStopping() || this.deadLetterFeeds.stream().anyMatch((feed) -> feed.route().equals(route))) {
 				continue;
 			}
 			try {
@@ -495,9 +504,16 @@ public final class InboxRouting {
 
 	/** No further handler begins. */
 	public void quiesce() {
-		this.stopping = true;
+		stopAt(Phase.STOPPING);
+	}
+
+	private void stopAt(Phase next) {
+		synchronized (this) {
+			if (isOpen()) {
+				this.phase = next;
+			}
+		}
 		this.feeds.values().forEach(RouteFeed::stop);
-		this.deadLetterFeeds.forEach(DeadLetterFeed::stop);
 		this.inbox.flushJournalSoon();
 	}
 
@@ -523,14 +539,19 @@ public final class InboxRouting {
 
 	/** Stores the progress and closes the files. May be called again. */
 	public CompletableFuture<Void> close() {
-		this.open = false;
-		quiesce();
+		stopAt(Phase.CLOSED);
 		this.deadLetterFeeds
 			.forEach((feed) -> feed.done().completeExceptionally(new IllegalStateException("The session was stopped")));
 		return this.inbox.close().thenRun(() -> {
 			this.watch.update(List.of(), false, (key) -> false);
 			this.qos0.close();
 		});
+	}
+
+	private enum Phase {
+
+		RUNNING, STOPPING, CLOSED
+
 	}
 
 }

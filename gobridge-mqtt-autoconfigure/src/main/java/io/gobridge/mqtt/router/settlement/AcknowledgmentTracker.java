@@ -32,6 +32,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Tracks and writes the acknowledgements that one connection owes the broker. Each
  * connection gets its own, so nothing has to be cleared.
+ * <p>
+ * Messages pass it without a lock. Its monitor only orders the changes of the intake.
  */
 public final class AcknowledgmentTracker {
 
@@ -65,15 +67,9 @@ public final class AcknowledgmentTracker {
 
 	private final InboundActivityMonitor monitor;
 
-	/** Whether messages beyond our bounds were left to the broker. */
-	private volatile boolean overflowed;
+	private volatile Intake intake = Intake.OPEN;
 
-	private volatile boolean quiesced;
-
-	/** The last answer of {@link #pollFull()}. Only then do arrivals pay for a check. */
-	private volatile boolean wasFull;
-
-	private volatile boolean refilled;
+	private volatile Window window = Window.OPEN;
 
 	/**
 	 * Creates the tracker of a new connection.
@@ -168,8 +164,8 @@ public final class AcknowledgmentTracker {
 	private Receipt add(SettlementLine line, MqttDelivery delivery, Receipt receipt) {
 		this.retransmissions.accepted(delivery, receipt.packetId);
 		line.append(receipt);
-		if (this.wasFull && isFull()) {
-			this.refilled = true;
+		if (this.window == Window.FULL && isFull()) {
+			this.window = Window.REFILLED;
 		}
 		return receipt;
 	}
@@ -243,21 +239,23 @@ public final class AcknowledgmentTracker {
 	}
 
 	/** Called when a message beyond our bounds is left to the broker. */
-	public void overflowed() {
-		this.overflowed = true;
+	public synchronized void overflowed() {
+		if (this.intake == Intake.OPEN) {
+			this.intake = Intake.OVERFLOWED;
+		}
 	}
 
 	/** Called when the connection stops accepting deliveries. */
-	public void quiesce() {
-		this.quiesced = true;
+	public synchronized void quiesce() {
+		this.intake = Intake.QUIESCED;
 	}
 
 	public boolean isQuiesced() {
-		return this.quiesced;
+		return this.intake == Intake.QUIESCED;
 	}
 
 	public boolean isEnding() {
-		return this.quiesced || this.epoch.isRetired() || this.stopping.getAsBoolean();
+		return isQuiesced() || this.epoch.isRetired() || this.stopping.getAsBoolean();
 	}
 
 	public long unsettledBytes() {
@@ -319,7 +317,7 @@ public final class AcknowledgmentTracker {
 	 * (MQTT 5, section 4.9), and a refused one until the connection ends.
 	 */
 	public InboundActivity activity() {
-		int refused = (this.quiesced || this.overflowed) ? this.settings.receiveMaximum() : 0;
+		int refused = (this.intake != Intake.OPEN) ? this.settings.receiveMaximum() : 0;
 		return this.monitor.sample(refused + this.qos1.unreleased() + this.qos1.passedOver()
 				+ Math.max(this.exchanges.onTheirWay(), this.qos2.unreleased() + this.qos2.passedOver()));
 	}
@@ -401,14 +399,31 @@ public final class AcknowledgmentTracker {
 	@RunsOn(RunsOn.Kind.SESSION)
 	public boolean pollFull() {
 		// A batch or a burst also fills it again and again, but empties it in between.
-		this.wasFull = isFull() || (this.refilled && 2 * unsettled() > this.settings.receiveMaximum());
-		this.refilled = false;
-		return this.wasFull;
+		boolean full = isFull() || (this.window == Window.REFILLED && 2 * unsettled() > this.settings.receiveMaximum());
+		this.window = full ? Window.FULL : Window.OPEN;
+		return full;
 	}
 
 	private static @Nullable Instant received(SettlementLine line) {
 		MqttDelivery oldest = line.oldest();
 		return (oldest != null) ? oldest.receivedAt() : null;
+	}
+
+	/** Whether messages are left to the broker: none, those beyond our bounds, or all. */
+	private enum Intake {
+
+		OPEN, OVERFLOWED, QUIESCED
+
+	}
+
+	/**
+	 * What {@link #pollFull()} last found, and whether an arrival has filled it again.
+	 * Arrivals pay for that check only while it is {@code FULL}.
+	 */
+	private enum Window {
+
+		OPEN, FULL, REFILLED
+
 	}
 
 }

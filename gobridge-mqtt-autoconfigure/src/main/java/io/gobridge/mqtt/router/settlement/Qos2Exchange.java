@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.router.settlement;
 
 import java.nio.ByteBuffer;
-import java.util.concurrent.locks.ReentrantLock;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.router.support.InboundMemory;
@@ -11,23 +10,18 @@ import org.jspecify.annotations.Nullable;
  * One QoS 2 message on its way in, from its first PUBLISH to its PUBREL. It outlives
  * connections inside the process, so that a message whose handler has run is not handled
  * again because its PUBREC got lost with a connection.
+ * <p>
+ * Its monitor guards all state. The wire thread brings packets and handlers settle or
+ * leave them, one connection at a time, so it is hardly ever contended. Receipts are
+ * settled outside it.
  */
 final class Qos2Exchange {
 
-	/**
-	 * The wire thread brings packets, handlers settle or leave them; one connection at a
-	 * time, so it is hardly ever contended.
-	 */
-	private final ReentrantLock lock = new ReentrantLock();
-
-	/**
-	 * The message, as long as the connection that brought it lives. Touched by the wire
-	 * thread, and by the session's thread while there is no connection.
-	 */
-	private volatile @Nullable MqttDelivery message;
+	/** The message, as long as the connection that brought it lives. */
+	private @Nullable MqttDelivery message;
 
 	/** What is kept of the message after that. */
-	private volatile @Nullable ByteBuffer fingerprint;
+	private @Nullable ByteBuffer fingerprint;
 
 	/** The packet that goes through the routes. */
 	private @Nullable Receipt owner;
@@ -35,10 +29,10 @@ final class Qos2Exchange {
 	/** The packet of a later connection that waits for the handlers of the owner. */
 	private @Nullable Receipt joined;
 
-	private volatile boolean handled;
+	private boolean handled;
 
 	/** Nothing has come of it since its last connection ended. */
-	private volatile boolean silent;
+	private boolean silent;
 
 	Qos2Exchange(MqttDelivery message) {
 		this.message = message;
@@ -49,7 +43,7 @@ final class Qos2Exchange {
 	 * not reuse the identifier before it has seen PUBREC and PUBCOMP; if one does, the
 	 * new message must not be lost.
 	 */
-	boolean carries(MqttDelivery delivery) {
+	synchronized boolean carries(MqttDelivery delivery) {
 		ByteBuffer known = fingerprint();
 		return known != null && known.equals(Fingerprint.of(delivery));
 	}
@@ -58,7 +52,7 @@ final class Qos2Exchange {
 	 * The connection has ended: a message may be large, and the next connection may take
 	 * a long time.
 	 */
-	void compact() {
+	synchronized void compact() {
 		this.fingerprint = fingerprint();
 		this.message = null;
 		this.silent = true;
@@ -67,12 +61,12 @@ final class Qos2Exchange {
 	/**
 	 * Returns the bytes held only to recognize a handled message before its PUBREL.
 	 */
-	long handledWeight() {
+	synchronized long handledWeight() {
 		MqttDelivery kept = this.message;
 		return (kept != null && this.handled) ? InboundMemory.weight(kept) : 0;
 	}
 
-	void compactIfHandled() {
+	synchronized void compactIfHandled() {
 		if (this.handled) {
 			this.fingerprint = fingerprint();
 			this.message = null;
@@ -84,7 +78,7 @@ final class Qos2Exchange {
 	 * @return whether it is the first time on this connection, which is not that of the
 	 * exchange's beginning
 	 */
-	boolean continues() {
+	synchronized boolean continues() {
 		boolean first = this.silent;
 		this.silent = false;
 		return first;
@@ -103,8 +97,7 @@ final class Qos2Exchange {
 	 * @return whether the caller has to dispatch the packet
 	 */
 	boolean take(Receipt receipt) {
-		this.lock.lock();
-		try {
+		synchronized (this) {
 			if (!this.handled) {
 				Receipt current = this.owner;
 				if (current == null || current.purge() || current.isPurged()) {
@@ -114,9 +107,6 @@ final class Qos2Exchange {
 				this.joined = receipt;
 				return false;
 			}
-		}
-		finally {
-			this.lock.unlock();
 		}
 		receipt.settle();
 		return false;
@@ -128,18 +118,12 @@ final class Qos2Exchange {
 	 */
 	void handled() {
 		Receipt waiting;
-		this.lock.lock();
-		try {
+		synchronized (this) {
 			this.handled = true;
 			waiting = this.joined;
 			this.joined = null;
 		}
-		finally {
-			this.lock.unlock();
-		}
-		if (waiting != null) {
-			waiting.settle();
-		}
+		Receipt.settle(waiting);
 	}
 
 	/**
@@ -149,20 +133,14 @@ final class Qos2Exchange {
 	 * @return the packet that joined and now has to go through the routes itself, or
 	 * {@code null}
 	 */
-	@Nullable Receipt left(Receipt receipt) {
-		this.lock.lock();
-		try {
-			if (this.owner != receipt) {
-				// Another route of the same packet had left it before.
-				return null;
-			}
-			this.owner = this.joined;
-			this.joined = null;
-			return this.owner;
+	synchronized @Nullable Receipt left(Receipt receipt) {
+		if (this.owner != receipt) {
+			// Another route of the same packet had left it before.
+			return null;
 		}
-		finally {
-			this.lock.unlock();
-		}
+		this.owner = this.joined;
+		this.joined = null;
+		return this.owner;
 	}
 
 }

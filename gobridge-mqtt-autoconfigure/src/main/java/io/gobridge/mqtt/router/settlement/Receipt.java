@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * What we owe the broker for one QoS 1 or QoS 2 PUBLISH packet of one epoch. It is
  * claimed when the first handler begins, settled when all routes have settled, and
  * released when its acknowledgement is sent; or it is left to the broker.
+ * <p>
+ * It has no lock: any thread may advance it, and compare-and-set picks the winner.
  */
 public class Receipt implements Settlement {
 
@@ -69,6 +71,9 @@ public class Receipt implements Settlement {
 
 	/** The packet received after this one; written by the wire thread only. */
 	volatile @Nullable Receipt next;
+
+	/** Its number in the line, which may wrap; set before it is linked. */
+	int position;
 
 	@SuppressWarnings("FieldMayBeFinal")
 	private volatile int progress = WAITING;

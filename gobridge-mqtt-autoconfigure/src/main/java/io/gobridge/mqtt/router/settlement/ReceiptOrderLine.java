@@ -20,17 +20,11 @@ final class ReceiptOrderLine extends SettlementLine {
 
 	private final AtomicInteger work = new AtomicInteger();
 
-	/** The last packet; touched by the wire thread only. */
-	private Receipt tail;
+	/** The last packet; written by the wire thread only. */
+	private volatile Receipt tail;
 
-	/** The last packet that was released; touched by the releasing thread only. */
+	/** The last packet that was released; written by the releasing thread only. */
 	private volatile Receipt released;
-
-	private volatile long appendedCount;
-
-	private volatile long releasedCount;
-
-	private volatile int passedOver;
 
 	ReceiptOrderLine(AcknowledgmentTracker connection, int qos) {
 		super(connection, qos);
@@ -40,11 +34,11 @@ final class ReceiptOrderLine extends SettlementLine {
 	}
 
 	@Override
-	@SuppressWarnings("NonAtomicOperationOnVolatileField")
 	void append(Receipt receipt) {
-		this.appendedCount = this.appendedCount + 1;
-		this.tail.next = receipt;
+		Receipt last = this.tail;
+		receipt.position = last.position + 1;
 		this.tail = receipt;
+		last.next = receipt;
 	}
 
 	@Override
@@ -64,7 +58,7 @@ final class ReceiptOrderLine extends SettlementLine {
 		boolean finished = false;
 		try {
 			do {
-				release();
+				releaseDone();
 				seen = this.work.addAndGet(-seen);
 			}
 			while (seen != 0);
@@ -79,33 +73,20 @@ final class ReceiptOrderLine extends SettlementLine {
 		}
 	}
 
-	@SuppressWarnings("NonAtomicOperationOnVolatileField")
-	private void release() {
+	private void releaseDone() {
 		Receipt next = this.released.next;
 		while (next != null && next.isDone()) {
 			// Counted before it is written: the broker answers an acknowledgement with
 			// the next message at once, and must not seem to exceed our Receive Maximum.
 			this.released = next;
-			this.releasedCount = this.releasedCount + 1;
-			if (next.isSettled()) {
-				this.connection.acknowledge(next, this.qos);
-			}
-			else {
-				this.passedOver = this.passedOver + 1;
-				this.connection.passedOver(next);
-			}
+			release(next);
 			next = next.next;
 		}
 	}
 
 	@Override
 	int unreleased() {
-		return (int) (this.appendedCount - this.releasedCount);
-	}
-
-	@Override
-	int passedOver() {
-		return this.passedOver;
+		return this.tail.position - this.released.position;
 	}
 
 	@Override

@@ -2,7 +2,6 @@ package io.gobridge.mqtt.router.settlement;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.message.MqttDelivery;
@@ -16,8 +15,6 @@ final class SettledOrderLine extends SettlementLine {
 
 	private final Set<Receipt> unreleased = ConcurrentHashMap.newKeySet();
 
-	private final AtomicInteger passedOver = new AtomicInteger();
-
 	SettledOrderLine(AcknowledgmentTracker connection, int qos) {
 		super(connection, qos);
 	}
@@ -30,23 +27,12 @@ final class SettledOrderLine extends SettlementLine {
 	@Override
 	void done(Receipt receipt) {
 		this.unreleased.remove(receipt);
-		if (receipt.isSettled()) {
-			this.connection.acknowledge(receipt, this.qos);
-		}
-		else {
-			this.passedOver.incrementAndGet();
-			this.connection.passedOver(receipt);
-		}
+		release(receipt);
 	}
 
 	@Override
 	int unreleased() {
 		return this.unreleased.size();
-	}
-
-	@Override
-	int passedOver() {
-		return this.passedOver.get();
 	}
 
 	@Override

@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.router.settlement;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.RunsOn;
@@ -16,6 +17,8 @@ abstract class SettlementLine {
 	final AcknowledgmentTracker connection;
 
 	final int qos;
+
+	private final AtomicInteger passedOver = new AtomicInteger();
 
 	SettlementLine(AcknowledgmentTracker connection, int qos) {
 		this.connection = connection;
@@ -35,6 +38,17 @@ abstract class SettlementLine {
 	 */
 	abstract void done(Receipt receipt);
 
+	/** Acknowledges a packet whose turn has come, or passes over one that was left. */
+	final void release(Receipt receipt) {
+		if (receipt.isSettled()) {
+			this.connection.acknowledge(receipt, this.qos);
+		}
+		else {
+			this.passedOver.incrementAndGet();
+			this.connection.passedOver(receipt);
+		}
+	}
+
 	/**
 	 * How many packets have been appended and neither acknowledged nor left.
 	 */
@@ -44,7 +58,9 @@ abstract class SettlementLine {
 	 * How many of those that the line has passed are left to the broker and take up room
 	 * in our Receive Maximum.
 	 */
-	abstract int passedOver();
+	final int passedOver() {
+		return this.passedOver.get();
+	}
 
 	/**
 	 * The delivery that has waited longest, or {@code null}.

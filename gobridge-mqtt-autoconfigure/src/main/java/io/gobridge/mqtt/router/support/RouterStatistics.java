@@ -34,13 +34,10 @@ public final class RouterStatistics {
 
 	private final LongAdder[] results = adders(SettlementResult.values().length);
 
-	private volatile Losses losses = Losses.unobserved();
+	private final Losses losses;
 
-	public RouterStatistics() {
-	}
-
-	/** Passes on the counts that mean a loss. Called before the start. */
-	public void reportTo(Losses losses) {
+	/** Creates counters that pass on whatever means a loss. */
+	public RouterStatistics(Losses losses) {
 		this.losses = losses;
 	}
 

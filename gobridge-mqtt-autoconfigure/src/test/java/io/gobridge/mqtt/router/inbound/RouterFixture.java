@@ -33,6 +33,7 @@ import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterPorts;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.router.support.RouterStatistics;
+import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.ConnectionListener.Poison;
 import io.gobridge.mqtt.session.Degradations;
@@ -123,7 +124,7 @@ public abstract class RouterFixture {
 						ReceiveObservations.NONE, this.deadLetters, this.reserve, this.deadLettered::add,
 						this.degradations, (task) -> this.callers.execute(task), ReplyIntake.NONE, ErrorReplies.NONE,
 						this.retryLater, () -> true),
-				new RouterStatistics(), this.loop, this.clock);
+				new RouterStatistics(Losses.unobserved()), this.loop, this.clock);
 	}
 
 	private void recover(ConnectionEpoch epoch, Duration spacing) {
