@@ -147,7 +147,7 @@ public final class AbandonableCall {
 	/**
 	 * Abandons the call, unless it has ended. Never blocks.
 	 * @param threads run the interrupt and the cancellations, which may block
-
+	 *
 	 */
 	public void abandon(Executor threads) {
 		Consumer<Runnable> successor = null;

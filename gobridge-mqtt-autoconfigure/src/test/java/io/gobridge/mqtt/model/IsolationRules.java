@@ -104,7 +104,9 @@ final class IsolationRules {
 		}
 		route.failedInARow.clear();
 		route.successes++;
-		route.lastSuccess = this.clock.nanoTime();
+		if (route.keys.values().stream().allMatch((other) -> other.failures.isEmpty())) {
+			route.lastWithoutFailures = this.clock.nanoTime();
+		}
 	}
 
 	private void checkOrderAcrossProcesses(DeployedHandler handler, InboxMessage message) {
@@ -123,37 +125,32 @@ final class IsolationRules {
 		passEarlierFailures(handler, message);
 		key.failures.putIfAbsent(message, 0);
 		route.successesBefore.putIfAbsent(message, route.successes);
-		Integer previous = route.successesAtLastFailure.put(message,
-				(failure == Failure.OUTAGE) ? -1 : route.successes);
-		// With two retries to come, the attempt after an outage need not count.
-		boolean mayBeReleased = this.maxRetries >= 2 && previous != null && previous != route.successes;
 		if (failure == Failure.OUTAGE) {
 			this.events.accept(InboxEvent.RECOGNISED_OUTAGE);
 			return;
 		}
 		boolean singleAttempt = failure == Failure.NOT_RETRYABLE || (key.hasGivenUp && route.successes > 0);
-		if (!singleAttempt && isInInferredOutage(handler)) {
+		boolean usedUp = key.failures.merge(message, 1, Integer::sum) > this.maxRetries;
+		if (!singleAttempt && isInInferredOutage(handler, message)) {
 			this.events.accept(InboxEvent.INFERRED_OUTAGE);
-			return;
 		}
-		if (key.failures.merge(message, 1, Integer::sum) > this.maxRetries || singleAttempt) {
+		else if (usedUp || singleAttempt) {
 			this.exhausted.add(new Work(handler, message));
 			key.hasGivenUp = true;
-			if (route.failedInARow.size() < KEYS_OF_AN_OUTAGE) {
-				route.failedInARow.remove(key);
-			}
+			route.failedInARow.remove(key);
 		}
-		else if (!mayBeReleased && route.successes - route.successesBefore.get(message) < KEYS_OF_AN_OUTAGE) {
-			// One that has kept failing beside so many successes is a bad message.
+		else {
 			route.failedInARow.add(key);
 		}
 	}
 
-	private boolean isInInferredOutage(DeployedHandler handler) {
+	/** Each success counts as one of another key, which is the most that it can be. */
+	private boolean isInInferredOutage(DeployedHandler handler, InboxMessage message) {
 		RouteState route = this.routes.get(handler);
 		boolean waits = !handler.redelivers && handler.keepsOrder();
 		return waits && route.failedInARow.size() >= KEYS_OF_AN_OUTAGE
-				&& this.clock.nanoTime() - route.lastSuccess < DOUBT_AFTER.toNanos();
+				&& route.failedInARow.size() > 2 * (route.successes - route.successesBefore.get(message))
+				&& this.clock.nanoTime() - route.lastWithoutFailures < DOUBT_AFTER.toNanos();
 	}
 
 	private void passEarlierFailures(DeployedHandler handler, InboxMessage message) {
@@ -209,18 +206,15 @@ final class IsolationRules {
 		/** The successes before the first failure of each message. */
 		private final Map<InboxMessage, Integer> successesBefore = new HashMap<>();
 
-		/** The same at its latest failure, or -1 if that was a recognised outage. */
-		private final Map<InboxMessage, Integer> successesAtLastFailure = new HashMap<>();
-
-		/** Or the start of the process. */
-		private long lastSuccess;
+		/** The last success that left no failing message, or the start of the process. */
+		private long lastWithoutFailures;
 
 		private int running;
 
 		private boolean removed;
 
 		RouteState(long start) {
-			this.lastSuccess = start;
+			this.lastWithoutFailures = start;
 		}
 
 	}

@@ -58,7 +58,7 @@ public final class RouteProperties {
 
 	/**
 	 * Whether a failing message holds back only its own topic or order key, and failures
-	 * of many keys in a row count as an outage. Needs an inbox.
+	 * of most keys count as an outage. Needs an inbox.
 	 */
 	private @Nullable Boolean isolateFailures;
 

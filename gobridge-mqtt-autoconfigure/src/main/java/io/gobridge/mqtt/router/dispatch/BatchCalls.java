@@ -42,7 +42,7 @@ final class BatchCalls {
 
 	private final CallRunner runner;
 
-private final FailureHandling failures;
+	private final FailureHandling failures;
 
 	private final BatchRouteHandler handler;
 
@@ -54,7 +54,7 @@ private final FailureHandling failures;
 
 	BatchCalls(CallRunner runner, FailureHandling failures, BatchRouteHandler handler) {
 		this.runner = runner;
-this.failures = failures;
+		this.failures = failures;
 		this.handler = handler;
 		this.deduplicator = runner.route().registration().deduplicator();
 		this.batch = Objects.requireNonNull(runner.route().definition().batch());
@@ -120,8 +120,11 @@ this.failures = failures;
 				again.run();
 			}
 			else {
-				settle(call, taken, left, together, watch, (failure == null && watch.wasAborted(taken.size()))
-						? new IllegalStateException("The database rolled back the batch after an SQL error that the handler caught") : failure);
+				settle(call, taken, left, together, watch,
+						(failure == null && watch.wasAborted(taken.size()))
+								? new IllegalStateException(
+										"The database rolled back the batch after an SQL error that the handler caught")
+								: failure);
 			}
 		});
 	}
@@ -157,14 +160,16 @@ this.failures = failures;
 		}
 		else {
 			Set<RoutedDelivery> called = new HashSet<>(part);
-			failed(taken.stream().filter((element) -> called.contains(element.delivery)).toList(), failure, watch, left);
+			failed(taken.stream().filter((element) -> called.contains(element.delivery)).toList(), failure, watch,
+					left);
 		}
 		fail(call.deliveries(MessageKeys.Verdict.REUSED), () -> Objects.requireNonNull(this.deduplicator).keyReused());
 	}
 
 	/** Each has its retries before the next one fails. */
 	private void fail(List<RoutedDelivery> deliveries, Supplier<Throwable> failure) {
-		Worker.thenEach(deliveries, (delivery) -> RoutedDelivery.abortOnError(List.of(delivery), () -> this.failures.failed(delivery, failure.get())));
+		Worker.thenEach(deliveries, (delivery) -> RoutedDelivery.abortOnError(List.of(delivery),
+				() -> this.failures.failed(delivery, failure.get())));
 	}
 
 	/**
@@ -235,7 +240,8 @@ this.failures = failures;
 	/**
 	 * Takes the next messages of one group, except those behind one on the same topic
 	 * that was left to the broker or held since the batch began, and none once the route
-	 * has ended in an outage. One that is unreadable or likely to fail is taken alone, unless its key is held.
+	 * has ended in an outage. One that is unreadable or likely to fail is taken alone,
+	 * unless its key is held.
 	 */
 	private List<Element> take(Deque<Element> left, int most) {
 		List<Element> taken = new ArrayList<>(Math.min(most, left.size()));
@@ -258,7 +264,7 @@ this.failures = failures;
 				continue;
 			}
 			taken.add(next);
-if (alone || next.isUnreadable()) {
+			if (alone || next.isUnreadable()) {
 				break;
 			}
 		}
@@ -267,7 +273,7 @@ if (alone || next.isUnreadable()) {
 
 	/**
 	 * Settles what is known, and puts back what is not.
-
+	 *
 	 */
 	private void failed(List<Element> part, Throwable failure, RollbackWatch watch, Deque<Element> left) {
 		int handled = 0;

@@ -214,19 +214,23 @@ public final class CallRunner {
 	 */
 	void callShared(RoutedDelivery delivery, TransactedMessage message, Consumer<CompletionStage<?>> reply)
 			throws Exception {
-		this.context.ports().observations().attempt(new HandlerCall(List.of(delivery), delivery.attempts() - 1, (call) -> {
-			CompletionStage<?> returned = message.call();
-			if (returned != null) {
-				delivery.keepDiagnosticContext();
-				reply.accept(returned);
-			}
-			return null;
-		}));
+		this.context.ports()
+			.observations()
+			.attempt(new HandlerCall(List.of(delivery), delivery.attempts() - 1, (call) -> {
+				CompletionStage<?> returned = message.call();
+				if (returned != null) {
+					delivery.keepDiagnosticContext();
+					reply.accept(returned);
+				}
+				return null;
+			}));
 		// As the lane does between two messages.
 		this.life.clearInterrupt();
 	}
 
-	/** Sends such a reply. No code of the application runs, so the journal is not told. */
+	/**
+	 * Sends such a reply. No code of the application runs, so the journal is not told.
+	 */
 	void reply(RoutedDelivery delivery, CompletionStage<?> returned, Outcome outcome) {
 		List<RoutedDelivery> deliveries = List.of(delivery);
 		run(deliveries, CallRecorder.NONE, CallScope.NONE, false, outcome, (running) -> {
@@ -275,7 +279,8 @@ public final class CallRunner {
 			Worker worker, Outcome outcome, Work work) throws Exception {
 		journal.called(deliveries);
 		AbandonableCall running = new AbandonableCall(this.context.clock().now(), () -> journal.returned(deliveries),
-				() -> worker.relieve(() -> report(deliveries, outcome, null, new AbandonableCall.AbandonedException())));
+				() -> worker
+					.relieve(() -> report(deliveries, outcome, null, new AbandonableCall.AbandonedException())));
 		CompletionStage<?> stage;
 		try {
 			stage = work.run(running);

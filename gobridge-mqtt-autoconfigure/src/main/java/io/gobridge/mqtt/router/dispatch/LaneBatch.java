@@ -61,8 +61,9 @@ final class LaneBatch extends LaneCollector {
 		boolean complete = false;
 		if (delivery.interception() != Interception.SKIPPED) {
 			// Handled later, the failure of an interceptor might be out of date. A
-// message that was held has had its wait.
-			complete = isFullWith(delivery) || delivery.interception().hasFailed() || delivery.progress().heldWith() != null;
+			// message that was held has had its wait.
+			complete = isFullWith(delivery) || delivery.interception().hasFailed()
+					|| delivery.progress().heldWith() != null;
 		}
 		else if (delivery.begins()) {
 			delivery.skips();
@@ -106,7 +107,7 @@ final class LaneBatch extends LaneCollector {
 		List<RoutedDelivery> batch = take();
 		if (!batch.isEmpty()) {
 			Worker.then(this.timing::handled);
-RoutedDelivery.abortOnError(batch, () -> this.calls.handle(batch));
+			RoutedDelivery.abortOnError(batch, () -> this.calls.handle(batch));
 		}
 	}
 
@@ -143,9 +144,9 @@ RoutedDelivery.abortOnError(batch, () -> this.calls.handle(batch));
 	@Override
 	void reached() {
 		Worker.then(this.calls::flushProgress);
-if (this.due || this.finishing || this.full.getAsBoolean()) {
-handOver();
-}
+		if (this.due || this.finishing || this.full.getAsBoolean()) {
+			handOver();
+		}
 	}
 
 	@Override

@@ -9,7 +9,9 @@ import io.gobridge.mqtt.message.SettlementResult;
 public interface Recovery {
 
 	/**
-	 * A handler threw. Its retries become the next steps of the calling worker, so that the lane keeps its order. In an outage the lane is held until the message is done, or the message's key if failures are isolated.
+	 * A handler threw. Its retries become the next steps of the calling worker, so that
+	 * the lane keeps its order. In an outage the lane is held until the message is done,
+	 * or the message's key if failures are isolated.
 	 */
 	@RunsOn(RunsOn.Kind.HANDLER)
 	void failed(RoutedDelivery delivery, Throwable failure);
@@ -24,17 +26,17 @@ public interface Recovery {
 
 	/** Numbers the stages of a route, which resumes in this order after an outage. */
 	default long nextPlace() {
-return 0;
-}
+		return 0;
+	}
 
 	/** The calling thread calls the handler, until it closes the result. */
 	default CallScope beginCall(RoutedDelivery delivery) {
-return CallScope.NONE;
-}
+		return CallScope.NONE;
+	}
 
 	/** The handler has succeeded. Duplicates and skipped messages do not count. */
 	default void succeeded(RoutedDelivery delivery) {
-}
+	}
 
 	/** The handler has rejected the message. */
 	CompletableFuture<SettlementResult> rejected(RoutedDelivery delivery, String reason);
@@ -44,6 +46,6 @@ return CallScope.NONE;
 
 	/** The route has handled a message or given it up, so earlier failures are void. */
 	default void released(RoutedDelivery delivery) {
-}
+	}
 
 }

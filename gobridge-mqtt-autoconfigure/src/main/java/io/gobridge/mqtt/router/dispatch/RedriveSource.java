@@ -24,7 +24,9 @@ import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.ValueFreeText;
 
 /**
- * The source of a dead letter or stored retry that goes through a route again. The broker knows nothing of it: settling it means saying whether it was handled. It gets one attempt, and its store decides what follows a failure.
+ * The source of a dead letter or stored retry that goes through a route again. The broker
+ * knows nothing of it: settling it means saying whether it was handled. It gets one
+ * attempt, and its store decides what follows a failure.
  */
 public final class RedriveSource implements Settlement, Recovery {
 
@@ -126,7 +128,7 @@ public final class RedriveSource implements Settlement, Recovery {
 		this.open.add(this);
 		this.handled.whenComplete((none, failure) -> close());
 		if (!this.routed.lane().offer(this.routed)) {
-this.routed.discarded();
+			this.routed.discarded();
 		}
 		return this.handled;
 	}
@@ -143,7 +145,7 @@ this.routed.discarded();
 	}
 
 	@Override
-public String id() {
+	public String id() {
 		return this.id;
 	}
 
@@ -163,9 +165,9 @@ public String id() {
 	 */
 	public @Nullable AbandonedRedriveException abandon(BiConsumer<AbandonableCall, AbandonedRedriveException> watcher) {
 		if (!this.routed.takeSettlement()) {
-return null;
-}
-this.routed.withdraw(true);
+			return null;
+		}
+		this.routed.withdraw(true);
 		AbandonableCall call = this.routed.call();
 		AbandonedRedriveException abandonment = new AbandonedRedriveException(call != null);
 		this.abandonment = abandonment;
@@ -183,7 +185,8 @@ this.routed.withdraw(true);
 
 	private void call(RoutedDelivery delivery) {
 		if (!this.runner.life().mayBegin()) {
-			fail(new RedriveException(Reason.STOPPED, "The session is exclusive, and another instance leads it: ask that one"));
+			fail(new RedriveException(Reason.STOPPED,
+					"The session is exclusive, and another instance leads it: ask that one"));
 			return;
 		}
 		// It is not journalled, and its crash is not that of the message before it.

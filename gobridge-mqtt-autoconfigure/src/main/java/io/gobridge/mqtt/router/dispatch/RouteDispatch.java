@@ -23,7 +23,8 @@ import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 
 /**
- * Takes the messages of one route into its lanes, and from there to a call of their own, a batch or a shared transaction.
+ * Takes the messages of one route into its lanes, and from there to a call of their own,
+ * a batch or a shared transaction.
  */
 public final class RouteDispatch {
 
@@ -63,7 +64,8 @@ public final class RouteDispatch {
 		}
 		else if (transactional != null && route.definition().transactionSize() > 1) {
 			route.allLanes()
-				.forEach((lane) -> this.collectors.add(new TransactionCollector(lane, this.runner, failures, transactional)));
+				.forEach((lane) -> this.collectors
+					.add(new TransactionCollector(lane, this.runner, failures, transactional)));
 		}
 	}
 

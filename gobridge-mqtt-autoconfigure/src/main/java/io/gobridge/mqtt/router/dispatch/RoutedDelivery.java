@@ -78,8 +78,6 @@ public final class RoutedDelivery
 
 	private volatile int runningProbe;
 
-	private long failuresBeforeCall;
-
 	/** Its latest call, if it may be withdrawn. */
 	private volatile @Nullable AbandonableCall call;
 
@@ -95,10 +93,11 @@ public final class RoutedDelivery
 	/** Bytes charged to the lane at QoS 0, until the handler is done. */
 	private int charge;
 
-	RoutedDelivery(CallRunner runner, Recovery recovery, Consumer<RoutedDelivery> turn, MqttDelivery delivery, @Nullable Settlement settlement) {
+	RoutedDelivery(CallRunner runner, Recovery recovery, Consumer<RoutedDelivery> turn, MqttDelivery delivery,
+			@Nullable Settlement settlement) {
 		this.runner = runner;
-this.recovery = recovery;
-this.turn = turn;
+		this.recovery = recovery;
+		this.turn = turn;
 		this.delivery = delivery;
 		this.settlement = settlement;
 		this.progress = (settlement != null) ? settlement.progress() : new DeliveryProgress();
@@ -157,9 +156,9 @@ this.turn = turn;
 			this.runner.statistics().shed(RouterStatistics.Shed.CLOSING);
 		}
 		else if (isRedriven()) {
-leave();
-}
-else if (this.singledOut && (this.runner.life().isStopped() || !this.runner.life().mayBegin())) {
+			leave();
+		}
+		else if (this.singledOut && (this.runner.life().isStopped() || !this.runner.life().mayBegin())) {
 			// It may have begun, and then a QoS 2 redelivery would wait for it for good.
 			leave();
 		}
@@ -171,7 +170,9 @@ else if (this.singledOut && (this.runner.life().isStopped() || !this.runner.life
 		abortOnError(List.of(this), () -> this.turn.accept(this));
 	}
 
-	/** An error of the engine, not the handler, would leave messages unsettled for good. */
+	/**
+	 * An error of the engine, not the handler, would leave messages unsettled for good.
+	 */
 	public static void abortOnError(List<RoutedDelivery> deliveries, Runnable work) {
 		try {
 			work.run();
@@ -304,7 +305,7 @@ else if (this.singledOut && (this.runner.life().isStopped() || !this.runner.life
 	}
 
 	/** Settles a message that an interceptor refuses, and returns whether it did. */
-boolean skips() {
+	boolean skips() {
 		if (intercept() != Interception.SKIPPED) {
 			return false;
 		}
@@ -362,8 +363,8 @@ boolean skips() {
 	/** Its call is stuck: frees the locks of earlier messages in the same transaction. */
 	public void rollBackEarlierCalls() {
 		Runnable rollBack = this.sharedCall;
-if (rollBack != null) {
-rollBack.run();
+		if (rollBack != null) {
+			rollBack.run();
 		}
 	}
 
@@ -443,7 +444,7 @@ rollBack.run();
 	 * What is known on every thread that does something for this delivery.
 	 */
 	@Override
-public AttemptContext context() {
+	public AttemptContext context() {
 		AttemptContext kept = this.context;
 		return (kept != null) ? kept : new AttemptContext(named(), null, null);
 	}
@@ -458,7 +459,9 @@ public AttemptContext context() {
 		return this.settlement != null && this.settlement.origin() != Settlement.Origin.BROKER;
 	}
 
-	/** Only an operator, and no stored retry, decides that a reused key is a new message. */
+	/**
+	 * Only an operator, and no stored retry, decides that a reused key is a new message.
+	 */
 	boolean isRedrivenByOperator() {
 		return this.settlement != null && this.settlement.origin() == Settlement.Origin.REDRIVE;
 	}
@@ -474,7 +477,7 @@ public AttemptContext context() {
 
 	@Override
 	public boolean isSettled() {
-		return !this.progress.state().isOpen() ;
+		return !this.progress.state().isOpen();
 	}
 
 	/** Whether its source knows that the route is done with it. */
@@ -482,18 +485,9 @@ public AttemptContext context() {
 		return this.progress.state() == DeliveryState.SETTLED;
 	}
 
-	/** How many messages of an isolating route had failed when its call began. */
-	public long failuresBeforeCall() {
-		return this.failuresBeforeCall;
-	}
-
-	public void failuresBeforeCall(long failures) {
-		this.failuresBeforeCall = failures;
-	}
-
 	/** Returns {@code true} once for a message, however often it was held. */
 	private boolean settles() {
-		return this.progress.moveTo(DeliveryState.SETTLING) ;
+		return this.progress.moveTo(DeliveryState.SETTLING);
 	}
 
 	/**
@@ -507,8 +501,11 @@ public AttemptContext context() {
 		}
 	}
 
-	/** The route has handled the message before: settles it without counting it as handled. */
-void duplicate() {
+	/**
+	 * The route has handled the message before: settles it without counting it as
+	 * handled.
+	 */
+	void duplicate() {
 		if (settles()) {
 			route().registration().countDuplicate();
 			release();
@@ -563,8 +560,7 @@ void duplicate() {
 	/** Nothing else would settle a message whose handler has already returned. */
 	private void retryIfRolledBack() {
 		if (needsRetry() && !stale() && this.progress.move(DeliveryState.AWAITS_ACK, DeliveryState.WAITING)) {
-			follow(
-					CompletableFuture.failedFuture(new DeferredAcknowledgment.RolledBackException()));
+			follow(CompletableFuture.failedFuture(new DeferredAcknowledgment.RolledBackException()));
 		}
 	}
 

@@ -37,7 +37,7 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 
 	private final CallRunner runner;
 
-private final FailureHandling failures;
+	private final FailureHandling failures;
 
 	private final TransactionalHandler handler;
 
@@ -73,10 +73,10 @@ private final FailureHandling failures;
 	/** Taken by whoever finds the transaction stuck. */
 	private final AtomicReference<@Nullable Runnable> rollBack = new AtomicReference<>();
 
-	SharedTransaction(CallRunner runner, FailureHandling failures, TransactionalHandler handler, List<RoutedDelivery> deliveries,
-			TransactionLimit limit, Consumer<List<RoutedDelivery>> putBack) {
+	SharedTransaction(CallRunner runner, FailureHandling failures, TransactionalHandler handler,
+			List<RoutedDelivery> deliveries, TransactionLimit limit, Consumer<List<RoutedDelivery>> putBack) {
 		this.runner = runner;
-this.failures = failures;
+		this.failures = failures;
 		this.handler = handler;
 		this.deliveries = deliveries;
 		this.lane = deliveries.get(0).lane();
@@ -118,7 +118,7 @@ this.failures = failures;
 	}
 
 	private @Nullable CompletionStage<?> transact(@Nullable AbandonableCall call) throws Exception {
-this.running = call;
+		this.running = call;
 		read();
 		if (!this.messages.isEmpty()) {
 			this.verdicts = this.handler.handle(this.messages, this);

@@ -21,7 +21,7 @@ final class TransactionCollector extends LaneCollector {
 
 	private final CallRunner runner;
 
-private final FailureHandling failures;
+	private final FailureHandling failures;
 
 	private final TransactionalHandler handler;
 
@@ -30,7 +30,7 @@ private final FailureHandling failures;
 	TransactionCollector(Lane lane, CallRunner runner, FailureHandling failures, TransactionalHandler handler) {
 		super(lane);
 		this.runner = runner;
-this.failures = failures;
+		this.failures = failures;
 		this.handler = handler;
 		this.limit = new TransactionLimit(runner.route().definition().transactionSize());
 	}
@@ -56,7 +56,7 @@ this.failures = failures;
 	@Override
 	void reached() {
 		Worker.then(this.runner.recorder()::flush);
-handleNext();
+		handleNext();
 	}
 
 	private void handleNext() {
@@ -64,7 +64,7 @@ handleNext();
 
 		askForRest();
 		RoutedDelivery.abortOnError(next, () -> {
-if (next.size() > 1) {
+			if (next.size() > 1) {
 				new SharedTransaction(this.runner, this.failures, this.handler, next, this.limit, this::putBack).run();
 			}
 			else if (!next.isEmpty() && !this.failures.holdsBack(next.get(0))) {
@@ -77,8 +77,7 @@ if (next.size() > 1) {
 	private List<RoutedDelivery> takeNext() {
 		while (size() > 0) {
 			RoutedDelivery first = this.lock.get(() -> this.waiting.isEmpty() ? null : this.waiting.remove(0));
-			if (first != null && !first.leavesToNextConnection() && !this.failures.turnsAway(first)
-					&& first.begins()) {
+			if (first != null && !first.leavesToNextConnection() && !this.failures.turnsAway(first) && first.begins()) {
 				return (runsAlone(first) || !this.handler.sharing().isActive()) ? List.of(first) : withFollowers(first);
 			}
 		}

@@ -1,26 +1,22 @@
 package io.gobridge.mqtt.router.failure;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.LongSupplier;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the outcomes of one route say about a failure: whether its key is broken, or a
- * dependency of all keys. Not thread-safe.
+ * Whether a failure means a broken key or an outage: the majority of a route's keys
+ * decides. Outcomes are ordered by sequence numbers, since a clock may give several the
+ * same time. Not thread-safe.
  */
 final class FailureEvidence {
 
-	/** So many keys that fail in a row are an outage. */
+	/** Fewer failing keys are never an outage. */
 	static final int OUTAGE_KEYS = 5;
 
 	/**
@@ -35,94 +31,74 @@ final class FailureEvidence {
 	/** How long a broken key rests after a message that was given up. */
 	static final Duration REST = Duration.ofMillis(500);
 
-	/** Beyond this, the key that was seen least recently is forgotten. */
-	static final int MAX_KEYS = 10_000;
+	/** Longer than the default retries, which may lie between two steps of a backlog. */
+	static final Duration PROGRESS_WINDOW = Duration.ofSeconds(4);
 
-	private static final int MAX_KEY_LENGTH = 128;
+	private static final long NEVER = Long.MAX_VALUE;
 
 	private final LongSupplier nanoTime;
 
-	/** The keys that have failed since the last success. */
-	private final Set<String> failing = new HashSet<>();
+	/** The keys that wait and are not broken, and whether their outage is inferred. */
+	private final Map<String, Boolean> waiting = new LinkedHashMap<>();
 
-	/** Further such keys, whose messages have also failed beside many successes. */
-	private final Set<String> failingAgain = new HashSet<>();
+	/** The other keys that are not broken and have not succeeded since they failed. */
+	private final KeyLog failures = new KeyLog();
+
+	private final KeyLog successes = new KeyLog();
+
+	/** The keys with a message that has begun to fail since the last success. */
+	private final Set<String> failedInARow = new HashSet<>();
 
 	/** The keys whose messages get one attempt each, and when their rest ends. */
 	private final Map<String, Long> broken = new LinkedHashMap<>(16, 0.75f, true);
 
-	/** The keys that have succeeded during an outage of others. */
-	private final Set<String> served = new LinkedHashSet<>();
+	private long sequence;
 
-	/** The keys of the last successes. */
-	private final @Nullable String[] lastSucceeded = new String[OUTAGE_KEYS];
+	private long lastSuccess;
 
-	/** Whether a message of one of those has begun to fail since the last success. */
-	private boolean newFailure;
+	/** The first failure of the oldest message that waits. */
+	private long outageSince = NEVER;
 
-	private boolean outage;
+	/** Keys that have succeeded after this are not affected by the current failures. */
+	private long servedSince;
 
-	private long successes;
+	/** A test has shown that messages which first failed before this are at fault. */
+	private long blamedUntil;
 
-	/** The number of the last success of a message that had waited for an outage. */
-	private long lastRecovery;
-
-	/** How many messages have begun to fail. */
-	private volatile long firstFailures;
-
-	/** How many of those had done so before a call began that has succeeded. */
-	private long failuresBeforeSuccess;
-
-	private long lastKeyFailed;
-
-	private long nextTest;
-
-	/** The key whose message was last given the normal policy in this outage. */
+	/** The key that has given up a message as a test, until its next outcome. */
 	private @Nullable String tested;
+
+	private long testEnded;
+
+	private long nextTestTime;
+
+	private long lastSuccessTime;
+
+	private long lastGiveUpTime;
 
 	FailureEvidence(LongSupplier nanoTime) {
 		this.nanoTime = nanoTime;
+		this.lastGiveUpTime = nanoTime.getAsLong() - PROGRESS_WINDOW.toNanos();
+		this.lastSuccessTime = this.lastGiveUpTime;
 	}
 
-	/**
-	 * A handler has succeeded, which ends an inferred outage.
-	 * @param othersWait whether other keys wait for an outage to end
-	 */
-	void succeeded(String key, boolean othersWait) {
-		this.lastSucceeded[(int) (this.successes++ % OUTAGE_KEYS)] = key;
-		if (!othersWait && this.failing.isEmpty() && this.failingAgain.isEmpty() && this.broken.isEmpty()) {
+	void succeeded(String key) {
+		this.lastSuccess = ++this.sequence;
+		if (this.failures.isEmpty() && this.waiting.isEmpty() && this.broken.isEmpty()) {
 			return;
 		}
-		String id = shorten(key);
+		String id = KeyLog.id(key);
 		if (id.equals(this.tested)) {
 			// Giving up one message has cured its key, so the others are at fault too.
-			this.successes += OUTAGE_KEYS;
+			this.blamedUntil = this.testEnded;
+			this.tested = null;
 		}
-		this.tested = null;
-		this.failing.clear();
-		this.failingAgain.clear();
-		this.newFailure = false;
-		this.outage = false;
+		this.lastSuccessTime = this.nanoTime.getAsLong();
+		this.successes.put(id, this.sequence);
+		this.failedInARow.clear();
+		this.failures.remove(id);
+		this.waiting.remove(id);
 		this.broken.remove(id);
-		if (othersWait) {
-			this.served.add(id);
-			trim(this.served);
-		}
-	}
-
-	/** How many messages have begun to fail. Any thread may ask at any time. */
-	long firstFailures() {
-		return this.firstFailures;
-	}
-
-	/** The call of the last success began after so many {@link #firstFailures()}. */
-	void succeededAfter(long failures) {
-		this.failuresBeforeSuccess = Math.max(this.failuresBeforeSuccess, failures);
-	}
-
-	/** The last success was that of a message in an outage, which was therefore real. */
-	void recovered() {
-		this.lastRecovery = this.successes;
 	}
 
 	/**
@@ -130,124 +106,159 @@ final class FailureEvidence {
 	 * @param mayBeOutage whether a dependency may have caused it
 	 */
 	void failed(String key, FailureHistory message, boolean mayBeOutage) {
-		// What succeeded between two outages is no evidence against a message.
-		if (message.successesBefore < 0
-				|| (message.outageFailures > 0 && message.successesBefore < this.lastRecovery)) {
-			message.successesBefore = this.successes;
-			message.failureNumber = this.firstFailures + 1;
-			this.firstFailures = message.failureNumber;
+		String id = KeyLog.id(key);
+		boolean first = message.firstFailure == 0;
+		this.sequence++;
+		if (first) {
+			message.firstFailure = this.sequence;
 		}
-		String id = shorten(key);
+		if (id.equals(this.tested)) {
+			this.tested = null;
+		}
 		if (!mayBeOutage || this.broken.containsKey(id)) {
 			return;
 		}
-		if (isNews(message)) {
-			this.newFailure |= message.successesBefore == this.successes
-					&& Arrays.asList(this.lastSucceeded).contains(key);
-			addFailing(id);
+		if (!this.waiting.containsKey(id)) {
+			this.failures.put(id, this.sequence);
 		}
-		else if (this.failingAgain.size() < UNDELAYED_KEYS && !this.failing.contains(id)) {
-			this.failingAgain.add(id);
+		if (first && isServed(key)) {
+			// The outage has spread, or this is another one.
+			this.servedSince = this.sequence;
 		}
-		if (!this.outage && this.failing.size() + (this.newFailure ? this.failingAgain.size() : 0) >= OUTAGE_KEYS) {
-			this.outage = true;
-			this.nextTest = this.nanoTime.getAsLong() + TEST_INTERVAL.toNanos();
+		// Only first failures, since the retries of bad messages fall due together.
+		if (first && this.failedInARow.size() < UNDELAYED_KEYS) {
+			this.failedInARow.add(id);
 		}
 	}
 
-	private void addFailing(String id) {
-		this.failingAgain.remove(id);
-		if (this.served.contains(id)) {
-			// The outage has spread, or this is another one.
-			this.served.clear();
+	/** Whether the majority puts the failure of a message down to an outage. */
+	boolean isOutage(FailureHistory message) {
+		return !message.testsOutage && isOutageSince(message.firstFailure);
+	}
+
+	private boolean isOutageSince(long firstFailure) {
+		if (firstFailure < this.blamedUntil) {
+			return false;
 		}
-		if (this.failing.size() < UNDELAYED_KEYS && this.failing.add(id)) {
-			this.lastKeyFailed = this.nanoTime.getAsLong();
+		int failing = this.waiting.size()
+				+ this.failures.countAfter(Math.min(firstFailure - 1, this.lastSuccess), KeyLog.MAX_KEYS);
+		return failing >= OUTAGE_KEYS && failing > 2 * this.successes.countAfter(firstFailure, failing);
+	}
+
+	/**
+	 * Lets a message wait for the outage, unless it is time to test whether it is one.
+	 * @return whether it waits
+	 */
+	boolean beginWait(String key, FailureHistory message) {
+		long now = this.nanoTime.getAsLong();
+		boolean begins = !hasOutage() && !this.waiting.containsValue(true);
+		message.testsOutage = !begins && now - this.nextTestTime >= 0;
+		if (begins || message.testsOutage) {
+			this.nextTestTime = now + TEST_INTERVAL.toNanos();
+		}
+		if (message.testsOutage) {
+			return false;
+		}
+		this.outageSince = Math.min(this.outageSince, message.firstFailure);
+		addWaiting(KeyLog.id(key), true);
+		return true;
+	}
+
+	/** A key that waits for a recognized outage counts too: the exception may change. */
+	void beginRecognizedWait(String key) {
+		addWaiting(KeyLog.id(key), false);
+	}
+
+	private void addWaiting(String id, boolean inferred) {
+		if (!this.broken.containsKey(id)) {
+			this.failures.remove(id);
+			this.waiting.put(id, inferred);
+			KeyLog.trim(this.waiting);
+		}
+	}
+
+	/** A key no longer waits, if it did, and counts like any that has just failed. */
+	void endWait(String key) {
+		String id = KeyLog.id(key);
+		if (this.waiting.remove(id) != null) {
+			this.failures.put(id, ++this.sequence);
 		}
 	}
 
 	/**
-	 * The retries of bad messages fall due together, and would look like an outage. So
-	 * once as many have succeeded as it takes to infer one, a message counts only beside
-	 * a new failure of a key that has just succeeded: any other may be one more bad
-	 * device. Fewer successes may be luck in an outage that continues.
+	 * Ends the outage if it has lost its majority. The keys that waited count as failing
+	 * until their next attempt, which is then due.
+	 * @param recovered whether a message that waited has succeeded, which ends it too
+	 * @return whether it has ended just now
 	 */
-	private boolean isNews(FailureHistory message) {
-		return this.successes - message.successesBefore < OUTAGE_KEYS;
+	boolean endOutage(boolean recovered) {
+		boolean ends = hasOutage() && (recovered || !isOutageSince(this.outageSince));
+		if (ends) {
+			this.outageSince = NEVER;
+		}
+		return ends;
+	}
+
+	boolean hasOutage() {
+		return this.outageSince != NEVER;
+	}
+
+	/**
+	 * Whether the route keeps handling and giving up messages, as in a backlog with many
+	 * bad ones. A message that waits is then nothing to report.
+	 */
+	boolean makesProgress() {
+		long now = this.nanoTime.getAsLong();
+		return Math.max(now - this.lastSuccessTime, now - this.lastGiveUpTime) < PROGRESS_WINDOW.toNanos();
 	}
 
 	/** Whether a key has failed, perhaps in an outage, and none has succeeded since. */
 	boolean isFailing() {
-		return !this.failing.isEmpty();
-	}
-
-	boolean isOutage() {
-		return this.outage;
-	}
-
-	/**
-	 * Whether a message keeps the normal policy in an outage that rests on old retries
-	 * like its own. Every key may be stuck behind a bad message, and then only those
-	 * behind them can tell: they succeed, or are the new failures that prove the outage.
-	 * A call that was already running when the message failed says nothing against it,
-	 * nor does the end of an outage.
-	 */
-	boolean predatesUnprovenOutage(FailureHistory message) {
-		return this.outage && this.failing.size() < OUTAGE_KEYS && !isNews(message)
-				&& message.failureNumber <= this.failuresBeforeSuccess && message.successesBefore >= this.lastRecovery;
+		return !this.failedInARow.isEmpty() || hasOutage();
 	}
 
 	/** Whether a message that has not been tried has to wait for a turn to probe. */
 	boolean delays(String key) {
-		return this.failing.size() >= UNDELAYED_KEYS && !isServed(key);
+		return this.failedInARow.size() >= UNDELAYED_KEYS && !isServed(key);
 	}
 
-	/** Whether a key has succeeded while others waited for an outage to end. */
+	/** Whether a key has succeeded while others failed. */
 	boolean isServed(String key) {
-		return this.served.contains(shorten(key));
+		return this.successes.isAfter(KeyLog.id(key), this.servedSince);
 	}
 
-	/** Whether it is time to give a message of this key the normal policy, once. */
-	boolean takeTest(String key) {
-		long now = this.nanoTime.getAsLong();
-		if (!isOutage() || now - this.nextTest < 0) {
-			return false;
-		}
-		this.nextTest = now + TEST_INTERVAL.toNanos();
-		this.tested = shorten(key);
-		return true;
+	/** The sequence number of the route's last success. */
+	long lastSuccess() {
+		return this.lastSuccess;
 	}
 
 	/**
-	 * How much longer a last retry has to wait. While keys fail one after the other, it
-	 * waits for that of the latest, or a slow route would give up the first messages of
-	 * every outage.
-	 */
-	Duration lastRetryDelay(String key, FailureHistory message) {
-		if (isOutage() || !this.failing.contains(shorten(key)) || this.failing.size() == 1) {
-			return Duration.ZERO;
-		}
-		return until(this.lastKeyFailed + message.retryTime.toNanos());
-	}
-
-	/**
-	 * A message has used up its retries.
+	 * A message has used up its retries, and is given up.
 	 * @param rests whether the key's own dependency may be down
 	 * @return whether that shows its key to be broken
 	 */
 	boolean retriesUsedUp(String key, FailureHistory message, boolean rests) {
-		// A broken key would not count, and the outage could never be proven.
-		if (this.successes == message.successesBefore || (rests && predatesUnprovenOutage(message))) {
+		String id = KeyLog.id(key);
+		if (message.testsOutage) {
+			this.tested = id;
+			this.testEnded = this.sequence;
+		}
+		else if (rests) {
+			this.lastGiveUpTime = this.nanoTime.getAsLong();
+		}
+		// Broken keys do not count, so a wrong test must not leave an outage without
+		// keys.
+		if (this.lastSuccess < message.firstFailure || message.testsOutage || message.firstFailure < this.blamedUntil) {
 			return false;
 		}
-		this.failingAgain.remove(shorten(key));
-		rest(shorten(key), rests);
-		trim(this.broken.keySet());
+		this.failures.remove(id);
+		rest(id, rests);
+		KeyLog.trim(this.broken);
 		return true;
 	}
 
 	boolean isBroken(String key) {
-		return !this.broken.isEmpty() && this.broken.containsKey(shorten(key));
+		return !this.broken.isEmpty() && this.broken.containsKey(KeyLog.id(key));
 	}
 
 	/**
@@ -258,36 +269,18 @@ final class FailureEvidence {
 		if (rests && !restLeft(key).isZero()) {
 			return false;
 		}
-		rest(shorten(key), rests);
+		rest(KeyLog.id(key), rests);
 		return true;
 	}
 
 	/** How long the next message of a key has to wait. */
 	Duration restLeft(String key) {
-		Long end = this.broken.isEmpty() ? null : this.broken.get(shorten(key));
-		return (end != null) ? until(end) : Duration.ZERO;
+		Long end = this.broken.isEmpty() ? null : this.broken.get(KeyLog.id(key));
+		return (end != null) ? Duration.ofNanos(Math.max(0, end - this.nanoTime.getAsLong())) : Duration.ZERO;
 	}
 
 	private void rest(String id, boolean rests) {
 		this.broken.put(id, this.nanoTime.getAsLong() + (rests ? REST.toNanos() : 0));
-	}
-
-	private Duration until(long time) {
-		return Duration.ofNanos(Math.max(0, time - this.nanoTime.getAsLong()));
-	}
-
-	private static void trim(Set<String> keys) {
-		if (keys.size() > MAX_KEYS) {
-			Iterator<String> eldest = keys.iterator();
-			eldest.next();
-			eldest.remove();
-		}
-	}
-
-	/** A topic may have 64 KB. */
-	private static String shorten(String key) {
-		return (key.length() <= MAX_KEY_LENGTH) ? key
-				: UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8)).toString();
 	}
 
 }

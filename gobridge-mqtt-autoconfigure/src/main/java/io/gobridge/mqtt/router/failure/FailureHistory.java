@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.router.failure;
 
 import java.time.Duration;
+import java.time.Instant;
 
 import org.jspecify.annotations.Nullable;
 
@@ -22,11 +23,17 @@ final class FailureHistory {
 	 */
 	@Nullable Long timeoutStart;
 
-	/** The successes of the route at the first failure, or -1 before it. */
-	long successesBefore = -1;
+	/** The sequence number that {@link FailureEvidence} gave its first failure, or 0. */
+	long firstFailure;
 
-	/** The number of that failure among the route's first failures, from 1. */
-	long failureNumber;
+	/** Since when failing messages have held its key, for {@link PauseOverlap}. */
+	@Nullable Instant stalledSince;
+
+	/** How much of its back-off has passed while it was held behind another message. */
+	Duration overlap = Duration.ZERO;
+
+	/** Whether the majority put its last failure down to an outage. */
+	boolean suspectsOutage;
 
 	/** How many of its failures in a row were put down to an outage. */
 	int outageFailures;
@@ -36,8 +43,5 @@ final class FailureHistory {
 
 	/** Whether it gets the normal policy, to show whether an inferred outage is one. */
 	boolean testsOutage;
-
-	/** The sum of the delays of its retries. */
-	Duration retryTime = Duration.ZERO;
 
 }

@@ -92,7 +92,7 @@ public final class FailurePolicy implements FailureHandling {
 
 	@Override
 	public void failed(RoutedDelivery delivery, Throwable failure) {
-		if (delivery.isWithdrawn() ) {
+		if (delivery.isWithdrawn()) {
 			return;
 		}
 		FailedDelivery failed = new FailedDelivery(delivery, nextPlace(), failure, () -> {
@@ -349,8 +349,8 @@ public final class FailurePolicy implements FailureHandling {
 
 		private boolean held;
 
-/** How far its latest attempts have brought it. */
-private Outcome outcome = Outcome.ENDED;
+		/** How far its latest attempts have brought it. */
+		private Outcome outcome = Outcome.ENDED;
 
 		/** Whether the timeout of an outage starts anew if the message is held. */
 		private boolean awaitsTurn;
@@ -372,7 +372,9 @@ private Outcome outcome = Outcome.ENDED;
 					: this.history.attempts + 1;
 		}
 
-		/** Handles a failure that has just happened. It joins its line if it has to wait. */
+		/**
+		 * Handles a failure that has just happened. It joins its line if it has to wait.
+		 */
 		void begin(boolean onLane) {
 			// A future may be held behind others that have failed.
 			this.awaitsTurn = !onLane && this.history.attempts == 0;
@@ -506,7 +508,7 @@ private Outcome outcome = Outcome.ENDED;
 			if (this.history.inferred) {
 				// It gets back the retries that it made before the outage was inferred.
 				this.history.uncounted += counted() - 1;
-				this.history.retryTime = Duration.ZERO;
+
 				this.history.timeoutStart = null;
 			}
 			return decision;

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.gobridge.mqtt.router.lane.HandlerLife;
@@ -39,13 +40,19 @@ final class HeldKeyRegistry implements ProbeScheduler.Waiter {
 
 	private final KeyProbeOrder order;
 
+	/** Told of a key whose held message will have no outcome. */
+	private final Consumer<String> voided;
+
+	/** Every call and every success reads it, without the lock. */
 	private volatile int outageWaits;
 
 	private boolean scheduled;
 
 	private ProbeScheduler.@Nullable Turn turn;
 
-	HeldKeyRegistry(Route route, Outages outages, ProbeScheduler scheduler, HandlerLife life, SessionClock clock) {
+	HeldKeyRegistry(Route route, Outages outages, ProbeScheduler scheduler, HandlerLife life, SessionClock clock,
+			Consumer<String> voided) {
+		this.voided = voided;
 		this.route = route;
 		this.outages = outages;
 		this.scheduler = scheduler;
@@ -58,7 +65,7 @@ final class HeldKeyRegistry implements ProbeScheduler.Waiter {
 	 * Adds a wait, which replaces the key's last one.
 	 * @param hold holds the message; under the lock, since the futures of a key may fail
 	 * on several threads
-	 * @param outage the failure, which is reported if the wait is for an outage
+	 * @param outage the failure to report if the wait is for an outage, if any
 	 * @return the key's wait, which is an earlier one if it was held already, or
 	 * {@code null} if the message cannot be held
 	 */
@@ -87,7 +94,10 @@ final class HeldKeyRegistry implements ProbeScheduler.Waiter {
 		if (last != null) {
 			forget(last);
 		}
-		wait.hold.whenVoid(() -> this.lock.run(() -> remove(wait)));
+		wait.hold.whenVoid(() -> {
+			this.lock.run(() -> remove(wait));
+			this.voided.accept(wait.hold.key());
+		});
 		return wait;
 	}
 
@@ -157,6 +167,11 @@ final class HeldKeyRegistry implements ProbeScheduler.Waiter {
 			next.addAll(this.order.succeeded(inSlowBranch || (wait != null && wait.cause == Cause.OUTAGE)));
 			return next;
 		}).forEach(this::resume);
+	}
+
+	/** Tries all keys that wait for an inferred outage. */
+	void resumeInferred() {
+		this.lock.get(this.order::takeInferred).forEach(this::resume);
 	}
 
 	/** A message of the key is done, or waits in place. */

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.route.MqttFailureDecision;
@@ -53,8 +52,10 @@ public final class KeyIsolation {
 
 	private final Mutex lock = new Mutex();
 
-	/** Guarded by the lock, like the branches. */
+	/** Guarded by the lock, like the overlap and the branches. */
 	private final FailureEvidence evidence;
+
+	private final PauseOverlap overlap = new PauseOverlap();
 
 	private final SlowBranchTracker branches = new SlowBranchTracker();
 
@@ -69,7 +70,7 @@ public final class KeyIsolation {
 		this.clock = context.clock();
 		this.callsBegun = new AtomicLongArray(this.enabled ? route.lanes() : 0);
 		this.log = log;
-		this.held = new HeldKeyRegistry(route, outages, probes, life, context.clock());
+		this.held = new HeldKeyRegistry(route, outages, probes, life, context.clock(), this::endWait);
 		this.evidence = new FailureEvidence(context.clock()::nanoTime);
 	}
 
@@ -100,46 +101,65 @@ public final class KeyIsolation {
 		String key = key(delivery);
 		boolean recognized = proposed == MqttFailureDecision.DEFAULT;
 		boolean mayBeOutage = recognized || this.decisions.mayBeOutage(failure);
+		boolean infers = !recognized && mayBeOutage && mayInfer;
 		boolean tested = history.testsOutage;
 		boolean waits = this.lock.get(() -> {
-			boolean infers = mayBeOutage && mayInfer;
-			this.evidence.failed(key, history, (recognized || infers) && isEvidence(history, recognized));
+			recordFailure(delivery, key, history, mayBeOutage, recognized || infers);
 			if (recognized && history.outageFailures == 0) {
 				this.branches.failed(key, Duration.ofNanos(callLength(delivery)));
 			}
-			return recognized || (infers && waitsForInferredOutage(key, history));
+			history.suspectsOutage = infers && this.evidence.isOutage(history);
+			// A message that already waits has used up its retries before.
+			boolean usedUp = proposed != MqttFailureDecision.RETRY || history.inferred;
+			history.inferred = history.suspectsOutage && usedUp && this.evidence.beginWait(key, history);
+			if (recognized) {
+				this.evidence.beginRecognizedWait(key);
+			}
+			else if (!history.inferred) {
+				this.evidence.endWait(key);
+			}
+			return recognized || history.inferred;
 		});
-		history.inferred = waits && !recognized;
 		history.outageFailures = waits ? history.outageFailures + 1 : 0;
 		if (history.testsOutage && !tested) {
 			this.log.outageTested(this.route, delivery.delivery());
 		}
-		return waits ? MqttFailureDecision.DEFAULT : reviewEnd(key, history, failure, proposed, mayBeOutage);
-	}
-
-	/**
-	 * A success releases all that wait, and bad messages among them fail in a row. That
-	 * attempt does not count, if two retries follow: one to infer an outage that
-	 * continues, and one for the keys ahead of the fifth to join it.
-	 */
-	private boolean isEvidence(FailureHistory history, boolean recognized) {
-		return history.outageFailures == 0 || (!recognized && this.decisions.retry().maxRetries() < 2);
-	}
-
-	private boolean waitsForInferredOutage(String key, FailureHistory history) {
-		if (!this.evidence.isOutage() || history.testsOutage || this.evidence.predatesUnprovenOutage(history)) {
-			return false;
+		if (waits) {
+			return MqttFailureDecision.DEFAULT;
 		}
-		history.testsOutage = this.evidence.takeTest(key);
-		return !history.testsOutage;
+		MqttFailureDecision decision = reviewEnd(key, history, failure, proposed, mayBeOutage);
+		if (decision != MqttFailureDecision.RETRY) {
+			this.lock.run(() -> this.overlap.givenUp(key, history, this.clock.now(), this.evidence.lastSuccess()));
+		}
+		endOutage(false);
+		return decision;
+	}
+
+	private void recordFailure(RoutedDelivery delivery, String key, FailureHistory history, boolean mayBeOutage,
+			boolean counts) {
+		if (history.firstFailure == 0) {
+			this.overlap.firstFailed(key, history, delivery.delivery().receivedAt(), this.clock.now(), !mayBeOutage,
+					this.evidence.lastSuccess());
+		}
+		this.evidence.failed(key, history, counts);
+	}
+
+	private void endOutage(boolean recovered) {
+		if (this.lock.get(() -> this.evidence.endOutage(recovered))) {
+			this.held.resumeInferred();
+		}
+	}
+
+	private void endWait(String key) {
+		this.lock.run(() -> this.evidence.endWait(key));
 	}
 
 	private MqttFailureDecision reviewEnd(String key, FailureHistory history, Throwable failure,
 			MqttFailureDecision proposed, boolean rests) {
 		boolean retries = proposed == MqttFailureDecision.RETRY;
 		if (this.lock.get(() -> this.evidence.isBroken(key))) {
-			// A stop may have caused the failure, and leaves what is to be retried.
-			if (retries && this.life.isStopping()) {
+			// A stop or an outage may have caused the failure, so it keeps its retries.
+			if (retries && (this.life.isStopping() || history.suspectsOutage)) {
 				return proposed;
 			}
 			if (!this.lock.get(() -> this.evidence.takeGiveUp(key, rests))) {
@@ -162,21 +182,21 @@ public final class KeyIsolation {
 	boolean holdForRetry(RoutedDelivery delivery, FailureHistory history, Throwable failure, Duration delay,
 			boolean last) {
 		history.outageFailures = 0;
-		history.retryTime = history.retryTime.plus(delay);
 		KeyWait wait = hold(delivery, Cause.RETRY, history, failure, AS_IT_IS);
 		if (wait != null) {
-			resumeAfter(wait, delay, () -> last
-					? this.lock.get(() -> this.evidence.lastRetryDelay(wait.hold.key(), history)) : Duration.ZERO);
+			// While most keys fail, the whole back-off is needed to see whether others
+			// succeed.
+			resumeAfter(wait, history.suspectsOutage ? delay : PauseOverlap.shorten(delay, history));
 		}
 		return wait != null;
 	}
 
-	private void resumeAfter(KeyWait wait, Duration delay, Supplier<Duration> extension) {
+	private void resumeAfter(KeyWait wait, Duration delay) {
 		if (delay.isZero()) {
 			this.held.resume(wait);
 		}
 		else {
-			this.loop.schedule(() -> resumeAfter(wait, extension.get(), extension), delay);
+			this.loop.schedule(() -> this.held.resume(wait), delay);
 		}
 	}
 
@@ -195,7 +215,7 @@ public final class KeyIsolation {
 		if (wait == null) {
 			history.uncounted--;
 		}
-		else if (inferred && !this.lock.get(this.evidence::isOutage)) {
+		else if (inferred && !this.lock.get(this.evidence::hasOutage)) {
 			// A success on another lane has come between the decision and the hold.
 			this.held.resume(wait);
 		}
@@ -219,7 +239,7 @@ public final class KeyIsolation {
 		}
 		KeyWait wait = hold(delivery, Cause.THROTTLED, history, null, AS_IT_IS);
 		if (wait != null) {
-			resumeAfter(wait, rest, () -> Duration.ZERO);
+			resumeAfter(wait, rest);
 		}
 		return wait != null;
 	}
@@ -256,7 +276,7 @@ public final class KeyIsolation {
 			KeyWait wait = new KeyWait(hold, cause, history, failure);
 			details.accept(wait);
 			return wait;
-		}, failure);
+		}, (cause == Cause.INFERRED_OUTAGE && this.lock.get(this.evidence::makesProgress)) ? null : failure);
 	}
 
 	/** Whether a message is likely to fail, and would take a batch with it. */
@@ -279,7 +299,6 @@ public final class KeyIsolation {
 			return false;
 		}
 		this.callsBegun.setOpaque(lane(delivery), this.clock.nanoTime());
-		delivery.failuresBeforeCall(this.evidence.firstFailures());
 		if (!this.held.hasOutage()) {
 			return false;
 		}
@@ -306,24 +325,22 @@ public final class KeyIsolation {
 	void succeeded(RoutedDelivery delivery) {
 		if (this.enabled) {
 			String key = key(delivery);
+			boolean recovered = historyOf(delivery).outageFailures > 0;
 			this.held.succeeded(key, this.lock.get(() -> {
-				boolean othersWait = this.held.hasOutage();
-				this.evidence.succeeded(key, othersWait);
-				this.evidence.succeededAfter(delivery.failuresBeforeCall());
-				if (!othersWait) {
+				this.evidence.succeeded(key);
+				if (!this.held.hasOutage()) {
 					this.branches.clear();
-				}
-				else if (historyOf(delivery).outageFailures > 0) {
-					this.evidence.recovered();
 				}
 				return this.branches.succeeded(key);
 			}));
+			endOutage(recovered);
 		}
 	}
 
 	/** The message is done, left to the inbox, or waits in place. */
 	void ended(RoutedDelivery delivery) {
 		if (this.held.size() > 0 && covers(delivery)) {
+			endWait(key(delivery));
 			this.held.ended(key(delivery));
 		}
 	}

@@ -3,11 +3,12 @@ package io.gobridge.mqtt.router.failure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.router.support.HeldKey.Cause;
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which of a route's keys probes an outage next, and when. One probes at a time, however
- * many wait. Not thread-safe.
+ * many wait. Branches of the topic tree take turns, so that a small tenant is found
+ * beside a large one. Not thread-safe.
  */
 final class KeyProbeOrder {
 
@@ -32,8 +34,8 @@ final class KeyProbeOrder {
 	/** While others are served, the pause after a probe is so many times its length. */
 	private static final int PAUSE_FACTOR = 10;
 
-	/** The fractions of its multiples leave no large gap, however many are taken. */
-	private static final double GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
+	/** Beyond this, the turns of all branches begin anew. */
+	private static final int MAX_BRANCHES = 16_384;
 
 	private final LongSupplier nanoTime;
 
@@ -41,7 +43,7 @@ final class KeyProbeOrder {
 	private final Set<KeyWait> waiting = new LinkedHashSet<>();
 
 	/** Those of them that any success releases. */
-	private final Set<KeyWait> unrecognized = new LinkedHashSet<>();
+	private final Set<KeyWait> untried = new LinkedHashSet<>();
 
 	/**
 	 * Those that recoveries release next. Sorted once for a probe, not for each of them.
@@ -50,7 +52,10 @@ final class KeyProbeOrder {
 
 	private final Backoff delays = new Backoff(Outages.FIRST_DELAY, Outages.LONGEST_DELAY);
 
-	private final KeySimilarity similarity = new KeySimilarity();
+	/** The number of the last failure in each branch, unless a success has followed. */
+	private final Map<Integer, Long> turns = new HashMap<>();
+
+	private long failures;
 
 	private @Nullable KeyWait probe;
 
@@ -70,10 +75,12 @@ final class KeyProbeOrder {
 	/** Whether the last probe was that of an untried key. */
 	private boolean untriedProbes;
 
-	private long samples;
-
 	KeyProbeOrder(LongSupplier nanoTime) {
 		this.nanoTime = nanoTime;
+	}
+
+	static int[] branches(String key) {
+		return SlowBranchTracker.prefixes(key).stream().mapToInt(String::hashCode).toArray();
 	}
 
 	/** An outage begins. */
@@ -84,7 +91,7 @@ final class KeyProbeOrder {
 		this.probeEnded = now - SPACING.toNanos();
 		this.probeLength = 0;
 		this.lastSuccess = null;
-		this.similarity.clear();
+		this.turns.clear();
 	}
 
 	void add(KeyWait wait) {
@@ -94,17 +101,27 @@ final class KeyProbeOrder {
 			this.probeEnded = wait.begun;
 		}
 		if (wait.cause != Cause.UNTRIED) {
-			this.similarity.failed(wait.words);
+			endTurn(wait);
 		}
 		this.waiting.add(wait);
 		if (wait.endsWithAnySuccess()) {
-			this.unrecognized.add(wait);
+			this.untried.add(wait);
+		}
+	}
+
+	private void endTurn(KeyWait wait) {
+		if (this.turns.size() > MAX_BRANCHES) {
+			this.turns.clear();
+		}
+		this.failures++;
+		for (int branch : wait.branches) {
+			this.turns.put(branch, this.failures);
 		}
 	}
 
 	void remove(KeyWait wait) {
 		this.waiting.remove(wait);
-		this.unrecognized.remove(wait);
+		this.untried.remove(wait);
 		this.spread.remove(wait);
 	}
 
@@ -134,7 +151,7 @@ final class KeyProbeOrder {
 	 */
 	List<KeyWait> succeeded(boolean recovered) {
 		this.lastSuccess = this.nanoTime.getAsLong();
-		List<KeyWait> next = new ArrayList<>(take(this.unrecognized.stream()));
+		List<KeyWait> next = new ArrayList<>(take(this.untried.stream()));
 		if (recovered) {
 			this.probeLength = 0;
 			spreadTo(next);
@@ -146,7 +163,7 @@ final class KeyProbeOrder {
 		if (this.spread.isEmpty()) {
 			this.waiting.stream()
 				.filter((wait) -> !wait.postponed.getAsBoolean())
-				.sorted(Comparator.comparingInt(this::similarity))
+				.sorted(this::compareTurns)
 				.forEachOrdered(this.spread::add);
 		}
 		List<KeyWait> taken = this.spread.stream().limit(SPREAD).toList();
@@ -154,26 +171,39 @@ final class KeyProbeOrder {
 		next.addAll(taken);
 	}
 
-	/** What resembles this key is no longer suspected. */
+	/** The branches of a key that has succeeded are next. */
 	void served(String key) {
-		this.similarity.succeeded(key);
+		for (int branch : branches(key)) {
+			this.turns.remove(branch);
+		}
+	}
+
+	List<KeyWait> takeInferred() {
+		return take(this.waiting.stream().filter((wait) -> wait.cause == Cause.INFERRED_OUTAGE));
 	}
 
 	List<KeyWait> takeUntried() {
 		return take(this.waiting.stream().filter((wait) -> wait.cause == Cause.UNTRIED));
 	}
 
-	/** Untried keys come most promising first, since failures hold the rest again. */
+	/** In the order of their turns, since failures may hold the rest again. */
 	private List<KeyWait> take(Stream<KeyWait> waits) {
-		List<KeyWait> taken = waits
-			.sorted(Comparator.comparingInt((wait) -> (wait.cause == Cause.UNTRIED) ? similarity(wait) : -1))
-			.toList();
+		List<KeyWait> taken = waits.sorted(this::compareTurns).toList();
 		taken.forEach(this::remove);
 		return taken;
 	}
 
-	private int similarity(KeyWait wait) {
-		return this.similarity.of(wait.words);
+	/** Where two keys part, the branch whose last failure is older comes first. */
+	private int compareTurns(KeyWait one, KeyWait other) {
+		int order = 0;
+		for (int level = 0; order == 0 && level < Math.max(one.branches.length, other.branches.length); level++) {
+			order = Long.compare(lastTurn(one, level), lastTurn(other, level));
+		}
+		return order;
+	}
+
+	private long lastTurn(KeyWait wait, int level) {
+		return (level < wait.branches.length) ? this.turns.getOrDefault(wait.branches[level], 0L) : 0;
 	}
 
 	/** Makes the next key that is due the probe. */
@@ -186,48 +216,31 @@ final class KeyProbeOrder {
 		remove(next);
 		this.probe = next;
 		this.spread.clear();
-		this.similarity.probed(next.words);
 		probeBegins();
 		return next;
 	}
 
 	/**
 	 * Untried keys take turns with those that have failed. Of those, the longest wait
-	 * takes turns with the most promising key.
+	 * alternates with the branch whose turn it is.
 	 */
 	private KeyWait choose(List<KeyWait> due) {
 		List<KeyWait> untried = due.stream().filter((wait) -> wait.cause == Cause.UNTRIED).toList();
 		List<KeyWait> failed = due.stream().filter((wait) -> wait.cause != Cause.UNTRIED).toList();
 		this.untriedProbes = failed.isEmpty() || (!untried.isEmpty() && !this.untriedProbes);
 		if (this.untriedProbes) {
-			return sample(mostPromising(untried));
+			return nextInTurn(untried);
 		}
 		boolean longest = this.longestFirst;
 		this.longestFirst = !longest;
-		return longest ? failed.get(0) : newest(mostPromising(failed));
+		return longest ? failed.get(0) : nextInTurn(failed);
 	}
 
-	/** The keys that least resemble the failures, and have failed least themselves. */
-	private List<KeyWait> mostPromising(List<KeyWait> waits) {
-		return least(least(waits, this::similarity), (wait) -> wait.outageFailures);
-	}
-
-	private static List<KeyWait> least(List<KeyWait> waits, ToIntFunction<KeyWait> measure) {
-		int least = waits.stream().mapToInt(measure).min().orElseThrow();
-		return waits.stream().filter((wait) -> measure.applyAsInt(wait) == least).toList();
-	}
-
-	/**
-	 * Where names tell nothing, the newest key takes turns with places that spread evenly
-	 * over the order of arrival, in which the keys of a tenant may be neighbors.
-	 */
-	private KeyWait sample(List<KeyWait> waits) {
-		long turn = this.samples++;
-		return (turn % 2 == 0) ? newest(waits) : waits.get((int) (((turn + 1) / 2 * GOLDEN_RATIO) % 1 * waits.size()));
-	}
-
-	private static KeyWait newest(List<KeyWait> waits) {
-		return waits.get(waits.size() - 1);
+	/** Within a branch, the newest of the keys that have failed least. */
+	private KeyWait nextInTurn(List<KeyWait> waits) {
+		Comparator<KeyWait> byTurn = this::compareTurns;
+		Comparator<KeyWait> order = byTurn.thenComparingInt((wait) -> wait.outageFailures);
+		return waits.stream().reduce((older, newer) -> (order.compare(older, newer) < 0) ? older : newer).orElseThrow();
 	}
 
 	/** One of the keys that may probe now, if there is any. */

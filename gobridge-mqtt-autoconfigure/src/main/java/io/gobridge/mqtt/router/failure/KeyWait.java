@@ -18,8 +18,8 @@ final class KeyWait {
 
 	final Cause cause;
 
-	/** Of its key, for {@link KeySimilarity}. */
-	final int[] words;
+	/** The hashes of its key's branches in the topic tree, from the root. */
+	final int[] branches;
 
 	/** How many failures of its message in a row were put down to an outage. */
 	final int outageFailures;
@@ -47,7 +47,7 @@ final class KeyWait {
 	KeyWait(KeyHold hold, Cause cause, FailureHistory message, @Nullable Throwable failure) {
 		this.hold = hold;
 		this.cause = cause;
-		this.words = KeySimilarity.words(hold.key());
+		this.branches = KeyProbeOrder.branches(hold.key());
 		this.outageFailures = message.outageFailures;
 		this.attempts = message.attempts;
 		this.exception = (failure != null) ? OutageFailures.describeWithoutText(failure) : null;
@@ -60,7 +60,7 @@ final class KeyWait {
 
 	/** Whether the success of any key ends it. */
 	boolean endsWithAnySuccess() {
-		return this.cause == Cause.INFERRED_OUTAGE || (this.cause == Cause.UNTRIED && !this.inSlowBranch);
+		return this.cause == Cause.UNTRIED && !this.inSlowBranch;
 	}
 
 	HeldKey describe() {

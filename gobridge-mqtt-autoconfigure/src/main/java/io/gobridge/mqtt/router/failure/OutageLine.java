@@ -174,7 +174,10 @@ final class OutageLine implements ProbeScheduler.Waiter {
 		/** See {@link ProbeScheduler.Waiter#mayProbe()}. */
 		boolean mayProbe();
 
-		/** Probes if it may, and continues in the steps of the calling worker until it has to wait again. */
+		/**
+		 * Probes if it may, and continues in the steps of the calling worker until it has
+		 * to wait again.
+		 */
 		void resume(Consumer<Outcome> then);
 
 	}

@@ -199,8 +199,7 @@ public final class Outages {
 	}
 
 	private void report(Throwable failure, boolean inInbox, boolean inferred) {
-		String state = inferred ? "seems unavailable, since " + FailureEvidence.OUTAGE_KEYS
-				+ " keys have failed in a row and none succeeds: " : "is unavailable: ";
+		String state = inferred ? "seems unavailable, since most of its keys fail: " : "is unavailable: ";
 		this.degradations.begin(Degradation.Reason.OUTAGE, this.route.id(),
 				"route '" + this.route.id() + "' waits for a dependency that " + state
 						+ OutageFailures.describeWithoutText(failure),

@@ -60,7 +60,8 @@ final class SlowBranchTracker {
 		}
 	}
 
-	private static List<String> prefixes(String key) {
+	/** The branches that a key is in, from the root. */
+	static List<String> prefixes(String key) {
 		List<String> prefixes = new ArrayList<>();
 		for (int end = key.indexOf('/'); end >= 0 && end <= MAX_PREFIX_LENGTH; end = key.indexOf('/', end + 1)) {
 			prefixes.add(key.substring(0, end));

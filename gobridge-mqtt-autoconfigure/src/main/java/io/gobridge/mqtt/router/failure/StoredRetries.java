@@ -320,7 +320,8 @@ public final class StoredRetries {
 			release(message, LONGEST_WAIT);
 		}
 		else {
-			RedriveSource.begin(this.redeliveries, message.id(), message.message().delivery(), metadata.attempts(), route)
+			RedriveSource
+				.begin(this.redeliveries, message.id(), message.message().delivery(), metadata.attempts(), route)
 				.whenComplete((none, failure) -> ended(message, route, failure));
 		}
 	}

@@ -293,7 +293,8 @@ public final class HandlerWatch {
 	private static Stuck describe(RedriveSource redelivery) {
 		return new Stuck(redelivery.routed().delivery().topic(),
 				(redelivery.isStoredRetry() ? " (stored retry " : " (redrive of dead letter ") + redelivery.id() + ")",
-				redelivery.routed().isSettled() ? null : redelivery.id(), true, hasTransactionSize(redelivery.routed().route()));
+				redelivery.routed().isSettled() ? null : redelivery.id(), true,
+				hasTransactionSize(redelivery.routed().route()));
 	}
 
 	private static boolean hasTransactionSize(Route route) {

@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes a backlog to the dead-letter store: finished dead letters, messages that no
- * route could get, or those of a missing route when an operator asks for it. The session's
- * thread owns its state.
+ * route could get, or those of a missing route when an operator asks for it. The
+ * session's thread owns its state.
  */
 final class DeadLetterFeed {
 
@@ -209,7 +209,9 @@ final class DeadLetterFeed {
 		return this.writer.isFailing() || (this.writing == 0 && (drained || !mayWrite() || !this.refused.isEmpty()));
 	}
 
-	/** The feed of a missing route ends with its result; the other one with the session. */
+	/**
+	 * The feed of a missing route ends with its result; the other one with the session.
+	 */
 	private boolean isStopping() {
 		return this.routing.isStopping() || (!this.route.isEmpty() && this.done.isDone());
 	}

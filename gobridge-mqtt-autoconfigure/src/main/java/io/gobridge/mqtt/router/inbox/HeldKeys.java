@@ -155,7 +155,8 @@ final class HeldKeys {
 			return revoked;
 		};
 		for (Recall recall : this.recalls) {
-			if (chosen.test(recall.sequence) && !this.withdrawnRecalls.contains(recall.sequence) && withdraws.test(recall.sequence, recall.progress)) {
+			if (chosen.test(recall.sequence) && !this.withdrawnRecalls.contains(recall.sequence)
+					&& withdraws.test(recall.sequence, recall.progress)) {
 				this.withdrawnRecalls.add(recall.sequence);
 			}
 		}

@@ -89,7 +89,10 @@ final class RouteFeed {
 	/** How many recalled messages may be under way, on top of the window. */
 	private final int recallShare;
 
-	/** By sequence number, in order of arrival. Guarded by the lock, like the fields below. */
+	/**
+	 * By sequence number, in order of arrival. Guarded by the lock, like the fields
+	 * below.
+	 */
 	private final Map<Long, InboxReceipt> unsettled = new LinkedHashMap<>();
 
 	/** The order keys of the messages that were left in this round, and not parked. */
@@ -331,7 +334,8 @@ final class RouteFeed {
 	}
 
 	/**
-	 * The handler of an earlier attempt has decided about a message that has come back. It waits if its dead letter is still being written.
+	 * The handler of an earlier attempt has decided about a message that has come back.
+	 * It waits if its dead letter is still being written.
 	 */
 	private void followEarlierDecision(InboxReceipt receipt) {
 		receipt.state = State.CLAIMED;
@@ -410,7 +414,8 @@ final class RouteFeed {
 			receipts.sort(Comparator.comparingLong((receipt) -> receipt.entry.sequence()));
 			for (InboxReceipt receipt : receipts) {
 				if (!this.stopping && receipt.state != State.CLAIMED) {
-					DeliveryProgress progress = (receipt.state == State.LEFT) ? new DeliveryProgress(0, true) : receipt.progress;
+					DeliveryProgress progress = (receipt.state == State.LEFT) ? new DeliveryProgress(0, true)
+							: receipt.progress;
 					receipt.state = State.REPLACED;
 					offer(new InboxReceipt(this, receipt.entry, progress, receipt.recall));
 				}

@@ -80,7 +80,9 @@ public final class Route {
 		return this.lanes[0].isPaused();
 	}
 
-	/** Counts the stages that handlers returned, until they or their retries have ended. */
+	/**
+	 * Counts the stages that handlers returned, until they or their retries have ended.
+	 */
 	public AtomicInteger stages() {
 		return this.stages;
 	}

@@ -100,7 +100,9 @@ public final class DeliveryProgress {
 		this.heldWith = state;
 	}
 
-	/** Whether a new one would say the same, so that a parked message need not keep it. */
+	/**
+	 * Whether a new one would say the same, so that a parked message need not keep it.
+	 */
 	public boolean isBlank() {
 		return this.attempts == 0 && this.heldWith == null && !this.repeated && this.state.isOpen();
 	}

@@ -18,8 +18,8 @@ public interface Settlement {
 	 * @return the one added before it, or {@code null}
 	 */
 	default @Nullable Participant join(Participant participant) {
-return null;
-}
+		return null;
+	}
 
 	/** Whether a handler may begin. If not, the source delivers the message again. */
 	boolean begin(Participant participant);
@@ -28,10 +28,10 @@ return null;
 	boolean isStale();
 
 	default Origin origin() {
-return Origin.BROKER;
-}
+		return Origin.BROKER;
+	}
 
-/** Names the source in log lines: "the broker" or "the inbox". */
+	/** Names the source in log lines: "the broker" or "the inbox". */
 	String source();
 
 	/** The id by which an operator can skip it, if its source gives one. */
@@ -84,12 +84,12 @@ return Origin.BROKER;
 
 	/** Asks the source to deliver again what was left to it. */
 	default void requestRedelivery() {
-}
+	}
 
 	/** Identifies the round of deliveries: a message that is left returns in another. */
 	default long round() {
-return 0;
-}
+		return 0;
+	}
 
 	/** Has the message delivered again if an error may have cut its settlement short. */
 	void abort(Throwable failure);

@@ -29,7 +29,7 @@ public record HeldKey(String key, Cause cause, @Nullable String exception, int a
 		/** Its oldest message has failed with an exception that means an outage. */
 		OUTAGE,
 
-		/** Its oldest message has failed, like those of other keys, and none succeeds. */
+		/** Its oldest message has failed, like those of most other keys. */
 		INFERRED_OUTAGE,
 
 		/** So many keys have failed in a row that it waits for a turn to be tried. */

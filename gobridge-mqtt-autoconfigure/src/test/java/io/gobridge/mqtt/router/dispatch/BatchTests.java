@@ -255,8 +255,7 @@ class BatchTests extends RouterFixture {
 		runLanes();
 		assertThat(this.handled).containsExactly("a1 a2 a3 a4 a5 a6");
 		assertThat(this.connection.written).isEmpty();
-		assertThat(output.getOut().split("\tat " + BatchTests.class.getName() + ".fail", -1))
-			.as("one stack trace")
+		assertThat(output.getOut().split("\tat " + BatchTests.class.getName() + ".fail", -1)).as("one stack trace")
 			.hasSize(2);
 	}
 

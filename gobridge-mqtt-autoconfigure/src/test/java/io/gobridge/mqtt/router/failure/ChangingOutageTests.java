@@ -37,7 +37,7 @@ class ChangingOutageTests extends IsolatingRouterFixture {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "0,8", "1,0", "2,0" })
+	@CsvSource({ "0,4", "1,0", "2,0" })
 	void aLuckySuccessCostsNoMoreThanTheBeginningOfAnOutage(int retries, int lost) {
 		deploy(readings(Style.PLAIN).retry(MqttRetry.DEFAULT.withMaxRetries(retries)));
 		this.fault = (reading) -> (reading.device() < 50) ? own() : null;
@@ -122,15 +122,14 @@ class ChangingOutageTests extends IsolatingRouterFixture {
 	void keysOfARecognizedOutageCountWhenItsExceptionChanges() {
 		deploy(readings(Style.PLAIN).retry(MqttRetry.DEFAULT.withMaxRetries(0)));
 		this.fault = (reading) -> (reading.device() < 8) ? databaseDown() : null;
-		// The success of the last device ends the run of failures.
+		// With a success since, a message that was given up would break its key.
 		send(IntStream.range(0, 9));
 		pass(STEP);
 		this.fault = (reading) -> own();
 		int before = this.failedCalls;
 		passUntil(() -> this.failedCalls >= before + 8);
 		pass(Duration.ofSeconds(1));
-		// Without retries, it takes four messages to infer an outage.
-		assertThat(this.letters).hasSize(4);
+		assertThat(this.letters).isEmpty();
 		assertThat(isDegraded()).isTrue();
 	}
 

@@ -17,64 +17,66 @@ class FailureEvidenceTests {
 	private final FailureEvidence evidence = new FailureEvidence(this.clock::nanoTime);
 
 	@Test
-	void fiveDifferentKeysInARowAreAnOutageUntilTheFirstSuccess() {
-		failKeys(4);
+	void fewerThanFiveKeysAreNoOutage() {
+		FailureHistory first = fail("first");
+		failKeys(3);
 		fail("0");
 		this.evidence.failed("constraint", new FailureHistory(), false);
-		assertThat(this.evidence.isOutage()).isFalse();
-		fail("4");
-		assertThat(this.evidence.isOutage()).isTrue();
-		this.evidence.succeeded("other", true);
-		fail("5");
-		assertThat(this.evidence.isOutage()).isFalse();
+		assertThat(this.evidence.isOutage(first)).isFalse();
+		fail("3");
+		assertThat(this.evidence.isOutage(first)).isTrue();
+	}
+
+	@Test
+	void anOutageNeedsMoreThanTwiceAsManyKeysAsHaveSucceeded() {
+		FailureHistory first = fail("first");
+		failKeys(5);
+		IntStream.range(0, 100).forEach((i) -> this.evidence.succeeded("good" + i % 2));
+		assertThat(this.evidence.isOutage(first)).isTrue();
+		this.evidence.succeeded("third");
+		assertThat(this.evidence.isOutage(first)).isFalse();
+		fail("seventh");
+		assertThat(this.evidence.isOutage(first)).isTrue();
+	}
+
+	@Test
+	void keysThatFailedBeforeTheLastSuccessCountOnlyIfTheyWait() {
+		List<FailureHistory> old = IntStream.range(0, 4).mapToObj((i) -> fail("old" + i)).toList();
+		this.evidence.succeeded("good");
+		FailureHistory latest = fail("latest");
+		assertThat(this.evidence.isOutage(latest)).isFalse();
+		IntStream.range(0, 4).forEach((i) -> this.evidence.beginWait("old" + i, old.get(i)));
+		assertThat(this.evidence.isOutage(latest)).isTrue();
 	}
 
 	@Test
 	void brokenKeysDoNotCount() {
 		breakKey("0", true);
-		failKeys(5);
-		assertThat(this.evidence.isOutage()).isFalse();
+		failKeys(4);
+		assertThat(this.evidence.isOutage(fail("4"))).isFalse();
 	}
 
 	@Test
-	void aMessageStopsCountingOnceFiveOthersHaveSucceeded() {
-		FailureHistory message = fail("bad");
-		IntStream.range(0, 4).forEach((i) -> this.evidence.succeeded("good", false));
-		this.evidence.failed("bad", message, true);
-		assertThat(this.evidence.isFailing()).isTrue();
-		this.evidence.succeeded("good", false);
-		this.evidence.failed("bad", message, true);
-		assertThat(this.evidence.isFailing()).isFalse();
+	void anOutageEndsOnceWhenItLosesItsMajority() {
+		IntStream.range(0, 6).forEach((i) -> this.evidence.beginWait("bad" + i, fail("bad" + i)));
+		this.evidence.succeeded("a");
+		this.evidence.succeeded("b");
+		assertThat(this.evidence.endOutage(false)).isFalse();
+		this.evidence.succeeded("c");
+		assertThat(this.evidence.endOutage(false)).isTrue();
+		assertThat(this.evidence.endOutage(false)).isFalse();
 	}
 
 	@Test
-	void oldRetriesKeepTheirPolicyUntilFiveNewFailuresProveTheOutage() {
-		List<FailureHistory> old = inferOutageFromOldRetries(false);
-		assertThat(old).allMatch(this.evidence::predatesUnprovenOutage);
-		assertThat(this.evidence.retriesUsedUp("old0", old.get(0), true)).isFalse();
-		failKeys(3);
-		assertThat(this.evidence.predatesUnprovenOutage(old.get(1))).isTrue();
-		fail("old0");
-		assertThat(old).noneMatch(this.evidence::predatesUnprovenOutage);
-	}
-
-	@Test
-	void successesBetweenTwoOutagesAreNoEvidenceAgainstOldRetries() {
-		assertThat(inferOutageFromOldRetries(true)).noneMatch(this.evidence::predatesUnprovenOutage);
-	}
-
-	private List<FailureHistory> inferOutageFromOldRetries(boolean afterOutage) {
-		List<FailureHistory> old = IntStream.range(0, 4).mapToObj((i) -> fail("old" + i)).toList();
-		IntStream.range(0, 5).forEach((i) -> this.evidence.succeeded("good", afterOutage));
-		this.evidence.succeededAfter(this.evidence.firstFailures());
-		if (afterOutage) {
-			this.evidence.recovered();
-		}
-		FailureHistory latest = fail("good");
-		IntStream.range(0, 4).forEach((i) -> this.evidence.failed("old" + i, old.get(i), true));
-		assertThat(this.evidence.isOutage()).isTrue();
-		assertThat(this.evidence.predatesUnprovenOutage(latest)).isFalse();
-		return old;
+	void progressTakesARecentSuccessAndARecentMessageThatWasGivenUp() {
+		this.evidence.retriesUsedUp("a", fail("a"), true);
+		assertThat(this.evidence.makesProgress()).isFalse();
+		this.evidence.succeeded("good");
+		assertThat(this.evidence.makesProgress()).isTrue();
+		this.clock.advance(FailureEvidence.PROGRESS_WINDOW);
+		fail("b");
+		this.evidence.succeeded("good");
+		assertThat(this.evidence.makesProgress()).isFalse();
 	}
 
 	@Test
@@ -82,7 +84,7 @@ class FailureEvidenceTests {
 		assertThat(this.evidence.retriesUsedUp("a", fail("a"), true)).isFalse();
 		breakKey("a", true);
 		assertThat(this.evidence.isBroken("a")).isTrue();
-		this.evidence.succeeded("a", false);
+		this.evidence.succeeded("a");
 		assertThat(this.evidence.isBroken("a")).isFalse();
 	}
 
@@ -100,35 +102,22 @@ class FailureEvidenceTests {
 
 	@Test
 	void oneMessageIsTestedEveryFiveMinutes() {
-		failKeys(5);
+		assertThat(this.evidence.beginWait("first", fail("first"))).isTrue();
 		for (int i = 0; i < 2; i++) {
 			this.clock.advance(Duration.ofSeconds(299));
-			fail("late" + i);
-			assertThat(this.evidence.takeTest("0")).isFalse();
+			assertThat(this.evidence.beginWait("early", fail("early"))).isTrue();
 			this.clock.advance(Duration.ofSeconds(1));
-			assertThat(this.evidence.takeTest("0")).isTrue();
-			assertThat(this.evidence.takeTest("1")).isFalse();
+			assertThat(this.evidence.beginWait("tested", fail("tested"))).isFalse();
+			assertThat(this.evidence.beginWait("late", fail("late"))).isTrue();
 		}
 	}
 
 	@Test
-	void aLastRetryWaitsForThatOfTheLatestKey() {
-		FailureHistory first = fail("a");
-		first.retryTime = Duration.ofSeconds(4);
-		this.clock.advance(Duration.ofSeconds(3));
-		assertThat(this.evidence.lastRetryDelay("a", first)).isZero();
-		fail("b");
-		this.clock.advance(Duration.ofSeconds(1));
-		assertThat(this.evidence.lastRetryDelay("a", first)).isEqualTo(Duration.ofSeconds(3));
-		this.evidence.succeeded("c", false);
-		assertThat(this.evidence.lastRetryDelay("a", first)).isZero();
-	}
-
-	@Test
 	void manyFailuresDelayTheKeysThatWereNotServedDuringTheOutage() {
-		this.evidence.succeeded("before", false);
-		this.evidence.succeeded("during", true);
-		this.evidence.succeeded("also", true);
+		this.evidence.succeeded("before");
+		fail("first");
+		this.evidence.succeeded("during");
+		this.evidence.succeeded("also");
 		failKeys(FailureEvidence.UNDELAYED_KEYS - 1);
 		assertThat(this.evidence.delays("before")).isFalse();
 		fail("last");
@@ -142,7 +131,7 @@ class FailureEvidenceTests {
 	void forgetsTheBrokenKeyThatWasSeenLeastRecently() {
 		String prefix = "long/".repeat(100);
 		breakKey("active", false);
-		for (int i = 0; i < FailureEvidence.MAX_KEYS; i++) {
+		for (int i = 0; i < KeyLog.MAX_KEYS; i++) {
 			this.evidence.restLeft("active");
 			breakKey(prefix + i, false);
 		}
@@ -153,7 +142,7 @@ class FailureEvidenceTests {
 
 	private void breakKey(String key, boolean rests) {
 		FailureHistory message = fail(key);
-		this.evidence.succeeded("good", false);
+		this.evidence.succeeded("good");
 		assertThat(this.evidence.retriesUsedUp(key, message, rests)).isTrue();
 	}
 

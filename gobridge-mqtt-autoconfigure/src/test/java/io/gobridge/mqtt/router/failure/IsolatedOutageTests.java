@@ -24,7 +24,7 @@ class IsolatedOutageTests extends IsolatingRouterFixture {
 	private static final Duration RETRIES = Duration.ofSeconds(4);
 
 	@ParameterizedTest
-	@CsvSource({ "PLAIN,3,1", "PLAIN,1,50", "BATCH,3,1", "BATCH,1,50", "MANUAL,3,10", "FUTURE,3,1" })
+	@CsvSource({ "PLAIN,3,5", "PLAIN,1,50", "BATCH,3,5", "BATCH,1,50", "MANUAL,3,10", "FUTURE,3,5" })
 	@Tag("slow")
 	void aDependencyFailsForThreeMinutesWithItsOwnException(Style style, int seconds, int messages) {
 		deploy(readings(style));
@@ -106,11 +106,9 @@ class IsolatedOutageTests extends IsolatingRouterFixture {
 		deploy(readings(Style.PLAIN));
 		this.fault = (reading) -> (reading.device() < 10) ? own() : null;
 		send(IntStream.range(0, 10));
-		assertThat(isDegraded()).isTrue();
-		int failedBefore = this.failedCalls;
+		pass(RETRIES);
 		send(10);
-		// It has released the keys from the fifth on, which have failed in a row again.
-		assertThat(this.failedCalls).isGreaterThanOrEqualTo(failedBefore + 6);
+		assertThat(isServed(10)).isTrue();
 		pass(Duration.ofMinutes(1));
 		assertThat(isDegraded()).isTrue();
 		this.fault = (reading) -> null;
@@ -162,6 +160,17 @@ class IsolatedOutageTests extends IsolatingRouterFixture {
 		passUntil(() -> this.letters.size() >= 5);
 		pass(RETRIES);
 		assertThat(this.letters).hasSize(5).allMatch((letter) -> Reading.of(letter.delivery()).number() == 0);
+	}
+
+	@Test
+	void aBadMessageOfAHealthyTenantIsGivenUpBesideAnotherTenantsOutage() {
+		deploy(readings(Style.PLAIN));
+		this.fault = (reading) -> (reading.device() < 25) ? databaseDown()
+				: (reading.equals(new Reading(25, 0)) ? own() : null);
+		send(IntStream.range(0, 100).map((i) -> i % 50));
+		pass(RETRIES);
+		assertThat(this.letters).hasSize(1);
+		assertThat(this.stored.get(25)).containsExactly(1);
 	}
 
 	@Test

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.router.failure;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,11 +17,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.BareDelivery;
 import io.gobridge.mqtt.route.BatchRouteHandler;
 import io.gobridge.mqtt.route.MqttBatch;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
@@ -69,6 +72,8 @@ abstract class IsolatingRouterFixture extends InboxRouterFixture {
 	private final Queue<Runnable> runnable = new ConcurrentLinkedQueue<>();
 
 	private int unsynced;
+
+	private int lastPacketId;
 
 	@BeforeEach
 	void isolate() {
@@ -181,6 +186,14 @@ abstract class IsolatingRouterFixture extends InboxRouterFixture {
 		work();
 	}
 
+	/** With the time of its arrival, from which pauses overlap. */
+	@Override
+	public void receive(String topic, String text) {
+		this.lastPacketId = this.lastPacketId % 65_535 + 1;
+		epoch().accept(new Arrival(topic, text.getBytes(StandardCharsets.UTF_8), 1, false, "test", this.clock.now()),
+				this.lastPacketId, NONE);
+	}
+
 	void send(int... devices) {
 		send(IntStream.of(devices));
 	}
@@ -226,6 +239,20 @@ abstract class IsolatingRouterFixture extends InboxRouterFixture {
 		assertThat(heldKeys()).isEmpty();
 	}
 
+	/**
+	 * Checks that each bad reading is one dead letter, and the rest is stored in order.
+	 */
+	void assertOnlyGivenUp(Predicate<Reading> isBad) {
+		List<Reading> bad = new ArrayList<>();
+		this.sent.forEach((device, numbers) -> {
+			numbers.stream().map((number) -> new Reading(device, number)).filter(isBad).forEach(bad::add);
+			assertThat(this.stored.getOrDefault(device, List.of())).as("readings of device %d", device)
+				.isEqualTo(numbers.stream().filter((number) -> !isBad.test(new Reading(device, number))).toList());
+		});
+		assertThat(this.letters.stream().map((letter) -> Reading.of(letter.delivery())))
+			.containsExactlyInAnyOrderElementsOf(bad);
+	}
+
 	boolean isDegraded() {
 		return !reported(Reason.OUTAGE).isEmpty();
 	}
@@ -263,6 +290,10 @@ abstract class IsolatingRouterFixture extends InboxRouterFixture {
 			return new Reading(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]));
 		}
 
+	}
+
+	private record Arrival(String topic, byte[] payload, int qos, boolean duplicate, String session,
+			Instant receivedAt) implements BareDelivery {
 	}
 
 	private final class Batches implements BatchRouteHandler {

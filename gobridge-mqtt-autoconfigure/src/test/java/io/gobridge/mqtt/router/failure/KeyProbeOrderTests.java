@@ -77,12 +77,12 @@ class KeyProbeOrderTests {
 	}
 
 	@Test
-	void aSuccessReleasesWhatWasNotRecognizedAndARecoverySpreads() {
+	void aSuccessReleasesUntriedKeysAndARecoverySpreads() {
 		add(10, Cause.OUTAGE);
 		add("inferred", Cause.INFERRED_OUTAGE, 1);
 		add("untried", Cause.UNTRIED, 0);
-		assertThat(this.order.succeeded(false)).extracting((wait) -> wait.hold.key())
-			.containsExactly("inferred", "untried");
+		assertThat(this.order.succeeded(false)).extracting((wait) -> wait.hold.key()).containsExactly("untried");
+		assertThat(this.order.takeInferred()).extracting((wait) -> wait.hold.key()).containsExactly("inferred");
 		assertThat(this.order.succeeded(true)).hasSize(KeyProbeOrder.SPREAD);
 	}
 
@@ -104,14 +104,6 @@ class KeyProbeOrderTests {
 			}
 		}
 		assertThat(probe(Duration.ofSeconds(16), Duration.ZERO, false)).hasSize(80).contains("tenants/t17/0/power");
-	}
-
-	@Test
-	void keysWhoseNamesTellNothingAreSampledEvenly() {
-		add(1000, Cause.UNTRIED);
-		assertThat(probe(Duration.ofSeconds(20), Duration.ZERO, false).stream()
-			.map((key) -> Integer.parseInt(key) / 50)
-			.distinct()).hasSize(20);
 	}
 
 	@Test

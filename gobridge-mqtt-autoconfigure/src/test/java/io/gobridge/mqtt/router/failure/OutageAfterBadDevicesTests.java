@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.router.failure;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
@@ -23,30 +22,11 @@ class OutageAfterBadDevicesTests extends IsolatingRouterFixture {
 	private static final Duration RETRIES = Duration.ofSeconds(4);
 
 	@ParameterizedTest
-	@CsvSource({ "PLAIN,10", "PLAIN,45", "BATCH,45" })
-	void messagesThatAreStillRetriedWaitForTheOutage(Style style, int bad) {
+	@CsvSource({ "PLAIN,45", "BATCH,45", "PLAIN,46", "PLAIN,49", "MANUAL,49", "FUTURE,49" })
+	void messagesOfMostKeysThatAreStillRetriedWaitForTheOutage(Style style, int bad) {
 		deploy(readings(style));
 		failBesideSuccesses(bad);
 		failAll();
-	}
-
-	@ParameterizedTest
-	@CsvSource({ "PLAIN,46", "PLAIN,49", "BATCH,46", "MANUAL,49", "FUTURE,49" })
-	void withFewerThanFiveOtherKeysOnlyMessagesThatFailedBeforeAreGivenUp(Style style, int bad) {
-		deploy(readings(style));
-		failBesideSuccesses(bad);
-		sendInOutage();
-		// A lucky call must not find the keys broken.
-		this.fault = (reading) -> (reading.device() < DEVICES) ? own() : null;
-		send(DEVICES);
-		sendInOutage();
-		assertThat(isDegraded()).isTrue();
-		List<Reading> givenUp = this.letters.stream().map((letter) -> Reading.of(letter.delivery())).toList();
-		assertThat(givenUp).isNotEmpty().allMatch((reading) -> reading.device() < bad && reading.number() == 0);
-		givenUp.forEach((reading) -> this.sent.get(reading.device()).remove(0));
-		this.letters.clear();
-		this.fault = (reading) -> null;
-		awaitAllInOrder();
 	}
 
 	@Test

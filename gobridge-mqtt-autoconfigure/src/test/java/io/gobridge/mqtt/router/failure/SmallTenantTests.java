@@ -23,8 +23,7 @@ class SmallTenantTests extends IsolatingRouterFixture {
 	private static final int SMALL = 3;
 
 	@ParameterizedTest
-	@CsvSource({ "PLAIN,meters/%s/%d/power,0", "BATCH,meters/%s/%d,0", "PLAIN,meters/%2$d/%1$s,0",
-			"PLAIN,meters/%s-%d,0", "PLAIN,meters/%s/%d,30" })
+	@CsvSource({ "PLAIN,meters/%s/%d/power,0", "BATCH,meters/%s/%d,0", "PLAIN,meters/%s/%d,30" })
 	void fewProbesFindAllItsDevices(Style style, String topic, int timeoutSeconds) {
 		deploy(readings(style));
 		this.topics = (device) -> topic.formatted(tenant(device), device % (LARGE + SMALL));

@@ -1,0 +1,73 @@
+package io.gobridge.mqtt.router.failure;
+
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * The keys to which something has happened, each with the sequence number of the last
+ * time. Not thread-safe.
+ */
+final class KeyLog {
+
+	/** Beyond this, a route forgets the key that it has seen least recently. */
+	static final int MAX_KEYS = 10_000;
+
+	private static final int MAX_KEY_LENGTH = 128;
+
+	private final Map<String, Long> numbers = new HashMap<>();
+
+	private final NavigableMap<Long, String> keys = new TreeMap<>();
+
+	/** What stands for a key in memory, since a topic may have 64 KB. */
+	static String id(String key) {
+		return (key.length() <= MAX_KEY_LENGTH) ? key
+				: UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8)).toString();
+	}
+
+	/** Makes room in a map whose first key is the one seen least recently. */
+	static void trim(Map<String, ?> byKey) {
+		if (byKey.size() > MAX_KEYS) {
+			byKey.remove(byKey.keySet().iterator().next());
+		}
+	}
+
+	void put(String id, long number) {
+		remove(id);
+		this.numbers.put(id, number);
+		this.keys.put(number, id);
+		if (this.keys.size() > MAX_KEYS) {
+			this.numbers.remove(this.keys.pollFirstEntry().getValue());
+		}
+	}
+
+	void remove(String id) {
+		Long number = this.numbers.remove(id);
+		if (number != null) {
+			this.keys.remove(number);
+		}
+	}
+
+	boolean isAfter(String id, long number) {
+		return this.numbers.getOrDefault(id, 0L) > number;
+	}
+
+	/** Counts the keys after a sequence number, but no further than to a limit. */
+	int countAfter(long number, int limit) {
+		int count = 0;
+		for (Iterator<Long> later = this.keys.tailMap(number, false).keySet().iterator(); count < limit
+				&& later.hasNext(); later.next()) {
+			count++;
+		}
+		return count;
+	}
+
+	boolean isEmpty() {
+		return this.numbers.isEmpty();
+	}
+
+}
