@@ -230,18 +230,33 @@ public final class RouteDispatch {
 			}
 		}
 		else if (!this.collectors.isEmpty()) {
-			collect(delivery, this.collectors.get(this.route.laneIndex(delivery.delivery().topic())));
+			// Groups share no call.
+			intercept(delivery, this.collectors.get(this.route.laneIndex(delivery.delivery().topic()))::add);
 		}
-		else if (delivery.begins() && !this.failures.holdsBack(delivery)) {
+		else if (isIntercepted() && delivery.attempts() == 0 && this.failures.runsAlone(delivery)) {
+			// It may be held untried, and probes take turns by group.
+			intercept(delivery, this::callAlone);
+		}
+		else {
+			callAlone(delivery);
+		}
+	}
+
+	private void callAlone(RoutedDelivery delivery) {
+		if (delivery.begins() && !this.failures.holdsBack(delivery)) {
 			delivery.handle();
 		}
 	}
 
-	/** The interceptors are asked first, since their groups share no call. */
-	private void collect(RoutedDelivery delivery, LaneCollector collector) {
-		if (this.route.registration().interceptors().isEmpty()) {
+	private boolean isIntercepted() {
+		return !this.route.registration().interceptors().isEmpty();
+	}
+
+	/** Asks the interceptors ahead of the call. */
+	private void intercept(RoutedDelivery delivery, Consumer<RoutedDelivery> then) {
+		if (!isIntercepted()) {
 			delivery.intercept();
-			collector.add(delivery);
+			then.accept(delivery);
 			return;
 		}
 		this.runner.prepare(List.of(delivery), delivery::intercept, CallScope.NONE, (none, failure) -> {
@@ -253,7 +268,7 @@ public final class RouteDispatch {
 				this.failures.failed(delivery, failure);
 			}
 			else if (!delivery.isWithdrawn()) {
-				collector.add(delivery);
+				then.accept(delivery);
 			}
 		});
 	}

@@ -304,6 +304,12 @@ public final class RoutedDelivery
 		return Objects.requireNonNull(this.interception);
 	}
 
+	/** The groups that the interceptors have given it, as far as they were asked. */
+	public Object group() {
+		return ((this.interception != null && !this.interception.hasFailed()) ? this.interception : Interception.NONE)
+			.group();
+	}
+
 	/** Settles a message that an interceptor refuses, and returns whether it did. */
 	boolean skips() {
 		if (intercept() != Interception.SKIPPED) {

@@ -5,6 +5,8 @@ import java.time.Instant;
 
 import org.jspecify.annotations.Nullable;
 
+import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
+
 /**
  * What is known about the failures of one message. It stays in memory while the message
  * is held on disk, so it refers to neither the message nor an exception. Attempts run one
@@ -43,5 +45,13 @@ final class FailureHistory {
 
 	/** Whether it gets the normal policy, to show whether an inferred outage is one. */
 	boolean testsOutage;
+
+	/** Whether its last failure has shown that its key is broken. */
+	boolean brokeKey;
+
+	/** What a message was held with, or an empty history. */
+	static FailureHistory of(RoutedDelivery delivery) {
+		return (delivery.progress().heldWith() instanceof FailureHistory history) ? history : new FailureHistory();
+	}
 
 }

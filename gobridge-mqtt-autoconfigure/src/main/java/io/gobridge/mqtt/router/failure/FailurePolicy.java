@@ -1,11 +1,7 @@
 package io.gobridge.mqtt.router.failure;
 
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -18,26 +14,26 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
+import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.router.dispatch.CallScope;
 import io.gobridge.mqtt.router.dispatch.FailureHandling;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
-import io.gobridge.mqtt.router.failure.OutageLine.Outcome;
 import io.gobridge.mqtt.router.lane.HandlerLife;
-import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.lane.Route;
-import io.gobridge.mqtt.router.lane.Worker;
-import io.gobridge.mqtt.router.settlement.DeferredAcknowledgment;
 import io.gobridge.mqtt.router.settlement.Settlement;
 import io.gobridge.mqtt.router.support.HeldKey;
-import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.topic.TopicNames;
 
 /**
  * What becomes of a delivery whose handler has failed: wait out an outage, retry in place
- * if a retry can help, then the end that the route chose. It waits in its lane, unless
- * {@link KeyIsolation} holds its key.
+ * if a retry can help, then the end that the route chose. {@link FailedDelivery} makes
+ * the attempts, and the {@link RouteScheduler} has it wait. This class has the ways in
+ * which it ends.
+ * <p>
+ * The monitor guards the two fields that remember a stop, and no other lock is taken
+ * under it.
  */
 public final class FailurePolicy implements FailureHandling {
 
@@ -45,16 +41,11 @@ public final class FailurePolicy implements FailureHandling {
 
 	private final Route route;
 
-	private final FailureDecisions decisions;
+	final FailureDecisions decisions;
 
-	private final Outages outages;
+	final Outages outages;
 
-	private final ProbeScheduler probes;
-
-	private final KeyIsolation isolation;
-
-	/** One for each lane that has had an outage. */
-	private final Map<Lane, OutageLine> lines = new ConcurrentHashMap<>(1);
+	final RouteScheduler scheduler;
 
 	private final AtomicLong places = new AtomicLong();
 
@@ -62,24 +53,23 @@ public final class FailurePolicy implements FailureHandling {
 
 	private final Executor retryLater;
 
-	private final HandlerLife life;
+	final HandlerLife life;
 
-	private final FailureLog log;
+	final FailureLog log;
 
 	/** The outage during which the session began to stop or the route was removed. */
-	private volatile @Nullable Throwable abandoned;
+	private @Nullable Throwable abandoned;
 
 	/** Whether a stop has begun during a probe of a held key, and may interrupt it. */
-	private volatile boolean stoppedInProbe;
+	private boolean stoppedInProbe;
 
 	/**
 	 * Creates the policy of one route.
 	 * @param retryLater runs the retries of a handler that failed after it had returned
 	 */
-	public FailurePolicy(Route route, FailureDecisions decisions, Outages outages, ProbeScheduler probes,
-			KeyIsolation isolation, DeliveryRecoverer recoverer, Executor retryLater, HandlerLife life,
-			FailureLog log) {
-		this.isolation = isolation;
+	public FailurePolicy(Route route, FailureDecisions decisions, Outages outages, RouteScheduler scheduler,
+			DeliveryRecoverer recoverer, Executor retryLater, HandlerLife life, FailureLog log) {
+		this.scheduler = scheduler;
 		this.route = route;
 		this.decisions = decisions;
 		this.recoverer = recoverer;
@@ -87,7 +77,7 @@ public final class FailurePolicy implements FailureHandling {
 		this.life = life;
 		this.log = log;
 		this.outages = outages;
-		this.probes = probes;
+
 	}
 
 	@Override
@@ -95,13 +85,9 @@ public final class FailurePolicy implements FailureHandling {
 		if (delivery.isWithdrawn()) {
 			return;
 		}
-		FailedDelivery failed = new FailedDelivery(delivery, nextPlace(), failure, () -> {
+		FailedDelivery failed = new FailedDelivery(this, delivery, nextPlace(), failure, () -> {
 		});
 		failed.begin(true);
-	}
-
-	private OutageLine line(RoutedDelivery delivery) {
-		return this.lines.computeIfAbsent(delivery.lane(), (lane) -> new OutageLine(this.route, lane, this.probes));
 	}
 
 	@Override
@@ -111,33 +97,17 @@ public final class FailurePolicy implements FailureHandling {
 
 	@Override
 	public boolean postpones(RoutedDelivery next, Runnable rest) {
-		OutageLine line = this.lines.isEmpty() ? null : this.lines.get(next.lane());
-		return line != null && line.postpone(rest);
+		return this.scheduler.postpone(next.lane(), rest);
 	}
 
-	private void failedAfterSettling(RoutedDelivery delivery, Throwable failure) {
-		delivery.context()
-			.run(() -> logger.warn(
-					"Route '{}': the handler failed after it had settled the message on {}. It is not tried again",
-					this.route.id(), TopicNames.printable(delivery.delivery().topic()), failure));
-		if (failure instanceof Error) {
-			delivery.settledOrUnwritten(failure);
-		}
-	}
-
-	/** Returns whether the handler is to be called again. */
-	private boolean awaitRetry(RoutedDelivery delivery, Throwable failure, Duration delay) {
-		if (!this.life.waitBeforeRetry(delay, delivery.withdrawal())) {
-			leave(delivery, failure);
-			return false;
-		}
-		// Settled by hand in the meantime: the handler does not begin again.
-		return !delivery.isSettled();
-	}
-
-	private void abandon(RoutedDelivery delivery, Throwable failure) {
-		if (this.life.isStopping() || this.route.isRemoved()) {
-			this.abandoned = failure;
+	/**
+	 * Leaves a message that would wait out an outage, since its session or route ends.
+	 */
+	void abandon(RoutedDelivery delivery, Throwable failure) {
+		if (routeEnds()) {
+			synchronized (this) {
+				this.abandoned = failure;
+			}
 		}
 		if (this.route.isRemoved() && !delivery.isAtMostOnce()) {
 			leave(delivery, failure, "its route was removed");
@@ -147,9 +117,21 @@ public final class FailurePolicy implements FailureHandling {
 		}
 	}
 
+	private boolean routeEnds() {
+		return this.life.isStopping() || this.route.isRemoved();
+	}
+
+	private synchronized @Nullable Throwable abandoned() {
+		return this.abandoned;
+	}
+
+	synchronized boolean hasStoppedInProbe() {
+		return this.stoppedInProbe;
+	}
+
 	@Override
 	public boolean turnsAway(RoutedDelivery delivery) {
-		Throwable outage = this.abandoned;
+		Throwable outage = routeEnds() ? abandoned() : null;
 		if (outage != null && delivery.begins()) {
 			abandon(delivery, outage);
 		}
@@ -158,55 +140,50 @@ public final class FailurePolicy implements FailureHandling {
 
 	@Override
 	public boolean holdsBack(RoutedDelivery delivery) {
-		return this.isolation.holdsBack(delivery);
+		return this.scheduler.holdsBack(delivery);
 	}
 
 	@Override
 	public boolean runsAlone(RoutedDelivery delivery) {
-		return this.isolation.isDoubtful(delivery);
+		return this.scheduler.isDoubtful(delivery);
 	}
 
 	@Override
 	public CallScope beginCall(RoutedDelivery delivery) {
-		if (!this.isolation.callBegins(delivery)) {
+		if (!this.scheduler.callBegins(delivery)) {
 			return CallScope.NONE;
 		}
 		ProbeInterrupt interrupt = new ProbeInterrupt(this.life);
 		return () -> {
 			interrupt.close();
-			if (this.life.isStopping()) {
-				this.stoppedInProbe = true;
+			synchronized (this) {
+				this.stoppedInProbe |= this.life.isStopping();
 			}
-			this.isolation.probeReturned(delivery);
+			// A handler that settles by hand may take until it has more messages.
+			if (this.route.definition().ackMode() == AckMode.MANUAL) {
+				this.scheduler.passTurn(delivery);
+			}
 		};
 	}
 
 	@Override
 	public void succeeded(RoutedDelivery delivery) {
-		this.isolation.succeeded(delivery);
+		this.scheduler.succeeded(delivery);
 	}
 
 	@Override
 	public int heldKeyCount() {
-		return this.isolation.heldKeyCount();
+		return this.scheduler.heldKeyCount();
 	}
 
 	@Override
 	public List<HeldKey> heldKeys(int limit) {
-		return this.isolation.heldKeys(limit);
-	}
-
-	/**
-	 * A broker does not redeliver to an ephemeral session, whose message keeps waiting.
-	 */
-	private static boolean comesAgain(RoutedDelivery delivery) {
-		Settlement settlement = delivery.settlement();
-		return settlement != null && !settlement.isOwed() && settlement.canRedeliver();
+		return this.scheduler.heldKeys(limit);
 	}
 
 	/** Nobody is asked about a failure that our own interrupt has caused. */
-	private MqttFailureDecision decide(RoutedDelivery delivery, Throwable failure, int attempt, int counted,
-			boolean excused, UnaryOperator<MqttFailureDecision> review) {
+	MqttFailureDecision decide(RoutedDelivery delivery, Throwable failure, int attempt, int counted, boolean excused,
+			UnaryOperator<MqttFailureDecision> review) {
 		this.life.clearInterrupt();
 		return this.life.isStopped() ? MqttFailureDecision.DEAD_LETTER : delivery.context()
 			.call(() -> this.decisions.decide(delivery.delivery(), failure, attempt, counted, excused, review));
@@ -223,9 +200,9 @@ public final class FailurePolicy implements FailureHandling {
 			ended.run();
 			return;
 		}
-		FailedDelivery failed = new FailedDelivery(delivery, place, failure, ended);
-		if (this.outages.isOutage(failure) && !this.isolation.covers(delivery)) {
-			line(delivery).add(failed, false);
+		FailedDelivery failed = new FailedDelivery(this, delivery, place, failure, ended);
+		if (this.outages.isOutage(failure) && !this.scheduler.isolates(delivery)) {
+			this.scheduler.holdInLane(delivery.lane(), failed, false);
 			return;
 		}
 		try {
@@ -248,7 +225,7 @@ public final class FailurePolicy implements FailureHandling {
 		}
 	}
 
-	private void leave(RoutedDelivery delivery, Throwable failure, String reason) {
+	void leave(RoutedDelivery delivery, Throwable failure, String reason) {
 		if (delivery.takeSettlement()) {
 			String fate = fate(delivery);
 			this.log.log(Level.WARN, delivery, HandlingFailure.of(failure), "is " + fate + ", since " + reason,
@@ -262,7 +239,8 @@ public final class FailurePolicy implements FailureHandling {
 		return (settlement != null) ? "left to " + settlement.source() : "dropped";
 	}
 
-	private void end(RoutedDelivery delivery, Throwable failure, MqttFailureDecision decision) {
+	/** Applies the decision that ends a message, unless the stop has run out of time. */
+	void end(RoutedDelivery delivery, Throwable failure, MqttFailureDecision decision) {
 		if (!delivery.takeSettlement()) {
 			return;
 		}
@@ -297,7 +275,7 @@ public final class FailurePolicy implements FailureHandling {
 
 	@Override
 	public CompletableFuture<SettlementResult> redeliver(RoutedDelivery delivery) {
-		this.isolation.ended(delivery);
+		this.scheduler.ended(delivery);
 		return delivery.takeSettlement()
 				? this.recoverer.recover(delivery, HandlingFailure.leftByHandler(), MqttFailureDecision.REDELIVER)
 				: delivery.alreadySettled();
@@ -307,7 +285,7 @@ public final class FailurePolicy implements FailureHandling {
 	public void released(RoutedDelivery delivery) {
 		this.outages.released(delivery.delivery());
 		this.recoverer.released(delivery);
-		this.isolation.ended(delivery);
+		this.scheduler.ended(delivery);
 	}
 
 	@Override
@@ -326,282 +304,6 @@ public final class FailurePolicy implements FailureHandling {
 	@Override
 	public void shed() {
 		this.log.shed(this.route);
-	}
-
-	/**
-	 * The attempts of one delivery after its first failure. Retries keep their thread; to
-	 * wait for a probe it returns, and its line resumes it on another. A held message
-	 * ends here, and only its history reaches its next delivery.
-	 */
-	private final class FailedDelivery implements OutageLine.Entry {
-
-		private final RoutedDelivery delivery;
-
-		private final long place;
-
-		private final Runnable ended;
-
-		private final FailureHistory history;
-
-		private Throwable failure;
-
-		private int attempt;
-
-		private boolean held;
-
-		/** How far its latest attempts have brought it. */
-		private Outcome outcome = Outcome.ENDED;
-
-		/** Whether the timeout of an outage starts anew if the message is held. */
-		private boolean awaitsTurn;
-
-		/**
-		 * Missing until a failed future has its first turn, or a whole window would time
-		 * out at once.
-		 */
-		private Outages.@Nullable Wait wait;
-
-		FailedDelivery(RoutedDelivery delivery, long place, Throwable failure, Runnable ended) {
-			this.delivery = delivery;
-			this.place = place;
-			this.failure = failure;
-			this.ended = ended;
-			this.history = KeyIsolation.historyOf(delivery);
-			// Each late rollback enters here anew, and must not restart the count.
-			this.attempt = (failure instanceof DeferredAcknowledgment.RolledBackException) ? delivery.attempts()
-					: this.history.attempts + 1;
-		}
-
-		/**
-		 * Handles a failure that has just happened. It joins its line if it has to wait.
-		 */
-		void begin(boolean onLane) {
-			// A future may be held behind others that have failed.
-			this.awaitsTurn = !onLane && this.history.attempts == 0;
-			proceed(false, (outcome) -> {
-				if (outcome == Outcome.WAITS) {
-					line(this.delivery).add(this, onLane);
-				}
-			});
-		}
-
-		@Override
-		public void resume(Consumer<Outcome> then) {
-			proceed(true, then);
-		}
-
-		private void proceed(boolean hasTurn, Consumer<Outcome> then) {
-			this.outcome = Outcome.ENDED;
-			// Follows the retries, however they end.
-			Worker.then(() -> {
-				try {
-					conclude(this.outcome);
-				}
-				finally {
-					then.accept(this.outcome);
-				}
-			});
-			step(() -> decideFirst(hasTurn));
-		}
-
-		private void step(Runnable step) {
-			Worker.then(() -> RoutedDelivery.abortOnError(List.of(this.delivery), step));
-		}
-
-		private void decideFirst(boolean hasTurn) {
-			if (this.delivery.isWithdrawn()) {
-				return;
-			}
-			if (this.wait != null) {
-				follow(MqttFailureDecision.DEFAULT, hasTurn);
-			}
-			else if (this.delivery.isSettled()) {
-				failedAfterSettling(this.delivery, this.failure);
-			}
-			else if (FailurePolicy.this.stoppedInProbe) {
-				// Our interrupt may have caused it.
-				abandon(this.delivery, this.failure);
-			}
-			else {
-				// By its first turn, the outage of a failed future may be over.
-				follow(decision(hasTurn), hasTurn);
-			}
-		}
-
-		/** Calls the handler again, unless the message has to wait or to end. */
-		private void follow(MqttFailureDecision decision, boolean hasTurn) {
-			this.delivery.waits();
-			boolean probes = decision == MqttFailureDecision.DEFAULT;
-			Outcome instead = probes ? insteadOfProbe(hasTurn) : insteadOfRetry(decision);
-			if (instead != null) {
-				this.outcome = instead;
-				return;
-			}
-			this.delivery.callAgain(probes ? beginProbe() : CallScope.NONE, (none, failure) -> called(probes, failure));
-		}
-
-		private CallScope beginProbe() {
-			this.delivery.beginProbe();
-			ProbeInterrupt interrupt = new ProbeInterrupt(FailurePolicy.this.life);
-			return () -> {
-				interrupt.close();
-				this.delivery.endProbe();
-			};
-		}
-
-		private void called(boolean probed, @Nullable Throwable thrown) {
-			HandlerLife life = FailurePolicy.this.life;
-			if (this.delivery.isWithdrawn()) {
-				return;
-			}
-			if (thrown == null && !life.isStopped()) {
-				this.delivery.completed();
-				this.outcome = Outcome.HANDLED;
-				return;
-			}
-			this.failure = (thrown != null) ? thrown
-					: new CancellationException("The session stopped before the handler completed");
-			if (probed && life.isStopping()) {
-				// Our interrupt may have caused it.
-				abandon(this.delivery, this.failure);
-				return;
-			}
-			this.attempt++;
-			step(() -> follow(decision(false), false));
-		}
-
-		private void conclude(Outcome outcome) {
-			if (!this.held) {
-				FailurePolicy.this.isolation.ended(this.delivery);
-			}
-			if (outcome != Outcome.WAITS) {
-				finish();
-			}
-		}
-
-		private void finish() {
-			try {
-				if (this.wait != null) {
-					this.wait.end();
-				}
-				// Beside its lane, no next call would record the settlement.
-				this.delivery.flushProgress();
-			}
-			finally {
-				this.ended.run();
-			}
-		}
-
-		private MqttFailureDecision decision(boolean excused) {
-			Outages.Wait outage = outage();
-			this.history.attempts = this.attempt;
-			return decide(this.delivery, this.failure, this.attempt, counted(), excused || outage.excuses(this.failure),
-					this::review);
-		}
-
-		private MqttFailureDecision review(MqttFailureDecision proposed) {
-			if (!FailurePolicy.this.isolation.covers(this.delivery)) {
-				return proposed;
-			}
-			MqttFailureDecision decision = FailurePolicy.this.isolation.review(this.delivery, this.history,
-					this.failure, proposed, outage().mayInfer(this.failure));
-			if (this.history.inferred) {
-				// It gets back the retries that it made before the outage was inferred.
-				this.history.uncounted += counted() - 1;
-
-				this.history.timeoutStart = null;
-			}
-			return decision;
-		}
-
-		private int counted() {
-			return this.attempt - this.delivery.probes() - this.history.uncounted;
-		}
-
-		private Outages.Wait outage() {
-			if (this.wait == null) {
-				this.wait = FailurePolicy.this.outages.failed(this.delivery, this.history);
-				if (this.awaitsTurn) {
-					this.history.timeoutStart = null;
-				}
-			}
-			return this.wait;
-		}
-
-		/** Returns {@code null} if the handler is to be called now. */
-		private @Nullable Outcome insteadOfRetry(MqttFailureDecision decision) {
-			outage().end();
-			if (decision != MqttFailureDecision.RETRY) {
-				end(this.delivery, this.failure, decision);
-				return Outcome.ENDED;
-			}
-			RouterSettings.Retry retry = FailurePolicy.this.decisions.retry();
-			int counted = counted();
-			Duration delay = retry.delayAfter(counted);
-			if (counted == 1) {
-				FailurePolicy.this.log.log(Level.WARN, this.delivery, HandlingFailure.of(this.failure),
-						"is retried in " + delay.toMillis() + " ms", "were retried");
-			}
-			this.held = FailurePolicy.this.isolation.holdForRetry(this.delivery, this.history, this.failure, delay,
-					counted == retry.maxRetries());
-			return (!this.held && awaitRetry(this.delivery, this.failure, delay)) ? null : Outcome.ENDED;
-		}
-
-		/** Returns {@code null} if the handler is to be called now. */
-		private @Nullable Outcome insteadOfProbe(boolean due) {
-			if (this.delivery.isSettled()) {
-				return Outcome.ENDED;
-			}
-			if (outage().mustLeave() || !FailurePolicy.this.life.mayBegin()) {
-				abandon(this.delivery, this.failure);
-				return Outcome.ENDED;
-			}
-			if (comesAgain(this.delivery)) {
-				leave(this.delivery, this.failure, "its connection has ended");
-				return Outcome.ENDED;
-			}
-			if (FailurePolicy.this.route.isRemoved() || (due && mayProbe())) {
-				return this.delivery.begins() ? null : Outcome.ENDED;
-			}
-			boolean first = this.history.outageFailures == 1;
-			this.held = FailurePolicy.this.isolation.holdForOutage(this.delivery, this.history, this.failure, outage());
-			if (this.held ? first : outage().report(this.failure)) {
-				FailurePolicy.this.log.log(Level.WARN, this.delivery, HandlingFailure.of(this.failure),
-						"waits for the outage to end", "waited for an outage to end");
-			}
-			return this.held ? Outcome.ENDED : Outcome.WAITS;
-		}
-
-		@Override
-		public boolean mustEnd() {
-			HandlerLife life = FailurePolicy.this.life;
-			boolean routeEnds = life.isStopping() || !life.mayBegin() || FailurePolicy.this.route.isRemoved();
-			return routeEnds || this.delivery.isSettled() || comesAgain(this.delivery);
-		}
-
-		@Override
-		public boolean mayProbe() {
-			// A failed future needs its first turn to be decided and reported.
-			return this.wait == null
-					|| !(FailurePolicy.this.route.isPaused() || this.wait.postponesProbe(this.failure));
-		}
-
-		@Override
-		public Duration nextDelay() {
-			// Futures fail in any order: gives the earlier ones time to join.
-			return (this.wait != null) ? this.wait.nextDelay() : Outages.FIRST_DELAY;
-		}
-
-		@Override
-		public String cause() {
-			return OutageFailures.describe(this.failure);
-		}
-
-		@Override
-		public long place() {
-			return this.place;
-		}
-
 	}
 
 }

@@ -7,18 +7,20 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
+import org.jspecify.annotations.Nullable;
+
 import io.gobridge.mqtt.router.support.HeldKey.Cause;
 import io.gobridge.mqtt.runtime.Backoff;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Which of a route's keys probes an outage next, and when. One probes at a time, however
- * many wait. Branches of the topic tree take turns, so that a small tenant is found
- * beside a large one. Not thread-safe.
+ * many wait. Interceptor groups take turns, and within each the branches of the topic
+ * tree, so that a small tenant is found beside a large one. Not thread-safe.
  */
 final class KeyProbeOrder {
 
@@ -40,15 +42,15 @@ final class KeyProbeOrder {
 	private final LongSupplier nanoTime;
 
 	/** The keys that have not been resumed, longest wait first. */
-	private final Set<KeyWait> waiting = new LinkedHashSet<>();
+	private final Set<KeyGate> waiting = new LinkedHashSet<>();
 
 	/** Those of them that any success releases. */
-	private final Set<KeyWait> untried = new LinkedHashSet<>();
+	private final Set<KeyGate> untried = new LinkedHashSet<>();
 
 	/**
 	 * Those that recoveries release next. Sorted once for a probe, not for each of them.
 	 */
-	private final Set<KeyWait> spread = new LinkedHashSet<>();
+	private final Set<KeyGate> spread = new LinkedHashSet<>();
 
 	private final Backoff delays = new Backoff(Outages.FIRST_DELAY, Outages.LONGEST_DELAY);
 
@@ -57,7 +59,7 @@ final class KeyProbeOrder {
 
 	private long failures;
 
-	private @Nullable KeyWait probe;
+	private @Nullable KeyGate probe;
 
 	private long probeBegun;
 
@@ -79,8 +81,11 @@ final class KeyProbeOrder {
 		this.nanoTime = nanoTime;
 	}
 
-	static int[] branches(String key) {
-		return SlowBranchTracker.prefixes(key).stream().mapToInt(String::hashCode).toArray();
+	/** The hashes of a key's interceptor group, and of its branches within that group. */
+	static int[] branches(Object group, String key) {
+		return Stream.concat(Stream.of("#"), SlowBranchTracker.prefixes(key).stream())
+			.mapToInt((prefix) -> Objects.hash(group, prefix))
+			.toArray();
 	}
 
 	/** An outage begins. */
@@ -94,39 +99,39 @@ final class KeyProbeOrder {
 		this.turns.clear();
 	}
 
-	void add(KeyWait wait) {
-		if (this.probe == null && wait.callLength > this.probeLength) {
+	void add(KeyGate gate) {
+		if (this.probe == null && gate.callLength > this.probeLength) {
 			// A first attempt takes the lane for as long as a probe.
-			this.probeLength = wait.callLength;
-			this.probeEnded = wait.begun;
+			this.probeLength = gate.callLength;
+			this.probeEnded = gate.begun;
 		}
-		if (wait.cause != Cause.UNTRIED) {
-			endTurn(wait);
+		if (gate.cause != Cause.UNTRIED) {
+			endTurn(gate);
 		}
-		this.waiting.add(wait);
-		if (wait.endsWithAnySuccess()) {
-			this.untried.add(wait);
+		this.waiting.add(gate);
+		if (gate.opensWithAnySuccess()) {
+			this.untried.add(gate);
 		}
 	}
 
-	private void endTurn(KeyWait wait) {
+	private void endTurn(KeyGate gate) {
 		if (this.turns.size() > MAX_BRANCHES) {
 			this.turns.clear();
 		}
 		this.failures++;
-		for (int branch : wait.branches) {
+		for (int branch : gate.branches) {
 			this.turns.put(branch, this.failures);
 		}
 	}
 
-	void remove(KeyWait wait) {
-		this.waiting.remove(wait);
-		this.untried.remove(wait);
-		this.spread.remove(wait);
+	void remove(KeyGate gate) {
+		this.waiting.remove(gate);
+		this.untried.remove(gate);
+		this.spread.remove(gate);
 	}
 
-	boolean isProbe(KeyWait wait) {
-		return this.probe == wait;
+	boolean isProbe(@Nullable KeyGate gate) {
+		return gate != null && this.probe == gate;
 	}
 
 	/** The probe has reached its handler. */
@@ -135,7 +140,7 @@ final class KeyProbeOrder {
 	}
 
 	void probeEnded() {
-		KeyWait ended = this.probe;
+		KeyGate ended = this.probe;
 		this.probe = null;
 		this.probeEnded = this.nanoTime.getAsLong();
 		this.probeLength = this.probeEnded - this.probeBegun;
@@ -149,9 +154,9 @@ final class KeyProbeOrder {
 	 * @param recovered whether it, or its branch, had waited for a recognized outage
 	 * @return the keys to try at once
 	 */
-	List<KeyWait> succeeded(boolean recovered) {
+	List<KeyGate> succeeded(boolean recovered) {
 		this.lastSuccess = this.nanoTime.getAsLong();
-		List<KeyWait> next = new ArrayList<>(take(this.untried.stream()));
+		List<KeyGate> next = new ArrayList<>(take(this.untried.stream()));
 		if (recovered) {
 			this.probeLength = 0;
 			spreadTo(next);
@@ -159,42 +164,42 @@ final class KeyProbeOrder {
 		return next;
 	}
 
-	private void spreadTo(List<KeyWait> next) {
+	private void spreadTo(List<KeyGate> next) {
 		if (this.spread.isEmpty()) {
 			this.waiting.stream()
-				.filter((wait) -> !wait.postponed.getAsBoolean())
+				.filter((gate) -> !gate.postponed.getAsBoolean())
 				.sorted(this::compareTurns)
 				.forEachOrdered(this.spread::add);
 		}
-		List<KeyWait> taken = this.spread.stream().limit(SPREAD).toList();
+		List<KeyGate> taken = this.spread.stream().limit(SPREAD).toList();
 		taken.forEach(this::remove);
 		next.addAll(taken);
 	}
 
 	/** The branches of a key that has succeeded are next. */
-	void served(String key) {
-		for (int branch : branches(key)) {
+	void served(Object group, String key) {
+		for (int branch : branches(group, key)) {
 			this.turns.remove(branch);
 		}
 	}
 
-	List<KeyWait> takeInferred() {
-		return take(this.waiting.stream().filter((wait) -> wait.cause == Cause.INFERRED_OUTAGE));
+	List<KeyGate> takeInferred() {
+		return take(this.waiting.stream().filter((gate) -> gate.cause == Cause.INFERRED_OUTAGE));
 	}
 
-	List<KeyWait> takeUntried() {
-		return take(this.waiting.stream().filter((wait) -> wait.cause == Cause.UNTRIED));
+	List<KeyGate> takeUntried() {
+		return take(this.waiting.stream().filter((gate) -> gate.cause == Cause.UNTRIED));
 	}
 
 	/** In the order of their turns, since failures may hold the rest again. */
-	private List<KeyWait> take(Stream<KeyWait> waits) {
-		List<KeyWait> taken = waits.sorted(this::compareTurns).toList();
+	private List<KeyGate> take(Stream<KeyGate> gates) {
+		List<KeyGate> taken = gates.sorted(this::compareTurns).toList();
 		taken.forEach(this::remove);
 		return taken;
 	}
 
 	/** Where two keys part, the branch whose last failure is older comes first. */
-	private int compareTurns(KeyWait one, KeyWait other) {
+	private int compareTurns(KeyGate one, KeyGate other) {
 		int order = 0;
 		for (int level = 0; order == 0 && level < Math.max(one.branches.length, other.branches.length); level++) {
 			order = Long.compare(lastTurn(one, level), lastTurn(other, level));
@@ -202,17 +207,17 @@ final class KeyProbeOrder {
 		return order;
 	}
 
-	private long lastTurn(KeyWait wait, int level) {
-		return (level < wait.branches.length) ? this.turns.getOrDefault(wait.branches[level], 0L) : 0;
+	private long lastTurn(KeyGate gate, int level) {
+		return (level < gate.branches.length) ? this.turns.getOrDefault(gate.branches[level], 0L) : 0;
 	}
 
 	/** Makes the next key that is due the probe. */
-	@Nullable KeyWait takeProbe() {
-		List<KeyWait> due = due().toList();
+	@Nullable KeyGate takeProbe() {
+		List<KeyGate> due = due().toList();
 		if (due.isEmpty()) {
 			return null;
 		}
-		KeyWait next = choose(due);
+		KeyGate next = choose(due);
 		remove(next);
 		this.probe = next;
 		this.spread.clear();
@@ -224,9 +229,9 @@ final class KeyProbeOrder {
 	 * Untried keys take turns with those that have failed. Of those, the longest wait
 	 * alternates with the branch whose turn it is.
 	 */
-	private KeyWait choose(List<KeyWait> due) {
-		List<KeyWait> untried = due.stream().filter((wait) -> wait.cause == Cause.UNTRIED).toList();
-		List<KeyWait> failed = due.stream().filter((wait) -> wait.cause != Cause.UNTRIED).toList();
+	private KeyGate choose(List<KeyGate> due) {
+		List<KeyGate> untried = due.stream().filter((gate) -> gate.cause == Cause.UNTRIED).toList();
+		List<KeyGate> failed = due.stream().filter((gate) -> gate.cause != Cause.UNTRIED).toList();
 		this.untriedProbes = failed.isEmpty() || (!untried.isEmpty() && !this.untriedProbes);
 		if (this.untriedProbes) {
 			return nextInTurn(untried);
@@ -237,24 +242,24 @@ final class KeyProbeOrder {
 	}
 
 	/** Within a branch, the newest of the keys that have failed least. */
-	private KeyWait nextInTurn(List<KeyWait> waits) {
-		Comparator<KeyWait> byTurn = this::compareTurns;
-		Comparator<KeyWait> order = byTurn.thenComparingInt((wait) -> wait.outageFailures);
-		return waits.stream().reduce((older, newer) -> (order.compare(older, newer) < 0) ? older : newer).orElseThrow();
+	private KeyGate nextInTurn(List<KeyGate> gates) {
+		Comparator<KeyGate> byTurn = this::compareTurns;
+		Comparator<KeyGate> order = byTurn.thenComparingInt((gate) -> gate.outageFailures);
+		return gates.stream().reduce((older, newer) -> (order.compare(older, newer) < 0) ? older : newer).orElseThrow();
 	}
 
 	/** One of the keys that may probe now, if there is any. */
-	@Nullable KeyWait next() {
+	@Nullable KeyGate next() {
 		return due().findFirst().orElse(null);
 	}
 
-	private Stream<KeyWait> due() {
+	private Stream<KeyGate> due() {
 		long now = this.nanoTime.getAsLong();
 		boolean serving = this.lastSuccess != null && now - this.lastSuccess < MEMORY.toNanos();
 		if ((this.probe != null) ? now - this.probeBegun < MEMORY.toNanos() : now - this.probeEnded < pause(serving)) {
 			return Stream.empty();
 		}
-		return this.waiting.stream().filter((wait) -> isDue(wait, now, serving) && !wait.postponed.getAsBoolean());
+		return this.waiting.stream().filter((gate) -> isDue(gate, now, serving) && !gate.postponed.getAsBoolean());
 	}
 
 	/** A probe takes a lane from the keys that are served, perhaps for a long timeout. */
@@ -266,13 +271,13 @@ final class KeyProbeOrder {
 		return Math.max(SPACING.toNanos(), Math.max(pause, Math.min(this.probeLength, MEMORY.toNanos())));
 	}
 
-	private boolean isDue(KeyWait wait, long now, boolean serving) {
-		if (wait.cause == Cause.UNTRIED) {
+	private boolean isDue(KeyGate gate, long now, boolean serving) {
+		if (gate.cause == Cause.UNTRIED) {
 			return true;
 		}
-		if (serving && wait.cause == Cause.OUTAGE) {
-			Duration delay = Backoff.delay(Outages.FIRST_DELAY, 2, wait.outageFailures - 1, Outages.LONGEST_DELAY);
-			return now - wait.begun >= delay.toNanos();
+		if (serving && gate.cause == Cause.OUTAGE) {
+			Duration delay = Backoff.delay(Outages.FIRST_DELAY, 2, gate.outageFailures - 1, Outages.LONGEST_DELAY);
+			return now - gate.begun >= delay.toNanos();
 		}
 		return now - this.sharedDue >= 0;
 	}

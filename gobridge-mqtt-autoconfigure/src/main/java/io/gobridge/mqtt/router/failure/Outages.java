@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 import org.jspecify.annotations.Nullable;
@@ -19,6 +19,7 @@ import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.route.OnOutage;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.lane.HandlerLife;
+import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.settlement.Fingerprint;
 import io.gobridge.mqtt.router.support.RouterContext;
@@ -32,7 +33,7 @@ import io.gobridge.mqtt.transaction.DatabaseFailures;
 
 /**
  * Whether one route waits for a dependency that is unavailable, and for how long. The
- * session is degraded while any of the route's messages or replies waits.
+ * {@link RouteScheduler} does the waiting.
  */
 public final class Outages {
 
@@ -62,16 +63,11 @@ public final class Outages {
 
 	private final FailureLog log;
 
-	/** Keeps the end of one wait from hiding the beginning of another. */
-	private final ReentrantLock lock = new ReentrantLock();
-
 	/**
 	 * When unsettled messages first failed, by fingerprint. Without an inbox, each new
 	 * connection delivers them anew.
 	 */
 	private final Map<ByteBuffer, Long> firstFailures = new ConcurrentHashMap<>();
-
-	private int waiting;
 
 	private final ClockSteps ages;
 
@@ -166,51 +162,23 @@ public final class Outages {
 		}
 	}
 
-	/** Held keys begin to wait. Together they count as one, and hold no lane. */
-	void keysWait() {
-		this.lock.lock();
-		try {
-			this.waiting++;
-		}
-		finally {
-			this.lock.unlock();
-		}
-	}
-
-	/** Degrades the session while held keys wait, or updates the cause. */
-	void reportKeys(Throwable failure, boolean inferred) {
-		report(failure, true, inferred);
-	}
-
-	void keysContinue() {
-		this.lock.lock();
-		try {
-			endWait();
-		}
-		finally {
-			this.lock.unlock();
-		}
-	}
-
-	private void endWait() {
-		if (--this.waiting == 0) {
-			this.degradations.end(Degradation.Reason.OUTAGE, this.route.id());
-		}
-	}
-
-	private void report(Throwable failure, boolean inInbox, boolean inferred) {
+	/** Returns what degrades the session. Reads the exception now, outside any lock. */
+	Runnable prepareReport(Throwable failure, boolean inInbox, boolean inferred) {
 		String state = inferred ? "seems unavailable, since most of its keys fail: " : "is unavailable: ";
-		this.degradations.begin(Degradation.Reason.OUTAGE, this.route.id(),
-				"route '" + this.route.id() + "' waits for a dependency that " + state
-						+ OutageFailures.describeWithoutText(failure),
-				"Restore the dependency; the route resumes by itself. Its messages wait "
-						+ (inInbox ? "in the inbox. " : "at the broker, up to its queue limit. ") + Runbook.OUTAGE,
-				OutageFailures.text(failure));
+		String reason = "route '" + this.route.id() + "' waits for a dependency that " + state
+				+ OutageFailures.describeWithoutText(failure);
+		String remedy = "Restore the dependency; the route resumes by itself. Its messages wait "
+				+ (inInbox ? "in the inbox. " : "at the broker, up to its queue limit. ") + Runbook.OUTAGE;
+		String text = OutageFailures.text(failure);
+		return () -> this.degradations.begin(Degradation.Reason.OUTAGE, this.route.id(), reason, remedy, text);
+	}
+
+	void reportEnd() {
+		this.degradations.end(Degradation.Reason.OUTAGE, this.route.id());
 	}
 
 	/**
-	 * The wait of one message or reply. From its first report to its end it keeps the
-	 * lane from beginning later messages.
+	 * The timeout and the delays of one message or reply.
 	 */
 	final class Wait {
 
@@ -224,10 +192,7 @@ public final class Outages {
 
 		private final Backoff delays = new Backoff(FIRST_DELAY, LONGEST_DELAY);
 
-		/** Guarded by the lock. */
-		private boolean reported;
-
-		private volatile boolean timedOut;
+		private final AtomicBoolean timeoutLogged = new AtomicBoolean();
 
 		private Wait(MqttDelivery message, @Nullable ByteBuffer fingerprint, boolean atMostOnce, long failed) {
 			this.message = message;
@@ -240,13 +205,14 @@ public final class Outages {
 
 		/** Whether a failure is waited out, rather than left to the failure policy. */
 		boolean excuses(Throwable failure) {
-			if (this.timedOut || !isOutage(failure)) {
+			if (!isOutage(failure)) {
 				return false;
 			}
 			if (isPastTimeout()) {
-				this.timedOut = true;
-				Outages.this.log.outageTimedOut(Outages.this.route, this.message,
-						Outages.this.settings.outages().timeout());
+				if (this.timeoutLogged.compareAndSet(false, true)) {
+					Outages.this.log.outageTimedOut(Outages.this.route, this.message,
+							Outages.this.settings.outages().timeout());
+				}
 				return false;
 			}
 			remember();
@@ -272,12 +238,6 @@ public final class Outages {
 			return !isWithinTimeout(Duration.ofNanos(Outages.this.clock.nanoTime() - this.since));
 		}
 
-		private void remember() {
-			if (this.fingerprint != null) {
-				Outages.this.remember(this.fingerprint, this.since);
-			}
-		}
-
 		/** Whether a probe would only store another copy of a durable publish. */
 		boolean postponesProbe(Throwable failure) {
 			return postponement(failure).getAsBoolean();
@@ -299,45 +259,19 @@ public final class Outages {
 			return this.delays.next();
 		}
 
-		/**
-		 * Degrades the session, or updates the cause.
-		 * @return whether the wait begins with this
-		 */
-		boolean report(Throwable failure) {
-			boolean inInbox = readsInbox();
-			Outages.this.lock.lock();
-			try {
-				boolean begins = !this.reported;
-				if (begins) {
-					this.reported = true;
-					remember();
-					Outages.this.waiting++;
-					Outages.this.route.beginWait();
-					Outages.this.route.lane(this.message.topic()).hold();
-				}
-				Outages.this.report(failure, inInbox, false);
-				return begins;
-			}
-			finally {
-				Outages.this.lock.unlock();
+		private void remember() {
+			if (this.fingerprint != null) {
+				Outages.this.remember(this.fingerprint, this.since);
 			}
 		}
 
-		/** Does nothing unless it was reported. */
-		void end() {
-			Outages.this.lock.lock();
-			try {
-				if (!this.reported) {
-					return;
-				}
-				this.reported = false;
-				Outages.this.route.endWait();
-				endWait();
-			}
-			finally {
-				Outages.this.lock.unlock();
-			}
-			Outages.this.route.lane(this.message.topic()).release();
+		Runnable prepareReport(Throwable failure) {
+			remember();
+			return Outages.this.prepareReport(failure, readsInbox(), false);
+		}
+
+		Lane lane() {
+			return Outages.this.route.lane(this.message.topic());
 		}
 
 	}

@@ -10,6 +10,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
+import org.springframework.util.Assert;
+import org.springframework.util.StringUtils;
+
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
@@ -39,11 +44,6 @@ import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.Loss;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.OutboundPublish;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.event.Level;
-
-import org.springframework.util.Assert;
-import org.springframework.util.StringUtils;
 
 /**
  * Sends the replies of one route. A failed reply is retried on its own and then kept as
@@ -62,6 +62,8 @@ public final class ReplySender implements ReplyHandling {
 	private final RouterSettings.Retry retry;
 
 	private final Outages outages;
+
+	private final RouteScheduler scheduler;
 
 	private final RouterStatistics statistics;
 
@@ -92,11 +94,13 @@ public final class ReplySender implements ReplyHandling {
 	private volatile CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
 
 	public ReplySender(RouterContext context, Route route, RouterSettings.Retry retry, Outages outages,
-			HandlerLife life, Executor executor, @Nullable DeadLetterWriter writes, FailureLog log) {
+			RouteScheduler scheduler, HandlerLife life, Executor executor, @Nullable DeadLetterWriter writes,
+			FailureLog log) {
 		this.memory = context.settings().memory();
 		this.route = route;
 		this.retry = retry;
 		this.outages = outages;
+		this.scheduler = scheduler;
 		this.statistics = context.statistics();
 		this.life = life;
 		this.executor = executor;
@@ -368,13 +372,13 @@ public final class ReplySender implements ReplyHandling {
 				return false;
 			}
 			Outages.Wait wait = outage();
-			if (wait.report(failure)) {
+			if (ReplySender.this.scheduler.reportWait(wait, failure)) {
 				// A session that stops does not reconnect, so the reply would only delay
 				// it.
 				Runnable withdraw = ReplySender.this.life.whenStopping(() -> leave(failure));
 				this.done.whenComplete((result, ended) -> {
 					withdraw.run();
-					wait.end();
+					ReplySender.this.scheduler.endWait(wait);
 				});
 			}
 			return true;

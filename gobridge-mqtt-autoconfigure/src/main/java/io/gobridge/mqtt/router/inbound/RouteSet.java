@@ -12,6 +12,8 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 
+import org.jspecify.annotations.Nullable;
+
 import io.gobridge.mqtt.plan.SubscriptionPlan;
 import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.route.RouteRegistration;
@@ -24,11 +26,11 @@ import io.gobridge.mqtt.router.failure.DeliveryRecoverer;
 import io.gobridge.mqtt.router.failure.FailureDecisions;
 import io.gobridge.mqtt.router.failure.FailureLog;
 import io.gobridge.mqtt.router.failure.FailurePolicy;
-import io.gobridge.mqtt.router.failure.KeyIsolation;
 import io.gobridge.mqtt.router.failure.Outages;
 import io.gobridge.mqtt.router.failure.ProbeScheduler;
 import io.gobridge.mqtt.router.failure.Redeliveries;
 import io.gobridge.mqtt.router.failure.ReplySender;
+import io.gobridge.mqtt.router.failure.RouteScheduler;
 import io.gobridge.mqtt.router.failure.StoredRetries;
 import io.gobridge.mqtt.router.inbox.InboxRouting;
 import io.gobridge.mqtt.router.lane.HandlerLife;
@@ -37,7 +39,6 @@ import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.settlement.AnsweredRequests;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.session.ConnectionEpoch;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Assembles and holds the routes of a session: those that take deliveries, those of them
@@ -158,12 +159,11 @@ final class RouteSet {
 		HandlerLife life = life();
 		ProbeScheduler probes = this.life.probes();
 		Outages outages = new Outages(this.context, route, decisions.end(), life, this.log);
-		KeyIsolation isolation = new KeyIsolation(this.context, route, decisions, outages, probes, life, this.log);
+		RouteScheduler scheduler = new RouteScheduler(this.context, route, decisions, outages, probes, life, this.log);
 		RouteDispatch dispatch = new RouteDispatch(this.context, route, life,
-				new FailurePolicy(route, decisions, outages, probes, isolation, this.recoverer, executor, life,
-						this.log),
-				new ReplySender(this.context, route, decisions.retry(), outages, life, executor, this.deadLetters,
-						this.log),
+				new FailurePolicy(route, decisions, outages, scheduler, this.recoverer, executor, life, this.log),
+				new ReplySender(this.context, route, decisions.retry(), outages, scheduler, life, executor,
+						this.deadLetters, this.log),
 				new AnsweredRequests(() -> this.sessionStart), this.batches);
 		if (registration.state() == RouteState.PAUSED) {
 			this.paused.add(dispatch);

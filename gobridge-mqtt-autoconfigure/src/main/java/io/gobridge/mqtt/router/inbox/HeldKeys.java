@@ -18,7 +18,7 @@ import io.gobridge.mqtt.inbox.queue.InboxEntry;
 import io.gobridge.mqtt.inbox.queue.InboxReader;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.settlement.DeliveryProgress;
-import io.gobridge.mqtt.router.settlement.KeyHold;
+import io.gobridge.mqtt.router.settlement.ParkedMessages;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionLoop;
 
@@ -91,7 +91,7 @@ final class HeldKeys {
 	}
 
 	/** Parks a message until its key is resumed; {@code null} after {@link #end()}. */
-	@Nullable KeyHold hold(InboxReceipt receipt, Object state) {
+	@Nullable ParkedMessages hold(InboxReceipt receipt, Object state) {
 		if (this.ended) {
 			return null;
 		}
@@ -388,7 +388,7 @@ final class HeldKeys {
 
 	}
 
-	final class Hold implements KeyHold {
+	final class Hold implements ParkedMessages {
 
 		private final KeyBacklog key;
 

@@ -11,7 +11,7 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.settlement.DeliveryProgress;
-import io.gobridge.mqtt.router.settlement.KeyHold;
+import io.gobridge.mqtt.router.settlement.ParkedMessages;
 import io.gobridge.mqtt.router.settlement.Settlement;
 
 /**
@@ -120,13 +120,8 @@ final class InboxReceipt implements Settlement {
 	}
 
 	@Override
-	public @Nullable KeyHold hold(Participant participant, Object state) {
+	public @Nullable ParkedMessages hold(Participant participant, Object state) {
 		return participant.isSettled() ? null : this.feed.hold(this, state);
-	}
-
-	@Override
-	public @Nullable Object heldState() {
-		return this.progress.heldWith();
 	}
 
 	@Override

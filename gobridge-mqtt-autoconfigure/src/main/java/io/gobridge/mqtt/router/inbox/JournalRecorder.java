@@ -37,7 +37,7 @@ final class JournalRecorder implements CallRecorder {
 	public boolean isSuspect(RoutedDelivery delivery) {
 		// A held message gets a call of its own too, but takes no turn.
 		return delivery.settlement() instanceof InboxReceipt receipt
-				&& (receipt.heldState() != null || this.journal.isSuspect(receipt.entry));
+				&& (receipt.progress.heldWith() != null || this.journal.isSuspect(receipt.entry));
 	}
 
 	@Override

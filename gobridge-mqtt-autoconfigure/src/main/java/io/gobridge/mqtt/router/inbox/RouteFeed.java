@@ -32,7 +32,7 @@ import io.gobridge.mqtt.router.inbox.InboxReceipt.State;
 import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
 import io.gobridge.mqtt.router.settlement.DeliveryProgress;
 import io.gobridge.mqtt.router.settlement.DeliveryState;
-import io.gobridge.mqtt.router.settlement.KeyHold;
+import io.gobridge.mqtt.router.settlement.ParkedMessages;
 import io.gobridge.mqtt.router.settlement.Settlement.Participant;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.runtime.Backoff;
@@ -239,12 +239,12 @@ final class RouteFeed {
 		return !expires(receipt);
 	}
 
-	@Nullable KeyHold hold(InboxReceipt receipt, Object state) {
+	@Nullable ParkedMessages hold(InboxReceipt receipt, Object state) {
 		if (!isolates()) {
 			return null;
 		}
-		return this.lock.<@Nullable KeyHold>get(() -> {
-			KeyHold hold = (receipt.isPending() && !this.stopping) ? this.held.hold(receipt, state) : null;
+		return this.lock.<@Nullable ParkedMessages>get(() -> {
+			ParkedMessages hold = (receipt.isPending() && !this.stopping) ? this.held.hold(receipt, state) : null;
 			if (hold != null) {
 				parked(receipt);
 			}

@@ -58,18 +58,14 @@ public interface Settlement {
 	 * must not attempt it, only its handler may still settle it, and {@link #begin}
 	 * refuses the later ones that wait in a lane or a batch. If several messages of a key
 	 * are held, the oldest comes back first, and each with its own state.
-	 * @param state what {@link #heldState()} returns when the message comes back; it
-	 * stays in memory, so it must be small and must not refer to the delivery
+	 * @param state what {@link DeliveryProgress#heldWith()} returns when the message
+	 * comes back; it stays in memory, so it must be small and must not refer to the
+	 * delivery
 	 * @return {@code null} if the message cannot be held and has to wait in place: it is
 	 * not from the inbox, failures are not isolated, or the route is ending. At the bound
 	 * of the bookkeeping it is still held, and the route reads no further instead
 	 */
-	default @Nullable KeyHold hold(Participant participant, Object state) {
-		return null;
-	}
-
-	/** What the message was last held with, or {@code null} if it was not. */
-	default @Nullable Object heldState() {
+	default @Nullable ParkedMessages hold(Participant participant, Object state) {
 		return null;
 	}
 

@@ -5,13 +5,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.router.settlement.KeyHold;
-import io.gobridge.mqtt.router.support.HeldKey.Cause;
-import io.gobridge.mqtt.session.SteppedClock;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+
+import io.gobridge.mqtt.router.settlement.ParkedMessages;
+import io.gobridge.mqtt.router.support.HeldKey.Cause;
+import io.gobridge.mqtt.session.SteppedClock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -59,7 +60,7 @@ class KeyProbeOrderTests {
 
 	@Test
 	void aSlowFirstAttemptIsFollowedByThePauseOfAProbe() {
-		KeyWait wait = new KeyWait(new Hold("a", 1, false), Cause.UNTRIED, new FailureHistory(), null);
+		KeyGate wait = new KeyGate(new Hold("a", 1, false), List.of(), Cause.UNTRIED, new FailureHistory(), null);
 		wait.inSlowBranch = true;
 		wait.begun = this.clock.nanoTime();
 		wait.callLength = Duration.ofSeconds(30).toNanos();
@@ -81,8 +82,8 @@ class KeyProbeOrderTests {
 		add(10, Cause.OUTAGE);
 		add("inferred", Cause.INFERRED_OUTAGE, 1);
 		add("untried", Cause.UNTRIED, 0);
-		assertThat(this.order.succeeded(false)).extracting((wait) -> wait.hold.key()).containsExactly("untried");
-		assertThat(this.order.takeInferred()).extracting((wait) -> wait.hold.key()).containsExactly("inferred");
+		assertThat(this.order.succeeded(false)).extracting((wait) -> wait.owner()).containsExactly("untried");
+		assertThat(this.order.takeInferred()).extracting((wait) -> wait.owner()).containsExactly("inferred");
 		assertThat(this.order.succeeded(true)).hasSize(KeyProbeOrder.SPREAD);
 	}
 
@@ -111,10 +112,10 @@ class KeyProbeOrderTests {
 		for (String tenant : List.of("a", "b", "c")) {
 			IntStream.range(0, 100).forEach((i) -> add(tenant + "/" + i, Cause.OUTAGE, 1));
 		}
-		this.order.served("b/100");
+		this.order.served(List.of(), "b/100");
 		for (int i = 0; i < 100 / KeyProbeOrder.SPREAD; i++) {
 			assertThat(this.order.succeeded(true)).hasSize(KeyProbeOrder.SPREAD)
-				.allMatch((wait) -> wait.hold.key().startsWith("b/"));
+				.allMatch((wait) -> wait.owner().startsWith("b/"));
 		}
 	}
 
@@ -126,12 +127,12 @@ class KeyProbeOrderTests {
 			if (othersSucceed) {
 				this.order.succeeded(false);
 			}
-			KeyWait probe = this.order.takeProbe();
+			KeyGate probe = this.order.takeProbe();
 			if (probe != null) {
-				keys.add(probe.hold.key());
+				keys.add(probe.owner());
 				this.clock.advance(each);
 				this.order.probeEnded();
-				add(probe.hold.key(), (probe.cause == Cause.UNTRIED) ? Cause.OUTAGE : probe.cause,
+				add(probe.owner(), (probe.cause == Cause.UNTRIED) ? Cause.OUTAGE : probe.cause,
 						probe.outageFailures + 1);
 			}
 		}
@@ -145,12 +146,12 @@ class KeyProbeOrderTests {
 	private void add(String key, Cause cause, int failures) {
 		FailureHistory message = new FailureHistory();
 		message.outageFailures = failures;
-		KeyWait wait = new KeyWait(new Hold(key, 1, false), cause, message, null);
+		KeyGate wait = new KeyGate(new Hold(key, 1, false), List.of(), cause, message, null);
 		wait.begun = this.clock.nanoTime();
 		this.order.add(wait);
 	}
 
-	private record Hold(String key, long waiting, boolean isVoid) implements KeyHold {
+	private record Hold(String key, long waiting, boolean isVoid) implements ParkedMessages {
 
 		@Override
 		public void resume() {

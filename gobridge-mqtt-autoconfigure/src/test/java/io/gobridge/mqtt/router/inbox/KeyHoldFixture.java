@@ -12,7 +12,7 @@ import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
-import io.gobridge.mqtt.router.settlement.KeyHold;
+import io.gobridge.mqtt.router.settlement.ParkedMessages;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouteBacklog;
 import io.gobridge.mqtt.router.support.RouterContext;
@@ -27,7 +27,7 @@ abstract class KeyHoldFixture extends InboxRouterFixture {
 	final Set<String> failing = new HashSet<>();
 
 	/** The last hold of each topic. */
-	final Map<String, KeyHold> holds = new HashMap<>();
+	final Map<String, ParkedMessages> holds = new HashMap<>();
 
 	/** Like the two below, from the next deployment on. */
 	int window = WINDOW;
@@ -73,8 +73,8 @@ abstract class KeyHoldFixture extends InboxRouterFixture {
 			.handler((delivery, acknowledgment) -> handler.accept((RoutedDelivery) acknowledgment));
 	}
 
-	KeyHold hold(RoutedDelivery delivery) {
-		KeyHold hold = delivery.settlement().hold(delivery, "state of " + text(delivery));
+	ParkedMessages hold(RoutedDelivery delivery) {
+		ParkedMessages hold = delivery.settlement().hold(delivery, "state of " + text(delivery));
 		this.holds.put(delivery.delivery().topic(), hold);
 		return hold;
 	}

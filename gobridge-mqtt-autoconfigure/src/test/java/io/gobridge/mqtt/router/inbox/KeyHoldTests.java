@@ -12,16 +12,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.gobridge.mqtt.deadletter.StoredDelivery;
-import io.gobridge.mqtt.message.UserProperties;
-import io.gobridge.mqtt.route.RouteRegistration;
-import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
-import io.gobridge.mqtt.router.settlement.KeyHold;
-import io.gobridge.mqtt.session.Degradation.Reason;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import io.gobridge.mqtt.deadletter.StoredDelivery;
+import io.gobridge.mqtt.message.UserProperties;
+import io.gobridge.mqtt.route.RouteRegistration;
+import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
+import io.gobridge.mqtt.router.settlement.ParkedMessages;
+import io.gobridge.mqtt.session.Degradation.Reason;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -72,7 +73,7 @@ class KeyHoldTests extends KeyHoldFixture {
 		RoutedDelivery again = this.calls.get(1);
 		assertThat(again.attempts()).isEqualTo(2);
 		assertThat(again.probes()).isEqualTo(1);
-		assertThat(again.settlement().heldState()).isEqualTo("state of 1");
+		assertThat(again.settlement().progress().heldWith()).isEqualTo("state of 1");
 		assertThat(again.delivery().duplicate()).isFalse();
 	}
 
@@ -90,13 +91,13 @@ class KeyHoldTests extends KeyHoldFixture {
 	void messagesThatFailInAnyOrderComeBackOldestFirstWithTheirOwnState() {
 		deploy(deciding("route", this.calls::add));
 		publish("a", "1", "2", "3");
-		KeyHold hold = hold(this.calls.get(2));
+		ParkedMessages hold = hold(this.calls.get(2));
 		assertThat(hold(this.calls.get(0))).isSameAs(hold);
 		this.calls.get(1).acknowledge();
 		this.calls.clear();
 		publish("a", "4");
 		recover("a");
-		assertThat(this.calls).extracting((call) -> text(call) + ": " + call.settlement().heldState())
+		assertThat(this.calls).extracting((call) -> text(call) + ": " + call.settlement().progress().heldWith())
 			.containsExactly("1: state of 1", "3: state of 3", "4: null");
 	}
 

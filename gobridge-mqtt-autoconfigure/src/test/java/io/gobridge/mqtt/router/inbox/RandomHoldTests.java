@@ -15,11 +15,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 
-import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
-import io.gobridge.mqtt.router.settlement.KeyHold;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+
+import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
+import io.gobridge.mqtt.router.settlement.ParkedMessages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -36,7 +37,7 @@ class RandomHoldTests extends KeyHoldFixture {
 	/** The handlers that have returned, and whose outcome comes later. */
 	private final List<RoutedDelivery> undecided = new ArrayList<>();
 
-	private final Deque<KeyHold> waiting = new ArrayDeque<>();
+	private final Deque<ParkedMessages> waiting = new ArrayDeque<>();
 
 	private final List<String> violations = new ArrayList<>();
 

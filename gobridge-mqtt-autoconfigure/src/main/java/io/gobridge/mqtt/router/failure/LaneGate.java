@@ -2,88 +2,83 @@ package io.gobridge.mqtt.router.failure;
 
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.Objects;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.function.Consumer;
 
 import org.jspecify.annotations.Nullable;
 
 import io.gobridge.mqtt.router.lane.Lane;
-import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.lane.Worker;
 import io.gobridge.mqtt.runtime.Mutex;
 
 /**
- * The messages of one lane that wait out an outage. They hold the lane, but no thread. A
- * whole window of futures can fail at once, so only the oldest message probes, and the
- * others follow it one at a time.
+ * The gate of a lane whose messages or replies wait out an outage in memory, because
+ * failures are not isolated or the inbox does not have the message. A whole window of
+ * futures can fail at once, so only the oldest message probes, and the others follow it
+ * one at a time. Replies need no turn, since the publisher sends them again.
  */
-final class OutageLine implements ProbeScheduler.Waiter {
+final class LaneGate implements Gate, ProbeScheduler.Waiter {
 
-	private final Route route;
+	/** The waits that have degraded the session. */
+	final Set<Outages.Wait> reported = new HashSet<>();
+
+	private final RouteScheduler scheduler;
+
+	private final Mutex lock;
 
 	private final Lane lane;
 
-	private final ProbeScheduler scheduler;
-
-	private final Mutex lock = new Mutex();
-
-	/** Includes the one that probes. Guarded by the lock, like what follows. */
+	/** Includes the one that probes. */
 	private final PriorityQueue<Entry> entries = new PriorityQueue<>(1, Comparator.comparingLong(Entry::place));
 
 	/** What the lane's task has left to do after the entries. */
 	private @Nullable Runnable rest;
 
-	private boolean holding;
+	/** From the first entry until the last one and the rest have ended. */
+	private boolean busy;
 
-	OutageLine(Route route, Lane lane, ProbeScheduler scheduler) {
-		this.route = route;
-		this.lane = lane;
+	/** Ends with the outcome of the probe. */
+	private ProbeScheduler.@Nullable Turn turn;
+
+	LaneGate(RouteScheduler scheduler, Mutex lock, Lane lane) {
 		this.scheduler = scheduler;
+		this.lock = lock;
+		this.lane = lane;
+	}
+
+	@Override
+	public Lane owner() {
+		return this.lane;
+	}
+
+	/** Returns whether the message is the first, and so has to ask for a turn. */
+	boolean add(Entry entry) {
+		this.entries.add(entry);
+		boolean first = !this.busy;
+		this.busy = true;
+		return first;
 	}
 
 	/**
-	 * Adds a message. Never blocks.
-	 * @param onLane whether it belongs to the task that the lane runs
-	 */
-	void add(Entry entry, boolean onLane) {
-		boolean first = this.lock.get(() -> {
-			this.entries.add(entry);
-			if (onLane) {
-				this.lane.suspendTask();
-			}
-			if (this.holding) {
-				return false;
-			}
-			this.holding = true;
-			this.lane.hold();
-			return true;
-		});
-		if (first) {
-			awaitTurn(entry);
-		}
-	}
-
-	/**
-	 * Runs the rest of the lane's task after the messages that wait.
-	 * @return {@code false} if none waits, so that the caller has to run it
+	 * Keeps the rest of the lane's task, and returns whether a message is ahead of it.
 	 */
 	boolean postpone(Runnable rest) {
-		return this.lock.get(() -> {
-			if (this.entries.isEmpty()) {
-				return false;
-			}
-			this.rest = rest;
-			this.lane.suspendTask();
-			return true;
-		});
+		if (this.entries.isEmpty()) {
+			return false;
+		}
+		this.rest = rest;
+		this.lane.suspendTask();
+		return true;
 	}
 
-	private void awaitTurn(Entry entry) {
-		this.route.beginWait();
-		this.scheduler.schedule(this, entry.cause(), entry.nextDelay());
+	boolean isEmpty() {
+		return !this.busy && this.reported.isEmpty();
 	}
 
+	/** Missing only if another thread has resumed the gate just now. */
 	private @Nullable Entry oldest() {
 		return this.lock.get(this.entries::peek);
 	}
@@ -102,18 +97,25 @@ final class OutageLine implements ProbeScheduler.Waiter {
 
 	@Override
 	public void resume(ProbeScheduler.Turn turn) {
-		this.route.endWait();
-		this.lane.runBeside(() -> resume(Objects.requireNonNull(oldest()), turn));
+		this.turn = turn;
+		this.scheduler.takeTurn(this);
 	}
 
-	/** Only the first entry needs a turn; the others follow, until one has to wait. */
-	private void resume(Entry entry, ProbeScheduler.@Nullable Turn turn) {
+	/** Probes on the calling thread. */
+	@Override
+	public void open() {
+		this.lane.runBeside(() -> resume(Objects.requireNonNull(oldest())));
+	}
+
+	private void resume(Entry entry) {
 		entry.resume((outcome) -> {
-			if (turn != null) {
-				turn.end(outcome == Outcome.HANDLED);
+			ProbeScheduler.Turn ended = this.turn;
+			this.turn = null;
+			if (ended != null) {
+				ended.end(outcome == Outcome.HANDLED);
 			}
 			if (outcome == Outcome.WAITS) {
-				awaitTurn(entry);
+				this.scheduler.awaitTurn(this, entry);
 			}
 			else {
 				this.lock.run(() -> this.entries.remove(entry));
@@ -128,7 +130,7 @@ final class OutageLine implements ProbeScheduler.Waiter {
 			Entry next = this.entries.peek();
 			Runnable task = this.rest;
 			if (next != null) {
-				return () -> resume(next, null);
+				return () -> resume(next);
 			}
 			if (task != null) {
 				this.rest = null;
@@ -137,9 +139,9 @@ final class OutageLine implements ProbeScheduler.Waiter {
 					task.run();
 				};
 			}
-			this.holding = false;
+			this.busy = false;
 			this.lane.finishTask();
-			return this.lane::release;
+			return () -> this.scheduler.removeIfEmpty(this);
 		}).run();
 	}
 

@@ -5,7 +5,7 @@ package io.gobridge.mqtt.router.settlement;
  * keys. {@link Settlement#hold} returns the same one for a key until it is resumed or
  * void. Safe for any thread; no method blocks.
  */
-public interface KeyHold {
+public interface ParkedMessages {
 
 	/** The topic, or the value of {@code orderBy}. */
 	String key();
@@ -19,9 +19,9 @@ public interface KeyHold {
 	/**
 	 * Offers the key's oldest message to its lane again, ahead of the unread backlog and
 	 * even if the window is full. It is a new delivery with the attempt and probe counts
-	 * of the held one, and with its {@link Settlement#heldState()}. The key's later
+	 * of the held one, and with its {@link DeliveryProgress#heldWith()}. The key's later
 	 * messages follow once it is settled; it may also be held again, with a new
-	 * {@code KeyHold}. Only the first call has an effect.
+	 * {@code ParkedMessages}. Only the first call has an effect.
 	 */
 	void resume();
 

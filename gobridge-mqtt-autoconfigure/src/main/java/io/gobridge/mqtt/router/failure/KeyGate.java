@@ -1,0 +1,81 @@
+package io.gobridge.mqtt.router.failure;
+
+import java.time.Instant;
+import java.util.function.BooleanSupplier;
+
+import org.jspecify.annotations.Nullable;
+
+import io.gobridge.mqtt.router.settlement.ParkedMessages;
+import io.gobridge.mqtt.router.support.HeldKey;
+import io.gobridge.mqtt.router.support.HeldKey.Cause;
+
+/**
+ * The gate of an order key. Its messages are parked in the inbox, so the lane continues
+ * with other keys. If the oldest fails again, a new gate replaces this one.
+ */
+final class KeyGate implements Gate {
+
+	final ParkedMessages messages;
+
+	final Cause cause;
+
+	/** See {@link KeyProbeOrder#branches}. */
+	final int[] branches;
+
+	/** How many failures of its message in a row were put down to an outage. */
+	final int outageFailures;
+
+	private final @Nullable String exception;
+
+	private final int attempts;
+
+	/** Whether a probe makes no sense for now. */
+	BooleanSupplier postponed = () -> false;
+
+	/** Whether it is untried because of its branch, and not of the whole route. */
+	boolean inSlowBranch;
+
+	/** When the first of the key's gates in a row was closed. */
+	Instant since = Instant.EPOCH;
+
+	/** When this one was closed, in the nanoseconds of the session's clock. */
+	long begun;
+
+	/** How long the call took that met an outage, in nanoseconds. */
+	long callLength;
+
+	boolean opened;
+
+	KeyGate(ParkedMessages messages, Object group, Cause cause, FailureHistory oldest, @Nullable String exception) {
+		this.messages = messages;
+		this.cause = cause;
+		this.branches = KeyProbeOrder.branches(group, messages.key());
+		this.outageFailures = oldest.outageFailures;
+		this.attempts = oldest.attempts;
+		this.exception = exception;
+	}
+
+	@Override
+	public String owner() {
+		return this.messages.key();
+	}
+
+	@Override
+	public void open() {
+		this.messages.resume();
+	}
+
+	/** Whether a probe or a success opens it, and not a delay. */
+	boolean isForOutage() {
+		return this.cause != Cause.RETRY && this.cause != Cause.THROTTLED;
+	}
+
+	boolean opensWithAnySuccess() {
+		return this.cause == Cause.UNTRIED && !this.inSlowBranch;
+	}
+
+	HeldKey describe() {
+		return new HeldKey(owner(), this.cause, this.exception, this.attempts, this.messages.waiting(), this.since);
+	}
+
+}

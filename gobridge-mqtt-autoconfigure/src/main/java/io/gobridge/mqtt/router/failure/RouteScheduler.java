@@ -1,0 +1,549 @@
+package io.gobridge.mqtt.router.failure;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+import org.jspecify.annotations.Nullable;
+
+import io.gobridge.mqtt.route.MqttFailureDecision;
+import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
+import io.gobridge.mqtt.router.lane.HandlerLife;
+import io.gobridge.mqtt.router.lane.Lane;
+import io.gobridge.mqtt.router.lane.Route;
+import io.gobridge.mqtt.router.settlement.ParkedMessages;
+import io.gobridge.mqtt.router.support.HeldKey;
+import io.gobridge.mqtt.router.support.HeldKey.Cause;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.runtime.Mutex;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.SessionLoop;
+
+/**
+ * Makes the keys and lanes of one route wait, and nothing else does. Each that waits has
+ * a {@link Gate}, which opens after a delay, with a turn of the {@link ProbeScheduler},
+ * or because another key has succeeded. The session is degraded while a gate waits out an
+ * outage.
+ * <p>
+ * One lock guards the gates and the rules, and is taken before those of the feed and the
+ * lanes. The scheduler never sleeps, and no handler, interceptor or failure handler runs
+ * under its lock: a gate is opened only after the lock is released.
+ */
+public final class RouteScheduler {
+
+	private static final Consumer<KeyGate> AS_IT_IS = (gate) -> {
+	};
+
+	private final Route route;
+
+	private final boolean isolates;
+
+	private final FailureDecisions decisions;
+
+	private final Outages outages;
+
+	private final ProbeScheduler probes;
+
+	private final HandlerLife life;
+
+	private final SessionLoop loop;
+
+	private final SessionClock clock;
+
+	private final FailureLog log;
+
+	private final Mutex lock = new Mutex();
+
+	private final Map<Object, Gate> gates = new HashMap<>();
+
+	private final KeyIsolation rules;
+
+	private final FailureEvidence evidence;
+
+	private final KeyProbeOrder order;
+
+	private final KeyTurns keyTurns = new KeyTurns();
+
+	/** When each lane last called the handler. */
+	private final long[] callsBegun;
+
+	private int heldKeys;
+
+	private int keysInOutage;
+
+	private int laneWaits;
+
+	public RouteScheduler(RouterContext context, Route route, FailureDecisions decisions, Outages outages,
+			ProbeScheduler probes, HandlerLife life, FailureLog log) {
+		RouterSettings.Inbox inbox = context.settings().inbox();
+		this.route = route;
+		this.isolates = inbox.enabled() && inbox.isolateFailures();
+		this.decisions = decisions;
+		this.outages = outages;
+		this.probes = probes;
+		this.life = life;
+		this.loop = context.loop();
+		this.clock = context.clock();
+		this.log = log;
+		this.rules = new KeyIsolation(this.clock);
+		this.evidence = this.rules.evidence();
+		this.order = new KeyProbeOrder(this.clock::nanoTime);
+		this.callsBegun = new long[this.isolates ? route.lanes() : 0];
+	}
+
+	/** Whether a message waits at the gate of its key. That takes a copy in the inbox. */
+	boolean isolates(RoutedDelivery delivery) {
+		return this.isolates && !delivery.isAtMostOnce();
+	}
+
+	/** Whether a message is likely to fail or to be held, and would spoil a batch. */
+	boolean isDoubtful(RoutedDelivery delivery) {
+		if (!isolates(delivery)) {
+			return false;
+		}
+		String key = key(delivery);
+		return FailureHistory.of(delivery).attempts > 0
+				|| this.lock.get(() -> this.evidence.isBroken(key) || this.rules.needsTurn(key));
+	}
+
+	/**
+	 * Holds a message ahead of an attempt if its key has to rest, or if so many keys fail
+	 * that it has to wait for a turn.
+	 * @return whether it did
+	 */
+	boolean holdsBack(RoutedDelivery delivery) {
+		if (!isDoubtful(delivery)) {
+			return false;
+		}
+		String key = key(delivery);
+		FailureHistory history = FailureHistory.of(delivery);
+		return change((opened) -> {
+			Duration rest = this.evidence.restLeft(key);
+			if (!rest.isZero()) {
+				return openAfter(close(delivery, Cause.THROTTLED, history, null, AS_IT_IS), rest, opened);
+			}
+			return history.attempts == 0 && !isProbe(key) && this.rules.needsTurn(key) && close(delivery, Cause.UNTRIED,
+					history, null, (gate) -> gate.inSlowBranch = this.rules.isInSlowBranch(key)) != null;
+		});
+	}
+
+	/**
+	 * A handler is called.
+	 * @return whether it is likely to meet a dependency that is unavailable
+	 */
+	boolean callBegins(RoutedDelivery delivery) {
+		return this.isolates && this.lock.get(() -> {
+			this.callsBegun[laneIndex(delivery)] = this.clock.nanoTime();
+			if (this.keysInOutage == 0) {
+				return false;
+			}
+			if (isProbe(key(delivery))) {
+				// Times the call without its wait in the lane.
+				this.order.probeBegins();
+				return true;
+			}
+			return FailureHistory.of(delivery).outageFailures > 0 || this.evidence.isFailing();
+		});
+	}
+
+	/** Lets another key probe, although the message of this one has no outcome yet. */
+	void passTurn(RoutedDelivery delivery) {
+		this.lock.run(() -> this.keyTurns.end(keyGate(key(delivery))));
+	}
+
+	/** See {@link KeyIsolation#review}. */
+	MqttFailureDecision review(RoutedDelivery delivery, FailureHistory history, Throwable thrown,
+			MqttFailureDecision proposed, boolean mayInfer) {
+		String key = key(delivery);
+		boolean ownFault = proposed != MqttFailureDecision.DEFAULT && !this.decisions.mayBeOutage(thrown);
+		KeyIsolation.Failure failure = new KeyIsolation.Failure(proposed, this.decisions.end(), ownFault,
+				this.decisions.isRetryable(thrown), mayInfer, this.life.isStopping(), delivery.delivery().receivedAt(),
+				Duration.ofNanos(callLength(delivery)));
+		boolean tested = history.testsOutage;
+		MqttFailureDecision decision = change((opened) -> {
+			MqttFailureDecision reviewed = this.rules.review(key, history, failure);
+			if (reviewed != MqttFailureDecision.DEFAULT && this.evidence.endOutage(false)) {
+				opened.addAll(this.order.takeInferred());
+			}
+			return reviewed;
+		});
+		if (history.testsOutage && !tested) {
+			this.log.outageTested(this.route, delivery.delivery());
+		}
+		if (history.brokeKey) {
+			this.log.keyBroken(this.route, key);
+		}
+		return decision;
+	}
+
+	/**
+	 * Holds the key of a message until its retry.
+	 * @return {@code false} if the message has to wait on its thread
+	 */
+	boolean holdForRetry(RoutedDelivery delivery, FailureHistory history, Throwable failure, Duration delay) {
+		history.outageFailures = 0;
+		if (!isolates(delivery)) {
+			return false;
+		}
+		// While most keys fail, the whole back-off is needed to see whether others
+		// succeed.
+		Duration pause = history.suspectsOutage ? delay : PauseOverlap.shorten(delay, history);
+		String exception = OutageFailures.describeWithoutText(failure);
+		return change((opened) -> openAfter(close(delivery, Cause.RETRY, history, exception, AS_IT_IS), pause, opened));
+	}
+
+	/**
+	 * Holds the key of a message until it probes, or the outage ends.
+	 * @return {@code false} if the message has to wait at the gate of its lane
+	 */
+	boolean holdForOutage(RoutedDelivery delivery, FailureHistory history, Throwable failure, Outages.Wait wait) {
+		if (!isolates(delivery)) {
+			return false;
+		}
+		boolean inferred = history.inferred;
+		Cause cause = inferred ? Cause.INFERRED_OUTAGE : Cause.OUTAGE;
+		String exception = OutageFailures.describeWithoutText(failure);
+		BooleanSupplier postponed = wait.postponement(failure);
+		Runnable report = this.outages.prepareReport(failure, true, inferred);
+		return change((opened) -> {
+			KeyGate gate = close(delivery, cause, history, exception, (closed) -> {
+				closed.postponed = postponed;
+				closed.callLength = callLength(delivery);
+				if (!inferred || !this.evidence.makesProgress()) {
+					report.run();
+				}
+			});
+			if (gate == null) {
+				return false;
+			}
+			// Its next attempt is a probe.
+			history.uncounted++;
+
+			if (inferred && !this.evidence.hasOutage()) {
+				// A success on another lane has ended it since the review.
+				opened.add(gate);
+			}
+			return true;
+		});
+	}
+
+	/** A key has succeeded, which may open the gates of others. */
+	void succeeded(RoutedDelivery delivery) {
+		if (!this.isolates) {
+			return;
+		}
+		String key = key(delivery);
+		boolean recovered = FailureHistory.of(delivery).outageFailures > 0;
+		change((opened) -> {
+			boolean inOutage = this.keysInOutage > 0;
+			boolean inSlowBranch = this.rules.succeeded(key, inOutage);
+			KeyGate gate = removeOpened(key);
+			if (inOutage) {
+				this.order.served(delivery.group(), key);
+				opened.addAll(inSlowBranch ? this.order.takeUntried() : List.of());
+				opened.addAll(this.order.succeeded(inSlowBranch || (gate != null && gate.cause == Cause.OUTAGE)));
+			}
+			return this.evidence.endOutage(recovered) && opened.addAll(this.order.takeInferred());
+		});
+	}
+
+	/** A message is done, left to the inbox, or waits in place. */
+	void ended(RoutedDelivery delivery) {
+		if (isolates(delivery)) {
+			this.lock.run(() -> {
+				if (this.heldKeys > 0) {
+					String key = key(delivery);
+					this.evidence.endWait(key);
+					removeOpened(key);
+				}
+			});
+		}
+	}
+
+	/**
+	 * Has a message wait at the gate of its lane until it probes.
+	 * @param onLane whether it belongs to the task that the lane runs
+	 */
+	void holdInLane(Lane lane, LaneGate.Entry entry, boolean onLane) {
+		LaneGate idle = this.lock.<@Nullable LaneGate>get(() -> {
+			LaneGate gate = close(lane);
+			if (onLane) {
+				lane.suspendTask();
+			}
+			return gate.add(entry) ? gate : null;
+		});
+		if (idle != null) {
+			awaitTurn(idle, entry);
+		}
+	}
+
+	/** See {@link LaneGate#postpone}. */
+	boolean postpone(Lane lane, Runnable rest) {
+		return this.lock.get(() -> this.gates.get(lane) instanceof LaneGate gate && gate.postpone(rest));
+	}
+
+	void awaitTurn(LaneGate gate, LaneGate.Entry entry) {
+		this.route.beginWait();
+		this.probes.schedule(gate, entry.cause(), entry.nextDelay());
+	}
+
+	void takeTurn(LaneGate gate) {
+		this.route.endWait();
+		gate.open();
+	}
+
+	/**
+	 * Degrades the session for a message or reply that waits in memory, or updates the
+	 * cause. Its lane stays closed until {@link #endWait}.
+	 * @return whether the wait begins with this
+	 */
+	boolean reportWait(Outages.Wait wait, Throwable failure) {
+		Runnable report = wait.prepareReport(failure);
+		return this.lock.get(() -> {
+			boolean begins = close(wait.lane()).reported.add(wait);
+			if (begins) {
+				this.laneWaits++;
+				this.route.beginWait();
+			}
+			report.run();
+			return begins;
+		});
+	}
+
+	/** Does nothing unless the wait was reported. */
+	void endWait(Outages.Wait wait) {
+		LaneGate left = this.lock.<@Nullable LaneGate>get(() -> {
+			if (!(this.gates.get(wait.lane()) instanceof LaneGate gate) || !gate.reported.remove(wait)) {
+				return null;
+			}
+			this.laneWaits--;
+			this.route.endWait();
+			endOutageIfOver();
+			return gate;
+		});
+		if (left != null) {
+			removeIfEmpty(left);
+		}
+	}
+
+	void removeIfEmpty(LaneGate gate) {
+		if (this.lock.get(() -> gate.isEmpty() && this.gates.remove(gate.owner(), gate))) {
+			gate.owner().release();
+		}
+	}
+
+	int heldKeyCount() {
+		return this.lock.get(() -> this.heldKeys);
+	}
+
+	/** The keys that have waited longest. */
+	List<HeldKey> heldKeys(int limit) {
+		return this.lock.get(this::keyGates)
+			.stream()
+			.sorted(Comparator.comparing((KeyGate gate) -> gate.since).thenComparing(KeyGate::owner))
+			.limit(limit)
+			.map(KeyGate::describe)
+			.toList();
+	}
+
+	/** Makes a change under the lock, and then opens the gates that it has collected. */
+	private <T> T change(Function<List<KeyGate>, T> change) {
+		List<KeyGate> opened = new ArrayList<>();
+		T result;
+		boolean needsTurn;
+		this.lock.lock();
+		try {
+			result = change.apply(opened);
+			for (KeyGate gate : opened) {
+				gate.opened = true;
+				this.order.remove(gate);
+			}
+			needsTurn = this.keysInOutage > 0 && !this.keyTurns.scheduled;
+			this.keyTurns.scheduled |= needsTurn;
+		}
+		finally {
+			this.lock.unlock();
+		}
+		opened.forEach(Gate::open);
+		if (needsTurn) {
+			this.probes.schedule(this.keyTurns, this.route.id(), Duration.ZERO);
+		}
+		return result;
+	}
+
+	private LaneGate close(Lane lane) {
+		return (LaneGate) this.gates.computeIfAbsent(lane, (owner) -> {
+			lane.hold();
+			return new LaneGate(this, this.lock, lane);
+		});
+	}
+
+	/**
+	 * Parks a message and closes the gate of its key, in place of one that has opened.
+	 * @param prepare gets a gate that is new
+	 * @return an earlier gate if that is still closed, since the futures of a key may
+	 * fail together; {@code null} if the message cannot be parked
+	 */
+	private @Nullable KeyGate close(RoutedDelivery delivery, Cause cause, FailureHistory history,
+			@Nullable String exception, Consumer<KeyGate> prepare) {
+		ParkedMessages messages = Objects.requireNonNull(delivery.settlement()).hold(delivery, history);
+		if (messages == null) {
+			return null;
+		}
+		KeyGate last = keyGate(messages.key());
+		if (last != null && last.messages == messages) {
+			return last;
+		}
+		KeyGate gate = new KeyGate(messages, delivery.group(), cause, history, exception);
+		gate.since = (last != null) ? last.since : this.clock.now();
+		gate.begun = this.clock.nanoTime();
+		this.heldKeys++;
+		prepare.accept(gate);
+		if (gate.isForOutage()) {
+			if (this.keysInOutage++ == 0) {
+				this.order.reset();
+			}
+			this.order.add(gate);
+		}
+		// Only now, so that an outage does not end between two gates of its last key.
+		if (last != null) {
+			remove(last);
+		}
+		this.gates.put(gate.owner(), gate);
+		messages.whenVoid(() -> this.lock.run(() -> {
+			remove(gate);
+			this.evidence.endWait(gate.owner());
+		}));
+		return gate;
+	}
+
+	/** Returns whether there is a gate. */
+	private boolean openAfter(@Nullable KeyGate gate, Duration delay, List<KeyGate> opened) {
+		if (gate != null && delay.isZero()) {
+			opened.add(gate);
+		}
+		else if (gate != null) {
+			this.loop.schedule(() -> change((due) -> due.add(gate)), delay);
+		}
+		return gate != null;
+	}
+
+	private @Nullable KeyGate removeOpened(String key) {
+		KeyGate gate = keyGate(key);
+		if (gate == null || !gate.opened) {
+			return null;
+		}
+		remove(gate);
+		return gate;
+	}
+
+	private void remove(KeyGate gate) {
+		if (!this.gates.remove(gate.owner(), gate)) {
+			return;
+		}
+		this.heldKeys--;
+		if (gate.isForOutage()) {
+			this.keysInOutage--;
+			this.order.remove(gate);
+			this.keyTurns.end(gate);
+			endOutageIfOver();
+		}
+	}
+
+	private void endOutageIfOver() {
+		if (this.keysInOutage + this.laneWaits == 0) {
+			this.outages.reportEnd();
+		}
+	}
+
+	private @Nullable KeyGate keyGate(String key) {
+		return (KeyGate) this.gates.get(key);
+	}
+
+	private List<KeyGate> keyGates() {
+		return this.gates.values().stream().filter(KeyGate.class::isInstance).map(KeyGate.class::cast).toList();
+	}
+
+	private boolean isProbe(String key) {
+		return this.order.isProbe(keyGate(key));
+	}
+
+	private String key(RoutedDelivery delivery) {
+		return this.route.orderKey(delivery.delivery().topic());
+	}
+
+	private int laneIndex(RoutedDelivery delivery) {
+		return this.route.laneIndex(delivery.delivery().topic());
+	}
+
+	/** For a future, only the time since the lane's last call. */
+	private long callLength(RoutedDelivery delivery) {
+		return this.clock.nanoTime() - this.lock.get(() -> this.callsBegun[laneIndex(delivery)]);
+	}
+
+	/** All keys that wait out an outage take one place among the session's probes. */
+	private final class KeyTurns implements ProbeScheduler.Waiter {
+
+		private boolean scheduled;
+
+		private ProbeScheduler.@Nullable Turn turn;
+
+		private boolean routeEnds() {
+			return RouteScheduler.this.life.isStopping() || RouteScheduler.this.route.isRemoved();
+		}
+
+		@Override
+		public boolean mustEnd() {
+			return routeEnds() || RouteScheduler.this.lock.get(() -> RouteScheduler.this.keysInOutage == 0);
+		}
+
+		@Override
+		public boolean mayProbe() {
+			return !RouteScheduler.this.route.isPaused()
+					&& RouteScheduler.this.lock.get(() -> RouteScheduler.this.order.next() != null);
+		}
+
+		@Override
+		public void resume(ProbeScheduler.Turn next) {
+			change((opened) -> {
+				this.scheduled = false;
+				if (routeEnds()) {
+					// The messages stay in the inbox.
+					keyGates().forEach(RouteScheduler.this::remove);
+				}
+				KeyGate probe = mayProbe() ? RouteScheduler.this.order.takeProbe() : null;
+				if (probe == null) {
+					next.end(false);
+					return false;
+				}
+				replaceTurn(next);
+				return opened.add(probe);
+			});
+		}
+
+		/** Ends the turn if a gate has it. */
+		void end(@Nullable KeyGate gate) {
+			if (RouteScheduler.this.order.isProbe(gate)) {
+				RouteScheduler.this.order.probeEnded();
+				replaceTurn(null);
+			}
+		}
+
+		private void replaceTurn(ProbeScheduler.@Nullable Turn next) {
+			if (this.turn != null) {
+				this.turn.end(false);
+			}
+			this.turn = next;
+		}
+
+	}
+
+}
