@@ -1,0 +1,247 @@
+package io.gobridge.mqtt.application.failures;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.gobridge.mqtt.application.failures.MeterFleet.Kind;
+import io.gobridge.mqtt.application.failures.MeterFleet.Reading;
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.store.EnabledIfPostgreSql;
+import io.gobridge.mqtt.store.PostgreSql;
+import org.eclipse.paho.mqttv5.common.MqttException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * The events that isolation is for, with the preset, Mosquitto and PostgreSQL. They take
+ * real time, so they run side by side. Delays are only logged, since the machine may be
+ * busy: {@code FailureEventTests} bounds them on a stepped clock.
+ */
+@Tag("slow")
+@EnabledIfMosquitto
+@EnabledIfPostgreSql
+class FailureEventsOnMosquittoTests {
+
+	private static final Logger logger = LoggerFactory.getLogger(FailureEventsOnMosquittoTests.class);
+
+	private static final Duration RETRIES = Duration.ofMillis(3500);
+
+	private static final int BAD_METER = 7;
+
+	@AutoClose
+	private final MosquittoBroker broker = MosquittoBroker.run();
+
+	private final ExecutorService threads = Executors.newCachedThreadPool();
+
+	private final List<MeterFleet> fleets = new ArrayList<>();
+
+	private final List<DynamicTest> tests = new ArrayList<>();
+
+	@TempDir
+	private Path stores;
+
+	/** The longest events come first, and run while the other applications start. */
+	@TestFactory
+	List<DynamicTest> events() throws MqttException {
+		start("missing column, 2 meters send heartbeats", 50, (fleet) -> missingColumn(fleet, 2));
+		start("missing column, 15 meters send heartbeats", 50, (fleet) -> missingColumn(fleet, 15));
+		start("outage, a message in ten seconds", 50, (fleet) -> quietOutage(fleet, 10));
+		start("outage, a message a second", 50, (fleet) -> quietOutage(fleet, 1));
+		start("one topic, a meter breaks a foreign key", 50, (fleet) -> badMeterOnOneTopic(fleet, Kind.UNKNOWN_METER));
+		start("one topic, a meter throws", 50, (fleet) -> badMeterOnOneTopic(fleet, Kind.IMPLAUSIBLE));
+		start("one topic, outage", 50, (fleet) -> outageOnOneTopic(fleet, Kind.GOOD));
+		start("one topic, outage beside a bad meter", 50, (fleet) -> outageOnOneTopic(fleet, Kind.IMPLAUSIBLE));
+		start("50 bad of 1,000, quiet, scattered", 1000, (fleet) -> fiftyBadMeters(fleet, 20, 20, 1000));
+		start("50 bad of 1,000, quiet, neighbors", 1000, (fleet) -> fiftyBadMeters(fleet, 1, 20, 1000));
+		start("outage beside 10 broken meters", 50, (fleet) -> outageBesideBadMeters(fleet, 15));
+		start("outage beside 10 meters that are still retried", 50, (fleet) -> outageBesideBadMeters(fleet, 2));
+		start("one bad meter of two", 2, this::oneBadMeterOfTwo);
+		start("one tenant's database is down", 50, this::tenantOutage);
+		start("backlog of 10 meters, 10 % bad", 10, (fleet) -> backlog(fleet, 10));
+		start("backlog of 10 meters, 1 % bad", 10, (fleet) -> backlog(fleet, 1));
+		start("backlog of 200 meters, 10 % bad", 200, (fleet) -> backlog(fleet, 10));
+		start("backlog of 200 meters, 1 % bad", 200, (fleet) -> backlog(fleet, 1));
+		start("50 bad of 1,000, busy, scattered", 1000, (fleet) -> fiftyBadMeters(fleet, 20, 200, 3000));
+		start("50 bad of 1,000, busy, neighbors", 1000, (fleet) -> fiftyBadMeters(fleet, 1, 200, 3000));
+		return this.tests;
+	}
+
+	@AfterEach
+	void closeFleets() throws MqttException {
+		this.threads.shutdownNow();
+		for (MeterFleet fleet : this.fleets) {
+			fleet.close();
+		}
+	}
+
+	private void missingColumn(MeterFleet fleet, int idle) throws MqttException {
+		fleet.kinds = (meter) -> (meter % 3 == 0 && meter / 3 < idle) ? Kind.HEARTBEAT : Kind.GOOD;
+		fleet.publishTwentyASecond(3);
+		fleet.awaitSettled();
+		Instant start = fleet.removeColumn();
+		fleet.publishTwentyASecond(75);
+		int heartbeats = fleet.sent((reading) -> reading.kind() == Kind.HEARTBEAT).size();
+		MeterFleet.patiently("the heartbeats").until(() -> fleet.heartbeats() == heartbeats);
+		Instant end = fleet.restoreColumn();
+		assertOnlyBadGivenUp(fleet);
+		assertThat(fleet.statusesBetween(start.plusSeconds(9), end)).containsExactly("DEGRADED");
+	}
+
+	private void quietOutage(MeterFleet fleet, int secondsApart) throws MqttException {
+		fleet.publish(50, Duration.ZERO);
+		fleet.awaitSettled();
+		fleet.removeColumn();
+		fleet.publish(70 / secondsApart, Duration.ofSeconds(secondsApart));
+		fleet.awaitStatus("DEGRADED");
+		fleet.restoreColumn();
+		fleet.awaitSettled();
+		assertThat(fleet.givenUp()).hasSizeLessThanOrEqualTo(4);
+	}
+
+	private void badMeterOnOneTopic(MeterFleet fleet, Kind bad) throws MqttException {
+		fleet.topics = (meter) -> "all";
+		fleet.kinds = (meter) -> (meter == BAD_METER) ? bad : Kind.GOOD;
+		fleet.publishTwentyASecond(60);
+		assertOnlyBadGivenUp(fleet);
+		assertThat(fleet.letters()).allMatch((letter) -> letter.metadata().attempts() == 4);
+		// Pauses that add up would put this much between the first and the last letter.
+		List<Instant> times = fleet.letters().stream().map((letter) -> letter.metadata().failedAt()).toList();
+		assertThat(Duration.between(times.get(0), times.get(times.size() - 1)))
+			.isLessThan(RETRIES.multipliedBy(times.size() - 1));
+	}
+
+	private void outageOnOneTopic(MeterFleet fleet, Kind ofOneMeter) throws MqttException {
+		fleet.topics = (meter) -> "all";
+		fleet.kinds = (meter) -> (meter == BAD_METER) ? ofOneMeter : Kind.GOOD;
+		fleet.publishTwentyASecond(15);
+		Instant start = fleet.removeColumn();
+		fleet.publishTwentyASecond(42);
+		Instant end = fleet.restoreColumn();
+		fleet.awaitSettled();
+		// The back-off of one message may have begun before the outage.
+		int limit = (int) Duration.between(start, end).dividedBy(RETRIES) + 1;
+		assertThat(fleet.letters().stream().map((letter) -> letter.metadata().failedAt()))
+			.filteredOn((time) -> time.isAfter(start) && time.isBefore(end))
+			.hasSizeBetween(1, limit);
+		assertThat(fleet.givenUp()).filteredOn(fleet.sent(Reading::isGood)::contains).hasSizeLessThanOrEqualTo(limit);
+	}
+
+	private void fiftyBadMeters(MeterFleet fleet, int distance, int perSecond, int messages) throws MqttException {
+		fleet.kinds = (meter) -> (meter % distance == 0 && meter / distance < 50) ? Kind.IMPLAUSIBLE : Kind.GOOD;
+		for (int sent = 0; sent < messages; sent += MeterFleet.BURST) {
+			fleet.publish(MeterFleet.BURST, Duration.ofSeconds(1).dividedBy(perSecond));
+			awaitRowsInOrderOfPublishing(fleet, fleet.sent(Reading::isGood));
+		}
+		assertOnlyBadGivenUp(fleet);
+	}
+
+	private void oneBadMeterOfTwo(MeterFleet fleet) throws MqttException {
+		fleet.kinds = (meter) -> (meter == 0) ? Kind.IMPLAUSIBLE : Kind.GOOD;
+		fleet.publish(100, Duration.ofMillis(100));
+		assertOnlyBadGivenUp(fleet);
+	}
+
+	private void outageBesideBadMeters(MeterFleet fleet, int secondsBefore) throws MqttException {
+		fleet.kinds = (meter) -> (meter % 5 == 0) ? Kind.IMPLAUSIBLE : Kind.GOOD;
+		fleet.publishTwentyASecond(secondsBefore);
+		awaitRowsInOrderOfPublishing(fleet, fleet.sent(Reading::isGood));
+		fleet.removeColumn();
+		fleet.publishTwentyASecond(30);
+		fleet.awaitStatus("DEGRADED");
+		fleet.restoreColumn();
+		assertOnlyBadGivenUp(fleet);
+	}
+
+	private void backlog(MeterFleet fleet, int percent) throws MqttException {
+		Random random = new Random(Long.getLong("fleet.seed", 1));
+		fleet.kinds = (meter) -> (random.nextInt(100) < percent) ? Kind.IMPLAUSIBLE : Kind.GOOD;
+		fleet.publishBacklog(4);
+		assertOnlyBadGivenUp(fleet);
+	}
+
+	private void tenantOutage(MeterFleet fleet) throws MqttException {
+		try (PostgreSql database = PostgreSql.start(); HikariDataSource pool = MeterFleet.pool(database)) {
+			// As the documentation advises for a database per tenant.
+			pool.setConnectionTimeout(1000);
+			JdbcTemplate sql = new JdbcTemplate(pool);
+			MeterFleet.createTables(sql);
+			fleet.addTenant(25, pool);
+			fleet.topics = (meter) -> ((meter < 25) ? "acme/" : "bolt/") + meter;
+			database.stop();
+			fleet.markStart();
+			fleet.publishTwentyASecond(30);
+			List<Integer> served = fleet.sent((reading) -> reading.meter() < 25);
+			MeterFleet.patiently("the other tenant")
+				.untilAsserted(() -> assertThat(fleet.rows()).containsExactlyInAnyOrderElementsOf(served));
+			assertThat(fleet.status()).isEqualTo("DEGRADED");
+			database.startAgain();
+			List<Integer> held = fleet.sent((reading) -> reading.meter() >= 25);
+			fleet.awaitStatus("UP");
+			MeterFleet.patiently("the held readings")
+				.untilAsserted(() -> assertThat(MeterFleet.rows(sql)).containsExactlyInAnyOrderElementsOf(held));
+			assertThat(fleet.givenUp()).isEmpty();
+		}
+	}
+
+	/** A good meter that was held would have been overtaken. */
+	private static void awaitRowsInOrderOfPublishing(MeterFleet fleet, List<Integer> expected) {
+		MeterFleet.patiently("the good readings").until(() -> fleet.rows().size() >= expected.size());
+		assertThat(fleet.rows()).isEqualTo(expected);
+	}
+
+	private static void assertOnlyBadGivenUp(MeterFleet fleet) {
+		fleet.awaitSettled();
+		assertThat(fleet.givenUp()).as("dead letters").containsExactlyInAnyOrderElementsOf(fleet.sent(Reading::isBad));
+	}
+
+	private void start(String name, int meters, Event event) throws MqttException {
+		MeterFleet fleet = new MeterFleet("fleet" + this.fleets.size(), meters, this.broker, this.stores);
+		this.fleets.add(fleet);
+		Future<?> outcome = this.threads.submit(() -> {
+			fleet.begin();
+			try {
+				event.run(fleet);
+			}
+			finally {
+				logger.info("Event \"{}\": {}", name, fleet.figures());
+			}
+			return null;
+		});
+		this.tests.add(DynamicTest.dynamicTest(name, () -> {
+			try {
+				outcome.get(10, TimeUnit.MINUTES);
+			}
+			catch (ExecutionException ex) {
+				throw new AssertionError(name, ex.getCause());
+			}
+		}));
+	}
+
+	private interface Event {
+
+		void run(MeterFleet fleet) throws MqttException;
+
+	}
+
+}
