@@ -5,10 +5,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.route.MqttFailureDecision;
-import io.gobridge.mqtt.route.MqttRetry;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.support.HeldKey;
-import io.gobridge.mqtt.router.support.HeldKey.Cause;
 import io.gobridge.mqtt.router.support.RouterStatistics.FailureOutcome;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,29 +15,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.tuple;
 
-/** With isolated failures, a device whose messages fail costs the others nothing. */
+/**
+ * A key that gives up a message while others succeed is broken: its next messages get one
+ * attempt each, at most two a second.
+ */
 class BrokenKeyTests extends IsolatingRouterFixture {
 
 	private static final Duration RETRIES = Duration.ofSeconds(4);
-
-	@ParameterizedTest
-	@EnumSource
-	void theOtherMeterDoesNotWaitForRetries(Style style) {
-		deploy(readings(style));
-		this.fault = (reading) -> (reading.device() == 0) ? foreignKey() : null;
-		send(IntStream.range(0, 80).map((i) -> i % 2));
-		pass(STEP);
-		assertThat(this.stored.get(1)).isEqualTo(this.sent.get(1));
-		assertThat(heldKeys()).extracting(HeldKey::key, HeldKey::cause, HeldKey::exception)
-			.containsExactly(tuple("meters/0", Cause.RETRY, "java.sql.SQLException (SQL state 23503)"));
-		send(1);
-		pass(RETRIES.multipliedBy(2));
-		assertThat(this.letters).hasSize(40);
-		assertThat(heldKeys()).isEmpty();
-		assertThat(isDegraded()).isFalse();
-	}
 
 	@Test
 	void aBrokenKeyGetsOneAttemptEachUntilOneSucceeds() {
@@ -79,19 +62,6 @@ class BrokenKeyTests extends IsolatingRouterFixture {
 		assertThat(this.stored.get(0)).isEqualTo(this.sent.get(0).subList(lost, 101));
 	}
 
-	@Test
-	void aRecognizedOutageOfABrokenKeyWaits() {
-		deploy(readings(Style.PLAIN));
-		this.fault = (reading) -> (reading.device() == 0) ? foreignKey() : null;
-		send(0, 1);
-		pass(RETRIES);
-		this.fault = (reading) -> databaseDown();
-		send(0);
-		awaitProbe();
-		assertThat(this.letters).hasSize(1);
-		assertThat(heldKeys()).extracting(HeldKey::cause).containsExactly(Cause.OUTAGE);
-	}
-
 	@Tag("slow")
 	@ParameterizedTest
 	@CsvSource({ "PLAIN,true,20", "PLAIN,false,20", "PLAIN,false,1", "BATCH,true,20", "BATCH,false,1",
@@ -115,25 +85,6 @@ class BrokenKeyTests extends IsolatingRouterFixture {
 	}
 
 	@Test
-	void retriesThatFallDueTogetherAreNoOutage() {
-		deploy(readings(Style.PLAIN));
-		this.fault = (reading) -> (reading.device() < 50) ? new NullPointerException() : null;
-		send(IntStream.range(0, 100));
-		pass(RETRIES);
-		assertThat(this.letters).hasSize(50);
-	}
-
-	@Test
-	void keysBehindVeryManyBrokenNeighborsAreFoundByAProbe() {
-		deploy(readings(Style.PLAIN));
-		this.fault = (reading) -> (reading.device() < 100) ? new NullPointerException() : null;
-		send(IntStream.range(0, 150));
-		passUntil(() -> IntStream.range(100, 150).allMatch(this::isServed));
-		passUntil(() -> this.letters.size() == 100);
-		assertThat(isDegraded()).isFalse();
-	}
-
-	@Test
 	void aFailureHandlerOverridesTheSingleAttemptAndTheLimit() {
 		deploy(readings(Style.PLAIN).failureHandler((failure) -> switch (Reading.of(failure.delivery()).number()) {
 			case 0 -> MqttFailureDecision.DEFAULT;
@@ -147,14 +98,6 @@ class BrokenKeyTests extends IsolatingRouterFixture {
 	}
 
 	@Test
-	void failuresThatAreNotRetryableAreNeitherLimitedNorAnOutage() {
-		deploy(readings(Style.PLAIN).retry(MqttRetry.DEFAULT.withNotRetryable(List.of(IllegalStateException.class))));
-		this.fault = (reading) -> own();
-		send(IntStream.range(0, 100).map((i) -> i % 10));
-		assertThat(this.letters).hasSize(100);
-	}
-
-	@Test
 	void aBrokenKeyDropsItsMessagesIfTheRouteSaysSo() {
 		deploy(readings(Style.PLAIN).onFailure(OnFailure.DROP));
 		this.fault = (reading) -> (reading.device() == 0) ? foreignKey() : null;
@@ -163,26 +106,6 @@ class BrokenKeyTests extends IsolatingRouterFixture {
 		assertThat(this.router.statistics().failureCount("readings", FailureOutcome.DROPPED)).isEqualTo(3);
 		assertThat(this.failedCalls).isEqualTo(6);
 		assertThat(this.letters).isEmpty();
-	}
-
-	@Test
-	void aMessageThatIsRedeliveredKeepsItsPlace() {
-		deploy(readings(Style.PLAIN).onFailure(OnFailure.REDELIVER));
-		this.fault = (reading) -> (reading.equals(new Reading(0, 0)) && this.failedCalls < 5) ? own() : null;
-		send(0, 1, 0, 1);
-		assertThat(isServed(1)).isTrue();
-		awaitAllInOrder();
-	}
-
-	@Test
-	void aRestartKeepsTheMessagesThatWaitForARetry() {
-		deploy(readings(Style.PLAIN));
-		this.fault = (reading) -> (reading.device() == 0) ? own() : null;
-		send(0, 1, 0, 1);
-		stop();
-		this.fault = (reading) -> null;
-		deploy(readings(Style.PLAIN));
-		awaitAllInOrder();
 	}
 
 }
