@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -97,6 +98,47 @@ class MajorityRuleTests extends IsolatingRouterFixture {
 		pass(RETRIES);
 		assertThat(this.letters).hasSize(lost);
 		assertThat(isDegraded()).isTrue();
+	}
+
+	/** Without retries, it takes four messages to infer the outage. */
+	@ParameterizedTest
+	@CsvSource({ "0,1,4", "0,7,4", "1,1,0", "1,9,0", "3,9,0", "3,10,20" })
+	void luckySuccessesEndAnOutageOnlyIfTheyAreAThirdOfTheKeys(int retries, int lucky, int lost) {
+		deploy(readings(Style.PLAIN).retry(MqttRetry.DEFAULT.withMaxRetries(retries)));
+		this.fault = (reading) -> (reading.device() < 20) ? own() : null;
+		send(IntStream.range(0, 20));
+		pass(RETRIES);
+		assertThat(isDegraded()).isTrue();
+		send(IntStream.range(20, 20 + lucky));
+		pass(RETRIES);
+		assertThat(IntStream.range(20, 20 + lucky)).allMatch(this::isServed);
+		assertThat(this.letters).hasSize(lost);
+		assertThat(isDegraded()).isEqualTo(lost < 20);
+	}
+
+	@Tag("slow")
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 3 })
+	void aFewLuckyProbesCostNoMessage(int retries) {
+		deploy(readings(Style.PLAIN).retry(MqttRetry.DEFAULT.withMaxRetries(retries)));
+		sendInOutage();
+		AtomicInteger calls = new AtomicInteger();
+		this.fault = (reading) -> (calls.incrementAndGet() > 3) ? own() : null;
+		passUntil(() -> calls.get() > 3);
+		failAll();
+	}
+
+	@Tag("slow")
+	@ParameterizedTest
+	@CsvSource({ "PLAIN,46", "PLAIN,49", "BATCH,46", "MANUAL,49", "FUTURE,49" })
+	void aLuckySuccessDoesNotBreakTheKeysThatFailedBeforeTheOutage(Style style, int bad) {
+		deploy(readings(style));
+		failBesideSuccesses(bad);
+		sendInOutage();
+		this.fault = (reading) -> (reading.device() < DEVICES) ? own() : null;
+		send(DEVICES);
+		passUntil(() -> isServed(DEVICES));
+		failAll();
 	}
 
 	@Tag("slow")
