@@ -7,7 +7,6 @@ import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.TransactionStatus;
@@ -16,7 +15,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ReflectionUtils;
 
-import io.gobridge.mqtt.route.Deduplicator;
+import io.gobridge.mqtt.route.TransactionalHandler;
 import io.gobridge.mqtt.route.key.SharingObstacle;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
@@ -105,7 +104,7 @@ final class OpenTransaction {
 			// Spring would commit and report a rollback, so all would be repeated.
 			throw new IllegalStateException("A before-commit callback has marked the transaction as rollback-only");
 		}
-		Deduplicator.awaitPublishes();
+		TransactionalHandler.awaitPublishes();
 		if (this.watch != null) {
 			this.watch.beforeCommit();
 		}

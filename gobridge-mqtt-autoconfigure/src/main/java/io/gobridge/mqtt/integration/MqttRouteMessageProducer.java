@@ -8,6 +8,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
+import org.jspecify.annotations.Nullable;
+import org.springframework.integration.IntegrationMessageHeaderAccessor;
+import org.springframework.integration.channel.DirectChannel;
+import org.springframework.integration.channel.FixedSubscriberChannel;
+import org.springframework.integration.endpoint.MessageProducerSupport;
+import org.springframework.messaging.Message;
+import org.springframework.messaging.MessagingException;
+import org.springframework.messaging.converter.MessageConverter;
+import org.springframework.messaging.support.GenericMessage;
+
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
@@ -20,16 +30,6 @@ import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.ValueFreeText;
-import org.jspecify.annotations.Nullable;
-
-import org.springframework.integration.IntegrationMessageHeaderAccessor;
-import org.springframework.integration.channel.DirectChannel;
-import org.springframework.integration.channel.FixedSubscriberChannel;
-import org.springframework.integration.endpoint.MessageProducerSupport;
-import org.springframework.messaging.Message;
-import org.springframework.messaging.MessagingException;
-import org.springframework.messaging.converter.MessageConverter;
-import org.springframework.messaging.support.GenericMessage;
 
 /**
  * An inbound channel adapter that is a route: it sends the messages of the route to the
@@ -299,11 +299,11 @@ public class MqttRouteMessageProducer extends MessageProducerSupport {
 	private void requireDeduplicableFlow() {
 		RouteRegistration route = (this.registered != null && registry() instanceof DefaultMqttRouteRegistry own)
 				? own.find(this.registered) : null;
-		if (route == null || (route.deduplicator() == null && route.transactionalHandler() == null)) {
+		if (route == null || route.transactionalHandler() == null) {
 			return;
 		}
 		String problem = null;
-		boolean keyed = route.deduplicator() != null;
+		boolean keyed = route.deduplicates();
 		if (keyed && this.routeId == null) {
 			problem = "has no explicit id, which is part of every key. Set its route id";
 		}

@@ -11,7 +11,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
-import io.gobridge.mqtt.runtime.LogText;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +18,7 @@ import org.slf4j.LoggerFactory;
 import io.gobridge.mqtt.plan.ConflictingDemandsException;
 import io.gobridge.mqtt.plan.Demand;
 import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.Mutex;
 
 /**
@@ -117,18 +117,19 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 			throw new UnknownSessionException(definition.description(), session, this.sessions);
 		}
 		// Outside the lock, since it creates beans and reaches the database.
-		Deduplicator deduplicator = Deduplicator.of(definition, session, this.configuration, this.settings);
-		TransactionalHandler transactional = TransactionalHandler.of(definition, this.configuration, deduplicator);
-		if (deduplicator == null && transactional == null && definition.handler() instanceof StagedHandler handler) {
+
+		TransactionalHandler transactional = TransactionalHandler.of(definition, session, this.configuration,
+				this.settings);
+		if (transactional == null && definition.handler() instanceof StagedHandler handler) {
 			handler.methods().forEach(HandlerMethod::warnIfFailureCommits);
 		}
-		CompletableFuture<Void> registered = register(definition, session, declared, deduplicator, transactional);
+		CompletableFuture<Void> registered = register(definition, session, declared, transactional);
 		changed(session, definition.id());
 		return registered;
 	}
 
 	private CompletableFuture<Void> register(MqttRouteDefinition definition, String session, boolean declared,
-			@Nullable Deduplicator deduplicator, @Nullable TransactionalHandler transactional) {
+			@Nullable TransactionalHandler transactional) {
 		return this.lock.get(() -> {
 			RouteRegistration existing = this.routes.get(definition.id());
 			if (existing != null) {
@@ -136,7 +137,7 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 						definition.description());
 			}
 			RouteRegistration route = new RouteRegistration(definition, session, declared, this.configuration,
-					deduplicator, transactional);
+					transactional);
 			RouteRegistryListener listener = this.listeners.get(session);
 			if (listener == null) {
 				add(route);

@@ -6,10 +6,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 
+import org.jspecify.annotations.Nullable;
+
 import io.gobridge.mqtt.plan.Demand;
 import io.gobridge.mqtt.plan.DemandOrigin;
 import io.gobridge.mqtt.topic.TopicFilter;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A registered route: its definition, the requested state, and its counts. Created by the
@@ -25,8 +26,6 @@ public final class RouteRegistration {
 	private final boolean declared;
 
 	private final RouteConfiguration configuration;
-
-	private final @Nullable Deduplicator deduplicator;
 
 	private final @Nullable TransactionalHandler transactional;
 
@@ -64,10 +63,9 @@ public final class RouteRegistration {
 	private volatile List<TopicFilter> routed;
 
 	RouteRegistration(MqttRouteDefinition definition, String session, boolean declared,
-			RouteConfiguration configuration, @Nullable Deduplicator deduplicator,
-			@Nullable TransactionalHandler transactional) {
+			RouteConfiguration configuration, @Nullable TransactionalHandler transactional) {
 		this.transactional = transactional;
-		this.deduplicator = deduplicator;
+
 		this.definition = definition;
 		this.wanted = definition;
 		this.routed = definition.filters();
@@ -128,16 +126,12 @@ public final class RouteRegistration {
 		return this.definition;
 	}
 
-	/**
-	 * What calls the handler of a route that de-duplicates.
-	 * @return {@code null} for any other route
-	 */
-	public @Nullable Deduplicator deduplicator() {
-		return this.deduplicator;
+	public boolean deduplicates() {
+		return this.definition.deduplicateBy() != null;
 	}
 
 	/**
-	 * What calls the handler of a route that has a transaction size.
+	 * What calls the handler of a route that de-duplicates or has a transaction size.
 	 * @return {@code null} for any other route
 	 */
 	public @Nullable TransactionalHandler transactionalHandler() {

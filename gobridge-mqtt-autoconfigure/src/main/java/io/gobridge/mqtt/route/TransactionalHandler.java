@@ -1,13 +1,15 @@
 package io.gobridge.mqtt.route;
 
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,7 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.publish.IgnoredPublishes;
 import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
+import io.gobridge.mqtt.route.key.MissingKeyException;
 import io.gobridge.mqtt.route.key.RouteTransaction;
 import io.gobridge.mqtt.route.key.SharingObstacle;
 import io.gobridge.mqtt.route.key.TransactionSharing;
@@ -24,9 +27,9 @@ import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.SessionClock;
 
 /**
- * Calls the handler of a route that has a transaction size, for one or several messages
- * in one transaction. If the route de-duplicates, that transaction also records their
- * keys. Thread-safe.
+ * Calls a handler in a transaction that the engine begins: for one message, a batch, or
+ * several messages that share it. If the route de-duplicates, that transaction also
+ * records their keys. Thread-safe.
  */
 public final class TransactionalHandler {
 
@@ -40,7 +43,9 @@ public final class TransactionalHandler {
 
 	private final TransactionSharing sharing;
 
-	/** By handler method, since each may name its own transaction manager. */
+	/**
+	 * With a transaction size. By handler method, which may name its transaction manager.
+	 */
 	private final Map<@Nullable HandlerMethod, RouteTransaction> transactions = new IdentityHashMap<>();
 
 	private TransactionalHandler(MqttRouteDefinition route, StagedHandler handler, @Nullable Deduplicator deduplicator,
@@ -53,14 +58,16 @@ public final class TransactionalHandler {
 	}
 
 	/**
-	 * Checks a route and finds its transaction managers.
-	 * @return {@code null} if the route has no transaction size
-	 * @throws InvalidRouteException if its messages cannot share a transaction
+	 * Checks a route, and finds its transaction managers and the stores of its keys.
+	 * @return {@code null} if the route neither de-duplicates nor has a transaction size
+	 * @throws InvalidRouteException if its handler cannot run in such a transaction
 	 */
-	static @Nullable TransactionalHandler of(MqttRouteDefinition route, RouteConfiguration configuration,
-			@Nullable Deduplicator deduplicator) {
+	static @Nullable TransactionalHandler of(MqttRouteDefinition route, String session,
+			RouteConfiguration configuration, Supplier<HandlerMethodSettings> settings) {
+		Deduplicator deduplicator = Deduplicator.of(route, session, configuration, settings);
 		if (route.transactionSize() == 0) {
-			return null;
+			return (deduplicator != null) ? new TransactionalHandler(route, (StagedHandler) route.handler(),
+					deduplicator, configuration.messageKeys().clock()) : null;
 		}
 		try {
 			if (route.batch() != null) {
@@ -94,12 +101,33 @@ public final class TransactionalHandler {
 	}
 
 	/**
-	 * Converts a message, and computes its key if the route de-duplicates.
+	 * Converts a message, and computes its key if the route de-duplicates. Needs no
+	 * database.
 	 * @throws Exception if it cannot be converted, or has no key
 	 */
 	public TransactedMessage read(MqttDelivery delivery, Acknowledgment acknowledgment) throws Exception {
-		return (this.deduplicator != null) ? this.deduplicator.read(delivery, acknowledgment)
-				: new TransactedMessage(this.handler, delivery, acknowledgment, null);
+		try {
+			return new TransactedMessage(this.handler, delivery, acknowledgment,
+					(this.deduplicator != null) ? this.deduplicator.expression() : null);
+		}
+		catch (MissingKeyException ex) {
+			throw MqttDeduplicationException.missing(ex);
+		}
+	}
+
+	/** The failure of a message whose key is known with another payload. */
+	public MqttDeduplicationException keyReused() {
+		return Objects.requireNonNull(this.deduplicator).keyReused();
+	}
+
+	/**
+	 * Returns whether the handler can return a reply, which a lambda cannot.
+	 * @return whether one of its methods has a result
+	 */
+	public boolean mayReply() {
+		return this.handler.methods()
+			.stream()
+			.anyMatch((method) -> method.target().declared().getReturnType() != void.class);
 	}
 
 	/** The clock that ends its transactions. */
@@ -122,8 +150,9 @@ public final class TransactionalHandler {
 	}
 
 	/**
-	 * Handles one message in a transaction of its own. If that transaction is the reason
-	 * why it fails, and no key needs it, the handler is called again without one.
+	 * Handles one message in a transaction of its own, also on a batch route. If that
+	 * transaction is the reason why it fails, and no key needs it, the handler is called
+	 * again without one.
 	 * @param redriven whether an operator has redriven it
 	 * @param duplicate runs if it was handled before
 	 * @return the replies to send, or {@code null}
@@ -131,19 +160,39 @@ public final class TransactionalHandler {
 	 */
 	public @Nullable CompletionStage<?> handle(MqttDelivery delivery, Acknowledgment acknowledgment, boolean redriven,
 			Runnable duplicate) throws Exception {
-		TransactedMessage message = read(delivery, acknowledgment);
+		Committed committed;
 		try {
+			TransactedMessage message = read(delivery, acknowledgment);
 			if (this.deduplicator == null) {
 				return handleWithoutKey(message, delivery, acknowledgment);
 			}
-			return this.deduplicator.conclude(
-					this.deduplicator.transact(List.of(message), redriven,
-							(verdicts) -> new Deduplicator.Committed(verdicts, callAlone(message, verdicts.get(0)))),
-					duplicate);
+			committed = handle(List.of(message), redriven);
+		}
+		catch (MqttBatchException ex) {
+			throw (this.handler instanceof BatchRouteHandler && ex.getCause() instanceof Exception cause) ? cause : ex;
 		}
 		catch (TransactedMessage.GivenBackException ex) {
 			return null;
 		}
+		if (committed.verdicts().get(0) == Verdict.REUSED) {
+			throw keyReused();
+		}
+		if (committed.verdicts().get(0) == Verdict.DUPLICATE) {
+			duplicate.run();
+		}
+		return committed.replies();
+	}
+
+	/**
+	 * Makes one call, in the transaction that records the keys of its messages.
+	 * @param messages one, or a batch
+	 * @param redriven whether an operator has redriven them
+	 * @throws MqttBatchException with an index into these messages; none was handled
+	 * @throws Exception if they were not handled, or if that is unknown
+	 */
+	public Committed handle(List<TransactedMessage> messages, boolean redriven) throws Exception {
+		return Objects.requireNonNull(this.deduplicator)
+			.transact(messages, redriven, (verdicts) -> callOnce(messages, verdicts));
 	}
 
 	private @Nullable CompletionStage<?> handleWithoutKey(TransactedMessage message, MqttDelivery delivery,
@@ -153,8 +202,8 @@ public final class TransactionalHandler {
 		try {
 			return transaction.execute(() -> {
 				transaction.watch(found::set);
-				return Optional.ofNullable(callAlone(message, Verdict.NEW));
-			}).orElse(null);
+				return callOnce(List.of(message), List.of(Verdict.NEW));
+			}).replies();
 		}
 		catch (Exception ex) {
 			SharingObstacle obstacle = found.get();
@@ -167,12 +216,52 @@ public final class TransactionalHandler {
 		return this.route.handler().handle(delivery, acknowledgment);
 	}
 
-	private @Nullable CompletionStage<?> callAlone(TransactedMessage message, Verdict verdict) throws Exception {
-		transaction(message).containAfterCommitFailures(() -> {
-		});
-		CompletionStage<?> replies = (verdict == Verdict.NEW) ? message.call() : null;
-		Deduplicator.awaitPublishes();
-		return replies;
+	private Committed callOnce(List<TransactedMessage> messages, List<Verdict> verdicts) throws Exception {
+		if (this.route.transactionSize() > 0) {
+			// As in a shared transaction, so that the outcome does not depend on the
+			// load.
+			transaction(messages.get(0)).containAfterCommitFailures(() -> {
+			});
+		}
+		CompletionStage<?> replies = call(messages, verdicts);
+		awaitPublishes();
+		return new Committed(verdicts, replies);
+	}
+
+	private @Nullable CompletionStage<?> call(List<TransactedMessage> messages, List<Verdict> verdicts)
+			throws Exception {
+		int[] fresh = IntStream.range(0, messages.size()).filter((i) -> verdicts.get(i) == Verdict.NEW).toArray();
+		if (fresh.length == 0) {
+			return null;
+		}
+		if (this.handler instanceof BatchRouteHandler batch) {
+			try {
+				List<Object> elements = Arrays.stream(fresh)
+					.mapToObj((i) -> messages.get(i).input().element())
+					.toList();
+				return TransactedMessage.finished(batch.handle(elements), TransactionSetting.DEDUPLICATE_BY);
+			}
+			catch (MqttBatchException ex) {
+				int index = (ex.index() < fresh.length) ? fresh[ex.index()] : messages.size();
+				throw (index == ex.index()) ? ex : new MqttBatchException(String.valueOf(ex.getMessage()), index,
+						Objects.requireNonNullElse(ex.getCause(), ex));
+			}
+		}
+		return messages.get(0).call();
+	}
+
+	/**
+	 * Waits until the calling handler's durable publishes outside its transaction are
+	 * stored. A store repeats this after its before-commit callbacks.
+	 * @throws Exception if one was not, or if the call was abandoned, so that the key
+	 * must not commit
+	 */
+	public static void awaitPublishes() throws Exception {
+		IgnoredPublishes.awaitIndependent();
+		if (AbandonableCall.isCurrentAbandoned()) {
+			AbandonableCall.rollsBackCurrent();
+			throw new AbandonableCall.AbandonedException();
+		}
 	}
 
 	/**
@@ -182,12 +271,21 @@ public final class TransactionalHandler {
 	 * @return the verdicts of those that have committed
 	 * @throws Exception if none was handled, or if that is unknown
 	 */
-	public List<Verdict> handle(List<TransactedMessage> messages, Caller caller) throws Exception {
+	public List<Verdict> share(List<TransactedMessage> messages, Caller caller) throws Exception {
 		SharedWork work = new SharedWork(messages, caller);
 		if (this.deduplicator != null) {
 			return this.deduplicator.transactShared(messages, work);
 		}
 		return transaction(messages.get(0)).execute(() -> work.run(Collections.nCopies(messages.size(), Verdict.NEW)));
+	}
+
+	/**
+	 * A transaction that has committed.
+	 *
+	 * @param verdicts one for each message; the handler got those that are new
+	 * @param replies what the router has yet to send, or {@code null}
+	 */
+	public record Committed(List<Verdict> verdicts, @Nullable CompletionStage<?> replies) {
 	}
 
 	/** The router's part in a shared transaction. Runs inside it. */
@@ -235,7 +333,7 @@ public final class TransactionalHandler {
 					transaction.flush();
 				}
 			}
-			Deduplicator.awaitPublishes();
+			awaitPublishes();
 			this.caller.beforeCommit();
 			return verdicts.subList(0, this.admitted);
 		}

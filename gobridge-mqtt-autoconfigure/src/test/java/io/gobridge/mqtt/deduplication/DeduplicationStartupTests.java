@@ -16,8 +16,6 @@ import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import reactor.core.publisher.Mono;
-
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -38,6 +36,7 @@ import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import reactor.core.publisher.Mono;
 
 import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.Ports;
@@ -288,7 +287,7 @@ class DeduplicationStartupTests {
 		AtomicBoolean duplicate = new AtomicBoolean();
 		context.getBean(DefaultMqttRouteRegistry.class)
 			.find(route)
-			.deduplicator()
+			.transactionalHandler()
 			.handle(new Delivery("a", payload.getBytes(StandardCharsets.UTF_8)), Settled.INSTANCE, false,
 					() -> duplicate.set(true));
 		return duplicate.get();

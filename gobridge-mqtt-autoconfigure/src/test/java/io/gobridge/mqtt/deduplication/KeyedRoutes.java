@@ -17,12 +17,12 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 
 import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.Ports;
-import io.gobridge.mqtt.route.Deduplicator;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.TransactedMessage;
+import io.gobridge.mqtt.route.TransactionalHandler;
 import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
 import io.gobridge.mqtt.route.method.Settled;
 
@@ -31,7 +31,7 @@ final class KeyedRoutes {
 
 	private final ApplicationContext context;
 
-	private final Map<String, Deduplicator> elsewhere = new HashMap<>();
+	private final Map<String, TransactionalHandler> elsewhere = new HashMap<>();
 
 	KeyedRoutes(ApplicationContext context) {
 		this.context = context;
@@ -88,7 +88,7 @@ final class KeyedRoutes {
 	}
 
 	private List<Verdict> handle(String route, boolean redriven, String... payloads) throws Exception {
-		Deduplicator deduplicator = deduplicator(route);
+		TransactionalHandler deduplicator = deduplicator(route);
 		List<TransactedMessage> messages = new ArrayList<>();
 		for (String payload : payloads) {
 			messages.add(deduplicator.read(
@@ -98,9 +98,9 @@ final class KeyedRoutes {
 		return deduplicator.handle(messages, redriven).verdicts();
 	}
 
-	Deduplicator deduplicator(String route) {
+	TransactionalHandler deduplicator(String route) {
 		return this.elsewhere.containsKey(route) ? this.elsewhere.get(route)
-				: this.context.getBean(DefaultMqttRouteRegistry.class).find(route).deduplicator();
+				: this.context.getBean(DefaultMqttRouteRegistry.class).find(route).transactionalHandler();
 	}
 
 }

@@ -18,9 +18,9 @@ import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.publish.IgnoredPublishes;
 import io.gobridge.mqtt.route.BatchRollback;
 import io.gobridge.mqtt.route.BatchRouteHandler;
-import io.gobridge.mqtt.route.Deduplicator;
 import io.gobridge.mqtt.route.MqttBatch;
 import io.gobridge.mqtt.route.MqttBatchException;
+import io.gobridge.mqtt.route.TransactionalHandler;
 import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.router.lane.Worker;
 import io.gobridge.mqtt.runtime.AbandonableCall;
@@ -46,7 +46,7 @@ final class BatchCalls {
 
 	private final BatchRouteHandler handler;
 
-	private final @Nullable Deduplicator deduplicator;
+	private final @Nullable TransactionalHandler transactional;
 
 	private final MqttBatch batch;
 
@@ -56,7 +56,7 @@ final class BatchCalls {
 		this.runner = runner;
 		this.failures = failures;
 		this.handler = handler;
-		this.deduplicator = runner.route().registration().deduplicator();
+		this.transactional = runner.route().registration().transactionalHandler();
 		this.batch = Objects.requireNonNull(runner.route().definition().batch());
 
 		this.rollback = runner.route().registration().batchRollback();
@@ -163,7 +163,7 @@ final class BatchCalls {
 			failed(taken.stream().filter((element) -> called.contains(element.delivery)).toList(), failure, watch,
 					left);
 		}
-		fail(call.deliveries(MessageKeys.Verdict.REUSED), () -> Objects.requireNonNull(this.deduplicator).keyReused());
+		fail(call.deliveries(MessageKeys.Verdict.REUSED), () -> Objects.requireNonNull(this.transactional).keyReused());
 	}
 
 	/** Each has its retries before the next one fails. */
@@ -202,7 +202,7 @@ final class BatchCalls {
 	private @Nullable Throwable read(List<Element> elements) {
 		Throwable first = null;
 		for (Element element : elements) {
-			Throwable failure = element.read(this.handler, this.deduplicator);
+			Throwable failure = element.read(this.handler, this.transactional);
 			first = (first != null) ? first : failure;
 			if (mayBecomeReadable(element)) {
 				break;
@@ -312,7 +312,7 @@ final class BatchCalls {
 
 	private boolean isRolledBack(MqttBatchException failure, RollbackWatch watch) {
 		DeclaredTransaction declared = this.handler.transaction();
-		return this.deduplicator != null || watch.mayHaveUndone(failure.index())
+		return this.transactional != null || watch.mayHaveUndone(failure.index())
 				|| (declared != null && declared.isUndoneBy(failure));
 	}
 
@@ -337,10 +337,10 @@ final class BatchCalls {
 		}
 
 		/** Reads the message unless that was done, and returns why it cannot be read. */
-		@Nullable Throwable read(BatchRouteHandler handler, @Nullable Deduplicator deduplicator) {
+		@Nullable Throwable read(BatchRouteHandler handler, @Nullable TransactionalHandler transactional) {
 			try {
 				if (this.value == null) {
-					this.value = (deduplicator != null) ? deduplicator.read(this.delivery.delivery(), this.delivery)
+					this.value = (transactional != null) ? transactional.read(this.delivery.delivery(), this.delivery)
 							: handler.read(this.delivery.delivery());
 				}
 			}

@@ -15,7 +15,6 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.publish.DurablePublishFuture;
 import io.gobridge.mqtt.publish.IgnoredPublishes;
 import io.gobridge.mqtt.route.BatchRouteHandler;
-import io.gobridge.mqtt.route.Deduplicator;
 import io.gobridge.mqtt.route.MqttRouteHandler;
 import io.gobridge.mqtt.route.TransactedMessage;
 import io.gobridge.mqtt.route.TransactionalHandler;
@@ -46,8 +45,6 @@ public final class CallRunner {
 
 	private final MqttRouteHandler handler;
 
-	private final @Nullable Deduplicator deduplicator;
-
 	private final @Nullable TransactionalHandler transactional;
 
 	private final RouterContext context;
@@ -65,7 +62,7 @@ public final class CallRunner {
 	CallRunner(RouterContext context, Route route, HandlerLife life, ReplyHandling replies, AnsweredRequests answered) {
 		this.route = route;
 		this.handler = route.definition().handler();
-		this.deduplicator = route.registration().deduplicator();
+
 		this.transactional = route.registration().transactionalHandler();
 		this.context = context;
 		this.life = life;
@@ -135,12 +132,9 @@ public final class CallRunner {
 
 	private @Nullable CompletionStage<?> invoke(RoutedDelivery delivery) throws Exception {
 		MqttDelivery message = delivery.delivery();
-		boolean byOperator = delivery.isRedrivenByOperator();
-		if (this.transactional != null) {
-			return this.transactional.handle(message, delivery, byOperator, delivery::duplicate);
-		}
-		return (this.deduplicator == null) ? this.handler.handle(message, delivery)
-				: this.deduplicator.handle(message, delivery, byOperator, delivery::duplicate);
+		return (this.transactional != null)
+				? this.transactional.handle(message, delivery, delivery.isRedrivenByOperator(), delivery::duplicate)
+				: this.handler.handle(message, delivery);
 	}
 
 	/**
@@ -166,9 +160,9 @@ public final class CallRunner {
 
 	private @Nullable CompletionStage<?> invoke(HandlerCall call, List<Object> values, RollbackWatch watch)
 			throws Exception {
-		if (this.deduplicator != null) {
+		if (this.transactional != null) {
 			// The transaction is ours, and its outcome is known.
-			Deduplicator.Committed committed = this.deduplicator
+			TransactionalHandler.Committed committed = this.transactional
 				.handle(values.stream().map(TransactedMessage.class::cast).toList(), false);
 			call.committed(committed.verdicts());
 			return committed.replies();
@@ -317,7 +311,8 @@ public final class CallRunner {
 			return work.call();
 		}
 		List<MqttDelivery> messages = deliveries.stream().map(RoutedDelivery::delivery).toList();
-		return (this.transactional != null) ? interception.aroundTransaction(this.route.id(), messages, work)
+		return (this.route.definition().transactionSize() > 0)
+				? interception.aroundTransaction(this.route.id(), messages, work)
 				: interception.around(this.route.id(), messages, work);
 	}
 

@@ -2,7 +2,6 @@ package io.gobridge.mqtt.router.dispatch;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -121,7 +120,7 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 		this.running = call;
 		read();
 		if (!this.messages.isEmpty()) {
-			this.verdicts = this.handler.handle(this.messages, this);
+			this.verdicts = this.handler.share(this.messages, this);
 		}
 		return null;
 	}
@@ -240,7 +239,7 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 			delivery.duplicate();
 		}
 		else if (this.verdicts.get(index) == Verdict.REUSED) {
-			delivery.ended(null, Objects.requireNonNull(delivery.route().registration().deduplicator()).keyReused());
+			delivery.ended(null, this.handler.keyReused());
 		}
 		else if (reply == null) {
 			delivery.ended(published, null);

@@ -102,7 +102,7 @@ public final class Outages {
 	}
 
 	boolean deduplicates() {
-		return this.route.registration().deduplicator() != null;
+		return this.route.registration().deduplicates();
 	}
 
 	/** Whether a failure is an outage, on a route that waits them out. */

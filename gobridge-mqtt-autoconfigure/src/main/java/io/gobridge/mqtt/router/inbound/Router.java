@@ -10,7 +10,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 
-import io.gobridge.mqtt.runtime.Losses;
 import org.jspecify.annotations.Nullable;
 
 import io.gobridge.mqtt.RunsOn;
@@ -20,7 +19,8 @@ import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.plan.Coverage;
 import io.gobridge.mqtt.plan.WantedSubscription;
-import io.gobridge.mqtt.route.Deduplicator;
+import io.gobridge.mqtt.route.RouteRegistration;
+import io.gobridge.mqtt.route.TransactionalHandler;
 import io.gobridge.mqtt.router.dispatch.BatchTiming;
 import io.gobridge.mqtt.router.dispatch.BrokerWindow;
 import io.gobridge.mqtt.router.dispatch.OpenRedeliveries;
@@ -51,6 +51,7 @@ import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.router.support.UnsettledDelivery;
 import io.gobridge.mqtt.router.support.WaitingTopic;
 import io.gobridge.mqtt.runtime.LogLimit;
+import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.ConnectionEpoch;
@@ -424,8 +425,9 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	private boolean mayStillReply() {
 		return this.deadLetters != null && !keepsReceiving()
 				&& this.dispatcher.running().stream().anyMatch((dispatch) -> {
-					Deduplicator deduplicator = dispatch.route().registration().deduplicator();
-					return deduplicator != null && !dispatch.isIdle() && deduplicator.mayReply();
+					RouteRegistration route = dispatch.route().registration();
+					TransactionalHandler handler = route.transactionalHandler();
+					return handler != null && route.deduplicates() && !dispatch.isIdle() && handler.mayReply();
 				});
 	}
 
