@@ -25,24 +25,24 @@ final class LaneBatch extends LaneCollector {
 
 	private final BatchTiming timing;
 
-	/** Guarded by the lock. */
+	/** Guarded by the lock, like the fields below. */
 	private SessionLoop.Cancellable timer = () -> {
 	};
 
-	/** How many of the waiting messages each group has; guarded by the lock. */
+	/** How many of the waiting messages each group has. */
 	private final Map<Object, Integer> groupSizes = new HashMap<>();
 
-	/** Bytes of the QoS 0 budget that the waiting messages hold; guarded by the lock. */
+	/** Bytes of the QoS 0 budget that the waiting messages hold. */
 	private long charged;
 
 	/** Whether the source delivers no more before something is settled. */
-	private volatile BooleanSupplier full;
+	private BooleanSupplier full;
 
 	/** The oldest has waited long enough. */
-	private volatile boolean due;
+	private boolean due;
 
 	/** There is nothing more to wait for. */
-	private volatile boolean finishing;
+	private boolean finishing;
 
 	LaneBatch(Lane lane, BatchCalls calls, BatchTiming timing) {
 		super(lane);
@@ -52,7 +52,11 @@ final class LaneBatch extends LaneCollector {
 	}
 
 	void endWhen(BooleanSupplier full) {
-		this.full = full;
+		this.lock.run(() -> this.full = full);
+	}
+
+	private boolean cannotGrow() {
+		return this.lock.get(() -> this.full).getAsBoolean();
 	}
 
 	@Override
@@ -71,10 +75,10 @@ final class LaneBatch extends LaneCollector {
 		// The thread that found the window full may have asked ahead of the last
 		// messages, and a broker that exceeds our Receive Maximum sends no other that
 		// would ask again.
-		if (complete || (this.lane.size() == 0 && this.full.getAsBoolean())) {
+		if (complete || (this.lane.size() == 0 && cannotGrow())) {
 			handOver();
 		}
-		else if (this.finishing) {
+		else if (this.lock.get(() -> this.finishing)) {
 			ask();
 		}
 	}
@@ -128,7 +132,7 @@ final class LaneBatch extends LaneCollector {
 
 	@RunsOn(RunsOn.Kind.SESSION)
 	private void timeIsOver() {
-		this.due = true;
+		this.lock.run(() -> this.due = true);
 		ask();
 	}
 
@@ -137,14 +141,14 @@ final class LaneBatch extends LaneCollector {
 	 * lane is idle does not overlook what waits here, because its task is in the lane.
 	 */
 	void finish() {
-		this.finishing = true;
+		this.lock.run(() -> this.finishing = true);
 		ask();
 	}
 
 	@Override
 	void reached() {
 		Worker.then(this.calls::flushProgress);
-		if (this.due || this.finishing || this.full.getAsBoolean()) {
+		if (this.lock.get(() -> this.due || this.finishing) || cannotGrow()) {
 			handOver();
 		}
 	}

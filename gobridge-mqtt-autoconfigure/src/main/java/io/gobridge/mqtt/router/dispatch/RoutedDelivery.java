@@ -36,6 +36,9 @@ import io.gobridge.mqtt.runtime.Futures;
  * the dead-letter store. It is the handler's acknowledgment too. Its
  * {@link DeliveryProgress} decides which thread settles it, and that thread tells the
  * source.
+ * <p>
+ * Its progress is also the monitor for what an operator or a watch looks at: the current
+ * call, probe and wait.
  */
 public final class RoutedDelivery
 		implements LaneTask, SourcedAcknowledgment, DeferredAcknowledgment.Target, Settlement.Participant {
@@ -76,16 +79,16 @@ public final class RoutedDelivery
 	/** What the interceptors said; {@code null} until they are asked. */
 	private @Nullable Interception interception;
 
-	private volatile int runningProbe;
+	private int runningProbe;
 
 	/** Its latest call, if it may be withdrawn. */
-	private volatile @Nullable AbandonableCall call;
+	private @Nullable AbandonableCall call;
 
 	/** Ends its wait for a retry. */
-	private volatile @Nullable CompletableFuture<Void> withdrawal;
+	private @Nullable CompletableFuture<Void> withdrawal;
 
 	/** Rolls back the open shared transaction of which it is the latest message. */
-	private volatile @Nullable Runnable sharedCall;
+	private @Nullable Runnable sharedCall;
 
 	/** Whether it may share no transaction any more. */
 	private boolean singledOut;
@@ -234,15 +237,18 @@ public final class RoutedDelivery
 
 	/** Returns whether the call may take place; otherwise it was withdrawn just now. */
 	boolean joins(AbandonableCall call) {
-		this.progress.move(DeliveryState.AWAITS_COMMIT, DeliveryState.RUNNING);
-		// In this order, since a withdrawal does the reverse.
-		this.call = call;
-		return !isWithdrawn();
+		synchronized (this.progress) {
+			this.progress.move(DeliveryState.AWAITS_COMMIT, DeliveryState.RUNNING);
+			this.call = call;
+			return !isWithdrawn();
+		}
 	}
 
 	/** Its latest call, unless the route has no inbox. */
 	public @Nullable AbandonableCall call() {
-		return this.call;
+		synchronized (this.progress) {
+			return this.call;
+		}
 	}
 
 	/**
@@ -250,14 +256,14 @@ public final class RoutedDelivery
 	 * @return {@code null} while it waits, and once it is settled
 	 */
 	public @Nullable Instant runningSince() {
-		AbandonableCall call = this.call;
+		AbandonableCall call = call();
 		return (call != null && isRunning() && this.progress.state() != DeliveryState.AWAITS_COMMIT) ? call.since()
 				: null;
 	}
 
 	/** Whether its handler has it, or an open transaction that it shares. */
 	public boolean isRunning() {
-		AbandonableCall call = this.call;
+		AbandonableCall call = call();
 		return call != null && !call.isAbandoned() && !isSettled()
 				&& (call.isRunning() || this.progress.state() == DeliveryState.AWAITS_ACK);
 	}
@@ -267,12 +273,17 @@ public final class RoutedDelivery
 	 * @param abandons whether a call that it is in is abandoned
 	 */
 	public void withdraw(boolean abandons) {
-		this.progress.moveTo(DeliveryState.WITHDRAWN);
-		AbandonableCall call = this.call;
+		AbandonableCall call;
+		CompletableFuture<Void> withdrawal;
+		synchronized (this.progress) {
+			this.progress.moveTo(DeliveryState.WITHDRAWN);
+			call = this.call;
+			withdrawal = this.withdrawal;
+		}
 		if (abandons && call != null) {
 			call.abandon(lane()::execute);
 		}
-		CompletableFuture<Void> withdrawal = this.withdrawal;
+
 		if (withdrawal != null) {
 			withdrawal.complete(null);
 		}
@@ -284,12 +295,10 @@ public final class RoutedDelivery
 
 	/** Completes when it is withdrawn. For one wait at a time. */
 	public CompletionStage<Void> withdrawal() {
-		CompletableFuture<Void> withdrawal = new CompletableFuture<>();
-		this.withdrawal = withdrawal;
-		if (isWithdrawn()) {
-			withdrawal.complete(null);
+		synchronized (this.progress) {
+			this.withdrawal = isWithdrawn() ? CompletableFuture.completedFuture(null) : new CompletableFuture<>();
+			return this.withdrawal;
 		}
-		return withdrawal;
 	}
 
 	/** Asks the interceptors, unless they have answered before. */
@@ -351,24 +360,34 @@ public final class RoutedDelivery
 
 	/** Its turn in a shared transaction has come. */
 	void beginSharedCall(Runnable rollBack) {
-		countAttempt();
-		this.sharedCall = rollBack;
+		synchronized (this.progress) {
+			countAttempt();
+			this.sharedCall = rollBack;
+		}
 	}
 
 	/** Another message has its turn, or the transaction has ended. */
 	void endSharedCall() {
-		this.sharedCall = null;
-		this.progress.moveTo(DeliveryState.AWAITS_COMMIT);
+		synchronized (this.progress) {
+			this.sharedCall = null;
+			this.progress.moveTo(DeliveryState.AWAITS_COMMIT);
+		}
+	}
+
+	private @Nullable Runnable sharedCall() {
+		synchronized (this.progress) {
+			return this.sharedCall;
+		}
 	}
 
 	/** Tells the message that holds up a shared transaction, also without an inbox. */
 	public boolean isInSharedCall() {
-		return this.sharedCall != null;
+		return sharedCall() != null;
 	}
 
 	/** Its call is stuck: frees the locks of earlier messages in the same transaction. */
 	public void rollBackEarlierCalls() {
-		Runnable rollBack = this.sharedCall;
+		Runnable rollBack = sharedCall();
 		if (rollBack != null) {
 			rollBack.run();
 		}
@@ -408,11 +427,15 @@ public final class RoutedDelivery
 	}
 
 	public void beginProbe() {
-		this.runningProbe = this.progress.countProbe();
+		synchronized (this.progress) {
+			this.runningProbe = this.progress.countProbe();
+		}
 	}
 
 	public void endProbe() {
-		this.runningProbe = 0;
+		synchronized (this.progress) {
+			this.runningProbe = 0;
+		}
 	}
 
 	/** Lets the next process know how far it has come. May wait for the disk. */
@@ -422,7 +445,9 @@ public final class RoutedDelivery
 
 	/** The number of the probe that its handler is working on, or 0. */
 	public int runningProbe() {
-		return this.runningProbe;
+		synchronized (this.progress) {
+			return this.runningProbe;
+		}
 	}
 
 	public int probes() {

@@ -23,7 +23,7 @@ public final class DeliveryRecoverer {
 
 	private final RouterContext context;
 
-	private final Redeliveries redeliveries;
+	private final RedeliveryCounter redeliveries;
 
 	private final @Nullable DeadLetterWriter deadLetters;
 
@@ -31,8 +31,8 @@ public final class DeliveryRecoverer {
 
 	private final FailureLog log;
 
-	public DeliveryRecoverer(RouterContext context, Redeliveries redeliveries, @Nullable DeadLetterWriter deadLetters,
-			@Nullable StoredRetries retries, FailureLog log) {
+	public DeliveryRecoverer(RouterContext context, RedeliveryCounter redeliveries,
+			@Nullable DeadLetterWriter deadLetters, @Nullable StoredRetries retries, FailureLog log) {
 		this.context = context;
 		this.redeliveries = redeliveries;
 		this.deadLetters = deadLetters;

@@ -140,7 +140,8 @@ public final class ProbeScheduler {
 	private void checkWaiters() {
 		for (Turn turn : this.lock.get(() -> this.waiting.values().stream().flatMap(Set::stream).toList())) {
 			if (!turn.waiter.mustEnd()) {
-				turn.due = --turn.ticks <= 0 && turn.waiter.mayProbe();
+				boolean due = --turn.ticks <= 0 && turn.waiter.mayProbe();
+				this.lock.run(() -> turn.due = due);
 			}
 			else if (this.lock.get(() -> dequeue(turn))) {
 				this.ending.add(turn);
@@ -243,7 +244,7 @@ public final class ProbeScheduler {
 		/** Counted down by the watching thread. */
 		private long ticks;
 
-		private volatile boolean due;
+		private boolean due;
 
 		private Turn(Waiter waiter, String cause, long ticks) {
 			this.waiter = waiter;

@@ -28,7 +28,7 @@ import io.gobridge.mqtt.router.failure.FailureLog;
 import io.gobridge.mqtt.router.failure.FailurePolicy;
 import io.gobridge.mqtt.router.failure.Outages;
 import io.gobridge.mqtt.router.failure.ProbeScheduler;
-import io.gobridge.mqtt.router.failure.Redeliveries;
+import io.gobridge.mqtt.router.failure.RedeliveryCounter;
 import io.gobridge.mqtt.router.failure.ReplySender;
 import io.gobridge.mqtt.router.failure.RouteScheduler;
 import io.gobridge.mqtt.router.failure.StoredRetries;
@@ -55,7 +55,7 @@ final class RouteSet {
 
 	private final @Nullable StoredRetries retries;
 
-	private final Redeliveries redeliveries;
+	private final RedeliveryCounter redeliveries;
 
 	private final DeliveryRecoverer recoverer;
 
@@ -83,7 +83,7 @@ final class RouteSet {
 		this.batches = batches;
 		this.log = log;
 		this.life = newLife(null);
-		this.redeliveries = new Redeliveries(context.settings(), context.clock(), context.ports().degradations());
+		this.redeliveries = new RedeliveryCounter(context.settings(), context.clock(), context.ports().degradations());
 		this.recoverer = new DeliveryRecoverer(context, this.redeliveries, deadLetters, retries, log);
 	}
 

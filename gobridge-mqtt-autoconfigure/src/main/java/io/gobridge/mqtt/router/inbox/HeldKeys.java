@@ -392,7 +392,7 @@ final class HeldKeys {
 
 		private final KeyBacklog key;
 
-		private volatile boolean cancelled;
+		private boolean cancelled;
 
 		private @Nullable Runnable whenVoid;
 
@@ -425,7 +425,7 @@ final class HeldKeys {
 
 		@Override
 		public boolean isVoid() {
-			return this.cancelled;
+			return HeldKeys.this.lock.get(() -> this.cancelled);
 		}
 
 		@Override

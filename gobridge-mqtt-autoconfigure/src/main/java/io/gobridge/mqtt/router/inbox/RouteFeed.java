@@ -103,10 +103,8 @@ final class RouteFeed {
 	/** How many more messages a route that was removed still gets. */
 	private long allowance = Long.MAX_VALUE;
 
-	private volatile int unsettledCount;
-
-	/** Whether the bookkeeping of held messages is at its bound. */
-	private volatile boolean atHoldLimit;
+	/** Whether the window, or the bookkeeping of held messages, is at its bound. */
+	private volatile boolean full;
 
 	private volatile long round;
 
@@ -148,7 +146,7 @@ final class RouteFeed {
 
 	/** Whether nothing more comes before something is settled. */
 	private boolean isFull() {
-		return this.unsettledCount >= this.window || this.reader.isStarved() || this.atHoldLimit;
+		return this.full || this.reader.isStarved();
 	}
 
 	private boolean endsBatches() {
@@ -177,8 +175,7 @@ final class RouteFeed {
 					offer(new InboxReceipt(this, entry, new DeliveryProgress(), null));
 				}
 			}
-			this.unsettledCount = inWindow();
-			this.atHoldLimit = this.holdAccount.isFull();
+			this.full = this.holdAccount.isFull() || inWindow() >= this.window;
 			if (endsBatches()) {
 				this.dispatch.endBatches();
 			}
@@ -447,7 +444,7 @@ final class RouteFeed {
 	 */
 	void finish() {
 		this.lock.run(() -> {
-			this.allowance = (isPaused() || this.atHoldLimit) ? 0 : this.window;
+			this.allowance = (isPaused() || this.holdAccount.isFull()) ? 0 : this.window;
 			this.held.end();
 		});
 	}

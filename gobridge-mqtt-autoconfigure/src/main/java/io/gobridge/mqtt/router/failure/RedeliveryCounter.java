@@ -25,7 +25,7 @@ import io.gobridge.mqtt.topic.TopicNames;
  * messages with the same content count as one. Costs nothing as long as no message is
  * left.
  */
-public final class Redeliveries {
+public final class RedeliveryCounter {
 
 	/**
 	 * How many messages are counted at a time. The oldest is forgotten to make room for
@@ -64,7 +64,7 @@ public final class Redeliveries {
 
 	private volatile boolean any;
 
-	public Redeliveries(RouterSettings settings, SessionClock clock, Degradations degradations) {
+	public RedeliveryCounter(RouterSettings settings, SessionClock clock, Degradations degradations) {
 		this.settings = settings;
 		this.clock = clock;
 		this.degradations = degradations;
