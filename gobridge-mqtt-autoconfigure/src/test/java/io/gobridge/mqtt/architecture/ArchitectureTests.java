@@ -14,17 +14,17 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.simple.JdbcClient;
+
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.router.settlement.Receipt;
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.ConnectionEpoch;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-
-import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.core.simple.JdbcClient;
 
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
@@ -195,6 +195,12 @@ class ArchitectureTests {
 	@Test
 	void theFilesOfTheInboxHaveNoCycle() {
 		PackageRules.noCyclesBetweenFiles(BASE + ".inbox").check(engine);
+	}
+
+	@Test
+	void noCycleOfFilesInTheRouterExceedsTen() {
+		assertThat(PackageRules.largestCycleOfFiles(engine, BASE + ".router")).hasSizeLessThanOrEqualTo(10);
+		assertThat(PackageRules.largestCycleOfFiles(fixture, FIXTURE + ".ring")).hasSizeGreaterThan(1);
 	}
 
 	@Test

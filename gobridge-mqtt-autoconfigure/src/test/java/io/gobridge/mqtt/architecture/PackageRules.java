@@ -1,16 +1,21 @@
 package io.gobridge.mqtt.architecture;
 
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
-
 import org.springframework.util.ClassUtils;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
@@ -101,6 +106,32 @@ final class PackageRules {
 			.matching(ClassUtils.getPackageName(base) + ".(**)")
 			.should()
 			.beFreeOfCycles();
+	}
+
+	/** The largest set of files below a package in which each leads to all others. */
+	static Set<String> largestCycleOfFiles(JavaClasses classes, String root) {
+		Map<String, Set<String>> reached = new HashMap<>();
+		for (JavaClass type : classes.that(resideInAnyPackage(root + ".."))) {
+			Set<String> used = reached.computeIfAbsent(fileOf(type), (file) -> new HashSet<>());
+			type.getDirectDependenciesFromSelf().forEach((use) -> used.add(fileOf(use.getTargetClass())));
+		}
+		// Warshall's transitive closure.
+		reached.forEach((via, onward) -> reached.values()
+			.stream()
+			.filter((used) -> used != onward && used.contains(via))
+			.forEach((used) -> used.addAll(onward)));
+		return reached.keySet()
+			.stream()
+			.map((file) -> reached.get(file)
+				.stream()
+				.filter((other) -> reached.getOrDefault(other, Set.of()).contains(file))
+				.collect(Collectors.toSet()))
+			.max(Comparator.comparingInt(Set::size))
+			.orElseThrow();
+	}
+
+	private static String fileOf(JavaClass type) {
+		return type.getBaseComponentType().getName().split("[$]")[0];
 	}
 
 	/** Every top-level class of a package and its sub-packages is a slice of its own. */

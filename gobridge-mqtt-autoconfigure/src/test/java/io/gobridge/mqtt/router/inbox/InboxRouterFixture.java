@@ -12,7 +12,13 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.util.FileSystemUtils;
+
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
+import io.gobridge.mqtt.route.MqttHandlerInterceptor;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.RouteConfiguration;
@@ -24,13 +30,9 @@ import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.InboundFlow;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.io.TempDir;
-
-import org.springframework.util.FileSystemUtils;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
 
 /** A stepped router with an inbox, which lives through several deployments. */
 public abstract class InboxRouterFixture extends RouterFixture {
@@ -45,6 +47,8 @@ public abstract class InboxRouterFixture extends RouterFixture {
 
 	/** The value of {@code max-lag} for all routes. */
 	public @Nullable Duration maxLag;
+
+	public final List<MqttHandlerInterceptor> interceptors = new ArrayList<>();
 
 	@TempDir
 	Path directory;
@@ -128,6 +132,11 @@ public abstract class InboxRouterFixture extends RouterFixture {
 				return InboxRouterFixture.this.maxLag;
 			}
 
+			@Override
+			public List<MqttHandlerInterceptor> interceptors() {
+				return InboxRouterFixture.this.interceptors;
+			}
+
 		});
 	}
 
@@ -150,6 +159,27 @@ public abstract class InboxRouterFixture extends RouterFixture {
 			this.lanes.clear();
 			this.routes.clear();
 		}
+	}
+
+	/** Stops the router and starts the same one again, as in a living process. */
+	public void startAgain() {
+		this.router.stop();
+		work();
+		this.router.start(inbox(), inboxThread());
+		applyRoutes();
+		this.epoch = open(epochOf(epoch()).number() + 1, true);
+	}
+
+	/** Unregisters a route, waits for its end, and registers it again. */
+	public void registerAgain(RouteRegistration route) {
+		this.registry.unregister(route.id());
+		applyRoutes();
+		await().pollInSameThread().until(() -> {
+			work();
+			return isDrained(route);
+		});
+		this.registry.register(route.definition());
+		applyRoutes();
 	}
 
 	/** The next deployment finds the files as they are now. */
