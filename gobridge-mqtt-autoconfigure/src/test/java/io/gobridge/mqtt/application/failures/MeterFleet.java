@@ -33,6 +33,7 @@ import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.store.PostgreSql;
 import org.awaitility.core.ConditionFactory;
 import org.eclipse.paho.mqttv5.client.MqttClient;
+import org.eclipse.paho.mqttv5.client.MqttClientException;
 import org.eclipse.paho.mqttv5.client.persist.MemoryPersistence;
 import org.eclipse.paho.mqttv5.common.MqttException;
 import org.jspecify.annotations.Nullable;
@@ -150,11 +151,29 @@ final class MeterFleet implements AutoCloseable {
 			int meter = this.sent.size() % this.meters;
 			Reading reading = new Reading(this.sent.size(), meter, this.kinds.apply(meter), System.currentTimeMillis());
 			this.sent.add(reading);
-			this.publisher.publish(this.name + "/" + this.topics.apply(meter), reading.payload(), 1, false);
+			while (!tryToPublish(reading)) {
+				LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+			}
 			due += interval.toNanos();
 			while (due - System.nanoTime() > 0) {
 				LockSupport.parkNanos(due - System.nanoTime());
 			}
+		}
+	}
+
+	/**
+	 * Paho frees its window on another thread, which may lag behind on a busy machine.
+	 */
+	private boolean tryToPublish(Reading reading) throws MqttException {
+		try {
+			this.publisher.publish(this.name + "/" + this.topics.apply(reading.meter()), reading.payload(), 1, false);
+			return true;
+		}
+		catch (MqttException ex) {
+			if (ex.getReasonCode() != MqttClientException.REASON_CODE_MAX_INFLIGHT) {
+				throw ex;
+			}
+			return false;
 		}
 	}
 
