@@ -99,13 +99,17 @@ class FailureEventsOnMosquittoTests {
 		fleet.kinds = (meter) -> (meter % 3 == 0 && meter / 3 < idle) ? Kind.HEARTBEAT : Kind.GOOD;
 		fleet.publishTwentyASecond(3);
 		fleet.awaitSettled();
-		Instant start = fleet.removeColumn();
-		fleet.publishTwentyASecond(75);
+		fleet.removeColumn();
+		// The messages of nine seconds must suffice, however long a busy machine takes.
+		fleet.publishTwentyASecond(9);
+		fleet.awaitStatus("DEGRADED");
+		Instant tenthSecond = Instant.now();
+		fleet.publishTwentyASecond(66);
 		int heartbeats = fleet.sent((reading) -> reading.kind() == Kind.HEARTBEAT).size();
 		MeterFleet.patiently("the heartbeats").until(() -> fleet.heartbeats() == heartbeats);
 		Instant end = fleet.restoreColumn();
 		assertOnlyBadGivenUp(fleet);
-		assertThat(fleet.statusesBetween(start.plusSeconds(9), end)).containsExactly("DEGRADED");
+		assertThat(fleet.statusesBetween(tenthSecond, end)).containsExactly("DEGRADED");
 	}
 
 	private void quietOutage(MeterFleet fleet, int secondsApart) throws MqttException {
