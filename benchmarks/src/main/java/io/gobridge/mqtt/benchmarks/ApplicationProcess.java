@@ -33,12 +33,12 @@ final class ApplicationProcess {
 	 * @param alarms receives, by the time that an alarm carries, when it was first
 	 * handled
 	 */
-	ApplicationProcess(List<String> jvmArguments, List<String> properties, Path log, Map<Long, Long> alarms)
-			throws IOException {
+	ApplicationProcess(String classPath, List<String> jvmArguments, List<String> properties, Path log,
+			Map<Long, Long> alarms) throws IOException {
 		List<String> command = new ArrayList<>();
 		command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
 		command.addAll(jvmArguments);
-		command.addAll(List.of("-cp", System.getProperty("java.class.path"), ReadingsApplication.class.getName()));
+		command.addAll(List.of("-cp", classPath, ReadingsApplication.class.getName()));
 		properties.forEach((property) -> command.add("--" + property));
 		this.log = log;
 		this.process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))

@@ -40,12 +40,16 @@ final class BaselineComparison {
 		this.properties = properties;
 		this.options = Options.from(properties);
 		this.out = out;
-		String baseline = properties.getProperty("bench.baseline");
-		Assert.isTrue(Files.exists(Path.of(baseline)),
-				"bench.baseline does not exist: give the absolute path of another build's " + ENGINE + " jar");
+		this.baselineClassPath = classPathWith(properties.getProperty("bench.baseline"));
 		Assert.isTrue(this.options.direction() != Options.Direction.LATENCY,
 				"bench.baseline compares throughput: set bench.direction to in or out");
-		this.baselineClassPath = Stream.of(this.classPath.split(File.pathSeparator))
+	}
+
+	/** This JVM's class path with another build of the engine. */
+	static String classPathWith(String baseline) {
+		Assert.isTrue(Files.exists(Path.of(baseline)),
+				"bench.baseline does not exist: give the absolute path of another build's " + ENGINE + " jar");
+		return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
 			.map((entry) -> entry.contains(ENGINE) ? baseline : entry)
 			.collect(Collectors.joining(File.pathSeparator));
 	}

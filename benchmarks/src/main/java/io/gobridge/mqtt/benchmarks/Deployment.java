@@ -25,6 +25,8 @@ final class Deployment implements AutoCloseable {
 
 	private final Path directory;
 
+	private final String classPath;
+
 	private final List<String> jvmArguments = new ArrayList<>();
 
 	private final ReadingTable table;
@@ -49,6 +51,7 @@ final class Deployment implements AutoCloseable {
 	/** Launches the application, without waiting for it. */
 	Deployment(Testbed testbed, Setup setup, String... jvmArguments) throws IOException, InterruptedException {
 		this.setup = setup;
+		this.classPath = testbed.options().classPath(setup);
 		this.directory = testbed.newDirectory(setup.name() + (setup.raisedQueue() ? "-raised" : ""));
 		this.jvmArguments.addAll(List.of(jvmArguments));
 		testbed.options()
@@ -78,8 +81,8 @@ final class Deployment implements AutoCloseable {
 				? List.of("gobridge.mqtt.url=mqtt://127.0.0.1:" + this.broker.port(),
 						"gobridge.mqtt.store.path=" + store)
 				: List.of("gobridge.mqtt.enabled=false", "peer.port=" + this.broker.port()));
-		return new ApplicationProcess(this.jvmArguments, properties, this.directory.resolve(name + ".log"),
-				this.alarms);
+		return new ApplicationProcess(this.classPath, this.jvmArguments, properties,
+				this.directory.resolve(name + ".log"), this.alarms);
 	}
 
 	/** Launches the application again after it was stopped or killed. */

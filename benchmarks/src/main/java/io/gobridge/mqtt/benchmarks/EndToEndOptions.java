@@ -28,10 +28,11 @@ import org.springframework.util.StringUtils;
  * @param backlogIngest the route that gets the backlog
  * @param applicationArguments further arguments of the applications' JVMs
  * @param keep whether logs and stores are kept after a successful run
+ * @param baseline the jar of another build to compare rows with, or empty
  */
 record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders, double scale, int kills,
 		int deployments, Duration patience, int routeWindow, int storedKeys, Duration backlog, Ingest backlogIngest,
-		List<String> applicationArguments, boolean keep) {
+		List<String> applicationArguments, boolean keep, String baseline) {
 
 	static EndToEndOptions from(Properties properties) {
 		Options common = Options.from(properties);
@@ -49,7 +50,12 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 				reader.number("stored-keys", 10_000_000), reader.seconds("backlog.seconds", 600),
 				Ingest.valueOf(reader.text("backlog.route", "batch").toUpperCase(Locale.ROOT)),
 				List.of(StringUtils.tokenizeToStringArray(reader.text("app.args", ""), " ")),
-				Boolean.parseBoolean(reader.text("keep", "false")));
+				Boolean.parseBoolean(reader.text("keep", "false")), reader.text("baseline", ""));
+	}
+
+	String classPath(Setup setup) {
+		return setup.isBaseline() ? BaselineComparison.classPathWith(this.baseline)
+				: System.getProperty("java.class.path");
 	}
 
 	boolean includes(String contender) {

@@ -72,10 +72,14 @@ final class RateComparison {
 
 	void run() throws Exception {
 		Set<Part> parts = this.testbed.options().parts();
+		List<Target> targets = new ArrayList<>(TARGETS);
 		if (parts.contains(Part.ROW) || parts.contains(Part.BATCH)) {
 			List<Setup> setups = new ArrayList<>(SETUPS);
 			if (parts.contains(Part.ROW)) {
 				setups.addAll(ROW_SETUPS);
+			}
+			if (!this.testbed.options().baseline().isEmpty()) {
+				addBaselines(setups, targets);
 			}
 			this.testbed.deploy(setups.stream().map(this::withWindow).map(Setup::withRaisedQueue).toList(),
 					List.of("-Xms512m", "-Xmx512m"), (all) -> {
@@ -102,7 +106,16 @@ final class RateComparison {
 			compare(STUB, "Messages", intake((contender) -> new ReceivingTrack(contender, workload, window)));
 		}
 		this.rounds.addFastest(ROW, FASTEST_PEER, List.of(Setup.SPRING_INTEGRATION.name(), Setup.HIVEMQ.name()));
-		this.rounds.printTargets(TARGETS);
+		this.rounds.printTargets(targets);
+	}
+
+	/** Each runs next to the setup that it copies, so that a disturbance hits both. */
+	private static void addBaselines(List<Setup> setups, List<Target> targets) {
+		for (Setup setup : setups.stream().filter(Setup::isGoBridge).toList()) {
+			setups.add(setups.indexOf(setup) + 1, setup.baseline());
+			targets.add(new Target(ROW, setup.name(), setup.baseline().name(), 95));
+			targets.add(new Target(BATCH, setup.name(), setup.baseline().name(), 95));
+		}
 	}
 
 	private Setup withWindow(Setup setup) {
@@ -112,7 +125,7 @@ final class RateComparison {
 	private List<Track> storing(List<Deployment> all, Ingest ingest) throws SQLException {
 		List<Track> tracks = new ArrayList<>();
 		for (Deployment deployment : all) {
-			String name = deployment.setup().name();
+			String name = deployment.setup().nameInOptions();
 			if (ingest == Ingest.ROW || SETUPS.stream().map(Setup::name).anyMatch(name::equals)) {
 				tracks.add(new StoringTrack(deployment, ingest));
 			}

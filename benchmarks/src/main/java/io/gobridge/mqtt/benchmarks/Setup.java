@@ -17,6 +17,8 @@ record Setup(String name, String client, List<String> properties, boolean raised
 
 	static final int WIDE_WINDOW = 60_000;
 
+	private static final String BASELINE = "baseline";
+
 	static final Setup SPRING_INTEGRATION = of("spring-integration");
 
 	static final Setup HIVEMQ = of("hivemq");
@@ -67,6 +69,20 @@ record Setup(String name, String client, List<String> properties, boolean raised
 	private Setup deduplicating() {
 		return variant("dedup", "gobridge.mqtt.routes.row.deduplicate-by=payload.id",
 				"gobridge.mqtt.routes.batch.deduplicate-by=payload.id", "gobridge.mqtt.jdbc.initialize-schema=always");
+	}
+
+	/** The same on the build that {@code bench.baseline} names. */
+	Setup baseline() {
+		return variant(BASELINE);
+	}
+
+	boolean isBaseline() {
+		return !nameInOptions().equals(this.name);
+	}
+
+	/** A baseline is chosen together with the setup that it copies. */
+	String nameInOptions() {
+		return this.name.replace("-" + BASELINE, "");
 	}
 
 	private Setup variant(String suffix, String... properties) {

@@ -32,7 +32,7 @@ record Testbed(EndToEndOptions options, PostgreSql database, Path directory, Pri
 		List<Deployment> deployments = new ArrayList<>();
 		try {
 			for (Setup setup : setups) {
-				if (this.options.includes(setup.name())) {
+				if (this.options.includes(setup.nameInOptions())) {
 					deployments.add(new Deployment(this, setup, jvmArguments.toArray(String[]::new)));
 				}
 			}
