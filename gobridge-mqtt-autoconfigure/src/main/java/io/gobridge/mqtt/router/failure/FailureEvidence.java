@@ -41,7 +41,10 @@ final class FailureEvidence {
 	/** The keys that wait and are not broken, and whether their outage is inferred. */
 	private final Map<String, Boolean> waiting = new LinkedHashMap<>();
 
-	/** The other keys that are not broken and have not succeeded since they failed. */
+	/**
+	 * The other keys that have not succeeded since they failed. A broken key stays at the
+	 * failure that broke it, or known bad devices would add up to an outage.
+	 */
 	private final KeyLog failures = new KeyLog();
 
 	private final KeyLog successes = new KeyLog();
@@ -136,13 +139,31 @@ final class FailureEvidence {
 		return !message.testsOutage && isOutageSince(message.firstFailure);
 	}
 
+	/**
+	 * Looks for a period with a majority that began no later than a failure. It may be of
+	 * any length, since keys that send rarely show an outage only one after the other.
+	 */
 	private boolean isOutageSince(long firstFailure) {
 		if (firstFailure < this.blamedUntil) {
 			return false;
 		}
-		int failing = this.waiting.size()
-				+ this.failures.countAfter(Math.min(firstFailure - 1, this.lastSuccess), KeyLog.MAX_KEYS);
-		return failing >= OUTAGE_KEYS && failing > 2 * this.successes.countAfter(firstFailure, failing);
+		int failing = this.waiting.size();
+		int mostFailing = failing + this.failures.size();
+		LongSupplier successes = this.successes.backTo(this.blamedUntil);
+		LongSupplier failures = this.failures.backTo(this.blamedUntil);
+		long failure = failures.getAsLong();
+		long start = NEVER;
+		for (int served = 0; 2 * served < mostFailing && start > this.blamedUntil; served++) {
+			// Extends the period back to just after the next success.
+			start = successes.getAsLong();
+			for (; failure > start; failure = failures.getAsLong()) {
+				failing++;
+			}
+			if (start < firstFailure && failing >= OUTAGE_KEYS && failing > 2 * served) {
+				return true;
+			}
+		}
+		return false;
 	}
 
 	/**
@@ -246,12 +267,14 @@ final class FailureEvidence {
 		else if (rests) {
 			this.lastGiveUpTime = this.nanoTime.getAsLong();
 		}
-		// Broken keys do not count, so a wrong test must not leave an outage without
-		// keys.
+		// Broken keys give no new evidence, so a wrong test must not break them.
 		if (this.lastSuccess < message.firstFailure || message.testsOutage || message.firstFailure < this.blamedUntil) {
 			return false;
 		}
-		this.failures.remove(id);
+		if (this.failures.isAfter(id, 0)) {
+			// From before the successes that have decided, so that these keep counting.
+			this.failures.put(id, message.firstFailure);
+		}
 		rest(id, rests);
 		KeyLog.trim(this.broken);
 		return true;

@@ -73,7 +73,8 @@ final class KeyIsolation {
 
 	private MqttFailureDecision retryOrEnd(String key, FailureHistory message, Failure failure) {
 		boolean retries = failure.proposed == MqttFailureDecision.RETRY;
-		if (!this.evidence.isBroken(key)) {
+		// A test shows something only with the normal policy.
+		if (message.testsOutage || !this.evidence.isBroken(key)) {
 			message.brokeKey = !retries && failure.retryable
 					&& this.evidence.retriesUsedUp(key, message, !failure.ownFault);
 			return failure.proposed;

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.LongSupplier;
 
 /**
  * The keys to which something has happened, each with the sequence number of the last
@@ -56,14 +57,14 @@ final class KeyLog {
 		return this.numbers.getOrDefault(id, 0L) > number;
 	}
 
-	/** Counts the keys after a sequence number, but no further than to a limit. */
-	int countAfter(long number, int limit) {
-		int count = 0;
-		for (Iterator<Long> later = this.keys.tailMap(number, false).keySet().iterator(); count < limit
-				&& later.hasNext(); later.next()) {
-			count++;
-		}
-		return count;
+	/** Supplies the sequence numbers after one, newest first, and then that one. */
+	LongSupplier backTo(long oldest) {
+		Iterator<Long> later = this.keys.tailMap(oldest, false).descendingKeySet().iterator();
+		return () -> later.hasNext() ? later.next() : oldest;
+	}
+
+	int size() {
+		return this.numbers.size();
 	}
 
 	boolean isEmpty() {

@@ -68,6 +68,26 @@ class FailureEventTests extends IsolatingRouterFixture {
 	}
 
 	@ParameterizedTest
+	@CsvSource({ "2,4", "15,30" })
+	void heartbeatsDoNotHideAnOutageOnAQuietRoute(int idle, int mostGivenUp) {
+		deploy(readings(Style.PLAIN));
+		send(IntStream.range(0, DEVICES));
+		this.fault = (reading) -> (reading.device() < idle) ? null : own();
+		for (int second = 0; second < 290; second++) {
+			send(IntStream.range(0, idle));
+			if (second % 5 == 0) {
+				send(idle + second / 5 % (DEVICES - idle));
+			}
+			pass(Duration.ofSeconds(1));
+		}
+		assertThat(this.letters.size()).as("dead letters").isLessThanOrEqualTo(mostGivenUp);
+		assertThat(isDegraded()).isTrue();
+		this.fault = (reading) -> null;
+		awaitAllSettled();
+		assertThat(this.letters.size()).as("dead letters").isLessThanOrEqualTo(mostGivenUp);
+	}
+
+	@ParameterizedTest
 	@CsvSource({ "PLAIN,true", "PLAIN,false", "BATCH,true", "BATCH,false" })
 	void oneBadMeterOnASharedTopicDelaysNoReadingByMoreThanFiveSeconds(Style style, boolean constraint) {
 		this.topics = (device) -> "meters/all";

@@ -1,11 +1,11 @@
 package io.gobridge.mqtt.router.failure;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.session.SteppedClock;
 import org.junit.jupiter.api.Test;
+
+import io.gobridge.mqtt.session.SteppedClock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -40,20 +40,22 @@ class FailureEvidenceTests {
 	}
 
 	@Test
-	void keysThatFailedBeforeTheLastSuccessCountOnlyIfTheyWait() {
-		List<FailureHistory> old = IntStream.range(0, 4).mapToObj((i) -> fail("old" + i)).toList();
-		this.evidence.succeeded("good");
+	void keysThatFailedEarlierCountTogetherWithTheSuccessesSince() {
+		failKeys(4);
+		this.evidence.succeeded("a");
+		this.evidence.succeeded("b");
 		FailureHistory latest = fail("latest");
-		assertThat(this.evidence.isOutage(latest)).isFalse();
-		IntStream.range(0, 4).forEach((i) -> this.evidence.beginWait("old" + i, old.get(i)));
 		assertThat(this.evidence.isOutage(latest)).isTrue();
+		this.evidence.succeeded("c");
+		assertThat(this.evidence.isOutage(latest)).isFalse();
 	}
 
 	@Test
-	void brokenKeysDoNotCount() {
-		breakKey("0", true);
-		failKeys(4);
-		assertThat(this.evidence.isOutage(fail("4"))).isFalse();
+	void furtherFailuresOfBrokenKeysDoNotCount() {
+		IntStream.range(0, 10).forEach((i) -> breakKey(Integer.toString(i), true));
+		IntStream.range(0, 10).forEach((i) -> this.evidence.succeeded("good" + i));
+		failKeys(10);
+		assertThat(this.evidence.isOutage(fail("new"))).isFalse();
 	}
 
 	@Test
