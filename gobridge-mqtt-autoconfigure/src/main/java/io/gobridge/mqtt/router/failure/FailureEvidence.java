@@ -193,6 +193,8 @@ final class FailureEvidence {
 	private void addWaiting(String id, boolean inferred) {
 		if (!this.broken.containsKey(id)) {
 			this.failures.remove(id);
+			// Otherwise the lucky calls of a long outage would add up to a majority.
+			this.successes.remove(id);
 			this.waiting.put(id, inferred);
 			KeyLog.trim(this.waiting);
 		}

@@ -4,13 +4,22 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import io.gobridge.mqtt.route.MqttConversionException;
 import io.gobridge.mqtt.route.MqttFailureDecision;
@@ -18,12 +27,6 @@ import io.gobridge.mqtt.route.MqttRetry;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.OnOutage;
 import io.gobridge.mqtt.router.support.HeldKey.Cause;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -157,6 +160,22 @@ class MajorityRuleTests extends IsolatingRouterFixture {
 		assertThat(isDegraded()).isTrue();
 		this.fault = (reading) -> null;
 		awaitAllInOrder();
+	}
+
+	@Tag("slow")
+	@Test
+	void luckyKeysThatFailAgainDoNotAddUp() {
+		deploy(readings(Style.PLAIN));
+		sendInOutage();
+		Set<Integer> lucky = new HashSet<>();
+		while (lucky.size() < 2 * DEVICES / 3) {
+			int limit = lucky.size() + 3;
+			this.fault = (reading) -> (lucky.size() < limit && lucky.add(reading.device())) ? null : own();
+			passUntil(() -> lucky.size() == limit);
+			pass(RETRIES.multipliedBy(2));
+			assertThat(this.letters.size()).as("dead letters after %d lucky keys", limit).isZero();
+		}
+		failAll();
 	}
 
 	@Test
