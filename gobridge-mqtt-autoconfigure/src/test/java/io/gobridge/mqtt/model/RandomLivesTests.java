@@ -104,6 +104,13 @@ class RandomLivesTests {
 		assertThat(LifeRun.play(seed, LifeStep.script(new Random(~seed), STEPS), true, false).isEmpty()).isTrue();
 	}
 
+	/** A record is for a route and its successor, and the route ends before the sync. */
+	@Test
+	void aRouteThatIsRegisteredAgainGetsANewRecordOnce() {
+		long seed = 2362;
+		assertThat(LifeRun.play(seed, LifeStep.script(new Random(~seed), STEPS), true, false).isEmpty()).isTrue();
+	}
+
 	private static void report(long seed, List<LifeStep> script, boolean inbox) {
 		List<LifeStep> shrunk = Shrinking.shrink(script,
 				(shorter) -> !LifeRun.play(seed, shorter, inbox, false).isEmpty());

@@ -206,7 +206,7 @@ public final class InboxReadScheduler {
 					continue;
 				}
 				readers.add(reader);
-				if (!reader.behind && !reader.held && reader.hasRoom()) {
+				if (!reader.behind && !reader.held && reader.hasRoom() && !hasCopies(record, reader)) {
 					InboxEntry entry = queue.handOut(record, messages.get(i));
 					entry.at = valueAt;
 					reader.add(entry);
@@ -221,6 +221,15 @@ public final class InboxReadScheduler {
 		}
 		readers.forEach(InboxReader::announce);
 		readers.forEach(this.readAhead::track);
+	}
+
+	/**
+	 * Whether a record is in several queues of a reader, as when a route is registered
+	 * again while the record is being stored. {@link ReadAhead} then hands out only one.
+	 */
+	private static boolean hasCopies(InboxRecord<InboxQueue> record, InboxReader reader) {
+		return reader.queues.size() > 1
+				&& record.owners().stream().filter((queue) -> queue.reader == reader).count() > 1;
 	}
 
 	/** A rewrite may have given records to queues that are being read, or taken some. */
