@@ -127,6 +127,21 @@ class RandomInboxTests {
 		}
 	}
 
+	@ParameterizedTest(name = "{1}")
+	@CsvSource(textBlock = """
+			6210, a route that is removed during a takeover does not pass the older records
+			9523, the same
+			7230, a route that is registered again does not get a message whose dead letter waits
+			8226, the same
+			""")
+	void faultThatWasFoundWithThePresetStaysFixed(long seed, String rule) {
+		Violations violations = InboxRun.play(seed, true, script(seed, true, identity()),
+				new EnumMap<>(InboxEvent.class), false);
+		if (!violations.isEmpty()) {
+			report(seed, true, identity(), rule + ": " + violations.first());
+		}
+	}
+
 	/** The volume is too full for the last checkpoint, and the journal is unreadable. */
 	@Test
 	void aStopWithoutRoomForItsCheckpointDependsOnTheJournal() {

@@ -12,6 +12,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
 import io.gobridge.mqtt.inbox.queue.BacklogOrder;
 import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.inbox.queue.QueueKey.Kind;
@@ -24,10 +29,6 @@ import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.router.dispatch.RouteTable;
 import io.gobridge.mqtt.router.inbox.BacklogSuccession.Route;
 import io.gobridge.mqtt.router.inbox.BacklogSuccession.Routes;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * Decides, for one state of the routes and the coverage, what becomes of the messages in
@@ -62,6 +63,9 @@ final class BacklogSorter implements RecordSorter {
 
 	private final Set<QueueKey> known = new HashSet<>();
 
+	/** The routes that are being removed. They inherit nothing more. */
+	private final List<QueueKey> leaving = new ArrayList<>();
+
 	private final Map<QueueKey, TakeoverPlan> plans = new HashMap<>();
 
 	private final Set<List<String>> announced = new HashSet<>();
@@ -82,7 +86,10 @@ final class BacklogSorter implements RecordSorter {
 		List<Route> routes = new ArrayList<>();
 		for (RouteFeed feed : feeds.values()) {
 			this.known.add(feed.key);
-			if (!feed.isLeaving()) {
+			if (feed.isLeaving()) {
+				this.leaving.add(feed.key);
+			}
+			else {
 				RouteRegistration route = feed.dispatch.route().registration();
 				routes.add(new Route(feed.key, route.routedFilters(), route.formerly(),
 						route.definition().deduplicateBy() != null));
@@ -123,6 +130,7 @@ final class BacklogSorter implements RecordSorter {
 			}
 			else if (key.kind() == Kind.ROUTE) {
 				takers.addAll(plan(key).takers);
+				takers.addAll(leavingOnTopicsOf(key));
 			}
 		}
 		if (!covering.isEmpty()) {
@@ -130,6 +138,18 @@ final class BacklogSorter implements RecordSorter {
 				.intersecting(RoutePeers.parse(List.copyOf(covering))));
 		}
 		return takers;
+	}
+
+	/**
+	 * A route that is removed in the middle of a takeover must not begin with its own,
+	 * newer records: it may return for the rest.
+	 */
+	private Collection<QueueKey> leavingOnTopicsOf(QueueKey backlog) {
+		if (this.leaving.isEmpty() || this.known.contains(backlog)) {
+			return List.of();
+		}
+		return new FilterIndex<>(this.leaving, (route) -> RoutePeers.parse(route.filters()))
+			.intersecting(RoutePeers.parse(backlog.filters()));
 	}
 
 	@Override

@@ -449,12 +449,23 @@ final class RouteFeed {
 		});
 	}
 
-	/** Whether a removed route gets nothing more. */
+	/** Whether a removed route gets nothing more, and has written its dead letters. */
 	boolean isFinished(boolean blocked) {
+		return this.lock.get(() -> getsNothingMore(blocked) && !isSettling());
+	}
+
+	private boolean getsNothingMore(boolean blocked) {
 		// Without a call that could settle one, a full window stays full.
-		return this.lock.get(() -> this.stopping || this.allowance == 0 || this.reader.isHeld()
+		return this.stopping || this.allowance == 0 || this.reader.isHeld()
 				|| ((blocked || !this.reader.isExpecting()) && this.reader.isExhausted())
-				|| (isFull() && this.dispatch.isIdle()));
+				|| (isFull() && this.dispatch.isIdle());
+	}
+
+	/** A successor would get such a message again, behind later ones of its key. */
+	private boolean isSettling() {
+		return isOpen() && this.unsettled.values()
+			.stream()
+			.anyMatch((receipt) -> receipt.progress.state() == DeliveryState.SETTLING);
 	}
 
 	/** Whether live messages can go straight to the route without overtaking any. */
