@@ -126,6 +126,7 @@ public final class RouteRegistration {
 		return this.definition;
 	}
 
+	/** Whether the route has {@code deduplicateBy}. */
 	public boolean deduplicates() {
 		return this.definition.deduplicateBy() != null;
 	}
