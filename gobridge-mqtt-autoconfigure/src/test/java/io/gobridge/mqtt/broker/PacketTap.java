@@ -32,6 +32,8 @@ public final class PacketTap implements AutoCloseable {
 
 	private volatile Halt halt = new Halt((direction, packet) -> false);
 
+	private volatile CompletableFuture<?> connecting = CompletableFuture.completedFuture(null);
+
 	private PacketTap(int target) {
 		this.target = target;
 		this.acceptor.start("packet-tap", this::accepted);
@@ -61,6 +63,14 @@ public final class PacketTap implements AutoCloseable {
 		Halt next = new Halt(at);
 		this.halt = next;
 		return next.reached;
+	}
+
+	/**
+	 * Has new connections wait on their way to the broker.
+	 * @param signal lets them through when it completes
+	 */
+	public void delayConnectsUntil(CompletableFuture<?> signal) {
+		this.connecting = signal;
 	}
 
 	/**
@@ -130,6 +140,10 @@ public final class PacketTap implements AutoCloseable {
 	}
 
 	private void accepted(Socket client) {
+		this.connecting.thenRun(() -> forward(client));
+	}
+
+	private void forward(Socket client) {
 		try {
 			new Connection(client, new Socket(InetAddress.getByName(Ports.LOOPBACK), this.target)).start();
 		}

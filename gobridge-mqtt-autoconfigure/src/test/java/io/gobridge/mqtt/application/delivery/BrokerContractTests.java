@@ -489,7 +489,12 @@ class BrokerContractTests {
 	void whoeverTakesTheSessionOverEndsTheConnectionAndItComesBack() {
 		List<String> received = new CopyOnWriteArrayList<>();
 		try (Engines engine = engine("taken", collect("taken/#", received))) {
+			// The session is back within 20 ms, which may be ahead of the intruder's
+			// CONNACK.
+			CompletableFuture<Void> intruded = new CompletableFuture<>();
+			this.tap.delayConnectsUntil(intruded);
 			PlainClient intruder = PlainClient.connect(this.broker.port(), "taken", false);
+			intruded.complete(null);
 			await().until(() -> engine.session().snapshot().reconnects() == 1);
 			engine.awaitActive();
 			intruder.close();
