@@ -12,6 +12,22 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("serial")
 public final class Mutex extends ReentrantLock {
 
+	/** About as long as it takes to park a thread. */
+	private static final int SPINS = 100;
+
+	/**
+	 * Locks it for a few instructions, for which parking would cost more than spinning.
+	 */
+	public void lockBriefly() {
+		for (int i = 0; i < SPINS; i++) {
+			if (!isLocked() && tryLock()) {
+				return;
+			}
+			Thread.onSpinWait();
+		}
+		lock();
+	}
+
 	/** Runs an action while holding the lock. */
 	public void run(Runnable action) {
 		lock();

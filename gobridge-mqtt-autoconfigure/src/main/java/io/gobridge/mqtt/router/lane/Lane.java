@@ -80,7 +80,7 @@ public final class Lane {
 	@RunsOn({ RunsOn.Kind.WIRE, RunsOn.Kind.SESSION })
 	public boolean offer(LaneTask task) {
 		boolean needsWorker;
-		this.lock.lock();
+		this.lock.lockBriefly();
 		try {
 			if (this.stopped || (task.isAtMostOnce() && this.queue.size() >= this.qos0Capacity)) {
 				return false;
@@ -135,7 +135,7 @@ public final class Lane {
 
 	/** Ends the running task, and returns the one that may begin. */
 	@Nullable LaneTask nextTask() {
-		this.lock.lock();
+		this.lock.lockBriefly();
 		try {
 			// Left behind by a handler; not meant for the next one.
 			Thread.interrupted();
