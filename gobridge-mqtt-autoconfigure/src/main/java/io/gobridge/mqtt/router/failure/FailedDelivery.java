@@ -318,8 +318,7 @@ final class FailedDelivery implements LaneGate.Entry {
 	@Override
 	public boolean mustEnd() {
 
-		boolean routeEnds = this.life.isStopping() || !this.life.mayBegin() || this.route.isRemoved();
-		return routeEnds || this.delivery.isSettled() || comesAgain();
+		return this.scheduler.routeEnds() || !this.life.mayBegin() || this.delivery.isSettled() || comesAgain();
 	}
 
 	@Override

@@ -104,7 +104,7 @@ public final class FailurePolicy implements FailureHandling {
 	 * Leaves a message that would wait out an outage, since its session or route ends.
 	 */
 	void abandon(RoutedDelivery delivery, Throwable failure) {
-		if (routeEnds()) {
+		if (this.scheduler.routeEnds()) {
 			synchronized (this) {
 				this.abandoned = failure;
 			}
@@ -117,10 +117,6 @@ public final class FailurePolicy implements FailureHandling {
 		}
 	}
 
-	private boolean routeEnds() {
-		return this.life.isStopping() || this.route.isRemoved();
-	}
-
 	private synchronized @Nullable Throwable abandoned() {
 		return this.abandoned;
 	}
@@ -131,7 +127,7 @@ public final class FailurePolicy implements FailureHandling {
 
 	@Override
 	public boolean turnsAway(RoutedDelivery delivery) {
-		Throwable outage = routeEnds() ? abandoned() : null;
+		Throwable outage = this.scheduler.routeEnds() ? abandoned() : null;
 		if (outage != null && delivery.begins()) {
 			abandon(delivery, outage);
 		}

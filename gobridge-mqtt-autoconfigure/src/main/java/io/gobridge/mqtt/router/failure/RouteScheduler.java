@@ -99,6 +99,11 @@ public final class RouteScheduler {
 		this.callsBegun = new long[this.isolates ? route.lanes() : 0];
 	}
 
+	/** Whether the session stops or the route was removed, which ends every wait. */
+	boolean routeEnds() {
+		return this.life.isStopping() || this.route.isRemoved();
+	}
+
 	/** Whether a message waits at the gate of its key. That takes a copy in the inbox. */
 	boolean isolates(RoutedDelivery delivery) {
 		return this.isolates && !delivery.isAtMostOnce();
@@ -242,7 +247,7 @@ public final class RouteScheduler {
 		}
 		String key = key(delivery);
 		boolean recovered = FailureHistory.of(delivery).outageFailures > 0;
-		change((opened) -> {
+		update((opened) -> {
 			boolean inOutage = this.keysInOutage > 0;
 			boolean inSlowBranch = this.rules.succeeded(key, inOutage);
 			KeyGate gate = removeOpened(key);
@@ -251,7 +256,9 @@ public final class RouteScheduler {
 				opened.addAll(inSlowBranch ? this.order.takeUntried() : List.of());
 				opened.addAll(this.order.succeeded(inSlowBranch || (gate != null && gate.cause == Cause.OUTAGE)));
 			}
-			return this.evidence.endOutage(recovered) && opened.addAll(this.order.takeInferred());
+			if (this.evidence.endOutage(recovered)) {
+				opened.addAll(this.order.takeInferred());
+			}
 		});
 	}
 
@@ -355,6 +362,14 @@ public final class RouteScheduler {
 	}
 
 	/** Makes a change under the lock, and then opens the gates that it has collected. */
+	private void update(Consumer<List<KeyGate>> change) {
+		change((opened) -> {
+			change.accept(opened);
+			return opened;
+		});
+	}
+
+	/** The same with a result. */
 	private <T> T change(Function<List<KeyGate>, T> change) {
 		List<KeyGate> opened = new ArrayList<>();
 		T result;
@@ -431,7 +446,7 @@ public final class RouteScheduler {
 			opened.add(gate);
 		}
 		else if (gate != null) {
-			this.loop.schedule(() -> change((due) -> due.add(gate)), delay);
+			this.loop.schedule(() -> update((due) -> due.add(gate)), delay);
 		}
 		return gate != null;
 	}
@@ -496,10 +511,6 @@ public final class RouteScheduler {
 
 		private ProbeScheduler.@Nullable Turn turn;
 
-		private boolean routeEnds() {
-			return RouteScheduler.this.life.isStopping() || RouteScheduler.this.route.isRemoved();
-		}
-
 		@Override
 		public boolean mustEnd() {
 			return routeEnds() || RouteScheduler.this.lock.get(() -> RouteScheduler.this.keysInOutage == 0);
@@ -513,7 +524,7 @@ public final class RouteScheduler {
 
 		@Override
 		public void resume(ProbeScheduler.Turn next) {
-			change((opened) -> {
+			update((opened) -> {
 				this.scheduled = false;
 				if (routeEnds()) {
 					// The messages stay in the inbox.
@@ -522,10 +533,11 @@ public final class RouteScheduler {
 				KeyGate probe = mayProbe() ? RouteScheduler.this.order.takeProbe() : null;
 				if (probe == null) {
 					next.end(false);
-					return false;
 				}
-				replaceTurn(next);
-				return opened.add(probe);
+				else {
+					replaceTurn(next);
+					opened.add(probe);
+				}
 			});
 		}
 
