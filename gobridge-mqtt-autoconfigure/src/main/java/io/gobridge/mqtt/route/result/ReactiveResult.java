@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.publish.StreamResult;
+import io.gobridge.mqtt.transaction.UnreadableFailure;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -57,7 +58,7 @@ final class ReactiveResult {
 
 	private static CompletableFuture<?> run(Flux<?> stream) {
 		// Carries the observation of the handler; Reactor would clear it otherwise.
-		return stream.then().contextCapture().subscribeWith(new StreamResult());
+		return stream.then().onErrorMap(UnreadableFailure::replace).contextCapture().subscribeWith(new StreamResult());
 	}
 
 	private CompletableFuture<Boolean> next(Object element) {

@@ -26,6 +26,7 @@ import io.gobridge.mqtt.publish.DurablePublish;
 import io.gobridge.mqtt.publish.DurablePublishFuture;
 import io.gobridge.mqtt.publish.PublishResult;
 import io.gobridge.mqtt.runtime.Backoff;
+import io.gobridge.mqtt.transaction.UnreadableFailure;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.ReactiveAdapter;
@@ -104,7 +105,7 @@ public final class ReturnValues {
 			return (value != null && isWork(value)) ? await(value, sink) : CompletableFuture.completedFuture(value);
 		}
 		catch (Throwable ex) {
-			return CompletableFuture.failedFuture(ex);
+			return failed(ex);
 		}
 	}
 
@@ -255,7 +256,15 @@ public final class ReturnValues {
 				return null;
 			});
 		}
-		return stage.thenCompose((value) -> resolve(isReceipt(value) ? null : value, sink)).toCompletableFuture();
+		return stage
+			.handle((value, failure) -> (failure != null) ? failed(failure)
+					: resolve(isReceipt(value) ? null : value, sink))
+			.thenCompose((result) -> result)
+			.toCompletableFuture();
+	}
+
+	private static CompletableFuture<@Nullable Object> failed(Throwable failure) {
+		return CompletableFuture.failedFuture(UnreadableFailure.replace(failure));
 	}
 
 	/** The results of our own futures confirm work; they are never a reply. */
@@ -284,7 +293,7 @@ public final class ReturnValues {
 			return CompletableFuture.completedFuture(completed.get());
 		}
 		catch (ExecutionException ex) {
-			return CompletableFuture.failedFuture(Objects.requireNonNullElse(ex.getCause(), ex));
+			return failed(Objects.requireNonNullElse(ex.getCause(), ex));
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();

@@ -26,6 +26,7 @@ import io.gobridge.mqtt.router.lane.Worker;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.transaction.DeclaredTransaction;
 import io.gobridge.mqtt.transaction.RollbackWatch;
+import io.gobridge.mqtt.transaction.UnreadableFailure;
 
 /**
  * Calls the handler of a batch route, and finds out which message of a batch has failed.
@@ -345,7 +346,7 @@ final class BatchCalls {
 				}
 			}
 			catch (Throwable ex) {
-				this.failure = ex;
+				this.failure = UnreadableFailure.replace(ex);
 			}
 			return this.failure;
 		}

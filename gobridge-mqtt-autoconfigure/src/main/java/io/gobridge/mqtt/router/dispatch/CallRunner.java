@@ -29,6 +29,7 @@ import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.transaction.ReadOnlyWatch;
 import io.gobridge.mqtt.transaction.RollbackWatch;
+import io.gobridge.mqtt.transaction.UnreadableFailure;
 
 /**
  * Calls the handler of one route, and nothing else does. From the outside in, a call is
@@ -262,7 +263,7 @@ public final class CallRunner {
 		}
 		catch (Throwable ex) {
 			stage = null;
-			failure = ex;
+			failure = UnreadableFailure.replace(ex);
 		}
 		if (!worker.isRelieved()) {
 			report(deliveries, outcome, stage, failure);

@@ -14,6 +14,7 @@ import io.gobridge.mqtt.route.PayloadValidationException;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
+import io.gobridge.mqtt.transaction.UnreadableFailure;
 
 /**
  * Decides what follows a failed attempt of one route: what the application's failure
@@ -80,7 +81,7 @@ public final class FailureDecisions {
 			this.log.undecided(this.route, "returned null", null);
 		}
 		catch (Throwable ex) {
-			this.log.undecided(this.route, "failed", ex);
+			this.log.undecided(this.route, "failed", UnreadableFailure.replace(ex));
 		}
 		return MqttFailureDecision.DEFAULT;
 	}
