@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 
@@ -102,6 +103,10 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	private volatile @Nullable IntakeGate gate;
 
 	private volatile boolean intakeClosed;
+
+	/** Completes when the last stop has logged the backlog that it leaves. */
+	private final AtomicReference<CompletableFuture<Void>> reported = new AtomicReference<>(
+			CompletableFuture.completedFuture(null));
 
 	/** Whether the stop has left the inbox open. Used on the session's thread. */
 	private boolean closeDeferred;
@@ -251,13 +256,17 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		return this.skipper.hasSkippedFor(route);
 	}
 
-	/** Completes when the progress is stored and the files are released. */
+	/**
+	 * Completes when the progress is stored, the files are released, and a stop has
+	 * logged its backlog. The process may end right afterwards.
+	 */
 	public CompletableFuture<Void> closeInbox() {
 		if (this.deadLetters != null) {
 			this.deadLetters.stop();
 		}
 		InboxRouting inbox = this.routes.inbox();
-		return (inbox != null) ? inbox.close() : CompletableFuture.completedFuture(null);
+		return (inbox != null) ? CompletableFuture.allOf(inbox.close(), this.reported.get())
+				: CompletableFuture.completedFuture(null);
 	}
 
 	/**
@@ -407,7 +416,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		this.watch.brokerQueue().stop();
 		this.closeDeferred = holdsOnlyCopies();
 		if (!this.closeDeferred) {
-			closeInbox().thenRun(this::reportBacklog);
+			closeAndReport();
 		}
 	}
 
@@ -435,8 +444,12 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	public void finishStop() {
 		if (this.closeDeferred) {
 			this.closeDeferred = false;
-			closeInbox().thenRun(this::reportBacklog);
+			closeAndReport();
 		}
+	}
+
+	private void closeAndReport() {
+		this.reported.set(closeInbox().thenRun(this::reportBacklog).exceptionally((failure) -> null));
 	}
 
 	private void reportBacklog() {

@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.router.inbound;
 
+import java.util.concurrent.CompletableFuture;
+
 import io.gobridge.mqtt.router.inbox.InboxRouterFixture;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import org.junit.jupiter.api.Test;
@@ -38,6 +40,16 @@ class StopLogTests extends InboxRouterFixture {
 		deploy(running("other", "u"));
 		pass(GRACE.plusSeconds(2));
 		assertThat(lineOfStop(log)).contains("WARN", "does not exist");
+	}
+
+	@Test
+	void theStopEndsAfterItsLine(CapturedOutput log) {
+		deploy(paused("readings", "t"));
+		publish("t", "1");
+		this.router.stop();
+		CompletableFuture<String> atTheEnd = this.router.closeInbox().thenApply((closed) -> log.getAll());
+		work();
+		assertThat(atTheEnd.getNow("")).contains("stops with a backlog of 1 ");
 	}
 
 	private String lineOfStop(CapturedOutput log) {
