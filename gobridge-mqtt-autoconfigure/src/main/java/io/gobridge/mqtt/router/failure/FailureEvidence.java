@@ -49,6 +49,9 @@ final class FailureEvidence {
 
 	private final KeyLog successes = new KeyLog();
 
+	/** The keys whose last outcome is a message that was given up after its retries. */
+	private final KeyLog givenUp = new KeyLog();
+
 	/** The keys with a message that has begun to fail since the last success. */
 	private final Set<String> failedInARow = new HashSet<>();
 
@@ -79,6 +82,11 @@ final class FailureEvidence {
 
 	private long lastGiveUpTime;
 
+	/** How often a key has lately succeeded right after giving up a message. */
+	private int cures;
+
+	private long lastCureTime;
+
 	FailureEvidence(LongSupplier nanoTime) {
 		this.nanoTime = nanoTime;
 		this.lastGiveUpTime = nanoTime.getAsLong() - PROGRESS_WINDOW.toNanos();
@@ -97,11 +105,21 @@ final class FailureEvidence {
 			this.tested = null;
 		}
 		this.lastSuccessTime = this.nanoTime.getAsLong();
+		if (this.givenUp.isAfter(id, 0)) {
+			this.givenUp.remove(id);
+			// No more than an outage may cost before enough keys have failed.
+			this.cures = isNearCure(this.lastSuccessTime) ? Math.min(this.cures + 1, OUTAGE_KEYS - 1) : 1;
+			this.lastCureTime = this.lastSuccessTime;
+		}
 		this.successes.put(id, this.sequence);
 		this.failedInARow.clear();
 		this.failures.remove(id);
 		this.waiting.remove(id);
 		this.broken.remove(id);
+		if (this.failures.isEmpty() && this.waiting.isEmpty()) {
+			// Whatever fails next has nothing to do with them.
+			this.cures = 0;
+		}
 	}
 
 	/**
@@ -112,8 +130,10 @@ final class FailureEvidence {
 		String id = KeyLog.id(key);
 		boolean first = message.firstFailure == 0;
 		this.sequence++;
+		this.givenUp.remove(id);
 		if (first) {
 			message.firstFailure = this.sequence;
+			message.firstFailureTime = this.nanoTime.getAsLong();
 		}
 		if (id.equals(this.tested)) {
 			this.tested = null;
@@ -168,12 +188,16 @@ final class FailureEvidence {
 
 	/**
 	 * Lets a message wait for the outage, unless it is time to test whether it is one.
+	 * Each recent cure pays for an early test: in a backlog, every key runs into its next
+	 * bad message, and at times all of them fail together.
 	 * @return whether it waits
 	 */
 	boolean beginWait(String key, FailureHistory message) {
 		long now = this.nanoTime.getAsLong();
 		boolean begins = !hasOutage() && !this.waiting.containsValue(true);
-		message.testsOutage = !begins && now - this.nextTestTime >= 0;
+		boolean early = isNearCure(message.firstFailureTime);
+		this.cures -= early ? 1 : 0;
+		message.testsOutage = early || (!begins && now - this.nextTestTime >= 0);
 		if (begins || message.testsOutage) {
 			this.nextTestTime = now + TEST_INTERVAL.toNanos();
 		}
@@ -183,6 +207,10 @@ final class FailureEvidence {
 		this.outageSince = Math.min(this.outageSince, message.firstFailure);
 		addWaiting(KeyLog.id(key), true);
 		return true;
+	}
+
+	private boolean isNearCure(long time) {
+		return this.cures > 0 && time - this.lastCureTime < PROGRESS_WINDOW.toNanos();
 	}
 
 	/** A key that waits for a recognized outage counts too: the exception may change. */
@@ -262,6 +290,9 @@ final class FailureEvidence {
 	 */
 	boolean retriesUsedUp(String key, FailureHistory message, boolean rests) {
 		String id = KeyLog.id(key);
+		if (rests) {
+			this.givenUp.put(id, this.sequence);
+		}
 		if (message.testsOutage) {
 			this.tested = id;
 			this.testEnded = this.sequence;

@@ -28,6 +28,9 @@ final class FailureHistory {
 	/** The sequence number that {@link FailureEvidence} gave its first failure, or 0. */
 	long firstFailure;
 
+	/** When that was, in nanoseconds. */
+	long firstFailureTime;
+
 	/** Since when failing messages have held its key, for {@link PauseOverlap}. */
 	@Nullable Instant stalledSince;
 

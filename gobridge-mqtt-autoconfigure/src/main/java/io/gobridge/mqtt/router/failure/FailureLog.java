@@ -153,11 +153,10 @@ public final class FailureLog {
 	/** Logs that one message stops waiting for an outage that was only inferred. */
 	void outageTested(Route route, MqttDelivery delivery) {
 		this.limit.logFirst(List.of(route.id(), "tested"),
-				() -> logger.warn("Session '{}', route '{}': most keys have failed for {} min. The messages may be at "
+				() -> logger.warn("Session '{}', route '{}': most keys fail. The messages may be at "
 						+ "fault, so retries and on-failure apply to the one on {}. If its exception means an outage, "
 						+ "add it to {}route.outage-exceptions", this.session, route.id(),
-						FailureEvidence.TEST_INTERVAL.toMinutes(), TopicNames.printable(delivery.topic()),
-						SessionSettings.prefix(this.session)));
+						TopicNames.printable(delivery.topic()), SessionSettings.prefix(this.session)));
 	}
 
 	/**

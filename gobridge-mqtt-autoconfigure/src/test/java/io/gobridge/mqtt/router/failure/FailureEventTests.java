@@ -9,6 +9,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.Tag;
@@ -177,6 +178,31 @@ class FailureEventTests extends IsolatingRouterFixture {
 		}
 		assertOnlyGivenUp(bad::contains);
 		assertThat(degradedSteps).as("steps with DEGRADED").isZero();
+	}
+
+	/**
+	 * Their retries then fall due together, and soon all keys fail without a success
+	 * between.
+	 */
+	@ParameterizedTest
+	@ValueSource(ints = { 32, 82 })
+	void soItDoesOnAMachineThatRunsOnlyOnceASecond(int seed) {
+		Random random = new Random(seed);
+		Set<Reading> bad = IntStream.range(0, 2000)
+			.filter((i) -> random.nextInt(100) < 10)
+			.mapToObj((i) -> new Reading(i % 10, i / 10))
+			.collect(Collectors.toSet());
+		this.fault = (reading) -> bad.contains(reading) ? own() : null;
+		deploy(readings(Style.PLAIN));
+		pauseRoute(this.routes.get(0));
+		send(IntStream.range(0, 2000).map((i) -> i % 10));
+		resumeRoute(this.routes.get(0));
+		// Less than the interval between the tests of an outage.
+		for (int second = 0; second < 290 && !isAllSettled(); second++) {
+			this.loop.advance(Duration.ofSeconds(1));
+			work();
+		}
+		assertOnlyGivenUp(bad::contains);
 	}
 
 	private void sendTwentyASecond(int seconds) {
