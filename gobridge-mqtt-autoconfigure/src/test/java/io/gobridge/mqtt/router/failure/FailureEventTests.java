@@ -187,6 +187,7 @@ class FailureEventTests extends IsolatingRouterFixture {
 	@ParameterizedTest
 	@ValueSource(ints = { 32, 82 })
 	void soItDoesOnAMachineThatRunsOnlyOnceASecond(int seed) {
+		this.probes = false;
 		Random random = new Random(seed);
 		Set<Reading> bad = IntStream.range(0, 2000)
 			.filter((i) -> random.nextInt(100) < 10)

@@ -69,6 +69,9 @@ abstract class IsolatingRouterFixture extends InboxRouterFixture {
 
 	Duration outageTimeout = Duration.ofHours(1);
 
+	/** Without probes, nothing depends on real time. */
+	boolean probes = true;
+
 	private final Queue<Runnable> runnable = new ConcurrentLinkedQueue<>();
 
 	private int unsynced;
@@ -90,13 +93,13 @@ abstract class IsolatingRouterFixture extends InboxRouterFixture {
 	}
 
 	private void execute(Runnable task) {
-		if (task.getClass().getName().startsWith(ProbeScheduler.class.getName())) {
+		if (!task.getClass().getName().startsWith(ProbeScheduler.class.getName())) {
+			this.runnable.add(task);
+		}
+		else if (this.probes) {
 			Thread thread = new Thread(task);
 			thread.setDaemon(true);
 			thread.start();
-		}
-		else {
-			this.runnable.add(task);
 		}
 	}
 
