@@ -62,6 +62,16 @@ final class TappedConnection {
 		close(this.broker);
 	}
 
+	/** Forwards what is recorded, and leaves the close to the broker that has read it. */
+	void endBehindRecord() {
+		try {
+			this.client.shutdownInput();
+		}
+		catch (IOException ex) {
+			// It has ended already.
+		}
+	}
+
 	byte[] recorded(TcpTap.Direction direction) {
 		return record(direction).toByteArray();
 	}

@@ -10,6 +10,8 @@ import java.util.function.Predicate;
 
 import org.jspecify.annotations.Nullable;
 
+import static org.awaitility.Awaitility.await;
+
 /**
  * A proxy between clients and a broker that records what passes and misbehaves on
  * request. It works on bytes; {@link #packets(Direction)} cuts the record into MQTT
@@ -94,6 +96,20 @@ public final class TcpTap implements AutoCloseable {
 	 */
 	public void cutAll() {
 		this.connections.forEach(TappedConnection::close);
+	}
+
+	/**
+	 * Closes all connections once the broker has read some acknowledgements, so that it
+	 * does not send their messages again. {@link #cutAll()} can lose even a recorded one.
+	 * @param count how many PUBACK packets clients have sent by then
+	 */
+	public void cutBehindAcknowledgements(int count) {
+		await("the acknowledgements").until(() -> packets(Direction.TO_BROKER).stream()
+			.filter((packet) -> packet.type() == PacketType.PUBACK)
+			.count(), (sent) -> sent == count);
+		List<TappedConnection> ending = List.copyOf(this.connections);
+		ending.forEach(TappedConnection::endBehindRecord);
+		await("the broker's close").until(() -> ending.stream().noneMatch(TappedConnection::isOpen));
 	}
 
 	/**

@@ -243,7 +243,8 @@ class SharedTransactionEndingTests {
 		deliver(4, qos);
 		await().until(this.reached::tryAcquire);
 
-		this.tap.cutAll();
+		// Otherwise the message that blocked the lane could come again too.
+		this.tap.cutBehindAcknowledgements(1);
 		await().until(() -> this.tap.connectionCount() == 2);
 		await().until(() -> this.application.queued() == ((qos == 1) ? 4 : 1));
 		this.proceed.release();

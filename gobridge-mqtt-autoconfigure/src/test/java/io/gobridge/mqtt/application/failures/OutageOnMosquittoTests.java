@@ -17,7 +17,6 @@ import io.gobridge.mqtt.application.SessionAwait;
 import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
-import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.publish.MqttTemplate;
@@ -212,12 +211,8 @@ class OutageOnMosquittoTests {
 					MqttSession session = context.getBean(MqttSession.class);
 					SessionAwait.awaitActive(session);
 					NUMBERS.forEach((number) -> peer.publish("in", 1, number));
-					await().until(() -> tap.packets(TcpTap.Direction.TO_BROKER)
-						.stream()
-						.filter((packet) -> packet.type() == PacketType.PUBACK)
-						.count() == NUMBERS.size());
 					tap.refuse();
-					tap.cutAll();
+					tap.cutBehindAcknowledgements(NUMBERS.size());
 					await().until(() -> session.state() == SessionState.RECONNECTING);
 					context.getBean(Talkers.class).offline.complete(null);
 					await().untilAsserted(() -> assertThat(waitingRoutes(session))
