@@ -150,8 +150,17 @@ public final class PostgreSql implements AutoCloseable {
 	 * Returns a data source without a pool.
 	 * @return the data source
 	 */
+	@SuppressWarnings("serial")
 	public DataSource dataSource() {
-		PGSimpleDataSource dataSource = new PGSimpleDataSource();
+		PGSimpleDataSource dataSource = new PGSimpleDataSource() {
+
+			@Override
+			public void setLoginTimeout(int seconds) {
+				// Hikari derives it from its own timeout, which tests shorten. On a busy
+				// machine the first login takes longer than the second that remains.
+			}
+
+		};
 		dataSource.setUrl("jdbc:postgresql://127.0.0.1:" + this.port + "/" + this.name + "?connectTimeout=5");
 		dataSource.setUser("app");
 		dataSource.setPassword("a secret");
