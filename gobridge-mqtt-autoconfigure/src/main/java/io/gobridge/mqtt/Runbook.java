@@ -87,7 +87,16 @@ public enum Runbook {
 	MESSAGES_DROPPED,
 
 	/** A route runs although an operator has paused it. */
-	PAUSE_ENDED;
+	PAUSE_ENDED,
+
+	/** A replica cannot read or renew its lease. */
+	LEASE_LAPSED,
+
+	/** The database has lost commits, such as those of a lease. */
+	LEASE_WENT_BACK,
+
+	/** The connection for publishing is refused or down. */
+	PUBLISH_CONNECTION;
 
 	private final String address = "docs/operations/runbooks.md#" + name().toLowerCase(Locale.ROOT).replace('_', '-');
 

@@ -44,6 +44,7 @@ import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.store.ReadErrors;
+import io.gobridge.mqtt.store.SharedVolume;
 import io.gobridge.mqtt.store.StoreDirectory;
 import org.jspecify.annotations.Nullable;
 
@@ -310,9 +311,10 @@ public final class Inbox {
 		return this.blocked || isStalled();
 	}
 
-	/** Whether its disk hangs, which also holds up the lanes that flush the journal. */
+	/** Whether its disk hangs or its lease has lapsed, which also holds up the lanes. */
 	public boolean isStalled() {
-		return this.stalls.isStalled();
+		SharedVolume shared = SharedVolume.of(this.settings.directory());
+		return this.stalls.isStalled() || (shared != null && !shared.isLeased());
 	}
 
 	/** The size of its segments. */
@@ -438,6 +440,7 @@ public final class Inbox {
 			this.log.markDirty();
 			this.log.checkpoint(true);
 		}
+		this.health.dismissSharedEvidence();
 	}
 
 	/** The command sees the effect of all changes before it. */

@@ -19,15 +19,17 @@ public final class StoreDirectory {
 
 	private final StoreFailures failures;
 
-	private final StoreLock lock;
+	/** Frees it for other processes. */
+	private final Runnable release;
 
-	private StoreDirectory(StoreFailures failures, StoreLock lock) {
+	private StoreDirectory(StoreFailures failures, Runnable release) {
 		this.failures = failures;
-		this.lock = lock;
+		this.release = release;
 	}
 
 	/**
-	 * Locks a directory, creating it if necessary.
+	 * Locks a directory, creating it if necessary. On a {@link SharedVolume}, the lease
+	 * is the lock.
 	 * @param directory the directory
 	 * @param keys the prefix of the session's property keys, for messages
 	 * @return the directory, to be released after use
@@ -35,8 +37,10 @@ public final class StoreDirectory {
 	 */
 	public static StoreDirectory lock(Path directory, String keys) {
 		StoreFailures failures = new StoreFailures(directory, keys);
+		SharedVolume shared = SharedVolume.of(directory);
 		try {
-			return new StoreDirectory(failures, StoreLock.acquire(directory, failures));
+			return new StoreDirectory(failures,
+					(shared != null) ? shared::flush : StoreLock.acquire(directory, failures)::release);
 		}
 		catch (IOException ex) {
 			throw failures.io("opened", ex);
@@ -49,6 +53,11 @@ public final class StoreDirectory {
 	 */
 	public static @Nullable StoreOwner sign(Path directory, StoreOwner owner) {
 		return StoreLock.sign(directory, owner);
+	}
+
+	/** Its volume if replicas share it, or {@code null} on a disk. */
+	public @Nullable SharedVolume shared() {
+		return SharedVolume.of(path());
 	}
 
 	/** Where it is. */
@@ -141,7 +150,7 @@ public final class StoreDirectory {
 
 	/** Lets other processes use it. */
 	public void release() {
-		this.lock.release();
+		this.release.run();
 	}
 
 }

@@ -82,6 +82,10 @@ final class StoreFailures {
 	}
 
 	StoreException io(String action, IOException ex) {
+		if (SharedVolume.of(this.directory) != null) {
+			return failure(Kind.IN_USE, "could not be " + action + ": " + ex.getMessage(),
+					"The replica that leads next continues from what is stored.", ex);
+		}
 		String text = (ex.getMessage() != null) ? ex.getMessage().toLowerCase(Locale.ROOT) : "";
 		if (text.contains("no space left") || text.contains("quota exceeded") || text.contains("not enough space")
 				|| text.contains("file too large")) {

@@ -15,6 +15,7 @@ import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.store.SharedVolume;
 import io.gobridge.mqtt.store.StoreDirectory;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
@@ -140,7 +141,19 @@ public final class InboxHealth {
 				() -> "the inbox " + this.directory.path()
 						+ (names.contains(LOST) ? " was missing or empty at a start" : " was damaged")
 						+ ", and acknowledged messages may be lost: " + names,
-				"Check the disk. Move these files out of the directory to end this report. " + Runbook.INBOX_DAMAGED);
+				((this.directory.shared() != null)
+						? "Find out what has changed the table GOBRIDGE_INBOX. Restart this replica to end this report. "
+						: "Check the disk. Move these files out of the directory to end this report. ")
+						+ Runbook.INBOX_DAMAGED);
+	}
+
+	/** Nobody can move files out of a database, so an orderly stop ends their report. */
+	public void dismissSharedEvidence() throws IOException {
+		if (this.directory.shared() != null) {
+			for (Path file : listEvidence()) {
+				Files.delete(file);
+			}
+		}
 	}
 
 	/** The report follows the messages to another inbox. */
@@ -196,10 +209,14 @@ public final class InboxHealth {
 			this.degradations.end(Reason.INBOX_BLOCKED, "stalled");
 			return;
 		}
+		SharedVolume shared = this.directory.shared();
+		String obstacle = (shared != null) ? shared.obstacle() : null;
 		this.degradations.begin(Reason.INBOX_BLOCKED, "stalled",
-				"the inbox " + this.directory.path() + " has waited for its disk for " + time.toSeconds()
-						+ " s, so no message is acknowledged and the broker may drop what exceeds its queue",
-				"It continues when the disk answers. Check the volume. " + Runbook.INBOX_FULL);
+				"the inbox " + this.directory.path() + " has waited for its " + ((shared != null) ? "database" : "disk")
+						+ " for " + time.toSeconds() + " s" + ((obstacle != null) ? " after " + obstacle : "")
+						+ ", so no message is acknowledged and the broker may drop what exceeds its queue",
+				(shared != null) ? "It continues when the database answers. " + Runbook.LEASE_LAPSED
+						: "It continues when the disk answers. Check the volume. " + Runbook.INBOX_FULL);
 	}
 
 	/** Called after every commit, so it builds no text unless the inbox is full. */
@@ -218,6 +235,11 @@ public final class InboxHealth {
 	 * @param action completes "could not be"
 	 */
 	public void failed(String action, Throwable failure) {
+		if (failure instanceof IOException && this.directory.shared() != null) {
+			// The end of the tenure is reported itself.
+			logger.debug("Session '{}': the inbox could not be {}", this.session, action, failure);
+			return;
+		}
 		if (this.failures.add(action) && failure != this.lastLogged) {
 			this.lastLogged = failure;
 			logger.error("Session '{}': the inbox could not be {}", this.session, action, failure);

@@ -194,7 +194,9 @@ public final class InboxSpace {
 	 * @return whether messages are taken again
 	 */
 	public boolean holdReserve(long backlogBytes) {
-		long wanted = Math.min(Math.min(backlogBytes / 8, this.reserve / 4), LARGEST_SEGMENT / 2);
+		// Deleted rows give a full database no room.
+		long wanted = (this.directory.shared() != null) ? 0
+				: Math.min(Math.min(backlogBytes / 8, this.reserve / 4), LARGEST_SEGMENT / 2);
 		wanted -= wanted % RESERVE_FILE_STEP;
 		long held = this.reserveFile.size();
 		boolean grows = wanted > held;

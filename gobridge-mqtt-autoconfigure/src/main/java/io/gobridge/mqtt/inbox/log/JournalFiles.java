@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
+import io.gobridge.mqtt.store.SharedVolume;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +77,11 @@ public final class JournalFiles {
 	private static OutputStream create(Path file) throws IOException {
 		return (file.getFileSystem() == FileSystems.getDefault()) ? new FileOutputStream(file.toFile())
 				: Files.newOutputStream(file);
+	}
+
+	/** Their volume if replicas share it, or {@code null} on a disk. */
+	public @Nullable SharedVolume shared() {
+		return SharedVolume.of(this.directory);
 	}
 
 	public boolean isOpen() {

@@ -6,12 +6,13 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import io.gobridge.mqtt.inbox.log.JournalFiles;
 import io.gobridge.mqtt.inbox.queue.JournalEvent.Subject;
 import io.gobridge.mqtt.runtime.Mutex;
+import io.gobridge.mqtt.store.SharedVolume;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Records which messages are in a handler, and which were settled since the last
@@ -32,6 +33,9 @@ public final class ProgressJournal {
 
 	/** The suspects, and how often the process crashed while each ran alone. */
 	private final Map<Subject, Integer> suspects;
+
+	/** Whether the last process ended without a stop, which leaves no file. */
+	private final boolean followsCrash;
 
 	/** Guards the two fields below. */
 	private final Mutex recording = new Mutex();
@@ -56,7 +60,17 @@ public final class ProgressJournal {
 		this.session = session;
 		this.files = files;
 		this.suspects = new ConcurrentHashMap<>(suspects);
+		this.followsCrash = files.hasClosedFiles();
 		this.writing.run(this::beginFile);
+	}
+
+	public boolean followsCrash() {
+		return this.followsCrash;
+	}
+
+	/** Its volume if replicas share it: then a flush does not outlast the process yet. */
+	public @Nullable SharedVolume shared() {
+		return this.files.shared();
 	}
 
 	private static ByteBuffer newChunk(int capacity) {
@@ -221,7 +235,8 @@ public final class ProgressJournal {
 	}
 
 	private void failed(IOException failure) {
-		if (!this.failing) {
+		// A shared volume fails only at the end of a tenure, which is reported itself.
+		if (!this.failing && shared() == null) {
 			logger.warn("Session '{}': the journal of the inbox cannot be written ({}). Until it can, a crash repeats "
 					+ "the work since the last checkpoint. Check the disk", this.session, failure.toString());
 		}

@@ -1,0 +1,218 @@
+package io.gobridge.mqtt.replica;
+
+import java.io.IOException;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The rows of one inbox, for one tenure. A row is a piece of a file, usually one frame,
+ * and never changes; the number of a file is never used again. So a statement can be
+ * repeated whatever became of it, and does no harm if it takes effect late.
+ * <p>
+ * Each method repeats its statements until they succeed, and fails only when the tenure
+ * is over. For one thread at a time.
+ */
+final class FrameTable implements AutoCloseable {
+
+	/** Well below the packet limit of a MariaDB with default settings. */
+	private static final int ROW_BYTES = 256 << 10;
+
+	private static final Logger logger = LoggerFactory.getLogger(FrameTable.class);
+
+	private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+	/** The lock makes a takeover wait for the commit, so the next leader sees the row. */
+	private static final String INSERT = "INSERT INTO GOBRIDGE_INBOX (INBOX_ID, FILE_ID, START_AT, CONTENT) "
+			+ "SELECT INBOX_ID, ?, ?, ? FROM " + LeaseTable.HELD + " FOR UPDATE";
+
+	private static final String DELETE = "DELETE FROM GOBRIDGE_INBOX WHERE INBOX_ID = ? AND FILE_ID BETWEEN ? AND ? "
+			+ "AND EXISTS (SELECT 1 FROM " + LeaseTable.HELD + ")";
+
+	private static final String OF_FILE = " FROM GOBRIDGE_INBOX WHERE INBOX_ID = ? AND FILE_ID = ? ";
+
+	private static final String SIZE = "SELECT START_AT + OCTET_LENGTH(CONTENT)" + OF_FILE
+			+ "ORDER BY START_AT DESC LIMIT 1";
+
+	private static final String ROW_AT = "SELECT START_AT" + OF_FILE
+			+ "AND START_AT <= ? ORDER BY START_AT DESC LIMIT 1";
+
+	private static final String READ = "SELECT START_AT, CONTENT" + OF_FILE + "AND START_AT >= ? AND START_AT < ?";
+
+	private static final String FIRST = "SELECT FILE_ID, CONTENT FROM GOBRIDGE_INBOX WHERE INBOX_ID = ? AND FILE_ID < 0 "
+			+ "ORDER BY FILE_ID LIMIT 1";
+
+	private final Lease lease;
+
+	private final long inbox;
+
+	private final DirectConnection connection;
+
+	private volatile @Nullable String obstacle;
+
+	FrameTable(Lease lease) {
+		this.lease = lease;
+		this.inbox = lease.fence.inbox();
+		this.connection = new DirectConnection(lease.source, TIMEOUT);
+	}
+
+	void append(long file, long at, byte[] bytes) throws IOException {
+		for (int from = 0; from < bytes.length; from += ROW_BYTES) {
+			insert(file, at + from, (bytes.length <= ROW_BYTES) ? bytes
+					: Arrays.copyOfRange(bytes, from, Math.min(bytes.length, from + ROW_BYTES)));
+		}
+	}
+
+	/** Stores one row, which is thus whole or absent. */
+	void insert(long file, long at, byte[] content) throws IOException {
+		require(persist(() -> {
+			try {
+				return this.connection.update(INSERT, this.lease.fence.arguments(file, at, content)) == 1;
+			}
+			catch (SQLException ex) {
+				if (DirectConnection.isDuplicateKey(ex)) {
+					// An earlier attempt was committed, and only its answer was lost.
+					return true;
+				}
+				throw ex;
+			}
+		}));
+	}
+
+	/** Deletes the files with these numbers, and those between them. */
+	void delete(long first, long last) throws IOException {
+		persist(() -> this.connection.update(DELETE, this.lease.fence.arguments(this.inbox, first, last)));
+	}
+
+	void recordImport(String names) throws IOException {
+		require(persist(() -> this.connection.update(LeaseTable.change("IMPORTED = ?"),
+				this.lease.fence.arguments(names)) == 1));
+	}
+
+	/** The row with the lowest negative file number, which is the newest listing. */
+	@Nullable Row newestListing() throws IOException {
+		List<Row> rows = persist(() -> this.connection.query(FIRST, Row::of, this.inbox));
+		if (rows.isEmpty()) {
+			requireLease();
+			return null;
+		}
+		return rows.get(0);
+	}
+
+	long size(long file) throws IOException {
+		List<Long> ends = persist(() -> this.connection.query(SIZE, (row) -> row.getLong(1), this.inbox, file));
+		if (ends.isEmpty()) {
+			requireLease();
+			return 0;
+		}
+		return ends.get(0);
+	}
+
+	/**
+	 * Reads the whole rows that cover a range. Missing ones read as zeros, which the
+	 * checksums of the inbox find like any other damage.
+	 */
+	Row read(long file, long from, long to) throws IOException {
+		List<Long> first = persist(
+				() -> this.connection.query(ROW_AT, (row) -> row.getLong(1), this.inbox, file, from));
+		long start = first.isEmpty() ? from : first.get(0);
+		List<Row> rows = persist(() -> this.connection.query(READ, Row::of, this.inbox, file, start, to));
+		byte[] bytes = new byte[Math.toIntExact(rows.stream().mapToLong(Row::end).reduce(to, Math::max) - start)];
+		int found = 0;
+		for (Row row : rows) {
+			System.arraycopy(row.content(), 0, bytes, (int) (row.key() - start), row.content().length);
+			found += row.content().length;
+		}
+		if (found < bytes.length) {
+			requireLease();
+		}
+		return new Row(start, bytes);
+	}
+
+	/** Rows that the next leader has deleted are no damage. */
+	private void requireLease() throws IOException {
+		require(!persist(() -> this.connection.query("SELECT 1 FROM " + LeaseTable.HELD, (row) -> true,
+				this.lease.fence.arguments()))
+			.isEmpty());
+	}
+
+	private void require(boolean held) throws IOException {
+		if (!held) {
+			this.lease.release();
+			checkTenure();
+		}
+	}
+
+	void checkTenure() throws IOException {
+		if (this.lease.isOver()) {
+			throw new IOException("this replica no longer has the lease");
+		}
+	}
+
+	private <T> T persist(Statements<T> statements) throws IOException {
+		while (true) {
+			checkTenure();
+			try {
+				T result = statements.run();
+				this.obstacle = null;
+				return result;
+			}
+			catch (SQLException ex) {
+				boolean first = this.obstacle == null;
+				this.obstacle = DirectConnection.describe(ex);
+				if (first) {
+					// The connection may only have been stale.
+					logger.debug("A statement of the inbox has failed, and is repeated: {}", this.obstacle);
+				}
+				else {
+					this.lease.pause(Lease.BEAT);
+				}
+			}
+		}
+	}
+
+	/** Why a statement is being repeated, or {@code null}. Safe for any thread. */
+	@Nullable String obstacle() {
+		return this.obstacle;
+	}
+
+	/** Ends the wait of another thread for a database that does not answer. */
+	void abort() {
+		this.connection.abort();
+	}
+
+	@Override
+	public void close() {
+		this.connection.close();
+	}
+
+	/**
+	 * Some bytes.
+	 *
+	 * @param key where they begin in their file; for a listing, its file number
+	 */
+	record Row(long key, byte[] content) {
+
+		static Row of(ResultSet result) throws SQLException {
+			return new Row(result.getLong(1), result.getBytes(2));
+		}
+
+		long end() {
+			return this.key + this.content.length;
+		}
+
+	}
+
+	private interface Statements<T> {
+
+		T run() throws SQLException;
+
+	}
+
+}

@@ -1,0 +1,135 @@
+package io.gobridge.mqtt.replica;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+import javax.sql.DataSource;
+
+import io.gobridge.mqtt.runtime.SessionClock;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.StringUtils;
+
+/**
+ * Looks at a lease for one replica, and takes it when it is free. For one thread at a
+ * time.
+ */
+public final class LeaseCandidate implements AutoCloseable {
+
+	/** Adds to the time without a leader. */
+	public static final Duration LOOK_INTERVAL = Duration.ofMillis(100);
+
+	private static final int MAX_HOST_NAME = 150;
+
+	private final DataSource source;
+
+	private final ReplicaIdentity identity;
+
+	private final SessionClock clock;
+
+	private final LeaseTable table;
+
+	private final LeaseWatch watch = new LeaseWatch();
+
+	private final String holder = hostName() + " (" + UUID.randomUUID().toString().substring(0, 8) + ")";
+
+	/** The last look, if it allows taking the lease. */
+	private @Nullable LeaseRow free;
+
+	private long lastNumber;
+
+	private long highestNumber;
+
+	/**
+	 * Opens no connection yet.
+	 * @param source makes connections that no pool limits
+	 */
+	public LeaseCandidate(DataSource source, ReplicaIdentity identity, SessionClock clock) {
+		this.source = source;
+		this.identity = identity;
+		this.clock = clock;
+		this.table = new LeaseTable(source, identity);
+	}
+
+	private static String hostName() {
+		try {
+			return StringUtils.truncate(InetAddress.getLocalHost().getHostName(), MAX_HOST_NAME);
+		}
+		catch (UnknownHostException ex) {
+			return "an unnamed host";
+		}
+	}
+
+	/** What the lease says while this replica has it. */
+	public String holder() {
+		return this.holder;
+	}
+
+	/**
+	 * Reads the lease.
+	 * @param wentBack run if the database has forgotten a tenure that this replica saw
+	 */
+	public LeaseRow look(Runnable wentBack) throws SQLException {
+		this.free = null;
+		LeaseRow row;
+		try {
+			row = this.table.read();
+		}
+		catch (SQLException ex) {
+			this.watch.failed();
+			throw ex;
+		}
+		if (row.number() < this.lastNumber) {
+			wentBack.run();
+		}
+		remember(row.number());
+		// Its own name there is a request whose answer was lost, or a tenure that has
+		// ended.
+		if (this.watch.saw(row, this.clock.nanoTime()) || this.holder.equals(row.holder())) {
+			this.free = row;
+		}
+		return row;
+	}
+
+	private void remember(long number) {
+		this.lastNumber = number;
+		this.highestNumber = Math.max(this.highestNumber, number);
+	}
+
+	/**
+	 * Takes the lease if the last look allows it, and keeps renewing it.
+	 * @param renewals told of each renewal: with {@code null}, or with why the lease has
+	 * lapsed
+	 * @return {@code null} if another replica has it
+	 */
+	public @Nullable Lease take(Consumer<@Nullable SQLException> renewals) throws SQLException {
+		LeaseRow row = this.free;
+		this.free = null;
+		Fence fence = new Fence(this.identity.inbox(), this.highestNumber + 1, this.holder);
+		long askedAt = this.clock.nanoTime();
+		if (row == null || !this.table.take(row, fence)) {
+			return null;
+		}
+		remember(fence.number());
+		// A leader does not look, so its connection would only idle.
+		this.table.close();
+		return Lease.begin(this.source, this.identity, fence, this.clock, askedAt, renewals);
+	}
+
+	/** Names a failure without its text, which may quote values or credentials. */
+	public static String describe(SQLException failure) {
+		return DirectConnection.describe(failure);
+	}
+
+	/** The next look connects again. */
+	@Override
+	public void close() {
+		this.watch.failed();
+		this.table.close();
+	}
+
+}

@@ -1,0 +1,77 @@
+package io.gobridge.mqtt.replica;
+
+import java.sql.SQLException;
+import java.util.List;
+
+import javax.sql.DataSource;
+
+/** The statements on the lease of one client identifier. For one thread at a time. */
+final class LeaseTable implements AutoCloseable {
+
+	/** Selects the lease only for its holder. Takes {@link Fence#arguments}. */
+	static final String HELD = "GOBRIDGE_SESSION_LEASE WHERE INBOX_ID = ? AND LEASE_NUMBER = ? AND HOLDER = ?";
+
+	private static final String READ = "SELECT LEASE_NUMBER, BEAT, HOLDER, IMPORTED FROM GOBRIDGE_SESSION_LEASE "
+			+ "WHERE INBOX_ID = ?";
+
+	private static final String CREATE = "INSERT INTO GOBRIDGE_SESSION_LEASE (INBOX_ID, LEASE_NUMBER, HOLDER, BEAT, "
+			+ "CLIENT_ID, APPLICATION_NAME) VALUES (?, ?, ?, 0, ?, ?)";
+
+	private static final String TAKE = "UPDATE GOBRIDGE_SESSION_LEASE SET LEASE_NUMBER = ?, HOLDER = ?, "
+			+ "APPLICATION_NAME = ? WHERE INBOX_ID = ? AND LEASE_NUMBER = ? AND BEAT = ?";
+
+	private final DirectConnection connection;
+
+	private final ReplicaIdentity identity;
+
+	LeaseTable(DataSource source, ReplicaIdentity identity) {
+		// An answer that takes longer than the lease lasts proves nothing.
+		this.connection = new DirectConnection(source, Lease.DURATION);
+		this.identity = identity;
+	}
+
+	LeaseRow read() throws SQLException {
+		List<LeaseRow> rows = this.connection.query(READ,
+				(row) -> new LeaseRow(row.getLong(1), row.getLong(2), row.getString(3), row.getString(4)),
+				this.identity.inbox());
+		return rows.isEmpty() ? LeaseRow.ABSENT : rows.get(0);
+	}
+
+	/** Takes the lease, unless it has changed since it was read. */
+	boolean take(LeaseRow read, Fence next) throws SQLException {
+		if (!read.equals(LeaseRow.ABSENT)) {
+			return this.connection.update(TAKE, next.number(), next.holder(), this.identity.application(), next.inbox(),
+					read.number(), read.beat()) == 1;
+		}
+		try {
+			this.connection.update(CREATE, next.inbox(), next.number(), next.holder(), this.identity.clientId(),
+					this.identity.application());
+			return true;
+		}
+		catch (SQLException ex) {
+			if (DirectConnection.isDuplicateKey(ex)) {
+				return false;
+			}
+			throw ex;
+		}
+	}
+
+	boolean renew(Fence fence) throws SQLException {
+		return this.connection.update(change("BEAT = BEAT + 1"), fence.arguments()) == 1;
+	}
+
+	void release(Fence fence) throws SQLException {
+		this.connection.update(change("HOLDER = NULL"), fence.arguments());
+	}
+
+	/** A statement that only the holder's {@link Fence#arguments} let take effect. */
+	static String change(String assignment) {
+		return "UPDATE " + HELD.replace(" WHERE ", " SET " + assignment + " WHERE ");
+	}
+
+	@Override
+	public void close() {
+		this.connection.close();
+	}
+
+}

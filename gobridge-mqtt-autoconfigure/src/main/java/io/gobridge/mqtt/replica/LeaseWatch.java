@@ -1,0 +1,37 @@
+package io.gobridge.mqtt.replica;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when a lease has run out: when it has stayed the same through a whole lease
+ * time of successful looks. After an outage of the database, the leader thus has that
+ * time to renew it first.
+ */
+final class LeaseWatch {
+
+	/** A longer time between two looks may hide an outage, so the rest does not count. */
+	private static final long LONGEST_STEP = Lease.DURATION.dividedBy(6).toNanos();
+
+	private @Nullable LeaseRow last;
+
+	private long lookedAt;
+
+	private long unchangedFor;
+
+	/**
+	 * Records a successful look.
+	 * @param now the monotonic time after the answer
+	 * @return whether the lease is free or has run out
+	 */
+	boolean saw(LeaseRow row, long now) {
+		this.unchangedFor = row.equals(this.last) ? this.unchangedFor + Math.min(now - this.lookedAt, LONGEST_STEP) : 0;
+		this.last = row;
+		this.lookedAt = now;
+		return row.holder() == null || this.unchangedFor >= Lease.DURATION.toNanos();
+	}
+
+	void failed() {
+		this.last = null;
+	}
+
+}
