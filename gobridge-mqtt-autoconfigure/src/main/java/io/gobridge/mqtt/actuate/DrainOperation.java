@@ -31,6 +31,10 @@ record DrainOperation(MqttSessionParts parts) {
 			return Responses.conflict("An exclusive session belongs to all instances, and the next leader continues "
 					+ "it. Stop this instance without draining it");
 		}
+		if (this.parts.replica() != null) {
+			return Responses.conflict("The session belongs to all replicas, and the next leader continues it. Stop "
+					+ "this replica without draining it");
+		}
 		return Responses.withStore(this.parts, () -> unsubscribe(confirm));
 	}
 

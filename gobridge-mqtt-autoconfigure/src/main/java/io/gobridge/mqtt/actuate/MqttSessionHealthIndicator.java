@@ -7,7 +7,6 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.MigrationRequired;
-import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSnapshot;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.StoreException;
@@ -54,7 +53,7 @@ public final class MqttSessionHealthIndicator implements HealthIndicator {
 		if (ack != null) {
 			health.withDetail("protocol", ack.protocol().number());
 		}
-		if (snapshot.mode() == SessionMode.EXCLUSIVE) {
+		if (this.parts.hasLeader()) {
 			health.withDetail("leader", snapshot.isLeader());
 		}
 		StoreException refusal = this.parts.storeRefusal().get();

@@ -19,6 +19,7 @@ import io.gobridge.mqtt.route.key.TransactionSharing;
 import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSnapshot;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
@@ -42,11 +43,19 @@ import org.jspecify.annotations.Nullable;
  * it is no standby
  * @param losses what it has lost
  * @param pauses the pauses that operators ask for
+ * @param replica who leads, or {@code null} unless replicas share the session
+ * @param publishing the problems of its connection for publishing
  */
 public record MqttSessionParts(ManagedSession session, Router router, FilterReconciler reconciler,
 		PublishStatistics publish, RequestStatistics requests, DefaultMqttRouteRegistry registry,
 		@Nullable RecordedHistory ledger, @Nullable OutboxStatistics outbox, @Nullable DeadLetterLevel deadLetters,
-		Supplier<@Nullable StoreException> storeRefusal, Losses losses, OperatorPauses pauses) {
+		Supplier<@Nullable StoreException> storeRefusal, Losses losses, OperatorPauses pauses,
+		@Nullable ReplicaStatus replica, Supplier<List<Degradation>> publishing) {
+
+	/** Whether instances elect the one that has the session. */
+	boolean hasLeader() {
+		return this.replica != null || this.session.settings().mode() == SessionMode.EXCLUSIVE;
+	}
 
 	String name() {
 		return this.session.name();
@@ -75,6 +84,7 @@ public record MqttSessionParts(ManagedSession session, Router router, FilterReco
 		}
 		all.addAll(snapshot.degradations());
 		all.addAll(this.router.watch().troubles());
+		all.addAll(this.publishing.get());
 		return all;
 	}
 

@@ -76,6 +76,10 @@ record PurgeOperation(MqttSessionParts parts, Retirements retirements) {
 
 	private @Nullable String objection(SessionMode mode, boolean discard) {
 		String prefix = SessionSettings.prefix(this.parts.name());
+		if (this.parts.replica() != null) {
+			return "Another replica would take the session over. Let the inbox run empty, stop all replicas, and name "
+					+ "the client identifier in gobridge.mqtt.retired[0].client-id of an application that continues";
+		}
 		return switch (mode) {
 			case EPHEMERAL -> "The broker ends an ephemeral session by itself when it disconnects: stop it";
 			case EXCLUSIVE -> "Another instance would take an exclusive session over. Stop all of them, and name its "

@@ -30,7 +30,6 @@ import io.gobridge.mqtt.session.ConnectionListener.Poison;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.MigrationRequired;
 import io.gobridge.mqtt.session.Reconciler;
-import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionSnapshot;
 import org.jspecify.annotations.Nullable;
@@ -53,8 +52,8 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock) {
 	SessionDescription describe(MqttSessionParts parts, Function<String, @Nullable Object> masking) {
 		Map<String, FailureHandling> failures = parts.router().watch().failures();
 		SessionSnapshot snapshot = parts.session().snapshot();
-		return new SessionDescription(snapshot.state().name(),
-				(snapshot.mode() == SessionMode.EXCLUSIVE) ? snapshot.isLeader() : null,
+		return new SessionDescription(snapshot.state().name(), parts.hasLeader() ? snapshot.isLeader() : null,
+				(parts.replica() != null) ? parts.replica().leader() : null,
 				parts.degradations().stream().map((problem) -> describe(problem, parts, masking)).toList(),
 				snapshot.mode().name().toLowerCase(Locale.ROOT), snapshot.clientId(), snapshot.broker(),
 				connection(snapshot, parts.session().settings()), reconcile(parts, snapshot), routing(parts),

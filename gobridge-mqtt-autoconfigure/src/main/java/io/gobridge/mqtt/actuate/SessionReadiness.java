@@ -2,6 +2,7 @@ package io.gobridge.mqtt.actuate;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -17,11 +18,14 @@ import org.springframework.context.event.SmartApplicationListener;
 /**
  * Refuses traffic while a session cannot continue without an operator's decision, so that
  * a rolling deployment stops instead of replacing working instances with broken ones. An
- * unavailable broker is no reason: it would take down all instances at once.
+ * unavailable broker is no reason: it would take down all instances at once. It also
+ * refuses while a new instance has yet to show that it could take over.
  */
 public final class SessionReadiness implements SmartApplicationListener {
 
 	private final Supplier<Stream<SessionState>> states;
+
+	private final BooleanSupplier unproven;
 
 	private final ApplicationEventPublisher publisher;
 
@@ -45,7 +49,9 @@ public final class SessionReadiness implements SmartApplicationListener {
 	/** Only used by the thread that checks. */
 	private boolean refusing;
 
-	public SessionReadiness(Supplier<Stream<SessionState>> states, ApplicationEventPublisher publisher) {
+	public SessionReadiness(Supplier<Stream<SessionState>> states, BooleanSupplier unproven,
+			ApplicationEventPublisher publisher) {
+		this.unproven = unproven;
 		this.states = states;
 		this.publisher = publisher;
 	}
@@ -74,7 +80,7 @@ public final class SessionReadiness implements SmartApplicationListener {
 		int looks = 1;
 		do {
 			boolean again = this.said.getAndSet(false);
-			boolean refuse = this.states.get().anyMatch(SessionReadiness::isStuck);
+			boolean refuse = this.states.get().anyMatch(SessionReadiness::isStuck) || this.unproven.getAsBoolean();
 			if (this.accepting && refuse && (again || !this.refusing)) {
 				publish(ReadinessState.REFUSING_TRAFFIC);
 			}

@@ -255,7 +255,7 @@ public final class GoBridgeMqttAutoConfiguration {
 			ObjectProvider<ApplicationAvailability> availability) {
 		availability.ifAvailable((keeper) -> {
 		});
-		return new SessionReadiness(mqttSessionEngines::states, events);
+		return new SessionReadiness(mqttSessionEngines::states, mqttSessionEngines::isUnproven, events);
 	}
 
 	@Bean

@@ -1,7 +1,10 @@
 package io.gobridge.mqtt.autoconfigure;
 
+import java.util.Locale;
+
 import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
 import io.gobridge.mqtt.autoconfigure.properties.PresetKeys;
+import io.gobridge.mqtt.autoconfigure.properties.ReplicaKeys;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.SessionMode;
@@ -23,7 +26,12 @@ final class InboxMapper {
 			throw new InvalidSettingException("inbox.min-qos", "is " + keys.minQos(),
 					"Set it to 0 to write QoS 0 messages to the inbox too, or to 1.");
 		}
+		ReplicaKeys replicas = ReplicaKeys.of(properties);
+		if (replicas.isReplicated()) {
+			checkReplicated(properties, keys, mode);
+		}
 		if (!keys.inbox()) {
+			refuseIf(properties.getInbox().getRouteWindow() != null, "inbox.route-window", "set");
 			refuseIf(keys.minQos() == 0, "inbox.min-qos", "0");
 			refuseIf(keys.isolateFailures(), "route.isolate-failures", "true");
 			refuseIf(keys.keepReceiving(), "shutdown.keep-receiving", "true");
@@ -33,7 +41,32 @@ final class InboxMapper {
 			throw exclusive(!properties.getInbox().isEnabled());
 		}
 		return bypassed ? new RouterSettings.Inbox(false, maxSize, true) : new RouterSettings.Inbox(true, maxSize,
-				false, keys.minQos(), keys.isolateFailures(), keys.keepReceiving());
+				false, keys.minQos(), keys.isolateFailures(), keys.keepReceiving(), replicas.isReplicated(),
+				// A customizer may have changed the Receive Maximum, which it then
+				// follows.
+				(properties.getInbox().getRouteWindow() == null && replicas.routeWindow() == replicas.receiveMaximum())
+						? null : replicas.routeWindow());
+	}
+
+	private static void checkReplicated(ConnectionProperties properties, PresetKeys keys, SessionMode mode) {
+		boolean byPreset = properties.getInbox().getStore() == null;
+		String key = byPreset ? "preset" : "inbox.store";
+		String value = byPreset ? "is 'replicated'" : "is 'jdbc'";
+		String without = byPreset ? "set preset=none" : "remove inbox.store";
+		if (mode != SessionMode.PERSISTENT) {
+			throw new InvalidSettingException(key,
+					value + ", but session.mode is '" + mode.name().toLowerCase(Locale.ROOT)
+							+ "': replicas share one persistent session, and elect their leader without a LockRegistry",
+					"Remove session.mode, or " + without + " for this session.");
+		}
+		if (!keys.inbox()) {
+			throw new InvalidSettingException(key, value + ", but the session has no inbox, which holds the lease",
+					"Set inbox.enabled=true, or " + without + " for this session.");
+		}
+		if (properties.getSession().isCleanStart()) {
+			throw new InvalidSettingException("session.clean-start",
+					"is set, so each new leader would discard what the broker has kept", "Remove it.");
+		}
 	}
 
 	private static void refuseIf(boolean set, String key, String value) {
@@ -49,7 +82,8 @@ final class InboxMapper {
 						+ ", but the session is exclusive: the inbox is on this instance's disk, so the next leader "
 						+ "could not reach its backlog",
 				(byPreset ? "Set inbox.enabled=false" : "Set it to false")
-						+ " for this session. Or use session.mode=persistent with shared subscriptions, and "
+						+ " for this session. Or use preset=replicated without session.mode, which "
+						+ "keeps the inbox in the database. Or use session.mode=persistent with shared subscriptions, and "
 						+ "give each instance its own volume.");
 	}
 

@@ -23,6 +23,7 @@ import io.gobridge.mqtt.autoconfigure.properties.PresetKeys;
 import io.gobridge.mqtt.autoconfigure.properties.PublishProperties;
 import io.gobridge.mqtt.autoconfigure.properties.ReconcileProperties;
 import io.gobridge.mqtt.autoconfigure.properties.ReconnectProperties;
+import io.gobridge.mqtt.autoconfigure.properties.ReplicaKeys;
 import io.gobridge.mqtt.autoconfigure.properties.RetryLaterProperties;
 import io.gobridge.mqtt.autoconfigure.properties.RouteProperties;
 import io.gobridge.mqtt.autoconfigure.properties.SessionProperties;
@@ -129,11 +130,22 @@ final class PropertiesMapper {
 			return new EngineSettings(settings, network, router(settings, durable), reconcile(durable), publish(),
 					replyTopic(settings), this.properties.getRoute().isErrorReplies(), lanes(settings, handlers),
 					declared(), this.properties.getSession().isNoLocal(), stores(settings, builder.clusterId()),
-					outbox(), retries(), needOfMqtt5(settings), exclusive(settings));
+					outbox(), retries(), needOfMqtt5(settings), exclusive(settings), ownConnection());
 		}
 		catch (InvalidSettingException ex) {
 			throw new MqttConfigurationException(this.session, ex);
 		}
+	}
+
+	private boolean ownConnection() {
+		boolean own = ReplicaKeys.of(this.properties).ownConnection();
+		if (own && this.properties.getSession().isNoLocal()) {
+			throw new InvalidSettingException("session.no-local",
+					"is true, but the template publishes over a connection of its own, whose messages the broker takes "
+							+ "for those of another client",
+					"Remove it, or set " + SessionSettings.prefix(this.session) + "publish.own-connection=false.");
+		}
+		return own;
 	}
 
 	private @Nullable InvalidSettingException needOfMqtt5(SessionSettings settings) {
@@ -167,7 +179,7 @@ final class PropertiesMapper {
 			.onLoss(session.getOnLoss())
 			.keepAlive(session.getKeepAlive())
 			.connectTimeout(session.getConnectTimeout())
-			.receiveMaximum(session.getReceiveMaximum())
+			.receiveMaximum(ReplicaKeys.of(this.properties).receiveMaximum())
 			.maxPayloadSize(maxPayloadSize())
 			.will(will(session.getWill()))
 			.reconnect(new ReconnectSettings(reconnect.getInitialDelay(), reconnect.getMaxDelay(),
@@ -309,7 +321,7 @@ final class PropertiesMapper {
 		RouteProperties route = this.properties.getRoute();
 		RetryLaterProperties later = route.getRetryLater();
 		RetryChoice choice = new RetryChoice(ownName(), RetryMapper.map(later), later.getMaxRecords());
-		DeadLetterStorage store = this.properties.getDeadLetter().getStore();
+		DeadLetterStorage store = ReplicaKeys.of(this.properties).deadLetterStore();
 		if (store.isStore()) {
 			return choice;
 		}
@@ -399,7 +411,8 @@ final class PropertiesMapper {
 		if (deadLetter.getStore() == DeadLetterStorage.TOPIC) {
 			PropertyValues.topic("dead-letter.topic", topic);
 		}
-		return new StoreSettings(path, ledger.getStore(), baseline, ledger.getUnknownHistory(), deadLetter.getStore(),
+		ReplicaKeys keys = ReplicaKeys.of(this.properties);
+		return new StoreSettings(path, keys.ledgerStore(), baseline, ledger.getUnknownHistory(), keys.deadLetterStore(),
 				topic, deadLetter.getMaxRecords(), clusterId, PresetKeys.of(this.properties).onLocked(),
 				deadLetter.getRetention());
 	}

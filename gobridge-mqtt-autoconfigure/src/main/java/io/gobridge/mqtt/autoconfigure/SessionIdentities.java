@@ -23,6 +23,9 @@ final class SessionIdentities {
 
 	private final Map<String, String> sessions = new HashMap<>();
 
+	/** The sessions that replicas share, by client identifier. */
+	private final Map<String, String> replicated = new HashMap<>();
+
 	/**
 	 * Adds a session.
 	 * @throws MqttConfigurationException if another one has its identity
@@ -33,6 +36,13 @@ final class SessionIdentities {
 		if (clientId.isEmpty()) {
 			// The broker assigns one to each connection.
 			return;
+		}
+		String sharing = engine.isReplicated() ? this.replicated.putIfAbsent(clientId, session.name()) : null;
+		if (sharing != null) {
+			throw new MqttConfigurationException(SessionSettings.prefix(session.name()) + "client-id",
+					"is '" + clientId + "', and so is that of the session '" + sharing
+							+ "': in the database, the two would have one lease and one inbox",
+					"Set it to a name of its own, even if these are two brokers.");
 		}
 		for (String broker : brokers(session, engine.stores().clusterId())) {
 			String other = this.sessions.putIfAbsent(broker + '/' + clientId, session.name());

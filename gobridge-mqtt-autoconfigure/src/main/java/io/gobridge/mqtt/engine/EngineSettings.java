@@ -31,10 +31,26 @@ import org.jspecify.annotations.Nullable;
  * @param retries how messages are handled again later, or {@code null} if they are not
  * @param needOfMqtt5 what MQTT 3.1.1 cannot keep of it, or {@code null}
  * @param exclusive how instances take turns, or {@code null} if they do not
+ * @param ownConnection whether the template publishes over a connection of its own
  */
 public record EngineSettings(SessionSettings session, NetworkSettings network, RouterSettings router,
 		ReconcileSettings reconcile, PublishSettings publish, ReplyTopic replyTopic, boolean errorReplies,
 		LaneSettings lanes, List<Demand> declared, boolean noLocal, StoreSettings stores, OutboxChoice outbox,
 		@Nullable RetryChoice retries, @Nullable InvalidSettingException needOfMqtt5,
-		@Nullable ExclusiveSettings exclusive) {
+		@Nullable ExclusiveSettings exclusive, boolean ownConnection) {
+
+	/** With one connection. */
+	public EngineSettings(SessionSettings session, NetworkSettings network, RouterSettings router,
+			ReconcileSettings reconcile, PublishSettings publish, ReplyTopic replyTopic, boolean errorReplies,
+			LaneSettings lanes, List<Demand> declared, boolean noLocal, StoreSettings stores, OutboxChoice outbox,
+			@Nullable RetryChoice retries, @Nullable InvalidSettingException needOfMqtt5,
+			@Nullable ExclusiveSettings exclusive) {
+		this(session, network, router, reconcile, publish, replyTopic, errorReplies, lanes, declared, noLocal, stores,
+				outbox, retries, needOfMqtt5, exclusive, false);
+	}
+
+	/** Whether replicas share the session, with their inbox and lease in a database. */
+	public boolean isReplicated() {
+		return this.router.inbox().shared();
+	}
 }

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.engine;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
@@ -38,6 +39,8 @@ import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.session.BrokerConnector;
+import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Election;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.OutboundFlow;
@@ -83,7 +86,13 @@ final class SessionAssembly {
 
 	final RequestReplies replies;
 
+	/** Publishes over the connection of the session, as its replies do. */
+	final MqttTemplate sessionTemplate;
+
+	/** That of the application. */
 	final MqttTemplate template;
+
+	final @Nullable PublishingConnection publishing;
 
 	final @Nullable DeadLetterStore deadLetters;
 
@@ -104,7 +113,13 @@ final class SessionAssembly {
 
 	final OperatorPauses pauses;
 
-	SessionAssembly(EngineSettings settings, SessionStore store, @Nullable Election election, EnginePorts ports,
+	/**
+	 * Creates the components.
+	 * @param leadership that of a replica
+	 * @param shared the losses of the session that this one publishes for
+	 */
+	SessionAssembly(EngineSettings settings, SessionStore store, @Nullable Election election,
+			@Nullable Leadership leadership, EnginePorts ports, @Nullable Losses shared,
 			Supplier<@Nullable StoreException> storeRefusal) {
 		String name = settings.session().name();
 		PacketIdentifiers identifiers = new PacketIdentifiers();
@@ -116,11 +131,11 @@ final class SessionAssembly {
 		this.callers = new CallerThreads(name);
 		this.inboxThread = Threads.pool(1, Duration.ofSeconds(10),
 				(task) -> Threads.daemon("gobridge-mqtt-" + name + "-inbox", null, task));
-		this.handle = new SessionHandle(name, CLOCK, election);
+		this.handle = new SessionHandle(name, CLOCK, election, leadership);
 		this.recovery = new RecoveryReconnect(this.loop, CLOCK, this.handle::reconnect);
-		Losses losses = new Losses(name, CLOCK, this.loop::scheduleAtLatestOnClose);
-		this.pauses = new OperatorPauses(name, store.pauses(), settings.router().inbox().enabled(), this.registry,
-				losses, this.loop, CLOCK);
+		Losses losses = (shared != null) ? shared : new Losses(name, CLOCK, this.loop::scheduleAtLatestOnClose);
+		this.pauses = new OperatorPauses(name, store.pauses(),
+				settings.router().inbox().enabled() && leadership == null, this.registry, losses, this.loop, CLOCK);
 		this.registry.holdWith(name, this.pauses);
 
 		this.messages = new OutboundMessages(name, settings.publish(), identifiers, this.loop, CLOCK, this.callers);
@@ -132,34 +147,47 @@ final class SessionAssembly {
 				settings.replyTopic(), subscription, ports.replyConverter(), this.loop, CLOCK, this.callers),
 				this.loop);
 		this.replies.requests().detectBlockedRequests(this::hasInboundBacklog);
-		this.template = new MqttTemplate(this.messages, this.replies.requests(), ports.converter(),
-				ports.publishObservations(),
-				(this.outbox != null) ? this.outbox : DurablePublishing.none(name, losses));
+		this.connector = new PahoBrokerConnector(name, CLOCK, settings.network(), ports.customizers());
+		BrokerConnector dialler = Objects.requireNonNullElse(ports.connector(), this.connector);
+		DurablePublishing durable = (this.outbox != null) ? this.outbox : DurablePublishing.none(name, losses);
+		this.sessionTemplate = template(this, ports, durable);
+		this.publishing = settings.ownConnection()
+				? new PublishingConnection(settings, ports, dialler, this.handle.degradations(), losses) : null;
+		this.template = (this.publishing != null) ? template(this.publishing.engine().assembly(), ports, durable)
+				: this.sessionTemplate;
 
-		this.deadLetters = store.deadLetters().create(this.template);
+		this.deadLetters = store.deadLetters().create(this.sessionTemplate);
 		this.router = createRouter(ports.receiveObservations(), ports.clock(), losses);
 		this.router.watch().brokerQueue().enable();
-		this.history = createHistory(election != null);
+		this.history = createHistory(election != null || leadership != null);
 		ReconcilerAdapter adapter = new ReconcilerAdapter(this.handle, this.router, this.replies,
 				this.deadLetters != null);
 		this.reconciler = new FilterReconciler(new ReconcilePorts(settings.reconcile(), this.loop, ports.clock(),
 				this.router::coverage, this.history, adapter, adapter));
 
-		this.connector = new PahoBrokerConnector(name, CLOCK, settings.network(), ports.customizers());
-		this.session = new ManagedSession(this.handle, settings.session(),
-				Objects.requireNonNullElse(ports.connector(), this.connector), identifiers, this.router,
+		this.session = new ManagedSession(this.handle, settings.session(), dialler, identifiers, this.router,
 				this.replies.requests(),
 				(this.history != null) ? new HistoryWithPauses(this.history, this.pauses) : SessionHistory.NONE,
 				this.messages.sendingAfter(this.reconciler), CLOCK, this.loop, ports.events(), this.callers);
 		limitRoutes(name);
 		reportTo(losses);
-		this.parts = new MqttSessionParts(this.session, this.router, this.reconciler, this.template.statistics(),
+		this.parts = new MqttSessionParts(this.session, this.router, this.reconciler,
+				(this.publishing != null) ? new PublishingConnection.Statistics(this.sessionTemplate.statistics(),
+						this.template.statistics()) : this.template.statistics(),
 				this.template.requestStatistics(), this.registry, this.history, this.outbox,
-				(this.deadLetters != null)
-						? new DeadLetterLevel(this.deadLetters,
-								() -> this.session.isRunning() && storeRefusal.get() == null, this.callers, CLOCK)
-						: null,
-				storeRefusal, losses, this.pauses);
+				(this.deadLetters != null) ? new DeadLetterLevel(this.deadLetters,
+						() -> this.session.isRunning() && (leadership != null || storeRefusal.get() == null),
+						this.callers, CLOCK) : null,
+				storeRefusal, losses, this.pauses, leadership, this::publishingProblems);
+	}
+
+	private static MqttTemplate template(SessionAssembly sender, EnginePorts ports, DurablePublishing durable) {
+		return new MqttTemplate(sender.messages, sender.replies.requests(), ports.converter(),
+				ports.publishObservations(), durable);
+	}
+
+	private List<Degradation> publishingProblems() {
+		return (this.publishing != null) ? this.publishing.engine().degradations().current() : List.of();
 	}
 
 	private void reportTo(Losses losses) {
@@ -189,7 +217,7 @@ final class SessionAssembly {
 
 	private Router createRouter(ReceiveObservations observations, SessionClock clock, Losses losses) {
 		ErrorReplies errorReplies = this.settings.errorReplies()
-				? new TemplateErrorReplies(this.template, this.settings.lanes().executor()) : ErrorReplies.NONE;
+				? new TemplateErrorReplies(this.sessionTemplate, this.settings.lanes().executor()) : ErrorReplies.NONE;
 		RouterPorts ports = new RouterPorts(this.recovery,
 				(topic, identifiers) -> this.reconciler.orphans().orphaned(topic, identifiers), observations,
 				this.deadLetters, this.store.reserve(), this::deadLettered, this.handle.degradations(), this.callers,
@@ -219,6 +247,9 @@ final class SessionAssembly {
 		if (this.store.retries() == null) {
 			this.registry.limit(name,
 					RouteLimit.withoutRetryLater(name, "Set " + prefix + "dead-letter.store to embedded or jdbc."));
+		}
+		if (this.publishing != null) {
+			this.registry.limit(name, RouteLimit.withoutNoLocal(prefix + "publish.own-connection"));
 		}
 		String key = prefix + "session.protocol";
 		this.registry.limit(name,

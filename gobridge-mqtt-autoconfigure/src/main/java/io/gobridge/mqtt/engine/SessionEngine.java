@@ -5,10 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.actuate.MqttSessionParts;
 import io.gobridge.mqtt.deadletter.DeadLetter;
@@ -25,6 +22,7 @@ import io.gobridge.mqtt.router.inbound.RoutePlanner;
 import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.router.inbox.AbandonedCalls;
 import io.gobridge.mqtt.router.support.InboxSnapshot;
+import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.Election;
@@ -34,6 +32,9 @@ import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.gobridge.mqtt.store.ContainerLayer;
 import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.store.StoreOwner;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Starts and stops the components of one session, which {@link SessionAssembly} creates.
@@ -59,8 +60,10 @@ public final class SessionEngine implements AutoCloseable {
 
 	private volatile @Nullable StoreOwner owner;
 
-	/** Only if its directory is waited for. */
-	private volatile @Nullable Takeover takeover;
+	private final @Nullable Leadership leadership;
+
+	/** Only if it waits for its directory or its lease. */
+	private volatile @Nullable Succession succession;
 
 	/** From a start in standby until the stores are open, or the stop. */
 	private volatile boolean standingBy;
@@ -73,27 +76,65 @@ public final class SessionEngine implements AutoCloseable {
 	 * @param election decides who uses an exclusive session; {@code null} for others
 	 */
 	public SessionEngine(EngineSettings settings, SessionStore store, @Nullable Election election, EnginePorts ports) {
+		this(settings, store, election, ports, null);
+	}
+
+	/** Assembles an engine whose losses may count as those of another. */
+	SessionEngine(EngineSettings settings, SessionStore store, @Nullable Election election, EnginePorts ports,
+			@Nullable Losses losses) {
 		this.name = settings.session().name();
-		this.assembly = new SessionAssembly(settings, store, election, ports, this::storeRefusal);
+		this.leadership = (store.lease() != null) ? new Leadership(this, this.name, store.lease()) : null;
+		this.succession = this.leadership;
+		this.assembly = new SessionAssembly(settings, store, election, this.leadership, ports, losses,
+				this::storeRefusal);
 		this.inboxLoss = new InboxLossCheck(this.assembly);
 		this.assembly.session.controlledBy(new SessionSwitch(this, this.assembly.callers));
 	}
 
-	/** Called before the start, for a session that is configured. */
+	/** Called before the start, for a session that is configured and no replica. */
 	void join(StoreOwner owner, @Nullable Takeover takeover) {
 		this.owner = owner;
-		this.takeover = takeover;
+		this.succession = takeover;
 	}
 
 	/** The takeover of its directory, or {@code null} if that is never waited for. */
 	public @Nullable Takeover takeover() {
-		return this.takeover;
+		return (this.succession instanceof Takeover takeover) ? takeover : null;
 	}
 
-	/** Why its store directory cannot be used yet, or {@code null}. */
+	/** Returns {@code null} unless it is a replica. */
+	public @Nullable Leadership leadership() {
+		return this.leadership;
+	}
+
+	/** Whether the broker refuses the credentials of this instance. */
+	boolean isRefused() {
+		return this.assembly.publishing != null && this.assembly.publishing.isRefused();
+	}
+
+	/** Whether it could not take over from the instance that it is to replace. */
+	boolean isUnproven() {
+		return isRefused() || (this.leadership != null && this.leadership.isBlind());
+	}
+
+	SessionAssembly assembly() {
+		return this.assembly;
+	}
+
+	/** Completes when the session's thread has ended the step that it is in. */
+	CompletableFuture<Void> afterPendingSteps() {
+		return CompletableFuture.runAsync(() -> {
+		}, this.assembly.loop::execute).completeOnTimeout(null, 1, TimeUnit.SECONDS);
+	}
+
+	private Stream<SessionEngine> publisher() {
+		return Stream.ofNullable(this.assembly.publishing).map(PublishingConnection::engine);
+	}
+
+	/** Why its store directory or inbox cannot be used yet, or {@code null}. */
 	public @Nullable StoreException storeRefusal() {
-		Takeover takeover = this.takeover;
-		return (takeover != null) ? takeover.refusal() : null;
+		Succession succession = this.succession;
+		return (succession != null) ? succession.refusal() : null;
 	}
 
 	SessionStore store() {
@@ -108,8 +149,8 @@ public final class SessionEngine implements AutoCloseable {
 		return this.standingBy;
 	}
 
-	RequestReplies replies() {
-		return this.assembly.replies;
+	Stream<RequestReplies> replies() {
+		return Stream.concat(Stream.of(this), publisher()).map((engine) -> engine.assembly.replies);
 	}
 
 	public EngineSettings settings() {
@@ -129,6 +170,7 @@ public final class SessionEngine implements AutoCloseable {
 	 */
 	public void applicationReady() {
 		this.applicationReady = true;
+		publisher().forEach(SessionEngine::applicationReady);
 		if (this.planner != null) {
 			reconciler().applicationReady();
 		}
@@ -216,12 +258,18 @@ public final class SessionEngine implements AutoCloseable {
 	 */
 	public void refusePublishing() {
 		this.assembly.messages.stop();
+		publisher().forEach(SessionEngine::refusePublishing);
 	}
 
 	/**
 	 * Accepts publishes, which wait until there is a connection.
 	 */
 	public void openPublishing() {
+		publisher().forEach(SessionEngine::openPublishing);
+		openSessionPublishing();
+	}
+
+	private void openSessionPublishing() {
 		// Their timeouts run on it.
 		this.assembly.loop.open();
 		if (storeRefusal() != null) {
@@ -236,8 +284,8 @@ public final class SessionEngine implements AutoCloseable {
 	}
 
 	/**
-	 * Opens the store, activates the routes, then dials. With a {@link Takeover}, all
-	 * that waits while the directory is in use, and the session stands by.
+	 * Opens the store, activates the routes, then dials. With a {@link Succession}, all
+	 * that waits while the directory or the lease is in use, and the session stands by.
 	 * @throws io.gobridge.mqtt.store.StoreException if a durable session cannot open its
 	 * embedded store, or a session its inbox
 	 * @throws io.gobridge.mqtt.transport.CustomizerFailedException if a customizer of the
@@ -256,13 +304,35 @@ public final class SessionEngine implements AutoCloseable {
 		if (!settings().router().emptying()) {
 			RouteStartLog.write(this.name, this.assembly.registry.routes(this.name));
 		}
-		Takeover takeover = this.takeover;
-		if (takeover != null) {
-			takeover.start(this);
+		PublishingConnection publishing = this.assembly.publishing;
+		try {
+			if (publishing != null) {
+				publishing.start();
+			}
+			Succession succession = this.succession;
+			if (succession != null) {
+				succession.start(this);
+			}
+			else {
+				startNow();
+			}
 		}
-		else {
-			startNow();
+		catch (RuntimeException ex) {
+			await(stopPublishing());
+			throw ex;
 		}
+	}
+
+	/** Starts a session that has no directory, and no routes of the application. */
+	void startAlone() {
+		if (session().isStopping()) {
+			await(stop());
+		}
+		openSessionPublishing();
+		this.assembly.recovery.started();
+		router().start();
+		activateRoutes();
+		session().begin();
 	}
 
 	void startNow() {
@@ -283,7 +353,7 @@ public final class SessionEngine implements AutoCloseable {
 	/** Starts without stores, routes or a connection. */
 	void standBy(CompletableFuture<Void> takenOver) {
 		this.standingBy = true;
-		openPublishing();
+		openSessionPublishing();
 		session().begin(takenOver);
 	}
 
@@ -303,15 +373,20 @@ public final class SessionEngine implements AutoCloseable {
 
 	/** Opens the stores and the inbox. No handler runs yet. */
 	void open() {
+		open(null);
+	}
+
+	/** The same for a replica, whose inbox is in a database. */
+	void open(@Nullable Path sharedInbox) {
 		this.assembly.store.open();
 		warnIfDeadLettersAreDropped();
 		if (this.assembly.history != null) {
 			this.assembly.history.renew();
 		}
 		this.assembly.recovery.started();
-		openPublishing();
-		startRouter();
-		this.assembly.pauses.open(router().inbox() != null);
+		openSessionPublishing();
+		startRouter(sharedInbox);
+		this.assembly.pauses.open(router().inbox() != null && sharedInbox == null);
 		this.open = true;
 	}
 
@@ -335,19 +410,23 @@ public final class SessionEngine implements AutoCloseable {
 
 	/** Waits for a takeover that is under way, and takes no part in a later one. */
 	private void withdraw() {
-		Takeover takeover = this.takeover;
-		if (takeover != null) {
-			takeover.withdraw(this);
+		Succession succession = this.succession;
+		if (succession != null) {
+			succession.withdraw(this);
 		}
 	}
 
-	private void startRouter() {
+	private void startRouter(@Nullable Path sharedInbox) {
 		// A session that is being retired may have the name of one that runs.
 		if (settings().router().emptying()) {
 			router().start();
 			return;
 		}
 		await(router().closeInbox());
+		if (sharedInbox != null) {
+			router().start(sharedInbox, this.assembly.inboxThread);
+			return;
+		}
 		Path inbox = settings().stores().inbox(this.name);
 		this.inboxLoss.start(() -> router().start(inbox, this.assembly.inboxThread));
 		StoreOwner owner = this.owner;
@@ -411,10 +490,24 @@ public final class SessionEngine implements AutoCloseable {
 	 */
 	public CompletableFuture<Void> stop() {
 		withdraw();
+		// Last, since handlers publish over it.
+		return stopSession().thenCompose((none) -> stopPublishing());
+	}
+
+	private CompletableFuture<Void> stopPublishing() {
+		PublishingConnection publishing = this.assembly.publishing;
+		return (publishing != null) ? publishing.stop() : CompletableFuture.completedFuture(null);
+	}
+
+	/** Stops all but the connection for publishing. */
+	CompletableFuture<Void> stopSession() {
 		CompletableFuture<Void> stopped = new CompletableFuture<>();
 		this.assembly.registry.detach(this.name);
 		session().stop(() -> {
 			router().lag().stop();
+			if (this.leadership != null) {
+				this.leadership.stopped();
+			}
 			// Also for a session that was never started.
 			this.assembly.replies.requests().stop();
 			releaseDurableWrites();
@@ -459,6 +552,7 @@ public final class SessionEngine implements AutoCloseable {
 	 */
 	@Override
 	public void close() {
+		publisher().forEach(SessionEngine::close);
 		this.assembly.pauses.close();
 		this.assembly.connector.close();
 		this.assembly.loop.close();

@@ -46,7 +46,7 @@ public final class SessionEngines implements AutoCloseable {
 	public SessionEngines(Map<String, SessionEngine> engines, Set<String> automatic) {
 		this.engines = Collections.unmodifiableMap(new LinkedHashMap<>(engines));
 		this.automatic = automatic.stream().map(this::get).toList();
-		RequestReplies.link(engines.values().stream().map(SessionEngine::replies).toList());
+		RequestReplies.link(engines.values().stream().flatMap(SessionEngine::replies).toList());
 	}
 
 	/**
@@ -84,6 +84,11 @@ public final class SessionEngines implements AutoCloseable {
 	 */
 	public Stream<SessionState> states() {
 		return all().stream().map((engine) -> engine.session().state());
+	}
+
+	/** Whether a deployment must not yet stop an older instance in favour of this one. */
+	public boolean isUnproven() {
+		return all().stream().anyMatch(SessionEngine::isUnproven);
 	}
 
 	public SessionEngine get(String session) {

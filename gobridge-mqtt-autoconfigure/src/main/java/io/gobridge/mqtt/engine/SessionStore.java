@@ -7,6 +7,7 @@ import io.gobridge.mqtt.outbox.Outbox;
 import io.gobridge.mqtt.outbox.OutboxDecorator;
 import io.gobridge.mqtt.pause.PauseStores;
 import io.gobridge.mqtt.publish.MqttOperations;
+import io.gobridge.mqtt.replica.LeaseCandidate;
 import io.gobridge.mqtt.router.support.RetryLater;
 import io.gobridge.mqtt.store.ContainerLayer;
 import io.gobridge.mqtt.store.EmbeddedStore;
@@ -28,22 +29,24 @@ import org.jspecify.annotations.Nullable;
  * @param retries keeps messages to be handled again later, or {@code null} if that is not
  * possible
  * @param pauses keep the pauses of its routes
+ * @param lease asks for the lease of a replica, and with it the inbox, or {@code null}
  */
 public record SessionStore(@Nullable SubscriptionLedger ledger, @Nullable LedgerIdentity identity,
 		@Nullable LedgerIdentity earlier, DeadLetterSource deadLetters, @Nullable DeadLetterStore reserve,
-		@Nullable EmbeddedStore embedded, @Nullable Outbox outbox, @Nullable RetryLater retries, PauseStores pauses) {
+		@Nullable EmbeddedStore embedded, @Nullable Outbox outbox, @Nullable RetryLater retries, PauseStores pauses,
+		@Nullable LeaseCandidate lease) {
 
 	/** For a session that no operator can reach. */
 	public SessionStore(@Nullable SubscriptionLedger ledger, @Nullable LedgerIdentity identity,
 			@Nullable LedgerIdentity earlier, DeadLetterSource deadLetters, @Nullable DeadLetterStore reserve,
 			@Nullable EmbeddedStore embedded, @Nullable Outbox outbox, @Nullable RetryLater retries) {
-		this(ledger, identity, earlier, deadLetters, reserve, embedded, outbox, retries, PauseStores.NONE);
+		this(ledger, identity, earlier, deadLetters, reserve, embedded, outbox, retries, PauseStores.NONE, null);
 	}
 
 	public SessionStore decorate(String session, @Nullable OutboxDecorator decorator) {
 		return (decorator == null || this.outbox == null) ? this
 				: new SessionStore(this.ledger, this.identity, this.earlier, this.deadLetters, this.reserve,
-						this.embedded, decorator.decorate(session, this.outbox), this.retries, this.pauses);
+						this.embedded, decorator.decorate(session, this.outbox), this.retries, this.pauses, this.lease);
 	}
 
 	/**

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -30,15 +29,12 @@ import org.slf4j.LoggerFactory;
  * Starts the sessions of one context that share a store directory: at once if it is free,
  * and otherwise together as soon as it is. Until then they stand by. Thread-safe.
  */
-public final class Takeover {
+public final class Takeover implements Succession {
 
 	private static final Logger logger = LoggerFactory.getLogger(Takeover.class);
 
 	/** Adds to the time without a connection. A look takes a few system calls. */
 	private static final Duration POLL = Duration.ofMillis(10);
-
-	/** The warm-up writes temporary files, whose disk may hang. */
-	private static final long WARM_UP_SECONDS = 10;
 
 	private final List<SessionEngine> sessions;
 
@@ -129,7 +125,8 @@ public final class Takeover {
 		});
 	}
 
-	@Nullable StoreException refusal() {
+	@Override
+	public @Nullable StoreException refusal() {
 		return this.store.refusal();
 	}
 
@@ -137,7 +134,8 @@ public final class Takeover {
 	 * Starts a session, or lets it stand by.
 	 * @throws StoreException if a stranger uses the directory
 	 */
-	void start(SessionEngine engine) {
+	@Override
+	public void start(SessionEngine engine) {
 		this.lock.run(() -> {
 			if (this.waiting.containsKey(engine)) {
 				return;
@@ -150,12 +148,7 @@ public final class Takeover {
 			engine.startNow();
 		});
 		if (engine.isStandingBy()) {
-			// The old process is stopped as soon as this one is ready. A takeover
-			// does not wait for this, and a failure only makes it slower.
-			WarmUp.begin(engine.settings())
-				.exceptionally((failure) -> null)
-				.completeOnTimeout(null, WARM_UP_SECONDS, TimeUnit.SECONDS)
-				.join();
+			WarmUp.await(engine.settings());
 		}
 	}
 
@@ -191,8 +184,8 @@ public final class Takeover {
 		}
 	}
 
-	/** Returns once the session has either taken over, or never will. */
-	void withdraw(SessionEngine engine) {
+	@Override
+	public void withdraw(SessionEngine engine) {
 		this.lock.run(() -> {
 			this.waiting.remove(engine);
 			if (this.waiting.isEmpty()) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -40,6 +41,9 @@ final class WarmUp {
 			"io/gobridge/mqtt/ledger/", "io/gobridge/mqtt/reconcile/", "io/gobridge/mqtt/session/",
 			"io/gobridge/mqtt/plan/", "io/gobridge/mqtt/engine/");
 
+	/** It writes temporary files, whose disk may hang. */
+	private static final long MAX_SECONDS = 10;
+
 	private static final String SUFFIX = ".class";
 
 	private static final Map<String, CompletableFuture<Void>> steps = new ConcurrentHashMap<>();
@@ -61,6 +65,14 @@ final class WarmUp {
 		});
 		boolean tls = session.addresses().stream().anyMatch((address) -> BrokerAddress.parse(address).tls());
 		return tls ? CompletableFuture.allOf(classes, once("tls", WarmUp::beginHandshake)) : classes;
+	}
+
+	/**
+	 * Holds up a standby's start, since the old process is stopped as soon as this one is
+	 * ready. A takeover does not wait for it, and a failure only makes that slower.
+	 */
+	static void await(EngineSettings settings) {
+		begin(settings).exceptionally((failure) -> null).completeOnTimeout(null, MAX_SECONDS, TimeUnit.SECONDS).join();
 	}
 
 	private static CompletableFuture<Void> once(String name, Step step) {

@@ -48,6 +48,16 @@ public final class ReplyTopic {
 	}
 
 	/**
+	 * The same topic for another connection of this process.
+	 * @param clientId the client identifier of that connection
+	 * @param instance distinguishes it from those of other processes
+	 * @return its reply topic
+	 */
+	public ReplyTopic of(String clientId, String instance) {
+		return new ReplyTopic(this.template, clientId, instance);
+	}
+
+	/**
 	 * The topic on a connection.
 	 * @return the topic, which may be invalid because of the client identifier
 	 */

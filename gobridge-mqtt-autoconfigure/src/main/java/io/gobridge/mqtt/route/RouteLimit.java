@@ -32,6 +32,18 @@ public interface RouteLimit {
 	}
 
 	/**
+	 * Refuses {@code noLocal} for a session that publishes over a second connection.
+	 * @param key the key that switches that off
+	 * @return the limit
+	 */
+	static RouteLimit withoutNoLocal(String key) {
+		return (route) -> route.noLocal() ? new InvalidRouteException(route.description(),
+				"noLocal is true, but the template publishes over a connection of its own, whose messages the broker "
+						+ "takes for those of another client",
+				"Remove it, or set " + key + "=false.", null) : null;
+	}
+
+	/**
 	 * Refuses what only MQTT 5 can do.
 	 * @param older whether the session speaks MQTT 3.1.1; called by any thread
 	 * @param key the key that chooses

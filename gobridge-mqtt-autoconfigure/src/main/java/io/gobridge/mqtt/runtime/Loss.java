@@ -61,7 +61,11 @@ public enum Loss implements TagValue {
 	PAUSE_WITHOUT_ROUTE("Persistent pauses whose route no longer exists",
 			"If the route was renamed, it runs: pause it again, or set its formerly. Resume the old id to remove "
 					+ "its pause.",
-			Runbook.PAUSE_ENDED);
+			Runbook.PAUSE_ENDED),
+
+	LEASE_WENT_BACK("Times that the database has forgotten a lease, and perhaps acknowledged messages with it",
+			"Recover the messages from their source. A failover loses no commit if replication is synchronous.",
+			Runbook.LEASE_WENT_BACK);
 
 	private final String counted;
 

@@ -83,6 +83,15 @@ public interface BrokerConnection {
 	int sizeOf(OutboundPublish publish);
 
 	/**
+	 * Sends a PINGREQ behind what is queued.
+	 * @return completes when the broker has answered, and has thus read all of that, or
+	 * when the connection has ended
+	 */
+	default CompletableFuture<Void> ping() {
+		return CompletableFuture.completedFuture(null);
+	}
+
+	/**
 	 * Ends the connection: what is queued is written, then a DISCONNECT, then the socket
 	 * is closed. Returns at once; the connection is closed within the bound whatever the
 	 * peer does, and {@link ConnectionListener#closed} follows.

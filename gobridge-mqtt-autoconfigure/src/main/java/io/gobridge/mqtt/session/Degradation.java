@@ -95,7 +95,16 @@ public record Degradation(Reason reason, String subject, String problem, String 
 		ABANDONED_CALL,
 
 		/** The oldest message of a route is older than its {@code max-lag}. */
-		ROUTE_LAG;
+		ROUTE_LAG,
+
+		/** A replica cannot read or renew its lease in the database. */
+		LEASE_LAPSED,
+
+		/** The connection for publishing is refused or down. */
+		PUBLISH_CONNECTION,
+
+		/** No replica leads until the import of {@code store.import-from} is complete. */
+		IMPORT_PENDING;
 
 		/**
 		 * The value of the {@code reason} tag of the meter.

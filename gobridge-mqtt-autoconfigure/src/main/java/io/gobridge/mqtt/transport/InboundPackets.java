@@ -92,7 +92,7 @@ final class InboundPackets {
 			case PacketType.PUBACK, PacketType.PUBREC, PacketType.PUBREL, PacketType.PUBCOMP ->
 				published(type, buffer, body, end);
 			case PacketType.SUBACK, PacketType.UNSUBACK -> subscribed(type, buffer, body, end);
-			case PacketType.PINGRESP -> this.keepAlive.pingAnswered();
+			case PacketType.PINGRESP -> this.connection.pingAnswered();
 			case PacketType.DISCONNECT ->
 				this.connection.end().cut(Disconnections.ofServer(ServerDisconnect.decode(buffer, body, end)));
 			case PacketType.CONNACK -> {

@@ -3,7 +3,9 @@ package io.gobridge.mqtt.transport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadPoolExecutor;
 
@@ -78,6 +80,9 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 	private final PacketQueue queue = new PacketQueue();
 
 	private final KeepAlive keepAlive;
+
+	/** One for each unanswered PINGREQ, in the order in which they were sent. */
+	private final Queue<CompletableFuture<Void>> pings = new ConcurrentLinkedQueue<>();
 
 	private final PendingSubscriptions subscriptions;
 
@@ -282,7 +287,7 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 		switch (this.keepAlive.check()) {
 			case ALIVE -> {
 			}
-			case PING -> this.queue.send(PacketEncoder::pingReq);
+			case PING -> ping();
 			case LOST -> this.end.cut(Disconnections.silent());
 		}
 	}
@@ -338,6 +343,7 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 		cancel(this.attemptTimeout);
 		cancel(this.keepAliveCheck);
 		this.subscriptions.close();
+		this.pings.forEach((ping) -> ping.complete(null));
 		this.identification.end();
 		PahoClient client = this.paho;
 		if (client != null) {
@@ -358,6 +364,24 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 	 */
 	boolean sendForeign(byte[] bytes) {
 		return (this.up || this.listener.mayConnect()) && this.queue.sendForeign(bytes);
+	}
+
+	@Override
+	public CompletableFuture<Void> ping() {
+		CompletableFuture<Void> answered = new CompletableFuture<>();
+		boolean sent = this.queue.send((out) -> {
+			this.pings.add(answered);
+			PacketEncoder.pingReq(out);
+		});
+		return sent ? answered : CompletableFuture.completedFuture(null);
+	}
+
+	void pingAnswered() {
+		this.keepAlive.pingAnswered();
+		CompletableFuture<Void> oldest = this.pings.poll();
+		if (oldest != null) {
+			oldest.complete(null);
+		}
 	}
 
 	@Override

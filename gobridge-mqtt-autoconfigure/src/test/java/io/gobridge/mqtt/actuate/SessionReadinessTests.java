@@ -85,7 +85,7 @@ class SessionReadinessTests {
 		List<ReadinessState> heard = new ArrayList<>();
 		Object application = new Object();
 		List<SessionReadiness> readiness = new ArrayList<>();
-		readiness.add(new SessionReadiness(() -> Stream.of(SessionState.MIGRATION_REQUIRED), (event) -> {
+		readiness.add(new SessionReadiness(() -> Stream.of(SessionState.MIGRATION_REQUIRED), () -> false, (event) -> {
 			heard.add((ReadinessState) ((AvailabilityChangeEvent<?>) event).getState());
 			if (heard.size() == 1) {
 				// Another thread, after the rest of the application has heard us and

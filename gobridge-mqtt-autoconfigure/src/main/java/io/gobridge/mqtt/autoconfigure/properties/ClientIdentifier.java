@@ -31,6 +31,12 @@ public record ClientIdentifier(String session, @Nullable String applicationName)
 					"Remove it, or set " + SessionSettings.prefix(this.session)
 							+ "session.mode=persistent, for a session of each instance.");
 		}
+		if (durable && ReplicaKeys.of(properties).isReplicated()
+				&& properties.getClientIdSuffix() != ClientIdSuffix.NONE) {
+			throw new InvalidSettingException(SUFFIX,
+					"is set, but replicas share one client identifier, which also names their lease and inbox",
+					"Remove it. Give each member of a shared subscription its own client-id.");
+		}
 		return switch (properties.getClientIdSuffix()) {
 			case NONE -> base;
 			case HOSTNAME -> withHostName(base, durable && !properties.isAssertStableIdentity());

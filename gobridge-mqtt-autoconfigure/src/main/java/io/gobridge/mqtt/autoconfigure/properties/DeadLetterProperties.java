@@ -18,6 +18,8 @@ public final class DeadLetterProperties {
 	 */
 	private DeadLetterStorage store = DeadLetterStorage.EMBEDDED;
 
+	private boolean storeIsSet;
+
 	/**
 	 * Topic to publish dead letters to if the store is 'topic'. '{clientId}' stands for
 	 * the client identifier.
@@ -43,6 +45,12 @@ public final class DeadLetterProperties {
 
 	public void setStore(DeadLetterStorage store) {
 		this.store = store;
+		this.storeIsSet = true;
+	}
+
+	/** The value if it was set, otherwise that of the preset, if that has one. */
+	DeadLetterStorage storeOr(@Nullable DeadLetterStorage preset) {
+		return (this.storeIsSet || preset == null) ? this.store : preset;
 	}
 
 	public String getTopic() {

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.unit.DataSize;
 
 /**
- * The inbox, where messages wait on local disk instead of at the broker.
+ * The inbox, where messages wait on local disk or in a database instead of at the broker.
  */
 public final class InboxProperties {
 
@@ -18,6 +18,12 @@ public final class InboxProperties {
 	private boolean enabledIsSet;
 
 	/**
+	 * Where the inbox is. With 'jdbc', identical replicas share it and elect a leader
+	 * through a lease in that database.
+	 */
+	private @Nullable InboxStorage store;
+
+	/**
 	 * Lowest QoS of the messages that go through the inbox, 0 or 1. With 0, messages that
 	 * were published at QoS 0 survive outages, bursts and crashes too.
 	 */
@@ -28,6 +34,12 @@ public final class InboxProperties {
 	 * full inbox acknowledges nothing until routes have made room.
 	 */
 	private DataSize maxSize = DataSize.ofGigabytes(1);
+
+	/**
+	 * Maximum number of messages from the inbox that a route has in memory. If not set,
+	 * session.receive-maximum.
+	 */
+	private @Nullable Integer routeWindow;
 
 	public boolean isEnabled() {
 		return this.enabled;
@@ -57,6 +69,22 @@ public final class InboxProperties {
 
 	public void setMaxSize(DataSize maxSize) {
 		this.maxSize = maxSize;
+	}
+
+	public @Nullable Integer getRouteWindow() {
+		return this.routeWindow;
+	}
+
+	public void setRouteWindow(@Nullable Integer routeWindow) {
+		this.routeWindow = routeWindow;
+	}
+
+	public @Nullable InboxStorage getStore() {
+		return this.store;
+	}
+
+	public void setStore(@Nullable InboxStorage store) {
+		this.store = store;
 	}
 
 }

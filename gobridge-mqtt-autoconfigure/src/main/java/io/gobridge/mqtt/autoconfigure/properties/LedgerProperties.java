@@ -5,6 +5,7 @@ import java.util.List;
 
 import io.gobridge.mqtt.engine.LedgerStorage;
 import io.gobridge.mqtt.reconcile.UnknownHistory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What is remembered of the subscriptions of a durable session.
@@ -15,6 +16,8 @@ public final class LedgerProperties {
 	 * Where a durable session records what it has subscribed to.
 	 */
 	private LedgerStorage store = LedgerStorage.EMBEDDED;
+
+	private boolean storeIsSet;
 
 	/**
 	 * Exact topic filters that an earlier installation left at the broker, if nothing is
@@ -33,6 +36,12 @@ public final class LedgerProperties {
 
 	public void setStore(LedgerStorage store) {
 		this.store = store;
+		this.storeIsSet = true;
+	}
+
+	/** The value if it was set, otherwise that of the preset, if that has one. */
+	LedgerStorage storeOr(@Nullable LedgerStorage preset) {
+		return (this.storeIsSet || preset == null) ? this.store : preset;
 	}
 
 	public List<String> getBaseline() {

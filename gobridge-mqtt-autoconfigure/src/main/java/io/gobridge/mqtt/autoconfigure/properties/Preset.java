@@ -11,6 +11,9 @@ public enum Preset {
 	NONE,
 
 	/** Loses nothing to QoS 0 devices, bad devices, outages and deployments. */
-	RESILIENT
+	RESILIENT,
+
+	/** The same for identical replicas without a disk, any of which may vanish. */
+	REPLICATED
 
 }

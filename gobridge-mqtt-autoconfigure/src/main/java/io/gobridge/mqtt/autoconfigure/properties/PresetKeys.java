@@ -22,7 +22,7 @@ public record PresetKeys(boolean inbox, int minQos, boolean isolateFailures, boo
 
 	public static PresetKeys of(ConnectionProperties session) {
 		RouteProperties route = session.getRoute();
-		boolean resilient = session.getPreset() == Preset.RESILIENT;
+		boolean resilient = session.getPreset() != Preset.NONE;
 		boolean inbox = session.getInbox().enabledOr(resilient);
 		boolean resilientInbox = resilient && inbox;
 		return new PresetKeys(inbox, Objects.requireNonNullElse(session.getInbox().getMinQos(), resilientInbox ? 0 : 1),

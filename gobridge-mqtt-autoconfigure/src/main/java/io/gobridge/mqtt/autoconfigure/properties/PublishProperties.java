@@ -58,6 +58,12 @@ public final class PublishProperties {
 	 */
 	private String replyTopic = "{clientId}/replies/{instance}";
 
+	/**
+	 * Whether the template publishes over a second connection, so that a standby can
+	 * publish too. Its client identifier is that of the session with a random suffix.
+	 */
+	private @Nullable Boolean ownConnection;
+
 	@NestedConfigurationProperty
 	private final OutboxProperties outbox = new OutboxProperties();
 
@@ -119,6 +125,14 @@ public final class PublishProperties {
 
 	public void setOnOverflow(OverflowPolicy onOverflow) {
 		this.onOverflow = onOverflow;
+	}
+
+	public @Nullable Boolean getOwnConnection() {
+		return this.ownConnection;
+	}
+
+	public void setOwnConnection(@Nullable Boolean ownConnection) {
+		this.ownConnection = ownConnection;
 	}
 
 }

@@ -57,6 +57,14 @@ public final class RouteProperties {
 	private @Nullable Boolean httpOutages;
 
 	/**
+	 * How long a transaction that the engine begins for a handler may be idle before the
+	 * database ends it, so that a frozen process does not keep its locks. 0 for no limit.
+	 * Seconds if no unit is given.
+	 */
+	@DurationUnit(ChronoUnit.SECONDS)
+	private @Nullable Duration transactionIdleTimeout;
+
+	/**
 	 * Whether a failing message holds back only its own topic or order key, and failures
 	 * of most keys count as an outage. Needs an inbox.
 	 */
@@ -263,6 +271,14 @@ public final class RouteProperties {
 
 	public RetryLaterProperties getRetryLater() {
 		return this.retryLater;
+	}
+
+	public @Nullable Duration getTransactionIdleTimeout() {
+		return this.transactionIdleTimeout;
+	}
+
+	public void setTransactionIdleTimeout(@Nullable Duration transactionIdleTimeout) {
+		this.transactionIdleTimeout = transactionIdleTimeout;
 	}
 
 }

@@ -7,6 +7,7 @@ import io.gobridge.mqtt.reconcile.BrokerType;
 import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.session.OnLoss;
 import io.gobridge.mqtt.session.SessionMode;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.convert.DurationUnit;
@@ -71,6 +72,8 @@ public final class SessionProperties {
 	 * Maximum number of unacknowledged QoS 1 and 2 messages that the broker may send.
 	 */
 	private int receiveMaximum = 192;
+
+	private boolean receiveMaximumIsSet;
 
 	/**
 	 * Maximum size of a payload that is handed to a handler. Larger messages become dead
@@ -186,6 +189,12 @@ public final class SessionProperties {
 
 	public void setReceiveMaximum(int receiveMaximum) {
 		this.receiveMaximum = receiveMaximum;
+		this.receiveMaximumIsSet = true;
+	}
+
+	/** The value if it was set, otherwise that of the preset, if that has one. */
+	int receiveMaximumOr(@Nullable Integer preset) {
+		return (this.receiveMaximumIsSet || preset == null) ? this.receiveMaximum : preset;
 	}
 
 	public DataSize getMaxPayloadSize() {

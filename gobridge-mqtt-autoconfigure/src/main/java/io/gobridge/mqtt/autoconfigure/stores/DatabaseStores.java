@@ -7,15 +7,28 @@ import io.gobridge.mqtt.deadletter.RetryStore;
 import io.gobridge.mqtt.engine.OutboxChoice;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.outbox.Outbox;
+import io.gobridge.mqtt.replica.LeaseCandidate;
 import io.gobridge.mqtt.retire.Claim;
 
 /**
- * The stores in the application's database. Separate from its implementation, so that
- * nothing else needs the JDBC classes.
+ * The stores in a database. Separate from its implementation, so that nothing else needs
+ * the JDBC classes.
  */
 public interface DatabaseStores {
 
 	SubscriptionLedger ledger();
+
+	/**
+	 * The same ledger for a replica, whose takeover must not wait for a connection pool.
+	 * @param keys the prefix of the session's property keys
+	 */
+	SubscriptionLedger replicaLedger(String keys);
+
+	/**
+	 * Asks for the lease and the inbox of a client identifier.
+	 * @param keys the prefix of the session's property keys
+	 */
+	LeaseCandidate lease(String clientId, String keys);
 
 	DeadLetterStore deadLetters();
 

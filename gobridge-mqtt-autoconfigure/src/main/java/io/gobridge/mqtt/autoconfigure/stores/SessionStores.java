@@ -39,6 +39,7 @@ import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.outbox.EmbeddedOutbox;
 import io.gobridge.mqtt.outbox.Outbox;
 import io.gobridge.mqtt.pause.PauseStores;
+import io.gobridge.mqtt.replica.LeaseCandidate;
 import io.gobridge.mqtt.retire.Claim;
 import io.gobridge.mqtt.router.support.RetryLater;
 import io.gobridge.mqtt.session.BrokerAddress;
@@ -105,7 +106,8 @@ public final class SessionStores implements AutoCloseable {
 	 */
 	public void share(Collection<SessionEngine> engines, Predicate<SessionEngine> automatic,
 			Function<List<SessionEngine>, StoreOwner> owners) {
-		Map<Path, List<SessionEngine>> byDirectory = SessionEngines.byDirectory(engines);
+		Map<Path, List<SessionEngine>> byDirectory = SessionEngines
+			.byDirectory(engines.stream().filter((engine) -> engine.leadership() == null).toList());
 		this.lock.lock();
 		try {
 			byDirectory.forEach((path, sessions) -> Takeover.arrange(Objects.requireNonNull(this.uses.get(path)),
@@ -187,6 +189,12 @@ public final class SessionStores implements AutoCloseable {
 
 	private DatabaseStores database(SessionSettings session, String key) {
 		DatabaseStores stores = this.database.get();
+		if (stores == null && key.equals("inbox.store")) {
+			throw new MqttConfigurationException(SessionSettings.prefix(session.name()) + key,
+					"is 'jdbc', as preset=replicated sets it, but there is no DataSource to be used",
+					"Add spring-boot-starter-jdbc and configure spring.datasource.url or gobridge.mqtt.jdbc.url; if "
+							+ "there are several DataSources, mark one as @Primary.");
+		}
 		if (stores == null) {
 			throw new MqttConfigurationException(SessionSettings.prefix(session.name()) + key,
 					"is 'jdbc', but there is no DataSource to be used",
@@ -232,6 +240,8 @@ public final class SessionStores implements AutoCloseable {
 		}
 
 		StoreAssignment assign() {
+			LeaseCandidate lease = this.settings.isReplicated()
+					? database(this.session, "inbox.store").lease(this.session.clientId(), this.prefix) : null;
 			SubscriptionLedger ledger = ledger();
 			PauseStores pauses = PauseStores.of(this.directory.path(), this.prefix, SessionStores.this.pauseThreads,
 					(this.ledgerBean != null || this.stores.ledger() == LedgerStorage.JDBC) ? ledger : null,
@@ -246,7 +256,7 @@ public final class SessionStores implements AutoCloseable {
 					? LedgerIdentity.earlier(this.session.addresses().get(0), this.session.clientId()) : null;
 			boolean openAtStart = needsEmbedded() || (this.durable && this.settings.outbox().isEmbedded());
 			SessionStore store = new SessionStore(ledger, identity, earlier, deadLetters(), reserve(),
-					openAtStart ? this.directory.store() : null, outbox(), retries(), pauses);
+					openAtStart ? this.directory.store() : null, outbox(), retries(), pauses, lease);
 			if (this.stores.deadLetters() == DeadLetterStorage.NONE) {
 				// Dead letters that were stored earlier stay listed.
 				embeddedDeadLetters();
@@ -267,9 +277,10 @@ public final class SessionStores implements AutoCloseable {
 				return this.ledgerBean;
 			}
 			if (this.stores.ledger() == LedgerStorage.JDBC) {
-				return database(this.session, "ledger.store").ledger();
+				DatabaseStores database = database(this.session, "ledger.store");
+				return this.settings.isReplicated() ? database.replicaLedger(this.prefix) : database.ledger();
 			}
-			refuseIfExclusive("ledger.store", "jdbc");
+			refuseIfShared("ledger.store", "jdbc");
 			return new EmbeddedSubscriptionLedger(this.directory.store());
 		}
 
@@ -283,7 +294,7 @@ public final class SessionStores implements AutoCloseable {
 			}
 			return switch (this.stores.deadLetters()) {
 				case EMBEDDED -> {
-					refuseIfExclusive("dead-letter.store", "jdbc, topic or none");
+					refuseIfShared("dead-letter.store", "jdbc, topic or none");
 					DeadLetterStore store = embeddedDeadLetters();
 					yield (operations) -> store;
 				}
@@ -305,7 +316,8 @@ public final class SessionStores implements AutoCloseable {
 		private @Nullable DeadLetterStore reserve() {
 			boolean reserved = this.deadLetterBean != null || this.stores.deadLetters() == DeadLetterStorage.TOPIC
 					|| this.stores.deadLetters() == DeadLetterStorage.JDBC;
-			return reserved ? embeddedDeadLetters() : null;
+			// The disk of a replica may vanish with it.
+			return (reserved && !this.settings.isReplicated()) ? embeddedDeadLetters() : null;
 		}
 
 		private DeadLetterStore embeddedDeadLetters() {
@@ -326,7 +338,7 @@ public final class SessionStores implements AutoCloseable {
 			return switch (choice.store()) {
 				case NONE -> null;
 				case EMBEDDED -> {
-					refuseIfExclusive("publish.outbox.store", "jdbc or none");
+					refuseIfShared("publish.outbox.store", "jdbc or none");
 					yield new EmbeddedOutbox(this.directory.store(), choice.name(), choice.maxRecords(), this.prefix,
 							this.directory.outbox(choice.name()));
 				}
@@ -340,7 +352,7 @@ public final class SessionStores implements AutoCloseable {
 		private @Nullable RetryLater retries() {
 			RetryChoice choice = this.settings.retries();
 			boolean embedded = this.stores.deadLetters() == DeadLetterStorage.EMBEDDED;
-			if (choice == null || (embedded && this.session.mode() == SessionMode.EXCLUSIVE)) {
+			if (choice == null || (embedded && isShared())) {
 				return null;
 			}
 			// It opens nothing until there is something to store.
@@ -349,14 +361,19 @@ public final class SessionStores implements AutoCloseable {
 			return new RetryLater(store, choice.delays(), choice.maxRecords());
 		}
 
+		private boolean isShared() {
+			return this.session.mode() == SessionMode.EXCLUSIVE || this.settings.isReplicated();
+		}
+
 		/**
 		 * The next leader would not find what this one has stored.
 		 */
-		private void refuseIfExclusive(String key, String others) {
-			if (this.session.mode() == SessionMode.EXCLUSIVE) {
+		private void refuseIfShared(String key, String others) {
+			if (isShared()) {
 				throw new MqttConfigurationException(this.prefix + key,
-						"is 'embedded', a file of this instance, but the instances that take turns with an exclusive "
-								+ "session have to share it",
+						"is 'embedded', a file of this instance, but the instances that take turns with "
+								+ (this.settings.isReplicated() ? "a replicated" : "an exclusive")
+								+ " session have to share it",
 						"Set it to " + others + ".");
 			}
 		}

@@ -33,6 +33,11 @@ public interface CallRecorder {
 	default void returned(List<RoutedDelivery> deliveries) {
 	}
 
+	/** That call has thrown, and is about to be treated as a failure. */
+	default void threw() {
+		flush();
+	}
+
 	/** No call follows at once. */
 	default void flush() {
 	}

@@ -282,7 +282,7 @@ public final class CallRunner {
 		}
 		catch (Throwable ex) {
 			running.threw(ex);
-			journal.flush();
+			journal.threw();
 			throw ex;
 		}
 		return running.returned(stage);

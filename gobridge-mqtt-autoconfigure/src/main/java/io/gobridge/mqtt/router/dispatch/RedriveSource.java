@@ -186,7 +186,7 @@ public final class RedriveSource implements Settlement, Recovery {
 	private void call(RoutedDelivery delivery) {
 		if (!this.runner.life().mayBegin()) {
 			fail(new RedriveException(Reason.STOPPED,
-					"The session is exclusive, and another instance leads it: ask that one"));
+					"The session is exclusive or replicated, and another instance leads it: ask that one"));
 			return;
 		}
 		// It is not journalled, and its crash is not that of the message before it.

@@ -189,6 +189,10 @@ public final class BrokerQueueWatch {
 	}
 
 	private Degradation describe(String prefix) {
+		if (this.inbox != null && this.context.settings().inbox().shared()) {
+			return describe(". They wait for the inbox " + this.inbox + ", which is slow, away or full",
+					"Check that database, or raise the broker's queue limit (1,000 by default on Mosquitto and HiveMQ CE). ");
+		}
 		if (this.inbox != null) {
 			return describe(". They wait for the disk of the inbox " + this.inbox + ", which is slow, hangs or is full",
 					"Check that disk, or raise the broker's queue limit (1,000 by default on Mosquitto and HiveMQ CE). ");

@@ -34,10 +34,12 @@ final class StopBacklogLog {
 		int others = inbox.routes().size() - largest.size();
 		String trouble = trouble(context, inbox);
 		logger.atLevel(trouble.isEmpty() ? Level.INFO : Level.WARN)
-			.log("Session '{}' stops with a backlog of {} messages in its inbox (by route: {}{}). {}The next process on "
-					+ "this store directory handles them. If none follows, start this instance again and drain it "
-					+ "before you delete the directory", context.settings().session(), messages, largest,
-					(others > 0) ? " and " + others + " more" : "", trouble);
+			.log("Session '{}' stops with a backlog of {} messages in its inbox (by route: {}{}). {}{}",
+					context.settings().session(), messages, largest, (others > 0) ? " and " + others + " more" : "",
+					trouble,
+					context.settings().inbox().shared() ? "The replica that leads next handles them"
+							: "The next process on this store directory handles them. If none follows, start this "
+									+ "instance again and drain it before you delete the directory");
 	}
 
 	private static String trouble(RouterContext context, InboxSnapshot inbox) {

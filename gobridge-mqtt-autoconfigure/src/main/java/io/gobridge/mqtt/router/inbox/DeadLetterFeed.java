@@ -94,7 +94,7 @@ final class DeadLetterFeed {
 
 	/** A stop still stores the dead letters of the last handlers, but no backlog. */
 	private boolean mayWrite() {
-		boolean flushing = this.route.isEmpty() && this.writtenWhileStopping < this.context.settings().receiveMaximum();
+		boolean flushing = this.route.isEmpty() && this.writtenWhileStopping < this.context.settings().routeWindow();
 		return !isStopping() || (flushing && this.routing.isOpen());
 	}
 

@@ -126,7 +126,7 @@ public final class InboxRouting {
 		this.watch = new BacklogWatch(context);
 		this.holdPool = HoldAccount.newPool(context);
 		this.inbox = Inbox.open(
-				new InboxSettings(settings.session(), directory, settings.inbox().maxSize(), settings.receiveMaximum(),
+				new InboxSettings(settings.session(), directory, settings.inbox().maxSize(), settings.routeWindow(),
 						settings.memory().unacknowledgedLimit() / 2,
 						(time) -> LockSupport.parkNanos(context.clock().realTime(time).toNanos())),
 				executor, context.loop(), context.ports().degradations(), this::changed);

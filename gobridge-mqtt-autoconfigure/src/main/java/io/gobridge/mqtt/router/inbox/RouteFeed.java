@@ -122,10 +122,10 @@ final class RouteFeed {
 		this.limit = limit;
 		this.clock = clock;
 		this.open = open;
-		this.window = context.settings().receiveMaximum();
+		this.window = context.settings().routeWindow();
 		this.key = key;
 		this.keys = List.of(this.key);
-		dispatch.recordCalls(new JournalRecorder(inbox.journal(), SuspectTurns.OF_PROCESS, dispatch.life()::isStopped));
+		dispatch.recordCalls(ReplicaRecorder.of(inbox.journal(), dispatch.life()::isStopped));
 		MqttBatch batch = dispatch.route().definition().batch();
 		long wanted = Math.max(RECALLS, (batch != null) ? 2L * batch.size() : 0);
 		this.recallShare = (int) Math.min(this.window, wanted);

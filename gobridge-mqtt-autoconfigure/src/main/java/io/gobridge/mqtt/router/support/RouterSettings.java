@@ -10,6 +10,7 @@ import io.gobridge.mqtt.route.OnOutage;
 import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.session.InvalidSettingException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How a session routes and settles.
@@ -53,6 +54,11 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 		}
 	}
 
+	/** How many messages a route may have from the inbox that it has not settled. */
+	public int routeWindow() {
+		return Objects.requireNonNullElse(this.inbox.routeWindow(), this.receiveMaximum);
+	}
+
 	/**
 	 * The inbox.
 	 *
@@ -62,11 +68,16 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 	 * @param minQos the lowest QoS that is written to it, unless the route says otherwise
 	 * @param isolateFailures whether a failing message holds back only its own order key
 	 * @param keepReceiving whether it takes messages while a closing application drains
+	 * @param shared whether it is in a database, for replicas that elect a leader
+	 * @param routeWindow the window of each route, or {@code null} for the Receive
+	 * Maximum
 	 */
 	public record Inbox(boolean enabled, long maxSize, boolean bypassed, int minQos, boolean isolateFailures,
-			boolean keepReceiving) {
+			boolean keepReceiving, boolean shared, @Nullable Integer routeWindow) {
 
 		private static final long LEAST_SIZE = 1L << 20;
+
+		private static final int MAX_WINDOW = 65535;
 
 		/** No inbox, with the default size. */
 		public static final Inbox OFF = new Inbox(false, 1L << 30, false);
@@ -76,7 +87,17 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 			this(enabled, maxSize, bypassed, 1, false, false);
 		}
 
+		/** On a disk, with the window of the session. */
+		public Inbox(boolean enabled, long maxSize, boolean bypassed, int minQos, boolean isolateFailures,
+				boolean keepReceiving) {
+			this(enabled, maxSize, bypassed, minQos, isolateFailures, keepReceiving, false, null);
+		}
+
 		public Inbox {
+			if (routeWindow != null && (routeWindow < 1 || routeWindow > MAX_WINDOW)) {
+				throw new InvalidSettingException("inbox.route-window", "is " + routeWindow,
+						"Set it to a number between 1 and " + MAX_WINDOW + ".");
+			}
 			if (maxSize < LEAST_SIZE) {
 				throw new InvalidSettingException("inbox.max-size", "is " + maxSize + " bytes",
 						"Set it to 1MB or more, with a unit, for example 1GB.");

@@ -231,11 +231,22 @@ final class Attempt implements ConnectionListener {
 	 */
 	@RunsOn(RunsOn.Kind.SESSION)
 	void closeGracefully(Duration bound) {
+		giveBack();
+		close(bound, 0);
+	}
+
+	/** Returns when the broker has read the acknowledgements of what was handled. */
+	@RunsOn(RunsOn.Kind.SESSION)
+	CompletableFuture<Void> flushAcknowledgements() {
+		giveBack();
+		return this.connection.thenCompose(BrokerConnection::ping);
+	}
+
+	private void giveBack() {
 		InboundFlow.OfEpoch opened = opened();
 		if (opened != null) {
 			Guard.run("acknowledge what was handled", opened::giveBack);
 		}
-		close(bound, 0);
 	}
 
 	private InboundFlow.@Nullable OfEpoch opened() {

@@ -119,7 +119,7 @@ final class Candidacy implements Election.Candidate {
 	private void stand() {
 		Election election = this.handle.election();
 		if (election == null) {
-			this.cycle.start(true);
+			this.cycle.start(this.handle.lease() == null);
 			return;
 		}
 		stayDisconnected();

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 
 import io.gobridge.mqtt.RunsOn;
@@ -44,6 +45,9 @@ final class ConnectionCycle implements Attempt.Handlers {
 	static final Duration LATENESS = Duration.ofSeconds(1);
 
 	private static final Duration CONNECT_LATENESS = Duration.ofSeconds(5);
+
+	/** How soon a replica notices that its lease is confirmed again. */
+	private static final Duration LEASE_CHECK = Duration.ofMillis(50);
 
 	private final SessionHandle handle;
 
@@ -199,6 +203,10 @@ final class ConnectionCycle implements Attempt.Handlers {
 		if (!this.handle.isOurs()) {
 			return;
 		}
+		if (this.handle.isUnconfirmed()) {
+			this.timer.set(this::dial, LEASE_CHECK);
+			return;
+		}
 		boolean clean = this.cleanStart || !this.settings.mode().isDurable() || this.sessionEnded
 				|| (unreadable == null && this.history.wantsCleanStart());
 		MigrationRequired contradiction = this.protocol.choose(this.history, clean);
@@ -291,10 +299,19 @@ final class ConnectionCycle implements Attempt.Handlers {
 		this.requests.connected();
 	}
 
-	private void onEnded(Attempt attempt, Disconnection reason) {
+	/** Mosquitto 2.0 closes the old connection of a session without a DISCONNECT. */
+	private Disconnection explained(Disconnection reason) {
+		boolean handedOver = ReconnectPolicy.isTakeover(reason) ? this.handle.isUnconfirmed()
+				: reason.kind() == Disconnection.Kind.LOST && this.handle.lacksLease();
+		return handedOver ? new Disconnection(Disconnection.Kind.CLOSED, -1, "another replica has the session", null)
+				: reason;
+	}
+
+	private void onEnded(Attempt attempt, Disconnection reported) {
 		if (attempt != this.current) {
 			return;
 		}
+		Disconnection reason = explained(reported);
 		boolean wasUp = this.up;
 		retire(attempt);
 		Runnable stopping = this.stopping;
@@ -417,7 +434,24 @@ final class ConnectionCycle implements Attempt.Handlers {
 		else if (this.up && !this.redialAtOnce) {
 			this.redialAtOnce = true;
 			this.status.recovering();
-			leave((maxDrain.compareTo(this.settings.drainTimeout()) < 0) ? maxDrain : this.settings.drainTimeout());
+			whenConfirmed(() -> attempt == this.current && this.redialAtOnce, () -> leave(
+					(maxDrain.compareTo(this.settings.drainTimeout()) < 0) ? maxDrain : this.settings.drainTimeout()));
+		}
+	}
+
+	/**
+	 * A replica whose lease has lapsed keeps its connection, since it could not dial
+	 * again and the broker's queue is smaller than its window.
+	 */
+	private void whenConfirmed(BooleanSupplier wanted, Runnable step) {
+		if (!wanted.getAsBoolean()) {
+			return;
+		}
+		if (this.handle.isUnconfirmed()) {
+			this.loop.schedule(() -> whenConfirmed(wanted, step), LEASE_CHECK);
+		}
+		else {
+			step.run();
 		}
 	}
 
@@ -488,10 +522,24 @@ final class ConnectionCycle implements Attempt.Handlers {
 		Runnable since = this.stopping;
 		if (attempt != null && this.up) {
 			Guard.run("take no more messages", attempt::quiesce);
-			this.drain.begin(drainTimeout,
-					() -> attempt == this.current && since == this.stopping && this.migration == null,
-					() -> close(attempt, Attempt.CLOSE_BOUND));
+			BooleanSupplier wanted = () -> attempt == this.current && since == this.stopping && this.migration == null;
+			this.drain.begin(drainTimeout, wanted,
+					() -> whenConfirmed(wanted, () -> close(attempt, Attempt.CLOSE_BOUND)));
 		}
+	}
+
+	/**
+	 * Acknowledges what is settled, and stays connected.
+	 * @return completes when the broker has read that, or there is no connection
+	 */
+	CompletableFuture<Void> flushAcknowledgements() {
+		Attempt attempt = this.current;
+		if (attempt != null && this.up) {
+			return attempt.flushAcknowledgements();
+		}
+		// Its CONNECT could otherwise arrive after that of the successor.
+		giveUpAttempt();
+		return CompletableFuture.completedFuture(null);
 	}
 
 	boolean isConnecting() {

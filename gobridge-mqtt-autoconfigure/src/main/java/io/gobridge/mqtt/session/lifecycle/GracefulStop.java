@@ -11,6 +11,7 @@ import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.ContinuedIntake;
 import io.gobridge.mqtt.session.InboundFlow;
 import io.gobridge.mqtt.session.OutboundFlow;
+import io.gobridge.mqtt.session.SessionLease;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +29,10 @@ import org.slf4j.LoggerFactory;
  * A session that keeps receiving stays connected, and reconnects, until just before the
  * DISCONNECT. Whatever may take long happens before that, because from then on the broker
  * has to keep the messages.
+ * <p>
+ * A replica closes its inbox and frees its lease while it is still connected, and then
+ * waits for the broker to hand the session over: a broker keeps a whole window of
+ * unacknowledged messages only for a client that is connected.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class GracefulStop {
@@ -47,6 +52,11 @@ final class GracefulStop {
 
 	/** How long the stores may take for what no redelivery would bring again. */
 	private static final Duration STORE_BOUND = Duration.ofSeconds(5);
+
+	/** How long a replica waits for its successor to connect. */
+	private static final Duration SUCCESSOR_BOUND = Duration.ofSeconds(10);
+
+	private final @Nullable SessionLease lease;
 
 	private final @Nullable ContinuedIntake intake;
 
@@ -79,6 +89,9 @@ final class GracefulStop {
 	/** What the handlers have left of the drain timeout. */
 	private Duration left;
 
+	private Runnable whenClosed = () -> {
+	};
+
 	private boolean toWindDown;
 
 	private boolean toEnd;
@@ -89,17 +102,18 @@ final class GracefulStop {
 	 * @param whenEnded run when everything has ended, which has to be requested with
 	 * {@link #end()}
 	 */
-	GracefulStop(Duration drainTimeout, InboundFlow inbound, OutboundFlow outbound, SessionClock clock,
-			SessionLoop loop, ConnectionCycle cycle, SessionStatus status, UserCallbacks callbacks,
+	GracefulStop(Duration drainTimeout, @Nullable SessionLease lease, InboundFlow inbound, OutboundFlow outbound,
+			SessionClock clock, SessionLoop loop, ConnectionCycle cycle, SessionStatus status, UserCallbacks callbacks,
 			Runnable whenHandled, Runnable whenEnded) {
 		this.left = drainTimeout;
 		ContinuedIntake intake = continuedIntake(inbound);
 		this.intake = intake;
+		this.lease = lease;
 		this.handlers = (intake != null)
-				? Drain.ofHandlers(inbound, intake::areHandlersIdle,
+				? Drain.ofHandlers(inbound, orDeposed(intake::areHandlersIdle),
 						"stay in the inbox unless they finish before the session ends", clock, loop)
-				: Drain.ofHandlers(inbound, clock, loop);
-		this.publishes = new Drain(outbound::isIdle, (bound) -> {
+				: Drain.ofHandlers(inbound, orDeposed(inbound::isIdle), "are left to the broker", clock, loop);
+		this.publishes = new Drain(orDeposed(outbound::isIdle), (bound) -> {
 		}, clock, loop);
 		this.inbound = inbound;
 		this.outbound = outbound;
@@ -112,15 +126,21 @@ final class GracefulStop {
 		this.whenEnded = whenEnded;
 	}
 
+	/** What a replica finishes after its tenure, the next leader does again. */
+	private BooleanSupplier orDeposed(BooleanSupplier idle) {
+		return () -> (this.lease != null && !this.lease.isHeld()) || idle.getAsBoolean();
+	}
+
 	private static @Nullable ContinuedIntake continuedIntake(InboundFlow inbound) {
 		return (inbound instanceof ContinuedIntake intake && intake.keepsReceiving()) ? intake : null;
 	}
 
 	/** What a stop may take beyond the drain timeout. */
-	static Duration overhead(InboundFlow inbound) {
+	static Duration overhead(InboundFlow inbound, @Nullable SessionLease lease) {
 		Duration closing = (continuedIntake(inbound) != null) ? INTERRUPT_BOUND.plus(HANDOVER_BOUND.multipliedBy(2))
 				: Attempt.CLOSE_BOUND;
-		return closing.plus(ConnectionCycle.LATENESS).plus(STORE_BOUND).plus(FLUSH);
+		Duration handover = (lease != null) ? HANDOVER_BOUND.multipliedBy(2).plus(SUCCESSOR_BOUND) : Duration.ZERO;
+		return closing.plus(handover).plus(ConnectionCycle.LATENESS).plus(STORE_BOUND).plus(FLUSH);
 	}
 
 	void begin() {
@@ -208,18 +228,39 @@ final class GracefulStop {
 
 	private void endIntake() {
 		if (this.intake == null) {
-			close(Attempt.CLOSE_BOUND);
+			leave(Attempt.CLOSE_BOUND);
 			return;
 		}
 		this.phase = Phase.ACKNOWLEDGING;
 		Guard.run("take no more messages", this.intake::closeIntake);
-		await(this.intake::isIntakeIdle, HANDOVER_BOUND, () -> close(HANDOVER_BOUND));
+		await(orDeposed(this.intake::isIntakeIdle), HANDOVER_BOUND, () -> leave(HANDOVER_BOUND));
 	}
 
-	private void close(Duration bound) {
+	private void leave(Duration bound) {
+		SessionLease held = this.lease;
+		if (held == null) {
+			close(bound, () -> finish(this::flush));
+			return;
+		}
+		this.phase = Phase.ACKNOWLEDGING;
+		// Or the successor's connection would overtake them, and get the messages again.
+		await(orDeposed(this.cycle.flushAcknowledgements()::isDone), HANDOVER_BOUND,
+				() -> finish(() -> handOver(held)));
+	}
+
+	private void handOver(SessionLease held) {
+		this.phase = Phase.HANDING_OVER;
+		CompletableFuture<Boolean> successor = held.handOver();
+		BooleanSupplier over = () -> !this.cycle.isConnecting() || !successor.getNow(true);
+		await(successor::isDone, HANDOVER_BOUND,
+				() -> await(over, SUCCESSOR_BOUND, () -> close(Attempt.CLOSE_BOUND, this::flush)));
+	}
+
+	private void close(Duration bound, Runnable next) {
 		this.phase = Phase.CLOSING;
+		this.whenClosed = next;
 		if (!this.cycle.close(bound)) {
-			finish();
+			next.run();
 		}
 	}
 
@@ -238,16 +279,19 @@ final class GracefulStop {
 			published();
 		}
 		else if (this.phase == Phase.CLOSING) {
-			finish();
+			this.whenClosed.run();
 		}
 	}
 
-	private void finish() {
+	private void finish(Runnable next) {
 		this.phase = Phase.STORING;
 		Guard.run("stop the handlers", this.inbound::stop);
 		Guard.run("stop publishing", this.outbound::stop);
 		new Drain(() -> !this.inbound.holdsOnlyCopies(), GracefulStop::warnOfUnstored, this.clock, this.loop)
-			.begin(STORE_BOUND, () -> true, this::flush);
+			.begin(STORE_BOUND, () -> true, () -> {
+				Guard.run("close the inbox", this.inbound::finishStop);
+				next.run();
+			});
 	}
 
 	private static void warnOfUnstored(Duration bound) {
@@ -259,7 +303,6 @@ final class GracefulStop {
 
 	private void flush() {
 		this.phase = Phase.FLUSHING;
-		Guard.run("close the inbox", this.inbound::finishStop);
 		this.status.stopped();
 		// Whichever comes first: the listeners have seen everything, or one of them
 		// takes too long.
@@ -276,7 +319,8 @@ final class GracefulStop {
 
 	private enum Phase {
 
-		HANDLING, HANDLED, PUBLISHING, INTERRUPTING, WOUND_DOWN, ACKNOWLEDGING, CLOSING, STORING, FLUSHING, ENDED
+		HANDLING, HANDLED, PUBLISHING, INTERRUPTING, WOUND_DOWN, ACKNOWLEDGING, CLOSING, STORING, HANDING_OVER,
+		FLUSHING, ENDED
 
 	}
 

@@ -26,6 +26,7 @@ import io.gobridge.mqtt.session.OutboundFlow;
 import io.gobridge.mqtt.session.PacketIdentifiers;
 import io.gobridge.mqtt.session.Reconciler;
 import io.gobridge.mqtt.session.SessionHistory;
+import io.gobridge.mqtt.session.SessionLease;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionSnapshot;
 import io.gobridge.mqtt.session.SessionState;
@@ -53,7 +54,8 @@ import org.slf4j.LoggerFactory;
  * seconds, four if a lock is given up, and sends DISCONNECT without UNSUBSCRIBE (MQTT 5,
  * section 3.14): a durable session stays at the broker. It can be started again. One that
  * keeps receiving waits up to eleven seconds longer for handlers, disk and broker. A slow
- * store adds up to five seconds if the stop turns a reply into a dead letter.
+ * store adds up to five seconds if the stop turns a reply into a dead letter, and a
+ * replica waits up to twenty for its database and its successor.
  * <p>
  * Not guaranteed: that the broker has received what was written before the end of a
  * connection.
@@ -65,6 +67,8 @@ public final class ManagedSession implements MqttSession {
 	private final SessionSettings settings;
 
 	private final Degradations degradations;
+
+	private final @Nullable SessionLease lease;
 
 	private final InboundFlow inbound;
 
@@ -133,6 +137,7 @@ public final class ManagedSession implements MqttSession {
 			Executor callbackExecutor, Executor callers, DoubleSupplier random) {
 		this.settings = settings;
 		this.degradations = handle.degradations();
+		this.lease = handle.lease();
 		this.inbound = inbound;
 		this.outbound = outbound;
 		this.clock = clock;
@@ -181,7 +186,7 @@ public final class ManagedSession implements MqttSession {
 	 * {@code MigrationRequiredException} when an operator has to decide, and with a
 	 * {@link ConnectionClosedException} when the session is stopped
 	 */
-	CompletableFuture<Void> firstConnection() {
+	public CompletableFuture<Void> firstConnection() {
 		return this.requests.firstConnection();
 	}
 
@@ -364,7 +369,7 @@ public final class ManagedSession implements MqttSession {
 			}
 		});
 		// If the session thread is blocked, the stop that follows reports it.
-		Duration bound = this.settings.drainTimeout().plus(GracefulStop.overhead(this.inbound));
+		Duration bound = this.settings.drainTimeout().plus(GracefulStop.overhead(this.inbound, this.lease));
 		return result.completeOnTimeout(null, bound.toMillis(), TimeUnit.MILLISECONDS);
 	}
 
@@ -386,7 +391,7 @@ public final class ManagedSession implements MqttSession {
 		finally {
 			this.lifeLock.unlock();
 		}
-		whenDone(result, GracefulStop.overhead(this.inbound).plusSeconds(2), this::ended, callback);
+		whenDone(result, GracefulStop.overhead(this.inbound, this.lease).plusSeconds(2), this::ended, callback);
 	}
 
 	/**
@@ -403,8 +408,8 @@ public final class ManagedSession implements MqttSession {
 			this.life = Life.STOPPING;
 			this.degradations.stopping(true);
 			CompletableFuture<Void> quiesced = this.quiesced;
-			GracefulStop stop = new GracefulStop(this.settings.drainTimeout(), this.inbound, this.outbound, this.clock,
-					this.loop, this.cycle, this.status, this.callbacks, () -> quiesced.complete(null),
+			GracefulStop stop = new GracefulStop(this.settings.drainTimeout(), this.lease, this.inbound, this.outbound,
+					this.clock, this.loop, this.cycle, this.status, this.callbacks, () -> quiesced.complete(null),
 					() -> this.candidacy.end(this::ended));
 			this.stop = stop;
 			this.loop.execute(() -> this.candidacy.stop(stop));

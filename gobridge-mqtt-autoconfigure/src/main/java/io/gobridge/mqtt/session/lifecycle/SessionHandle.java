@@ -11,6 +11,7 @@ import io.gobridge.mqtt.session.Election;
 import io.gobridge.mqtt.session.MigrationRequired;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.ProtocolVersion;
+import io.gobridge.mqtt.session.SessionLease;
 import io.gobridge.mqtt.session.event.MqttSessionDegradedEvent;
 import io.gobridge.mqtt.session.event.MqttSessionEvent;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,8 @@ public final class SessionHandle {
 	private final Degradations degradations;
 
 	private final @Nullable Election election;
+
+	private final @Nullable SessionLease lease;
 
 	private volatile Tenure tenure;
 
@@ -41,6 +44,19 @@ public final class SessionHandle {
 	 * @param election decides who uses an exclusive session, {@code null} for others
 	 */
 	public SessionHandle(String session, SessionClock clock, @Nullable Election election) {
+		this(session, clock, election, null);
+	}
+
+	/**
+	 * Creates the handle of a session that replicas may share.
+	 * @param session the name of the session
+	 * @param clock the time
+	 * @param election decides who uses an exclusive session, {@code null} for others
+	 * @param lease that of a replica, {@code null} for others
+	 */
+	public SessionHandle(String session, SessionClock clock, @Nullable Election election,
+			@Nullable SessionLease lease) {
+		this.lease = lease;
 		this.degradations = new Degradations(session, clock);
 		this.election = election;
 		this.tenure = (election != null) ? new Tenure(clock::nanoTime, Duration.ZERO, clock.nanoTime())
@@ -55,6 +71,20 @@ public final class SessionHandle {
 
 	@Nullable Election election() {
 		return this.election;
+	}
+
+	@Nullable SessionLease lease() {
+		return this.lease;
+	}
+
+	/** Whether this is a replica that may not, or no longer, be the leader. */
+	boolean isUnconfirmed() {
+		return this.lease != null && !this.lease.isConfirmed();
+	}
+
+	/** Whether this is a replica that is not the leader. */
+	boolean lacksLease() {
+		return this.lease != null && !this.lease.isHeld();
 	}
 
 	Tenure tenure() {
@@ -72,7 +102,7 @@ public final class SessionHandle {
 	 * @return whether the session is ours
 	 */
 	public boolean isOurs() {
-		return this.tenure.isValid();
+		return this.tenure.isValid() && !lacksLease();
 	}
 
 	/**

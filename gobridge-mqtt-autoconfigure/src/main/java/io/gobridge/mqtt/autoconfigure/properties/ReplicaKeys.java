@@ -1,0 +1,49 @@
+package io.gobridge.mqtt.autoconfigure.properties;
+
+import java.time.Duration;
+import java.util.Objects;
+
+import io.gobridge.mqtt.engine.DeadLetterStorage;
+import io.gobridge.mqtt.engine.LedgerStorage;
+
+/**
+ * The keys that {@link Preset#REPLICATED} supplies beyond the {@link PresetKeys}: as the
+ * user set them, or else as the preset says.
+ *
+ * @param inboxStore {@code inbox.store}
+ * @param ledgerStore {@code ledger.store}
+ * @param deadLetterStore {@code dead-letter.store}
+ * @param receiveMaximum {@code session.receive-maximum}
+ * @param routeWindow {@code inbox.route-window}
+ * @param ownConnection {@code publish.own-connection}
+ * @param transactionIdleTimeout {@code route.transaction-idle-timeout}; zero for none
+ */
+public record ReplicaKeys(InboxStorage inboxStore, LedgerStorage ledgerStore, DeadLetterStorage deadLetterStore,
+		int receiveMaximum, int routeWindow, boolean ownConnection, Duration transactionIdleTimeout) {
+
+	public static ReplicaKeys of(ConnectionProperties session) {
+		boolean replicated = session.getPreset() == Preset.REPLICATED;
+		InboxProperties inbox = session.getInbox();
+		int receiveMaximum = session.getSession().receiveMaximumOr(replicated ? 60_000 : null);
+		return new ReplicaKeys(
+				Objects.requireNonNullElse(inbox.getStore(), replicated ? InboxStorage.JDBC : InboxStorage.EMBEDDED),
+				session.getLedger().storeOr(replicated ? LedgerStorage.JDBC : null),
+				session.getDeadLetter().storeOr(replicated ? DeadLetterStorage.JDBC : null), receiveMaximum,
+				Objects.requireNonNullElse(inbox.getRouteWindow(), replicated ? 192 : receiveMaximum),
+				Objects.requireNonNullElse(session.getPublish().getOwnConnection(), replicated),
+				Objects.requireNonNullElse(session.getRoute().getTransactionIdleTimeout(),
+						Duration.ofSeconds(replicated ? 30 : 0)));
+	}
+
+	/** Whether replicas share the session. */
+	public boolean isReplicated() {
+		return this.inboxStore == InboxStorage.JDBC;
+	}
+
+	/** Whether one of these stores is in a database. */
+	public boolean usesDatabase() {
+		return isReplicated() || this.ledgerStore == LedgerStorage.JDBC
+				|| this.deadLetterStore == DeadLetterStorage.JDBC;
+	}
+
+}

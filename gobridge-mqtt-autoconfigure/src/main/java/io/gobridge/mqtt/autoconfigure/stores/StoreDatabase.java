@@ -1,0 +1,109 @@
+package io.gobridge.mqtt.autoconfigure.stores;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Objects;
+
+import javax.sql.DataSource;
+
+import io.gobridge.mqtt.autoconfigure.properties.JdbcProperties;
+import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
+import io.gobridge.mqtt.engine.MqttConfigurationException;
+import io.gobridge.mqtt.session.SessionSettings;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.BeanWrapper;
+import org.springframework.beans.PropertyAccessorFactory;
+import org.springframework.boot.jdbc.DataSourceBuilder;
+
+/**
+ * The database of inbox, lease, ledger and dead letters: the one that {@code jdbc.url}
+ * names, or else the application's. It is no {@link DataSource} bean, which would replace
+ * the application's own.
+ */
+public final class StoreDatabase implements AutoCloseable {
+
+	private final DataSource dataSource;
+
+	private final boolean separate;
+
+	private StoreDatabase(DataSource dataSource, boolean separate) {
+		this.dataSource = dataSource;
+		this.separate = separate;
+	}
+
+	/**
+	 * Opens no connection.
+	 * @param sessions the keys of the sessions that keep something there, by name
+	 * @param application the application's DataSource, if it has exactly one
+	 */
+	public static StoreDatabase of(Map<String, JdbcProperties> sessions, @Nullable DataSource application) {
+		Map.Entry<String, JdbcProperties> first = sessions.entrySet().stream().findFirst().orElse(null);
+		String prefix = SessionSettings.prefix((first != null) ? first.getKey() : MqttSessionNames.DEFAULT);
+		JdbcProperties keys = (first != null) ? first.getValue() : new JdbcProperties();
+		sessions.forEach((session, own) -> {
+			if (!Objects.equals(own.getUrl(), keys.getUrl())
+					|| !Objects.equals(own.getUsername(), keys.getUsername())) {
+				throw new MqttConfigurationException(SessionSettings.prefix(session) + "jdbc.url",
+						"names another database or user than " + prefix
+								+ "jdbc.url, but the sessions share their tables",
+						"Set gobridge.mqtt.jdbc.url and its credentials once, for all sessions.");
+			}
+		});
+		if (keys.getUrl() != null) {
+			return new StoreDatabase(pool(keys.getUrl(), keys, prefix), true);
+		}
+		if (keys.getUsername() != null || keys.getPassword() != null) {
+			throw new MqttConfigurationException(prefix + "jdbc.url",
+					"is missing beside jdbc.username or jdbc.password",
+					"Set it, or remove those two to use the application's DataSource.");
+		}
+		if (application == null) {
+			throw new MqttConfigurationException(prefix + "jdbc.url",
+					"is missing, and there is no DataSource to be used", "Set it, or configure spring.datasource.url.");
+		}
+		return new StoreDatabase(application, false);
+	}
+
+	private static DataSource pool(String url, JdbcProperties keys, String prefix) {
+		try {
+			DataSource pool = DataSourceBuilder.create()
+				.url(url)
+				.username(keys.getUsername())
+				.password(keys.getPassword())
+				.build();
+			// Only dead letters and retries use it, so it need not keep connections open.
+			BeanWrapper settings = PropertyAccessorFactory.forBeanPropertyAccess(pool);
+			Map.of("minimumIdle", 0, "poolName", "gobridge-mqtt").forEach((name, value) -> {
+				if (settings.isWritableProperty(name)) {
+					settings.setPropertyValue(name, value);
+				}
+			});
+			return pool;
+		}
+		catch (RuntimeException | LinkageError ex) {
+			// Without the URL or the cause, which may quote a password.
+			throw new MqttConfigurationException(prefix + "jdbc.url",
+					"cannot be used (" + ex.getClass().getSimpleName() + ")",
+					"Set a URL such as jdbc:postgresql://host/database, and add its driver and spring-boot-starter-jdbc.");
+		}
+	}
+
+	public DataSource dataSource() {
+		return this.dataSource;
+	}
+
+	/** Whether it is not the application's. */
+	public boolean isSeparate() {
+		return this.separate;
+	}
+
+	@Override
+	public void close() throws IOException {
+		if (this.separate && this.dataSource instanceof Closeable pool) {
+			pool.close();
+		}
+	}
+
+}

@@ -1,0 +1,177 @@
+package io.gobridge.mqtt.autoconfigure.stores;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.sql.Statement;
+import java.util.Set;
+
+import javax.sql.DataSource;
+
+import com.zaxxer.hikari.HikariConfigMXBean;
+import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.util.Credentials;
+import com.zaxxer.hikari.util.DriverDataSource;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.jdbc.DataSourceBuilder;
+import org.springframework.boot.jdbc.DataSourceUnwrapper;
+import org.springframework.jdbc.datasource.AbstractDataSource;
+import org.springframework.jdbc.datasource.AbstractDriverBasedDataSource;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.SimpleDriverDataSource;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.jdbc.datasource.UserCredentialsDataSourceAdapter;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.jdbc.support.JdbcUtils;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Connects like another {@link DataSource}, but past its pool. Intake and the lease use
+ * it, so they wait neither for handlers that have all connections, nor for the growing
+ * delays with which a pool reconnects after an outage.
+ */
+final class UnpooledDataSource extends AbstractDataSource {
+
+	private static final int NETWORK_TIMEOUT_MILLIS = 30_000;
+
+	private static final Set<String> OF_DRIVERS = Set.of("org.postgresql.ds.PGSimpleDataSource",
+			"org.mariadb.jdbc.MariaDbDataSource", "com.mysql.cj.jdbc.MysqlDataSource", "org.h2.jdbcx.JdbcDataSource");
+
+	private final Connector connector;
+
+	private final Runnable whenConnected;
+
+	private UnpooledDataSource(Connector connector, Runnable whenConnected) {
+		this.connector = connector;
+		this.whenConnected = whenConnected;
+	}
+
+	/**
+	 * Opens no connection.
+	 * @param whenConnected runs before each new connection is used
+	 * @return {@code null} if it is unknown how the original connects
+	 */
+	static @Nullable DataSource of(DataSource original, Runnable whenConnected) {
+		Connector connector = connector(original);
+		return (connector != null) ? new UnpooledDataSource(connector, whenConnected) : null;
+	}
+
+	private static @Nullable Connector connector(DataSource source) {
+		if (source instanceof AbstractRoutingDataSource || source instanceof SingleConnectionDataSource) {
+			return null;
+		}
+		if (source instanceof DelegatingDataSource proxy && !(source instanceof UserCredentialsDataSourceAdapter)) {
+			return (proxy.getTargetDataSource() != null) ? connector(proxy.getTargetDataSource()) : null;
+		}
+		if (source instanceof AbstractDriverBasedDataSource || source instanceof EmbeddedDatabase
+				|| isOfDriver(source)) {
+			return source::getConnection;
+		}
+		ClassLoader loader = UnpooledDataSource.class.getClassLoader();
+		if (source instanceof DelegatingDataSource
+				|| !ClassUtils.isPresent("org.springframework.boot.jdbc.DataSourceBuilder", loader)) {
+			return null;
+		}
+		Connector hikari = ClassUtils.isPresent("com.zaxxer.hikari.HikariDataSource", loader) ? Hikari.connector(source)
+				: null;
+		return (hikari != null) ? hikari : derived(source);
+	}
+
+	/** The plain data sources of the supported drivers have no pool. */
+	private static boolean isOfDriver(DataSource source) {
+		for (Class<?> type = source.getClass(); type != null; type = type.getSuperclass()) {
+			if (OF_DRIVERS.contains(type.getName())) {
+				return true;
+			}
+		}
+		return false;
+	}
+
+	private static @Nullable Connector derived(DataSource source) {
+		try {
+			SimpleDriverDataSource copy = DataSourceBuilder.derivedFrom(source)
+				.type(SimpleDriverDataSource.class)
+				.build();
+			return (copy.getUrl() != null && copy.getDriver() != null) ? copy::getConnection : null;
+		}
+		catch (RuntimeException ex) {
+			// It does not tell its URL or its credentials.
+			return null;
+		}
+	}
+
+	@Override
+	public Connection getConnection() throws SQLException {
+		Connection connection = this.connector.connect();
+		try {
+			connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
+			this.whenConnected.run();
+			return connection;
+		}
+		catch (SQLException | RuntimeException ex) {
+			JdbcUtils.closeConnection(connection);
+			throw ex;
+		}
+	}
+
+	@Override
+	public Connection getConnection(String username, String password) throws SQLException {
+		throw new SQLFeatureNotSupportedException("The credentials are those of the original DataSource");
+	}
+
+	private interface Connector {
+
+		Connection connect() throws SQLException;
+
+	}
+
+	/** Reads the settings of the pool for each connection, since credentials rotate. */
+	private record Hikari(HikariDataSource pool) implements Connector {
+
+		static @Nullable Connector connector(DataSource source) {
+			HikariDataSource pool = DataSourceUnwrapper.unwrap(source, HikariConfigMXBean.class,
+					HikariDataSource.class);
+			return (pool != null && (pool.getJdbcUrl() != null || pool.getDataSource() != null)) ? new Hikari(pool)
+					: null;
+		}
+
+		@Override
+		public Connection connect() throws SQLException {
+			DataSource driver = (this.pool.getDataSource() != null) ? this.pool.getDataSource()
+					: new DriverDataSource(this.pool.getJdbcUrl(), this.pool.getDriverClassName(),
+							this.pool.getDataSourceProperties(), null, null);
+			Credentials credentials = (this.pool.getCredentialsProvider() != null)
+					? this.pool.getCredentialsProvider().getCredentials() : this.pool.getCredentials();
+			Connection connection = (credentials.getUsername() != null)
+					? driver.getConnection(credentials.getUsername(), credentials.getPassword())
+					: driver.getConnection();
+			try {
+				prepare(connection);
+				return connection;
+			}
+			catch (SQLException | RuntimeException ex) {
+				JdbcUtils.closeConnection(connection);
+				throw ex;
+			}
+		}
+
+		/** These decide where the tables are. */
+		private void prepare(Connection connection) throws SQLException {
+			if (this.pool.getCatalog() != null) {
+				connection.setCatalog(this.pool.getCatalog());
+			}
+			if (this.pool.getSchema() != null) {
+				connection.setSchema(this.pool.getSchema());
+			}
+			if (this.pool.getConnectionInitSql() != null) {
+				try (Statement statement = connection.createStatement()) {
+					statement.execute(this.pool.getConnectionInitSql());
+				}
+			}
+		}
+
+	}
+
+}

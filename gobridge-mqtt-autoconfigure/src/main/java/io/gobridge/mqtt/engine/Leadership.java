@@ -1,0 +1,372 @@
+package io.gobridge.mqtt.engine;
+
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+import io.gobridge.mqtt.Runbook;
+import io.gobridge.mqtt.actuate.ReplicaStatus;
+import io.gobridge.mqtt.replica.InboxVolume;
+import io.gobridge.mqtt.replica.Lease;
+import io.gobridge.mqtt.replica.LeaseCandidate;
+import io.gobridge.mqtt.replica.LeaseRow;
+import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.runtime.Loss;
+import io.gobridge.mqtt.runtime.Mutex;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.SessionLease;
+import io.gobridge.mqtt.store.StoreException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets a replica stand by, lead, and stand by again. A thread looks at the lease, and
+ * opens the inbox once it has it. A tenure that is lost ends with an ordinary stop of the
+ * session, and the next one is an ordinary start. Thread-safe.
+ */
+public final class Leadership implements Succession, SessionLease, ReplicaStatus {
+
+	private static final Logger logger = LoggerFactory.getLogger(Leadership.class);
+
+	/** How long the last checkpoint may take. Without it, the journal counts. */
+	private static final long CLOSE_SECONDS = 3;
+
+	private final SessionEngine engine;
+
+	private final String name;
+
+	private final LeaseCandidate candidate;
+
+	/**
+	 * Held while the session starts or takes over, so that a stop comes before or after.
+	 */
+	private final Mutex lock = new Mutex();
+
+	/** Held by the thread that uses the candidate, which may outlive its start. */
+	private final Mutex looking = new Mutex();
+
+	/** Open once the current start is withdrawn; {@code null} without one. */
+	private volatile @Nullable CountDownLatch campaign;
+
+	private volatile @Nullable Lease lease;
+
+	/** Whether the stores of that lease are open, so that the stop hands it over. */
+	private volatile boolean leading;
+
+	/** Of the last successful look. */
+	private volatile @Nullable LeaseRow seen;
+
+	private volatile Precondition precondition = Precondition.NONE;
+
+	Leadership(SessionEngine engine, String name, LeaseCandidate candidate) {
+		this.engine = engine;
+		this.name = name;
+		this.candidate = candidate;
+	}
+
+	/** Called before the start. */
+	public void require(Precondition precondition) {
+		this.precondition = precondition;
+	}
+
+	@Override
+	public void start(SessionEngine same) {
+		CompletableFuture<Void> looked = new CompletableFuture<>();
+		this.lock.run(() -> {
+			if (this.campaign != null) {
+				looked.complete(null);
+				return;
+			}
+			CountDownLatch withdrawn = new CountDownLatch(1);
+			this.campaign = withdrawn;
+			CompletableFuture<Void> takenOver = standBy();
+			Threads.daemon("gobridge-mqtt-" + this.name + "-standby", null, () -> run(withdrawn, takenOver, looked))
+				.start();
+		});
+		looked.completeOnTimeout(null, Lease.DURATION.toMillis(), TimeUnit.MILLISECONDS).join();
+		if (this.seen == null && this.engine.degradations().current().stream().noneMatch(Leadership::isOfLease)) {
+			unreachable("no answer");
+		}
+		if (this.seen != null && this.lease == null) {
+			WarmUp.await(this.engine.settings());
+		}
+	}
+
+	private static boolean isOfLease(Degradation problem) {
+		return problem.reason() == Degradation.Reason.LEASE_LAPSED;
+	}
+
+	private CompletableFuture<Void> standBy() {
+		CompletableFuture<Void> takenOver = new CompletableFuture<>();
+		this.leading = false;
+		this.lease = null;
+		this.engine.standBy(takenOver);
+		return takenOver;
+	}
+
+	private void run(CountDownLatch withdrawn, CompletableFuture<Void> first, CompletableFuture<Void> looked) {
+		CompletableFuture<Void> takenOver = first;
+		while (takenOver != null) {
+			Lease won = this.looking.<@Nullable Lease>get(() -> awaitLease(withdrawn, looked));
+			if (won == null) {
+				return;
+			}
+			try {
+				if (takeOver(won, withdrawn, looked)) {
+					takenOver.complete(null);
+					won.ended().join();
+					takenOver = returnToStandby(withdrawn);
+				}
+			}
+			catch (RuntimeException | Error ex) {
+				logger.error("Session '{}': this replica cannot take over, and leaves the lease to another one. It is "
+						+ "FAILED until it is restarted", this.name, ex);
+				takenOver.completeExceptionally(ex);
+				return;
+			}
+		}
+	}
+
+	/** Returns {@code null} once the start is withdrawn. */
+	private @Nullable Lease awaitLease(CountDownLatch withdrawn, CompletableFuture<Void> looked) {
+		try (LeaseCandidate standby = this.candidate) {
+			while (withdrawn.getCount() > 0) {
+				Lease won = attempt(standby);
+				if (won != null) {
+					return won;
+				}
+				looked.complete(null);
+				SessionClock.SYSTEM.await(withdrawn, LeaseCandidate.LOOK_INTERVAL);
+			}
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+		return null;
+	}
+
+	private @Nullable Lease attempt(LeaseCandidate standby) {
+		try {
+			LeaseRow row = standby.look(() -> this.engine.parts().losses().addAndLog(Loss.LEASE_WENT_BACK, null));
+			LeaseRow before = this.seen;
+			this.seen = row;
+			this.engine.degradations().end(Degradation.Reason.LEASE_LAPSED, "");
+			if (row.holder() != null && (before == null || !row.holder().equals(before.holder()))) {
+				logger.info("Session '{}' stands by: {} leads. It takes over when that one stops or vanishes",
+						this.name, LogText.escaped(row.holder()));
+			}
+			return (this.precondition.allows(row) && !this.engine.isRefused()) ? standby.take(this::renewed) : null;
+		}
+		catch (SQLException ex) {
+			logger.debug("Session '{}': the lease cannot be read", this.name, ex);
+			unreachable(LeaseCandidate.describe(ex));
+			return null;
+		}
+	}
+
+	private void unreachable(String failure) {
+		this.engine.degradations()
+			.begin(Degradation.Reason.LEASE_LAPSED, "",
+					"this replica cannot read or take the lease in the database, so it cannot take over: " + failure,
+					"Check the database. If the tables GOBRIDGE_SESSION_LEASE and GOBRIDGE_INBOX are missing, set "
+							+ "gobridge.mqtt.jdbc.initialize-schema=always, or run the scripts in "
+							+ "io/gobridge/mqtt/store/jdbc/migration. " + Runbook.LEASE_LAPSED);
+	}
+
+	private void renewed(@Nullable SQLException failure) {
+		if (failure == null) {
+			this.engine.degradations().end(Degradation.Reason.LEASE_LAPSED, "");
+			return;
+		}
+		this.engine.degradations()
+			.begin(Degradation.Reason.LEASE_LAPSED, "",
+					"the leader cannot renew its lease in the database, so handlers wait and no message is "
+							+ "acknowledged: " + LeaseCandidate.describe(failure),
+					"Restore the database, and do not stop this replica meanwhile. Beyond its queue, the broker keeps "
+							+ "messages only while this connection lasts, and only if it grants a wide window, which "
+							+ "HiveMQ CE and MQTT 3.1.1 do not. A second database in gobridge.mqtt.jdbc.url, or a larger "
+							+ "queue, avoids that limit. " + Runbook.LEASE_LAPSED);
+	}
+
+	/** Returns {@code false} if the tenure or the start has ended meanwhile. */
+	private boolean takeOver(Lease won, CountDownLatch withdrawn, CompletableFuture<Void> looked) {
+		return this.lock.get(() -> {
+			this.lease = won;
+			looked.complete(null);
+			try {
+				if (withdrawn.getCount() > 0) {
+					open(won);
+					this.leading = true;
+					logger.info("Session '{}': this replica leads, with lease number {}", this.name, won.number());
+				}
+			}
+			catch (IOException | RuntimeException ex) {
+				if (!won.isOver() && ex instanceof RuntimeException failure) {
+					throw failure;
+				}
+				logger.debug("Session '{}': the tenure has ended during the takeover", this.name, ex);
+			}
+			finally {
+				if (!this.leading) {
+					won.release();
+					this.lease = null;
+					this.engine.undoStart();
+				}
+			}
+			return this.leading;
+		});
+	}
+
+	private void open(Lease won) throws IOException {
+		InboxVolume volume = InboxVolume.open(won);
+		this.precondition.fulfil(Objects.requireNonNull(this.seen), volume);
+		this.engine.open(volume.directory());
+		// A paused route must not begin with its backlog.
+		while (!won.isOver() && !arePausesRead(won)) {
+			won.pause(LeaseCandidate.LOOK_INTERVAL);
+		}
+		if (won.isOver()) {
+			throw new IOException("this replica no longer has the lease");
+		}
+		this.engine.activateRoutes();
+	}
+
+	private boolean arePausesRead(Lease won) {
+		CompletableFuture<Void> read = this.engine.parts().pauses().load();
+		try {
+			Futures.join(CompletableFuture.anyOf(read, won.ended()));
+			return read.isDone();
+		}
+		catch (StoreException ex) {
+			if (ex.getKind() != StoreException.Kind.UNAVAILABLE) {
+				throw ex;
+			}
+			logger.debug("Session '{}': the pauses cannot be read yet", this.name, ex);
+			return false;
+		}
+	}
+
+	/**
+	 * Returns the signal of the next takeover, or {@code null} if there is to be none.
+	 */
+	private @Nullable CompletableFuture<Void> returnToStandby(CountDownLatch withdrawn) {
+		CompletableFuture<Void> stopped = this.lock.<@Nullable CompletableFuture<Void>>get(() -> {
+			if (withdrawn.getCount() == 0) {
+				return null;
+			}
+			logger.warn("Session '{}': this replica has lost its lease, and stands by. The next leader handles what "
+					+ "this one has not finished", this.name);
+			return this.engine.stopSession();
+		});
+		if (stopped == null) {
+			return null;
+		}
+		stopped.join();
+		return this.lock.<@Nullable CompletableFuture<Void>>get(() -> (withdrawn.getCount() > 0) ? standBy() : null);
+	}
+
+	@Override
+	public void withdraw(SessionEngine same) {
+		CountDownLatch withdrawn = this.campaign;
+		if (withdrawn == null) {
+			return;
+		}
+		withdrawn.countDown();
+		Lease opening = this.lease;
+		if (opening != null && !this.leading) {
+			// The takeover may be waiting for the database.
+			opening.release();
+		}
+		this.lock.run(() -> this.campaign = (this.campaign == withdrawn) ? null : this.campaign);
+	}
+
+	@Override
+	public CompletableFuture<Boolean> handOver() {
+		Lease held = this.lease;
+		if (held == null) {
+			return CompletableFuture.completedFuture(false);
+		}
+		return this.engine.router()
+			.closeInbox()
+			.copy()
+			.completeOnTimeout(null, CLOSE_SECONDS, TimeUnit.SECONDS)
+			.handle((none, failure) -> held)
+			.thenCompose(Lease::release);
+	}
+
+	/** The session has stopped, even if that was abandoned before the handover. */
+	void stopped() {
+		Lease held = this.lease;
+		if (held != null) {
+			held.release();
+		}
+		this.engine.degradations().end(Degradation.Reason.LEASE_LAPSED, "");
+	}
+
+	@Override
+	public boolean isHeld() {
+		Lease held = this.lease;
+		return held != null && !held.isOver();
+	}
+
+	@Override
+	public boolean isConfirmed() {
+		Lease held = this.lease;
+		return held != null && held.isConfirmed();
+	}
+
+	/** Whether it has been started, and has never read the lease. */
+	boolean isBlind() {
+		return this.campaign != null && this.seen == null;
+	}
+
+	@Override
+	public @Nullable String leader() {
+		if (isHeld()) {
+			return this.candidate.holder();
+		}
+		LeaseRow row = this.seen;
+		return (row != null && !this.candidate.holder().equals(row.holder())) ? row.holder() : null;
+	}
+
+	@Override
+	public @Nullable StoreException refusal() {
+		if (this.campaign == null || (this.leading && isHeld())) {
+			return null;
+		}
+		String leader = isHeld() ? null : leader();
+		return new StoreException(StoreException.Kind.IN_USE, "of the inbox",
+				((leader != null) ? "is in use by the leader " + leader : "has no leader yet")
+						+ ", and this replica stands by",
+				"Ask the leader, or try again after the takeover.", null);
+	}
+
+	/** Something that must have happened before any replica leads. */
+	public interface Precondition {
+
+		Precondition NONE = new Precondition() {
+		};
+
+		/** Whether it has happened, or this replica can now do it. Asked at each look. */
+		default boolean allows(LeaseRow lease) {
+			return true;
+		}
+
+		/**
+		 * Does it if necessary, with the lease and before the inbox is opened.
+		 * @param lease as it was before this replica took it
+		 * @throws IOException if the tenure has ended
+		 */
+		default void fulfil(LeaseRow lease, InboxVolume volume) throws IOException {
+		}
+
+	}
+
+}

@@ -1,0 +1,178 @@
+package io.gobridge.mqtt.engine;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+
+import io.gobridge.mqtt.Runbook;
+import io.gobridge.mqtt.publish.PublishOutcome;
+import io.gobridge.mqtt.publish.PublishSettings;
+import io.gobridge.mqtt.publish.PublishStatistics;
+import io.gobridge.mqtt.reconcile.ReconcileSettings;
+import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
+import io.gobridge.mqtt.route.OnFailure;
+import io.gobridge.mqtt.router.ReceiveObservations;
+import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.Losses;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.session.BrokerConnector;
+import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.OnLoss;
+import io.gobridge.mqtt.session.SessionConnectException;
+import io.gobridge.mqtt.session.SessionMode;
+import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.session.event.MqttSessionConnectedEvent;
+import io.gobridge.mqtt.session.event.MqttSessionEvent;
+import io.gobridge.mqtt.session.lifecycle.ManagedSession;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The second connection of a session, over which its template publishes and makes
+ * requests, whether this instance leads or stands by. It is an ephemeral session without
+ * routes, stores, will or birth. It also shows whether the broker accepts the credentials
+ * of this instance, before a takeover depends on them.
+ */
+final class PublishingConnection {
+
+	private static final Duration CHECK = Duration.ofMillis(10);
+
+	private final SessionEngine engine;
+
+	/** Those of the session that it belongs to. */
+	private final Degradations degradations;
+
+	private final String key;
+
+	private volatile boolean refused;
+
+	PublishingConnection(EngineSettings used, EnginePorts ports, BrokerConnector connector, Degradations degradations,
+			Losses losses) {
+		EngineSettings settings = settings(used);
+		String name = settings.session().name();
+		this.degradations = degradations;
+		this.key = SessionSettings.prefix(name) + "publish.own-connection";
+		this.engine = new SessionEngine(settings,
+				new SessionStore(null, null, null, (template) -> null, null, null, null, null), null,
+				new EnginePorts(new DefaultMqttRouteRegistry(List.of(name), name), ports.converter(),
+						ports.replyConverter(), List.of(), ReceiveObservations.NONE, ports.publishObservations(),
+						this::happened, connector, ports.clock()),
+				losses);
+		this.engine.session().onOutage((reason) -> report(reason.message()));
+	}
+
+	private static EngineSettings settings(EngineSettings used) {
+		SessionSettings main = used.session();
+		String instance = UUID.randomUUID().toString().substring(0, 8);
+		SessionSettings session = new SessionSettings(main.name() + "/publishing", SessionMode.EPHEMERAL,
+				main.protocol(), main.clientId().isEmpty() ? "" : main.clientId() + "-" + instance, main.addresses(),
+				main.credentials(), main.authenticator(), main.allowPlaintextCredentials(), main.sslSocketFactory(),
+				main.verifyHostname(), main.expiry(), false, OnLoss.CONTINUE, main.keepAlive(), main.connectTimeout(),
+				main.receiveMaximum(), main.maxPayloadSize(), null, main.reconnect(), main.drainTimeout(), false);
+		RouterSettings router = used.router();
+		ReconcileSettings reconcile = used.reconcile();
+		PublishSettings publish = used.publish();
+		return new EngineSettings(session, used.network(),
+				new RouterSettings(session.name(), false, router.receiveMaximum(), router.maxHeldBytes(),
+						router.ackOrder(), OnFailure.DROP, router.unmatchedGrace(), router.retry(),
+						router.maxRedeliveries(), router.stuckAfter(), false, false, router.memory(),
+						RouterSettings.Inbox.OFF, router.outages()),
+				new ReconcileSettings(session.name(), false, reconcile.timeout(), reconcile.maxFiltersPerPacket(),
+						reconcile.unmatchedGrace(), reconcile.orphanUnsubscribeTimeout(),
+						reconcile.qosRecheckInterval(), false, reconcile.brokerType()),
+				new PublishSettings(publish.timeout(), publish.bufferSize(), publish.onOverflow(), null,
+						publish.bufferMemory(), publish.rateLimit(), publish.ackTimeout()),
+				used.replyTopic().of(session.clientId(), instance), false, used.lanes(), List.of(), false,
+				used.stores(), OutboxChoice.NONE, null, used.needOfMqtt5(), null);
+	}
+
+	SessionEngine engine() {
+		return this.engine;
+	}
+
+	/** Whether the broker has refused it since its start, and has not accepted it yet. */
+	boolean isRefused() {
+		return this.refused;
+	}
+
+	/**
+	 * Returns when the first attempt has had its answer, since readiness depends on it.
+	 */
+	void start() {
+		ManagedSession session = this.engine.session();
+		if (session.isRunning()) {
+			return;
+		}
+		this.refused = false;
+		this.engine.startAlone();
+		CompletableFuture<?> first = session.firstConnection().whenComplete((none, failure) -> {
+			if (failure != null && Futures.unwrap(failure) instanceof SessionConnectException) {
+				this.refused = true;
+				// As a new problem, whose event has the readiness checked.
+				this.degradations.end(Degradation.Reason.PUBLISH_CONNECTION, "");
+				report(session.snapshot().lastError());
+			}
+		});
+		long end = SessionClock.SYSTEM.nanoTime() + session.settings().connectTimeout().toNanos();
+		while (!first.isDone() && session.snapshot().lastError() == null && SessionClock.SYSTEM.nanoTime() - end < 0) {
+			LockSupport.parkNanos(CHECK.toNanos());
+		}
+		// A refusal follows its error on the session's thread.
+		this.engine.afterPendingSteps().join();
+		if (!first.isDone() && session.snapshot().connAck() == null) {
+			report(session.snapshot().lastError());
+		}
+	}
+
+	private void happened(MqttSessionEvent event) {
+		if (event instanceof MqttSessionConnectedEvent) {
+			this.refused = false;
+			this.degradations.end(Degradation.Reason.PUBLISH_CONNECTION, "");
+		}
+	}
+
+	private void report(@Nullable String error) {
+		String why = Objects.requireNonNullElse(error, "no answer");
+		if (this.refused) {
+			this.degradations.begin(Degradation.Reason.PUBLISH_CONNECTION, "",
+					"the broker refuses the connection for publishing, so this instance is not ready, and a replica "
+							+ "does not take the lease: " + why,
+					"Correct the credentials. If the broker allows them only one client identifier, set " + this.key
+							+ "=false. " + Runbook.PUBLISH_CONNECTION);
+		}
+		else {
+			this.degradations.begin(Degradation.Reason.PUBLISH_CONNECTION, "",
+					"the connection for publishing is down, so publishes wait: " + why,
+					"It connects again by itself. " + Runbook.PUBLISH_CONNECTION);
+		}
+	}
+
+	CompletableFuture<Void> stop() {
+		return this.engine.stop().thenRun(() -> this.degradations.end(Degradation.Reason.PUBLISH_CONNECTION, ""));
+	}
+
+	/** Counts the publishes over both connections of a session. */
+	record Statistics(PublishStatistics first, PublishStatistics second) implements PublishStatistics {
+
+		@Override
+		public long count(PublishOutcome outcome) {
+			return this.first.count(outcome) + this.second.count(outcome);
+		}
+
+		@Override
+		public int inFlight() {
+			return this.first.inFlight() + this.second.inFlight();
+		}
+
+		@Override
+		public int waiting() {
+			return this.first.waiting() + this.second.waiting();
+		}
+
+	}
+
+}

@@ -1,0 +1,103 @@
+package io.gobridge.mqtt.router.inbox;
+
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+
+import io.gobridge.mqtt.inbox.queue.ProgressJournal;
+import io.gobridge.mqtt.router.dispatch.CallRecorder;
+import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
+import io.gobridge.mqtt.store.SharedVolume;
+
+/**
+ * Records the calls of a route whose journal is in a database. A commit for each call
+ * would halve the rate, so the journal is stored behind the calls, and they wait only
+ * when it lags or the lease has lapsed.
+ * <p>
+ * A message that kills its process would then leave no trace, and kill each replica in
+ * turn. So after a crash, the first calls wait until they are recorded. If that message
+ * is not among them, the next leader begins that much closer to it.
+ */
+final class ReplicaRecorder implements CallRecorder {
+
+	private static final int RECORDED_AFTER_CRASH = 1000;
+
+	private final ProgressJournal progress;
+
+	private final CallRecorder journal;
+
+	private final SharedVolume volume;
+
+	private final BooleanSupplier stopped;
+
+	/** How many more calls wait until they are recorded. */
+	private final AtomicInteger careful;
+
+	private ReplicaRecorder(ProgressJournal progress, CallRecorder journal, SharedVolume volume,
+			BooleanSupplier stopped) {
+		this.progress = progress;
+		this.journal = journal;
+		this.volume = volume;
+		this.stopped = stopped;
+		this.careful = new AtomicInteger(progress.followsCrash() ? RECORDED_AFTER_CRASH : 0);
+	}
+
+	/** The recorder of a route, wherever its journal is. */
+	static CallRecorder of(ProgressJournal journal, BooleanSupplier stopped) {
+		CallRecorder recorder = new JournalRecorder(journal, SuspectTurns.OF_PROCESS, stopped);
+		SharedVolume volume = journal.shared();
+		return (volume != null) ? new ReplicaRecorder(journal, recorder, volume, stopped) : recorder;
+	}
+
+	@Override
+	public void called(List<RoutedDelivery> deliveries) {
+		// First, since a message that only waits here is no suspect.
+		if (!this.volume.awaitRecent(this.stopped)) {
+			throw cancelled();
+		}
+		this.journal.called(deliveries);
+		if (mustBeRecorded(deliveries) && !this.volume.awaitStored(this.stopped)) {
+			this.journal.returned(deliveries);
+			throw cancelled();
+		}
+	}
+
+	private boolean mustBeRecorded(List<RoutedDelivery> deliveries) {
+		return (this.careful.get() > 0 && this.careful.getAndDecrement() > 0)
+				|| (deliveries.size() == 1 && deliveries.get(0).settlement() instanceof InboxReceipt receipt
+						&& this.progress.isSuspect(receipt.entry));
+	}
+
+	private static CancellationException cancelled() {
+		return new CancellationException("The session stopped before the handler was called");
+	}
+
+	/** The next leader may have caused it, by handling the same message. */
+	@Override
+	public void threw() {
+		this.journal.threw();
+		this.volume.awaitRecent(this.stopped);
+	}
+
+	@Override
+	public boolean isSuspect(RoutedDelivery delivery) {
+		return this.journal.isSuspect(delivery);
+	}
+
+	@Override
+	public boolean crashesProcess(RoutedDelivery delivery) {
+		return this.journal.crashesProcess(delivery);
+	}
+
+	@Override
+	public void returned(List<RoutedDelivery> deliveries) {
+		this.journal.returned(deliveries);
+	}
+
+	@Override
+	public void flush() {
+		this.journal.flush();
+	}
+
+}

@@ -1,0 +1,321 @@
+package io.gobridge.mqtt.application.replicas;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+import javax.sql.DataSource;
+
+import io.gobridge.mqtt.actuate.MqttSessionParts;
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.TcpTap;
+import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.deadletter.DeadLetterQuery;
+import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.runtime.Loss;
+import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.SessionState;
+import io.gobridge.mqtt.store.DatabaseKind;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Replicas in one JVM, on Mosquitto and a database with their default settings. */
+@EnabledIfMosquitto
+@Tag("slow")
+class ReplicaTests {
+
+	/** More than the queue of a client that is not connected. */
+	private static final int BEYOND_QUEUE = 1500;
+
+	private final List<String> handled = Collections.synchronizedList(new ArrayList<>());
+
+	private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+
+	@TempDir
+	Path directories;
+
+	private MosquittoBroker broker;
+
+	private TestClient device;
+
+	private DataSource database;
+
+	private int sent;
+
+	@AfterEach
+	void close() throws Exception {
+		for (AutoCloseable resource : this.opened) {
+			resource.close();
+		}
+	}
+
+	private <T extends AutoCloseable> T open(T resource) {
+		this.opened.push(resource);
+		return resource;
+	}
+
+	private void begin(DatabaseKind kind) {
+		this.database = kind.create();
+		this.broker = open(MosquittoBroker.run());
+		this.device = open(TestClient.connect(this.broker.port()));
+	}
+
+	private Replica replica(String... keys) {
+		return replica(new DatabaseLink(this.database), keys);
+	}
+
+	private Replica replica(DatabaseLink link, String... keys) {
+		return open(new Replica(this.broker.url(), link, this.directories.resolve("replica-" + this.opened.size()),
+				this.handled, keys));
+	}
+
+	private void send(int count) {
+		for (int i = 0; i < count; i++) {
+			this.device.publish("readings/1", 1, Integer.toString(this.sent++));
+		}
+	}
+
+	private List<String> allSent() {
+		return IntStream.range(0, this.sent).mapToObj(Integer::toString).toList();
+	}
+
+	private void awaitEachOnce() {
+		await().until(() -> this.handled.contains(Integer.toString(this.sent - 1)));
+		assertThat(List.copyOf(this.handled)).isEqualTo(allSent());
+	}
+
+	private void awaitAllInOrder() {
+		await().until(() -> this.handled.contains(Integer.toString(this.sent - 1)));
+		assertThat(List.copyOf(this.handled).stream().distinct().toList()).isEqualTo(allSent());
+	}
+
+	private static void awaitLapse(Replica replica) {
+		await().until(() -> replica.problems().contains(Degradation.Reason.LEASE_LAPSED));
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	@Tag("smoke")
+	void deploymentsUnderLoadHandleEachMessageOnceAndNeedNoDisk(DatabaseKind kind) {
+		begin(kind);
+		Replica leader = replica().awaitLeading();
+		for (int deployment = 0; deployment < 2; deployment++) {
+			Replica next = replica().awaitStandby();
+			CompletableFuture<Void> replaced = CompletableFuture.runAsync(leader::close).thenRun(next::awaitLeading);
+			while (!replaced.isDone()) {
+				int before = this.sent;
+				send(10);
+				// The broker's queue must cover the rest on a busy machine.
+				await().pollInterval(Duration.ofMillis(5)).until(() -> this.handled.size() + 500 > before);
+			}
+			replaced.join();
+			assertThat(leader.session.snapshot().takeovers()).isZero();
+			leader = next;
+		}
+		send(1);
+		awaitEachOnce();
+		assertThat(this.directories).isEmptyDirectory();
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void aBacklogAndAPauseMoveToTheNextLeader(DatabaseKind kind) {
+		begin(kind);
+		Replica first = replica().awaitLeading();
+		MqttSessionParts parts = first.context.getBean(SessionEngines.class).parts().get(0);
+		parts.pauses().pausePersistently(parts.registry().find("readings")).join();
+		send(BEYOND_QUEUE);
+		await().until(() -> parts.router().backlog() == BEYOND_QUEUE);
+		first.close();
+		Replica second = replica().awaitLeading();
+		assertThat(second.template().request("echo", "behind", String.class).join()).isEqualTo("behind!");
+		assertThat(this.handled).isEmpty();
+		second.context.getBean(SessionEngines.class).parts().get(0).pauses().resume("readings").join();
+		awaitEachOnce();
+		second.close();
+		assertThat(new JdbcTemplate(this.database)
+			.queryForObject("SELECT SUM(OCTET_LENGTH(CONTENT)) FROM GOBRIDGE_INBOX", Long.class))
+			.as("bytes of a drained inbox")
+			.isLessThan(10_000);
+	}
+
+	@Test
+	void theLeaderStaysConnectedThroughAnOutageAndContinuesOnTheSameConnection() {
+		begin(DatabaseKind.POSTGRESQL);
+		Replica leader = replica().awaitLeading();
+		Replica standby = replica().awaitStandby();
+		long epoch = leader.session.snapshot().epoch();
+		standby.link.cut(true);
+		leader.link.cut(true);
+		awaitLapse(leader);
+		send(BEYOND_QUEUE);
+		assertThat(leader.health().getDetails().get("reasons").toString()).contains("HiveMQ CE", "jdbc.url");
+		assertThat(standby.isReady()).isTrue();
+		assertThat(this.handled).isEmpty();
+		standby.link.cut(false);
+		leader.link.cut(false);
+		awaitEachOnce();
+		assertThat(leader.session.snapshot().epoch()).isEqualTo(epoch);
+		assertThat(standby.readings.calls).hasValue(0);
+	}
+
+	@Test
+	void aLeaderWhoseLeaseHasLapsedPutsOffAReconnect() {
+		begin(DatabaseKind.H2);
+		Replica leader = replica().awaitLeading();
+		long epoch = leader.session.snapshot().epoch();
+		leader.link.cut(true);
+		awaitLapse(leader);
+		CompletableFuture<Void> reconnected = leader.session.reconnect();
+		send(10);
+		await().until(() -> leader.context.getBean(SessionEngines.class)
+			.parts()
+			.get(0)
+			.router()
+			.snapshot()
+			.unsettled() == 10);
+		assertThat(leader.session.snapshot().epoch()).isEqualTo(epoch);
+		leader.link.cut(false);
+		assertThat(reconnected).succeedsWithin(Duration.ofSeconds(30));
+		awaitAllInOrder();
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void aLeaderThatIsCutOffStandsByAndLeadsAgain(DatabaseKind kind) {
+		begin(kind);
+		Replica first = replica().awaitLeading();
+		Replica second = replica().awaitStandby();
+		send(100);
+		first.link.cut(true);
+		send(BEYOND_QUEUE);
+		second.awaitLeading();
+		awaitAllInOrder();
+		long epoch = second.session.snapshot().epoch();
+		first.link.cut(false);
+		first.awaitStandby();
+		send(100);
+		awaitAllInOrder();
+		assertThat(second.session.snapshot().epoch()).as("the old leader has not dialled").isEqualTo(epoch);
+		int calls = first.readings.calls.get();
+		second.close();
+		first.awaitLeading();
+		send(100);
+		awaitAllInOrder();
+		assertThat(first.readings.calls).hasValue(calls + 100);
+	}
+
+	@Test
+	void aLeaderThatFindsItsLeaseTakenStaysConnectedUntilItsSuccessorConnects() {
+		begin(DatabaseKind.H2);
+		Replica first = replica().awaitLeading();
+		TcpTap slow = open(TcpTap.to(this.broker.port()));
+		slow.stall();
+		Replica second = replica("url=" + slow.url(), "publish.own-connection=false").awaitStandby();
+		first.link.cut(true);
+		await().until(() -> second.session.state() == SessionState.CONNECTING);
+		first.link.cut(false);
+		await().until(first.context.getBean(SessionEngines.class).session("default")::isStopping);
+		CompletableFuture.allOf(IntStream.range(0, BEYOND_QUEUE)
+			.mapToObj((any) -> this.device.publishAsync("readings/1", 1,
+					Integer.toString(this.sent++).getBytes(StandardCharsets.UTF_8), (none) -> {
+					}))
+			.toArray(CompletableFuture[]::new)).join();
+		slow.resume();
+		awaitEachOnce();
+		first.awaitStandby();
+	}
+
+	@Test
+	void aStandbyPublishesMakesRequestsNamesTheLeaderAndListsDeadLetters() {
+		begin(DatabaseKind.H2);
+		Replica leader = replica("route.retry.max-retries=0").awaitLeading();
+		Replica standby = replica().awaitStandby();
+		this.device.subscribe("commands/#", 1);
+		standby.template().publish("commands/1", "reboot").join();
+		await().until(() -> this.device.count() == 1);
+		assertThat(standby.template().request("echo", "hello", String.class).join()).isEqualTo("hello!");
+		String name = leader.context.getBean(SessionEngines.class).parts().get(0).replica().leader();
+		assertThat(standby.health().getStatus()).isEqualTo(Status.UP);
+		assertThat(standby.health().getDetails()).containsEntry("leader", false);
+		assertThat(standby.health().getDetails().get("standby").toString()).contains(name);
+		this.device.publish("readings/1", 1, "bad");
+		await().until(() -> standby.context.getBean(MqttDeadLetters.class).count(DeadLetterQuery.ALL) == 1);
+	}
+
+	@Test
+	void aReplicaStartsWithoutItsDatabaseAndIsReadyOnceItHasReadTheLease() {
+		begin(DatabaseKind.H2);
+		DatabaseLink link = new DatabaseLink(this.database);
+		link.cut(true);
+		Replica replica = replica(link);
+		assertThat(replica.isReady()).isFalse();
+		assertThat(replica.problems()).containsExactly(Degradation.Reason.LEASE_LAPSED);
+		link.cut(false);
+		await().until(replica::isReady);
+		replica.awaitLeading();
+	}
+
+	@Test
+	void aReplicaThatTheBrokerRefusesIsNotReadyAndLeavesTheLeaseAlone() {
+		this.database = DatabaseKind.H2.create();
+		this.broker = open(MosquittoBroker.builder().user("fleet", "right").start());
+		Replica refused = replica("username=fleet", "password=wrong");
+		assertThat(refused.isReady()).isFalse();
+		assertThat(refused.health().getDetails().get("reasons").toString()).contains("publish.own-connection=false");
+		Replica accepted = replica("username=fleet", "password=right").awaitLeading();
+		assertThat(accepted.isReady()).isTrue();
+		assertThat(leaseNumber()).isOne();
+	}
+
+	@Test
+	void aLeaseThatWentBackIsReportedAndItsNumberIsNotUsedAgain() {
+		begin(DatabaseKind.H2);
+		replica().awaitLeading().close();
+		Replica replica = replica().awaitLeading();
+		new JdbcTemplate(this.database).update("UPDATE GOBRIDGE_SESSION_LEASE SET LEASE_NUMBER = 1, HOLDER = NULL");
+		await().until(() -> leaseNumber() == 3);
+		replica.awaitLeading();
+		assertThat(replica.context.getBean(SessionEngines.class).parts().get(0).losses().count(Loss.LEASE_WENT_BACK))
+			.isOne();
+		send(10);
+		awaitEachOnce();
+	}
+
+	@Test
+	void aStopDuringAnOutageEndsAndTheBrokerKeepsTheUnacknowledgedMessages() {
+		begin(DatabaseKind.H2);
+		Replica first = replica().awaitLeading();
+		first.link.cut(true);
+		awaitLapse(first);
+		send(100);
+		first.close();
+		replica().awaitLeading();
+		awaitEachOnce();
+	}
+
+	private long leaseNumber() {
+		return new JdbcTemplate(this.database).queryForObject("SELECT LEASE_NUMBER FROM GOBRIDGE_SESSION_LEASE",
+				Long.class);
+	}
+
+}
