@@ -292,3 +292,65 @@ tests:
       - expr: count by (instance, alertname) (ALERTS{alertstate="firing"})
         eval_time: 170m
         exp_samples: []
+
+  # Replicas. Each job is a service with the event that it is named after.
+  - interval: 1m
+    input_series:
+      # A scrape falls between two leaders.
+      - series: gobridge_mqtt_session_lease_confirmed{job="handover", instance="a", session="default"}
+        values: 1x28 0x11
+      - series: gobridge_mqtt_session_lease_confirmed{job="handover", instance="b", session="default"}
+        values: 0x29 1x10
+      - series: gobridge_mqtt_session_lease_confirmed{job="handover", instance="c", session="default"}
+        values: 0x40
+      - series: gobridge_mqtt_session_state{job="handover", instance="c", session="default", state="standby"}
+        values: 1x40
+      - series: gobridge_mqtt_session_connects_total{job="handover", instance="b", session="default", outcome="success", reason_code="0x00"}
+        values: 0x29 1x10
+      - series: gobridge_mqtt_session_recoveries_total{job="handover", instance="b", session="default"}
+        values: 0x40
+
+      - series: gobridge_mqtt_session_lease_confirmed{job="database-down", instance="a", session="default"}
+        values: 1x19 0x20
+      - series: gobridge_mqtt_session_degradations{job="database-down", instance="a", session="default", reason="lease-lapsed"}
+        values: 0x19 1x20
+      - series: gobridge_mqtt_session_lease_confirmed{job="database-down", instance="b", session="default"}
+        values: 0x40
+      - series: gobridge_mqtt_session_degradations{job="database-down", instance="b", session="default", reason="lease-lapsed"}
+        values: 0x19 1x20
+
+      - series: gobridge_mqtt_session_lease_confirmed{job="cut-off", instance="a", session="default"}
+        values: 1x19 0x20
+      - series: gobridge_mqtt_session_degradations{job="cut-off", instance="a", session="default", reason="lease-lapsed"}
+        values: 0x19 1x20
+      - series: gobridge_mqtt_session_lease_confirmed{job="cut-off", instance="b", session="default"}
+        values: 0x19 1x20
+
+      - series: gobridge_mqtt_losses_total{job="failover", instance="a", session="default", kind="lease-went-back"}
+        values: 0x25 1x15
+      - series: gobridge_mqtt_losses_total{job="failover", instance="b", session="default", kind="lease-went-back"}
+        values: _x25 1x15
+
+      - series: gobridge_mqtt_session_lease_confirmed{job="wrong-password", instance="old", session="default"}
+        values: 1x40
+      - series: gobridge_mqtt_session_lease_confirmed{job="wrong-password", instance="new", session="default"}
+        values: _x25 0x15
+      - series: gobridge_mqtt_session_degradations{job="wrong-password", instance="new", session="default", reason="publish-connection"}
+        values: _x25 1x15
+
+      - series: gobridge_mqtt_session_degradations{job="broker-away", instance="a", session="default", reason="publish-connection"}
+        values: 1x40
+      - series: gobridge_mqtt_session_state{job="broker-away", instance="a", session="default", state="reconnecting"}
+        values: 1x40
+      - series: gobridge_mqtt_session_connects_total{job="broker-away", instance="a", session="default", outcome="unreachable", reason_code="none"}
+        values: 0+1x40
+    promql_expr_test:
+      - expr: count by (job, instance, alertname) (max_over_time(ALERTS{alertstate="firing"}[40m]))
+        eval_time: 40m
+        exp_samples:
+          - { labels: '{job="database-down", alertname="MqttNoLeader"}', value: 1 }
+          - { labels: '{job="cut-off", instance="a", alertname="MqttLeaseLapsed"}', value: 1 }
+          - { labels: '{job="failover", instance="a", alertname="MqttLeaseWentBack"}', value: 1 }
+          - { labels: '{job="failover", instance="b", alertname="MqttLeaseWentBack"}', value: 1 }
+          - { labels: '{job="wrong-password", instance="new", alertname="MqttPublishConnectionDown"}', value: 1 }
+          - { labels: '{job="broker-away", instance="a", alertname="MqttBrokerAway"}', value: 1 }

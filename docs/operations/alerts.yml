@@ -1,8 +1,9 @@
 # Alerts for Prometheus, at least one for each runbook. Include the file under `rule_files`.
 #
-# Every alert keeps the labels of the instance and `session`. Severities: `critical` where messages are lost or nothing is
-# handled, `warning` where somebody has to look within the day. Counters are compared over windows that are longer than the
-# longest delay between two attempts to connect. Each `runbook_url` is a path in the repository: prefix it with the address of your copy.
+# Every alert but MqttNoLeader keeps the labels of the instance and `session`. Severities: `critical` where messages are lost or
+# nothing is handled, `warning` where somebody has to look within the day. Counters are compared over windows that are longer
+# than the longest delay between two attempts to connect. Each `runbook_url` is a path in the repository: prefix it with the address
+# of your copy.
 #
 # `increase` misses what a process has counted before its first scrape, such as a session that was lost during a deployment.
 # So a counter counts in full while its series is new, or its process is younger than the window:
@@ -143,11 +144,11 @@ groups:
       - alert: MqttMessagesDropped
         expr: |
           (
-            gobridge_mqtt_losses_total{kind!~"session-lost|publish-failed|inbox-.*|poison|orphan|pause-.*"} > 0 unless (
-              last_over_time(gobridge_mqtt_losses_total{kind!~"session-lost|publish-failed|inbox-.*|poison|orphan|pause-.*"}[1h] offset 15m)
+            gobridge_mqtt_losses_total{kind!~"session-lost|publish-failed|inbox-.*|poison|orphan|pause-.*|lease-went-back"} > 0 unless (
+              last_over_time(gobridge_mqtt_losses_total{kind!~"session-lost|publish-failed|inbox-.*|poison|orphan|pause-.*|lease-went-back"}[1h] offset 15m)
               unless on (job, instance) time() - process_start_time_seconds < 900
             )
-            or increase(gobridge_mqtt_losses_total{kind!~"session-lost|publish-failed|inbox-.*|poison|orphan|pause-.*"}[15m])
+            or increase(gobridge_mqtt_losses_total{kind!~"session-lost|publish-failed|inbox-.*|poison|orphan|pause-.*|lease-went-back"}[15m])
           ) > 0
         labels:
           severity: warning
@@ -236,7 +237,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "Messages queue for session {{ $labels.session }} of {{ $labels.instance }} behind a route or the disk of its inbox, and the broker may drop later ones"
+          summary: "Messages queue for session {{ $labels.session }} of {{ $labels.instance }} behind a route or its inbox, and the broker may drop later ones"
           runbook_url: docs/operations/runbooks.md#broker-queueing
 
       - alert: MqttInboxBacklog
@@ -263,7 +264,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "The inbox of session {{ $labels.session }} of {{ $labels.instance }} is full, or its disk hangs or fails, and the broker may drop messages"
+          summary: "The inbox of session {{ $labels.session }} of {{ $labels.instance }} is full, or its disk or database hangs or fails, and the broker may drop messages"
           runbook_url: docs/operations/runbooks.md#inbox-full
 
       # The counter, since the session may be degraded for less than one scrape interval.
@@ -403,8 +404,58 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "Session {{ $labels.session }} of {{ $labels.instance }} could not take over its store directory"
+          summary: "Session {{ $labels.session }} of {{ $labels.instance }} could not take over its stores"
           runbook_url: docs/operations/runbooks.md#takeover-failed
+
+      # Only replicas have this meter. If one job scrapes several services, or several members of a shared subscription, add the
+      # labels that tell them apart: otherwise the leader of one hides that another has none.
+      - alert: MqttNoLeader
+        expr: max by (job, session) (gobridge_mqtt_session_lease_confirmed) == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "No replica of {{ $labels.job }} has the lease of session {{ $labels.session }}, so no message is acknowledged"
+          runbook_url: docs/operations/runbooks.md#lease-lapsed
+
+      # While another replica leads, this one is only no spare.
+      - alert: MqttLeaseLapsed
+        expr: |
+          gobridge_mqtt_session_degradations{reason="lease-lapsed"} > 0
+            and on (job, session) gobridge_mqtt_session_lease_confirmed == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot read the lease of session {{ $labels.session }}, and could not take over"
+          runbook_url: docs/operations/runbooks.md#lease-lapsed
+
+      - alert: MqttLeaseWentBack
+        expr: |
+          (
+            gobridge_mqtt_losses_total{kind="lease-went-back"} > 0 unless (
+              last_over_time(gobridge_mqtt_losses_total{kind="lease-went-back"}[1h] offset 1h)
+              unless on (job, instance) time() - process_start_time_seconds < 3600
+            )
+            or increase(gobridge_mqtt_losses_total{kind="lease-went-back"}[1h])
+          ) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "The database of session {{ $labels.session }} of {{ $labels.instance }} has lost commits, and perhaps messages"
+          runbook_url: docs/operations/runbooks.md#lease-went-back
+
+      # A session that cannot connect either has an alert of its own.
+      - alert: MqttPublishConnectionDown
+        expr: |
+          gobridge_mqtt_session_degradations{reason="publish-connection"} > 0
+            unless ignoring (reason, state) gobridge_mqtt_session_state{state=~"connecting|reconnecting"} == 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The connection for publishing of session {{ $labels.session }} of {{ $labels.instance }} is refused or down"
+          runbook_url: docs/operations/runbooks.md#publish-connection
 
       - alert: MqttMigrationRequired
         expr: gobridge_mqtt_session_state{state="migration-required"} == 1

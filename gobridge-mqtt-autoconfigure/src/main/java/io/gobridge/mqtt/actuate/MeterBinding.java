@@ -29,6 +29,10 @@ final class MeterBinding {
 		this.tags = Tags.of(SESSION, parts.name());
 	}
 
+	MqttSessionParts parts() {
+		return this.parts;
+	}
+
 	/** An enum constant as a tag value. */
 	static String tag(Enum<?> value) {
 		return TagValue.of(value.name());

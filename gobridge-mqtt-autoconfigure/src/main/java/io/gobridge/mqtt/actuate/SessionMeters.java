@@ -88,9 +88,14 @@ record SessionMeters(MeterBinding meters, SessionClock clock) {
 				"1 where this instance has the session, else 0. Of an exclusive session the sum over all instances is "
 						+ "1, and 0 while nobody leads",
 				(any) -> any.session().snapshot().isLeader() ? 1 : 0);
-		this.meters.gauge("session.lease.confirmed", "lease",
-				"1 on the replica that has the lease and renews it in time, else 0. Without a 1 among the replicas, no message is acknowledged",
-				(any) -> (any.replica() != null && any.replica().isConfirmed()) ? 1 : 0);
+		ReplicaStatus replica = this.meters.parts().replica();
+		if (replica != null) {
+			// Elsewhere, a 0 would look like replicas without a leader.
+			this.meters.gauge("session.lease.confirmed", "confirmed",
+					"1 on the replica that has the lease and renews it in time, else 0. Without a 1 among the replicas, "
+							+ "no message is acknowledged. Replicated sessions only",
+					(any) -> replica.isConfirmed() ? 1 : 0);
+		}
 		for (Degradation.Reason reason : Degradation.Reason.values()) {
 			this.meters.gauge("session.degradations", "degradations",
 					"How many things of this kind make the health of the session DEGRADED; broker-queueing is only a warning, and leaves it UP",

@@ -41,7 +41,8 @@ import static org.awaitility.Awaitility.await;
 /**
  * An application that uses only the public API, so that it also runs on a release. One
  * session begins with an unknown history, one is exclusive and has its subscription
- * refused, one has an inbox, and one a window that a single message fills.
+ * refused, one has an inbox, one is replicated, and one has a window that a single
+ * message fills.
  */
 record ProbeApplication(ApplicationContext context, ScriptedBroker broker, ScriptedBroker inboxBroker,
 		ScriptedBroker narrowBroker) {
@@ -52,6 +53,7 @@ record ProbeApplication(ApplicationContext context, ScriptedBroker broker, Scrip
 		try (ScriptedBroker broker = ScriptedBroker.run().respondWith(new KeptSession());
 				ScriptedBroker refusing = ScriptedBroker.run().respondWith(ProbeApplication::refuseSubscriptions);
 				ScriptedBroker inbox = ScriptedBroker.run().autoRespond();
+				ScriptedBroker replica = ScriptedBroker.run().autoRespond();
 				ScriptedBroker narrow = ScriptedBroker.run().autoRespond()) {
 			new WebApplicationContextRunner(AnnotationConfigServletWebServerApplicationContext::new)
 				.withUserConfiguration(Beans.class)
@@ -70,6 +72,9 @@ record ProbeApplication(ApplicationContext context, ScriptedBroker broker, Scrip
 						"gobridge.mqtt.sessions.exclusive.session.mode=exclusive",
 						"gobridge.mqtt.sessions.inbox.url=" + inbox.url(),
 						"gobridge.mqtt.sessions.inbox.inbox.enabled=true",
+						"gobridge.mqtt.sessions.replica.url=" + replica.url(),
+						"gobridge.mqtt.sessions.replica.preset=replicated",
+						"gobridge.mqtt.sessions.replica.dead-letter.store=none",
 						"gobridge.mqtt.sessions.narrow.url=" + narrow.url(),
 						"gobridge.mqtt.sessions.narrow.session.receive-maximum=1")
 				.run((context) -> action.acceptWithException(new ProbeApplication(context, broker, inbox, narrow)));

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.actuate.TimerDescriptions;
 import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttMetricsAutoConfiguration;
 import io.gobridge.mqtt.publish.MqttPublishObservationConvention;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
@@ -73,7 +74,9 @@ class MetersPageTests {
 
 	@Test
 	void metersPageIsUpToDate() {
-		this.contextRunner.withPropertyValues("gobridge.mqtt.inbox.enabled=true", "gobridge.mqtt.auto-startup=false")
+		this.contextRunner.withConfiguration(AutoConfigurations.of(MqttJdbcAutoConfiguration.class))
+			.withPropertyValues("gobridge.mqtt.preset=replicated", "gobridge.mqtt.jdbc.url=jdbc:h2:mem:meters",
+					"gobridge.mqtt.auto-startup=false")
 			.run((context) -> {
 				context.getBean(MqttRouteRegistry.class)
 					.register(MqttRouteDefinition.builder("any").topic("any").handler((delivery) -> {
@@ -84,6 +87,18 @@ class MetersPageTests {
 				String page = HEAD + "## Counters\n\n" + rows(registry, Meter.Type.COUNTER) + "\n## Gauges\n\n"
 						+ rows(registry, Meter.Type.GAUGE) + TIMERS + timers(registry);
 				new GeneratedPage("docs/appendix/meters.md").isUpToDate(page);
+			});
+	}
+
+	@Test
+	void onlyAReplicaHasTheMeterOfTheLease() {
+		this.contextRunner.withPropertyValues("gobridge.mqtt.preset=resilient", "gobridge.mqtt.auto-startup=false")
+			.run((context) -> {
+				MeterRegistry registry = new SimpleMeterRegistry();
+				context.getBeansOfType(MeterBinder.class).values().forEach((binder) -> binder.bindTo(registry));
+				assertThat(registry.getMeters()).extracting((meter) -> meter.getId().getName())
+					.contains("gobridge.mqtt.session.leader")
+					.doesNotContain("gobridge.mqtt.session.lease.confirmed");
 			});
 	}
 
