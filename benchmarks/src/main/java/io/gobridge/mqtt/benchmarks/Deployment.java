@@ -99,13 +99,20 @@ final class Deployment implements AutoCloseable {
 
 	/** Starts the successor, and then stops the application in order. */
 	void startThenStop() throws Exception {
+		startSuccessor().stop();
+	}
+
+	/** Starts the successor beside the application, and returns the latter. */
+	ApplicationProcess startSuccessor() throws Exception {
 		ApplicationProcess old = this.application;
 		try {
 			relaunch();
 			this.application.startedAt();
+			return old;
 		}
-		finally {
-			old.stop();
+		catch (Exception ex) {
+			old.kill();
+			throw ex;
 		}
 	}
 

@@ -44,6 +44,7 @@ final class EndToEnd {
 			new EventComparison(testbed).run();
 			new RolloutComparison(testbed).run();
 			new BrokenDeviceComparison(testbed).run();
+			new ReplicaComparison(testbed).run();
 			new RateComparison(testbed).run();
 			if (options.parts().contains(Part.KEYS)) {
 				new KeyComparison(testbed).run();

@@ -26,13 +26,15 @@ import org.springframework.util.StringUtils;
  * @param storedKeys how many de-duplication keys a large table has
  * @param backlog how long the backlog grows
  * @param backlogIngest the route that gets the backlog
+ * @param takeoverBacklog how many messages wait when a replica takes over
+ * @param growth how long the tables of a replica are watched
  * @param applicationArguments further arguments of the applications' JVMs
  * @param keep whether logs and stores are kept after a successful run
  * @param baseline the jar of another build to compare rows with, or empty
  */
 record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders, double scale, int kills,
 		int deployments, Duration patience, int routeWindow, int storedKeys, Duration backlog, Ingest backlogIngest,
-		List<String> applicationArguments, boolean keep, String baseline) {
+		int takeoverBacklog, Duration growth, List<String> applicationArguments, boolean keep, String baseline) {
 
 	static EndToEndOptions from(Properties properties) {
 		Options common = Options.from(properties);
@@ -49,6 +51,7 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 				reader.number("rows.receive-maximum", RateComparison.RECEIVE_MAXIMUM),
 				reader.number("stored-keys", 10_000_000), reader.seconds("backlog.seconds", 600),
 				Ingest.valueOf(reader.text("backlog.route", "batch").toUpperCase(Locale.ROOT)),
+				reader.number("takeover.messages", 500_000), reader.seconds("growth.seconds", 1800),
 				List.of(StringUtils.tokenizeToStringArray(reader.text("app.args", ""), " ")),
 				Boolean.parseBoolean(reader.text("keep", "false")), reader.text("baseline", ""));
 	}
@@ -76,8 +79,9 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 	enum Part {
 
 		OUTAGE("events"), BURST("events"), PAUSE("events"), KILLS("events"), QOS0("events"), DEPLOYMENT("events"),
-		METERS("events"), GAP("gaps"), SHARED_GAP("gaps"), FLEET_CONSTRAINT("fleet"), FLEET_EXCEPTION("fleet"),
-		ROW("rates"), BATCH("rates"), INTAKE("rates"), KEYS("keys"), BACKLOG("backlog");
+		METERS("events"), LEADER("events"), TAKEOVER("replicas"), GROWTH("replicas"), GAP("gaps"), SHARED_GAP("gaps"),
+		FLEET_CONSTRAINT("fleet"), FLEET_EXCEPTION("fleet"), ROW("rates"), BATCH("rates"), INTAKE("rates"),
+		KEYS("keys"), BACKLOG("backlog");
 
 		private final String group;
 
@@ -95,7 +99,7 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 				.toList();
 			if (parts.isEmpty()) {
 				throw new IllegalArgumentException(
-						"There is no part '%s'. Set bench.parts to all, events, gaps, fleet, rates or some of %s"
+						"There is no part '%s'. Set bench.parts to all, events, gaps, fleet, rates, replicas or some of %s"
 							.formatted(name, Stream.of(values()).map(Part::id).toList()));
 			}
 			return parts;

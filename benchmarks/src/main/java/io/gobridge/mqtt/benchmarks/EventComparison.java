@@ -19,7 +19,7 @@ import org.springframework.util.function.ThrowingConsumer;
  */
 final class EventComparison {
 
-	private static final List<Setup> BLOCKED = List.of(Setup.PRESET, Setup.INBOX, Setup.GOBRIDGE,
+	private static final List<Setup> BLOCKED = List.of(Setup.PRESET, Setup.REPLICATED, Setup.INBOX, Setup.GOBRIDGE,
 			Setup.SPRING_INTEGRATION, Setup.HIVEMQ, Setup.GOBRIDGE_WIDE, Setup.HIVEMQ_WIDE,
 			Setup.INBOX.withRaisedQueue(), Setup.GOBRIDGE.withRaisedQueue(), Setup.SPRING_INTEGRATION.withRaisedQueue(),
 			Setup.HIVEMQ.withRaisedQueue());
@@ -32,7 +32,7 @@ final class EventComparison {
 		.toList();
 
 	/** The peers' queues are unbounded, and hold QoS 0 messages on the heap. */
-	static final List<Setup> DEFAULT_QUEUE = List.of(Setup.PRESET, Setup.INBOX, Setup.GOBRIDGE,
+	static final List<Setup> DEFAULT_QUEUE = List.of(Setup.PRESET, Setup.REPLICATED, Setup.INBOX, Setup.GOBRIDGE,
 			Setup.SPRING_INTEGRATION, Setup.HIVEMQ);
 
 	/**

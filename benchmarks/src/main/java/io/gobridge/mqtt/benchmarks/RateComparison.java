@@ -23,7 +23,8 @@ final class RateComparison {
 			Setup.INBOX, Setup.PRESET, Setup.INBOX_DEDUP);
 
 	/** Their batches would be those of other setups. */
-	private static final List<Setup> ROW_SETUPS = List.of(Setup.PRESET_DEDUP, Setup.PRESET_TX, Setup.PRESET_TX_DEDUP);
+	private static final List<Setup> ROW_SETUPS = List.of(Setup.PRESET_DEDUP, Setup.PRESET_TX, Setup.PRESET_TX_DEDUP,
+			Setup.REPLICATED, Setup.REPLICATED_TX);
 
 	private static final String FASTEST_PEER = "fastest peer";
 
@@ -56,7 +57,9 @@ final class RateComparison {
 			new Target(ROW, Setup.PRESET_TX.name(), JdbcLoop.SHARED, 70),
 			new Target(ROW, Setup.PRESET_DEDUP.name(), FASTEST_PEER, Target.NONE),
 			new Target(ROW, Setup.PRESET_TX_DEDUP.name(), FASTEST_PEER, 200),
-			new Target(ROW, Setup.PRESET_TX_DEDUP.name(), JdbcLoop.SHARED_WITH_KEYS, Target.NONE));
+			new Target(ROW, Setup.PRESET_TX_DEDUP.name(), JdbcLoop.SHARED_WITH_KEYS, Target.NONE),
+			new Target(ROW, Setup.REPLICATED.name(), Setup.PRESET.name(), 70),
+			new Target(ROW, Setup.REPLICATED_TX.name(), Setup.PRESET_TX.name(), 70));
 
 	private final Testbed testbed;
 
@@ -119,7 +122,7 @@ final class RateComparison {
 	}
 
 	private Setup withWindow(Setup setup) {
-		return setup.withReceiveMaximum(setup.isGoBridge() ? this.testbed.options().routeWindow() : RECEIVE_MAXIMUM);
+		return setup.withRouteWindow(setup.isGoBridge() ? this.testbed.options().routeWindow() : RECEIVE_MAXIMUM);
 	}
 
 	private List<Track> storing(List<Deployment> all, Ingest ingest) throws SQLException {

@@ -9,6 +9,7 @@ import java.lang.management.MemoryType;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
+import io.gobridge.mqtt.engine.SessionEngines;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.beans.factory.annotation.Value;
@@ -76,6 +77,9 @@ final class ReadingsApplication {
 			case "delay" -> context.getBean(Readings.class).delay(Long.parseLong(command[1]));
 			case "dead-letters" -> {
 				return context.getBean(Routes.class).deadLetters();
+			}
+			case "backlog" -> {
+				return context.getBean(SessionEngines.class).get("default").router().backlog();
 			}
 			case "heap" -> {
 				System.gc();

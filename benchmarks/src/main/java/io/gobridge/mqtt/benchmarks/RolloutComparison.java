@@ -30,8 +30,8 @@ final class RolloutComparison {
 
 	private static final String TAKEOVER = "peer.takeover=true";
 
-	private static final List<Setup> STARTED_FIRST = List.of(Setup.PRESET, SPRING_INTEGRATION.with(TAKEOVER),
-			HIVEMQ.with(TAKEOVER));
+	private static final List<Setup> STARTED_FIRST = List.of(Setup.PRESET, Setup.REPLICATED,
+			SPRING_INTEGRATION.with(TAKEOVER), HIVEMQ.with(TAKEOVER));
 
 	/** Without the preset, a second process cannot start on the same store. */
 	private static final List<Setup> STOPPED_FIRST = List.of(Setup.INBOX, Setup.GOBRIDGE, SPRING_INTEGRATION, HIVEMQ);

@@ -48,12 +48,20 @@ record Setup(String name, String client, List<String> properties, boolean raised
 
 	static final Setup PRESET_TX_DEDUP = PRESET_TX.deduplicating();
 
+	private static final String REPLICAS = "gobridge.mqtt.preset=replicated";
+
+	static final Setup REPLICATED = GOBRIDGE.variant("replicated", REPLICAS,
+			"gobridge.mqtt.jdbc.initialize-schema=always");
+
+	static final Setup REPLICATED_TX = REPLICATED.variant("tx", TRANSACTION_SIZE);
+
 	static final Setup DIGESTS = storingKeys("digest");
 
 	static final Setup SORTED = storingKeys("sorted");
 
 	static final List<Setup> ALL = List.of(SPRING_INTEGRATION, HIVEMQ, HIVEMQ_WIDE, GOBRIDGE, GOBRIDGE_WIDE, INBOX,
-			PRESET, DEDUP, INBOX_DEDUP, PRESET_DEDUP, PRESET_TX, PRESET_TX_DEDUP, DIGESTS, SORTED);
+			PRESET, DEDUP, INBOX_DEDUP, PRESET_DEDUP, PRESET_TX, PRESET_TX_DEDUP, REPLICATED, REPLICATED_TX, DIGESTS,
+			SORTED);
 
 	private static Setup of(String client) {
 		return new Setup(client, client, List.of(), false);
@@ -96,6 +104,12 @@ record Setup(String name, String client, List<String> properties, boolean raised
 
 	Setup withReceiveMaximum(int receiveMaximum) {
 		return with((isGoBridge() ? "gobridge.mqtt.session" : "peer") + ".receive-maximum=" + receiveMaximum);
+	}
+
+	/** How many messages a route may have. A replica keeps its wide Receive Maximum. */
+	Setup withRouteWindow(int window) {
+		return this.properties.contains(REPLICAS) ? with("gobridge.mqtt.inbox.route-window=" + window)
+				: withReceiveMaximum(window);
 	}
 
 	Setup withRaisedQueue() {
