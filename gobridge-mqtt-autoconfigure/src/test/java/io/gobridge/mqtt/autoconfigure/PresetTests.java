@@ -8,6 +8,7 @@ import java.util.List;
 import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.autoconfigure.properties.PresetKeys;
+import io.gobridge.mqtt.autoconfigure.properties.ReplicaKeys;
 import io.gobridge.mqtt.autoconfigure.properties.SessionInheritance;
 import io.gobridge.mqtt.engine.EngineSettings;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
@@ -116,6 +117,45 @@ class PresetTests {
 		assertThat(refused.action()).contains("inbox.enabled=false");
 		assertThat(map(bind("preset=resilient", "session.mode=exclusive", "inbox.enabled=false")).router().inbox())
 			.isEqualTo(RouterSettings.Inbox.OFF);
+	}
+
+	@Test
+	void replicatedEqualsItsSingleKeys() {
+		MqttProperties spelledOut = bind("preset=resilient", "inbox.store=jdbc", "ledger.store=jdbc",
+				"dead-letter.store=jdbc", "session.receive-maximum=60000", "inbox.route-window=192",
+				"publish.own-connection=true", "route.transaction-idle-timeout=30s");
+		MqttProperties preset = bind("preset=replicated");
+		assertThat(PresetKeys.of(preset)).isEqualTo(RESILIENT);
+		assertThat(ReplicaKeys.of(preset)).isEqualTo(ReplicaKeys.of(spelledOut));
+		assertThat(map(preset)).usingRecursiveComparison().isEqualTo(map(spelledOut));
+		assertThat(map(preset).router().routeWindow()).isEqualTo(192);
+		assertThat(map(preset).session().receiveMaximum()).isEqualTo(60_000);
+	}
+
+	@Test
+	void aKeyThatIsSetWinsOverReplicated() {
+		assertThat(ReplicaKeys
+			.of(bind("preset=replicated", "inbox.store=embedded", "ledger.store=embedded", "dead-letter.store=embedded",
+					"session.receive-maximum=192", "publish.own-connection=false", "route.transaction-idle-timeout=0")))
+			.isEqualTo(ReplicaKeys.of(bind()))
+			.isEqualTo(ReplicaKeys.of(bind("preset=resilient")));
+	}
+
+	@ParameterizedTest
+	@CsvSource(delimiter = '|', textBlock = """
+			session.mode=exclusive   | preset              | Remove session.mode
+			session.mode=ephemeral   | preset              | preset=none
+			inbox.enabled=false      | preset              | inbox.enabled=true
+			client-id-suffix=random  | client-id-suffix    | its own client-id
+			session.clean-start=true | session.clean-start | Remove it
+			session.no-local=true    | session.no-local    | publish.own-connection=false
+			inbox.route-window=0     | inbox.route-window  | between 1 and
+			""")
+	void refusesWhatReplicasCannotDo(String setting, String key, String remedy) {
+		MqttConfigurationException refused = catchThrowableOfType(MqttConfigurationException.class,
+				() -> map(bind("preset=replicated", setting)));
+		assertThat(refused.key()).isEqualTo("gobridge.mqtt." + key);
+		assertThat(refused.action()).contains(remedy);
 	}
 
 	private static MqttProperties bind(String... keys) {

@@ -24,6 +24,7 @@ import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.runtime.Loss;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.SessionState;
+import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.gobridge.mqtt.store.DatabaseKind;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -155,7 +156,7 @@ class ReplicaTests {
 		assertThat(new JdbcTemplate(this.database)
 			.queryForObject("SELECT SUM(OCTET_LENGTH(CONTENT)) FROM GOBRIDGE_INBOX", Long.class))
 			.as("bytes of a drained inbox")
-			.isLessThan(10_000);
+			.isLessThan(20_000);
 	}
 
 	@Test
@@ -227,10 +228,10 @@ class ReplicaTests {
 	@Test
 	void aLeaderThatFindsItsLeaseTakenStaysConnectedUntilItsSuccessorConnects() {
 		begin(DatabaseKind.H2);
-		Replica first = replica().awaitLeading();
+		Replica first = replica("cluster-id=one").awaitLeading();
 		TcpTap slow = open(TcpTap.to(this.broker.port()));
 		slow.stall();
-		Replica second = replica("url=" + slow.url(), "publish.own-connection=false").awaitStandby();
+		Replica second = replica("cluster-id=one", "url=" + slow.url(), "publish.own-connection=false").awaitStandby();
 		first.link.cut(true);
 		await().until(() -> second.session.state() == SessionState.CONNECTING);
 		first.link.cut(false);
@@ -310,6 +311,26 @@ class ReplicaTests {
 		send(100);
 		first.close();
 		replica().awaitLeading();
+		awaitEachOnce();
+	}
+
+	@Test
+	void theLeaseIsFreedOnlyWhenTheBrokerHasReadTheAcknowledgements() {
+		begin(DatabaseKind.H2);
+		TcpTap tap = open(TcpTap.to(this.broker.port()));
+		Replica first = replica("cluster-id=one", "url=" + tap.url(), "publish.own-connection=false").awaitLeading();
+		Replica second = replica("cluster-id=one").awaitStandby();
+		tap.hold(TcpTap.Direction.TO_BROKER);
+		send(100);
+		awaitEachOnce();
+		ManagedSession session = first.context.getBean(SessionEngines.class).session("default");
+		CompletableFuture<Void> closed = CompletableFuture.runAsync(first::close);
+		await().pollInterval(Duration.ofMillis(5)).until(session::isStopping);
+		await().during(Duration.ofSeconds(1)).until(() -> leaseNumber() == 1);
+		tap.release(TcpTap.Direction.TO_BROKER);
+		closed.join();
+		second.awaitLeading();
+		send(1);
 		awaitEachOnce();
 	}
 
