@@ -162,7 +162,7 @@ class SessionStopTests {
 		this.fixture.connector.last().deaf();
 		this.fixture.inbound.idle = false;
 		stop();
-		this.fixture.advance(Duration.ofSeconds(10).plus(GracefulStop.overhead(this.fixture.inbound)));
+		this.fixture.advance(Duration.ofSeconds(10).plus(GracefulStop.overhead(this.fixture.inbound, null)));
 		assertThat(this.stopped).isTrue();
 	}
 
