@@ -34,6 +34,9 @@ const CONNECTION_REMEDIES = {
 	FAILED: "The session does not try again. Remove the cause, and restart the application."
 };
 
+/** The problems that keep a replica from taking a free lease. */
+const OBSTACLES = ["LEASE_LAPSED", "PUBLISH_CONNECTION", "IMPORT_PENDING"];
+
 let described = [];
 
 let showsAll = false;
@@ -59,14 +62,25 @@ export function byUrgency(first, second) {
 		|| second.losses.some(isRecent) - first.losses.some(isRecent);
 }
 
-function stateProblem({ state, connection, reconcile: { migration } }) {
+/** Only a replica knows who leads. If it does not, there may be no leader, and its problems say why. */
+function standbyProblem({ leaderName, degraded }) {
+	if (leaderName) {
+		return { problem: `The leader is ${leaderName}. This replica stands by`,
+			remedy: "A standby takes over when the leader ends. Open the leader's console to see its backlogs, or to pause a route." };
+	}
+	if (degraded.some(({ reason }) => OBSTACLES.includes(reason))) {
+		return { problem: "This instance stands by, and knows of no leader" };
+	}
+	return { problem: "Another instance has this session. This one stands by, and knows nothing of the other's backlogs",
+		remedy: "This one takes over when the other ends. Open the other's console to act on its messages." };
+}
+
+function stateProblem({ state, leaderName, degraded, connection, reconcile: { migration } }) {
 	if (migration) {
 		return { reason: state, problem: migration.reason, tone: "bad", remedy: migration.waysOut.map(sentence).join("\n") };
 	}
 	if (state === "STANDBY") {
-		return { reason: state, tone: "calm",
-			problem: "Another instance has this session. This one stands by, and knows nothing of the other's backlogs",
-			remedy: "This one takes over when the other ends. Open the other's console to act on its messages." };
+		return { reason: state, tone: "calm", ...standbyProblem({ leaderName, degraded }) };
 	}
 	return CONNECTION_REMEDIES[state] && connection.lastError && { reason: "NOT_CONNECTED", problem: connection.lastError,
 		remedy: CONNECTION_REMEDIES[state], since: connection.lastErrors[0]?.since, tone: "bad" };

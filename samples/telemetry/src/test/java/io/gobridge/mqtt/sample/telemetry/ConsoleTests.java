@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.sample.telemetry;
 
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +12,8 @@ import io.gobridge.mqtt.actuate.MqttEndpoint;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
+import io.gobridge.mqtt.session.MqttSession;
+import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.test.EmbeddedHiveMq;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -385,6 +389,38 @@ class ConsoleTests {
 		this.page.awaitText("#causes-notice", "this instance stands by");
 		assertThat(this.page.text("#causes")).doesNotContain("No dead letters");
 		assertThat(this.page.texts("#connection")).isEmpty();
+	}
+
+	@Test
+	void aReplicaNamesItsLeaderAndListsDeadLetters() throws UnknownHostException {
+		String[] replica = { "gobridge.mqtt.preset=replicated", "gobridge.mqtt.client-id=replicas",
+				"gobridge.mqtt.jdbc.url=jdbc:h2:mem:replicas;DB_CLOSE_DELAY=-1" };
+		start(replica);
+		await().until(() -> bean(MqttSession.class).state() == SessionState.ACTIVE);
+		publish("meters/east/reading", "unreadable");
+		await().until(() -> deadLetters() == 1);
+		start(replica);
+		open("operator");
+		this.page.awaitText("#sessions", "Standby", "The leader is " + InetAddress.getLocalHost().getHostName());
+		this.page.awaitRow("#causes", "Conversion failed", "readings 1");
+		assertThat(this.page.texts("#sessions .problem")).hasSize(1);
+		assertThat(this.page.texts(":is(#routes button, #causes-notice, #limits)")).isEmpty();
+		assertThat(this.page.text("body")).doesNotContain("directory", "exclusive");
+
+		this.applications.remove(0).close();
+		this.page.awaitText("#sessions", "Active", "Inbox");
+		assertThat(this.page.texts("#sessions .problem")).isEmpty();
+		this.page.pressInRow("#routes", "readings", "Pause");
+		this.page.awaitRow("#routes", "readings", "Paused");
+		assertThat(this.page.text("body")).doesNotContain("directory", "exclusive");
+	}
+
+	@Test
+	void aReplicaThatCannotReadTheLeaseClaimsNoLeader() {
+		start("gobridge.mqtt.preset=replicated", "gobridge.mqtt.jdbc.initialize-schema=never");
+		open("operator");
+		this.page.awaitText("#sessions", "Degraded", "knows of no leader", "Lease lapsed");
+		assertThat(this.page.text("#sessions")).doesNotContain("Another instance");
 	}
 
 	@Test
