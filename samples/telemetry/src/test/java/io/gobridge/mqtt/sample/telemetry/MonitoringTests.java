@@ -28,10 +28,11 @@ import static org.awaitility.Awaitility.await;
 
 /**
  * The alerts and the dashboard of the documentation, in a Prometheus that scrapes the
- * sample: every meter and label that they name is there.
+ * sample: every meter and label that they name is there. Only a replica has all of them.
  */
 @EnabledIfPrometheus
-@SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT, properties = "spring.test.metrics.export=true")
+@SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT,
+		properties = { "spring.test.metrics.export=true", "gobridge.mqtt.preset=replicated" })
 @TestInstance(Lifecycle.PER_CLASS)
 @Tag("slow")
 class MonitoringTests {
@@ -46,7 +47,7 @@ class MonitoringTests {
 	private final Prometheus prometheus;
 
 	MonitoringTests(@LocalServerPort int port) throws IOException {
-		this.prometheus = new Prometheus(port, OPERATIONS.resolve("alerts.yml"));
+		this.prometheus = new Prometheus(OPERATIONS.resolve("alerts.yml"), port);
 	}
 
 	@BeforeAll

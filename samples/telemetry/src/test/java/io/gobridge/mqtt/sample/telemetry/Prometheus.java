@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import tools.jackson.databind.JsonNode;
 
@@ -18,7 +20,8 @@ import org.springframework.web.client.RestClient;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A Prometheus on a free loopback port that scrapes one application every three seconds.
+ * A Prometheus on a free loopback port that scrapes some applications every three
+ * seconds.
  */
 final class Prometheus implements AutoCloseable {
 
@@ -28,17 +31,20 @@ final class Prometheus implements AutoCloseable {
 
 	private final RestClient client;
 
-	Prometheus(int applicationPort, Path rules) throws IOException {
+	Prometheus(Path rules, int... applicationPorts) throws IOException {
 		this.folder = Files.createTempDirectory("gobridge-prometheus-");
 		int port = freePort();
+		String targets = IntStream.of(applicationPorts)
+			.mapToObj("'127.0.0.1:%d'"::formatted)
+			.collect(Collectors.joining(", "));
 		Path configuration = Files.writeString(this.folder.resolve("prometheus.yml"), """
 				global: { scrape_interval: 3s, evaluation_interval: 1s }
 				rule_files: [ '%s' ]
 				scrape_configs:
 				  - job_name: sample
 				    metrics_path: /actuator/prometheus
-				    static_configs: [ { targets: [ '127.0.0.1:%d' ] } ]
-				""".formatted(rules.toRealPath(), applicationPort));
+				    static_configs: [ { targets: [ %s ] } ]
+				""".formatted(rules.toRealPath(), targets));
 		this.process = new ProcessBuilder(Program.command("prometheus"), "--config.file=" + configuration,
 				"--storage.tsdb.path=" + this.folder.resolve("data"), "--web.listen-address=127.0.0.1:" + port)
 			.redirectErrorStream(true)
