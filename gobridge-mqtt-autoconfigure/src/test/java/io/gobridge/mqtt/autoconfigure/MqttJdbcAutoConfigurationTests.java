@@ -14,6 +14,7 @@ import io.gobridge.mqtt.application.Analyses;
 import io.gobridge.mqtt.autoconfigure.stores.JdbcStores;
 import io.gobridge.mqtt.autoconfigure.stores.MqttSchemaInitializer;
 import io.gobridge.mqtt.autoconfigure.stores.SessionStores;
+import io.gobridge.mqtt.broker.Ports;
 import io.gobridge.mqtt.deadletter.DormantDeadLetterStore;
 import io.gobridge.mqtt.deadletter.JdbcDeadLetterStore;
 import io.gobridge.mqtt.ledger.JdbcSubscriptionLedger;
@@ -47,9 +48,12 @@ class MqttJdbcAutoConfigurationTests {
 
 	private static final String[] TABLES = { "GOBRIDGE_LEDGER", "GOBRIDGE_LEDGER_FILTER", "GOBRIDGE_LEDGER_FENCE",
 			"GOBRIDGE_DEAD_LETTER", "GOBRIDGE_OUTBOX", "GOBRIDGE_OUTBOX_LEASE", "GOBRIDGE_RETRY",
-			"GOBRIDGE_SCHEMA_VERSION", "GOBRIDGE_LEDGER_OWNER" };
+			"GOBRIDGE_SCHEMA_VERSION", "GOBRIDGE_LEDGER_OWNER", "GOBRIDGE_SESSION_LEASE", "GOBRIDGE_INBOX" };
 
-	private static final LedgerIdentity IDENTITY = LedgerIdentity.of("mqtt://127.0.0.1:9", "kept");
+	/** A port that this JVM has reserved, and where no broker listens. */
+	private static final String URL = "mqtt://127.0.0.1:" + Ports.free();
+
+	private static final LedgerIdentity IDENTITY = LedgerIdentity.of(URL, "kept");
 
 	@TempDir
 	@SuppressWarnings("NullAway.Init")
@@ -59,7 +63,7 @@ class MqttJdbcAutoConfigurationTests {
 		.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class, MqttJdbcAutoConfiguration.class,
 				DataSourceAutoConfiguration.class, JdbcTemplateAutoConfiguration.class,
 				JdbcClientAutoConfiguration.class))
-		.withPropertyValues("gobridge.mqtt.client-id=kept", "gobridge.mqtt.url=mqtt://127.0.0.1:9",
+		.withPropertyValues("gobridge.mqtt.client-id=kept", "gobridge.mqtt.url=" + URL,
 				"spring.datasource.generate-unique-name=true");
 
 	private final ApplicationContextRunner jdbc = this.contextRunner
@@ -97,7 +101,7 @@ class MqttJdbcAutoConfigurationTests {
 		new ApplicationContextRunner()
 			.withConfiguration(
 					AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class, MqttJdbcAutoConfiguration.class))
-			.withPropertyValues("gobridge.mqtt.client-id=kept", "gobridge.mqtt.url=mqtt://127.0.0.1:9")
+			.withPropertyValues("gobridge.mqtt.client-id=kept", "gobridge.mqtt.url=" + URL)
 			.withClassLoader(new FilteredClassLoader("org.springframework.jdbc", "org.springframework.boot.jdbc"))
 			.run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(DataSource.class));
 	}
@@ -108,9 +112,8 @@ class MqttJdbcAutoConfigurationTests {
 		this.jdbc.withPropertyValues("gobridge.mqtt.jdbc.initialize-schema=never")
 			.run((context) -> assertThat(tables(context)).isEmpty());
 		this.jdbc
-			.withPropertyValues("gobridge.mqtt.jdbc.initialize-schema=never",
-					"gobridge.mqtt.sessions.b.url=mqtt://127.0.0.1:9", "gobridge.mqtt.sessions.b.client-id=b",
-					"gobridge.mqtt.sessions.b.ledger.store=JDBC",
+			.withPropertyValues("gobridge.mqtt.jdbc.initialize-schema=never", "gobridge.mqtt.sessions.b.url=" + URL,
+					"gobridge.mqtt.sessions.b.client-id=b", "gobridge.mqtt.sessions.b.ledger.store=JDBC",
 					"gobridge.mqtt.sessions.b.store.path=${gobridge.mqtt.store.path}",
 					"gobridge.mqtt.sessions.b.jdbc.initialize-schema=always")
 			.run((context) -> assertThat(tables(context)).containsExactlyInAnyOrder(TABLES));

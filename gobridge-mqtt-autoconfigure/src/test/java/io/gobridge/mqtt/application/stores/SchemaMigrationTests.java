@@ -152,7 +152,7 @@ class SchemaMigrationTests {
 	void flywayAppliesMigrationsBesideThoseOfTheApplication(DatabaseKind kind) {
 		DataSource database = kind.createEmpty();
 		String ours = MIGRATIONS + kind.platform();
-		assertThat(flyway(database, "flyway/first", ours)).isEqualTo(6);
+		assertThat(flyway(database, "flyway/first", ours)).isEqualTo(7);
 		assertCurrent(kind, database);
 		assertThat(flyway(database, "flyway/first", "flyway/second", ours)).isEqualTo(1);
 		assertThat(new JdbcTemplate(database).queryForList("SELECT CELSIUS FROM READING")).isEmpty();
@@ -168,7 +168,7 @@ class SchemaMigrationTests {
 			new ResourceDatabasePopulator(
 					new ClassPathResource("released-data/" + release + "/schema-" + kind.platform() + ".sql"))
 				.execute(database);
-			assertThat(flyway(database, "flyway/first", MIGRATIONS + kind.platform())).isEqualTo(5);
+			assertThat(flyway(database, "flyway/first", MIGRATIONS + kind.platform())).isEqualTo(6);
 			assertCurrent(kind, database);
 			Flyway previous = Flyway.configure()
 				.dataSource(database)
@@ -190,6 +190,7 @@ class SchemaMigrationTests {
 			"migration/%s/R__gobridge_003.sql, ec8fee0bee3fd7d368582886d22459fb",
 			"migration/%s/R__gobridge_004.sql, a39ee912c46bc9372e276a02d5430efd",
 			"migration/%s/R__gobridge_005.sql, 9af0bb14d6c0f4df9ac8f7e1c51e3f24",
+			"migration/%s/R__gobridge_006.sql, 60487b63f2f71a0a095f6d1dfec6a5e2",
 			"deduplication/%s/R__gobridge_deduplication_001.sql, 53d3ce452f9b08834bc629b479e8eea3" })
 	@Tag("smoke")
 	void shippedScriptsNeverChange(String path, String checksum) throws IOException {
@@ -206,10 +207,12 @@ class SchemaMigrationTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void tablesOfTheThirdReleaseBecomeCurrent(DatabaseKind kind) {
-		DataSource database = kind.createAsOf("21927824");
-		initialize(database);
-		assertCurrent(kind, database);
+	void tablesOfTheThirdAndFourthReleaseBecomeCurrent(DatabaseKind kind) {
+		for (String release : List.of("21927824", "c798cb40")) {
+			DataSource database = kind.createAsOf(release);
+			initialize(database);
+			assertCurrent(kind, database);
+		}
 	}
 
 	@Test
@@ -283,7 +286,7 @@ class SchemaMigrationTests {
 	void migrationsAreInANativeImage() {
 		RuntimeHints hints = new RuntimeHints();
 		new JdbcSchemaHints().registerHints(hints, null);
-		assertThat(RuntimeHintsPredicates.resource().forResource(migration("h2", 3).getPath())).accepts(hints);
+		assertThat(RuntimeHintsPredicates.resource().forResource(migration("h2", 6).getPath())).accepts(hints);
 	}
 
 	private static ClassPathResource migration(String platform, int version) {
@@ -337,7 +340,7 @@ class SchemaMigrationTests {
 	private static void assertCurrent(DatabaseKind kind, DataSource database) {
 		assertThat(describe(database)).isNotEmpty()
 			.containsExactlyElementsOf(CURRENT.computeIfAbsent(kind, (key) -> describe(key.create())));
-		assertThat(version(database)).isEqualTo(5);
+		assertThat(version(database)).isEqualTo(6);
 	}
 
 	private static Integer version(DataSource database) {
