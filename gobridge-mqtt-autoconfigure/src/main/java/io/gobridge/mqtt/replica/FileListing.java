@@ -24,6 +24,9 @@ final class FileListing {
 
 	private static final int FORMAT = 1;
 
+	/** Intake waits for a deletion, and on MariaDB the renewal of the lease does too. */
+	private static final int MAX_JOINED = 8;
+
 	private final Map<String, StoredFile> files = new TreeMap<>();
 
 	/** Ranges of numbers, by their first, that the stored listing does not need. */
@@ -58,6 +61,10 @@ final class FileListing {
 		}
 		this.unneeded.put(first, this.lastNumber);
 		this.unneeded.entrySet().removeIf((range) -> range.getKey() > range.getValue());
+	}
+
+	static long tenureOf(long number) {
+		return number >> Integer.SIZE;
 	}
 
 	private void decode(FieldReader fields, String location) {
@@ -130,9 +137,11 @@ final class FileListing {
 
 	/** Returns the row to be stored next, or {@code null} if nothing has changed. */
 	FrameTable.@Nullable Row drainChange() {
-		if (!this.changed) {
-			return null;
-		}
+		return this.changed ? drain() : null;
+	}
+
+	/** Returns the row to be stored next. */
+	FrameTable.Row drain() {
 		if (this.own != 0) {
 			this.dropped.add(this.own);
 		}
@@ -149,8 +158,8 @@ final class FileListing {
 	}
 
 	/**
-	 * Returns the ranges of numbers that can be deleted once the last change is stored.
-	 * Ranges without a needed file between them are joined, which saves statements.
+	 * Returns the ranges of numbers that can be deleted once the last change is stored. A
+	 * few ranges without a needed file between them are joined, which saves statements.
 	 */
 	Map<Long, Long> drainUnneeded() {
 		NavigableSet<Long> needed = numbers();
@@ -158,11 +167,18 @@ final class FileListing {
 		// Keeps listings and files apart, whose numbers have a wide gap of deleted rows.
 		needed.add(0L);
 		NavigableMap<Long, Long> ranges = new TreeMap<>();
-		this.unneeded.forEach((first, last) -> {
+		int joined = 0;
+		for (Map.Entry<Long, Long> range : this.unneeded.entrySet()) {
 			Map.Entry<Long, Long> before = ranges.lastEntry();
-			boolean joins = before != null && needed.subSet(before.getValue(), first).isEmpty();
-			ranges.put((before != null && joins) ? before.getKey() : first, last);
-		});
+			if (before != null && joined < MAX_JOINED && needed.subSet(before.getValue(), range.getKey()).isEmpty()) {
+				ranges.put(before.getKey(), range.getValue());
+				joined++;
+			}
+			else {
+				ranges.put(range.getKey(), range.getValue());
+				joined = 1;
+			}
+		}
 		this.unneeded.clear();
 		return ranges;
 	}

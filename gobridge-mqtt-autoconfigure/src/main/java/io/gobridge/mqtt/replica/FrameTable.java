@@ -105,6 +105,12 @@ final class FrameTable implements AutoCloseable {
 		return rows.get(0);
 	}
 
+	boolean hasRows() throws IOException {
+		return !persist(() -> this.connection.query("SELECT 1 FROM GOBRIDGE_INBOX WHERE INBOX_ID = ? LIMIT 1",
+				(row) -> true, this.inbox))
+			.isEmpty();
+	}
+
 	long size(long file) throws IOException {
 		List<Long> ends = persist(() -> this.connection.query(SIZE, (row) -> row.getLong(1), this.inbox, file));
 		if (ends.isEmpty()) {

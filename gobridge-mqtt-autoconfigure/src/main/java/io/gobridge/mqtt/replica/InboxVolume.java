@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 
+import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.Threads;
@@ -34,6 +35,9 @@ public final class InboxVolume {
 	/** Rows are deleted at every tenth write-back, so that few statements do it. */
 	private static final int WRITE_BACKS_PER_DELETION = 10;
 
+	/** The inbox reports a file with this suffix as evidence of damage. */
+	private static final String LOST_LISTING = "listing.damaged";
+
 	private final Lease lease;
 
 	private final FrameTable table;
@@ -50,11 +54,25 @@ public final class InboxVolume {
 
 	private final Path directory;
 
+	/** Stored before the first bytes, so that rows without a listing are damage. */
+	private FrameTable.@Nullable Row firstListing;
+
 	private InboxVolume(Lease lease, FrameTable table) throws IOException {
 		String location = "'" + LogText.escaped(lease.identity.clientId()) + "' in the database";
 		this.lease = lease;
 		this.table = table;
-		this.listing = new FileListing(table.newestListing(), lease.number(), location);
+		FrameTable.Row stored = table.newestListing();
+		// Read again, since a first leader may have begun in between.
+		boolean lost = stored == null && table.hasRows() && table.newestListing() == null;
+		this.listing = new FileListing(stored, lease.number(), location);
+		if (lost) {
+			logger.error("The inbox {} has lost the listing of its files, so its messages cannot be read. {}", location,
+					Runbook.INBOX_DAMAGED);
+			this.listing.create(LOST_LISTING);
+		}
+		else if (stored == null) {
+			this.firstListing = this.listing.drain();
+		}
 		this.lag = new StreamLag(lease);
 		this.directory = new VolumeFileSystem(this, location).directory();
 	}
@@ -68,7 +86,7 @@ public final class InboxVolume {
 		FrameTable table = new FrameTable(lease);
 		lease.ended().thenRunAsync(table::abort, (task) -> Threads.daemon("gobridge-mqtt-lease", null, task).start());
 		try {
-			InboxVolume volume = new InboxVolume(lease, table);
+			InboxVolume volume = openWithoutThreads(lease, table);
 			Threads.daemon("gobridge-mqtt-inbox-write-back", null, volume::writeBack).start();
 			return volume;
 		}
@@ -76,6 +94,11 @@ public final class InboxVolume {
 			table.close();
 			throw ex;
 		}
+	}
+
+	/** The caller has to {@link #sync()} it and to {@link #deleteUnneeded}. */
+	static InboxVolume openWithoutThreads(Lease lease, FrameTable table) throws IOException {
+		return new InboxVolume(lease, table);
 	}
 
 	/** The only directory. */
@@ -175,6 +198,7 @@ public final class InboxVolume {
 			store(tails);
 			if (names != null) {
 				this.table.insert(names.key(), 0, names.content());
+				this.firstListing = null;
 			}
 			this.lag.stored(writes);
 		});
@@ -182,6 +206,10 @@ public final class InboxVolume {
 
 	private void store(List<StoredFile.Tail> tails) throws IOException {
 		for (StoredFile.Tail tail : tails) {
+			if (this.firstListing != null) {
+				this.table.insert(this.firstListing.key(), 0, this.firstListing.content());
+				this.firstListing = null;
+			}
 			this.table.append(tail.file(), tail.at(), tail.bytes());
 		}
 	}

@@ -55,7 +55,8 @@ public final class Lease {
 	/** Just before the request for the last successful renewal. */
 	private volatile long askedAt;
 
-	private Lease(DataSource source, ReplicaIdentity identity, Fence fence, SessionClock clock, long askedAt,
+	/** Nothing renews it: that is what {@link #begin} adds. */
+	Lease(DataSource source, ReplicaIdentity identity, Fence fence, SessionClock clock, long askedAt,
 			Consumer<@Nullable SQLException> renewals) {
 		this.source = source;
 		this.identity = identity;

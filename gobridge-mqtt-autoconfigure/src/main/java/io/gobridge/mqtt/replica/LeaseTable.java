@@ -37,6 +37,14 @@ final class LeaseTable implements AutoCloseable {
 		return rows.isEmpty() ? LeaseRow.ABSENT : rows.get(0);
 	}
 
+	/** The number of the last tenure that has left rows in the inbox, or 0. */
+	long lastStoredTenure() throws SQLException {
+		return this.connection
+			.query("SELECT MIN(FILE_ID), MAX(FILE_ID) FROM GOBRIDGE_INBOX WHERE INBOX_ID = ?",
+					(row) -> FileListing.tenureOf(Math.max(-row.getLong(1), row.getLong(2))), this.identity.inbox())
+			.get(0);
+	}
+
 	/** Takes the lease, unless it has changed since it was read. */
 	boolean take(LeaseRow read, Fence next) throws SQLException {
 		if (!read.equals(LeaseRow.ABSENT)) {

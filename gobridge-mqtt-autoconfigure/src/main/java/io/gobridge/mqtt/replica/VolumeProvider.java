@@ -11,11 +11,13 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileStore;
 import java.nio.file.FileSystem;
+import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.FileAttributeView;
@@ -202,9 +204,11 @@ final class VolumeProvider extends FileSystemProvider {
 		throw new UnsupportedOperationException();
 	}
 
+	/** A move from another file system asks for it. */
 	@Override
-	public <V extends FileAttributeView> V getFileAttributeView(Path path, Class<V> type, LinkOption... options) {
-		throw new UnsupportedOperationException();
+	public <V extends FileAttributeView> @Nullable V getFileAttributeView(Path path, Class<V> type,
+			LinkOption... options) {
+		return (type == BasicFileAttributeView.class) ? type.cast(new View(path)) : null;
 	}
 
 	@Override
@@ -215,6 +219,25 @@ final class VolumeProvider extends FileSystemProvider {
 	@Override
 	public void setAttribute(Path path, String attribute, Object value, LinkOption... options) {
 		throw new UnsupportedOperationException();
+	}
+
+	private record View(Path path) implements BasicFileAttributeView {
+
+		@Override
+		public String name() {
+			return "basic";
+		}
+
+		@Override
+		public BasicFileAttributes readAttributes() throws IOException {
+			return Files.readAttributes(this.path, BasicFileAttributes.class);
+		}
+
+		/** A volume keeps no times. */
+		@Override
+		public void setTimes(@Nullable FileTime modified, @Nullable FileTime accessed, @Nullable FileTime created) {
+		}
+
 	}
 
 	private record Attributes(boolean isDirectory, long size) implements BasicFileAttributes {
