@@ -17,19 +17,13 @@ import io.gobridge.mqtt.inbox.queue.QueueBacklog;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
-import org.springframework.util.FileSystemUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A kill is a copy of the directory, made between two checkpoints. */
-class InboxJournalTests {
+class InboxJournalTests extends OnMedium {
 
 	private static final long MAX_SIZE = 16 << 20;
-
-	@TempDir
-	Path root;
 
 	private final List<SteppedInbox> opened = new ArrayList<>();
 
@@ -39,7 +33,7 @@ class InboxJournalTests {
 
 	@BeforeEach
 	void start() {
-		open(this.root.resolve("first"));
+		open(this.medium.create());
 	}
 
 	@AfterEach
@@ -171,16 +165,14 @@ class InboxJournalTests {
 	}
 
 	private void open(Path directory) {
-		this.directory = directory;
-		this.inbox = new SteppedInbox(directory, MAX_SIZE, "a", "b");
+		this.directory = this.medium.reopen(directory);
+		this.inbox = new SteppedInbox(this.directory, MAX_SIZE, "a", "b");
 		this.opened.add(this.inbox);
 		this.inbox.run();
 	}
 
 	private Path kill() throws IOException {
-		Path copy = Files.createTempDirectory(this.root, "killed");
-		FileSystemUtils.copyRecursively(this.directory, copy);
-		return copy;
+		return this.medium.copy(this.directory);
 	}
 
 	private void append(int from, int to) {

@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.inbox;
 
+import org.springframework.util.function.ThrowingSupplier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,11 +36,11 @@ class InboxPowerLossTests {
 	@TempDir
 	Path directory;
 
-	private Random random;
+	Random random;
 
 	private SteppedInbox inbox;
 
-	private PowerLossDisk disk;
+	private Store store;
 
 	private final Map<Integer, List<String>> routesOf = new HashMap<>();
 
@@ -64,12 +65,12 @@ class InboxPowerLossTests {
 			this.unsettled.put(route, new ArrayList<>());
 			this.settled.put(route, new HashMap<>());
 		});
-		this.disk = new PowerLossDisk(Files.createDirectory(this.directory.resolve("disk")), this::mayCrash);
-		this.inbox = new SteppedInbox(this.disk.directory(), MAX_SIZE, "fast", "slow");
+		this.store = newStore(this::mayCrash);
+		this.inbox = new SteppedInbox(this.store.directory(), MAX_SIZE, "fast", "slow");
 		for (int step = 0; step < 400; step++) {
 			step(step);
 		}
-		this.disk.setFull(false);
+		this.store.setFailing(false);
 		this.inbox.close();
 		// An orderly stop repeats nothing.
 		this.crashes.add(crash(Long.MAX_VALUE));
@@ -96,7 +97,7 @@ class InboxPowerLossTests {
 			this.inbox.advance(Duration.ofMillis(this.random.nextInt(700)));
 		}
 		else if (choice < 98) {
-			this.disk.setFull(this.random.nextInt(4) == 0);
+			this.store.setFailing(this.random.nextInt(4) == 0);
 		}
 		else if (step > 150 && !this.inbox.has("late")) {
 			this.inbox.register("late");
@@ -152,15 +153,11 @@ class InboxPowerLossTests {
 				.filter((number) -> forgottenBefore == Long.MAX_VALUE || times.get(number) - forgottenBefore < 0)
 				.collect(Collectors.toSet()));
 		});
-		return new Crash(this.disk.remains(), owed, finished);
+		return new Crash(this.store.remains(), owed, finished);
 	}
 
-	private void recover(Crash crash) throws IOException {
-		Path copy = Files.createTempDirectory(this.directory, "crash");
-		for (Map.Entry<String, byte[]> file : crash.files().entrySet()) {
-			Files.write(copy.resolve(file.getKey()), file.getValue());
-		}
-		SteppedInbox recovered = new SteppedInbox(copy, MAX_SIZE, ROUTES.toArray(String[]::new));
+	private void recover(Crash crash) {
+		SteppedInbox recovered = new SteppedInbox(crash.remains().get(), MAX_SIZE, ROUTES.toArray(String[]::new));
 		for (String route : ROUTES) {
 			List<Integer> read = recovered.drain(route);
 			assertThat(read).isSorted().doesNotHaveDuplicates();
@@ -176,7 +173,50 @@ class InboxPowerLossTests {
 		recovered.close();
 	}
 
-	private record Crash(Map<String, byte[]> files, Map<String, Set<Integer>> owed,
+	Store newStore(Runnable atOperation) throws IOException {
+		return new Disk(new PowerLossDisk(Files.createDirectory(this.directory.resolve("disk")), atOperation),
+				new Medium.Disk(this.directory));
+	}
+
+	/** What holds the files. */
+	interface Store {
+
+		Path directory();
+
+		void setFailing(boolean failing);
+
+		/** What a crash at this moment leaves, to be opened later. */
+		ThrowingSupplier<Path> remains();
+
+	}
+
+	private record Disk(PowerLossDisk disk, Medium copies) implements Store {
+
+		@Override
+		public Path directory() {
+			return this.disk.directory();
+		}
+
+		@Override
+		public void setFailing(boolean failing) {
+			this.disk.setFull(failing);
+		}
+
+		@Override
+		public ThrowingSupplier<Path> remains() {
+			Map<String, byte[]> files = this.disk.remains();
+			return () -> {
+				Path copy = this.copies.create();
+				for (Map.Entry<String, byte[]> file : files.entrySet()) {
+					Files.write(copy.resolve(file.getKey()), file.getValue());
+				}
+				return copy;
+			};
+		}
+
+	}
+
+	private record Crash(ThrowingSupplier<Path> remains, Map<String, Set<Integer>> owed,
 			Map<String, Set<Integer>> finished) {
 	}
 

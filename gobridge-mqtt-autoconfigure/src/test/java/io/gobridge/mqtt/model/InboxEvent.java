@@ -28,6 +28,9 @@ enum InboxEvent {
 	SKIPPED, SKIPPED_IN_CALL,
 
 	// And these one who discards and moves.
-	DISCARD_STORED, MOVE_STORED
+	DISCARD_STORED, MOVE_STORED,
+
+	// These need a database, and count the runs that had them.
+	FAILED_COMMIT, UNANSWERED_COMMIT, LATE_COMMIT
 
 }

@@ -1,6 +1,9 @@
 package io.gobridge.mqtt.model;
 
+import org.opentest4j.TestAbortedException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,6 +30,7 @@ import io.gobridge.mqtt.router.inbox.SkipResult;
 import io.gobridge.mqtt.router.support.InboxSnapshot;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.SteppedClock;
+import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +71,9 @@ final class InboxRun implements HandlerCalls.Host {
 	private final Deployment deployment;
 
 	private final InboxVolume volume;
+
+	/** Has the inbox if it is there, and the volume then stays empty. */
+	private final @Nullable InboxDatabase database;
 
 	private final FailingLetterStore letters = new FailingLetterStore(this::keep, this.eventsOfStep::add);
 
@@ -118,8 +125,8 @@ final class InboxRun implements HandlerCalls.Host {
 
 	private boolean damageReported;
 
-	private InboxRun(long seed, boolean preset, boolean skips, InboxFiles files, Violations violations,
-			Map<InboxEvent, Long> counters) throws IOException {
+	private InboxRun(@Nullable DatabaseKind kind, long seed, boolean preset, boolean skips, InboxFiles files,
+			Violations violations, Map<InboxEvent, Long> counters) throws IOException {
 		this.random = new Random(seed * 0x9E3779B97F4A7C15L);
 		this.violations = violations;
 		this.counters = counters;
@@ -127,6 +134,8 @@ final class InboxRun implements HandlerCalls.Host {
 		this.rules = new HandlingRules(violations, this::count);
 		this.volume = new InboxVolume(files.directory(), this.random, violations,
 				() -> reachMoment(InboxEvent.KILL_AT_DISK_OPERATION));
+		this.database = (kind != null)
+				? new InboxDatabase(kind, seed, () -> reachMoment(InboxEvent.KILL_AT_DISK_OPERATION)) : null;
 		// Other runs seldom reach the maximum size before the end of their volume.
 		boolean bulky = seed % 20 == 0;
 		if (bulky) {
@@ -147,10 +156,16 @@ final class InboxRun implements HandlerCalls.Host {
 	/** Returns what was violated, and adds what happened to the counters. */
 	static Violations play(long seed, boolean preset, List<InboxStep> script, Map<InboxEvent, Long> counters,
 			boolean tracing) {
+		return play(null, seed, preset, script, counters, tracing);
+	}
+
+	/** The same, with the inbox in a database unless that is {@code null}. */
+	static Violations play(@Nullable DatabaseKind kind, long seed, boolean preset, List<InboxStep> script,
+			Map<InboxEvent, Long> counters, boolean tracing) {
 		Violations violations = new Violations(tracing);
 		try (InboxFiles files = new InboxFiles()) {
 			boolean skips = script.stream().anyMatch((step) -> step.action().isOfOperator());
-			InboxRun run = new InboxRun(seed, preset, skips, files, violations, counters);
+			InboxRun run = new InboxRun(kind, seed, preset, skips, files, violations, counters);
 			try {
 				run.play(script);
 			}
@@ -158,6 +173,15 @@ final class InboxRun implements HandlerCalls.Host {
 				run.killed = true;
 				run.endProcess();
 			}
+			if (run.database != null) {
+				try (InboxDatabase database = run.database) {
+					database.check(violations, run::count);
+				}
+			}
+		}
+		catch (TestAbortedException ex) {
+			// The database is not installed.
+			throw ex;
 		}
 		catch (IOException | RuntimeException | AssertionError ex) {
 			violations.add(ex + " at " + Arrays.stream(ex.getStackTrace()).limit(12).toList());
@@ -238,6 +262,7 @@ final class InboxRun implements HandlerCalls.Host {
 				this.volume.faults.failAllReads();
 			}
 			case BREAK_VOLUME -> this.volume.failSoon(this.random);
+			case FAIL_STATEMENTS -> this.database.changeFailureRate();
 			case BREAK_LETTERS -> this.letters.fault = this.random.nextBoolean() ? InboxEvent.LETTER_STORE_FULL
 					: InboxEvent.LETTER_STORE_DOWN;
 			case HEAL -> heal(this.random.nextBoolean());
@@ -540,6 +565,9 @@ final class InboxRun implements HandlerCalls.Host {
 	private void runTasks(int limit) {
 		for (int i = 0; i < limit && !this.killed; i++) {
 			send();
+			if (this.database != null) {
+				this.database.mayWriteBack();
+			}
 			if (!this.process.runTask(this.random)) {
 				idle();
 				return;
@@ -602,6 +630,11 @@ final class InboxRun implements HandlerCalls.Host {
 			this.violations.trace(moment, ": ", this.volume);
 			this.killed = true;
 			this.eventsOfStep.add(moment);
+			if (this.database != null) {
+				this.database.takeLease();
+				// The journal is stored behind the calls.
+				this.rules.journalFailed();
+			}
 			crashed();
 		}
 	}
@@ -639,11 +672,13 @@ final class InboxRun implements HandlerCalls.Host {
 		long failedReads = this.volume.faults.failedReads();
 		long failedOperations = this.volume.failedOperations();
 		try {
-			this.process.start(this.volume.directory, this.deployment, this.calls, this::messageOf, this::acknowledged);
+			Path directory = (this.database != null) ? this.database.lead(this.process.router::stop)
+					: this.volume.directory;
+			this.process.start(directory, this.deployment, this.calls, this::messageOf, this::acknowledged);
 			this.connected = true;
 		}
-		catch (StoreException ex) {
-			this.violations.trace("refused: ", ex.getProblem());
+		catch (StoreException | UncheckedIOException ex) {
+			this.violations.trace("refused: ", ex.getMessage());
 			boolean unreadable = this.volume.faults.failedReads() > failedReads
 					|| this.volume.failedOperations() > failedOperations;
 			this.violations.unless(this.killed || unreadable, "The start fails on a readable volume: ", ex);

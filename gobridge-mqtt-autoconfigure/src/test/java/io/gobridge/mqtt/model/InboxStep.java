@@ -50,6 +50,15 @@ record InboxStep(Action action, int seed) {
 		}).toList();
 	}
 
+	/** The same script with the faults of a database in the place of those of a disk. */
+	static List<InboxStep> onDatabase(List<InboxStep> script) {
+		return script.stream()
+			.map((step) -> Action.OF_DISK.contains(step.action)
+					? new InboxStep((step.seed % 3 == 0) ? Action.KILL_LATER : Action.FAIL_STATEMENTS, step.seed)
+					: step)
+			.toList();
+	}
+
 	enum Action {
 
 		PUBLISH(14), WORK(8), RUN_SOME_TASKS(8), COMPLETE_CALLS(4), PASS_TIME(8), PAUSE_OR_RESUME(3), HEAL(4),
@@ -63,7 +72,7 @@ record InboxStep(Action action, int seed) {
 		REGISTER_AGAIN(2),
 
 		// Only where they are inserted.
-		SKIP(0), DISCARD(0), MOVE(0);
+		SKIP(0), DISCARD(0), MOVE(0), FAIL_STATEMENTS(0);
 
 		private static final Set<Action> OF_DISK = EnumSet.range(FILL_VOLUME, BREAK_VOLUME);
 
@@ -74,7 +83,7 @@ record InboxStep(Action action, int seed) {
 		}
 
 		boolean isOfOperator() {
-			return this.weight == 0;
+			return this.weight == 0 && this != FAIL_STATEMENTS;
 		}
 
 	}

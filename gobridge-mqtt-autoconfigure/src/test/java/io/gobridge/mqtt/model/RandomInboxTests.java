@@ -11,6 +11,7 @@ import java.util.function.UnaryOperator;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.gobridge.mqtt.store.DatabaseKind;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -85,21 +86,35 @@ class RandomInboxTests {
 		search(true, InboxStep::withOrders, SKIP_RUNS, EnumSet.of(InboxEvent.DISCARD_STORED));
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "H2, 15", "POSTGRESQL, 6", "MARIADB, 6" })
+	void norDoesADatabaseWithFailingCommitsAndStaleLeaders(DatabaseKind kind, int runs) {
+		Set<InboxEvent> faults = EnumSet.range(InboxEvent.FAILED_COMMIT, InboxEvent.LATE_COMMIT);
+		search(kind, true, InboxStep::onDatabase, runs, faults);
+		search(kind, false, (script) -> InboxStep.onDatabase(InboxStep.withOrders(script)), runs, Set.of());
+	}
+
 	private static void search(boolean preset, UnaryOperator<List<InboxStep>> operator, int defaultRuns,
 			Set<InboxEvent> expected) {
+		search(null, preset, operator, defaultRuns, expected);
+	}
+
+	private static void search(@Nullable DatabaseKind kind, boolean preset, UnaryOperator<List<InboxStep>> operator,
+			int defaultRuns, Set<InboxEvent> expected) {
 		int runs = Integer.getInteger("model.runs", defaultRuns);
 		long first = Long.getLong("model.seed", 1);
 		Map<InboxEvent, Long> counters = new EnumMap<>(InboxEvent.class);
 		Map<Long, String> failures = new TreeMap<>();
 		for (long seed = first; seed < first + runs; seed++) {
-			Violations violations = InboxRun.play(seed, preset, script(seed, preset, operator), counters, false);
+			Violations violations = InboxRun.play(kind, seed, preset, script(seed, preset, operator), counters, false);
 			if (!violations.isEmpty()) {
 				failures.put(seed, violations.first());
 			}
 		}
-		System.out.println("Random inbox: " + runs + " runs from seed " + first + ": " + counters);
+		System.out.println("Random inbox" + ((kind != null) ? " on " + kind : "") + ": " + runs + " runs from seed "
+				+ first + ": " + counters);
 		failures.forEach((seed, violation) -> System.out.println("Run " + seed + ": " + violation));
-		failures.forEach((seed, violation) -> report(seed, preset, operator, violation));
+		failures.forEach((seed, violation) -> report(kind, seed, preset, operator, violation));
 		if (runs >= defaultRuns) {
 			assertThat(expected).filteredOn((event) -> event != InboxEvent.VOLUME_ENLARGED)
 				.allSatisfy((event) -> assertThat(counters.getOrDefault(event, 0L)).as("%s", event)
@@ -123,7 +138,7 @@ class RandomInboxTests {
 		Violations violations = InboxRun.play(seed, false, script(seed, false, identity()),
 				new EnumMap<>(InboxEvent.class), false);
 		if (!violations.isEmpty()) {
-			report(seed, false, identity(), rule + ": " + violations.first());
+			report(null, seed, false, identity(), rule + ": " + violations.first());
 		}
 	}
 
@@ -138,7 +153,7 @@ class RandomInboxTests {
 		Violations violations = InboxRun.play(seed, true, script(seed, true, identity()),
 				new EnumMap<>(InboxEvent.class), false);
 		if (!violations.isEmpty()) {
-			report(seed, true, identity(), rule + ": " + violations.first());
+			report(null, seed, true, identity(), rule + ": " + violations.first());
 		}
 	}
 
@@ -149,7 +164,7 @@ class RandomInboxTests {
 		Map<InboxEvent, Long> counters = new EnumMap<>(InboxEvent.class);
 		Violations violations = InboxRun.play(seed, false, script(seed, false, InboxStep::withOrders), counters, false);
 		if (!violations.isEmpty()) {
-			report(seed, false, InboxStep::withOrders, violations.first());
+			report(null, seed, false, InboxStep::withOrders, violations.first());
 		}
 		assertThat(counters).containsKey(InboxEvent.REPEATED_AFTER_CRASH);
 	}
@@ -159,11 +174,12 @@ class RandomInboxTests {
 		return operator.apply(script);
 	}
 
-	private static void report(long seed, boolean preset, UnaryOperator<List<InboxStep>> operator, String violation) {
+	private static void report(@Nullable DatabaseKind kind, long seed, boolean preset,
+			UnaryOperator<List<InboxStep>> operator, String violation) {
 		Map<InboxEvent, Long> ignored = new EnumMap<>(InboxEvent.class);
 		List<InboxStep> shrunk = Shrinking.shrink(script(seed, preset, operator),
-				(shorter) -> !InboxRun.play(seed, preset, shorter, ignored, false).isEmpty());
-		InboxRun.play(seed, preset, shrunk, ignored, true).trace.forEach(System.out::println);
+				(shorter) -> !InboxRun.play(kind, seed, preset, shorter, ignored, false).isEmpty());
+		InboxRun.play(kind, seed, preset, shrunk, ignored, true).trace.forEach(System.out::println);
 		fail("Run %d (-Dmodel.seed=%d -Dmodel.runs=1): %s", seed, seed, violation);
 	}
 

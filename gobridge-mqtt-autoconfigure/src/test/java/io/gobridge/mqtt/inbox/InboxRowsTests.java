@@ -1,0 +1,199 @@
+package io.gobridge.mqtt.inbox;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+
+import javax.sql.DataSource;
+
+import io.gobridge.mqtt.deadletter.StoredDelivery;
+import io.gobridge.mqtt.message.UserProperties;
+import io.gobridge.mqtt.replica.StoredInbox;
+import io.gobridge.mqtt.session.Degradation.Reason;
+import io.gobridge.mqtt.store.DatabaseKind;
+import io.gobridge.mqtt.store.FieldWriter;
+import io.gobridge.mqtt.store.StoreException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+/** What an inbox in a database makes of its rows. */
+@Tag("slow")
+@ParameterizedClass
+@EnumSource(DatabaseKind.class)
+class InboxRowsTests {
+
+	private static final String OF_INBOX = " FROM GOBRIDGE_INBOX WHERE INBOX_ID = ? ";
+
+	private final DatabaseKind kind;
+
+	private StoredInbox rows;
+
+	InboxRowsTests(DatabaseKind kind) {
+		this.kind = kind;
+		this.rows = new StoredInbox(kind);
+	}
+
+	@AfterEach
+	void deleteRows() {
+		this.rows.delete();
+	}
+
+	/** MariaDB refuses a statement of more than 16 MB. */
+	@Test
+	void aMessageLargerThanARowAndAPacketIsReadWhole() {
+		byte[] payload = new byte[(this.kind == DatabaseKind.MARIADB) ? 17 << 20 : 1 << 20];
+		new Random(1).nextBytes(payload);
+		SteppedInbox inbox = lead("route");
+		inbox.append(0, new StoredDelivery("route", payload, 1, false, false, null, null, null, null, false,
+				UserProperties.empty(), List.of(), "test", inbox.clock.now()), "route");
+		inbox.run();
+		assertThat(inbox.stored).containsExactly(0);
+
+		SteppedInbox next = lead("route");
+		assertThat(Arrays.mismatch(next.reader("route").poll().delivery().payload(), payload)).isEqualTo(-1);
+	}
+
+	@Test
+	void aFrameThatATakeoverTearsIsNeitherAcknowledgedNorDamage() {
+		SteppedInbox inbox = lead("route");
+		inbox.appendAll(0, 1, 10, "route");
+		long before = this.rows.bytes();
+		this.rows.statements.atEachStatement(() -> {
+			if (this.rows.bytes() > before) {
+				this.rows.takeOver();
+			}
+		});
+		inbox.appendAll(1, 2, 600_000, "route");
+		assertThat(this.rows.bytes() - before).isBetween(1L, 300_000L);
+		assertThat(inbox.stored).containsExactly(0);
+
+		this.rows.statements.atEachStatement(() -> {
+		});
+		SteppedInbox next = lead("route");
+		next.appendAll(2, 3, 10, "route");
+		assertThat(next.drain("route")).containsExactly(0, 2);
+		assertThat(next.problems()).isEmpty();
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 2, 3 })
+	void aDeletedFrameCostsItsMessagesAndIsReportedUntilAStop(int frame) {
+		leaveThreeFrames();
+		long file = segment();
+		long start = this.rows.sql
+			.queryForList("SELECT START_AT" + OF_INBOX + "AND FILE_ID = ? ORDER BY 1", Long.class, this.rows.id(), file)
+			.get(frame);
+		this.rows.sql.update("DELETE" + OF_INBOX + "AND FILE_ID = ? AND START_AT = ?", this.rows.id(), file, start);
+
+		SteppedInbox inbox = lead("route");
+		assertThat(inbox.drain("route"))
+			.isEqualTo(IntStream.range(0, 30).filter((number) -> number / 10 != frame - 1).boxed().toList());
+		assertThat(inbox.degradations.current()).singleElement().satisfies((problem) -> {
+			assertThat(problem.reason()).isEqualTo(Reason.INBOX_DAMAGED);
+			assertThat(problem.toString()).contains("GOBRIDGE_INBOX");
+		});
+		SteppedInbox next = lead("route");
+		assertThat(next.problems()).containsExactly(Reason.INBOX_DAMAGED);
+		next.close();
+		assertThat(lead("route").problems()).isEmpty();
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "segment", "listing" })
+	void aDeletedFileIsReported(String which) {
+		leaveThreeFrames();
+		this.rows.sql.update(
+				"DELETE" + OF_INBOX + "AND FILE_ID " + (which.equals("listing") ? "< 0" : "= " + segment()),
+				this.rows.id());
+
+		SteppedInbox inbox = lead("route");
+		assertThat(inbox.drain("route")).isEmpty();
+		assertThat(inbox.problems()).containsExactly(Reason.INBOX_DAMAGED);
+		assertThat(lead("route").problems()).containsExactly(Reason.INBOX_DAMAGED);
+	}
+
+	@Test
+	void aFirstLeaderThatVanishesAtAnyStatementLeavesNoDamage() {
+		AtomicInteger moments = new AtomicInteger();
+		for (int last = 1; moments.get() <= 0; last++) {
+			this.rows.delete();
+			StoredInbox.Tenure first = this.rows.takeOver();
+			moments.set(last);
+			this.rows.statements.atEachStatement(() -> {
+				if (moments.decrementAndGet() == 0) {
+					first.vanish();
+				}
+			});
+			Throwable failure = catchThrowable(() -> new SteppedInbox(first.directory(), 1 << 20));
+			assertThat(failure == null || first.isOver()).as("%s", failure).isTrue();
+			this.rows.statements.atEachStatement(() -> {
+			});
+			assertThat(lead("route").problems()).isEmpty();
+		}
+	}
+
+	@Test
+	void aListingOfALaterFormatIsRefusedAndNothingIsChanged() {
+		leaveThreeFrames();
+		this.rows.sql.update("UPDATE GOBRIDGE_INBOX SET CONTENT = ? WHERE INBOX_ID = ? AND FILE_ID < 0",
+				new FieldWriter(4).writeInt(2).toByteArray(), this.rows.id());
+		long bytes = this.rows.bytes();
+		assertThatExceptionOfType(StoreException.class).isThrownBy(this::lead)
+			.withMessageContaining("Run the version that wrote it")
+			.extracting(StoreException::getKind)
+			.isEqualTo(StoreException.Kind.UNKNOWN_FORMAT);
+		assertThat(this.rows.bytes()).isEqualTo(bytes);
+	}
+
+	@Test
+	void formatOneOpensWhole() {
+		DataSource database = this.kind.create();
+		new ResourceDatabasePopulator(
+				new ClassPathResource("released-data/inbox-database-1/data-" + this.kind.platform() + ".sql"))
+			.execute(database);
+		this.rows = new StoredInbox(database, "billing");
+
+		SteppedInbox inbox = lead("first", "second", "late");
+		assertThat(inbox.inbox.journal().followsCrash()).isTrue();
+		assertThat(inbox.drain("first")).containsExactly(0, 3, 5);
+		assertThat(inbox.drain("second")).containsExactly(1, 2, 3);
+		assertThat(inbox.drain("late")).containsExactly(4);
+		assertThat(inbox.problems()).isEmpty();
+		inbox.close();
+		assertThat(this.rows.unnamedFiles()).isEmpty();
+	}
+
+	private SteppedInbox lead(String... routes) {
+		SteppedInbox inbox = new SteppedInbox(this.rows.takeOver().directory(), 1 << 30, routes);
+		inbox.run();
+		return inbox;
+	}
+
+	private void leaveThreeFrames() {
+		SteppedInbox inbox = lead("route");
+		inbox.appendAll(0, 30, 100, "route");
+		inbox.close();
+	}
+
+	/** The largest file. */
+	private long segment() {
+		return this.rows.sql.queryForObject(
+				"SELECT FILE_ID" + OF_INBOX + "GROUP BY FILE_ID ORDER BY SUM(OCTET_LENGTH(CONTENT)) DESC LIMIT 1",
+				Long.class, this.rows.id());
+	}
+
+}

@@ -1,0 +1,84 @@
+package io.gobridge.mqtt.model;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Consumer;
+
+import io.gobridge.mqtt.replica.StoredInbox;
+import io.gobridge.mqtt.replica.StoredInbox.Tenure;
+import io.gobridge.mqtt.store.DatabaseKind;
+import io.gobridge.mqtt.store.SharedVolume;
+
+/**
+ * Takes the place of the volume in an {@link InboxRun}. A killed process is a stale
+ * leader: its statements still reach the database, and only the fence stops them.
+ */
+final class InboxDatabase implements AutoCloseable {
+
+	private final StoredInbox rows;
+
+	private final Random random;
+
+	/** Of the running process, or of the last. */
+	private Tenure tenure;
+
+	InboxDatabase(DatabaseKind kind, long seed, Runnable atStatement) {
+		this.rows = new StoredInbox(kind);
+		this.random = new Random(seed);
+		this.rows.statements.atEachStatement(atStatement);
+		this.rows.statements.failAtRandom(this.random, 2);
+	}
+
+	/**
+	 * Begins the tenure of a process.
+	 * @param stop stops its handlers, as the engine does when the tenure is over
+	 */
+	Path lead(Runnable stop) {
+		this.tenure = this.rows.takeOver();
+		this.tenure.stopWith(stop);
+		return this.tenure.directory();
+	}
+
+	void takeLease() {
+		if (this.random.nextBoolean()) {
+			this.rows.statements.deliverAll();
+		}
+		this.rows.takeOver();
+	}
+
+	void changeFailureRate() {
+		this.rows.statements.failAtRandom(this.random, Deployment.pick(List.of(0, 5, 20, 50), this.random));
+	}
+
+	/** Gives the thread of the volume a turn, now and then. */
+	void mayWriteBack() {
+		int choice = this.random.nextInt(40);
+		if (choice < 4) {
+			this.tenure.writeBack();
+		}
+		if (choice == 0) {
+			this.tenure.deleteUnneeded();
+		}
+	}
+
+	/** To be called when no process runs. */
+	void check(Violations violations, Consumer<InboxEvent> events) {
+		this.rows.statements.injected.keySet().forEach((fault) -> events.accept(switch (fault) {
+			case NO_EFFECT -> InboxEvent.FAILED_COMMIT;
+			case ANSWER_LOST -> InboxEvent.UNANSWERED_COMMIT;
+			case LATE -> InboxEvent.LATE_COMMIT;
+		}));
+		this.rows.statements.failAtRandom(this.random, 0);
+		this.rows.statements.deliverAll();
+		SharedVolume.of(this.rows.takeOver().directory()).flush();
+		violations.unless(this.rows.staleChanges() == 0, "A stale leader has changed rows");
+		violations.unless(this.rows.unnamedFiles().isEmpty(), "Files without a name remain");
+	}
+
+	@Override
+	public void close() {
+		this.rows.delete();
+	}
+
+}
