@@ -1,0 +1,131 @@
+package io.gobridge.mqtt.application.replicas;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntSupplier;
+
+import io.gobridge.mqtt.broker.TestClient;
+
+import org.springframework.dao.DataAccessException;
+
+import static io.gobridge.mqtt.application.replicas.EventSize.await;
+
+/** Devices that take turns to publish the numbered readings of one event. */
+final class Devices implements AutoCloseable {
+
+	/** Odd, so that each reaches both members of a shared subscription. */
+	static final int COUNT = 7;
+
+	/** Well within the 1,000 messages that Mosquitto and HiveMQ CE queue. */
+	static final int WITHIN_QUEUE = 600;
+
+	private static final int RATE = 200;
+
+	private final TestClient client;
+
+	private final int qos0Devices;
+
+	private final List<CompletableFuture<?>> acknowledgements = new ArrayList<>();
+
+	private final CompletableFuture<Void> load;
+
+	private volatile int next;
+
+	private volatile boolean publishing = true;
+
+	/**
+	 * Begins to publish.
+	 * @param first the number of the first reading
+	 * @param limit the number at which they wait, asked again when it is reached
+	 */
+	Devices(int port, int first, int qos0Devices, IntSupplier limit) {
+		this.client = TestClient.connect(port);
+		this.next = first;
+		this.qos0Devices = qos0Devices;
+		this.load = CompletableFuture.runAsync(() -> publish(limit), (task) -> new Thread(task, "devices").start());
+	}
+
+	private void publish(IntSupplier limit) {
+		long interval = Duration.ofSeconds(1).dividedBy(RATE).toNanos();
+		int allowed = 0;
+		for (long due = System.nanoTime(); this.publishing; due += interval) {
+			LockSupport.parkNanos(due - System.nanoTime());
+			if (this.next < allowed) {
+				send(1);
+			}
+			else {
+				allowed = ask(limit);
+				due = System.nanoTime() + ((this.next < allowed) ? 0 : Duration.ofMillis(100).toNanos());
+			}
+		}
+	}
+
+	private static int ask(IntSupplier limit) {
+		try {
+			return limit.getAsInt();
+		}
+		catch (DataAccessException ex) {
+			// The database is down, so no more has been handled.
+			return 0;
+		}
+	}
+
+	/** The number of the next reading. */
+	int next() {
+		return this.next;
+	}
+
+	/** Publishes at once, whatever the limit. */
+	synchronized void send(int count) {
+		for (int i = 0; i < count; i++) {
+			send(this.next % COUNT, this.next);
+			this.next++;
+		}
+	}
+
+	synchronized void sendFatal() {
+		send(COUNT - 1, MachineApplication.FATAL);
+	}
+
+	private void send(int device, int number) {
+		send("readings/" + device, (device < this.qos0Devices) ? 0 : 1,
+				"{\"device\":%d,\"number\":%d}".formatted(device, number));
+	}
+
+	/** Publishes a mark behind the readings, and returns it. */
+	synchronized String mark() {
+		String mark = "before " + this.next + ".";
+		send("marks", 1, mark);
+		return mark;
+	}
+
+	private void send(String topic, int qos, String payload) {
+		this.acknowledgements
+			.add(this.client.publishAsync(topic, qos, payload.getBytes(StandardCharsets.UTF_8), (none) -> {
+			}));
+	}
+
+	/** Lets the readings of some time go out at full size, and by default none. */
+	void continueFor(Duration time) {
+		long target = this.next + time.toSeconds() * RATE;
+		await("the readings of " + time).until(() -> !EventSize.FULL || this.next >= target);
+	}
+
+	/** Ends the steady load, and fails unless the broker has accepted all of it. */
+	void finish() {
+		this.publishing = false;
+		this.load.join();
+		this.acknowledgements.forEach(CompletableFuture::join);
+	}
+
+	@Override
+	public void close() {
+		this.publishing = false;
+		this.client.close();
+	}
+
+}

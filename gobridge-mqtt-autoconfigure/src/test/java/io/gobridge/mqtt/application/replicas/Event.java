@@ -1,0 +1,152 @@
+package io.gobridge.mqtt.application.replicas;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+
+import static io.gobridge.mqtt.application.replicas.EventSize.await;
+import static org.assertj.core.api.SoftAssertions.assertSoftly;
+
+/** The traffic around something that happens to a service, and the count afterwards. */
+final class Event implements AutoCloseable {
+
+	private static final Duration STEADY = Duration.ofSeconds(5);
+
+	final Devices devices;
+
+	private final String name;
+
+	private final Service service;
+
+	private final int first;
+
+	private final int tenures;
+
+	private final int earlierLetters;
+
+	private final boolean waiting;
+
+	private Event(String name, Service service, int qos0Devices, boolean waiting) {
+		this.name = name;
+		this.service = service;
+		this.first = service.nextReading;
+		this.tenures = service.tenures();
+		this.earlierLetters = service.deadLetters().size();
+		this.waiting = waiting;
+		this.devices = new Devices(service.broker.port(), this.first, qos0Devices,
+				() -> waiting ? this.first + handled() + Devices.WITHIN_QUEUE : Integer.MAX_VALUE);
+		awaitSteadyTraffic();
+	}
+
+	private int handled() {
+		return Math.min(this.service.plain.readings(this.first), this.service.deduplicated.readings(this.first));
+	}
+
+	/** Returns once the readings are being handled. */
+	static Event begin(String name, Service service) {
+		return new Event(name, service, 0, !EventSize.FULL);
+	}
+
+	static Event beginWithQos0(String name, Service service) {
+		return new Event(name, service, Devices.COUNT / 2, !EventSize.FULL);
+	}
+
+	/** For gaps that the broker's queue cannot cover on any machine. */
+	static Event beginWithWaitingDevices(String name, Service service) {
+		return new Event(name, service, 0, true);
+	}
+
+	/** Waits until both routes handle what is published from now on. */
+	void awaitSteadyTraffic() {
+		awaitTraffic(this.service.plain, this.service.deduplicated);
+		this.devices.continueFor(STEADY);
+	}
+
+	void awaitTraffic(ReadingTable... tables) {
+		int from = this.devices.next();
+		int sources = Devices.COUNT * this.service.members();
+		// The devices may be waiting for the other route.
+		this.devices.send(sources);
+		for (ReadingTable table : tables) {
+			await("new rows in " + table.name() + ", logs in " + this.service.logs)
+				.until(() -> table.sources(from) == sources);
+		}
+	}
+
+	/** Publishes more than the broker queues for a client that is not connected. */
+	void exceedQueue() {
+		if (this.waiting) {
+			this.devices.send(2 * Devices.WITHIN_QUEUE);
+		}
+	}
+
+	/** The same, at the pace at which a leader stores it in the inbox. */
+	void exceedQueueInto(Machine leader) {
+		for (int i = 0; this.waiting && i < 4; i++) {
+			leader.awaitMark(this.devices.mark());
+			this.devices.send(Devices.WITHIN_QUEUE / 2);
+		}
+		leader.awaitMark(this.devices.mark());
+	}
+
+	void assertNothingLostOrDoubled() {
+		assertNothingLostOrDoubledFrom(this.first);
+	}
+
+	/** Only the plain route may have doubled readings. */
+	void assertNothingLost(String... deadLetters) {
+		verify(Integer.MAX_VALUE, List.of(deadLetters));
+	}
+
+	/** Only the plain route may have doubled readings, and only those before a number. */
+	void assertNothingLostOrDoubledFrom(int number) {
+		verify(number, List.of());
+	}
+
+	private void verify(int orderlyFrom, List<String> expectedLetters) {
+		awaitSteadyTraffic();
+		int end = this.devices.next();
+		// Whatever is missing or doubled would have come before these.
+		awaitTraffic(this.service.plain, this.service.deduplicated);
+		this.devices.finish();
+		ReadingTable plain = this.service.plain;
+		ReadingTable deduplicated = this.service.deduplicated;
+		List<String> letters = this.service.deadLetters().stream().skip(this.earlierLetters).toList();
+		String result = String.format(Locale.ROOT,
+				"%s: sent=%d; plain: %s; deduplicateBy: %s; dead letters=%d takeovers=%d longest pause=%.1f s",
+				this.name, end - this.first, describe(plain, end), describe(deduplicated, end), letters.size(),
+				takeovers(), plain.longestPause(this.first, end));
+		System.out.println("replicas: " + result);
+		assertSoftly((softly) -> {
+			for (ReadingTable table : List.of(plain, deduplicated)) {
+				softly.assertThat(table.missing(this.first, end)).as("missing in %s", table.name()).isZero();
+				softly.assertThat(table.outOfOrder(this.first, end)).as("out of order in %s", table.name()).isZero();
+			}
+			softly.assertThat(plain.doubled(orderlyFrom, end)).as("doubled in plain").isZero();
+			softly.assertThat(deduplicated.doubled(this.first, end)).as("doubled in deduplicated").isZero();
+			softly.assertThat(letters).as("dead letters").isEqualTo(expectedLetters);
+			if (!softly.errorsCollected().isEmpty()) {
+				softly.fail("%s. Logs in %s", result, this.service.logs);
+			}
+		});
+		// The next event may begin with a stop, which would cost the last ones at QoS 0.
+		int rest = this.devices.next();
+		await("the last readings").until(() -> plain.missing(end, rest) + deduplicated.missing(end, rest) == 0);
+	}
+
+	private String describe(ReadingTable table, int end) {
+		return "missing=%d doubled=%d out of order=%d".formatted(table.missing(this.first, end),
+				table.doubled(this.first, end), table.outOfOrder(this.first, end));
+	}
+
+	int takeovers() {
+		return this.service.tenures() - this.tenures;
+	}
+
+	@Override
+	public void close() {
+		this.devices.close();
+		this.service.nextReading = this.devices.next() + 1;
+	}
+
+}

@@ -1,0 +1,34 @@
+package io.gobridge.mqtt.application.replicas;
+
+import java.time.Duration;
+
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+
+/**
+ * The two sizes of the events. With {@code -Dreplicas.full=true} they last their time and
+ * the devices never wait, so a slow takeover overflows the broker's queue. By default
+ * they end as soon as they have had their effect, and pass on a machine of any speed.
+ */
+final class EventSize {
+
+	static final boolean FULL = Boolean.getBoolean("replicas.full");
+
+	static final Duration OUTAGE = Duration.ofSeconds(45);
+
+	private EventSize() {
+	}
+
+	static int of(int byDefault, int full) {
+		return FULL ? full : byDefault;
+	}
+
+	static ConditionFactory await(String what) {
+		return Awaitility.await(what)
+			.atMost(Duration.ofMinutes(of(3, 10)))
+			.pollDelay(Duration.ZERO)
+			.pollInterval(Duration.ofMillis(200))
+			.dontCatchUncaughtExceptions();
+	}
+
+}

@@ -1,0 +1,119 @@
+package io.gobridge.mqtt.application.replicas;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.gobridge.mqtt.store.ChildProcess;
+
+import static io.gobridge.mqtt.application.replicas.EventSize.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** A replica in a process of its own, with an empty directory that no other one sees. */
+final class Machine implements AutoCloseable {
+
+	final String member;
+
+	private final Path directory;
+
+	private final ChildProcess process;
+
+	/** Starts it, with its log beside the directory. */
+	Machine(Path directory, String member, List<String> arguments) {
+		this.member = member;
+		this.directory = directory;
+		try {
+			Files.createDirectory(directory);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+		List<String> all = new ArrayList<>(List.of("--gobridge.mqtt.preset=replicated",
+				"--gobridge.mqtt.store.path=" + directory, "--member=" + member));
+		all.addAll(arguments);
+		this.process = ChildProcess.start(List.of(),
+				List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-cp",
+						System.getProperty("java.class.path")),
+				ProcessBuilder.Redirect.to(Path.of(directory + ".log").toFile()), MachineApplication.class,
+				all.toArray(String[]::new));
+	}
+
+	boolean isAlive() {
+		return ProcessHandle.of(this.process.pid()).filter(ProcessHandle::isAlive).isPresent();
+	}
+
+	boolean leads() {
+		return List.of("ACTIVE", "DEGRADED").contains(ask("state"));
+	}
+
+	Machine awaitReady() {
+		return awaitAnswer("readiness", "ACCEPTING_TRAFFIC");
+	}
+
+	Machine awaitStandby() {
+		return awaitAnswer("state", "STANDBY");
+	}
+
+	Machine awaitLapse() {
+		return awaitAnswer("problems", "LEASE_LAPSED");
+	}
+
+	Machine awaitMark(String mark) {
+		return awaitAnswer("mark", mark);
+	}
+
+	private Machine awaitAnswer(String question, String part) {
+		await(question + " of " + this).until(() -> ask(question), (answer) -> answer.contains(part));
+		return this;
+	}
+
+	private String ask(String question) {
+		this.process.say(question);
+		String answer = this.process.line();
+		assertThat(answer).as("the answer of %s", this).isNotNull();
+		return answer;
+	}
+
+	void freeze() {
+		signal("STOP");
+	}
+
+	void wake() {
+		signal("CONT");
+	}
+
+	/** Begins an orderly stop. */
+	void terminate() {
+		signal("TERM");
+	}
+
+	void awaitExit() {
+		await("the exit of " + this).until(() -> !isAlive());
+		assertThat(this.directory).isEmptyDirectory();
+	}
+
+	private void signal(String name) {
+		try {
+			Process kill = new ProcessBuilder("/bin/sh", "-c", "kill -" + name + " " + this.process.pid()).start();
+			assertThat(kill.onExit().join().exitValue()).as("SIG%s to %s", name, this).isZero();
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+	/** SIGKILL. */
+	@Override
+	public void close() {
+		this.process.kill();
+	}
+
+	@Override
+	public String toString() {
+		return this.directory + ".log";
+	}
+
+}

@@ -1,0 +1,194 @@
+package io.gobridge.mqtt.application.replicas;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.TcpTap;
+import io.gobridge.mqtt.store.EnabledIfPostgreSql;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+import static io.gobridge.mqtt.application.replicas.EventSize.await;
+import static io.gobridge.mqtt.application.replicas.Service.ONLY;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * What happens to replicas in processes of their own, on a stock Mosquitto and one
+ * PostgreSQL, in either {@link EventSize}. Each test can run alone. Together they reuse
+ * the machines, in the order that starts the fewest.
+ */
+@EnabledIfMosquitto
+@EnabledIfPostgreSql
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Timeout(value = 1, unit = TimeUnit.HOURS)
+@Tag("slow")
+class OneDatabaseEventTests {
+
+	/** The first may leave no trace. The next finds the suspect, and two more count. */
+	private static final int MAX_CRASHES = 4;
+
+	private static Service service;
+
+	private static TcpTap link;
+
+	@BeforeAll
+	static void start() {
+		service = new Service("one-database", MosquittoBroker.run());
+		link = TcpTap.to(Service.port(service.database));
+	}
+
+	@AfterAll
+	static void stop() {
+		service.close();
+		link.close();
+	}
+
+	@Test
+	@Order(1)
+	void theLeaderIsCutOffFromTheDatabase() {
+		service.connectThrough(link.port(), "");
+		Machine leader = service.scaleTo(1, ONLY);
+		service.connectDirectly();
+		service.scaleTo(2, ONLY);
+		try (Event event = Event.begin("leader cut off from the database", service)) {
+			link.stall();
+			try {
+				service.awaitSuccessor(leader);
+				event.awaitTraffic(service.plain);
+				event.devices.continueFor(EventSize.OUTAGE);
+			}
+			finally {
+				link.resume();
+			}
+			leader.awaitStandby();
+			event.assertNothingLost();
+		}
+	}
+
+	@Test
+	@Order(2)
+	void theLeaderIsFrozenAndWoken() {
+		Machine leader = service.scaleTo(2, ONLY);
+		try (Event event = Event.begin("leader frozen and woken", service)) {
+			leader.freeze();
+			try {
+				service.awaitSuccessor(leader);
+				event.awaitTraffic(service.plain);
+				event.devices.continueFor(Duration.ofMinutes(1));
+				if (EventSize.FULL) {
+					// The idle timeout has ended a transaction that held a key.
+					event.awaitTraffic(service.deduplicated);
+				}
+			}
+			finally {
+				leader.wake();
+			}
+			leader.awaitStandby();
+			event.assertNothingLost();
+		}
+	}
+
+	@Test
+	@Order(3)
+	void theLeaderIsKilled() {
+		Machine leader = service.scaleTo(2, ONLY);
+		try (Event event = Event.begin("leader killed", service)) {
+			leader.close();
+			event.assertNothingLost();
+		}
+	}
+
+	@Test
+	@Order(4)
+	void theServiceScalesFromOneToThreeToOne() {
+		service.scaleTo(1, ONLY);
+		try (Event event = Event.begin("one to three to one", service)) {
+			Machine leader = service.scaleTo(3, ONLY);
+			event.awaitSteadyTraffic();
+			// The standby that stops may be the one that takes the lease.
+			service.stop(List.of(leader, service.standbys(leader).findFirst().orElseThrow()));
+			event.assertNothingLostOrDoubled();
+		}
+	}
+
+	@Test
+	@Order(5)
+	void theServiceIsDeployed() {
+		service.scaleTo(2, ONLY);
+		int deployments = EventSize.of(1, 20);
+		try (Event event = Event.begin(deployments + " rolling deployments", service)) {
+			for (int i = 0; i < deployments; i++) {
+				service.deploy(ONLY, i % 2 == 0);
+			}
+			event.assertNothingLostOrDoubled();
+			assertThat(event.takeovers()).isGreaterThanOrEqualTo(deployments);
+		}
+	}
+
+	@Test
+	@Order(6)
+	@EnabledIfSystemProperty(named = "replicas.full", matches = "true",
+			disabledReason = "the next test has QoS 1 devices too")
+	void theDatabaseIsDown() {
+		Machine leader = service.scaleTo(2, ONLY);
+		try (Event event = Event.begin("database down", service)) {
+			outage(event, leader);
+		}
+	}
+
+	@Test
+	@Order(7)
+	void theDatabaseIsDownWithQos0Devices() {
+		Machine leader = service.scaleTo(2, ONLY);
+		try (Event event = Event.beginWithQos0("database down, with QoS 0 devices", service)) {
+			outage(event, leader);
+		}
+	}
+
+	private void outage(Event event, Machine leader) {
+		service.database.stop();
+		// The crash may have taken the answer to an earlier insert.
+		int down = event.devices.next();
+		try {
+			event.devices.continueFor(EventSize.OUTAGE);
+			leader.awaitLapse();
+			event.exceedQueue();
+		}
+		finally {
+			service.database.startAgain();
+		}
+		event.assertNothingLostOrDoubledFrom(down);
+	}
+
+	@Test
+	@Order(8)
+	void aMessageThatHaltsItsProcessBecomesADeadLetter() {
+		service.scaleTo(2, ONLY);
+		try (Event event = Event.beginWithWaitingDevices("a message halts its process", service)) {
+			event.devices.sendFatal();
+			int crashes = 0;
+			while (awaitCrashOrDeadLetter()) {
+				assertThat(++crashes).as("crashes, logs in %s", service.logs).isLessThanOrEqualTo(MAX_CRASHES);
+				service.start(ONLY);
+			}
+			event.assertNothingLost("plain PROCESS_CRASHED");
+			assertThat(service.running()).hasSize(2);
+		}
+	}
+
+	private boolean awaitCrashOrDeadLetter() {
+		await("a crash or a dead letter").until(() -> service.running().size() < 2 || !service.deadLetters().isEmpty());
+		return service.running().size() < 2;
+	}
+
+}

@@ -1,0 +1,187 @@
+package io.gobridge.mqtt.application.replicas;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+import io.gobridge.mqtt.broker.TestBroker;
+import io.gobridge.mqtt.store.PostgreSql;
+import org.postgresql.ds.PGSimpleDataSource;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+
+import static io.gobridge.mqtt.application.replicas.EventSize.await;
+
+/**
+ * The machines of one application, with their broker and databases. Their logs stay in
+ * {@code target/replicas}.
+ */
+final class Service implements AutoCloseable {
+
+	/** The member of a service without a shared subscription. */
+	static final String ONLY = "only";
+
+	final TestBroker broker;
+
+	/** The application's. */
+	final PostgreSql database = PostgreSql.start();
+
+	final ReadingTable plain = ReadingTable.create(new JdbcTemplate(this.database.dataSource()), "plain");
+
+	final ReadingTable deduplicated = ReadingTable.create(this.plain.jdbc(), "deduplicated");
+
+	final Path logs;
+
+	private final List<Machine> machines = new ArrayList<>();
+
+	/** Of inbox, lease and dead letters. */
+	private PostgreSql store = this.database;
+
+	private int databasePort = port(this.database);
+
+	private String parameters = "";
+
+	/** The number of the first reading of the next event. */
+	int nextReading;
+
+	Service(String name, TestBroker broker) {
+		this.broker = broker;
+		try {
+			this.logs = Files.createTempDirectory(Files.createDirectories(Path.of("target", "replicas")), name + "-")
+				.toAbsolutePath();
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+	static int port(PostgreSql database) {
+		return ((PGSimpleDataSource) database.dataSource()).getPortNumbers()[0];
+	}
+
+	Service withSecondDatabase() {
+		this.store = PostgreSql.start();
+		return this;
+	}
+
+	/** Lets the machines that start from now on reach the database through a proxy. */
+	void connectThrough(int port, String urlParameters) {
+		this.databasePort = port;
+		this.parameters = urlParameters;
+	}
+
+	void connectDirectly() {
+		connectThrough(port(this.database), "");
+	}
+
+	/** Starts a machine, and does not wait for it. */
+	Machine start(String member) {
+		List<String> arguments = new ArrayList<>(List.of("--spring.application.name=meters",
+				"--spring.datasource.url=" + url(this.databasePort) + this.parameters,
+				"--spring.datasource.username=app", "--gobridge.mqtt.url=" + this.broker.url(),
+				"--gobridge.mqtt.jdbc.initialize-schema=always"));
+		arguments.addAll(member.equals(ONLY) ? List.of("--group=")
+				: List.of("--group=meters", "--gobridge.mqtt.client-id=" + member));
+		if (this.store != this.database) {
+			arguments.addAll(
+					List.of("--gobridge.mqtt.jdbc.url=" + url(port(this.store)), "--gobridge.mqtt.jdbc.username=app"));
+		}
+		Machine machine = new Machine(this.logs.resolve("machine-" + this.machines.size()), member, arguments);
+		this.machines.add(machine);
+		return machine;
+	}
+
+	private static String url(int port) {
+		return "jdbc:postgresql://127.0.0.1:" + port + "/postgres";
+	}
+
+	List<Machine> running() {
+		return this.machines.stream().filter(Machine::isAlive).toList();
+	}
+
+	List<Machine> running(String member) {
+		return running().stream().filter((machine) -> machine.member.equals(member)).toList();
+	}
+
+	int members() {
+		return (int) this.machines.stream().map((machine) -> machine.member).distinct().count();
+	}
+
+	/** Starts machines or stops standbys, all at once, and returns the leader. */
+	Machine scaleTo(int replicas, String member) {
+		for (int i = running(member).size(); i < replicas; i++) {
+			start(member);
+		}
+		running(member).forEach(Machine::awaitReady);
+		Machine leader = awaitLeader(member);
+		stop(standbys(leader).skip(replicas - 1).toList());
+		return leader;
+	}
+
+	Machine awaitLeader(String member) {
+		return awaitLeader(running(member));
+	}
+
+	/** Returns the machine that has taken over. The old leader need not answer. */
+	Machine awaitSuccessor(Machine leader) {
+		return awaitLeader(standbys(leader).toList());
+	}
+
+	private Machine awaitLeader(List<Machine> candidates) {
+		return await("a leader among " + candidates)
+			.until(() -> candidates.stream().filter(Machine::leads).toList(), (leaders) -> leaders.size() == 1)
+			.get(0);
+	}
+
+	Stream<Machine> standbys(Machine leader) {
+		return running(leader.member).stream().filter((machine) -> machine != leader);
+	}
+
+	void stop(List<Machine> stopped) {
+		stopped.forEach(Machine::terminate);
+		stopped.forEach(Machine::awaitExit);
+	}
+
+	/** Stops each machine once a new one is ready, as a rolling deployment does. */
+	void replace(List<Machine> old) {
+		for (Machine machine : old) {
+			start(machine.member).awaitReady();
+			stop(List.of(machine));
+		}
+	}
+
+	/** Replaces all machines of a member. */
+	void deploy(String member, boolean leaderFirst) {
+		Machine leader = awaitLeader(member);
+		List<Machine> old = new ArrayList<>(standbys(leader).toList());
+		old.add(leaderFirst ? 0 : old.size(), leader);
+		replace(old);
+	}
+
+	/** The sum of the lease numbers, which each takeover raises. */
+	int tenures() {
+		return new JdbcTemplate(this.store.dataSource())
+			.queryForObject("select sum(lease_number) from gobridge_session_lease", Integer.class);
+	}
+
+	/** The route and the error code of each. */
+	List<String> deadLetters() {
+		return new JdbcTemplate(this.store.dataSource()).queryForList(
+				"select concat(route, ' ', error_code) from gobridge_dead_letter order by failed_at", String.class);
+	}
+
+	@Override
+	public void close() {
+		this.machines.forEach(Machine::close);
+		this.database.close();
+		if (this.store != this.database) {
+			this.store.close();
+		}
+		this.broker.close();
+	}
+
+}
