@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.inbox;
 
-import org.springframework.util.function.ThrowingSupplier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,8 +22,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.util.function.ThrowingSupplier;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** What an inbox does with its files, wherever they are: space, a torn tail, damage. */
 abstract class InboxFilesContract extends OnMedium {

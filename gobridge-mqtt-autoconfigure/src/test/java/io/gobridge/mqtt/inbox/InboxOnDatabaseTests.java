@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.inbox;
 
-import org.springframework.util.function.ThrowingSupplier;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
+
+import org.springframework.util.function.ThrowingSupplier;
 
 /** The inbox's contract on each database, with statements that fail. */
 @Tag("slow")

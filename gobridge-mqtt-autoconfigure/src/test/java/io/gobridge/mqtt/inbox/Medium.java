@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.inbox;
 
-import org.springframework.util.function.ThrowingSupplier;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.Files;
@@ -13,6 +12,8 @@ import java.util.stream.Stream;
 import io.gobridge.mqtt.replica.StoredInbox;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.SharedVolume;
+
+import org.springframework.util.function.ThrowingSupplier;
 
 /** Where the inboxes of a test are: on a disk, or in a database. */
 interface Medium extends AutoCloseable {

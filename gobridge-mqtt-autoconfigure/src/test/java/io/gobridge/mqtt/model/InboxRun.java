@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.model;
 
-import org.opentest4j.TestAbortedException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -33,6 +32,7 @@ import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
+import org.opentest4j.TestAbortedException;
 
 /**
  * Plays one script of {@link InboxStep steps}, ends the faults, and lets the inbox drain.

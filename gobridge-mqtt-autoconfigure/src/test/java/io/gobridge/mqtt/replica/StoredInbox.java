@@ -1,7 +1,5 @@
 package io.gobridge.mqtt.replica;
 
-import org.springframework.util.function.ThrowingConsumer;
-import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
