@@ -53,6 +53,7 @@ final class PackageRules {
 		edges.put("plan", List.of("topic"));
 		edges.put("transaction", List.of());
 		edges.put("store", List.of("transaction", "message"));
+		edges.put("replica", List.of("store"));
 		edges.put("ledger", List.of("store", "topic"));
 		edges.put("session", List.of("message", "topic"));
 		edges.put("transport", List.of("session", "message", "topic"));
@@ -70,8 +71,9 @@ final class PackageRules {
 		edges.put("pause", List.of("route", "ledger", "store", "topic"));
 		edges.put("actuate", List.of("pause", "retire", "reconcile", "router", "inbox", "deadletter", "outbox", "route",
 				"publish", "session", "store", "message", "topic"));
-		edges.put("engine", List.of("actuate", "pause", "retire", "reconcile", "router", "inbox", "deadletter",
-				"outbox", "route", "publish", "transport", "session", "ledger", "store", "plan", "message", "topic"));
+		edges.put("engine",
+				List.of("actuate", "pause", "retire", "reconcile", "router", "inbox", "deadletter", "outbox", "route",
+						"publish", "transport", "session", "ledger", "replica", "store", "plan", "message", "topic"));
 		edges.put("docker.compose", List.of("autoconfigure"));
 		edges.put("testcontainers", List.of("autoconfigure"));
 		return edges;

@@ -25,7 +25,7 @@ class EmptyValueTests {
 	private static final String PLANT = "sessions.plant.url=mqtt://127.0.0.1:9";
 
 	/** Keys for which empty is a value, or is refused on purpose. */
-	private static final String KEPT = "enabled|url|client-id|username|password|store\\.(path|import-from)"
+	private static final String KEPT = "enabled|client-id|(jdbc\\.)?(url|username|password)|store\\.(path|import-from)"
 			+ "|proxy\\..*|ssl\\.(bundle|alpn)|subscriptions.*|retired.*|exclusive\\.(lock-key|role)|.*\\.payload"
 			+ "|publish\\.outbox\\.name|dead-letter\\.topic|ledger\\.baseline|.*retryable|route\\.outage-exceptions"
 			+ "|session|group|order-by|deduplicate-by|formerly";

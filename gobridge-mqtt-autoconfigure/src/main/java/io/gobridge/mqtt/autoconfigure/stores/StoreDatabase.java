@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.boot.jdbc.DataSourceBuilder;
+import org.springframework.util.StringUtils;
 
 /**
  * The database of inbox, lease, ledger and dead letters: the one that {@code jdbc.url}
@@ -51,10 +52,15 @@ public final class StoreDatabase implements AutoCloseable {
 						"Set gobridge.mqtt.jdbc.url and its credentials once, for all sessions.");
 			}
 		});
+		if (keys.getUrl() != null && keys.getUrl().isBlank()) {
+			// The default would be another inbox.
+			throw new MqttConfigurationException(prefix + "jdbc.url", "is empty",
+					"Set it, or remove it to use the application's DataSource.");
+		}
 		if (keys.getUrl() != null) {
 			return new StoreDatabase(pool(keys.getUrl(), keys, prefix), true);
 		}
-		if (keys.getUsername() != null || keys.getPassword() != null) {
+		if (StringUtils.hasLength(keys.getUsername()) || StringUtils.hasLength(keys.getPassword())) {
 			throw new MqttConfigurationException(prefix + "jdbc.url",
 					"is missing beside jdbc.username or jdbc.password",
 					"Set it, or remove those two to use the application's DataSource.");

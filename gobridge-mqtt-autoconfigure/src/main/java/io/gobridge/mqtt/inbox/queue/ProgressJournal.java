@@ -5,12 +5,12 @@ import java.nio.ByteBuffer;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.inbox.log.JournalFiles;
 import io.gobridge.mqtt.inbox.queue.JournalEvent.Subject;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.store.SharedVolume;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,9 +68,21 @@ public final class ProgressJournal {
 		return this.followsCrash;
 	}
 
-	/** Its volume if replicas share it: then a flush does not outlast the process yet. */
-	public @Nullable SharedVolume shared() {
-		return this.files.shared();
+	/** Whether replicas share it: then a flush does not outlast the process yet. */
+	public boolean isShared() {
+		return this.files.shared() != null;
+	}
+
+	/** See {@link SharedVolume#awaitRecent}. */
+	public boolean awaitRecent(BooleanSupplier cancelled) {
+		SharedVolume shared = this.files.shared();
+		return shared == null || shared.awaitRecent(cancelled);
+	}
+
+	/** See {@link SharedVolume#awaitStored}. */
+	public boolean awaitStored(BooleanSupplier cancelled) {
+		SharedVolume shared = this.files.shared();
+		return shared == null || shared.awaitStored(cancelled);
 	}
 
 	private static ByteBuffer newChunk(int capacity) {
@@ -236,7 +248,7 @@ public final class ProgressJournal {
 
 	private void failed(IOException failure) {
 		// A shared volume fails only at the end of a tenure, which is reported itself.
-		if (!this.failing && shared() == null) {
+		if (!this.failing && !isShared()) {
 			logger.warn("Session '{}': the journal of the inbox cannot be written ({}). Until it can, a crash repeats "
 					+ "the work since the last checkpoint. Check the disk", this.session, failure.toString());
 		}

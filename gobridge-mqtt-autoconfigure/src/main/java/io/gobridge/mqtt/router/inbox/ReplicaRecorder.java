@@ -8,7 +8,6 @@ import java.util.function.BooleanSupplier;
 import io.gobridge.mqtt.inbox.queue.ProgressJournal;
 import io.gobridge.mqtt.router.dispatch.CallRecorder;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
-import io.gobridge.mqtt.store.SharedVolume;
 
 /**
  * Records the calls of a route whose journal is in a database. A commit for each call
@@ -23,42 +22,37 @@ final class ReplicaRecorder implements CallRecorder {
 
 	private static final int RECORDED_AFTER_CRASH = 1000;
 
-	private final ProgressJournal progress;
+	private final ProgressJournal journal;
 
-	private final CallRecorder journal;
-
-	private final SharedVolume volume;
+	private final CallRecorder recorder;
 
 	private final BooleanSupplier stopped;
 
 	/** How many more calls wait until they are recorded. */
 	private final AtomicInteger careful;
 
-	private ReplicaRecorder(ProgressJournal progress, CallRecorder journal, SharedVolume volume,
-			BooleanSupplier stopped) {
-		this.progress = progress;
+	private ReplicaRecorder(ProgressJournal journal, CallRecorder recorder, BooleanSupplier stopped) {
 		this.journal = journal;
-		this.volume = volume;
+		this.recorder = recorder;
 		this.stopped = stopped;
-		this.careful = new AtomicInteger(progress.followsCrash() ? RECORDED_AFTER_CRASH : 0);
+		this.careful = new AtomicInteger(journal.followsCrash() ? RECORDED_AFTER_CRASH : 0);
 	}
 
 	/** The recorder of a route, wherever its journal is. */
 	static CallRecorder of(ProgressJournal journal, BooleanSupplier stopped) {
 		CallRecorder recorder = new JournalRecorder(journal, SuspectTurns.OF_PROCESS, stopped);
-		SharedVolume volume = journal.shared();
-		return (volume != null) ? new ReplicaRecorder(journal, recorder, volume, stopped) : recorder;
+		return journal.isShared() ? new ReplicaRecorder(journal, recorder, stopped) : recorder;
 	}
 
 	@Override
 	public void called(List<RoutedDelivery> deliveries) {
 		// First, since a message that only waits here is no suspect.
-		if (!this.volume.awaitRecent(this.stopped)) {
+		if (!this.journal.awaitRecent(this.stopped)) {
 			throw cancelled();
 		}
-		this.journal.called(deliveries);
-		if (mustBeRecorded(deliveries) && !this.volume.awaitStored(this.stopped)) {
-			this.journal.returned(deliveries);
+		this.recorder.called(deliveries);
+		if (mustBeRecorded(deliveries) && !this.journal.awaitStored(this.stopped)) {
+			this.recorder.returned(deliveries);
 			throw cancelled();
 		}
 	}
@@ -66,7 +60,7 @@ final class ReplicaRecorder implements CallRecorder {
 	private boolean mustBeRecorded(List<RoutedDelivery> deliveries) {
 		return (this.careful.get() > 0 && this.careful.getAndDecrement() > 0)
 				|| (deliveries.size() == 1 && deliveries.get(0).settlement() instanceof InboxReceipt receipt
-						&& this.progress.isSuspect(receipt.entry));
+						&& this.journal.isSuspect(receipt.entry));
 	}
 
 	private static CancellationException cancelled() {
@@ -76,28 +70,28 @@ final class ReplicaRecorder implements CallRecorder {
 	/** The next leader may have caused it, by handling the same message. */
 	@Override
 	public void threw() {
-		this.journal.threw();
-		this.volume.awaitRecent(this.stopped);
+		this.recorder.threw();
+		this.journal.awaitRecent(this.stopped);
 	}
 
 	@Override
 	public boolean isSuspect(RoutedDelivery delivery) {
-		return this.journal.isSuspect(delivery);
+		return this.recorder.isSuspect(delivery);
 	}
 
 	@Override
 	public boolean crashesProcess(RoutedDelivery delivery) {
-		return this.journal.crashesProcess(delivery);
+		return this.recorder.crashesProcess(delivery);
 	}
 
 	@Override
 	public void returned(List<RoutedDelivery> deliveries) {
-		this.journal.returned(deliveries);
+		this.recorder.returned(deliveries);
 	}
 
 	@Override
 	public void flush() {
-		this.journal.flush();
+		this.recorder.flush();
 	}
 
 }

@@ -307,7 +307,7 @@ final class Attempt implements ConnectionListener {
 
 	@Override
 	public boolean mayConnect() {
-		return !this.over && this.tenure.isValid();
+		return !this.over && this.tenure.isValid() && this.handlers.mayDial();
 	}
 
 	private boolean isOpen() {
@@ -380,6 +380,9 @@ final class Attempt implements ConnectionListener {
 	 * Takes what comes over a connection.
 	 */
 	interface Handlers {
+
+		/** Whether a CONNECT cannot take the session from another replica. Any thread. */
+		boolean mayDial();
 
 		InboundFlow inbound();
 

@@ -105,7 +105,8 @@ final class Candidacy implements Election.Candidate {
 		String problem = (failure.getMessage() != null) ? failure.getMessage() : failure.toString();
 		this.status.failed(problem);
 		this.handle.degradations()
-			.begin(Degradation.Reason.TAKEOVER_FAILED, "", "the store directory was not taken over",
+			.begin(Degradation.Reason.TAKEOVER_FAILED, "",
+					((this.handle.lease() != null) ? "the inbox" : "the store directory") + " was not taken over",
 					problem + " " + Runbook.TAKEOVER_FAILED);
 	}
 

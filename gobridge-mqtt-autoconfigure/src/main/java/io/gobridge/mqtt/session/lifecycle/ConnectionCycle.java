@@ -242,6 +242,11 @@ final class ConnectionCycle implements Attempt.Handlers {
 	}
 
 	@Override
+	public boolean mayDial() {
+		return !this.handle.isUnconfirmed();
+	}
+
+	@Override
 	public InboundFlow inbound() {
 		return this.inbound;
 	}

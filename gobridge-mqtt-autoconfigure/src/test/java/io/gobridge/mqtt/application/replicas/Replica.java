@@ -2,6 +2,7 @@ package io.gobridge.mqtt.application.replicas;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
@@ -111,6 +112,9 @@ final class Replica implements AutoCloseable {
 
 		final AtomicInteger calls = new AtomicInteger();
 
+		/** If set, a call waits for it and then fails. */
+		volatile CompletableFuture<Void> failsAfter;
+
 		private final List<String> handled;
 
 		Readings(List<String> handled) {
@@ -120,7 +124,10 @@ final class Replica implements AutoCloseable {
 		@MqttRoute(id = "readings", topic = "readings/+")
 		void store(String reading) {
 			this.calls.incrementAndGet();
-			if (reading.equals("bad")) {
+			if (this.failsAfter != null) {
+				this.failsAfter.join();
+			}
+			if (reading.equals("bad") || this.failsAfter != null) {
 				throw new IllegalArgumentException();
 			}
 			this.handled.add(reading);

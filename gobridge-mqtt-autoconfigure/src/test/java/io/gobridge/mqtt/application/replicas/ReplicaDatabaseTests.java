@@ -138,6 +138,7 @@ class ReplicaDatabaseTests {
 			ledger.store=embedded                         | ledger.store
 			dead-letter.store=embedded                    | dead-letter.store
 			publish.outbox.store=embedded                 | publish.outbox.store
+			jdbc.url=                                     | jdbc.url
 			jdbc.password=hunter2                         | jdbc.url
 			jdbc.url=postgres://user:hunter2@localhost/db | jdbc.url
 			""")

@@ -21,6 +21,7 @@ import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.DeadLetterQuery;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.runtime.Loss;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.SessionState;
@@ -332,6 +333,43 @@ class ReplicaTests {
 		second.awaitLeading();
 		send(1);
 		awaitEachOnce();
+	}
+
+	@Test
+	void qos0WaitsOnTheHeapAndIsReportedIfTheTenureEnds() {
+		begin(DatabaseKind.H2);
+		Replica first = replica().awaitLeading();
+		MqttSessionParts parts = first.context.getBean(SessionEngines.class).parts().get(0);
+		first.link.cut(true);
+		for (int i = 0; i < 5; i++) {
+			this.device.publish("readings/1", 0, "lost");
+		}
+		send(1);
+		await().until(() -> parts.router().snapshot().unsettled() == 1);
+		replica().awaitLeading();
+		first.link.cut(false);
+		first.awaitStandby();
+		awaitEachOnce();
+		assertThat(parts.losses().count(Loss.CLOSING)).isEqualTo(5);
+	}
+
+	@Test
+	void aCallThatFailsAfterTheTenureMakesNoDeadLetter() {
+		begin(DatabaseKind.H2);
+		Replica first = replica("route.retry.max-retries=0").awaitLeading();
+		Replica second = replica().awaitStandby();
+		first.readings.failsAfter = new CompletableFuture<>();
+		send(1);
+		await().until(() -> first.readings.calls.get() == 1);
+		first.link.cut(true);
+		second.awaitLeading();
+		awaitEachOnce();
+		first.readings.failsAfter.complete(null);
+		first.link.cut(false);
+		first.awaitStandby();
+		assertThat(first.context.getBean(MqttRouteRegistry.class).routes())
+			.allMatch((route) -> route.deadLettered() == 0);
+		assertThat(second.context.getBean(MqttDeadLetters.class).count()).isZero();
 	}
 
 	private long leaseNumber() {

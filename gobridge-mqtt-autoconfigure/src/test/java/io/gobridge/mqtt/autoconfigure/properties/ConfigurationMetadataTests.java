@@ -149,6 +149,13 @@ class ConfigurationMetadataTests {
 		table.put("route.deduplication-keys", "digest");
 		table.put("inbox.enabled", "false");
 		table.put("inbox.min-qos", "1");
+		table.put("inbox.store", "embedded");
+		table.put("inbox.route-window", NONE);
+		table.put("route.transaction-idle-timeout", "0s");
+		table.put("publish.own-connection", "false");
+		table.put("jdbc.url", NONE);
+		table.put("jdbc.username", NONE);
+		table.put("jdbc.password", NONE);
 		table.put("preset", "none");
 		table.put("route.http-outages", "false");
 		table.put("route.isolate-failures", "false");
