@@ -1,0 +1,67 @@
+package io.gobridge.mqtt.application.replicas;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.store.EnabledIfPostgreSql;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import static io.gobridge.mqtt.application.replicas.Service.ONLY;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+/**
+ * Replicas as members of a shared subscription, and behind a connection pooler, in either
+ * {@link EventSize}.
+ */
+@EnabledIfMosquitto
+@EnabledIfPostgreSql
+@Timeout(value = 1, unit = TimeUnit.HOURS)
+@Tag("slow")
+class TopologyEventTests {
+
+	@Test
+	void twoMembersOfASharedSubscriptionAreDeployed() {
+		List<String> members = List.of("east", "west");
+		try (Service service = new Service("shared-subscription", MosquittoBroker.run())) {
+			members.forEach((member) -> service.scaleTo(2, member));
+			try (Event event = Event.begin("two members of a shared subscription deployed", service)) {
+				for (String member : members) {
+					if (EventSize.FULL) {
+						service.deploy(member, true);
+					}
+					else {
+						service.replace(List.of(service.awaitLeader(member)));
+					}
+				}
+				event.assertNothingLostOrDoubled();
+			}
+		}
+	}
+
+	@Test
+	void theLeaderIsKilledAndDeployedBehindPgBouncer() throws IOException {
+		assumeTrue(PgBouncer.isInstalled(), "pgbouncer is not installed");
+		try (Service service = new Service("pgbouncer", MosquittoBroker.run());
+				PgBouncer pooler = new PgBouncer(Service.port(service.database), service.logs)) {
+			// Before 1.21, PgBouncer does not carry prepared statements between
+			// connections.
+			service.connectThrough(pooler.port, "?prepareThreshold=0");
+			Machine leader = service.scaleTo(2, ONLY);
+			try (Event event = Event.begin("PgBouncer, leader killed", service)) {
+				leader.close();
+				event.assertNothingLost();
+			}
+			service.scaleTo(EventSize.of(1, 2), ONLY);
+			try (Event event = Event.begin("PgBouncer, deployed", service)) {
+				service.deploy(ONLY, true);
+				event.assertNothingLostOrDoubled();
+			}
+		}
+	}
+
+}
