@@ -7,9 +7,9 @@ import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
 /**
- * Adds the broker, its connection details and a temporary store to an application
- * context. A record, because equal customizers are what lets test classes share a
- * context.
+ * Adds the broker, its connection details, a temporary store and private leases to an
+ * application context. A record, because equal customizers are what lets test classes
+ * share a context.
  *
  * @param port the port to listen on, 0 for a free one
  */
@@ -22,6 +22,7 @@ record EmbeddedBrokerContextCustomizer(int port) implements ContextCustomizer {
 		Assert.state(ClassUtils.isPresent("com.hivemq.embedded.EmbeddedHiveMQ", context.getClassLoader()),
 				"@EmbeddedMqttBroker needs com.hivemq:hivemq-community-edition-embedded. "
 						+ "Remove its exclusion from gobridge-mqtt-test, or use @MqttTest, which needs no broker");
+		context.getBeanFactory().addBeanPostProcessor(new PrivateLeases());
 		TestBeans beans = new TestBeans(context);
 		beans.register(BROKER, MqttTestBroker.class, () -> MqttTestBroker.run(this.port)).setDestroyMethodName("close");
 		beans.registerSessions(TemporaryStore.contributeTo(context.getEnvironment()), BROKER,

@@ -33,7 +33,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * What the sessions keep across restarts (ledger and dead letters) is in a temporary
  * folder that is removed with the context, unless the application sets
  * {@code gobridge.mqtt.store.path}. Stores in a database stay there: use a database that
- * no running application uses, or the test will take over messages waiting in it.
+ * no running application uses, or the test will take over messages waiting in it. A
+ * replicated session has a lease and an inbox of its own in each context, so it always
+ * leads.
  */
 @Documented
 @Inherited

@@ -21,7 +21,8 @@ import org.springframework.test.context.support.TestPropertySourceUtils;
 
 /**
  * Overrides production settings that a test without a broker cannot use, or would have to
- * wait for. Properties set by the test itself win.
+ * wait for. Properties set by the test itself win, except those that make a session a
+ * replica: the tester has one connection, and no inbox that a lease could guard.
  */
 final class RouteTesterProperties {
 
@@ -37,6 +38,9 @@ final class RouteTesterProperties {
 	private final Binder binder;
 
 	private final Map<String, Object> properties = new LinkedHashMap<>();
+
+	/** What overrides even the properties of the test. */
+	private final Map<String, Object> enforced = new LinkedHashMap<>();
 
 	RouteTesterProperties(ConfigurableEnvironment environment) {
 		this.environment = environment;
@@ -62,6 +66,9 @@ final class RouteTesterProperties {
 				replace(session + "." + place + ".store", "jdbc", "embedded");
 			}
 			replace(session + ".session.mode", "exclusive", "persistent");
+			enforce(session + ".preset", "replicated", "resilient");
+			enforce(session + ".inbox.store", "jdbc", "embedded");
+			this.enforced.put(session + ".publish.own-connection", false);
 		}
 		for (EntryName route : MapEntries.names(maps, "routes")) {
 			replace(PREFIX + ".routes" + route + ".retry.initial-interval", NO_WAIT);
@@ -75,6 +82,7 @@ final class RouteTesterProperties {
 		else {
 			sources.addFirst(own);
 		}
+		sources.addFirst(new MapPropertySource("mqttRouteTesterWithoutReplicas", this.enforced));
 		sources.addLast(new MapPropertySource("mqttRouteTesterName", Map.of("spring.application.name", "test")));
 	}
 
@@ -89,9 +97,19 @@ final class RouteTesterProperties {
 	}
 
 	private void replace(String key, String replaced, String value) {
-		if (replaced.equalsIgnoreCase(configured(key).orElse(null))) {
+		if (is(key, replaced)) {
 			this.properties.put(key, value);
 		}
+	}
+
+	private void enforce(String key, String replaced, String value) {
+		if (is(key, replaced)) {
+			this.enforced.put(key, value);
+		}
+	}
+
+	private boolean is(String key, String value) {
+		return value.equalsIgnoreCase(configured(key).orElse("").trim());
 	}
 
 }

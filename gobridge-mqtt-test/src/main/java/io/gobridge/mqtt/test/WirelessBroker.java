@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -48,6 +49,11 @@ final class WirelessBroker implements BrokerConnector {
 	WirelessSession session(String clientId) {
 		return this.sessions.computeIfAbsent(clientId,
 				(id) -> new WirelessSession(id, this.reader, this.published::add));
+	}
+
+	/** The clients that it knows. */
+	Set<String> clientIds() {
+		return Set.copyOf(this.sessions.keySet());
 	}
 
 	/** What the application has published since the last reset. */
