@@ -1,4 +1,4 @@
-# Two pods, of which one leads the session. What has to survive is in the application's database.
+# Two pods without a volume, of which one leads the session. The inbox and the lease are in the application's database.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -8,17 +8,11 @@ data:
     gobridge.mqtt.url=mqtts://broker.example.org
     gobridge.mqtt.username=telemetry
     gobridge.mqtt.client-id=telemetry
-    gobridge.mqtt.session.mode=exclusive
-    gobridge.mqtt.ledger.store=jdbc
-    gobridge.mqtt.dead-letter.store=jdbc
-    gobridge.mqtt.shutdown.drain-timeout=25s
+    gobridge.mqtt.preset=replicated
     spring.datasource.url=jdbc:postgresql://database.example.org/telemetry?socketTimeout=30
     spring.datasource.username=telemetry
-    # The tables of the stores and of the lock. Leave both lines out if your own migrations create them.
+    # Leave this out if your own migrations create the tables.
     gobridge.mqtt.jdbc.initialize-schema=always
-    spring.integration.jdbc.initialize-schema=always
-    # Otherwise a leader that is suspended in a transaction keeps the lock. It applies to the application's transactions too.
-    spring.datasource.hikari.connection-init-sql=SET idle_in_transaction_session_timeout = '5s'
     management.server.port=8081
     management.endpoints.web.exposure.include=health,prometheus,mqtt,mqttdeadletters
 ---
@@ -28,6 +22,10 @@ metadata:
   name: telemetry
 spec:
   replicas: 2
+  strategy:
+    rollingUpdate:
+      # An old pod stops only when a new one is ready, and so could take over.
+      maxUnavailable: 0
   selector:
     matchLabels:
       app: telemetry
@@ -36,8 +34,8 @@ spec:
       labels:
         app: telemetry
     spec:
-      # The drain timeout and 8 s, then up to 30 s for the requests of the web server.
-      terminationGracePeriodSeconds: 70
+      # 25 s for handlers, up to 30 s for the requests of the web server, and 45 s to hand the session over.
+      terminationGracePeriodSeconds: 100
       securityContext:
         runAsNonRoot: true
         runAsUser: 1000

@@ -27,7 +27,6 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.util.TestSocketUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -37,8 +36,7 @@ import static org.awaitility.Awaitility.await;
  * Two instances with the settings of the Kubernetes Deployment in the manual, on an empty
  * PostgreSQL.
  */
-@EnabledIf(value = "io.gobridge.mqtt.sample.fleet.KilledLeaderTests#postgreSqlIsInstalled",
-		disabledReason = "there is no /usr/lib/postgresql")
+@EnabledIf(value = "postgreSqlIsInstalled", disabledReason = "there is no /usr/lib/postgresql")
 @Tag("slow")
 class DeploymentManifestTests {
 
@@ -48,6 +46,10 @@ class DeploymentManifestTests {
 
 	@TempDir
 	Path folder;
+
+	static boolean postgreSqlIsInstalled() {
+		return Files.isDirectory(Path.of("/usr/lib/postgresql"));
+	}
 
 	@BeforeEach
 	void startDatabase() throws Exception {
@@ -67,8 +69,6 @@ class DeploymentManifestTests {
 			broker.start();
 			try (ConfigurableApplicationContext first = instance(broker)) {
 				awaitState(first, SessionState.ACTIVE);
-				assertThat(first.getBean(JdbcTemplate.class)
-					.queryForObject("SHOW idle_in_transaction_session_timeout", String.class)).isEqualTo("5s");
 				try (ConfigurableApplicationContext second = instance(broker)) {
 					awaitState(second, SessionState.STANDBY);
 					first.stop();
@@ -87,8 +87,7 @@ class DeploymentManifestTests {
 		Map<?, ?> configMap = (Map<?, ?>) new Yaml().loadAll(manifests).iterator().next();
 		Path settings = Files.writeString(this.folder.resolve("application.properties"),
 				(String) ((Map<?, ?>) configMap.get("data")).get("application.properties"));
-		return new SpringApplicationBuilder(Application.class, LeaderConfiguration.class).profiles("instance")
-			.web(WebApplicationType.NONE)
+		return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
 			.run("--spring.config.location=" + settings.toUri(), "--gobridge.mqtt.url=" + broker.url(),
 					"--spring.datasource.url=jdbc:postgresql://127.0.0.1:" + this.port + "/postgres");
 	}
