@@ -10,7 +10,11 @@
 	</parent>
 	<artifactId>gobridge-mqtt-sample-fleet</artifactId>
 	<name>GoBridge MQTT :: Sample :: Fleet</name>
-	<description>Three instances that share one subscription, and of which one leads another</description>
+	<description>Three replicas without a disk, and a button that kills the leader</description>
+	<properties>
+		<!-- Everywhere else it is true: see the parent. -->
+		<spring-boot.run.skip>false</spring-boot.run.skip>
+	</properties>
 	<dependencies>
 		<dependency>
 			<groupId>io.gobridge</groupId>
@@ -25,18 +29,13 @@
 			<artifactId>spring-boot-starter-jdbc</artifactId>
 		</dependency>
 		<dependency>
+			<groupId>com.h2database</groupId>
+			<artifactId>h2</artifactId>
+		</dependency>
+		<dependency>
 			<groupId>org.postgresql</groupId>
 			<artifactId>postgresql</artifactId>
 			<scope>runtime</scope>
-		</dependency>
-		<dependency>
-			<!-- For the lock that decides who leads. -->
-			<groupId>org.springframework.boot</groupId>
-			<artifactId>spring-boot-starter-integration</artifactId>
-		</dependency>
-		<dependency>
-			<groupId>org.springframework.integration</groupId>
-			<artifactId>spring-integration-jdbc</artifactId>
 		</dependency>
 		<dependency>
 			<!-- For the broker of the sample; what it has for tests stays out of the packaged jar. -->
@@ -62,11 +61,6 @@
 			<artifactId>spring-boot-starter-test</artifactId>
 			<scope>test</scope>
 		</dependency>
-		<dependency>
-			<groupId>com.h2database</groupId>
-			<artifactId>h2</artifactId>
-			<scope>test</scope>
-		</dependency>
 	</dependencies>
 	<build>
 		<plugins>
@@ -83,4 +77,28 @@
 			</plugin>
 		</plugins>
 	</build>
+	<profiles>
+		<profile>
+			<!-- Runs the sample without compiling the tests of the modules before it:
+				mvn -q -Prun -pl samples/fleet -am process-classes -->
+			<id>run</id>
+			<build>
+				<plugins>
+					<plugin>
+						<groupId>org.springframework.boot</groupId>
+						<artifactId>spring-boot-maven-plugin</artifactId>
+						<executions>
+							<execution>
+								<id>run</id>
+								<phase>process-classes</phase>
+								<goals>
+									<goal>run</goal>
+								</goals>
+							</execution>
+						</executions>
+					</plugin>
+				</plugins>
+			</build>
+		</profile>
+	</profiles>
 </project>

@@ -1,8 +1,7 @@
 drop table if exists message;
+-- Without a key, so that a message that is handled twice shows as a second row.
 create table message (
-	number bigint primary key,
 	topic varchar(100) not null,
-	published timestamp with time zone default current_timestamp not null,
-	instance varchar(100),
-	times integer default 0 not null
+	number bigint not null,
+	replica varchar(100) not null
 );

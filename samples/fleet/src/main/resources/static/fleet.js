@@ -1,12 +1,12 @@
 /*
- * Asks every second who lives, who leads, and who has handled what, and shows it.
+ * Asks every second who lives, who leads, and who has handled what, and shows it. The button kills the leader.
  */
 
 const EVERY = 1_000;
 
 const PATIENCE = 5_000;
 
-const TOPICS = ["fleet/shared", "fleet/exclusive"];
+const STATES = { STARTS: "starts", LEADS: "leads", STANDS_BY: "stands by", SILENT: "silent", KILLED: "killed" };
 
 const $ = (id) => document.getElementById(id);
 
@@ -24,21 +24,15 @@ function element(name, text, className) {
 	return created;
 }
 
-function sum(counts, value) {
-	return counts.reduce((total, count) => total + value(count), 0);
-}
-
-function card(instance, messages, seconds, handled) {
+function card({ name, pid, state }, { topics, shares }, seconds, handled) {
 	const item = element("li", "", "card");
-	const state = instance.leader ? "leads" : instance.alive ? "follows" : "gone";
 	item.dataset.state = state;
-	const heading = element("h2", instance.name);
-	heading.append(element("span", state, "state"));
+	const heading = element("h2", name);
+	heading.append(element("span", STATES[state], "state"));
 	const facts = document.createElement("dl");
-	for (const topic of TOPICS) {
-		const own = messages.filter((count) => count.instance === instance.name && count.topic === topic);
-		const total = sum(own, (count) => count.messages);
-		const key = `${instance.name} ${topic}`;
+	for (const { topic } of topics) {
+		const total = shares.find((share) => share.replica === name && share.topic === topic)?.messages ?? 0;
+		const key = `${name} ${topic}`;
 		handled.set(key, total);
 		const rate = Math.max(0, Math.round((total - (before.handled.get(key) ?? total)) / seconds));
 		const fact = document.createElement("div");
@@ -47,45 +41,55 @@ function card(instance, messages, seconds, handled) {
 		fact.append(element("dt", topic), value);
 		facts.append(fact);
 	}
-	item.append(heading, facts, element("code", instance.alive ? `kill -9 ${instance.pid}` : "comes back by itself"));
+	item.append(heading, facts, element("small", (state === "KILLED") ? "Is replaced shortly" : `Process ${pid}`));
 	return item;
 }
 
-function row(topic, messages) {
-	const counts = messages.filter((count) => count.topic === topic);
-	const handled = counts.filter((count) => count.instance !== null);
-	const published = sum(counts, (count) => count.messages);
-	const done = sum(handled, (count) => count.messages);
-	const lost = sum(counts, (count) => count.lost);
-	const again = sum(handled, (count) => count.times) - done;
+function row({ topic, sent, rows, missing, repeated, lost }) {
 	const created = document.createElement("tr");
 	const heading = element("th", topic);
 	heading.scope = "row";
-	created.append(heading, ...[published, done, published - done - lost, again].map((number) => element("td", whole.format(number))),
+	created.append(heading, ...[sent, rows, missing - lost, repeated].map((number) => element("td", whole.format(number))),
 		element("td", whole.format(lost), lost ? "bad" : "ok"));
 	return created;
 }
 
+async function request(path, options) {
+	const response = await fetch(path, { cache: "no-store", signal: AbortSignal.timeout(PATIENCE), ...options });
+	if (!response.ok) {
+		throw new Error(`HTTP ${response.status}`);
+	}
+	return response.json();
+}
+
+function notify(text) {
+	$("notice").textContent = text;
+	$("notice").hidden = !text;
+}
+
 async function refresh() {
 	try {
-		const response = await fetch("fleet", { cache: "no-store", signal: AbortSignal.timeout(PATIENCE) });
-		if (!response.ok) {
-			throw new Error(`HTTP ${response.status}`);
-		}
-		const { instances, messages } = await response.json();
+		const fleet = await request("fleet");
 		const now = performance.now();
 		const handled = new Map();
-		$("instances").replaceChildren(
-			...instances.map((instance) => card(instance, messages, (now - before.at) / 1_000, handled)));
-		$("topics").replaceChildren(...TOPICS.map((topic) => row(topic, messages)));
+		$("replicas").replaceChildren(
+			...fleet.replicas.map((replica) => card(replica, fleet, (now - before.at) / 1_000, handled)));
+		$("topics").replaceChildren(...fleet.topics.map(row));
+		$("kill").disabled = !fleet.replicas.some(({ state }) => state === "LEADS");
 		before = { at: now, handled };
-		$("notice").hidden = true;
+		notify("");
 	}
 	catch (failure) {
-		$("notice").textContent = `The sample does not answer: ${failure.message}. Has it ended?`;
-		$("notice").hidden = false;
+		$("kill").disabled = true;
+		notify(`The sample does not answer: ${failure.message}. Has it ended?`);
 	}
 	setTimeout(refresh, EVERY);
 }
+
+$("kill").addEventListener("click", () => {
+	$("kill").disabled = true;
+	request("fleet/kill-leader", { method: "POST", headers: { "Content-Type": "application/json" } })
+		.catch((failure) => notify(`No leader was killed: ${failure.message}`));
+});
 
 refresh();

@@ -5,9 +5,9 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.scheduling.annotation.EnableScheduling;
 
 /**
- * One application with two profiles. {@code instance} is what a deployment runs several
- * times; {@code plant} is what the sample brings along: the broker, who publishes, and
- * the page. {@code fleet.sh} starts both.
+ * One application with two profiles. {@code replica} is what a deployment runs several
+ * times. {@code plant}, the default, is what the sample brings along: the broker, the
+ * database, the publisher and the page. It starts the replicas as processes.
  */
 @SpringBootApplication
 @EnableScheduling

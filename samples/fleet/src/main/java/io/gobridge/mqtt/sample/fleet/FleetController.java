@@ -4,46 +4,87 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.TopicVariable;
 
 import org.springframework.context.annotation.Profile;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
+import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/**
- * What the page shows: the instances that were heard of, and the messages.
- */
+/** What the page shows, and its button. */
 @RestController
 @Profile("plant")
 class FleetController {
 
 	private static final Duration SILENCE = Duration.ofSeconds(4);
 
-	private final Map<String, Heard> heard = new ConcurrentSkipListMap<>();
+	private final Map<String, Heard> heard = new ConcurrentHashMap<>();
+
+	private final ReplicaProcesses processes;
+
+	private final Publisher publisher;
 
 	private final Messages messages;
 
-	FleetController(Messages messages) {
+	FleetController(ReplicaProcesses processes, Publisher publisher, Messages messages) {
+		this.processes = processes;
+		this.publisher = publisher;
 		this.messages = messages;
 	}
 
-	@MqttRoute(id = "instances", topic = "fleet/instances/{name}", qos = 0)
+	@MqttRoute(id = "replicas", topic = "fleet/replicas/{name}", qos = 0)
 	void beat(@TopicVariable String name, Heartbeat.Beat beat) {
 		this.heard.put(name, new Heard(beat, Instant.now()));
 	}
 
 	@GetMapping("/fleet")
 	Fleet fleet() {
-		Instant now = Instant.now();
-		List<Instance> instances = this.heard.entrySet().stream().map((entry) -> {
-			Heartbeat.Beat beat = entry.getValue().beat();
-			boolean alive = entry.getValue().at().plus(SILENCE).isAfter(now);
-			return new Instance(entry.getKey(), beat.pid(), alive, alive && beat.leader());
-		}).toList();
-		return new Fleet(instances, this.messages.counts());
+		List<Messages.Count> topics = Stream.of(FleetRoutes.REPLICATED, FleetRoutes.SHARED)
+			.map((topic) -> this.messages.count(topic, this.publisher.sent(topic)))
+			.toList();
+		return new Fleet(replicas(), topics, this.messages.shares());
+	}
+
+	/** It asks for JSON, which a page of another site cannot send here. */
+	@PostMapping(path = "/fleet/kill-leader", consumes = MediaType.APPLICATION_JSON_VALUE)
+	ResponseEntity<Replica> killLeader() {
+		for (Replica replica : replicas()) {
+			if (replica.state() == State.LEADS) {
+				this.processes.kill(replica.name());
+				return ResponseEntity.ok(replica);
+			}
+		}
+		return ResponseEntity.status(HttpStatus.CONFLICT).build();
+	}
+
+	private List<Replica> replicas() {
+		return this.processes.all()
+			.entrySet()
+			.stream()
+			.map((entry) -> new Replica(entry.getKey(), entry.getValue().pid(),
+					state(entry.getKey(), entry.getValue())))
+			.toList();
+	}
+
+	private State state(String name, Process process) {
+		if (!process.isAlive()) {
+			return State.KILLED;
+		}
+		Heard last = this.heard.get(name);
+		if (last == null || last.beat().pid() != process.pid()) {
+			return State.STARTS;
+		}
+		if (last.at().plus(SILENCE).isBefore(Instant.now())) {
+			return State.SILENT;
+		}
+		return last.beat().leader() ? State.LEADS : State.STANDS_BY;
 	}
 
 	private record Heard(Heartbeat.Beat beat, Instant at) {
@@ -53,22 +94,28 @@ class FleetController {
 	/**
 	 * The fleet at this moment.
 	 *
-	 * @param instances the instances, by name
-	 * @param messages how many messages each has handled of each topic
+	 * @param replicas the replicas, by name
+	 * @param topics the rows of each topic against what was sent
+	 * @param shares how many of them each replica has inserted
 	 */
-	record Fleet(List<Instance> instances, List<Messages.Count> messages) {
+	record Fleet(List<Replica> replicas, List<Messages.Count> topics, List<Messages.Share> shares) {
 
 	}
 
 	/**
-	 * An instance.
+	 * A replica.
 	 *
-	 * @param name its name, which it has again after a restart
+	 * @param name its name, which its replacement has too
 	 * @param pid its process
-	 * @param alive whether it was heard of lately
-	 * @param leader whether it leads the exclusive session
+	 * @param state what it does
 	 */
-	record Instance(String name, long pid, boolean alive, boolean leader) {
+	record Replica(String name, long pid, State state) {
+
+	}
+
+	enum State {
+
+		STARTS, LEADS, STANDS_BY, SILENT, KILLED
 
 	}
 

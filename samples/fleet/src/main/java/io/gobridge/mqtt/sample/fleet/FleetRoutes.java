@@ -9,30 +9,34 @@ import org.springframework.context.annotation.Profile;
 import org.springframework.stereotype.Component;
 
 /**
- * What each instance handles: its share of the messages of one topic, and, while it
- * leads, all messages of another.
+ * What each replica handles: all messages of one topic while it leads, and its share of
+ * the messages of another.
  */
 @Component
-@Profile("instance")
+@Profile("replica")
 class FleetRoutes {
+
+	static final String REPLICATED = "fleet/replicated";
+
+	static final String SHARED = "fleet/shared";
 
 	private final Messages messages;
 
-	private final String instance;
+	private final String replica;
 
-	FleetRoutes(Messages messages, @Value("${fleet.instance}") String instance) {
+	FleetRoutes(Messages messages, @Value("${fleet.replica}") String replica) {
 		this.messages = messages;
-		this.instance = instance;
+		this.replica = replica;
 	}
 
-	@MqttRoute(id = "shared", topic = "fleet/shared", group = "fleet", batchSize = "100")
+	@MqttRoute(id = "replicated", topic = REPLICATED, batchSize = "100")
+	void replicated(List<Long> numbers) {
+		this.messages.insert(REPLICATED, this.replica, numbers);
+	}
+
+	@MqttRoute(id = "shared", topic = SHARED, session = "shared", group = "fleet", batchSize = "100")
 	void shared(List<Long> numbers) {
-		this.messages.handled(this.instance, numbers);
-	}
-
-	@MqttRoute(id = "exclusive", topic = "fleet/exclusive", session = "exclusive", batchSize = "100")
-	void exclusive(List<Long> numbers) {
-		this.messages.handled(this.instance, numbers);
+		this.messages.insert(SHARED, this.replica, numbers);
 	}
 
 }

@@ -5,43 +5,41 @@ import java.util.concurrent.TimeUnit;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.session.MqttSession;
 
-import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Profile;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
 /**
- * Tells the page every second that this instance lives, and whether it leads.
+ * Tells the page twice a second whether this replica leads. A standby can publish too.
  */
 @Component
-@Profile("instance")
+@Profile("replica")
 class Heartbeat {
 
 	private final MqttOperations mqtt;
 
-	private final MqttSession exclusive;
+	private final MqttSession session;
 
-	private final String instance;
+	private final String replica;
 
-	Heartbeat(MqttOperations mqtt, @Qualifier("exclusiveMqttSession") MqttSession exclusive,
-			@Value("${fleet.instance}") String instance) {
+	Heartbeat(MqttOperations mqtt, MqttSession session, @Value("${fleet.replica}") String replica) {
 		this.mqtt = mqtt;
-		this.exclusive = exclusive;
-		this.instance = instance;
+		this.session = session;
+		this.replica = replica;
 	}
 
-	@Scheduled(fixedRate = 1, timeUnit = TimeUnit.SECONDS)
+	@Scheduled(fixedRate = 500, timeUnit = TimeUnit.MILLISECONDS)
 	void beat() {
-		this.mqtt.publish("fleet/instances/" + this.instance,
-				new Beat(ProcessHandle.current().pid(), this.exclusive.snapshot().isLeader()));
+		this.mqtt.publish("fleet/replicas/" + this.replica,
+				new Beat(ProcessHandle.current().pid(), this.session.snapshot().isLeader()));
 	}
 
 	/**
-	 * What an instance says of itself.
+	 * What a replica says of itself.
 	 *
 	 * @param pid its process
-	 * @param leader whether it has the exclusive session
+	 * @param leader whether it has the replicated session
 	 */
 	record Beat(long pid, boolean leader) {
 

@@ -1,26 +1,14 @@
 package io.gobridge.mqtt.sample.fleet;
 
-import java.time.Duration;
-import java.time.OffsetDateTime;
 import java.util.List;
-
-import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
-/**
- * Every message is a row before it is published, and who handles it writes its name
- * there. A row without a name is a message that is on its way, or lost.
- */
+/** The table in which the replicas insert a row each time they handle a message. */
 @Component
 class Messages {
-
-	/**
-	 * Longer than an instance that was killed is away with what it had not acknowledged.
-	 */
-	private static final Duration LOST_AFTER = Duration.ofMinutes(1);
 
 	private final JdbcTemplate template;
 
@@ -31,44 +19,52 @@ class Messages {
 		this.client = client;
 	}
 
-	void add(String topic, List<Long> numbers) {
-		this.template.batchUpdate("insert into message (number, topic) values (?, ?)",
-				numbers.stream().map((number) -> new Object[] { number, topic }).toList());
+	void insert(String topic, String replica, List<Long> numbers) {
+		this.template.batchUpdate("insert into message (topic, number, replica) values (?, ?, ?)",
+				numbers.stream().map((number) -> new Object[] { topic, number, replica }).toList());
 	}
 
-	/** Forgets a message that nobody will get. */
-	void remove(long number) {
-		this.client.sql("delete from message where number = ?").param(number).update();
-	}
-
-	void handled(String instance, List<Long> numbers) {
-		this.client.sql("update message set instance = :instance, times = times + 1 where number in (:numbers)")
-			.param("instance", instance)
-			.param("numbers", numbers)
-			.update();
-	}
-
-	List<Count> counts() {
+	/** Compares the rows of a topic with what was sent until now. */
+	Count count(String topic, Publisher.Sent sent) {
 		return this.client.sql("""
-				select topic, instance, min(published) as first, count(*) as messages, sum(times) as times,
-					count(case when instance is null and published < :then then 1 end) as lost
-				from message group by topic, instance""")
-			.param("then", OffsetDateTime.now().minus(LOST_AFTER))
-			.query(Count.class)
+				select count(*), count(distinct number), count(distinct case when number <= :overdue then number end)
+				from message where topic = :topic and number <= :sent""")
+			.param("topic", topic)
+			.param("sent", sent.last())
+			.param("overdue", sent.overdue())
+			.query((row, index) -> new Count(topic, sent.last(), row.getLong(1), sent.last() - row.getLong(2),
+					row.getLong(1) - row.getLong(2), sent.overdue() - row.getLong(3)))
+			.single();
+	}
+
+	List<Share> shares() {
+		return this.client.sql("select topic, replica, count(*) as messages from message group by topic, replica")
+			.query(Share.class)
 			.list();
 	}
 
 	/**
-	 * How many messages of a topic an instance has handled.
+	 * What became of the messages of a topic.
 	 *
 	 * @param topic the topic
-	 * @param instance the instance, or {@code null} for those that none has handled
-	 * @param first when the first of them was published
-	 * @param messages how many
-	 * @param times how often they were handled; a message may come twice
-	 * @param lost how many none has handled for too long
+	 * @param sent how many the broker has confirmed
+	 * @param rows how many rows they have
+	 * @param missing how many have no row, or none yet
+	 * @param repeated how many rows are second copies
+	 * @param lost how many of the missing ones are overdue
 	 */
-	record Count(String topic, @Nullable String instance, OffsetDateTime first, long messages, long times, long lost) {
+	record Count(String topic, long sent, long rows, long missing, long repeated, long lost) {
+
+	}
+
+	/**
+	 * What one replica has handled of a topic.
+	 *
+	 * @param topic the topic
+	 * @param replica the replica
+	 * @param messages how many rows it has inserted
+	 */
+	record Share(String topic, String replica, long messages) {
 
 	}
 

@@ -1,7 +1,13 @@
 package io.gobridge.mqtt.sample.fleet;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
@@ -14,8 +20,8 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
 /**
- * Publishes numbers at QoS 1, ten times a second. What the broker does not confirm, and
- * what comes before the first instance has subscribed, does not count.
+ * Publishes the numbers from 1 upwards on each topic, at QoS 1. A number is sent once the
+ * broker has confirmed that it has a subscriber, and is repeated until then.
  */
 @Component
 @Profile("plant")
@@ -23,36 +29,67 @@ class Publisher {
 
 	private static final PublishOptions OPTIONS = PublishOptions.builder().qos(1).build();
 
-	private final MqttOperations mqtt;
+	/** Longer than a takeover, and than a killed replica is away. */
+	private static final Duration OVERDUE = Duration.ofMinutes(1);
 
-	private final Messages messages;
+	/** The last number of each topic, by when it was sent. */
+	private final Map<String, NavigableMap<Instant, Long>> sent = Map.of(FleetRoutes.REPLICATED,
+			new ConcurrentSkipListMap<>(), FleetRoutes.SHARED, new ConcurrentSkipListMap<>());
+
+	private final MqttOperations mqtt;
 
 	private final int rate;
 
-	private long last;
-
-	Publisher(MqttOperations mqtt, Messages messages, @Value("${fleet.rate}") int rate) {
+	Publisher(MqttOperations mqtt, @Value("${fleet.rate}") int rate) {
 		this.mqtt = mqtt;
-		this.messages = messages;
 		this.rate = rate;
 	}
 
 	@Scheduled(fixedRate = 100, timeUnit = TimeUnit.MILLISECONDS)
 	void publish() {
-		CompletableFuture.allOf(publish("fleet/shared", this.rate / 10), publish("fleet/exclusive", 2)).join();
+		publish(FleetRoutes.REPLICATED, Math.max(1, this.rate / 10));
+		publish(FleetRoutes.SHARED, 2);
 	}
 
-	private CompletableFuture<?> publish(String topic, int count) {
-		List<Long> numbers = LongStream.rangeClosed(this.last + 1, this.last + count).boxed().toList();
-		this.last += count;
-		this.messages.add(topic, numbers);
-		return CompletableFuture.allOf(numbers.stream()
-			.map((number) -> this.mqtt.publish(topic, number, OPTIONS).whenComplete((result, failure) -> {
-				if (failure != null || !result.matchedSubscribers()) {
-					this.messages.remove(number);
-				}
-			}))
-			.toArray(CompletableFuture[]::new));
+	private void publish(String topic, int count) {
+		long last = sent(topic).last();
+		// One at a time until the first replica has subscribed.
+		List<CompletableFuture<Boolean>> confirmations = LongStream
+			.rangeClosed(last + 1, (last == 0) ? 1 : last + count)
+			.mapToObj((number) -> this.mqtt.publish(topic, number, OPTIONS)
+				.handle((result, failure) -> failure == null && result.matchedSubscribers()))
+			.toList();
+		long confirmed = confirmations.stream().takeWhile(CompletableFuture::join).count();
+		Instant now = Instant.now();
+		NavigableMap<Instant, Long> history = history(topic);
+		history.put(now, last + confirmed);
+		Instant oldestNeeded = history.floorKey(now.minus(OVERDUE));
+		if (oldestNeeded != null) {
+			history.headMap(oldestNeeded).clear();
+		}
+	}
+
+	Sent sent(String topic) {
+		return new Sent(lastAt(topic, Instant.MAX), lastAt(topic, Instant.now().minus(OVERDUE)));
+	}
+
+	private long lastAt(String topic, Instant time) {
+		Map.Entry<Instant, Long> entry = history(topic).floorEntry(time);
+		return (entry != null) ? entry.getValue() : 0;
+	}
+
+	private NavigableMap<Instant, Long> history(String topic) {
+		return Objects.requireNonNull(this.sent.get(topic), topic);
+	}
+
+	/**
+	 * The numbers that were sent on a topic.
+	 *
+	 * @param last the highest one
+	 * @param overdue the highest one that should have been handled by now
+	 */
+	record Sent(long last, long overdue) {
+
 	}
 
 }

@@ -1,6 +1,6 @@
 /**
- * Three instances of one application: they share one subscription, and one of them leads
- * an exclusive session.
+ * Three replicas of one application: one of them leads a replicated session, and all
+ * share a subscription.
  */
 @NullMarked
 package io.gobridge.mqtt.sample.fleet;

@@ -1,47 +1,45 @@
 package io.gobridge.mqtt.sample.fleet;
 
 import java.time.Duration;
+import java.util.List;
 
+import io.gobridge.mqtt.test.EmbeddedMqttBroker;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.http.HttpStatus;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.ActiveProfiles;
-import org.springframework.test.context.DynamicPropertyRegistry;
-import org.springframework.test.context.DynamicPropertySource;
-import org.springframework.test.util.TestSocketUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/**
- * The plant and one instance in one context, on a database in memory.
- */
-@SpringBootTest(properties = { "fleet.instance=alone", "spring.main.web-application-type=servlet",
-		"spring.datasource.url=jdbc:h2:mem:fleet;MODE=PostgreSQL",
-		"spring.datasource.hikari.connection-init-sql=SELECT 1" })
-@ActiveProfiles({ "plant", "instance" })
+/** The plant without processes, and the routes of a replica in the same context. */
+@SpringBootTest(properties = { "fleet.replicas=0", "fleet.replica=alone", "spring.main.web-application-type=servlet",
+		"gobridge.mqtt.session.mode=persistent", "gobridge.mqtt.url=mqtt://127.0.0.1" })
+@EmbeddedMqttBroker
+@ActiveProfiles({ "plant", "replica" })
 @DirtiesContext
 class FleetApplicationTests {
 
-	@DynamicPropertySource
-	static void choosePort(DynamicPropertyRegistry registry) {
-		int port = TestSocketUtils.findAvailableTcpPort();
-		registry.add("fleet.broker-port", () -> port);
-		registry.add("gobridge.mqtt.url", () -> "mqtt://127.0.0.1:" + port);
+	@Test
+	void oneReplicaHandlesBothTopics(@Autowired FleetController controller) {
+		await().atMost(Duration.ofSeconds(60))
+			.untilAsserted(() -> assertThat(controller.fleet().shares()).extracting(Messages.Share::topic)
+				.containsExactlyInAnyOrder(FleetRoutes.REPLICATED, FleetRoutes.SHARED));
 	}
 
 	@Test
-	void oneInstanceLeadsAndHandlesEverything(@Autowired FleetController controller) {
-		await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
-			FleetController.Fleet fleet = controller.fleet();
-			assertThat(fleet.instances())
-				.containsExactly(new FleetController.Instance("alone", ProcessHandle.current().pid(), true, true));
-			assertThat(fleet.messages()).filteredOn((count) -> "alone".equals(count.instance()))
-				.extracting(Messages.Count::topic)
-				.containsExactlyInAnyOrder("fleet/shared", "fleet/exclusive");
-		});
+	void withoutALeaderNothingIsKilled(@Autowired FleetController controller) {
+		assertThat(controller.killLeader().getStatusCode()).isEqualTo(HttpStatus.CONFLICT);
+	}
+
+	@Test
+	void countsMissingRepeatedAndLostMessages(@Autowired Messages messages) {
+		messages.insert("counted", "alone", List.of(1L, 3L, 3L, 4L, 7L));
+		assertThat(messages.count("counted", new Publisher.Sent(6, 3)))
+			.isEqualTo(new Messages.Count("counted", 6, 4, 3, 1, 1));
 	}
 
 }
