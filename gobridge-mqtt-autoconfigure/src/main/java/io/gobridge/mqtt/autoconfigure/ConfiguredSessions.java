@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.autoconfigure;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -8,6 +9,7 @@ import java.util.concurrent.Executor;
 import io.gobridge.mqtt.autoconfigure.diagnostics.MissingDefaultSession;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
+import io.gobridge.mqtt.autoconfigure.properties.ReplicaKeys;
 import io.gobridge.mqtt.autoconfigure.properties.SessionBeanNames;
 import io.gobridge.mqtt.autoconfigure.properties.SessionInheritance;
 import io.gobridge.mqtt.engine.EngineSettings;
@@ -17,6 +19,7 @@ import io.gobridge.mqtt.router.lane.LaneThreads;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.session.MqttAuthenticator;
 import io.gobridge.mqtt.session.MqttCredentialsProvider;
+import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -56,6 +59,7 @@ record ConfiguredSessions(MqttSessionNames names, MqttProperties properties, Env
 		MqttConnectionDetails details = this.beanFactory
 			.getBean(Objects.requireNonNull(this.names.connectionDetails().get(name)), MqttConnectionDetails.class);
 		try {
+			checkIdleTimeout(name);
 			return new PropertiesMapper(name, this.properties.connection(name),
 					this.environment.getProperty("spring.application.name"))
 				.identifiedBy(bean(MqttCredentialsProvider.class, name), bean(MqttAuthenticator.class, name))
@@ -65,6 +69,14 @@ record ConfiguredSessions(MqttSessionNames names, MqttProperties properties, Env
 		}
 		catch (MqttConfigurationException ex) {
 			throw ex.at(SessionInheritance.written(ex.key(), this.environment));
+		}
+	}
+
+	private void checkIdleTimeout(String session) {
+		Duration timeout = ReplicaKeys.of(this.properties.connection(session)).transactionIdleTimeout();
+		if (timeout.isNegative()) {
+			throw new MqttConfigurationException(SessionSettings.prefix(session) + "route.transaction-idle-timeout",
+					"is " + timeout, "Set it to a positive duration such as 30s, or to 0 for none.");
 		}
 	}
 

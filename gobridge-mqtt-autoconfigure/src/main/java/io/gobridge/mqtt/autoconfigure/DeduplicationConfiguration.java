@@ -6,6 +6,13 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
+import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
+import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
+import io.gobridge.mqtt.autoconfigure.properties.ReplicaKeys;
+import io.gobridge.mqtt.deduplication.JdbcDeduplication;
+import io.gobridge.mqtt.engine.OldestArrival;
+import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -21,13 +28,6 @@ import org.springframework.core.env.Environment;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.util.ClassUtils;
-
-import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
-import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
-import io.gobridge.mqtt.deduplication.JdbcDeduplication;
-import io.gobridge.mqtt.engine.OldestArrival;
-import io.gobridge.mqtt.engine.SessionEngines;
-import io.gobridge.mqtt.runtime.SessionClock;
 
 /**
  * The message keys of routes that de-duplicate. Created with the first such route, so
@@ -52,7 +52,8 @@ final class DeduplicationConfiguration {
 				|| (modes.contains(DatabaseInitializationMode.EMBEDDED) && isEmbedded(connection));
 		return new JdbcDeduplication(beanFactory, environment.getProperty("spring.application.name", ""),
 				(session) -> properties.connection(session).getRoute().getDeduplicationRetention(),
-				(session) -> properties.connection(session).getRoute().getDeduplicationKeys(), creates,
+				(session) -> properties.connection(session).getRoute().getDeduplicationKeys(),
+				(session) -> ReplicaKeys.of(properties.connection(session)).transactionIdleTimeout(), creates,
 				SessionClock.SYSTEM, oldestWaiting(beanFactory));
 	}
 

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.deduplication;
 
 import java.lang.reflect.Method;
 import java.sql.Connection;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -11,6 +12,12 @@ import java.util.function.Consumer;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.route.key.RouteTransaction;
+import io.gobridge.mqtt.route.key.SharingObstacle;
+import io.gobridge.mqtt.route.method.InvalidHandlerException;
+import io.gobridge.mqtt.route.method.MethodTarget;
+import io.gobridge.mqtt.store.IdleTransactionTimeout;
+import io.gobridge.mqtt.transaction.TransactionAdvice;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,12 +41,6 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 import org.springframework.util.function.SingletonSupplier;
-
-import io.gobridge.mqtt.route.key.RouteTransaction;
-import io.gobridge.mqtt.route.key.SharingObstacle;
-import io.gobridge.mqtt.route.method.InvalidHandlerException;
-import io.gobridge.mqtt.route.method.MethodTarget;
-import io.gobridge.mqtt.transaction.TransactionAdvice;
 
 /**
  * The transaction that the engine begins around a handler. It has the manager, isolation
@@ -65,8 +66,11 @@ public final class HandlerTransaction implements RouteTransaction {
 	/** Whether the handler's own {@code @Transactional} demands a transaction. */
 	private final boolean declared;
 
+	private final @Nullable IdleTransactionTimeout idleTimeout;
+
 	private HandlerTransaction(PlatformTransactionManager manager, TransactionDefinition definition, boolean declared,
-			String setting) {
+			String setting, @Nullable IdleTransactionTimeout idleTimeout) {
+		this.idleTimeout = idleTimeout;
 		this.setting = setting;
 		this.manager = manager;
 		this.definition = definition;
@@ -110,7 +114,13 @@ public final class HandlerTransaction implements RouteTransaction {
 		if (!(manager instanceof PlatformTransactionManager platform)) {
 			throw unsuitable(manager, setting);
 		}
-		return new HandlerTransaction(platform, definition, declared, setting);
+		return new HandlerTransaction(platform, definition, declared, setting, null);
+	}
+
+	/** The same with {@code route.transaction-idle-timeout}, of which zero is none. */
+	HandlerTransaction endedWhenIdleFor(Duration timeout) {
+		return new HandlerTransaction(this.manager, this.definition, this.declared, this.setting,
+				timeout.isZero() ? null : IdleTransactionTimeout.ofHandlers(timeout));
 	}
 
 	private static void check(TransactionAttribute attribute, MethodTarget method, String setting) {
@@ -196,7 +206,7 @@ public final class HandlerTransaction implements RouteTransaction {
 	@Override
 	public <T> T execute(Callable<T> work) throws Exception {
 		TransactionStatus status = this.manager.getTransaction(this.definition);
-		return new OpenTransaction(this.manager, status, boundConnection()).complete(work);
+		return new OpenTransaction(this.manager, status, boundConnection(), this.idleTimeout).complete(work);
 	}
 
 	private @Nullable Connection boundConnection() {
@@ -219,12 +229,13 @@ public final class HandlerTransaction implements RouteTransaction {
 	@Override
 	public void watch(Consumer<SharingObstacle> listener) {
 		OpenTransaction.current().watch(this.declared, listener);
+		OpenTransaction.current().idleTimeout().send();
 	}
 
 	@Override
 	public Runnable share(Consumer<SharingObstacle> listener) {
 		OpenTransaction transaction = OpenTransaction.current();
-		transaction.watch(this.declared, listener).guard(this.provenDrivers);
+		transaction.watch(this.declared, listener).guard(this.provenDrivers, transaction.idleTimeout());
 		return () -> transaction.abort(() -> listener.accept(SharingObstacle.STUCK));
 	}
 

@@ -64,6 +64,8 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 
 	private final Function<String, DeduplicationKeys> kind;
 
+	private final Function<String, Duration> idleTimeout;
+
 	private final Predicate<Connection> creates;
 
 	private final SessionClock clock;
@@ -75,24 +77,33 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 
 	private final KeyCleaner cleaner;
 
+	/** Without idle timeouts. */
+	JdbcDeduplication(ListableBeanFactory beans, String application, Function<String, Duration> retention,
+			Function<String, DeduplicationKeys> kind, Predicate<Connection> creates, SessionClock clock,
+			Supplier<@Nullable Instant> oldestWaiting) {
+		this(beans, application, retention, kind, (session) -> Duration.ZERO, creates, clock, oldestWaiting);
+	}
+
 	/**
 	 * Creates the stores. Opens no connection.
 	 * @param beans has the transaction managers
 	 * @param application part of every key; may be empty
 	 * @param retention how long keys are kept, by the name of the session
 	 * @param kind how new keys are stored, by the name of the session
+	 * @param idleTimeout that of transactions, by the name of the session; zero for none
 	 * @param creates whether a missing table may be created in a database
 	 * @param clock tells when keys expire
 	 * @param oldestWaiting when the oldest message arrived that waits for a handler;
 	 * {@code null} if none waits, and the epoch if that is unknown
 	 */
 	public JdbcDeduplication(ListableBeanFactory beans, String application, Function<String, Duration> retention,
-			Function<String, DeduplicationKeys> kind, Predicate<Connection> creates, SessionClock clock,
-			Supplier<@Nullable Instant> oldestWaiting) {
+			Function<String, DeduplicationKeys> kind, Function<String, Duration> idleTimeout,
+			Predicate<Connection> creates, SessionClock clock, Supplier<@Nullable Instant> oldestWaiting) {
 		this.beans = beans;
 		this.application = application;
 		this.retention = retention;
 		this.kind = kind;
+		this.idleTimeout = idleTimeout;
 		this.creates = creates;
 		this.clock = clock;
 		this.cleaner = new KeyCleaner(this.databases.values(), new ExpiryCutoff(clock, oldestWaiting));
@@ -100,7 +111,8 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 
 	@Override
 	public MessageKeys open(String session, @Nullable MethodTarget method) {
-		HandlerTransaction transaction = HandlerTransaction.of(this.beans, method);
+		HandlerTransaction transaction = HandlerTransaction.of(this.beans, method)
+			.endedWhenIdleFor(this.idleTimeout.apply(session));
 		if (this.application.isEmpty() && this.databases.isEmpty()) {
 			logger.warn("Set spring.application.name: without it, de-duplication shares its keys with every unnamed "
 					+ "application that has the same database and route id");
@@ -120,7 +132,12 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 	}
 
 	@Override
-	public RouteTransaction transaction(@Nullable MethodTarget method) {
+	public RouteTransaction transaction(String session, @Nullable MethodTarget method) {
+		return transaction(method).endedWhenIdleFor(this.idleTimeout.apply(session));
+	}
+
+	@Override
+	public HandlerTransaction transaction(@Nullable MethodTarget method) {
 		HandlerTransaction transaction = HandlerTransaction.shared(this.beans, method);
 		DataSource dataSource = transaction.dataSource();
 		if (!this.databases.containsKey(dataSource)

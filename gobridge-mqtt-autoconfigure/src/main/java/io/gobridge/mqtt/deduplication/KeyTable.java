@@ -13,6 +13,11 @@ import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.store.IdleTransactionTimeout;
+import io.gobridge.mqtt.store.JdbcStore;
+import io.gobridge.mqtt.store.JdbcTransactions;
+import io.gobridge.mqtt.transaction.ApplicationTransaction;
+import io.gobridge.mqtt.transaction.DatabaseFailures;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.dao.DataAccessException;
@@ -22,11 +27,6 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.TransactionException;
-
-import io.gobridge.mqtt.store.JdbcStore;
-import io.gobridge.mqtt.store.JdbcTransactions;
-import io.gobridge.mqtt.transaction.ApplicationTransaction;
-import io.gobridge.mqtt.transaction.DatabaseFailures;
 
 /**
  * The statements on the table of keys. They take part in the calling thread's
@@ -77,15 +77,20 @@ final class KeyTable {
 
 	/**
 	 * Inserts the keys that are not known. Waits for transactions that have inserted one
-	 * of them and are still open.
+	 * of them and are still open. Applies the idle timeout, since it takes locks.
 	 * @param keys distinct, and sorted so that two batches cannot deadlock
 	 * @return how many were inserted
 	 */
 	int insert(List<StoredKey> keys, long claim, long expiresAt) {
+		PendingIdleTimeout idleTimeout = OpenTransaction.currentIdleTimeout();
+		IdleTransactionTimeout joined = this.schema.platform().equals("postgresql") ? idleTimeout.take() : null;
+		String where = (joined != null) ? " WHERE " + joined.postgreSqlCondition() : "";
+		String row = (joined != null) ? "SELECT ?, ?, ?, ?" + where : "VALUES " + ROW;
+		idleTimeout.send();
 		return switch (this.schema.platform()) {
 			case "postgresql" -> (keys.size() == 1)
-					? this.jdbc.update("INSERT" + INTO + "VALUES " + ROW + SKIP_KNOWN, values(keys, claim, expiresAt))
-					: insertArrays(keys, claim, expiresAt);
+					? this.jdbc.update("INSERT" + INTO + row + SKIP_KNOWN, values(keys, claim, expiresAt))
+					: insertArrays(keys, claim, expiresAt, where);
 			case "mariadb",
 					"mysql" ->
 				parts(keys).mapToInt((part) -> this.jdbc.update(
@@ -97,8 +102,9 @@ final class KeyTable {
 	}
 
 	/** One prepared statement for every size of batch. */
-	private int insertArrays(List<StoredKey> keys, long claim, long expiresAt) {
-		return this.jdbc.update("INSERT" + INTO + "SELECT K, P, ?, ? FROM UNNEST(?, ?) AS BATCH (K, P)" + SKIP_KNOWN,
+	private int insertArrays(List<StoredKey> keys, long claim, long expiresAt, String where) {
+		return this.jdbc.update(
+				"INSERT" + INTO + "SELECT K, P, ?, ? FROM UNNEST(?, ?) AS BATCH (K, P)" + where + SKIP_KNOWN,
 				(statement) -> {
 					Connection connection = statement.getConnection();
 					statement.setLong(1, claim);

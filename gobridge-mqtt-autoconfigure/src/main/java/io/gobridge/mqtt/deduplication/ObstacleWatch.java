@@ -50,13 +50,13 @@ final class ObstacleWatch {
 	}
 
 	/** Prepares for the calls of several messages, or fails. */
-	void guard(Set<String> provenDrivers) {
+	void guard(Set<String> provenDrivers, PendingIdleTimeout idleTimeout) {
 		if (this.connection == null) {
 			this.unguarded = true;
 			throw new IllegalStateException("No JDBC connection is bound to the transaction");
 		}
 		try {
-			this.guard = SavepointGuard.set(this.connection, provenDrivers);
+			this.guard = SavepointGuard.set(this.connection, provenDrivers, idleTimeout);
 		}
 		catch (SQLException ex) {
 			this.unguarded = !DatabaseFailures.isUnavailable(ex);

@@ -6,7 +6,13 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 
+import io.gobridge.mqtt.route.TransactionalHandler;
+import io.gobridge.mqtt.route.key.SharingObstacle;
+import io.gobridge.mqtt.runtime.AbandonableCall;
+import io.gobridge.mqtt.store.IdleTransactionTimeout;
+import io.gobridge.mqtt.transaction.DatabaseFailures;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.TransactionStatus;
@@ -14,11 +20,6 @@ import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ReflectionUtils;
-
-import io.gobridge.mqtt.route.TransactionalHandler;
-import io.gobridge.mqtt.route.key.SharingObstacle;
-import io.gobridge.mqtt.runtime.AbandonableCall;
-import io.gobridge.mqtt.transaction.DatabaseFailures;
 
 /**
  * One transaction that the engine has begun around a handler, until its commit or
@@ -36,6 +37,8 @@ final class OpenTransaction {
 
 	private final ConnectionAbort abort;
 
+	private final PendingIdleTimeout idleTimeout;
+
 	private @Nullable AfterCommitShield shield;
 
 	private @Nullable ObstacleWatch watch;
@@ -45,7 +48,9 @@ final class OpenTransaction {
 	/** Why the commit was prevented. A rollback that fails would replace it. */
 	private @Nullable RuntimeException veto;
 
-	OpenTransaction(PlatformTransactionManager manager, TransactionStatus status, @Nullable Connection connection) {
+	OpenTransaction(PlatformTransactionManager manager, TransactionStatus status, @Nullable Connection connection,
+			@Nullable IdleTransactionTimeout idleTimeout) {
+		this.idleTimeout = new PendingIdleTimeout(connection, idleTimeout);
 		this.manager = manager;
 		this.status = status;
 		this.connection = connection;
@@ -55,6 +60,12 @@ final class OpenTransaction {
 	/** The one whose work the calling thread runs. */
 	static OpenTransaction current() {
 		return Objects.requireNonNull(CURRENT.get());
+	}
+
+	/** That of the current one; none during its commit, which follows the handler. */
+	static PendingIdleTimeout currentIdleTimeout() {
+		OpenTransaction current = CURRENT.get();
+		return (current != null) ? current.idleTimeout : new PendingIdleTimeout(null, null);
 	}
 
 	/** Runs work, and commits unless it throws. */
@@ -149,6 +160,10 @@ final class OpenTransaction {
 			}
 			failure.addSuppressed(ex);
 		}
+	}
+
+	PendingIdleTimeout idleTimeout() {
+		return this.idleTimeout;
 	}
 
 	/** See {@link ConnectionAbort#abort}. */

@@ -6,6 +6,9 @@ import java.sql.Savepoint;
 import java.sql.Statement;
 import java.util.Set;
 
+import io.gobridge.mqtt.store.IdleTransactionTimeout;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Notices that a transaction is no longer the one that was begun. A savepoint from its
  * start cannot be released after a commit or rollback, nor once PostgreSQL has aborted
@@ -16,44 +19,58 @@ import java.util.Set;
  */
 final class SavepointGuard {
 
+	/** It sends several statements in one round trip. */
+	private static final String POSTGRESQL_DRIVER = "PostgreSQL JDBC Driver";
+
 	/** Their releases reach the server. A probe would put an error into the logs. */
-	private static final Set<String> KNOWN_DRIVERS = Set.of("PostgreSQL JDBC Driver", "MariaDB Connector/J");
+	private static final Set<String> KNOWN_DRIVERS = Set.of(POSTGRESQL_DRIVER, "MariaDB Connector/J");
 
 	/** H2's driver ignores a release, so there a temporary row shows a rollback. */
 	private static final String H2_DRIVER = "H2 JDBC Driver";
+
+	private static final String NAME = "gobridge_guard";
 
 	private static final int VALIDATION_SECONDS = 5;
 
 	private final Connection connection;
 
-	private final Savepoint savepoint;
+	/** {@code null} if it was set by SQL, as {@link #NAME}. */
+	private final @Nullable Savepoint savepoint;
 
 	private final boolean marked;
 
-	private SavepointGuard(Connection connection, boolean marked) throws SQLException {
+	private SavepointGuard(Connection connection, @Nullable Savepoint savepoint, boolean marked) {
 		this.connection = connection;
-		this.savepoint = connection.setSavepoint();
+		this.savepoint = savepoint;
 		this.marked = marked;
 	}
 
 	/**
 	 * Guards a transaction in which nothing has been done yet.
 	 * @param proven the names of the drivers that have passed the probe; is added to
+	 * @param idleTimeout is applied first, so that no rollback to a savepoint undoes it
 	 * @throws SQLException if the database is away, or no guard would work
 	 */
-	static SavepointGuard set(Connection connection, Set<String> proven) throws SQLException {
+	static SavepointGuard set(Connection connection, Set<String> proven, PendingIdleTimeout idleTimeout)
+			throws SQLException {
 		String driver = connection.getMetaData().getDriverName();
+		IdleTransactionTimeout joined = POSTGRESQL_DRIVER.equals(driver) ? idleTimeout.take() : null;
+		if (joined != null) {
+			update(connection, joined.postgreSqlStatement() + "; SAVEPOINT " + NAME);
+			return new SavepointGuard(connection, null, false);
+		}
+		idleTimeout.send();
 		if (H2_DRIVER.equals(driver)) {
 			update(connection, "CREATE LOCAL TEMPORARY TABLE IF NOT EXISTS GOBRIDGE_GUARD (MARK INT) "
 					+ "ON COMMIT DELETE ROWS TRANSACTIONAL");
 			update(connection, "INSERT INTO GOBRIDGE_GUARD VALUES (1)");
-			return new SavepointGuard(connection, true);
+			return new SavepointGuard(connection, connection.setSavepoint(), true);
 		}
 		if (!KNOWN_DRIVERS.contains(driver) && !proven.contains(driver)) {
 			probe(connection);
 			proven.add(driver);
 		}
-		return new SavepointGuard(connection, false);
+		return new SavepointGuard(connection, connection.setSavepoint(), false);
 	}
 
 	/** The driver must release a savepoint that exists, and refuse one that is gone. */
@@ -86,7 +103,12 @@ final class SavepointGuard {
 		if (this.marked && update(this.connection, "DELETE FROM GOBRIDGE_GUARD") == 0) {
 			throw new SQLException("The transaction has ended");
 		}
-		this.connection.releaseSavepoint(this.savepoint);
+		if (this.savepoint != null) {
+			this.connection.releaseSavepoint(this.savepoint);
+		}
+		else {
+			update(this.connection, "RELEASE SAVEPOINT " + NAME);
+		}
 	}
 
 	/**
@@ -95,7 +117,12 @@ final class SavepointGuard {
 	 */
 	boolean findsEnded() {
 		try {
-			this.connection.rollback(this.savepoint);
+			if (this.savepoint != null) {
+				this.connection.rollback(this.savepoint);
+			}
+			else {
+				update(this.connection, "ROLLBACK TO SAVEPOINT " + NAME);
+			}
 			return false;
 		}
 		catch (SQLException ex) {

@@ -79,9 +79,9 @@ public final class TransactionalHandler {
 			MessageKeys.Factory factory = factory(configuration);
 			TransactionalHandler created = new TransactionalHandler(route, handler, deduplicator, factory.clock());
 			handler.methods()
-				.forEach((method) -> created.transactions.put(method, factory.transaction(method.target())));
+				.forEach((method) -> created.transactions.put(method, factory.transaction(session, method.target())));
 			if (handler.methods().isEmpty()) {
-				created.transactions.put(null, factory.transaction(null));
+				created.transactions.put(null, factory.transaction(session, null));
 			}
 			return created;
 		}

@@ -152,6 +152,16 @@ public interface MessageKeys {
 		RouteTransaction transaction(@Nullable MethodTarget method);
 
 		/**
+		 * The same with the settings of a session.
+		 * @param session the name of the route's session
+		 * @param method the handler method, or {@code null} for a lambda
+		 * @return the transaction
+		 */
+		default RouteTransaction transaction(String session, @Nullable MethodTarget method) {
+			return transaction(method);
+		}
+
+		/**
 		 * Returns the clock that ends shared transactions.
 		 * @return the clock
 		 */
