@@ -16,6 +16,8 @@ import io.gobridge.mqtt.inbox.queue.BacklogSelection;
 import io.gobridge.mqtt.router.inbox.BacklogControl;
 import io.gobridge.mqtt.router.support.InboxSnapshot;
 import io.gobridge.mqtt.router.support.RouteBacklog;
+import io.gobridge.mqtt.runtime.Remedies;
+import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.topic.TopicFilter;
@@ -69,7 +71,8 @@ record BacklogTarget(MqttSessionParts parts, String route, BacklogControl contro
 		}
 		if (control == null) {
 			return Responses.conflict("The session has no inbox, so its backlog is at the broker. Set "
-					+ SessionSettings.prefix(parts.name()) + "inbox.enabled=true");
+					+ Remedies.inbox(SessionSettings.prefix(parts.name()),
+							parts.session().settings().mode() == SessionMode.EXCLUSIVE));
 		}
 		return operation.apply(new BacklogTarget(parts, route, control, backlog));
 	}

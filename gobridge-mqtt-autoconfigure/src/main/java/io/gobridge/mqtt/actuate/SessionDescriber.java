@@ -60,12 +60,12 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock) {
 				settlement(parts),
 				parts.routes().stream().map((route) -> describe(route, parts, failures.get(route.id()))).toList(),
 				outbox(parts), new InboxDescriber(parts, this.clock.now()).describe(), deadLetterStore(parts),
-				parts.losses().all().stream().map(SessionDescriber::describe).toList());
+				parts.losses().all().stream().map((loss) -> describe(loss, parts.losses())).toList());
 	}
 
-	private static SessionDescription.LossDescription describe(Losses.Tally loss) {
+	private static SessionDescription.LossDescription describe(Losses.Tally loss, Losses losses) {
 		return new SessionDescription.LossDescription(loss.kind().name(), loss.count(), loss.first(), loss.last(),
-				loss.kind().problem(loss.count()), loss.kind().remedy());
+				loss.kind().problem(loss.count()), losses.remedy(loss.kind()));
 	}
 
 	private static String deadLetterStore(MqttSessionParts parts) {

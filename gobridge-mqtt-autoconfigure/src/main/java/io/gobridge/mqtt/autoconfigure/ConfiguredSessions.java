@@ -50,6 +50,7 @@ record ConfiguredSessions(MqttSessionNames names, MqttProperties properties, Env
 		for (String name : this.names.names()) {
 			EngineSettings mapped = settings(name, customizers, memory);
 			identities.add(mapped);
+			new IdentityWarnings(this.environment).check(mapped, this.properties.connection(name));
 			settings.add(mapped);
 		}
 		return settings;

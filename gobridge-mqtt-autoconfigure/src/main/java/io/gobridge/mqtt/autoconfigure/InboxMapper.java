@@ -6,6 +6,7 @@ import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
 import io.gobridge.mqtt.autoconfigure.properties.PresetKeys;
 import io.gobridge.mqtt.autoconfigure.properties.ReplicaKeys;
 import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.SessionMode;
 
@@ -30,14 +31,15 @@ final class InboxMapper {
 		if (replicas.isReplicated()) {
 			checkReplicated(properties, keys, mode);
 		}
+		boolean exclusive = mode == SessionMode.EXCLUSIVE;
 		if (!keys.inbox()) {
-			refuseIf(properties.getInbox().getRouteWindow() != null, "inbox.route-window", "set");
-			refuseIf(keys.minQos() == 0, "inbox.min-qos", "0");
-			refuseIf(keys.isolateFailures(), "route.isolate-failures", "true");
-			refuseIf(keys.keepReceiving(), "shutdown.keep-receiving", "true");
-			return new RouterSettings.Inbox(false, maxSize, false);
+			refuseIf(properties.getInbox().getRouteWindow() != null, "inbox.route-window", "set", exclusive);
+			refuseIf(keys.minQos() == 0, "inbox.min-qos", "0", exclusive);
+			refuseIf(keys.isolateFailures(), "route.isolate-failures", "true", exclusive);
+			refuseIf(keys.keepReceiving(), "shutdown.keep-receiving", "true", exclusive);
+			return RouterSettings.Inbox.off(maxSize, exclusive);
 		}
-		if (mode == SessionMode.EXCLUSIVE) {
+		if (exclusive) {
 			throw exclusive(!properties.getInbox().isEnabled());
 		}
 		return bypassed ? new RouterSettings.Inbox(false, maxSize, true) : new RouterSettings.Inbox(true, maxSize,
@@ -69,10 +71,10 @@ final class InboxMapper {
 		}
 	}
 
-	private static void refuseIf(boolean set, String key, String value) {
+	private static void refuseIf(boolean set, String key, String value, boolean exclusive) {
 		if (set) {
 			throw new InvalidSettingException(key, "is " + value + ", but the session has no inbox",
-					"Set inbox.enabled=true, or remove it.");
+					"Set " + Remedies.inbox("", exclusive) + ", or remove it.");
 		}
 	}
 

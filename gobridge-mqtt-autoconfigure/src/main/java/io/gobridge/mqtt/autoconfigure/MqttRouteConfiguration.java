@@ -24,7 +24,9 @@ import io.gobridge.mqtt.route.MqttRetry;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.RouteConfiguration;
 import io.gobridge.mqtt.route.key.MessageKeys;
+import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.session.InvalidSettingException;
+import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -151,7 +153,9 @@ final class MqttRouteConfiguration implements RouteConfiguration, SmartInitializ
 		if (minQos != null && minQos == 0 && !PresetKeys.of(this.properties.connection(session)).inbox()) {
 			throw new MqttConfigurationException(keys(configured) + ".inbox-min-qos",
 					"is 0, but the session '" + session + "' has no inbox: inbox.enabled is false",
-					"Set " + SessionSettings.prefix(session) + "inbox.enabled=true, or remove the key.");
+					"Set " + Remedies.inbox(SessionSettings.prefix(session),
+							this.properties.connection(session).getSession().getMode() == SessionMode.EXCLUSIVE)
+							+ ", or remove the key.");
 		}
 		return minQos;
 	}

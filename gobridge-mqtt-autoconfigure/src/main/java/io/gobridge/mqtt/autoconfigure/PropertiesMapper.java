@@ -47,6 +47,7 @@ import io.gobridge.mqtt.route.OnOutage;
 import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.InvalidSettingException;
@@ -326,10 +327,13 @@ final class PropertiesMapper {
 			return choice;
 		}
 		if (route.getOnFailure() == OnFailure.RETRY_LATER) {
-			throw new InvalidSettingException(
-					"route.on-failure", "is 'retry-later', but dead-letter.store is '"
-							+ store.name().toLowerCase(Locale.ROOT) + "', where no message can wait",
-					"Set dead-letter.store to embedded or jdbc.");
+			throw new InvalidSettingException("route.on-failure",
+					"is 'retry-later', but dead-letter.store is '" + store.name().toLowerCase(Locale.ROOT)
+							+ "', where no message can wait",
+					"Set dead-letter.store to "
+							+ Remedies.stores(this.properties.getSession().getMode() == SessionMode.EXCLUSIVE
+									|| ReplicaKeys.of(this.properties).isReplicated())
+							+ ".");
 		}
 		return null;
 	}

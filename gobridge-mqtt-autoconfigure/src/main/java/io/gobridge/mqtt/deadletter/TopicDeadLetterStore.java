@@ -13,6 +13,7 @@ import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.publish.PublishOptions;
 import io.gobridge.mqtt.publish.PublishResult;
 import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.store.StoreException.Kind;
 import org.jspecify.annotations.Nullable;
@@ -114,7 +115,7 @@ public final class TopicDeadLetterStore implements DeadLetterStore {
 
 	private String elsewhere() {
 		return "or name another topic with " + this.keys + "dead-letter.topic, or set " + this.keys
-				+ "dead-letter.store to embedded or jdbc.";
+				+ "dead-letter.store to embedded or jdbc" + Remedies.UNLESS_SHARED + ".";
 	}
 
 	private StoreException failure(Kind kind, String problem, String remedy, @Nullable Throwable cause) {
@@ -200,8 +201,8 @@ public final class TopicDeadLetterStore implements DeadLetterStore {
 
 	private UnsupportedOperationException unsupported() {
 		return new UnsupportedOperationException("Dead letters are published to the topic '" + this.topic
-				+ "' and not kept here. Read them there, or set " + this.keys
-				+ "dead-letter.store to embedded or jdbc.");
+				+ "' and not kept here. Read them there, or set " + this.keys + "dead-letter.store to embedded or jdbc"
+				+ Remedies.UNLESS_SHARED + ".");
 	}
 
 }

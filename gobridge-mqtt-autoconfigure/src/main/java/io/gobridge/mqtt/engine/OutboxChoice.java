@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.engine;
 
+import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.session.InvalidSettingException;
 
 /**
@@ -32,7 +33,7 @@ public record OutboxChoice(OutboxStorage store, String name, int maxRecords, boo
 		if (byDefault && store == OutboxStorage.NONE) {
 			throw new InvalidSettingException("publish.outbox.default-durable",
 					"is true, but there is no outbox to keep durable messages",
-					"Set publish.outbox.store to embedded or jdbc.");
+					"Set publish.outbox.store to embedded or jdbc" + Remedies.UNLESS_SHARED + ".");
 		}
 	}
 

@@ -36,6 +36,7 @@ import io.gobridge.mqtt.router.support.ErrorReplies;
 import io.gobridge.mqtt.router.support.RouterPorts;
 import io.gobridge.mqtt.runtime.CallerThreads;
 import io.gobridge.mqtt.runtime.Losses;
+import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.runtime.Threads;
@@ -133,7 +134,8 @@ final class SessionAssembly {
 				(task) -> Threads.daemon("gobridge-mqtt-" + name + "-inbox", null, task));
 		this.handle = new SessionHandle(name, CLOCK, election, leadership);
 		this.recovery = new RecoveryReconnect(this.loop, CLOCK, this.handle::reconnect);
-		Losses losses = (shared != null) ? shared : new Losses(name, CLOCK, this.loop::scheduleAtLatestOnClose);
+		Losses losses = (shared != null) ? shared
+				: new Losses(name, election != null, CLOCK, this.loop::scheduleAtLatestOnClose);
 		this.pauses = new OperatorPauses(name, store.pauses(),
 				settings.router().inbox().enabled() && leadership == null, this.registry, losses, this.loop, CLOCK);
 		this.registry.holdWith(name, this.pauses);
@@ -245,8 +247,8 @@ final class SessionAssembly {
 	private void limitRoutes(String name) {
 		String prefix = SessionSettings.prefix(name);
 		if (this.store.retries() == null) {
-			this.registry.limit(name,
-					RouteLimit.withoutRetryLater(name, "Set " + prefix + "dead-letter.store to embedded or jdbc."));
+			this.registry.limit(name, RouteLimit.withoutRetryLater(name, "Set " + prefix + "dead-letter.store to "
+					+ Remedies.stores(this.settings.isReplicated() || this.settings.exclusive() != null) + "."));
 		}
 		if (this.publishing != null) {
 			this.registry.limit(name, RouteLimit.withoutNoLocal(prefix + "publish.own-connection"));

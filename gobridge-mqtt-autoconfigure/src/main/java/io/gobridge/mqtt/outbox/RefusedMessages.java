@@ -10,6 +10,7 @@ import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.outbox.OutboxStatistics.Outcome;
 import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
@@ -124,7 +125,7 @@ final class RefusedMessages {
 		else {
 			holdBack(entry, failure, "there is no store of dead letters",
 					"It stays in the outbox and is tried again at the next start. Set dead-letter.store to embedded or "
-							+ "jdbc, and it becomes a dead letter.");
+							+ "jdbc" + Remedies.UNLESS_SHARED + ", and it becomes a dead letter.");
 		}
 	}
 

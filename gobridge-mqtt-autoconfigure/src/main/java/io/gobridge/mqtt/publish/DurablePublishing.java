@@ -5,6 +5,7 @@ import java.time.Duration;
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
 import io.gobridge.mqtt.runtime.Loss;
 import io.gobridge.mqtt.runtime.Losses;
+import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.session.OutboundPublish;
 import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +64,8 @@ public interface DurablePublishing {
 			public void publish(OutboundPublish publish, @Nullable Duration timeout, DurableResult result) {
 				MqttPublishException refusal = MqttPublishException.of(Kind.NOT_STORED, publish.topic(),
 						"is durable, but session '" + session + "' has no outbox; set "
-								+ SessionSettings.prefix(session) + "publish.outbox.store to embedded or jdbc",
+								+ SessionSettings.prefix(session) + "publish.outbox.store to embedded or jdbc"
+								+ Remedies.UNLESS_SHARED,
 						false, null);
 				losses.addAndLog(Loss.PUBLISH_FAILED, refusal.getMessage());
 				result.refuse(refusal);

@@ -4,6 +4,7 @@ import java.lang.reflect.Type;
 import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.message.DeliveryContext;
+import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +74,7 @@ final class PendingRequest<T> {
 				+ "unacknowledged messages is full (on HiveMQ CE, with one message), the reply queues behind messages "
 				+ "that wait for that handler. Ask over another session: set gobridge.mqtt.sessions.asking.url and use "
 				+ "this second session's bean askingMqttTemplate. Or set " + SessionSettings.prefix(session)
-				+ "inbox.enabled=true";
+				+ "inbox.enabled=true; an exclusive session needs " + Remedies.REPLICATED + " for that";
 	}
 
 	boolean isFromHandlerOf(String session) {

@@ -15,6 +15,7 @@ import io.gobridge.mqtt.router.support.InboundActivity;
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.MigrationRequired;
 import io.gobridge.mqtt.session.ReasonCodes;
@@ -454,7 +455,8 @@ final class FilterUpkeep {
 					this.pinned,
 					List.of("restore the routes of these filters under the same client id until the messages are handled",
 							"set " + this.ports.settings().prefix()
-									+ "dead-letter.store to embedded, jdbc or topic, so that they are kept there",
+									+ "dead-letter.store to embedded, jdbc or topic, so that they are kept there"
+									+ Remedies.UNLESS_SHARED,
 							"give the messages up: start once with " + this.ports.settings().prefix()
 									+ "session.clean-start=true")));
 	}

@@ -85,4 +85,10 @@ public enum Loss implements TagValue {
 		return this.remedy;
 	}
 
+	/** The same for a session that may be exclusive, and then refuses an inbox. */
+	String remedy(boolean exclusive) {
+		return exclusive ? this.remedy.replace("inbox.enabled=true and inbox.min-qos=0", Remedies.REPLICATED)
+				: this.remedy;
+	}
+
 }

@@ -36,7 +36,18 @@ public final class Losses {
 	/** When the last warning of each kind was written. */
 	private final Map<Loss, Long> warned = new EnumMap<>(Loss.class);
 
+	private final boolean exclusive;
+
 	public Losses(String session, SessionClock clock, LogLimit.Timer timer) {
+		this(session, false, clock, timer);
+	}
+
+	/**
+	 * Creates it without losses.
+	 * @param exclusive whether the session is, which changes some remedies
+	 */
+	public Losses(String session, boolean exclusive, SessionClock clock, LogLimit.Timer timer) {
+		this.exclusive = exclusive;
 		this.session = session;
 		this.clock = clock;
 		this.timer = timer;
@@ -88,8 +99,13 @@ public final class Losses {
 		});
 		if (losses != null) {
 			logger.warn("Session '{}': {}.{} {}", this.session, kind.problem(losses.count),
-					(losses.last != null) ? " The last: " + losses.last + "." : "", kind.remedy());
+					(losses.last != null) ? " The last: " + losses.last + "." : "", remedy(kind));
 		}
+	}
+
+	/** What to do about a kind of loss in this session. */
+	public String remedy(Loss kind) {
+		return kind.remedy(this.exclusive);
 	}
 
 	public long count(Loss kind) {

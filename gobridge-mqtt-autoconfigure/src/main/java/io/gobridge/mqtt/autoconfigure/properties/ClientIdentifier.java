@@ -49,6 +49,11 @@ public record ClientIdentifier(String session, @Nullable String applicationName)
 		return !properties.getSession().getMode().isDurable() && properties.getClientIdSuffix() != ClientIdSuffix.NONE;
 	}
 
+	/** Whether each process has another identifier. */
+	public static boolean isRandom(ConnectionProperties properties) {
+		return properties.getClientIdSuffix() == ClientIdSuffix.RANDOM;
+	}
+
 	private String base(ConnectionProperties properties) {
 		if (properties.getClientId() != null) {
 			return properties.getClientId();

@@ -199,7 +199,8 @@ public final class SessionStores implements AutoCloseable {
 			throw new MqttConfigurationException(SessionSettings.prefix(session.name()) + key,
 					"is 'jdbc', but there is no DataSource to be used",
 					"Add spring-boot-starter-jdbc and configure spring.datasource.url; if there are several "
-							+ "DataSources, mark one as @Primary. Or set it to embedded.");
+							+ "DataSources, mark one as @Primary."
+							+ ((session.mode() == SessionMode.EXCLUSIVE) ? "" : " Or set it to embedded."));
 		}
 		return stores;
 	}

@@ -13,6 +13,7 @@ import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,11 @@ public final class FailureLog {
 
 	private final LogLimit limit;
 
-	public FailureLog(String session, LogLimit limit) {
+	/** Whether the session is, and so refuses an inbox. */
+	private final boolean exclusive;
+
+	public FailureLog(String session, boolean exclusive, LogLimit limit) {
+		this.exclusive = exclusive;
 		this.session = session;
 		this.limit = limit;
 	}
@@ -170,9 +175,10 @@ public final class FailureLog {
 						+ "To keep them on disk, set {}. Otherwise raise {}route.queue-capacity or the concurrency "
 						+ "of the route. Large messages may need a larger heap",
 				this.session, route.id(),
-				(route.registration().inboxMinQos() != null)
-						? "gobridge.mqtt.routes[" + route.id() + "].inbox-min-qos=0"
-						: prefix + "inbox.min-qos=0, with " + prefix + "inbox.enabled=true",
+				this.exclusive ? Remedies.inbox(prefix, true)
+						: (route.registration().inboxMinQos() != null)
+								? "gobridge.mqtt.routes[" + route.id() + "].inbox-min-qos=0"
+								: prefix + "inbox.min-qos=0, with " + prefix + "inbox.enabled=true",
 				prefix),
 				(rest) -> logger.warn("Session '{}', route '{}': {} QoS 0 messages were dropped in the last {} s",
 						this.session, route.id(), rest + LogLimit.LINES, LogLimit.WINDOW.toSeconds()));
@@ -188,9 +194,9 @@ public final class FailureLog {
 						"Session '{}': {} messages wait for a route, and QoS 0 messages beyond that "
 								+ "are dropped, the first of them on {}. Register or resume its route, or raise "
 								+ "{}session.receive-maximum, which is how many may wait if the heap allows. "
-								+ "With {}inbox.min-qos=0 they wait on disk",
+								+ "With {}{} they wait on disk",
 						this.session, room, TopicNames.printable(topic), SessionSettings.prefix(this.session),
-						SessionSettings.prefix(this.session)),
+						SessionSettings.prefix(this.session), this.exclusive ? Remedies.REPLICATED : "inbox.min-qos=0"),
 				(rest) -> logger.warn(
 						"Session '{}': {} QoS 0 messages that waited for a route were dropped in the last {} s",
 						this.session, rest + LogLimit.LINES, LogLimit.WINDOW.toSeconds()));

@@ -17,6 +17,7 @@ import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.UnsettledDelivery;
 import io.gobridge.mqtt.runtime.LogLimit;
+import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
@@ -204,7 +205,8 @@ public final class BrokerQueueWatch {
 						: ". The oldest message waits for the routes " + oldest.routes();
 		return describe(waitsFor,
 				"Raise the broker's queue limit (1,000 by default on Mosquitto and HiveMQ CE), raise the concurrency of "
-						+ "slow routes, or set " + prefix + "inbox.enabled=true. ");
+						+ "slow routes, or set " + Remedies.inbox(prefix, this.context.settings().inbox().exclusive())
+						+ ". ");
 	}
 
 	private Degradation describe(String waitsFor, String remedy) {

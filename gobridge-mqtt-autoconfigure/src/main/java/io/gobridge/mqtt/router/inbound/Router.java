@@ -129,7 +129,8 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	public Router(RouterSettings settings, LaneSettings lanes, SessionLoop loop, SessionClock clock, RouterPorts ports,
 			Losses losses) {
 		this.context = new RouterContext(settings, ports, new RouterStatistics(losses), loop, clock);
-		FailureLog log = new FailureLog(settings.session(), new LogLimit(clock, loop::scheduleAtLatestOnClose));
+		FailureLog log = new FailureLog(settings.session(), settings.inbox().exclusive(),
+				new LogLimit(clock, loop::scheduleAtLatestOnClose));
 		DeadLetterStore store = ports.deadLetters();
 		DeadLetterWriter deadLetters = (store != null) ? new DeadLetterWriter(this.context, store, this::connection)
 				: null;

@@ -11,10 +11,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.deadletter.AbandonedRedriveException;
 import io.gobridge.mqtt.deadletter.DeadLetter;
@@ -30,9 +26,13 @@ import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterStatistics.FailureOutcome;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.runtime.RetriedWrite;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.topic.TopicNames;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Makes single messages of a backlog dead letters, for as long as a session object lives.
@@ -89,8 +89,8 @@ public final class MessageSkipper {
 	public CompletableFuture<SkipResult> skip(@Nullable InboxRouting routing, String route, long sequence) {
 		String prefix = SessionSettings.prefix(this.context.settings().session());
 		if (routing == null && !this.context.settings().inbox().enabled()) {
-			throw new IllegalStateException(
-					"The session has no inbox, so there is no backlog to skip in. Set " + prefix + "inbox.enabled");
+			throw new IllegalStateException("The session has no inbox, so there is no backlog to skip in. Set "
+					+ Remedies.inbox(prefix, this.context.settings().inbox().exclusive()));
 		}
 		if (routing == null || !routing.isOpen()) {
 			throw new IllegalStateException("The session is stopped. Start it first");

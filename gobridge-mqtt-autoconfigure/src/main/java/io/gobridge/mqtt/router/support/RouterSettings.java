@@ -71,9 +71,10 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 	 * @param shared whether it is in a database, for replicas that elect a leader
 	 * @param routeWindow the window of each route, or {@code null} for the Receive
 	 * Maximum
+	 * @param exclusive whether the session is exclusive, and so cannot have one
 	 */
 	public record Inbox(boolean enabled, long maxSize, boolean bypassed, int minQos, boolean isolateFailures,
-			boolean keepReceiving, boolean shared, @Nullable Integer routeWindow) {
+			boolean keepReceiving, boolean shared, @Nullable Integer routeWindow, boolean exclusive) {
 
 		private static final long LEAST_SIZE = 1L << 20;
 
@@ -91,6 +92,17 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 		public Inbox(boolean enabled, long maxSize, boolean bypassed, int minQos, boolean isolateFailures,
 				boolean keepReceiving) {
 			this(enabled, maxSize, bypassed, minQos, isolateFailures, keepReceiving, false, null);
+		}
+
+		/** For a session that is not exclusive. */
+		public Inbox(boolean enabled, long maxSize, boolean bypassed, int minQos, boolean isolateFailures,
+				boolean keepReceiving, boolean shared, @Nullable Integer routeWindow) {
+			this(enabled, maxSize, bypassed, minQos, isolateFailures, keepReceiving, shared, routeWindow, false);
+		}
+
+		/** No inbox. One that an earlier start has left is drained. */
+		public static Inbox off(long maxSize, boolean exclusive) {
+			return new Inbox(false, maxSize, false, 1, false, false, false, null, exclusive);
 		}
 
 		public Inbox {

@@ -13,12 +13,12 @@ const FEATURES = {
 	mqttdeadletters: { all: "Dead letters", writes: "Redrive, correct, delete", values: "Payloads of dead letters" }
 };
 
-const STORE_REMEDY = "Set gobridge.mqtt.dead-letter.store to embedded or jdbc.";
+const STORE_REMEDY = "Set gobridge.mqtt.dead-letter.store to embedded or jdbc (an exclusive or replicated session cannot use embedded).";
 
 const STORAGE_LIMITS = [{
 	feature: "Backlogs",
 	applies: ({ inbox, state }) => !inbox && !["STANDBY", "STOPPED"].includes(state),
-	explain: (names) => `Messages of session ${names} wait at the broker. Set gobridge.mqtt.inbox.enabled=true.`
+	explain: (names) => `Messages of session ${names} wait at the broker. Set gobridge.mqtt.inbox.enabled=true; an exclusive session needs preset=replicated instead.`
 }, {
 	feature: "Dead letters, skip",
 	applies: ({ deadLetterStore }) => deadLetterStore === "none",

@@ -43,11 +43,15 @@ class InboxQueueWatchTests extends RouterFixture {
 
 	@BeforeEach
 	void start() {
+		start(new RouterSettings.Inbox(true, 1 << 30, false));
+	}
+
+	private void start(RouterSettings.Inbox inbox) {
 		RouterContext context = context(AckOrder.RECEIVED, 192);
 		RouterSettings off = context.settings();
 		RouterSettings settings = new RouterSettings("test", true, 192, Long.MAX_VALUE, AckOrder.RECEIVED,
-				off.onFailure(), GRACE, off.retry(), 3, off.stuckAfter(), false, false, off.memory(),
-				new RouterSettings.Inbox(true, 1 << 30, false), off.outages());
+				off.onFailure(), GRACE, off.retry(), 3, off.stuckAfter(), false, false, off.memory(), inbox,
+				off.outages());
 		this.router = new Router(settings, new LaneSettings(this.lanes::add, 192, 4, 1), this.loop, this.clock,
 				context.ports());
 		this.router.watch().brokerQueue().enable();
@@ -76,6 +80,14 @@ class InboxQueueWatchTests extends RouterFixture {
 	@Test
 	void backlogOfARouteOnABusyDiskIsNoQueueAtTheBroker() {
 		assertThat(warningWithin(12, 30)).isNull();
+	}
+
+	@Test
+	void anExclusiveSessionIsNotToldToEnableAnInbox() {
+		stop();
+		start(RouterSettings.Inbox.off(1 << 30, true));
+
+		assertThat(warningWithin(8, 1000).text()).contains("preset=replicated").doesNotContain("inbox.enabled");
 	}
 
 	@Test

@@ -1,0 +1,34 @@
+package io.gobridge.mqtt.runtime;
+
+/**
+ * Parts of remedies that depend on the session. An exclusive one refuses an inbox, and
+ * whatever else only one instance could reach.
+ */
+public final class Remedies {
+
+	/** Follows advice to use the embedded store, where the session is unknown. */
+	public static final String UNLESS_SHARED = " (an exclusive or replicated session cannot use embedded)";
+
+	/** What gives an exclusive session an inbox. */
+	public static final String REPLICATED = "preset=replicated instead of session.mode=exclusive";
+
+	private Remedies() {
+	}
+
+	/**
+	 * The setting that gives a session an inbox.
+	 * @param prefix that of its keys, or empty
+	 */
+	public static String inbox(String prefix, boolean exclusive) {
+		return prefix + (exclusive ? REPLICATED : "inbox.enabled=true");
+	}
+
+	/**
+	 * The stores that a session can keep records in.
+	 * @param shared whether it is exclusive or replicated
+	 */
+	public static String stores(boolean shared) {
+		return shared ? "jdbc" : "embedded or jdbc";
+	}
+
+}
