@@ -2,6 +2,7 @@ package io.gobridge.mqtt.autoconfigure;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -10,15 +11,19 @@ import javax.sql.DataSource;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.autoconfigure.stores.DatabaseStores;
 import io.gobridge.mqtt.autoconfigure.stores.SessionStores;
+import io.gobridge.mqtt.autoconfigure.stores.StoreDatabase;
+import io.gobridge.mqtt.autoconfigure.stores.UnpooledDataSource;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.engine.Takeover;
 import io.gobridge.mqtt.engine.inventory.JdbcRecordStore;
+import io.gobridge.mqtt.engine.inventory.ReplicaImports;
 import io.gobridge.mqtt.engine.inventory.StoreImporter;
 import io.gobridge.mqtt.engine.inventory.StoreInventory;
 import io.gobridge.mqtt.engine.inventory.UnclaimedInboxes;
 import io.gobridge.mqtt.engine.inventory.UnclaimedRecordsReporter;
 import io.gobridge.mqtt.retire.Retirements;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -30,7 +35,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Imports and reports unclaimed records, after schema migrations have run and before the
- * sessions start. A standby does so when it takes over.
+ * sessions start. A standby or a replica does so when it takes over.
  */
 @Configuration(proxyBeanMethods = false)
 final class StoreInventoryConfiguration {
@@ -48,27 +53,53 @@ final class StoreInventoryConfiguration {
 		boolean jdbc = beanFactory.getBeanProvider(DatabaseStores.class).getIfAvailable() != null || ClassUtils
 			.isPresent("org.springframework.jdbc.core.simple.JdbcClient", beanFactory.getBeanClassLoader());
 		DataSource dataSource = jdbc ? beanFactory.getBeanProvider(DataSource.class).getIfUnique() : null;
+		StoreDatabase database = jdbc ? beanFactory.getBeanProvider(StoreDatabase.class).getIfAvailable() : null;
+		if (database == null || !database.isSeparate()) {
+			return new StoreInventory(applicationName(environment), mqttSessionStores.assignments(),
+					records(dataSource, "database"), null);
+		}
 		return new StoreInventory(applicationName(environment), mqttSessionStores.assignments(),
-				(dataSource != null) ? new JdbcRecordStore(dataSource) : null);
+				records(database.dataSource(), "database of jdbc.url"), records(dataSource, "application's database"));
+	}
+
+	private static @Nullable JdbcRecordStore records(@Nullable DataSource dataSource, String name) {
+		if (dataSource == null) {
+			return null;
+		}
+		DataSource unpooled = UnpooledDataSource.of(dataSource, () -> {
+		});
+		return new JdbcRecordStore(dataSource, Objects.requireNonNullElse(unpooled, dataSource), name);
+	}
+
+	@Bean
+	ReplicaImports mqttReplicaImports(StoreInventory mqttStoreInventory, SessionEngines mqttSessionEngines,
+			MqttProperties properties) {
+		return new ReplicaImports(mqttStoreInventory, mqttSessionEngines.all(), importFrom(properties));
+	}
+
+	private static Function<String, List<String>> importFrom(MqttProperties properties) {
+		return (session) -> properties.connection(session).getStore().getImportFrom();
 	}
 
 	@Bean
 	UnclaimedRecordsReporter mqttUnclaimedRecordsReporter(StoreInventory mqttStoreInventory,
-			ObjectProvider<DatabaseStores> database) {
-		return new UnclaimedRecordsReporter(mqttStoreInventory, database.getIfAvailable() != null);
+			ObjectProvider<DatabaseStores> database, SessionEngines mqttSessionEngines,
+			ReplicaImports mqttReplicaImports) {
+		return new UnclaimedRecordsReporter(mqttStoreInventory, database.getIfAvailable() != null,
+				mqttSessionEngines.all(), mqttReplicaImports::areRunning);
 	}
 
 	@Bean
 	SmartInitializingSingleton mqttStoreImport(StoreInventory mqttStoreInventory,
 			UnclaimedRecordsReporter mqttUnclaimedRecordsReporter, SessionEngines mqttSessionEngines,
 			MqttProperties properties, Environment environment) {
-		Function<String, List<String>> importFrom = (
-				session) -> properties.connection(session).getStore().getImportFrom();
+		Function<String, List<String>> importFrom = importFrom(properties);
 		Consumer<List<SessionEngine>> importer = (engines) -> {
-			new UnclaimedInboxes(applicationName(environment), engines, importFrom).importOrReport();
+			new UnclaimedInboxes(applicationName(environment), engines, mqttSessionEngines.all(), importFrom)
+				.importOrReport();
 			for (SessionEngine engine : engines) {
 				String session = engine.session().name();
-				if (!importFrom.apply(session).isEmpty()) {
+				if (engine.leadership() == null && !importFrom.apply(session).isEmpty()) {
 					new StoreImporter(mqttStoreInventory, session).importFrom(importFrom.apply(session));
 				}
 			}

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * store uses an empty file in its directory. Failures are logged, since a full disk must
  * not keep an inbox from draining.
  */
-final class InboxMarks {
+public final class InboxMarks {
 
 	private static final Logger logger = LoggerFactory.getLogger(InboxMarks.class);
 
@@ -34,13 +34,13 @@ final class InboxMarks {
 
 	private final @Nullable EmbeddedStore embedded;
 
-	InboxMarks(StoreSettings settings, @Nullable EmbeddedStore embedded) {
+	public InboxMarks(StoreSettings settings, @Nullable EmbeddedStore embedded) {
 		this.settings = settings;
 		this.embedded = embedded;
 	}
 
 	/** The sessions that have a mark. */
-	Set<String> sessions() {
+	public Set<String> sessions() {
 		Set<String> sessions = new TreeSet<>();
 		try {
 			if (this.embedded != null) {
@@ -69,7 +69,7 @@ final class InboxMarks {
 	}
 
 	/** Sets or removes a mark. The result never fails. */
-	CompletableFuture<Void> update(String session, boolean marked) {
+	public CompletableFuture<Void> update(String session, boolean marked) {
 		Path file = this.settings.path().resolve(this.settings.inbox(session).getFileName() + SUFFIX);
 		try {
 			if (!marked) {

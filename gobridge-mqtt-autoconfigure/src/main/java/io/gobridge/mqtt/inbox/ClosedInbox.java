@@ -1,10 +1,12 @@
 package io.gobridge.mqtt.inbox;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.inbox.log.InboxHealth;
 import io.gobridge.mqtt.inbox.log.InboxLog;
@@ -84,10 +86,27 @@ public final class ClosedInbox implements AutoCloseable {
 				this.log.checkpoint(true);
 			}
 			mark.set(false);
-			this.health.moveEvidenceTo(target.directory.path());
+			moveEvidenceTo(target);
 		}
 		catch (IOException ex) {
 			throw target.directory.explain("written", ex);
+		}
+	}
+
+	private void moveEvidenceTo(ClosedInbox target) throws IOException {
+		if (this.directory.shared() == null && target.directory.shared() == null) {
+			this.health.moveEvidenceTo(target.directory.path());
+			return;
+		}
+		// No file can be renamed into or out of a database.
+		try (Stream<Path> files = Files.list(this.directory.path())) {
+			for (Path file : files.filter((each) -> each.toString().endsWith(".damaged")).toList()) {
+				Path copy = target.directory.path().resolve("imported-" + file.getFileName());
+				Files.deleteIfExists(copy);
+				this.directory.copy(file, copy);
+				target.directory.sync();
+				Files.delete(file);
+			}
 		}
 	}
 

@@ -71,6 +71,7 @@ final class FrameTable implements AutoCloseable {
 
 	/** Stores one row, which is thus whole or absent. */
 	void insert(long file, long at, byte[] content) throws IOException {
+		require(!this.lease.isOnlooker());
 		require(persist(() -> {
 			try {
 				return this.connection.update(INSERT, this.lease.fence.arguments(file, at, content)) == 1;
@@ -87,7 +88,9 @@ final class FrameTable implements AutoCloseable {
 
 	/** Deletes the files with these numbers, and those between them. */
 	void delete(long first, long last) throws IOException {
-		persist(() -> this.connection.update(DELETE, this.lease.fence.arguments(this.inbox, first, last)));
+		if (!this.lease.isOnlooker()) {
+			persist(() -> this.connection.update(DELETE, this.lease.fence.arguments(this.inbox, first, last)));
+		}
 	}
 
 	void recordImport(String names) throws IOException {
@@ -143,8 +146,8 @@ final class FrameTable implements AutoCloseable {
 
 	/** Rows that the next leader has deleted are no damage. */
 	private void requireLease() throws IOException {
-		require(!persist(() -> this.connection.query("SELECT 1 FROM " + LeaseTable.HELD, (row) -> true,
-				this.lease.fence.arguments()))
+		require(this.lease.isOnlooker() || !persist(() -> this.connection.query("SELECT 1 FROM " + LeaseTable.HELD,
+				(row) -> true, this.lease.fence.arguments()))
 			.isEmpty());
 	}
 

@@ -73,6 +73,16 @@ public final class Lease {
 		return lease;
 	}
 
+	/** For reading an inbox without its lease. The first attempt to write ends it. */
+	static Lease onlooker(DataSource source, ReplicaIdentity identity) {
+		return new Lease(source, identity, new Fence(identity.inbox(), 0, ""), SessionClock.SYSTEM, 0, (failure) -> {
+		});
+	}
+
+	boolean isOnlooker() {
+		return number() == 0;
+	}
+
 	public long number() {
 		return this.fence.number();
 	}

@@ -32,7 +32,7 @@ import org.springframework.util.ClassUtils;
  * it, so they wait neither for handlers that have all connections, nor for the growing
  * delays with which a pool reconnects after an outage.
  */
-final class UnpooledDataSource extends AbstractDataSource {
+public final class UnpooledDataSource extends AbstractDataSource {
 
 	private static final int NETWORK_TIMEOUT_MILLIS = 30_000;
 
@@ -53,7 +53,7 @@ final class UnpooledDataSource extends AbstractDataSource {
 	 * @param whenConnected runs before each new connection is used
 	 * @return {@code null} if it is unknown how the original connects
 	 */
-	static @Nullable DataSource of(DataSource original, Runnable whenConnected) {
+	public static @Nullable DataSource of(DataSource original, Runnable whenConnected) {
 		Connector connector = connector(original);
 		return (connector != null) ? new UnpooledDataSource(connector, whenConnected) : null;
 	}

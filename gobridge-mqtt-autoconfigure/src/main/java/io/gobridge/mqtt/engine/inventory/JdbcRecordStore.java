@@ -12,8 +12,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 import javax.sql.DataSource;
 
@@ -25,8 +27,10 @@ import io.gobridge.mqtt.deadletter.WriteFailure;
 import io.gobridge.mqtt.ledger.JdbcSubscriptionLedger;
 import io.gobridge.mqtt.ledger.LedgerHistory;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
+import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.outbox.JdbcOutbox;
 import io.gobridge.mqtt.outbox.Outbox;
+import io.gobridge.mqtt.replica.InboxCatalog;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.StoreException;
@@ -36,7 +40,7 @@ import org.springframework.jdbc.BadSqlGrammarException;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * The records in the application's database, which need not have our tables.
+ * The records in a database, which need not have our tables.
  */
 public final class JdbcRecordStore implements RecordStore {
 
@@ -44,8 +48,25 @@ public final class JdbcRecordStore implements RecordStore {
 
 	private final JdbcStore store;
 
+	private final InboxCatalog inboxes;
+
+	private final String name;
+
+	private volatile boolean hasLeases;
+
 	public JdbcRecordStore(DataSource dataSource) {
+		this(dataSource, dataSource, "database");
+	}
+
+	/**
+	 * Opens no connection.
+	 * @param unpooled the same database past its pool
+	 * @param name names it in messages
+	 */
+	public JdbcRecordStore(DataSource dataSource, DataSource unpooled, String name) {
 		this.dataSource = dataSource;
+		this.inboxes = new InboxCatalog(dataSource, unpooled);
+		this.name = name;
 		this.store = new JdbcStore(dataSource, Runnable::run);
 	}
 
@@ -134,10 +155,56 @@ public final class JdbcRecordStore implements RecordStore {
 			}
 		}
 		catch (SQLException ex) {
-			throw new StoreException(StoreException.Kind.UNAVAILABLE, "in the database",
-					"cannot be read (SQLState " + ex.getSQLState() + ")", "Check that the database can be reached.",
-					ex);
+			throw unavailable(ex);
 		}
+	}
+
+	static StoreException unavailable(SQLException failure) {
+		return new StoreException(StoreException.Kind.UNAVAILABLE, "in the database",
+				"cannot be read (SQLState " + failure.getSQLState() + ")", "Check that the database can be reached.",
+				failure);
+	}
+
+	InboxCatalog inboxes() {
+		return this.inboxes;
+	}
+
+	/** The inboxes that it holds, of all applications. */
+	List<InboxCatalog.Entry> listInboxes() {
+		this.hasLeases = this.hasLeases || isListed("GOBRIDGE_SESSION_LEASE");
+		try {
+			return this.hasLeases ? this.inboxes.list() : List.of();
+		}
+		catch (SQLException ex) {
+			// The table may be in a schema that this connection does not use.
+			if (String.valueOf(ex.getSQLState()).startsWith("42")) {
+				return List.of();
+			}
+			throw unavailable(ex);
+		}
+	}
+
+	/**
+	 * Whether another one has the very same tables. Addresses do not tell, since one may
+	 * be that of a proxy; so this writes an empty history there, and looks for it here.
+	 */
+	boolean hasTablesOf(JdbcRecordStore other) {
+		if (!isListed("GOBRIDGE_LEDGER")) {
+			return false;
+		}
+		LedgerIdentity probe = LedgerIdentity.ofCluster("$gobridge/probe", UUID.randomUUID().toString());
+		new JdbcSubscriptionLedger(other.store).remember(probe, List.of()).join();
+		try {
+			return !histories(List.of(probe)).isEmpty();
+		}
+		finally {
+			other.deleteHistory(probe);
+		}
+	}
+
+	@Override
+	public void withSharedLedger(Consumer<SubscriptionLedger> work) {
+		ifTableExists("GOBRIDGE_LEDGER", () -> work.accept(new JdbcSubscriptionLedger(this.store)));
 	}
 
 	@Override
@@ -190,7 +257,7 @@ public final class JdbcRecordStore implements RecordStore {
 
 	@Override
 	public String toString() {
-		return "database";
+		return this.name;
 	}
 
 }

@@ -4,11 +4,13 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.deadletter.RetryStore;
 import io.gobridge.mqtt.ledger.LedgerHistory;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
+import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.outbox.Outbox;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,10 @@ public interface RecordStore {
 	}
 
 	void deleteHistory(LedgerIdentity identity);
+
+	/** Runs work on its ledger, if it has one that can hold pauses. */
+	default void withSharedLedger(Consumer<SubscriptionLedger> work) {
+	}
 
 	/** The dead letters of exactly one application. */
 	DeadLetterStore deadLetters(@Nullable String application);

@@ -23,6 +23,7 @@ import io.gobridge.mqtt.ledger.LedgerHistory;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.outbox.Outbox;
+import io.gobridge.mqtt.pause.PauseTransfer;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.store.StoreException;
 import org.slf4j.Logger;
@@ -48,37 +49,67 @@ public final class StoreImporter {
 		this.session = session;
 	}
 
-	public void importFrom(List<String> names) {
+	/** Imports everything, for a session that is no replica. */
+	public void importFrom(List<String> values) {
+		ImportNames names = new ImportNames(values);
 		try {
 			for (RecordStore source : this.inventory.stores()) {
 				if (source.isAwaited()) {
 					// The directory of other sessions. It is reported after its takeover.
 					continue;
 				}
-				this.inventory.unclaimedHistories(source).forEach((history) -> moveHistory(source, history));
-				for (RecordGroup group : this.inventory.unclaimed(source)) {
-					if (names.contains(group.name()) && this.inventory.accepts(this.session, group.type())) {
-						logger.info("Session '{}': importing {} {} of '{}' from the {}", this.session, group.count(),
-								group.type().label(), group.name(), source);
-						move(source, group);
-					}
-				}
+				moveLedger(source, source);
+				groups(source, names).forEach((group) -> move(source, group));
+			}
+			try (FormerInboxes inboxes = new FormerInboxes(this.inventory, this.session, names)) {
+				inboxes.moveToDisk();
 			}
 			logger.info("Session '{}': import from {} finished", this.session, names);
 		}
 		catch (StoreException | CompletionException ex) {
-			WriteFailure failure = WriteFailure.of(ex);
-			MqttConfigurationException failed = new MqttConfigurationException(
-					SessionSettings.prefix(this.session) + "store.import-from",
-					"is " + names + ", but the import failed: " + failure.problem(),
-					failure.remedy() + " No record is lost: start again to complete the import.");
-			// As a cause, it would be analyzed as a store that cannot be opened.
-			failed.addSuppressed(failure.cause());
-			throw failed;
+			throw failure(names, ex);
 		}
 	}
 
-	private void move(RecordStore source, RecordGroup group) {
+	MqttConfigurationException failure(ImportNames names, RuntimeException cause) {
+		WriteFailure failure = WriteFailure.of(cause);
+		MqttConfigurationException failed = new MqttConfigurationException(
+				SessionSettings.prefix(this.session) + "store.import-from",
+				"is " + names + ", but the import failed: " + failure.problem(),
+				failure.remedy() + " No record is lost: start again to complete the import.");
+		// As a cause, it would be analyzed as a store that cannot be opened.
+		failed.addSuppressed(failure.cause());
+		return failed;
+	}
+
+	/** The unclaimed messages of a store that the session asks for and can take. */
+	List<RecordGroup> groups(RecordStore source, ImportNames names) {
+		return this.inventory.unclaimed(source)
+			.stream()
+			.filter((group) -> this.inventory.isShared(source) ? names.namesInDatabase(group.name())
+					: names.values().contains(group.name()))
+			.filter((group) -> this.inventory.accepts(this.session, group.type()))
+			.toList();
+	}
+
+	/**
+	 * Moves the session's histories, and the pauses in a ledger.
+	 * @param access the same store, as it is opened for changes
+	 */
+	void moveLedger(RecordStore source, RecordStore access) {
+		this.inventory.unclaimedHistories(source).forEach((history) -> moveHistory(access, history));
+		StoreAssignment own = this.inventory.assignment(this.session);
+		// A bean may well use the same tables.
+		if (own.store().ledger() != null && !own.hasLedgerBean() && !this.inventory.hasLedgerIn(own, source)
+				&& !this.inventory.isAlias(source)) {
+			source.withSharedLedger((ledger) -> PauseTransfer.fromLedger(ledger, own.settings().session().clientId(),
+					own.store().pauses()));
+		}
+	}
+
+	void move(RecordStore source, RecordGroup group) {
+		logger.info("Session '{}': importing {} {} of '{}' from the {}", this.session, group.count(),
+				group.type().label(), group.name(), source);
 		RecordStore target = this.inventory.storeOf(this.session, group.type());
 		String key = this.inventory.keyOf(this.session, group);
 		String application = this.inventory.application();

@@ -17,6 +17,8 @@ import io.gobridge.mqtt.engine.LedgerStorage;
 import io.gobridge.mqtt.ledger.LedgerHistory;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
+import io.gobridge.mqtt.replica.InboxCatalog;
+import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +32,14 @@ public final class StoreInventory {
 
 	private final String application;
 
-	private final @Nullable RecordStore database;
+	/** That of inboxes, ledgers, dead letters and retries. */
+	private final @Nullable JdbcRecordStore database;
+
+	/** That of outboxes, if {@code jdbc.url} names the other. */
+	private final @Nullable JdbcRecordStore ofApplication;
+
+	/** Whether the two are one after all; {@code null} until that is known. */
+	private volatile @Nullable Boolean oneDatabase;
 
 	private final Map<Path, RecordStore> embedded = new LinkedHashMap<>();
 
@@ -39,7 +48,14 @@ public final class StoreInventory {
 	/** Includes retired sessions. */
 	private final Map<LedgerIdentity, StoreAssignment> identities = new HashMap<>();
 
-	public StoreInventory(String application, List<StoreAssignment> assignments, @Nullable RecordStore database) {
+	/**
+	 * Opens nothing.
+	 * @param database the one that {@code jdbc.url} names, or else the application's
+	 * @param ofApplication the application's, if {@code jdbc.url} is set
+	 */
+	public StoreInventory(String application, List<StoreAssignment> assignments, @Nullable JdbcRecordStore database,
+			@Nullable JdbcRecordStore ofApplication) {
+		this.ofApplication = ofApplication;
 		this.application = application;
 		this.database = database;
 		for (StoreAssignment assignment : assignments) {
@@ -59,15 +75,81 @@ public final class StoreInventory {
 	}
 
 	public List<RecordStore> stores() {
-		return Stream.concat(this.embedded.values().stream(), Stream.ofNullable(this.database)).toList();
+		return Stream.concat(this.embedded.values().stream(), databases().stream()).toList();
+	}
+
+	List<JdbcRecordStore> databases() {
+		return Stream.concat(Stream.ofNullable(this.database), Stream.ofNullable(this.ofApplication)).toList();
+	}
+
+	/** Whether replicated sessions have their inboxes there. */
+	boolean isHomeOfReplicas(RecordStore store) {
+		return store == this.database;
+	}
+
+	/**
+	 * Whether a store is only a second way to the database of {@code jdbc.url}. To move
+	 * records between the two would delete them. May wait for both.
+	 */
+	boolean isAlias(RecordStore store) {
+		if (this.ofApplication == null || store != this.ofApplication) {
+			return false;
+		}
+		Boolean same = this.oneDatabase;
+		if (same == null) {
+			same = this.ofApplication.hasTablesOf(Objects.requireNonNull(this.database));
+			this.oneDatabase = same;
+		}
+		return same;
+	}
+
+	/** The inboxes in a database that no session is configured for. */
+	List<InboxCatalog.Entry> unclaimedInboxes(JdbcRecordStore store) {
+		List<InboxCatalog.Entry> inboxes = store.listInboxes()
+			.stream()
+			.filter((inbox) -> !isHomeOfReplicas(store) || this.sessions.values()
+				.stream()
+				.map(StoreAssignment::settings)
+				.noneMatch((own) -> own.isReplicated() && own.session().clientId().equals(inbox.identity().clientId())))
+			.toList();
+		return (inboxes.isEmpty() || isAlias(store)) ? List.of() : inboxes;
+	}
+
+	/** The embedded store in the directory of a session. */
+	RecordStore directoryOf(String session) {
+		return Objects.requireNonNull(choose(assignment(session), false));
+	}
+
+	/** The sessions that keep something in the directory of a replicated one. */
+	List<StoreAssignment> localNeighboursOf(String session) {
+		Path directory = assignment(session).directory().path();
+		return this.sessions.values()
+			.stream()
+			.filter((other) -> !other.settings().isReplicated() && other.directory().path().equals(directory))
+			.toList();
+	}
+
+	/** What a session has in {@code store.import-from} to get records from a store. */
+	String importName(String session, RecordStore store, String name) {
+		return (isShared(store) && assignment(session).settings().isReplicated()) ? ImportNames.ONLY_DATABASE + name
+				: name;
+	}
+
+	/** Whether the instances of a session take turns, and refuse the embedded store. */
+	boolean takesTurns(String session) {
+		EngineSettings settings = assignment(session).settings();
+		return settings.isReplicated() || settings.session().mode() == SessionMode.EXCLUSIVE;
 	}
 
 	boolean isShared(RecordStore store) {
-		return store == this.database;
+		return store == this.database || store == this.ofApplication;
 	}
 
 	/** The messages that no session reads from where they are. */
 	public List<RecordGroup> unclaimed(RecordStore store) {
+		if (isAlias(store)) {
+			return List.of();
+		}
 		return store.groups()
 			.stream()
 			.filter((group) -> sessions().stream().noneMatch((session) -> claims(session, store, group)))
@@ -88,9 +170,14 @@ public final class StoreInventory {
 		return switch (type) {
 			case DEAD_LETTERS -> (deadLetterBean(session) == null) ? deadLetters : null;
 			case RETRIES -> (assignment.store().retries() != null) ? deadLetters : null;
-			case OUTBOX ->
-				(assignment.store().outbox() != null) ? choose(assignment, !settings.outbox().isEmbedded()) : null;
+			case OUTBOX -> (assignment.store().outbox() != null) ? outboxOf(assignment) : null;
 		};
+	}
+
+	private @Nullable RecordStore outboxOf(StoreAssignment assignment) {
+		boolean jdbc = !assignment.settings().outbox().isEmbedded();
+		return (jdbc && this.ofApplication != null && !isAlias(this.ofApplication)) ? this.ofApplication
+				: choose(assignment, jdbc);
 	}
 
 	@Nullable DeadLetterStore deadLetterBean(String session) {
@@ -114,6 +201,9 @@ public final class StoreInventory {
 
 	/** The subscription histories that no session reads from where they are. */
 	public List<History> unclaimedHistories(RecordStore store) {
+		if (isAlias(store)) {
+			return List.of();
+		}
 		List<LedgerIdentity> elsewhere = this.identities.entrySet()
 			.stream()
 			.filter((entry) -> !hasLedgerIn(entry.getValue(), store))
@@ -153,7 +243,7 @@ public final class StoreInventory {
 		return (more > 0) ? distinct.subList(0, FILTERS_SHOWN) + " and " + more + " more" : distinct.toString();
 	}
 
-	private boolean hasLedgerIn(StoreAssignment assignment, RecordStore store) {
+	boolean hasLedgerIn(StoreAssignment assignment, RecordStore store) {
 		return !assignment.hasLedgerBean()
 				&& store == choose(assignment, assignment.settings().stores().ledger() == LedgerStorage.JDBC);
 	}
@@ -162,7 +252,7 @@ public final class StoreInventory {
 		return jdbc ? this.database : this.embedded.get(assignment.directory().path());
 	}
 
-	private StoreAssignment assignment(String session) {
+	StoreAssignment assignment(String session) {
 		return Objects.requireNonNull(this.sessions.get(session));
 	}
 

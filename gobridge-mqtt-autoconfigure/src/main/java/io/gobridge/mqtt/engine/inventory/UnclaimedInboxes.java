@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +18,6 @@ import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.StoreSettings;
 import io.gobridge.mqtt.inbox.ClosedInbox;
 import io.gobridge.mqtt.inbox.Inbox;
-import io.gobridge.mqtt.inbox.InboxSettings;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.store.StoreException;
@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the inboxes of sessions that are no longer configured, before the sessions start.
  * One that {@code store.import-from} names is moved to that session; any other degrades a
- * session until the next start. One that is gone with its messages is damage.
+ * session until the next start. One that is gone with its messages is damage. What a
+ * replica names is left to its {@link ReplicaImport}.
  */
 public final class UnclaimedInboxes {
 
@@ -37,34 +38,41 @@ public final class UnclaimedInboxes {
 
 	private final Collection<SessionEngine> engines;
 
+	private final Collection<SessionEngine> all;
+
 	private final Function<String, List<String>> importFrom;
 
 	/**
 	 * Creates it.
 	 * @param application the name of the application, or empty
+	 * @param engines the sessions whose directories are searched
+	 * @param all the sessions of the application
 	 * @param importFrom the value of {@code store.import-from}, by session
 	 */
-	public UnclaimedInboxes(String application, Collection<SessionEngine> engines,
+	public UnclaimedInboxes(String application, Collection<SessionEngine> engines, Collection<SessionEngine> all,
 			Function<String, List<String>> importFrom) {
 		this.application = application;
-		this.engines = engines;
+		// Sessions with a directory first, so that they report what is in it.
+		this.engines = engines.stream().sorted(Comparator.comparing(UnclaimedInboxes::isReplica)).toList();
+		this.all = all;
 		this.importFrom = importFrom;
 	}
 
 	public void importOrReport() {
 		Set<Path> seen = new HashSet<>();
-		this.engines.forEach((engine) -> seen.add(EmbeddedStores.canonical(inboxOf(engine))));
+		this.all.forEach((engine) -> seen.add(EmbeddedStores.canonical(inboxOf(engine))));
 		Set<Path> configured = Set.copyOf(seen);
 		for (SessionEngine engine : this.engines) {
 			for (String name : engine.inboxLoss().markedSessions()) {
 				Path inbox = engine.settings().stores().inbox(name);
 				SessionEngine heir = importerOf(name).orElse(engine);
-				if (!configured.contains(EmbeddedStores.canonical(inbox)) && heir.inboxLoss().reportIfGone(inbox)) {
+				if (!configured.contains(EmbeddedStores.canonical(inbox)) && !isReplica(heir) && !isForReplica(inbox)
+						&& heir.inboxLoss().reportIfGone(inbox)) {
 					unmark(inbox);
 				}
 			}
 			for (Path inbox : neighbours(inboxOf(engine))) {
-				if (seen.add(EmbeddedStores.canonical(inbox)) && Inbox.hasSegments(inbox)) {
+				if (seen.add(EmbeddedStores.canonical(inbox)) && Inbox.hasSegments(inbox) && !isForReplica(inbox)) {
 					importOrReport(inbox, engine);
 				}
 			}
@@ -72,11 +80,23 @@ public final class UnclaimedInboxes {
 	}
 
 	private Optional<SessionEngine> importerOf(String name) {
-		return this.engines.stream()
-			.filter((engine) -> this.importFrom.apply(nameOf(engine))
-				.stream()
-				.anyMatch((from) -> from.equals(name) || from.endsWith("/" + name)))
-			.findFirst();
+		return this.engines.stream().filter((engine) -> !isReplica(engine) && names(engine, name)).findFirst();
+	}
+
+	private boolean isForReplica(Path inbox) {
+		String name = StoreSettings.sessionOf(inbox);
+		return this.all.stream()
+			.anyMatch((engine) -> isReplica(engine) && names(engine, name)
+					&& EmbeddedStores.canonical(engine.settings().stores().inbox(name))
+						.equals(EmbeddedStores.canonical(inbox)));
+	}
+
+	private boolean names(SessionEngine engine, String session) {
+		return new ImportNames(this.importFrom.apply(nameOf(engine))).namesInbox(session);
+	}
+
+	private static boolean isReplica(SessionEngine engine) {
+		return engine.leadership() != null;
 	}
 
 	private void unmark(Path inbox) {
@@ -130,18 +150,17 @@ public final class UnclaimedInboxes {
 			.begin(Degradation.Reason.INBOX_STRANDED, inbox.toString(),
 					"the inbox " + inbox + " " + state + ", but there is no session '" + name + "' to read it",
 					"To move its messages to session '" + nameOf(engine) + "', add '"
-							+ (this.application.isEmpty() ? name : this.application + "/" + name) + "' to " + prefix
+							+ ImportNames.of(this.application, name) + "' to " + prefix
 							+ "store.import-from and restart. If the client id changed too, as its default does with the name, "
 							+ "set " + prefix + "client-id to the old one: the broker keeps messages for it. "
 							+ Runbook.INBOX_STRANDED);
 	}
 
 	private static ClosedInbox open(Path inbox, SessionEngine engine) {
-		return new ClosedInbox(
-				new InboxSettings(nameOf(engine), inbox, engine.settings().router().inbox().maxSize(), 0, 0));
+		return FormerInboxes.open(inbox, engine.settings());
 	}
 
-	private static List<Path> neighbours(Path inbox) {
+	static List<Path> neighbours(Path inbox) {
 		Path parent = inbox.getParent();
 		if (parent == null || !Files.isDirectory(parent)) {
 			return List.of();

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.engine.inventory;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.TreeMap;
@@ -11,9 +12,11 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.deadletter.WriteFailure;
+import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.ledger.LastSeen;
 import io.gobridge.mqtt.ledger.LedgerEntry;
 import io.gobridge.mqtt.ledger.LedgerHistory;
+import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.SessionSettings;
@@ -47,7 +50,18 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 
 	private final Thread thread = Threads.daemon("gobridge-mqtt-inventory", null, this::report);
 
-	public UnclaimedRecordsReporter(StoreInventory inventory, boolean usesDatabase) {
+	private final BooleanSupplier importing;
+
+	private final LeftInboxWatch inboxes;
+
+	/**
+	 * Starts nothing.
+	 * @param importing whether a replica has yet to finish an import
+	 */
+	public UnclaimedRecordsReporter(StoreInventory inventory, boolean usesDatabase, Collection<SessionEngine> engines,
+			BooleanSupplier importing) {
+		this.importing = importing;
+		this.inboxes = new LeftInboxWatch(inventory, engines, importing);
 		this.inventory = inventory;
 		this.usesDatabase = usesDatabase;
 	}
@@ -61,6 +75,7 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 	public void start() {
 		if (this.started.compareAndSet(false, true)) {
 			this.thread.start();
+			this.inboxes.start();
 		}
 	}
 
@@ -89,9 +104,9 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 		}
 	}
 
-	private static BooleanSupplier once(RecordStore store, Runnable check) {
+	private BooleanSupplier once(RecordStore store, Runnable check) {
 		return () -> {
-			if (store.isAwaited()) {
+			if (store.isAwaited() || this.importing.getAsBoolean()) {
 				return false;
 			}
 			check.run();
@@ -125,14 +140,17 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 			.forEach((type, count) -> {
 				counts.add(type.label() + ": " + count);
 				if (!this.inventory.accepts(session, type)) {
-					remedy.append("set ").append(prefix).append(type.property()).append(" to embedded or jdbc, ");
+					remedy.append("set ")
+						.append(prefix)
+						.append(type.property())
+						.append(" to " + Remedies.stores(this.inventory.takesTurns(session)) + ", ");
 				}
 			});
 		logger.warn("The {} holds records of '{}' that no session is configured for ({}). "
 				+ "To move them to session '{}', {}add '{}' to {}store.import-from and restart. "
 				+ "If the client id changed too, as its default does with the name, set {}client-id to the old one: "
-				+ "the broker keeps messages for it{}", store, name, counts, session, remedy, name, prefix, prefix,
-				this.inventory.isShared(store)
+				+ "the broker keeps messages for it{}", store, name, counts, session, remedy,
+				this.inventory.importName(session, store, name), prefix, prefix, this.inventory.isShared(store)
 						? ". Ignore this if they belong to another application that shares the database" : "");
 	}
 
@@ -173,7 +191,7 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 					"The {} holds a ledger with {} subscription(s) of session '{}', which now uses another store. "
 							+ "To move it, add '{}' to {}store.import-from and restart",
 					store, history.content().entries().size(), session,
-					application.isEmpty() ? session : application + "/" + session, prefix);
+					this.inventory.importName(session, store, ImportNames.of(application, session)), prefix);
 		}
 		else if (!history.missingFrom(current).isEmpty()) {
 			logger.warn(
@@ -187,6 +205,7 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 	@Override
 	public void close() {
 		this.closed.countDown();
+		this.inboxes.close();
 		try {
 			this.thread.join(CLOSE_MILLIS);
 		}

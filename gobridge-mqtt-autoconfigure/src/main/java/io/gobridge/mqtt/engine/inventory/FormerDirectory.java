@@ -1,0 +1,136 @@
+package io.gobridge.mqtt.engine.inventory;
+
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+import io.gobridge.mqtt.engine.EmbeddedStores;
+import io.gobridge.mqtt.engine.EngineSettings;
+import io.gobridge.mqtt.engine.InboxMarks;
+import io.gobridge.mqtt.engine.StoreSettings;
+import io.gobridge.mqtt.inbox.ClosedInbox;
+import io.gobridge.mqtt.inbox.Inbox;
+import io.gobridge.mqtt.pause.PauseTransfer;
+import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.store.DirectoryProbe;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The store directory that a replica has from the time before it was one. Nothing is
+ * created in a directory that holds nothing to import. For one thread at a time.
+ */
+final class FormerDirectory {
+
+	private final StoreInventory inventory;
+
+	private final StoreAssignment own;
+
+	private final EngineSettings settings;
+
+	private final ImportNames names;
+
+	FormerDirectory(StoreInventory inventory, String session, ImportNames names) {
+		this.inventory = inventory;
+		this.own = inventory.assignment(session);
+		this.settings = this.own.settings();
+		this.names = names;
+	}
+
+	Path path() {
+		return this.own.directory().path();
+	}
+
+	/** A store that other sessions use too may be a new one, and proves nothing. */
+	boolean exists() {
+		return !inboxes().isEmpty() || (DirectoryProbe.hasStore(path()) && neighbours().isEmpty());
+	}
+
+	private List<StoreAssignment> neighbours() {
+		return this.inventory.localNeighboursOf(this.own.session());
+	}
+
+	/** The named inboxes in it. */
+	List<Path> inboxes() {
+		return UnclaimedInboxes.neighbours(this.settings.stores().inbox(this.own.session()))
+			.stream()
+			.filter((inbox) -> isNamed(StoreSettings.sessionOf(inbox)) && !Inbox.isGone(inbox))
+			.toList();
+	}
+
+	private boolean isNamed(String session) {
+		return this.names.namesInbox(session) && neighbours().stream().noneMatch((it) -> it.session().equals(session));
+	}
+
+	/** Whether the process that had it has let go of it. */
+	boolean isFree() {
+		return DirectoryProbe.isFree(this.own.directory().store(), inboxes(), keys());
+	}
+
+	private String keys() {
+		return SessionSettings.prefix(this.own.session());
+	}
+
+	/**
+	 * Locks it.
+	 * @throws io.gobridge.mqtt.store.StoreException if it is in use or cannot be read
+	 */
+	Open open() {
+		// Of its own, since only closing a use frees the directory.
+		EmbeddedStores.Use use = EmbeddedStores.use(path(), keys());
+		try {
+			return new Open(use);
+		}
+		catch (RuntimeException ex) {
+			use.close();
+			throw ex;
+		}
+	}
+
+	/** The directory while it is locked. */
+	final class Open implements AutoCloseable {
+
+		private final EmbeddedStores.Use use;
+
+		private final InboxMarks marks;
+
+		private Open(EmbeddedStores.Use use) {
+			boolean hasStore = DirectoryProbe.hasStore(path());
+			this.use = use;
+			this.marks = new InboxMarks(FormerDirectory.this.settings.stores(), hasStore ? use.store() : null);
+			if (hasStore) {
+				use.store().<@Nullable Object>call((transaction) -> null);
+			}
+		}
+
+		RecordStore records() {
+			return new EmbeddedRecordStore(this.use, FormerDirectory.this.inventory.application(),
+					FormerDirectory.this.settings);
+		}
+
+		/** Moves the pauses to the ledger, and the backlogs to an inbox. */
+		void moveTo(Path target) {
+			EngineSettings settings = FormerDirectory.this.settings;
+			Set<String> sessions = new HashSet<>(Set.of(FormerDirectory.this.own.session()));
+			inboxes().forEach((inbox) -> sessions.add(StoreSettings.sessionOf(inbox)));
+			PauseTransfer.fromDirectory(FormerDirectory.this.own.store().pauses(), sessions);
+			inboxes().forEach((inbox) -> FormerInboxes.move(inbox, target, settings));
+			for (String marked : this.marks.sessions().stream().filter(FormerDirectory.this::isNamed).toList()) {
+				Path inbox = settings.stores().inbox(marked);
+				if (Inbox.isGone(inbox)) {
+					try (ClosedInbox heir = FormerInboxes.open(target, settings)) {
+						heir.reportLossOf(inbox);
+					}
+				}
+				this.marks.update(marked, false).join();
+			}
+		}
+
+		@Override
+		public void close() {
+			this.use.close();
+		}
+
+	}
+
+}

@@ -1,0 +1,167 @@
+package io.gobridge.mqtt.engine.inventory;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+
+import io.gobridge.mqtt.engine.EngineSettings;
+import io.gobridge.mqtt.inbox.ClosedInbox;
+import io.gobridge.mqtt.inbox.Inbox;
+import io.gobridge.mqtt.inbox.InboxSettings;
+import io.gobridge.mqtt.replica.FormerInbox;
+import io.gobridge.mqtt.replica.LeaseCandidate;
+import io.gobridge.mqtt.replica.ReplicaIdentity;
+import io.gobridge.mqtt.store.StoreException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The inboxes in databases that a session's {@code store.import-from} names: by their
+ * client identifier, or by the session's own name if it has that identifier. For one
+ * thread at a time.
+ */
+final class FormerInboxes implements AutoCloseable {
+
+	private static final Logger logger = LoggerFactory.getLogger(FormerInboxes.class);
+
+	/** Long enough for the lease of a replica that was killed to run out. */
+	private static final int LOOKS_AT_START = 100;
+
+	private final StoreInventory inventory;
+
+	private final String session;
+
+	private final ImportNames names;
+
+	private final Map<JdbcRecordStore, List<FormerInbox>> byDatabase = new LinkedHashMap<>();
+
+	FormerInboxes(StoreInventory inventory, String session, ImportNames names) {
+		this.inventory = inventory;
+		this.session = session;
+		this.names = names;
+	}
+
+	/** Opens an inbox with the settings of a session. */
+	static ClosedInbox open(Path inbox, EngineSettings settings) {
+		return new ClosedInbox(
+				new InboxSettings(settings.session().name(), inbox, settings.router().inbox().maxSize(), 0, 0));
+	}
+
+	/** Moves a backlog, and reports of damage. */
+	static void move(Path from, Path to, EngineSettings settings) {
+		if (!Inbox.needsOpening(from)) {
+			return;
+		}
+		try (ClosedInbox source = open(from, settings); ClosedInbox target = open(to, settings)) {
+			long backlog = source.backlog();
+			source.moveTo(target);
+			logger.info("Session '{}': imported {} messages from the inbox {}", settings.session().name(), backlog,
+					from);
+		}
+	}
+
+	/** Reads the leases of those in some databases. */
+	void look(List<JdbcRecordStore> databases) {
+		databases.forEach((database) -> this.byDatabase.computeIfAbsent(database, this::find));
+		this.byDatabase.forEach((database, inboxes) -> {
+			for (FormerInbox inbox : inboxes) {
+				try {
+					if (databases.contains(database)) {
+						inbox.look();
+					}
+					else {
+						inbox.close();
+					}
+				}
+				catch (SQLException ex) {
+					throw JdbcRecordStore.unavailable(ex);
+				}
+			}
+		});
+	}
+
+	private List<FormerInbox> find(JdbcRecordStore database) {
+		String application = this.inventory.application();
+		boolean ownName = this.names.namesInDatabase(ImportNames.of(application, this.session));
+		return this.inventory.unclaimedInboxes(database)
+			.stream()
+			.map((inbox) -> inbox.identity().clientId())
+			.filter((clientId) -> this.names.namesInDatabase(clientId)
+					|| (ownName && clientId.equals(settings().session().clientId())))
+			.map((clientId) -> database.inboxes().former(new ReplicaIdentity(clientId, application)))
+			.toList();
+	}
+
+	private EngineSettings settings() {
+		return this.inventory.assignment(this.session).settings();
+	}
+
+	/** The client identifiers of those that meet a condition. */
+	List<String> clientIds(Predicate<FormerInbox> condition) {
+		return all().stream().filter(condition).map(FormerInbox::clientId).toList();
+	}
+
+	private List<FormerInbox> all() {
+		return this.byDatabase.values().stream().flatMap(List::stream).toList();
+	}
+
+	boolean areAbandoned() {
+		return all().stream().allMatch(FormerInbox::isAbandoned);
+	}
+
+	/**
+	 * Moves the backlogs of those that the last look found abandoned.
+	 * @throws IOException if a replica has returned to one
+	 */
+	void moveTo(Path inbox) throws IOException {
+		for (FormerInbox former : all()) {
+			try {
+				if (former.isAbandoned()) {
+					former.use((directory) -> move(directory, inbox, settings()));
+				}
+			}
+			catch (SQLException ex) {
+				throw JdbcRecordStore.unavailable(ex);
+			}
+		}
+	}
+
+	/** Waits for their leases, and moves them to a session that is no replica. */
+	void moveToDisk() {
+		if (this.inventory.takesTurns(this.session)) {
+			// The next leader of an exclusive session could not reach this disk.
+			return;
+		}
+		look(this.inventory.databases());
+		for (int look = 0; look < LOOKS_AT_START && !areAbandoned(); look++) {
+			LockSupport.parkNanos(LeaseCandidate.LOOK_INTERVAL.toNanos());
+			look(this.inventory.databases());
+		}
+		if (!areAbandoned()) {
+			throw inUse(null);
+		}
+		try {
+			moveTo(settings().stores().inbox(this.session));
+		}
+		catch (IOException ex) {
+			throw inUse(ex);
+		}
+	}
+
+	private StoreException inUse(@Nullable IOException cause) {
+		return new StoreException(StoreException.Kind.IN_USE, "of the inboxes " + clientIds((any) -> true),
+				"is in use by replicas", "Stop all of them first.", cause);
+	}
+
+	@Override
+	public void close() {
+		all().forEach(FormerInbox::close);
+	}
+
+}

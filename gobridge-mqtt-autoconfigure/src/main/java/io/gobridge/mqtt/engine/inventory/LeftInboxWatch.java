@@ -1,0 +1,262 @@
+package io.gobridge.mqtt.engine.inventory;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.BooleanSupplier;
+
+import io.gobridge.mqtt.Runbook;
+import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.inbox.ClosedInbox;
+import io.gobridge.mqtt.inbox.Inbox;
+import io.gobridge.mqtt.replica.InboxCatalog;
+import io.gobridge.mqtt.replica.Lease;
+import io.gobridge.mqtt.replica.LeaseRow;
+import io.gobridge.mqtt.replica.ReplicaIdentity;
+import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.store.StoreException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports backlogs that have to do with replicas, and that nobody reads: in a database
+ * under a lease of this application that nobody renews, or on the disk of a session that
+ * is replicated now. It only reads. Has its own thread, which ends if there is no replica
+ * and no such inbox.
+ */
+final class LeftInboxWatch implements AutoCloseable {
+
+	private static final Logger logger = LoggerFactory.getLogger(LeftInboxWatch.class);
+
+	/**
+	 * After an outage of the database, a leader has a lease time between the second look
+	 * and the third. A handover changes the lease as a renewal does.
+	 */
+	private static final int UNCHANGED_LOOKS = 3;
+
+	private static final int CLOSE_MILLIS = 1000;
+
+	private final StoreInventory inventory;
+
+	private final List<SessionEngine> engines;
+
+	private final List<SessionEngine> replicas;
+
+	private final BooleanSupplier importing;
+
+	/** By the subject of their report. */
+	private final Map<String, Sighting> sightings = new HashMap<>();
+
+	private final Set<SessionEngine> countedOnDisk = new HashSet<>();
+
+	private final CountDownLatch closed = new CountDownLatch(1);
+
+	private final Thread thread = Threads.daemon("gobridge-mqtt-left-inboxes", null, this::run);
+
+	/**
+	 * Starts nothing.
+	 * @param importing whether a replica has yet to finish an import
+	 */
+	LeftInboxWatch(StoreInventory inventory, Collection<SessionEngine> engines, BooleanSupplier importing) {
+		this.inventory = inventory;
+		this.engines = List.copyOf(engines);
+		this.replicas = engines.stream().filter((engine) -> engine.leadership() != null).toList();
+		this.importing = importing;
+	}
+
+	void start() {
+		if (!this.inventory.databases().isEmpty()) {
+			this.thread.start();
+		}
+	}
+
+	private void run() {
+		List<JdbcRecordStore> databases = new ArrayList<>(this.inventory.databases());
+		try {
+			do {
+				if (!this.importing.getAsBoolean()) {
+					this.replicas.forEach(this::checkDisk);
+					databases.removeIf((database) -> this.closed.getCount() == 0 || !check(database));
+				}
+			}
+			while (!databases.isEmpty() && !SessionClock.SYSTEM.await(this.closed, Lease.DURATION));
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+	/** Repeated, since the old process may still have the inbox, or come back to it. */
+	private void checkDisk(SessionEngine replica) {
+		String session = replica.session().name();
+		Path inbox = replica.settings().stores().inbox(session);
+		if (!Inbox.hasSegments(inbox)) {
+			this.countedOnDisk.remove(replica);
+			replica.degradations().end(Degradation.Reason.INBOX_STRANDED, inbox.toString());
+			return;
+		}
+		String content = this.countedOnDisk.contains(replica) ? null : describeOnDisk(inbox, replica);
+		if (content != null) {
+			report(replica, inbox.toString(),
+					"the inbox " + inbox + " " + content + ", but the session keeps its inbox in the database now",
+					ImportNames.of(this.inventory.application(), session), "");
+		}
+	}
+
+	private @Nullable String describeOnDisk(Path inbox, SessionEngine replica) {
+		try {
+			long backlog = backlog(inbox, replica);
+			this.countedOnDisk.add(replica);
+			return (backlog > 0) ? "holds " + backlog + " messages" : null;
+		}
+		catch (StoreException ex) {
+			return (ex.getKind() != StoreException.Kind.IN_USE) ? "cannot be read (" + ex.getProblem() + ")" : null;
+		}
+	}
+
+	private static long backlog(Path inbox, SessionEngine engine) {
+		if (!Inbox.hasSegments(inbox)) {
+			return 0;
+		}
+		try (ClosedInbox closed = FormerInboxes.open(inbox, engine.settings())) {
+			return closed.backlog();
+		}
+	}
+
+	/** Returns whether the database has to be watched further. */
+	private boolean check(JdbcRecordStore database) {
+		boolean home = !this.replicas.isEmpty() && this.inventory.isHomeOfReplicas(database);
+		try {
+			List<InboxCatalog.Entry> inboxes = this.inventory.unclaimedInboxes(database)
+				.stream()
+				.filter((inbox) -> inbox.identity().application().equals(this.inventory.application()))
+				.toList();
+			Set<String> subjects = new HashSet<>();
+			inboxes.forEach((inbox) -> subjects.add(check(database, inbox)));
+			// An operator has deleted the others.
+			for (Sighting sighting : List.copyOf(this.sightings.values())) {
+				if (sighting.database == database && !subjects.contains(sighting.subject)) {
+					this.sightings.remove(sighting.subject);
+					sighting.end();
+				}
+			}
+			return home || !inboxes.isEmpty();
+		}
+		catch (RuntimeException ex) {
+			logger.debug("The {} cannot be searched for abandoned inboxes", database, ex);
+			this.sightings.values()
+				.stream()
+				.filter((sighting) -> sighting.database == database)
+				.forEach((sighting) -> sighting.looks = 0);
+			return !this.replicas.isEmpty() || !this.sightings.isEmpty();
+		}
+	}
+
+	/** Returns the subject of its report. */
+	private String check(JdbcRecordStore database, InboxCatalog.Entry inbox) {
+		String subject = "'" + LogText.escaped(inbox.identity().clientId()) + "' in the " + database;
+		Sighting sighting = this.sightings.get(subject);
+		if (sighting == null || !sighting.lease.equals(inbox.lease())) {
+			if (sighting != null) {
+				sighting.end();
+			}
+			sighting = new Sighting(database, subject, inbox.lease(), heirOf(inbox.identity().clientId()));
+			this.sightings.put(subject, sighting);
+		}
+		if (++sighting.looks == UNCHANGED_LOOKS) {
+			reportIfItHoldsMessages(sighting, inbox.identity());
+		}
+		return subject;
+	}
+
+	private SessionEngine heirOf(String clientId) {
+		return this.engines.stream()
+			.filter((engine) -> engine.settings().session().clientId().equals(clientId))
+			.findFirst()
+			.orElse((this.replicas.isEmpty() ? this.engines : this.replicas).get(0));
+	}
+
+	private void reportIfItHoldsMessages(Sighting sighting, ReplicaIdentity identity) {
+		SessionEngine heir = sighting.heir;
+		String content;
+		try {
+			long backlog = sighting.database.inboxes().read(identity, (directory) -> backlog(directory, heir));
+			if (backlog == 0) {
+				sighting.end();
+				return;
+			}
+			content = "holds " + backlog + " messages";
+		}
+		catch (IOException | StoreException ex) {
+			// What a crash has torn is repaired only under the lease.
+			logger.debug("The inbox {} cannot be counted", sighting.subject, ex);
+			content = "may hold messages";
+		}
+		String session = heir.session().name();
+		boolean own = heir.settings().session().clientId().equals(identity.clientId());
+		report(heir, sighting.subject, "the inbox " + sighting.subject + " " + content + ", but no replica reads it",
+				own ? this.inventory.importName(session, sighting.database,
+						ImportNames.of(this.inventory.application(), session)) : LogText.escaped(identity.clientId()),
+				own ? "" : "Or start a replica with that client id again: the broker may keep messages for it too. ");
+	}
+
+	private static void report(SessionEngine engine, String subject, String problem, String name, String more) {
+		String session = engine.session().name();
+		engine.degradations()
+			.begin(Degradation.Reason.INBOX_STRANDED, subject, problem,
+					"To move its messages to session '" + session + "', add '" + name + "' to "
+							+ SessionSettings.prefix(session) + "store.import-from and restart. " + more
+							+ Runbook.INBOX_STRANDED);
+	}
+
+	/** Does not interrupt: that would close the file of an embedded database. */
+	@Override
+	public void close() {
+		this.closed.countDown();
+		try {
+			this.thread.join(CLOSE_MILLIS);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+	/** A lease, and how often in a row it was seen like this. */
+	private static final class Sighting {
+
+		private final JdbcRecordStore database;
+
+		private final String subject;
+
+		private final LeaseRow lease;
+
+		private final SessionEngine heir;
+
+		private long looks;
+
+		Sighting(JdbcRecordStore database, String subject, LeaseRow lease, SessionEngine heir) {
+			this.database = database;
+			this.subject = subject;
+			this.lease = lease;
+			this.heir = heir;
+		}
+
+		void end() {
+			this.heir.degradations().end(Degradation.Reason.INBOX_STRANDED, this.subject);
+		}
+
+	}
+
+}

@@ -1,0 +1,295 @@
+package io.gobridge.mqtt.engine.inventory;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.gobridge.mqtt.deadletter.WriteFailure;
+import io.gobridge.mqtt.engine.Leadership;
+import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.replica.FormerInbox;
+import io.gobridge.mqtt.replica.InboxVolume;
+import io.gobridge.mqtt.replica.LeaseRow;
+import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.store.StoreException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries out {@code store.import-from} for a replica, with the lease and before it
+ * connects. Until the lease records that, only a replica that can do it may lead. Each
+ * step can be repeated, and later takeovers collect what this replica can still find.
+ * Used by the thread that looks at the lease.
+ */
+final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
+
+	private static final Logger logger = LoggerFactory.getLogger(ReplicaImport.class);
+
+	/**
+	 * Nobody is connected during the import, and each dead letter or retry takes a
+	 * commit. They have no order, so more than these are moved after the takeover.
+	 */
+	private static final int LETTERS_BEFORE_CONNECT = 100;
+
+	private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
+
+	private static final String LETTERS = "dead letters and retries";
+
+	private final StoreInventory inventory;
+
+	private final String session;
+
+	private final ImportNames names;
+
+	private final Degradations degradations;
+
+	private final StoreImporter importer;
+
+	private final FormerDirectory directory;
+
+	private final FormerInboxes inboxes;
+
+	private final AtomicBoolean movingLetters = new AtomicBoolean();
+
+	private volatile boolean pending = true;
+
+	private volatile boolean closed;
+
+	private boolean announced;
+
+	private long nextAttempt = SessionClock.SYSTEM.nanoTime();
+
+	ReplicaImport(StoreInventory inventory, SessionEngine engine, List<String> names) {
+		this.inventory = inventory;
+		this.session = engine.session().name();
+		this.names = new ImportNames(names);
+		this.degradations = engine.degradations();
+		this.importer = new StoreImporter(inventory, this.session);
+		this.directory = new FormerDirectory(inventory, this.session, this.names);
+		this.inboxes = new FormerInboxes(inventory, this.session, this.names);
+	}
+
+	/** Whether records may be unclaimed only because it is not finished. Any thread. */
+	boolean isRunning() {
+		return this.pending || this.movingLetters.get();
+	}
+
+	private boolean isRecorded(LeaseRow lease) {
+		return this.names.recorded().equals(lease.imported());
+	}
+
+	@Override
+	public boolean allows(LeaseRow lease) {
+		this.pending = !isRecorded(lease);
+		if (this.closed || SessionClock.SYSTEM.nanoTime() - this.nextAttempt < 0) {
+			return false;
+		}
+		try {
+			return this.pending ? canImport() : canLead();
+		}
+		catch (StoreException | CompletionException ex) {
+			if (this.pending) {
+				failed(ex);
+			}
+			return !this.pending;
+		}
+	}
+
+	private boolean canImport() {
+		this.inboxes.look(this.inventory.databases());
+		List<String> used = this.inboxes.clientIds(FormerInbox::isInUse);
+		boolean exists = this.directory.exists();
+		if (!used.isEmpty()) {
+			report("replicas still use the inbox of " + LogText.escaped(used.toString()),
+					"It continues when all of them have stopped. If they are to stay, remove their name from " + key()
+							+ ".");
+			return false;
+		}
+		if (!exists && this.names.needsDirectory(this.inboxes.clientIds((any) -> true))) {
+			report("this replica has nothing of it in " + this.directory.path(),
+					"Start one replica with the old store.path, and stop the old process. If there is no such "
+							+ "directory, remove " + key() + ", or write '" + ImportNames.ONLY_DATABASE
+							+ "' before the name to import only what is in the database.");
+			return false;
+		}
+		this.degradations.end(Degradation.Reason.IMPORT_PENDING, "");
+		return (!exists || isDirectoryFree()) && this.inboxes.areAbandoned();
+	}
+
+	/** An inbox that is locked again belongs to an old process that has come back. */
+	private boolean canLead() {
+		this.degradations.end(Degradation.Reason.IMPORT_PENDING, "");
+		// The application's own database may be away, and must not hold up a takeover.
+		this.inboxes.look(this.inventory.databases().stream().filter(this.inventory::isHomeOfReplicas).toList());
+		return this.directory.inboxes().isEmpty() || isDirectoryFree();
+	}
+
+	private boolean isDirectoryFree() {
+		boolean free = this.movingLetters.get() || this.directory.isFree();
+		if (!free && !this.announced) {
+			logger.info("Session '{}' stands by: the store {} is in use. It imports it when that process stops",
+					this.session, this.directory.path());
+		}
+		this.announced = !free;
+		return free;
+	}
+
+	@Override
+	public void fulfil(LeaseRow lease, InboxVolume volume) throws IOException {
+		FormerDirectory.Open open = null;
+		boolean handedOn = false;
+		try {
+			open = (this.directory.exists() && (this.pending || this.directory.isFree())) ? this.directory.open()
+					: null;
+			List<Source> sources = sources(open);
+			List<Source> now = sources.stream()
+				.filter((source) -> this.pending || !this.inventory.isShared(source.listed()))
+				.toList();
+			boolean complete = moveRecords(now) && now.size() == sources.size();
+			if (open != null) {
+				open.moveTo(volume.directory());
+			}
+			this.inboxes.moveTo(volume.directory());
+			if (this.pending) {
+				volume.recordImport(this.names.recorded());
+				if (complete) {
+					finished();
+				}
+			}
+			handedOn = !complete && moveLettersLater(sources, open);
+			this.pending = false;
+		}
+		catch (StoreException | CompletionException ex) {
+			if (!(WriteFailure.of(ex).cause() instanceof StoreException failure && passes(failure))) {
+				throw this.importer.failure(this.names, ex);
+			}
+			failed(ex);
+			throw new IOException("the import was interrupted", ex);
+		}
+		finally {
+			this.inboxes.close();
+			if (open != null && !handedOn) {
+				open.close();
+			}
+		}
+	}
+
+	private static boolean passes(StoreException failure) {
+		return failure.getKind() == StoreException.Kind.UNAVAILABLE || failure.getKind() == StoreException.Kind.IN_USE;
+	}
+
+	private List<Source> sources(FormerDirectory.@Nullable Open open) {
+		List<Source> sources = new ArrayList<>();
+		if (open != null) {
+			sources.add(new Source(this.inventory.directoryOf(this.session), open.records()));
+		}
+		this.inventory.databases().forEach((database) -> sources.add(new Source(database, database)));
+		return sources;
+	}
+
+	/** Returns whether nothing is left for later. */
+	private boolean moveRecords(List<Source> sources) {
+		long letters = 0;
+		for (Source source : sources) {
+			this.importer.moveLedger(source.listed(), source.access());
+			for (RecordGroup group : this.importer.groups(source.listed(), this.names)) {
+				letters += isLetters(group) ? group.count() : 0;
+				if (!isLetters(group) || letters <= LETTERS_BEFORE_CONNECT) {
+					this.importer.move(source.access(), group);
+				}
+			}
+		}
+		return letters <= LETTERS_BEFORE_CONNECT;
+	}
+
+	private static boolean isLetters(RecordGroup group) {
+		return group.type() != RecordGroup.Type.OUTBOX;
+	}
+
+	/** Returns whether a thread does it, and closes the directory afterwards. */
+	private boolean moveLettersLater(List<Source> sources, FormerDirectory.@Nullable Open open) {
+		if (!this.movingLetters.compareAndSet(false, true)) {
+			return false;
+		}
+		Threads.daemon("gobridge-mqtt-import", null, () -> {
+			try (open) {
+				moveLetters(sources);
+			}
+			catch (RuntimeException ex) {
+				logger.warn(
+						"Session '{}': the import of {} was interrupted. The next takeover of this replica "
+								+ "continues it, so keep its directory and {}. {}",
+						this.session, LETTERS, key(), WriteFailure.of(ex).problem());
+			}
+			finally {
+				this.movingLetters.set(false);
+			}
+		}).start();
+		return true;
+	}
+
+	private void moveLetters(List<Source> sources) {
+		boolean moved = false;
+		for (Source source : sources) {
+			for (RecordGroup group : this.importer.groups(source.listed(), this.names)) {
+				if (isLetters(group) && !this.closed) {
+					moved = true;
+					this.degradations.begin(Degradation.Reason.IMPORT_PENDING, LETTERS,
+							"the " + LETTERS + " of " + this.names + " are not all imported yet",
+							"Keep the old directory and " + key() + " until this report ends. If the log says that "
+									+ "the import was interrupted, restart the replicas.");
+					this.importer.move(source.access(), group);
+				}
+			}
+		}
+		if (moved && !this.closed) {
+			finished();
+		}
+		this.degradations.end(Degradation.Reason.IMPORT_PENDING, LETTERS);
+	}
+
+	private void finished() {
+		logger.info("Session '{}': import from {} finished", this.session, this.names);
+	}
+
+	private void failed(RuntimeException cause) {
+		WriteFailure failure = WriteFailure.of(cause);
+		this.nextAttempt = SessionClock.SYSTEM.nanoTime() + RETRY_NANOS;
+		report("the last attempt failed: " + failure.problem(), failure.remedy() + " It is repeated.");
+	}
+
+	private void report(String obstacle, String remedy) {
+		this.degradations.begin(Degradation.Reason.IMPORT_PENDING, "",
+				"no replica leads until " + this.names + " is imported, and " + obstacle,
+				remedy + " docs/moving-to-replicas.md");
+	}
+
+	private String key() {
+		return SessionSettings.prefix(this.session) + "store.import-from";
+	}
+
+	@Override
+	public void close() {
+		this.closed = true;
+		this.inboxes.close();
+	}
+
+	/**
+	 * A store with records to import.
+	 *
+	 * @param listed as the inventory knows it
+	 * @param access as it is opened for changes
+	 */
+	private record Source(RecordStore listed, RecordStore access) {
+	}
+
+}

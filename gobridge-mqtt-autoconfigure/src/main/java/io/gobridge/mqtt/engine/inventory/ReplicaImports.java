@@ -1,0 +1,43 @@
+package io.gobridge.mqtt.engine.inventory;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Function;
+
+import io.gobridge.mqtt.engine.Leadership;
+import io.gobridge.mqtt.engine.SessionEngine;
+
+/** The imports of the replicated sessions of one application context. */
+public final class ReplicaImports implements AutoCloseable {
+
+	private final List<ReplicaImport> imports = new ArrayList<>();
+
+	/**
+	 * Makes each import a precondition of its session's leadership.
+	 * @param importFrom the value of {@code store.import-from}, by session
+	 */
+	public ReplicaImports(StoreInventory inventory, Collection<SessionEngine> engines,
+			Function<String, List<String>> importFrom) {
+		for (SessionEngine engine : engines) {
+			Leadership leadership = engine.leadership();
+			List<String> names = importFrom.apply(engine.session().name());
+			if (leadership != null && !names.isEmpty()) {
+				ReplicaImport required = new ReplicaImport(inventory, engine, names);
+				leadership.require(required);
+				this.imports.add(required);
+			}
+		}
+	}
+
+	/** Whether one of them is not finished. Safe for any thread. */
+	public boolean areRunning() {
+		return this.imports.stream().anyMatch(ReplicaImport::isRunning);
+	}
+
+	@Override
+	public void close() {
+		this.imports.forEach(ReplicaImport::close);
+	}
+
+}

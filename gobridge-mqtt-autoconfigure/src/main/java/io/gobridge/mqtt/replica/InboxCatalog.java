@@ -1,0 +1,67 @@
+package io.gobridge.mqtt.replica;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+import javax.sql.DataSource;
+
+/** The inboxes in one database, whoever has them. Methods block. Thread-safe. */
+public final class InboxCatalog {
+
+	private static final String LIST = "SELECT CLIENT_ID, APPLICATION_NAME, LEASE_NUMBER, BEAT, HOLDER, IMPORTED "
+			+ "FROM GOBRIDGE_SESSION_LEASE";
+
+	/** An inbox repeats its statements for as long as the database is away. */
+	private static final long READ_SECONDS = 30;
+
+	private final DataSource dataSource;
+
+	private final DataSource unpooled;
+
+	/**
+	 * Opens no connection.
+	 * @param unpooled the same database, for connections that may be aborted
+	 */
+	public InboxCatalog(DataSource dataSource, DataSource unpooled) {
+		this.dataSource = dataSource;
+		this.unpooled = unpooled;
+	}
+
+	/** Reads all leases, and locks none. */
+	public List<Entry> list() throws SQLException {
+		try (DirectConnection connection = new DirectConnection(this.dataSource, Lease.DURATION)) {
+			return connection.query(LIST, (row) -> new Entry(new ReplicaIdentity(row.getString(1), row.getString(2)),
+					new LeaseRow(row.getLong(3), row.getLong(4), row.getString(5), row.getString(6))));
+		}
+	}
+
+	/**
+	 * Reads an inbox without its lease, and changes nothing.
+	 * @param reader gets its directory, in which every write fails
+	 */
+	public <T> T read(ReplicaIdentity identity, Function<Path, T> reader) throws IOException {
+		Lease onlooker = Lease.onlooker(this.unpooled, identity);
+		CompletableFuture.delayedExecutor(READ_SECONDS, TimeUnit.SECONDS).execute(onlooker::release);
+		try {
+			return reader.apply(InboxVolume.open(onlooker).directory());
+		}
+		finally {
+			onlooker.release();
+		}
+	}
+
+	/** Prepares to take an inbox from the replicas that had it. */
+	public FormerInbox former(ReplicaIdentity identity) {
+		return new FormerInbox(this.unpooled, identity);
+	}
+
+	/** An inbox and its lease. */
+	public record Entry(ReplicaIdentity identity, LeaseRow lease) {
+	}
+
+}
