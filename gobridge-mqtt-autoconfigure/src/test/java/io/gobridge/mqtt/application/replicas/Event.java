@@ -65,7 +65,7 @@ final class Event implements AutoCloseable {
 	void awaitTraffic(ReadingTable... tables) {
 		int from = this.devices.next();
 		int sources = Devices.COUNT * this.service.members();
-		// The devices may be waiting for the other route.
+		// The devices may have finished, or be waiting for the other route.
 		this.devices.send(sources);
 		for (ReadingTable table : tables) {
 			await("new rows in " + table.name() + ", logs in " + this.service.logs)
@@ -104,11 +104,12 @@ final class Event implements AutoCloseable {
 	}
 
 	private void verify(int orderlyFrom, List<String> expectedLetters) {
-		awaitSteadyTraffic();
+		awaitTraffic(this.service.plain);
+		this.devices.continueFor(STEADY);
+		this.devices.finish();
 		int end = this.devices.next();
 		// Whatever is missing or doubled would have come before these.
 		awaitTraffic(this.service.plain, this.service.deduplicated);
-		this.devices.finish();
 		ReadingTable plain = this.service.plain;
 		ReadingTable deduplicated = this.service.deduplicated;
 		List<String> letters = this.service.deadLetters().stream().skip(this.earlierLetters).toList();
@@ -129,9 +130,6 @@ final class Event implements AutoCloseable {
 				softly.fail("%s. Logs in %s", result, this.service.logs);
 			}
 		});
-		// The next event may begin with a stop, which would cost the last ones at QoS 0.
-		int rest = this.devices.next();
-		await("the last readings").until(() -> plain.missing(end, rest) + deduplicated.missing(end, rest) == 0);
 	}
 
 	private String describe(ReadingTable table, int end) {

@@ -63,9 +63,7 @@ class OneDatabaseEventTests {
 		try (Event event = Event.begin("leader cut off from the database", service)) {
 			link.stall();
 			try {
-				service.awaitSuccessor(leader);
-				event.awaitTraffic(service.plain);
-				event.devices.continueFor(EventSize.OUTAGE);
+				continueWithout(leader, event, EventSize.OUTAGE);
 			}
 			finally {
 				link.resume();
@@ -82,19 +80,23 @@ class OneDatabaseEventTests {
 		try (Event event = Event.begin("leader frozen and woken", service)) {
 			leader.freeze();
 			try {
-				service.awaitSuccessor(leader);
-				event.awaitTraffic(service.plain);
-				event.devices.continueFor(Duration.ofMinutes(1));
-				if (EventSize.FULL) {
-					// The idle timeout has ended a transaction that held a key.
-					event.awaitTraffic(service.deduplicated);
-				}
+				continueWithout(leader, event, Duration.ofMinutes(1));
 			}
 			finally {
 				leader.wake();
 			}
 			leader.awaitStandby();
 			event.assertNothingLost();
+		}
+	}
+
+	private void continueWithout(Machine leader, Event event, Duration time) {
+		service.awaitSuccessor(leader);
+		event.awaitTraffic(service.plain);
+		event.devices.continueFor(time);
+		if (EventSize.FULL) {
+			// By now the idle timeout has ended a transaction that held a key.
+			event.awaitTraffic(service.deduplicated);
 		}
 	}
 
