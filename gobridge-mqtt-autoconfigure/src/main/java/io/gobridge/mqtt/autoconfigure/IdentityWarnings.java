@@ -1,14 +1,12 @@
 package io.gobridge.mqtt.autoconfigure;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.autoconfigure.properties.ClientIdentifier;
 import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
 import io.gobridge.mqtt.engine.EngineSettings;
+import io.gobridge.mqtt.runtime.HostName;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.session.SessionSettings;
 import org.slf4j.Logger;
@@ -27,8 +25,6 @@ import org.springframework.core.env.Environment;
 record IdentityWarnings(Environment environment) {
 
 	private static final Logger logger = LoggerFactory.getLogger(IdentityWarnings.class);
-
-	private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
 	void check(EngineSettings settings, ConnectionProperties properties) {
 		SessionSettings session = settings.session();
@@ -60,16 +56,9 @@ record IdentityWarnings(Environment environment) {
 				.find());
 	}
 
-	/** Not from {@code InetAddress}, whose look-up can hold up the start for seconds. */
 	private Stream<String> hostNames() {
-		Stream<String> variables = Stream.of("HOSTNAME", "COMPUTERNAME")
-			.map((variable) -> this.environment.getProperty(variable, ""));
-		try {
-			return Stream.concat(variables, Files.readAllLines(HOST_NAME).stream());
-		}
-		catch (IOException ex) {
-			return variables;
-		}
+		return Stream.of(this.environment.getProperty("HOSTNAME", ""), this.environment.getProperty("COMPUTERNAME", ""),
+				HostName.ofKernel());
 	}
 
 	private boolean hasRandomPlaceholder(String prefix) {

@@ -116,7 +116,7 @@ class PresetTests {
 		assertThat(refused.key()).isEqualTo("gobridge.mqtt.preset");
 		assertThat(refused.action()).contains("inbox.enabled=false");
 		assertThat(map(bind("preset=resilient", "session.mode=exclusive", "inbox.enabled=false")).router().inbox())
-			.isEqualTo(RouterSettings.Inbox.OFF);
+			.isEqualTo(RouterSettings.Inbox.off(1L << 30, true));
 	}
 
 	@Test
