@@ -21,6 +21,7 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.SessionLease;
+import io.gobridge.mqtt.session.SessionSnapshot;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,6 +38,8 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 
 	/** How long the last checkpoint may take. Without it, the journal counts. */
 	private static final long CLOSE_SECONDS = 3;
+
+	private static final String OPENING = "opening";
 
 	private final SessionEngine engine;
 
@@ -157,12 +160,14 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 			LeaseRow row = standby.look(() -> this.engine.parts().losses().addAndLog(Loss.LEASE_WENT_BACK, null));
 			LeaseRow before = this.seen;
 			this.seen = row;
-			this.engine.degradations().end(Degradation.Reason.LEASE_LAPSED, "");
 			if (row.holder() != null && (before == null || !row.holder().equals(before.holder()))) {
 				logger.info("Session '{}' stands by: {} leads. It takes over when that one stops or vanishes",
 						this.name, LogText.escaped(row.holder()));
 			}
-			return (this.precondition.allows(row) && !this.engine.isRefused()) ? standby.take(this::renewed) : null;
+			Lease won = (this.precondition.allows(row) && !this.engine.isRefused()) ? standby.take(this::renewed)
+					: null;
+			this.engine.degradations().end(Degradation.Reason.LEASE_LAPSED, "");
+			return won;
 		}
 		catch (SQLException ex) {
 			logger.debug("Session '{}': the lease cannot be read", this.name, ex);
@@ -183,6 +188,8 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 	private void renewed(@Nullable SQLException failure) {
 		if (failure == null) {
 			this.engine.degradations().end(Degradation.Reason.LEASE_LAPSED, "");
+			reportBlockedTakeover();
+			yieldIfRefused();
 			return;
 		}
 		this.engine.degradations()
@@ -193,6 +200,32 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 							+ "messages only while this connection lasts, and only if it grants a wide window, which "
 							+ "HiveMQ CE and MQTT 3.1.1 do not. A second database in gobridge.mqtt.jdbc.url, or a larger "
 							+ "queue, avoids that limit. " + Runbook.LEASE_LAPSED);
+	}
+
+	/** An inbox reports its own stalls only once it is open. */
+	private void reportBlockedTakeover() {
+		Lease held = this.lease;
+		String obstacle = (held != null && !this.leading) ? held.obstacle() : null;
+		if (obstacle == null) {
+			this.engine.degradations().end(Degradation.Reason.INBOX_BLOCKED, OPENING);
+			return;
+		}
+		this.engine.degradations()
+			.begin(Degradation.Reason.INBOX_BLOCKED, OPENING,
+					"this replica has the lease but cannot open the inbox, so nobody is connected: " + obstacle,
+					"Check that the database has room, and that its user may read, insert and delete in "
+							+ "GOBRIDGE_INBOX. " + Runbook.LEASE_LAPSED);
+	}
+
+	/** Another replica may have credentials that work. */
+	private void yieldIfRefused() {
+		Lease held = this.lease;
+		SessionSnapshot session = this.engine.session().snapshot();
+		if (held != null && this.leading && this.engine.isRefused() && session.connAck() == null
+				&& session.lastError() != null) {
+			logger.warn("Session '{}': the broker refuses this replica, so it gives up its lease", this.name);
+			held.release();
+		}
 	}
 
 	/** Returns {@code false} if the tenure or the start has ended meanwhile. */
@@ -214,6 +247,7 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 				logger.debug("Session '{}': the tenure has ended during the takeover", this.name, ex);
 			}
 			finally {
+				this.engine.degradations().end(Degradation.Reason.INBOX_BLOCKED, OPENING);
 				if (!this.leading) {
 					won.release();
 					this.lease = null;
@@ -269,7 +303,15 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 			return null;
 		}
 		stopped.join();
-		return this.lock.<@Nullable CompletableFuture<Void>>get(() -> (withdrawn.getCount() > 0) ? standBy() : null);
+		return this.lock.<@Nullable CompletableFuture<Void>>get(() -> {
+			if (withdrawn.getCount() == 0) {
+				return null;
+			}
+			// Backlog, routes and pauses are the next leader's, so none is shown or kept.
+			this.engine.router().start();
+			this.engine.parts().pauses().abandonUnstored();
+			return standBy();
+		});
 	}
 
 	@Override
@@ -319,7 +361,7 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 	@Override
 	public boolean isConfirmed() {
 		Lease held = this.lease;
-		return held != null && held.isConfirmed();
+		return held != null && this.leading && held.isConfirmed();
 	}
 
 	/** Whether it has been started, and has never read the lease. */

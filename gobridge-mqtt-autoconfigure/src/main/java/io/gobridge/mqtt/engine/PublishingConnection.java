@@ -2,10 +2,9 @@ package io.gobridge.mqtt.engine;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.TimeUnit;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.publish.PublishOutcome;
@@ -16,20 +15,18 @@ import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.ReceiveObservations;
 import io.gobridge.mqtt.router.support.RouterSettings;
-import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.Losses;
-import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.OnLoss;
-import io.gobridge.mqtt.session.SessionConnectException;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.event.MqttSessionConnectedEvent;
 import io.gobridge.mqtt.session.event.MqttSessionEvent;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The second connection of a session, over which its template publishes and makes
@@ -39,8 +36,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class PublishingConnection {
 
-	private static final Duration CHECK = Duration.ofMillis(10);
-
 	private final SessionEngine engine;
 
 	/** Those of the session that it belongs to. */
@@ -48,7 +43,12 @@ final class PublishingConnection {
 
 	private final String key;
 
+	/** Completes when the first round of attempts since the start has had its answer. */
+	private volatile CompletableFuture<Void> answered = new CompletableFuture<>();
+
 	private volatile boolean refused;
+
+	private volatile boolean everAccepted;
 
 	PublishingConnection(EngineSettings used, EnginePorts ports, BrokerConnector connector, Degradations degradations,
 			Losses losses) {
@@ -63,6 +63,7 @@ final class PublishingConnection {
 						this::happened, connector, ports.clock()),
 				losses);
 		this.engine.session().onOutage((reason) -> report(reason.message()));
+		this.engine.session().onFailedRound(this::failed);
 	}
 
 	private static EngineSettings settings(EngineSettings used) {
@@ -94,53 +95,60 @@ final class PublishingConnection {
 		return this.engine;
 	}
 
-	/** Whether the broker has refused it since its start, and has not accepted it yet. */
+	/** Whether the broker has refused it, and has not accepted it since. */
 	boolean isRefused() {
 		return this.refused;
 	}
 
 	/**
-	 * Returns when the first attempt has had its answer, since readiness depends on it.
+	 * A later refusal is no reason to refuse traffic: it may hit all instances at once.
 	 */
+	boolean wasOnlyRefused() {
+		return this.refused && !this.everAccepted;
+	}
+
+	/** Returns when the broker has answered, since readiness depends on that. */
 	void start() {
 		ManagedSession session = this.engine.session();
 		if (session.isRunning()) {
 			return;
 		}
-		this.refused = false;
+		CompletableFuture<Void> first = new CompletableFuture<>();
+		this.answered = first;
 		this.engine.startAlone();
-		CompletableFuture<?> first = session.firstConnection().whenComplete((none, failure) -> {
-			if (failure != null && Futures.unwrap(failure) instanceof SessionConnectException) {
-				this.refused = true;
-				// As a new problem, whose event has the readiness checked.
-				this.degradations.end(Degradation.Reason.PUBLISH_CONNECTION, "");
-				report(session.snapshot().lastError());
+		Duration bound = session.settings().connectTimeout();
+		first.orTimeout(bound.toMillis(), TimeUnit.MILLISECONDS).exceptionally((timeout) -> {
+			if (session.snapshot().connAck() == null) {
+				report("no answer within " + LogText.duration(bound));
 			}
-		});
-		long end = SessionClock.SYSTEM.nanoTime() + session.settings().connectTimeout().toNanos();
-		while (!first.isDone() && session.snapshot().lastError() == null && SessionClock.SYSTEM.nanoTime() - end < 0) {
-			LockSupport.parkNanos(CHECK.toNanos());
+			return null;
+		}).join();
+	}
+
+	private void failed(Disconnection reason, boolean hopeless) {
+		if (hopeless && !this.refused) {
+			this.refused = true;
+			// As a new problem, whose event has the readiness checked.
+			this.degradations.end(Degradation.Reason.PUBLISH_CONNECTION, "");
 		}
-		// A refusal follows its error on the session's thread.
-		this.engine.afterPendingSteps().join();
-		if (!first.isDone() && session.snapshot().connAck() == null) {
-			report(session.snapshot().lastError());
-		}
+		report(reason.message());
+		this.answered.complete(null);
 	}
 
 	private void happened(MqttSessionEvent event) {
 		if (event instanceof MqttSessionConnectedEvent) {
 			this.refused = false;
+			this.everAccepted = true;
 			this.degradations.end(Degradation.Reason.PUBLISH_CONNECTION, "");
+			this.answered.complete(null);
 		}
 	}
 
-	private void report(@Nullable String error) {
-		String why = Objects.requireNonNullElse(error, "no answer");
+	private void report(String why) {
 		if (this.refused) {
 			this.degradations.begin(Degradation.Reason.PUBLISH_CONNECTION, "",
-					"the broker refuses the connection for publishing, so this instance is not ready, and a replica "
-							+ "does not take the lease: " + why,
+					"the broker refuses the connection for publishing, so a new instance is not ready, and a replica "
+							+ "does not lead: " + why,
 					"Correct the credentials. If the broker allows them only one client identifier, set " + this.key
 							+ "=false. " + Runbook.PUBLISH_CONNECTION);
 		}

@@ -114,17 +114,13 @@ public final class SessionEngine implements AutoCloseable {
 
 	/** Whether it could not take over from the instance that it is to replace. */
 	boolean isUnproven() {
-		return isRefused() || (this.leadership != null && this.leadership.isBlind());
+		PublishingConnection publishing = this.assembly.publishing;
+		return (publishing != null && publishing.wasOnlyRefused())
+				|| (this.leadership != null && this.leadership.isBlind());
 	}
 
 	SessionAssembly assembly() {
 		return this.assembly;
-	}
-
-	/** Completes when the session's thread has ended the step that it is in. */
-	CompletableFuture<Void> afterPendingSteps() {
-		return CompletableFuture.runAsync(() -> {
-		}, this.assembly.loop::execute).completeOnTimeout(null, 1, TimeUnit.SECONDS);
 	}
 
 	private Stream<SessionEngine> publisher() {

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.RouteHold;
@@ -87,6 +88,7 @@ public final class OperatorPauses implements RouteHold {
 	 */
 	public void open(boolean hasInbox) {
 		this.hasInbox = hasInbox;
+		this.book.restarted();
 		renew();
 		PauseStore directory = this.stores.directory;
 		if (directory != null) {
@@ -326,6 +328,25 @@ public final class OperatorPauses implements RouteHold {
 		}
 		Temporary own = this.temporary.get(route);
 		return (own != null) ? new Status(false, false, own.since) : null;
+	}
+
+	/**
+	 * Another replica leads, and has not seen the unstored decisions. In a later tenure
+	 * they would override its newer ones.
+	 */
+	public void abandonUnstored() {
+		List<String> routes = Stream
+			.concat(this.book.all()
+				.stream()
+				.filter((pause) -> pause.persistent() && !this.book.isStored(pause))
+				.map(Pause::route), this.book.unstoredResumes().stream())
+			.toList();
+		this.book.abandonChanges();
+		if (!routes.isEmpty()) {
+			logger.warn("Session '{}': the pause or resume of the routes {} was not stored before this replica lost "
+					+ "its lease. Send it to the new leader", this.session, named(routes));
+			this.losses.add(Loss.PAUSE_ENDED, routes.size());
+		}
 	}
 
 	/** Warns of the decisions that the next process will not know. */

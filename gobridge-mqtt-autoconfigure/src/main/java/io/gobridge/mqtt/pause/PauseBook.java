@@ -166,6 +166,19 @@ final class PauseBook {
 		return written.copy();
 	}
 
+	/** The timer of a repetition has ended with the session's last stop. */
+	void restarted() {
+		this.lock.run(() -> this.retryScheduled = false);
+	}
+
+	/** Gives up the changes that are not stored. The next read takes them back. */
+	void abandonChanges() {
+		this.lock.run(() -> {
+			this.toAdd.clear();
+			this.toRemove.clear();
+		});
+	}
+
 	boolean hasChanges() {
 		return this.lock.get(() -> !this.toAdd.isEmpty() || !this.toRemove.isEmpty());
 	}

@@ -54,8 +54,6 @@ final class FrameTable implements AutoCloseable {
 
 	private final DirectConnection connection;
 
-	private volatile @Nullable String obstacle;
-
 	FrameTable(Lease lease) {
 		this.lease = lease;
 		this.inbox = lease.fence.inbox();
@@ -169,15 +167,15 @@ final class FrameTable implements AutoCloseable {
 			checkTenure();
 			try {
 				T result = statements.run();
-				this.obstacle = null;
+				this.lease.obstacle = null;
 				return result;
 			}
 			catch (SQLException ex) {
-				boolean first = this.obstacle == null;
-				this.obstacle = DirectConnection.describe(ex);
+				boolean first = this.lease.obstacle == null;
+				this.lease.obstacle = DirectConnection.describe(ex);
 				if (first) {
 					// The connection may only have been stale.
-					logger.debug("A statement of the inbox has failed, and is repeated: {}", this.obstacle);
+					logger.debug("A statement of the inbox has failed, and is repeated: {}", this.lease.obstacle);
 				}
 				else {
 					this.lease.pause(Lease.BEAT);
@@ -188,7 +186,7 @@ final class FrameTable implements AutoCloseable {
 
 	/** Why a statement is being repeated, or {@code null}. Safe for any thread. */
 	@Nullable String obstacle() {
-		return this.obstacle;
+		return this.lease.obstacle;
 	}
 
 	/** Ends the wait of another thread for a database that does not answer. */

@@ -44,6 +44,9 @@ public final class Lease {
 
 	final SessionClock clock;
 
+	/** Why a statement of the inbox is being repeated. */
+	volatile @Nullable String obstacle;
+
 	private final Consumer<@Nullable SQLException> renewals;
 
 	private final CountDownLatch over = new CountDownLatch(1);
@@ -90,6 +93,11 @@ public final class Lease {
 	/** Whether it was renewed so recently that no other replica can have taken it. */
 	public boolean isConfirmed() {
 		return !isOver() && this.clock.nanoTime() - this.askedAt < TRUSTED_NANOS;
+	}
+
+	/** Why a statement of its inbox is being repeated, or {@code null}. */
+	public @Nullable String obstacle() {
+		return this.obstacle;
 	}
 
 	public boolean isOver() {

@@ -115,8 +115,15 @@ public final class LeaseCandidate implements AutoCloseable {
 		}
 		Fence fence = new Fence(this.identity.inbox(), this.highestNumber + 1, this.holder);
 		long askedAt = this.clock.nanoTime();
-		if (row == null || !this.table.take(row, fence)) {
-			return null;
+		try {
+			if (row == null || !this.table.take(row, fence)) {
+				return null;
+			}
+		}
+		catch (SQLException ex) {
+			// A database that only reads has kept the leader from renewing, too.
+			this.watch.failed();
+			throw ex;
 		}
 		remember(fence.number());
 		// A leader does not look, so its connection would only idle.

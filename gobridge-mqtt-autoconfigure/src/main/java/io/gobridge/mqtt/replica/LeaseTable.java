@@ -11,8 +11,9 @@ final class LeaseTable implements AutoCloseable {
 	/** Selects the lease only for its holder. Takes {@link Fence#arguments}. */
 	static final String HELD = "GOBRIDGE_SESSION_LEASE WHERE INBOX_ID = ? AND LEASE_NUMBER = ? AND HOLDER = ?";
 
+	/** Names the other table too, so that a replica without access to it never leads. */
 	private static final String READ = "SELECT LEASE_NUMBER, BEAT, HOLDER, IMPORTED FROM GOBRIDGE_SESSION_LEASE "
-			+ "WHERE INBOX_ID = ?";
+			+ "WHERE INBOX_ID = ? AND NOT EXISTS (SELECT 1 FROM GOBRIDGE_INBOX WHERE 1 = 0)";
 
 	private static final String CREATE = "INSERT INTO GOBRIDGE_SESSION_LEASE (INBOX_ID, LEASE_NUMBER, HOLDER, BEAT, "
 			+ "CLIENT_ID, APPLICATION_NAME) VALUES (?, ?, ?, 0, ?, ?)";

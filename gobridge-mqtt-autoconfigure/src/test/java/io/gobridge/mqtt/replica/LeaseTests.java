@@ -114,6 +114,22 @@ class LeaseTests {
 	}
 
 	@Test
+	void aTakeThatFailsGivesTheLeaderAWholeLeaseTimeAgain() throws SQLException {
+		Semaphore awake = new Semaphore(0);
+		leadUntilSecondStatementHasTakenEffect(awake);
+		LeaseCandidate standby = candidate(faulty());
+		for (int step = 0; step < 7; step++) {
+			look(standby);
+			this.clock.advance(Duration.ofMillis(500));
+		}
+		this.faults.failNext(Fault.NO_EFFECT);
+		assertThatExceptionOfType(SQLException.class).isThrownBy(() -> take(standby));
+
+		assertThat(lead(standby)).isNull();
+		awake.release(Integer.MAX_VALUE / 2);
+	}
+
+	@Test
 	void aTakeThatArrivesLateDeposesNobody() throws SQLException {
 		LeaseCandidate slow = candidate(faulty());
 		lead(candidate(this.database)).release();

@@ -4,14 +4,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
-
-import io.gobridge.mqtt.store.FrameFile;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import io.gobridge.mqtt.inbox.log.InboxLog;
 import io.gobridge.mqtt.inbox.log.InboxRecord;
@@ -19,6 +16,9 @@ import io.gobridge.mqtt.inbox.log.JournalFiles;
 import io.gobridge.mqtt.inbox.log.Segment;
 import io.gobridge.mqtt.inbox.queue.JournalEvent.Subject;
 import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.store.FrameFile;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Adds what the journal of a crashed process knows to a log that was just recovered. What
@@ -157,7 +157,7 @@ public final class JournalReplay {
 					+ "handled one at a time, and one that crashes the process twice more becomes a dead letter: "
 					+ "{}. docs/inbox.md#crashes", this.session,
 					(this.running.size() == 1) ? "1 message was" : this.running.size() + " messages were",
-					String.join(", ", describeRunning()));
+					String.join(", ", new LinkedHashSet<>(describeRunning())));
 		}
 		return new ProgressJournal(this.session, this.files, this.suspects);
 	}

@@ -8,6 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 
@@ -186,7 +187,7 @@ public final class ManagedSession implements MqttSession {
 	 * {@code MigrationRequiredException} when an operator has to decide, and with a
 	 * {@link ConnectionClosedException} when the session is stopped
 	 */
-	public CompletableFuture<Void> firstConnection() {
+	CompletableFuture<Void> firstConnection() {
 		return this.requests.firstConnection();
 	}
 
@@ -237,6 +238,15 @@ public final class ManagedSession implements MqttSession {
 	 */
 	public void onOutage(Consumer<Disconnection> listener) {
 		this.status.onOutage(listener);
+	}
+
+	/**
+	 * Sets who hears of each round in which no address could be connected.
+	 * @param listener gets the last reason, and whether waiting alone is unlikely to
+	 * help; called on the session's thread
+	 */
+	public void onFailedRound(BiConsumer<Disconnection, Boolean> listener) {
+		this.status.onFailedRound(listener);
 	}
 
 	/**

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.RunsOn;
@@ -91,6 +92,9 @@ final class SessionStatus {
 
 	private @Nullable MigrationRequired migration;
 
+	private volatile BiConsumer<Disconnection, Boolean> failedRounds = (reason, hopeless) -> {
+	};
+
 	private volatile SessionSnapshot snapshot;
 
 	SessionStatus(MqttSession session, SessionSettings settings, SessionClock clock, SessionStatistics statistics,
@@ -133,6 +137,11 @@ final class SessionStatus {
 	/** See {@link ManagedSession#onOutage}. Any thread. */
 	void onOutage(Consumer<Disconnection> listener) {
 		this.outageListeners.add(listener);
+	}
+
+	/** See {@link ManagedSession#onFailedRound}. Any thread. */
+	void onFailedRound(BiConsumer<Disconnection, Boolean> listener) {
+		this.failedRounds = listener;
 	}
 
 	void starting() {
@@ -250,6 +259,7 @@ final class SessionStatus {
 		if (this.closedByUs && reason.kind() != Disconnection.Kind.CLOSED) {
 			outage(reason);
 		}
+		this.failedRounds.accept(reason, isHopeless(reason));
 		if (isHopeless(reason)) {
 			this.requests.failFirstConnection(new SessionConnectException(
 					"Session '" + this.name + "' could not connect to " + attempt.address() + ": " + reason.message(),

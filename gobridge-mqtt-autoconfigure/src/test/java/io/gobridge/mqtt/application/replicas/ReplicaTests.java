@@ -215,6 +215,7 @@ class ReplicaTests {
 		long epoch = second.session.snapshot().epoch();
 		first.link.cut(false);
 		first.awaitStandby();
+		assertThat(first.health().getDetails()).as("the backlog is the leader's").doesNotContainKey("inbox");
 		send(100);
 		awaitAllInOrder();
 		assertThat(second.session.snapshot().epoch()).as("the old leader has not dialled").isEqualTo(epoch);
@@ -370,6 +371,51 @@ class ReplicaTests {
 		assertThat(first.context.getBean(MqttRouteRegistry.class).routes())
 			.allMatch((route) -> route.deadLettered() == 0);
 		assertThat(second.context.getBean(MqttDeadLetters.class).count()).isZero();
+	}
+
+	@Test
+	void aLeaderWhosePasswordIsRevokedLeavesTheLeaseToOneThatIsAccepted() {
+		this.database = DatabaseKind.H2.create();
+		this.broker = open(MosquittoBroker.builder().user("old", "right").user("new", "right").start());
+		Replica revoked = replica("username=old", "password=right").awaitLeading();
+		Replica accepted = replica("username=new", "password=right").awaitStandby();
+		this.broker.changePassword("old", "other");
+		this.broker.stop();
+		this.broker.start();
+		accepted.awaitLeading();
+		assertThat(revoked.awaitStandby().isReady()).isTrue();
+	}
+
+	@Test
+	void aTakeoverThatCannotWriteTheInboxIsReportedAndContinuesWhenItCan() {
+		begin(DatabaseKind.H2);
+		JdbcTemplate sql = new JdbcTemplate(this.database);
+		sql.execute("ALTER TABLE GOBRIDGE_INBOX ADD CONSTRAINT FULL_DISK CHECK (START_AT < 0)");
+		Replica replica = replica();
+		await().until(() -> replica.problems().contains(Degradation.Reason.INBOX_BLOCKED));
+		assertThat(replica.context.getBean(SessionEngines.class).parts().get(0).replica().isConfirmed()).isFalse();
+		sql.execute("ALTER TABLE GOBRIDGE_INBOX DROP CONSTRAINT FULL_DISK");
+		replica.awaitLeading();
+	}
+
+	@Test
+	void aPauseThatADeposedLeaderCouldNotStoreDoesNotReturnWithIt() {
+		begin(DatabaseKind.H2);
+		Replica first = replica().awaitLeading();
+		MqttSessionParts parts = first.context.getBean(SessionEngines.class).parts().get(0);
+		new JdbcTemplate(this.database).execute(
+				"ALTER TABLE GOBRIDGE_LEDGER_FILTER ADD CONSTRAINT NO_PAUSES CHECK (FILTER NOT LIKE '$gobridge/%')");
+		first.link.cut(true);
+		assertThat(parts.pauses().pausePersistently(parts.registry().find("readings")))
+			.failsWithin(Duration.ofSeconds(30));
+		Replica second = replica().awaitLeading();
+		first.link.cut(false);
+		first.awaitStandby();
+		second.close();
+		first.awaitLeading();
+		send(1);
+		awaitEachOnce();
+		assertThat(parts.losses().count(Loss.PAUSE_ENDED)).isOne();
 	}
 
 	private long leaseNumber() {
