@@ -364,9 +364,9 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 		return held != null && this.leading && held.isConfirmed();
 	}
 
-	/** Whether it has been started, and has never read the lease. */
-	boolean isBlind() {
-		return this.campaign != null && this.seen == null;
+	/** Whether it has been started, and has never read the lease or could not take it. */
+	boolean isUnproven() {
+		return this.campaign != null && (this.seen == null || this.precondition.isOutOfReach());
 	}
 
 	@Override
@@ -399,6 +399,13 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 		/** Whether it has happened, or this replica can now do it. Asked at each look. */
 		default boolean allows(LeaseRow lease) {
 			return true;
+		}
+
+		/**
+		 * Whether it has not happened, and only another replica can do it. Any thread.
+		 */
+		default boolean isOutOfReach() {
+			return false;
 		}
 
 		/**

@@ -116,7 +116,7 @@ public final class SessionEngine implements AutoCloseable {
 	boolean isUnproven() {
 		PublishingConnection publishing = this.assembly.publishing;
 		return (publishing != null && publishing.wasOnlyRefused())
-				|| (this.leadership != null && this.leadership.isBlind());
+				|| (this.leadership != null && this.leadership.isUnproven());
 	}
 
 	SessionAssembly assembly() {

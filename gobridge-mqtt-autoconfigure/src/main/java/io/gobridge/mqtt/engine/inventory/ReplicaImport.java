@@ -62,6 +62,8 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 
 	private volatile boolean pending = true;
 
+	private volatile boolean lacksDirectory;
+
 	private volatile boolean closed;
 
 	private boolean announced;
@@ -108,13 +110,14 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 		this.inboxes.look(this.inventory.databases());
 		List<String> used = this.inboxes.clientIds(FormerInbox::isInUse);
 		boolean exists = this.directory.exists();
+		lacksDirectory(used.isEmpty() && !exists && this.names.needsDirectory(this.inboxes.clientIds((any) -> true)));
 		if (!used.isEmpty()) {
 			report("replicas still use the inbox of " + LogText.escaped(used.toString()),
 					"It continues when all of them have stopped. If they are to stay, remove their name from " + key()
 							+ ".");
 			return false;
 		}
-		if (!exists && this.names.needsDirectory(this.inboxes.clientIds((any) -> true))) {
+		if (this.lacksDirectory) {
 			report("this replica has nothing of it in " + this.directory.path(),
 					"Start one replica with the old store.path, and stop the old process. If there is no such "
 							+ "directory, remove " + key() + ", or write '" + ImportNames.ONLY_DATABASE
@@ -127,10 +130,24 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 
 	/** An inbox that is locked again belongs to an old process that has come back. */
 	private boolean canLead() {
+		lacksDirectory(false);
 		this.degradations.end(Degradation.Reason.IMPORT_PENDING, "");
 		// The application's own database may be away, and must not hold up a takeover.
 		this.inboxes.look(this.inventory.databases().stream().filter(this.inventory::isHomeOfReplicas).toList());
 		return this.directory.inboxes().isEmpty() || isDirectoryFree();
+	}
+
+	private void lacksDirectory(boolean lacks) {
+		if (this.lacksDirectory != lacks) {
+			this.lacksDirectory = lacks;
+			// Its event, or that of the next report, has the readiness checked.
+			this.degradations.end(Degradation.Reason.IMPORT_PENDING, "");
+		}
+	}
+
+	@Override
+	public boolean isOutOfReach() {
+		return this.lacksDirectory;
 	}
 
 	private boolean isDirectoryFree() {

@@ -61,9 +61,10 @@ final class Replica implements AutoCloseable {
 				beans.registerBean(Readings.class, () -> this.readings);
 			})
 			.properties("gobridge.mqtt.preset=replicated", "gobridge.mqtt.url=" + broker,
-					"spring.application.name=fleet", "gobridge.mqtt.store.path=" + directory,
-					"gobridge.mqtt.keep-jvm-alive=never")
-			.run(Stream.of(keys).map((key) -> "--gobridge.mqtt." + key).toArray(String[]::new));
+					"spring.application.name=fleet", "gobridge.mqtt.keep-jvm-alive=never")
+			.run(Stream.concat(Stream.of("store.path=" + directory), Stream.of(keys))
+				.map((key) -> "--gobridge.mqtt." + key)
+				.toArray(String[]::new));
 		this.session = this.context.getBean(MqttSession.class);
 	}
 

@@ -17,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
@@ -103,8 +102,7 @@ class ReplicaImportTests {
 
 	private Replica start(Path directory, String... keys) {
 		// As an argument, since a system property gives each test class one directory.
-		String[] all = Stream.concat(Stream.of(keys), Stream.of("store.path=" + directory)).toArray(String[]::new);
-		return open(new Replica(this.broker.url(), new DatabaseLink(this.database), directory, this.handled, all));
+		return open(new Replica(this.broker.url(), new DatabaseLink(this.database), directory, this.handled, keys));
 	}
 
 	private static MqttSessionParts parts(Replica replica) {
@@ -177,6 +175,7 @@ class ReplicaImportTests {
 		assertThat(report(without, Degradation.Reason.IMPORT_PENDING)).contains("old store.path", "store.import-from");
 		assertThat(heir.problems()).isEmpty();
 		assertThat(heir.isReady()).isTrue();
+		assertThat(without.isReady()).as("a rollout must not stop the old process for it").isFalse();
 		assertThat(rows(this.database, "SESSION_LEASE")).isZero();
 
 		CompletableFuture<Void> replaced = CompletableFuture.runAsync(resilient::close).thenRun(heir::awaitLeading);
