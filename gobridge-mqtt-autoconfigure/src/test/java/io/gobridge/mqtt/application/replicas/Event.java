@@ -69,8 +69,18 @@ final class Event implements AutoCloseable {
 		this.devices.send(sources);
 		for (ReadingTable table : tables) {
 			await("new rows in " + table.name() + ", logs in " + this.service.logs)
-				.until(() -> table.sources(from) == sources);
+				.until(() -> hasAll(table, from, sources));
 		}
+	}
+
+	private boolean hasAll(ReadingTable table, int from, int sources) {
+		boolean caughtUp = table.missing(from, this.devices.next()) == 0;
+		boolean all = table.sources(from) == sources;
+		if (caughtUp && !all) {
+			// A broker need not give the members of a group equal turns.
+			this.devices.send(sources + 1);
+		}
+		return all;
 	}
 
 	/** Publishes more than the broker queues for a client that is not connected. */
