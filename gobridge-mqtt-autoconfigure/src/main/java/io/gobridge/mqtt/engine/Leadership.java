@@ -39,6 +39,10 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 	/** How long the last checkpoint may take. Without it, the journal counts. */
 	private static final long CLOSE_SECONDS = 3;
 
+	private static final String SYNTAX_OR_ACCESS = "42";
+
+	private static final String DUPLICATE_PREPARED_STATEMENT = "42P05";
+
 	private static final String OPENING = "opening";
 
 	private final SessionEngine engine;
@@ -95,7 +99,7 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 		});
 		looked.completeOnTimeout(null, Lease.DURATION.toMillis(), TimeUnit.MILLISECONDS).join();
 		if (this.seen == null && this.engine.degradations().current().stream().noneMatch(Leadership::isOfLease)) {
-			unreachable("no answer");
+			unreachable("no answer", null);
 		}
 		if (this.seen != null && this.lease == null) {
 			WarmUp.await(this.engine.settings());
@@ -171,18 +175,28 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 		}
 		catch (SQLException ex) {
 			logger.debug("Session '{}': the lease cannot be read", this.name, ex);
-			unreachable(LeaseCandidate.describe(ex));
+			unreachable(LeaseCandidate.describe(ex), ex.getSQLState());
 			return null;
 		}
 	}
 
-	private void unreachable(String failure) {
+	private void unreachable(String failure, @Nullable String sqlState) {
 		this.engine.degradations()
 			.begin(Degradation.Reason.LEASE_LAPSED, "",
 					"this replica cannot read or take the lease in the database, so it cannot take over: " + failure,
-					"Check the database. If the tables GOBRIDGE_SESSION_LEASE and GOBRIDGE_INBOX are missing, set "
-							+ "gobridge.mqtt.jdbc.initialize-schema=always, or run the scripts in "
-							+ "io/gobridge/mqtt/store/jdbc/migration. " + Runbook.LEASE_LAPSED);
+					remedy(sqlState) + " " + Runbook.LEASE_LAPSED);
+	}
+
+	private static String remedy(@Nullable String sqlState) {
+		if (DUPLICATE_PREPARED_STATEMENT.equals(sqlState)) {
+			return "Behind PgBouncer, add prepareThreshold=0 to the JDBC URL.";
+		}
+		if (sqlState == null || !sqlState.startsWith(SYNTAX_OR_ACCESS)) {
+			return "Check that the database can be reached and written to; no restart is needed.";
+		}
+		return "If the tables GOBRIDGE_SESSION_LEASE and GOBRIDGE_INBOX are missing, set "
+				+ "gobridge.mqtt.jdbc.initialize-schema=always, or run the scripts in "
+				+ "io/gobridge/mqtt/store/jdbc/migration. Otherwise check the user's privileges.";
 	}
 
 	private void renewed(@Nullable SQLException failure) {

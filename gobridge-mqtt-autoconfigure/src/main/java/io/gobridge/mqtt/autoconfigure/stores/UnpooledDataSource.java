@@ -5,9 +5,6 @@ import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 
 import javax.sql.DataSource;
 
@@ -15,7 +12,7 @@ import com.zaxxer.hikari.HikariConfigMXBean;
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.Credentials;
 import com.zaxxer.hikari.util.DriverDataSource;
-import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.store.ConnectTimeout;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.jdbc.DataSourceBuilder;
@@ -42,8 +39,6 @@ public final class UnpooledDataSource extends AbstractDataSource {
 
 	private static final Set<String> OF_DRIVERS = Set.of("org.postgresql.ds.PGSimpleDataSource",
 			"org.mariadb.jdbc.MariaDbDataSource", "com.mysql.cj.jdbc.MysqlDataSource", "org.h2.jdbcx.JdbcDataSource");
-
-	private static final int CONNECT_TIMEOUT_SECONDS = 10;
 
 	private final Connector connector;
 
@@ -110,7 +105,7 @@ public final class UnpooledDataSource extends AbstractDataSource {
 
 	@Override
 	public Connection getConnection() throws SQLException {
-		Connection connection = connect();
+		Connection connection = ConnectTimeout.open(this.connector::connect);
 		try {
 			connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
 			this.whenConnected.run();
@@ -119,29 +114,6 @@ public final class UnpooledDataSource extends AbstractDataSource {
 		catch (SQLException | RuntimeException ex) {
 			JdbcUtils.closeConnection(connection);
 			throw ex;
-		}
-	}
-
-	/** A driver may wait forever for a server that accepts and then says nothing. */
-	private Connection connect() throws SQLException {
-		CompletableFuture<Connection> attempt = new CompletableFuture<>();
-		Threads.daemon("gobridge-mqtt-jdbc-connect", null, () -> {
-			try {
-				Connection connection = this.connector.connect();
-				if (!attempt.complete(connection)) {
-					JdbcUtils.closeConnection(connection);
-				}
-			}
-			catch (SQLException | RuntimeException | Error ex) {
-				attempt.completeExceptionally(ex);
-			}
-		}).start();
-		try {
-			return attempt.orTimeout(CONNECT_TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
-		}
-		catch (CompletionException ex) {
-			throw (ex.getCause() instanceof SQLException failure) ? failure
-					: new SQLException("No connection could be opened", "08001", ex.getCause());
 		}
 	}
 

@@ -450,7 +450,10 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	}
 
 	private void closeAndReport() {
-		this.reported.set(closeInbox().thenRun(this::reportBacklog).exceptionally((failure) -> null));
+		// What a deposed leader knows of the backlog is out of date.
+		boolean deposed = this.context.settings().inbox().shared() && !this.context.ports().ours().getAsBoolean();
+		CompletableFuture<Void> closed = closeInbox();
+		this.reported.set((deposed ? closed : closed.thenRun(this::reportBacklog)).exceptionally((failure) -> null));
 	}
 
 	private void reportBacklog() {

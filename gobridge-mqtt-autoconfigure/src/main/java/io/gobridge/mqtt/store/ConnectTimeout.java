@@ -1,0 +1,46 @@
+package io.gobridge.mqtt.store;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+
+import io.gobridge.mqtt.runtime.Threads;
+
+/**
+ * Bounds the opening of a connection, since a driver may wait forever for a server that
+ * accepts and then says nothing. Internal.
+ */
+public final class ConnectTimeout {
+
+	private static final int SECONDS = 10;
+
+	private ConnectTimeout() {
+	}
+
+	/** Opens a connection on another thread, and closes one that comes too late. */
+	public static Connection open(Callable<Connection> connector) throws SQLException {
+		CompletableFuture<Connection> attempt = new CompletableFuture<>();
+		Threads.daemon("gobridge-mqtt-jdbc-connect", null, () -> {
+			try {
+				Connection connection = connector.call();
+				if (!attempt.complete(connection)) {
+					connection.close();
+				}
+			}
+			catch (Exception | Error ex) {
+				attempt.completeExceptionally(ex);
+			}
+		}).start();
+		try {
+			return attempt.orTimeout(SECONDS, TimeUnit.SECONDS).join();
+		}
+		catch (CompletionException ex) {
+			throw (ex.getCause() instanceof SQLException failure) ? failure
+					: new SQLException("No connection could be opened", "08001", ex.getCause());
+		}
+	}
+
+}
