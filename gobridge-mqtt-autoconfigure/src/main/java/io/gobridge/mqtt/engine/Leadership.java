@@ -165,7 +165,7 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 			LeaseRow before = this.seen;
 			this.seen = row;
 			if (row.holder() != null && (before == null || !row.holder().equals(before.holder()))) {
-				logger.info("Session '{}' stands by: {} leads. It takes over when that one stops or vanishes",
+				logger.info("Session '{}' stands by: {} leads. This replica takes over when that one stops or vanishes",
 						this.name, LogText.escaped(row.holder()));
 			}
 			Lease won = (this.precondition.allows(row) && !this.engine.isRefused()) ? standby.take(this::renewed)
@@ -251,7 +251,10 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 				if (withdrawn.getCount() > 0) {
 					open(won);
 					this.leading = true;
-					logger.info("Session '{}': this replica leads, with lease number {}", this.name, won.number());
+					String former = Objects.requireNonNull(this.seen).holder();
+					logger.info("Session '{}': this replica leads, with lease number {}, as {}{}", this.name,
+							won.number(), this.candidate.holder(), (former != null) ? ". The lease of "
+									+ LogText.escaped(former) + " had run out, so its last work may be repeated" : "");
 				}
 			}
 			catch (IOException | RuntimeException ex) {
