@@ -175,20 +175,19 @@ public final class MqttRouteTester {
 	private MqttRouteResult send(ManagedSession session, TestMessage message, Duration timeout) {
 		Map<String, Counts> before = routes(session, message.topic());
 		WirelessSession wireless = wireless(session);
-		wireless.deliver(session.name(), message);
+		BooleanSupplier awaited = () -> outcomes(session, message.topic(), before).containsValue(Outcome.UNSETTLED);
+		wireless.deliver(session.name(), message, awaited);
 		boolean handled = before.values().stream().anyMatch((route) -> route.snapshot.state() == RouteState.RUNNING);
 		if (handled) {
-			await(() -> !outcomes(session, message.topic(), before).containsValue(Outcome.UNSETTLED), timeout);
+			await(() -> !awaited.getAsBoolean(), timeout);
 		}
 		Map<String, Outcome> outcomes = outcomes(session, message.topic(), before);
 		if (!outcomes.containsValue(Outcome.UNSETTLED)) {
 			await(this.outboxes::isDrained, timeout);
 		}
 		Outcome outcome = outcomes.isEmpty() ? Outcome.UNSETTLED : Collections.max(outcomes.values());
-		if (outcome.compareTo(Outcome.REDELIVERED) < 0) {
-			wireless.settled();
-		}
-		else {
+		wireless.forget();
+		if (outcome.compareTo(Outcome.REDELIVERED) >= 0) {
 			// An unsettled message would hold up the following ones.
 			wireless.disconnect();
 		}

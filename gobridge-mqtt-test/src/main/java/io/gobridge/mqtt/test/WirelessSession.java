@@ -3,6 +3,7 @@ package io.gobridge.mqtt.test;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -35,7 +36,8 @@ final class WirelessSession {
 
 	private volatile @Nullable WirelessConnection connection;
 
-	private volatile @Nullable SentMessage unsettled;
+	/** Only used by the reader, so that a connection gets the message once. */
+	private @Nullable Pending pending;
 
 	private int lastPacketId;
 
@@ -61,9 +63,9 @@ final class WirelessSession {
 			this.present = true;
 			next.open(ack);
 			this.connection = next;
-			SentMessage sent = this.unsettled;
-			if (sent != null) {
-				next.deliver(sent.again());
+			Pending last = this.pending;
+			if (last != null && last.awaited.getAsBoolean()) {
+				next.deliver(last.message.again());
 			}
 		});
 		return next;
@@ -80,7 +82,6 @@ final class WirelessSession {
 	void disconnect() {
 		WirelessConnection current = this.connection;
 		this.connection = null;
-		this.unsettled = null;
 		if (current != null) {
 			current.lose();
 		}
@@ -91,9 +92,12 @@ final class WirelessSession {
 	}
 
 	/**
-	 * Delivers a message, and again on the next connection, until {@link #settled()}.
+	 * Delivers a message, and again on each new connection until {@link #forget()}.
+	 * @param awaited whether a route still has no outcome. A session may reconnect for a
+	 * message that it has left to the broker before the test notices the outcome; a copy
+	 * would then use up a redelivery that the test has not sent.
 	 */
-	void deliver(String session, TestMessage message) {
+	void deliver(String session, TestMessage message, BooleanSupplier awaited) {
 		int[] identifiers = identifiers(message.topic()).filter((identifier) -> identifier > 0).distinct().toArray();
 		int granted = this.subscriptions.values()
 			.stream()
@@ -103,11 +107,13 @@ final class WirelessSession {
 			.orElse(0);
 		this.lastPacketId = this.lastPacketId % RECEIVE_MAXIMUM + 1;
 		SentMessage sent = message.delivered(session, granted, this.lastPacketId, identifiers);
-		this.unsettled = sent;
-		WirelessConnection current = this.connection;
-		if (current != null) {
-			this.reader.execute(() -> current.deliver(sent));
-		}
+		this.reader.execute(() -> {
+			this.pending = new Pending(sent, awaited);
+			WirelessConnection current = this.connection;
+			if (current != null) {
+				current.deliver(sent);
+			}
+		});
 	}
 
 	private IntStream identifiers(String topic) {
@@ -117,8 +123,8 @@ final class WirelessSession {
 			.mapToInt(Subscription::identifier);
 	}
 
-	void settled() {
-		this.unsettled = null;
+	void forget() {
+		this.reader.execute(() -> this.pending = null);
 	}
 
 	void subscribe(SubscriptionRequest request, int identifier) {
@@ -132,6 +138,10 @@ final class WirelessSession {
 
 	void published(OutboundPublish publish) {
 		this.published.accept(CapturedPublish.of(this.clientId, publish));
+	}
+
+	private record Pending(SentMessage message, BooleanSupplier awaited) {
+
 	}
 
 	private record Subscription(TopicFilter filter, int qos, int identifier) {
