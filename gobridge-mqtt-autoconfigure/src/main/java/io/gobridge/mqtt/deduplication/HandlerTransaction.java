@@ -2,7 +2,6 @@ package io.gobridge.mqtt.deduplication;
 
 import java.lang.reflect.Method;
 import java.sql.Connection;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -16,7 +15,6 @@ import io.gobridge.mqtt.route.key.RouteTransaction;
 import io.gobridge.mqtt.route.key.SharingObstacle;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.MethodTarget;
-import io.gobridge.mqtt.store.IdleTransactionTimeout;
 import io.gobridge.mqtt.transaction.TransactionAdvice;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,10 +64,10 @@ public final class HandlerTransaction implements RouteTransaction {
 	/** Whether the handler's own {@code @Transactional} demands a transaction. */
 	private final boolean declared;
 
-	private final @Nullable IdleTransactionTimeout idleTimeout;
+	private final @Nullable HandlerIdleTimeout idleTimeout;
 
 	private HandlerTransaction(PlatformTransactionManager manager, TransactionDefinition definition, boolean declared,
-			String setting, @Nullable IdleTransactionTimeout idleTimeout) {
+			String setting, @Nullable HandlerIdleTimeout idleTimeout) {
 		this.idleTimeout = idleTimeout;
 		this.setting = setting;
 		this.manager = manager;
@@ -117,10 +115,9 @@ public final class HandlerTransaction implements RouteTransaction {
 		return new HandlerTransaction(platform, definition, declared, setting, null);
 	}
 
-	/** The same with {@code route.transaction-idle-timeout}, of which zero is none. */
-	HandlerTransaction endedWhenIdleFor(Duration timeout) {
-		return new HandlerTransaction(this.manager, this.definition, this.declared, this.setting,
-				timeout.isZero() ? null : IdleTransactionTimeout.ofHandlers(timeout));
+	/** The same with an idle timeout. */
+	HandlerTransaction with(@Nullable HandlerIdleTimeout timeout) {
+		return new HandlerTransaction(this.manager, this.definition, this.declared, this.setting, timeout);
 	}
 
 	private static void check(TransactionAttribute attribute, MethodTarget method, String setting) {

@@ -111,8 +111,7 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 
 	@Override
 	public MessageKeys open(String session, @Nullable MethodTarget method) {
-		HandlerTransaction transaction = HandlerTransaction.of(this.beans, method)
-			.endedWhenIdleFor(this.idleTimeout.apply(session));
+		HandlerTransaction transaction = HandlerTransaction.of(this.beans, method).with(idleTimeout(session));
 		if (this.application.isEmpty() && this.databases.isEmpty()) {
 			logger.warn("Set spring.application.name: without it, de-duplication shares its keys with every unnamed "
 					+ "application that has the same database and route id");
@@ -133,7 +132,12 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 
 	@Override
 	public RouteTransaction transaction(String session, @Nullable MethodTarget method) {
-		return transaction(method).endedWhenIdleFor(this.idleTimeout.apply(session));
+		return transaction(method).with(idleTimeout(session));
+	}
+
+	private @Nullable HandlerIdleTimeout idleTimeout(String session) {
+		Duration duration = this.idleTimeout.apply(session);
+		return duration.isZero() ? null : new HandlerIdleTimeout(session, duration, this.clock);
 	}
 
 	@Override

@@ -9,7 +9,6 @@ import java.util.function.Consumer;
 import io.gobridge.mqtt.route.TransactionalHandler;
 import io.gobridge.mqtt.route.key.SharingObstacle;
 import io.gobridge.mqtt.runtime.AbandonableCall;
-import io.gobridge.mqtt.store.IdleTransactionTimeout;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +38,8 @@ final class OpenTransaction {
 
 	private final PendingIdleTimeout idleTimeout;
 
+	private final @Nullable Consumer<Throwable> idleWarning;
+
 	private @Nullable AfterCommitShield shield;
 
 	private @Nullable ObstacleWatch watch;
@@ -49,8 +50,9 @@ final class OpenTransaction {
 	private @Nullable RuntimeException veto;
 
 	OpenTransaction(PlatformTransactionManager manager, TransactionStatus status, @Nullable Connection connection,
-			@Nullable IdleTransactionTimeout idleTimeout) {
-		this.idleTimeout = new PendingIdleTimeout(connection, idleTimeout);
+			@Nullable HandlerIdleTimeout idleTimeout) {
+		this.idleTimeout = new PendingIdleTimeout(connection, (idleTimeout != null) ? idleTimeout.ofDatabase() : null);
+		this.idleWarning = (idleTimeout != null) ? idleTimeout.watch() : null;
 		this.manager = manager;
 		this.status = status;
 		this.connection = connection;
@@ -79,10 +81,19 @@ final class OpenTransaction {
 		}
 		catch (Throwable failure) {
 			// The failure of an aborted transaction says nothing about its handler.
-			if (!this.abort.close() && this.watch != null) {
-				this.watch.failed(failure);
+			if (!this.abort.close()) {
+				failed(failure);
 			}
 			throw failure;
+		}
+	}
+
+	private void failed(Throwable failure) {
+		if (this.idleWarning != null) {
+			this.idleWarning.accept(failure);
+		}
+		if (this.watch != null) {
+			this.watch.failed(failure);
 		}
 	}
 

@@ -29,6 +29,7 @@ import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.store.DatabaseKind;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +37,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 
@@ -45,6 +48,7 @@ import static org.awaitility.Awaitility.await;
 /** {@code route.transaction-idle-timeout}, with a handler that stands still. */
 @EnabledIfMosquitto
 @Tag("slow")
+@ExtendWith(OutputCaptureExtension.class)
 class IdleTimeoutTests {
 
 	private static final String KEY = "gobridge.mqtt.route.transaction-idle-timeout";
@@ -103,6 +107,39 @@ class IdleTimeoutTests {
 		}
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "POSTGRESQL, deduplicate-by=payload, slow", "POSTGRESQL, deduplicate-by=payload, slow and writing",
+			"POSTGRESQL, transaction-size=10, slow", "MARIADB, deduplicate-by=payload, slow and writing",
+			"MARIADB, transaction-size=10, slow" })
+	void aHandlerThatAlwaysOutlastsItIsToldTheKeyAndGivenUp(DatabaseKind kind, String setting, String message,
+			CapturedOutput output) {
+		DataSource database = kind.createEmpty();
+		JdbcTemplate other = new JdbcTemplate(database);
+		other.execute("create table counter (id int primary key, total int)");
+		other.execute("insert into counter values (1, 0)");
+		try (MosquittoBroker broker = MosquittoBroker.run();
+				TestClient device = TestClient.connect(broker.port());
+				HikariDataSource pool = SharingApplication.pooled(database)) {
+			application(broker.url()).withBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(pool))
+				.withBean(SlowCounter.class, () -> new SlowCounter(new JdbcTemplate(pool), other))
+				.withPropertyValues(KEY + "=1s", "gobridge.mqtt.routes.count." + setting,
+						"gobridge.mqtt.route.on-outage=wait", "gobridge.mqtt.route.outage-timeout=1ms",
+						"gobridge.mqtt.route.retry.max-retries=0")
+				.run((context) -> {
+					SessionAwait.awaitActive(context.getBean(MqttSession.class));
+					Router router = context.getBean(SessionEngines.class).parts().get(0).router();
+					device.publish("count", 1, message);
+					device.publish("count", 1, "quick");
+
+					await().until(() -> context.getBean(MqttDeadLetters.class).count() == 1
+							&& router.snapshot().unsettled() == 0);
+
+					assertThat(other.queryForObject("select total from counter", Integer.class)).isOne();
+					assertThat(output).contains("raise route.transaction-idle-timeout");
+				});
+		}
+	}
+
 	@Test
 	void theKeysOfABatchCarryItToo() throws Exception {
 		DataSource database = DatabaseKind.POSTGRESQL.createEmpty();
@@ -126,6 +163,22 @@ class IdleTimeoutTests {
 	void aNegativeOneIsRefused() {
 		application("tcp://127.0.0.1:" + Ports.free()).withPropertyValues(KEY + "=-1s")
 			.run((context) -> assertThat(context).getFailure().hasMessageContainingAll(KEY, "is PT-1S"));
+	}
+
+	record SlowCounter(JdbcTemplate jdbc, JdbcTemplate other) {
+
+		@MqttRoute(id = "count", topic = "count")
+		void count(String message) {
+			this.jdbc.update("update counter set total = total + 1");
+			if (message.startsWith("slow")) {
+				// Waits until the database has ended the handler's transaction.
+				this.other.update("update counter set total = total");
+			}
+			if (message.endsWith("writing")) {
+				this.jdbc.update("update counter set total = total + 1");
+			}
+		}
+
 	}
 
 	static class Counter {

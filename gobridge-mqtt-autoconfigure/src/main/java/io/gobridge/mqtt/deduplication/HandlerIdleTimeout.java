@@ -1,0 +1,46 @@
+package io.gobridge.mqtt.deduplication;
+
+import java.time.Duration;
+import java.util.function.Consumer;
+
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.store.IdleTransactionTimeout;
+import io.gobridge.mqtt.transaction.DatabaseFailures;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A session's {@code route.transaction-idle-timeout}. The database enforces it by closing
+ * the connection, which the route cannot tell from an outage, so a warning names the key.
+ *
+ * @param session the name of the session
+ * @param duration positive
+ * @param clock measures the transactions
+ */
+record HandlerIdleTimeout(String session, Duration duration, SessionClock clock) {
+
+	private static final Logger logger = LoggerFactory.getLogger(HandlerIdleTimeout.class);
+
+	IdleTransactionTimeout ofDatabase() {
+		return IdleTransactionTimeout.ofHandlers(this.duration);
+	}
+
+	/**
+	 * Times a transaction that begins now.
+	 * @return takes its failure, and warns if this timeout can be the cause
+	 */
+	Consumer<Throwable> watch() {
+		long begun = this.clock.nanoTime();
+		return (failure) -> {
+			Duration open = Duration.ofNanos(this.clock.nanoTime() - begun);
+			if (open.compareTo(this.duration) >= 0 && DatabaseFailures.isUnavailable(failure)) {
+				logger.warn(
+						"Session '{}': a handler's transaction lost its connection after {} ms, which counts as an "
+								+ "outage. The database ends a transaction that is idle for {} ms. If the handler "
+								+ "needs that long between two statements, raise route.transaction-idle-timeout",
+						this.session, open.toMillis(), this.duration.toMillis());
+			}
+		};
+	}
+
+}
