@@ -70,6 +70,7 @@ final class ReplicaComparison {
 		ApplicationProcess leader = standby ? deployment.startSuccessor() : deployment.application();
 		Traffic traffic = Traffic.start(List.of(deployment), READINGS, KILL_RATE, 1, Long.MAX_VALUE);
 		try {
+			// The scenario is a kill amid steady traffic, for a set time on both sides.
 			Thread.sleep(this.testbed.options().scaledMillis(3));
 			leader.kill();
 			if (!standby) {
@@ -136,6 +137,7 @@ final class ReplicaComparison {
 			for (int number = 1; number <= GROWTH_PERIODS; number++) {
 				long largest = 0;
 				for (int sample = 0; sample < SAMPLES_PER_PERIOD; sample++) {
+					// Samples are spaced evenly, since autovacuum runs by the clock.
 					Thread.sleep(period.dividedBy(SAMPLES_PER_PERIOD).toMillis());
 					largest = Math.max(largest, tableBytes(deployment));
 				}

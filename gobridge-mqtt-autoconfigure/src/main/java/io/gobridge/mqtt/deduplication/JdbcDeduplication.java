@@ -132,23 +132,18 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 
 	@Override
 	public RouteTransaction transaction(String session, @Nullable MethodTarget method) {
-		return transaction(method).with(idleTimeout(session));
-	}
-
-	private @Nullable HandlerIdleTimeout idleTimeout(String session) {
-		Duration duration = this.idleTimeout.apply(session);
-		return duration.isZero() ? null : new HandlerIdleTimeout(session, duration, this.clock);
-	}
-
-	@Override
-	public HandlerTransaction transaction(@Nullable MethodTarget method) {
 		HandlerTransaction transaction = HandlerTransaction.shared(this.beans, method);
 		DataSource dataSource = transaction.dataSource();
 		if (!this.databases.containsKey(dataSource)
 				&& new KeyDatabases(dataSource, this.creates, this.application).isRouted()) {
 			warnOfRouting("transactionSize", "rows");
 		}
-		return transaction;
+		return transaction.with(idleTimeout(session));
+	}
+
+	private @Nullable HandlerIdleTimeout idleTimeout(String session) {
+		Duration duration = this.idleTimeout.apply(session);
+		return duration.isZero() ? null : new HandlerIdleTimeout(session, duration, this.clock);
 	}
 
 	@Override

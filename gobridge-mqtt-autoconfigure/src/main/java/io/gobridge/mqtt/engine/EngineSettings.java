@@ -9,6 +9,7 @@ import io.gobridge.mqtt.reconcile.ReconcileSettings;
 import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.session.InvalidSettingException;
+import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.transport.socket.NetworkSettings;
 import org.jspecify.annotations.Nullable;
@@ -52,5 +53,10 @@ public record EngineSettings(SessionSettings session, NetworkSettings network, R
 	/** Whether replicas share the session, with their inbox and lease in a database. */
 	public boolean isReplicated() {
 		return this.router.inbox().shared();
+	}
+
+	/** Whether instances take turns with the session, so it refuses embedded stores. */
+	public boolean takesTurns() {
+		return isReplicated() || this.session.mode() == SessionMode.EXCLUSIVE;
 	}
 }

@@ -283,9 +283,7 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 		while (!won.isOver() && !arePausesRead(won)) {
 			won.pause(LeaseCandidate.LOOK_INTERVAL);
 		}
-		if (won.isOver()) {
-			throw new IOException("this replica no longer has the lease");
-		}
+		won.checkTenure();
 		this.engine.activateRoutes();
 	}
 

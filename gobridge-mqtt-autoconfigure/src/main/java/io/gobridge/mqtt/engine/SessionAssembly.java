@@ -247,8 +247,8 @@ final class SessionAssembly {
 	private void limitRoutes(String name) {
 		String prefix = SessionSettings.prefix(name);
 		if (this.store.retries() == null) {
-			this.registry.limit(name, RouteLimit.withoutRetryLater(name, "Set " + prefix + "dead-letter.store to "
-					+ Remedies.stores(this.settings.isReplicated() || this.settings.exclusive() != null) + "."));
+			this.registry.limit(name, RouteLimit.withoutRetryLater(name,
+					"Set " + prefix + "dead-letter.store to " + Remedies.stores(this.settings.takesTurns()) + "."));
 		}
 		if (this.publishing != null) {
 			this.registry.limit(name, RouteLimit.withoutNoLocal(prefix + "publish.own-connection"));

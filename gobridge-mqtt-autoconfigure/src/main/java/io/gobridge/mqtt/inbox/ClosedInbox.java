@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 import io.gobridge.mqtt.inbox.log.InboxHealth;
 import io.gobridge.mqtt.inbox.log.InboxLog;
@@ -99,14 +98,12 @@ public final class ClosedInbox implements AutoCloseable {
 			return;
 		}
 		// No file can be renamed into or out of a database.
-		try (Stream<Path> files = Files.list(this.directory.path())) {
-			for (Path file : files.filter((each) -> each.toString().endsWith(".damaged")).toList()) {
-				Path copy = target.directory.path().resolve("imported-" + file.getFileName());
-				Files.deleteIfExists(copy);
-				this.directory.copy(file, copy);
-				target.directory.sync();
-				Files.delete(file);
-			}
+		for (Path file : this.health.listEvidence()) {
+			Path copy = target.directory.path().resolve("imported-" + file.getFileName());
+			Files.deleteIfExists(copy);
+			this.directory.copy(file, copy);
+			target.directory.sync();
+			Files.delete(file);
 		}
 	}
 

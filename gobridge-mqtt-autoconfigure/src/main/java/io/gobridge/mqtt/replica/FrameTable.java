@@ -152,19 +152,13 @@ final class FrameTable implements AutoCloseable {
 	private void require(boolean held) throws IOException {
 		if (!held) {
 			this.lease.release();
-			checkTenure();
-		}
-	}
-
-	void checkTenure() throws IOException {
-		if (this.lease.isOver()) {
-			throw new IOException("this replica no longer has the lease");
+			this.lease.checkTenure();
 		}
 	}
 
 	private <T> T persist(Statements<T> statements) throws IOException {
 		while (true) {
-			checkTenure();
+			this.lease.checkTenure();
 			try {
 				T result = statements.run();
 				this.lease.obstacle = null;
@@ -182,11 +176,6 @@ final class FrameTable implements AutoCloseable {
 				}
 			}
 		}
-	}
-
-	/** Why a statement is being repeated, or {@code null}. Safe for any thread. */
-	@Nullable String obstacle() {
-		return this.lease.obstacle;
 	}
 
 	/** Ends the wait of another thread for a database that does not answer. */

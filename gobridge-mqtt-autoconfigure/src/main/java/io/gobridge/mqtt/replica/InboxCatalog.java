@@ -13,7 +13,7 @@ import javax.sql.DataSource;
 /** The inboxes in one database, whoever has them. Methods block. Thread-safe. */
 public final class InboxCatalog {
 
-	private static final String LIST = "SELECT CLIENT_ID, APPLICATION_NAME, LEASE_NUMBER, BEAT, HOLDER, IMPORTED "
+	private static final String LIST = "SELECT " + LeaseRow.COLUMNS + ", CLIENT_ID, APPLICATION_NAME "
 			+ "FROM GOBRIDGE_SESSION_LEASE";
 
 	/** An inbox repeats its statements for as long as the database is away. */
@@ -35,8 +35,10 @@ public final class InboxCatalog {
 	/** Reads all leases, and locks none. */
 	public List<Entry> list() throws SQLException {
 		try (DirectConnection connection = new DirectConnection(this.dataSource, Lease.DURATION)) {
-			return connection.query(LIST, (row) -> new Entry(new ReplicaIdentity(row.getString(1), row.getString(2)),
-					new LeaseRow(row.getLong(3), row.getLong(4), row.getString(5), row.getString(6))));
+			return connection.query(LIST,
+					(row) -> new Entry(
+							new ReplicaIdentity(row.getString("CLIENT_ID"), row.getString("APPLICATION_NAME")),
+							LeaseRow.of(row)));
 		}
 	}
 

@@ -117,7 +117,7 @@ public final class InboxVolume {
 	}
 
 	@Nullable String obstacle() {
-		return this.table.obstacle();
+		return this.lease.obstacle();
 	}
 
 	/** Reads or changes the names. */
@@ -224,7 +224,7 @@ public final class InboxVolume {
 	}
 
 	void checkTenure() throws IOException {
-		this.table.checkTenure();
+		this.lease.checkTenure();
 	}
 
 	private void exclusively(Statements statements) throws IOException {

@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.replica;
 
+import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -102,6 +103,13 @@ public final class Lease {
 
 	public boolean isOver() {
 		return this.over.getCount() == 0;
+	}
+
+	/** Fails if the tenure is over. */
+	public void checkTenure() throws IOException {
+		if (isOver()) {
+			throw new IOException("this replica no longer has the lease");
+		}
 	}
 
 	/** Completes when the tenure is over, on the thread that finds that out. */

@@ -1,5 +1,8 @@
 package io.gobridge.mqtt.replica;
 
+import java.sql.ResultSet;
+import java.sql.SQLException;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,5 +16,12 @@ import org.jspecify.annotations.Nullable;
 public record LeaseRow(long number, long beat, @Nullable String holder, @Nullable String imported) {
 
 	static final LeaseRow ABSENT = new LeaseRow(0, 0, null, null);
+
+	static final String COLUMNS = "LEASE_NUMBER, BEAT, HOLDER, IMPORTED";
+
+	/** Reads a row that begins with the {@link #COLUMNS}. */
+	static LeaseRow of(ResultSet row) throws SQLException {
+		return new LeaseRow(row.getLong(1), row.getLong(2), row.getString(3), row.getString(4));
+	}
 
 }

@@ -12,7 +12,7 @@ final class LeaseTable implements AutoCloseable {
 	static final String HELD = "GOBRIDGE_SESSION_LEASE WHERE INBOX_ID = ? AND LEASE_NUMBER = ? AND HOLDER = ?";
 
 	/** Names the other table too, so that a replica without access to it never leads. */
-	private static final String READ = "SELECT LEASE_NUMBER, BEAT, HOLDER, IMPORTED FROM GOBRIDGE_SESSION_LEASE "
+	private static final String READ = "SELECT " + LeaseRow.COLUMNS + " FROM GOBRIDGE_SESSION_LEASE "
 			+ "WHERE INBOX_ID = ? AND NOT EXISTS (SELECT 1 FROM GOBRIDGE_INBOX WHERE 1 = 0)";
 
 	private static final String CREATE = "INSERT INTO GOBRIDGE_SESSION_LEASE (INBOX_ID, LEASE_NUMBER, HOLDER, BEAT, "
@@ -32,9 +32,7 @@ final class LeaseTable implements AutoCloseable {
 	}
 
 	LeaseRow read() throws SQLException {
-		List<LeaseRow> rows = this.connection.query(READ,
-				(row) -> new LeaseRow(row.getLong(1), row.getLong(2), row.getString(3), row.getString(4)),
-				this.identity.inbox());
+		List<LeaseRow> rows = this.connection.query(READ, LeaseRow::of, this.identity.inbox());
 		return rows.isEmpty() ? LeaseRow.ABSENT : rows.get(0);
 	}
 

@@ -64,7 +64,7 @@ final class TestMessageKeys implements MessageKeys.Factory {
 	}
 
 	@Override
-	public RouteTransaction transaction(@Nullable MethodTarget method) {
+	public RouteTransaction transaction(String session, @Nullable MethodTarget method) {
 		return hasManager() ? HandlerTransaction.shared(this.beans, method) : Callable::call;
 	}
 

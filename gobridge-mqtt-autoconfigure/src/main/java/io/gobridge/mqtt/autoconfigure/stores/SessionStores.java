@@ -353,7 +353,7 @@ public final class SessionStores implements AutoCloseable {
 		private @Nullable RetryLater retries() {
 			RetryChoice choice = this.settings.retries();
 			boolean embedded = this.stores.deadLetters() == DeadLetterStorage.EMBEDDED;
-			if (choice == null || (embedded && isShared())) {
+			if (choice == null || (embedded && this.settings.takesTurns())) {
 				return null;
 			}
 			// It opens nothing until there is something to store.
@@ -362,15 +362,11 @@ public final class SessionStores implements AutoCloseable {
 			return new RetryLater(store, choice.delays(), choice.maxRecords());
 		}
 
-		private boolean isShared() {
-			return this.session.mode() == SessionMode.EXCLUSIVE || this.settings.isReplicated();
-		}
-
 		/**
 		 * The next leader would not find what this one has stored.
 		 */
 		private void refuseIfShared(String key, String others) {
-			if (isShared()) {
+			if (this.settings.takesTurns()) {
 				throw new MqttConfigurationException(this.prefix + key,
 						"is 'embedded', a file of this instance, but the instances that take turns with "
 								+ (this.settings.isReplicated() ? "a replicated" : "an exclusive")

@@ -18,7 +18,6 @@ import io.gobridge.mqtt.ledger.LedgerHistory;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.replica.InboxCatalog;
-import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
@@ -137,8 +136,7 @@ public final class StoreInventory {
 
 	/** Whether the instances of a session take turns, and refuse the embedded store. */
 	boolean takesTurns(String session) {
-		EngineSettings settings = assignment(session).settings();
-		return settings.isReplicated() || settings.session().mode() == SessionMode.EXCLUSIVE;
+		return assignment(session).settings().takesTurns();
 	}
 
 	boolean isShared(RecordStore store) {

@@ -163,7 +163,7 @@ public final class InboxHealth {
 		}
 	}
 
-	private List<Path> listEvidence() throws IOException {
+	public List<Path> listEvidence() throws IOException {
 		try (Stream<Path> files = Files.list(this.directory.path())) {
 			return files.filter((file) -> file.toString().endsWith(DAMAGED)).sorted().toList();
 		}

@@ -145,21 +145,12 @@ public interface MessageKeys {
 
 		/**
 		 * Finds the transaction that messages share. Needs no store.
+		 * @param session the name of the route's session
 		 * @param method the handler method, or {@code null} for a lambda
 		 * @return the transaction, of the same kind as those of the handler's store
 		 * @throws InvalidHandlerException if the handler would not take part in it
 		 */
-		RouteTransaction transaction(@Nullable MethodTarget method);
-
-		/**
-		 * The same with the settings of a session.
-		 * @param session the name of the route's session
-		 * @param method the handler method, or {@code null} for a lambda
-		 * @return the transaction
-		 */
-		default RouteTransaction transaction(String session, @Nullable MethodTarget method) {
-			return transaction(method);
-		}
+		RouteTransaction transaction(String session, @Nullable MethodTarget method);
 
 		/**
 		 * Returns the clock that ends shared transactions.
