@@ -294,6 +294,8 @@ class StoreImportTests {
 		JdbcTemplate sql = new JdbcTemplate(this.database);
 		String letter = sql.queryForObject("SELECT ID FROM GOBRIDGE_DEAD_LETTER", String.class);
 		application("two", "jdbc").run((context) -> {
+			// A redrive is refused until the session has read its pauses from the ledger.
+			awaitActive(context);
 			MqttDeadLetters letters = context.getBean(MqttDeadLetters.class);
 			assertThat(letters.count()).isZero();
 			assertThat(letters.list(DeadLetterFilter.ALL, null, 10)).isEmpty();
