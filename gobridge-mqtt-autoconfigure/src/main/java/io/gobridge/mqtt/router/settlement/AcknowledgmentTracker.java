@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -66,6 +67,9 @@ public final class AcknowledgmentTracker {
 	private final RetransmissionFilter retransmissions;
 
 	private final InboundActivityMonitor monitor;
+
+	/** How many threads are settling or leaving a packet. */
+	private final AtomicInteger releasing = new AtomicInteger();
 
 	private volatile Intake intake = Intake.OPEN;
 
@@ -354,9 +358,22 @@ public final class AcknowledgmentTracker {
 		this.exchanges.compact();
 	}
 
-	/** Whether no handler has begun with a packet that is not settled yet. */
+	/** Called before a packet is settled or left, which may write acknowledgements. */
+	void beginRelease() {
+		this.releasing.incrementAndGet();
+	}
+
+	void endRelease() {
+		this.releasing.decrementAndGet();
+	}
+
+	/**
+	 * Whether no handler has begun with an unsettled packet, and no thread is about to
+	 * write an acknowledgement, which a DISCONNECT would overtake.
+	 */
 	public boolean isIdle() {
-		return sum((receipt) -> receipt.isClaimed() ? 1 : 0) == 0;
+		// In the order in which a packet moves, so that none is missed on its way.
+		return sum((receipt) -> receipt.isClaimed() ? 1 : 0) == 0 && this.releasing.get() == 0;
 	}
 
 	/**

@@ -300,13 +300,19 @@ public class Receipt implements Settlement {
 	 * for a packet that no route gets.
 	 */
 	public final void settle() {
-		if (advance(SETTLED)) {
-			settled();
-			this.line.done(this);
+		this.line.connection.beginRelease();
+		try {
+			if (advance(SETTLED)) {
+				settled();
+				this.line.done(this);
+			}
+			else if (PROGRESS.compareAndSet(this, GIVEN_BACK, STALE)) {
+				settled();
+				this.line.connection.tooLate(this);
+			}
 		}
-		else if (PROGRESS.compareAndSet(this, GIVEN_BACK, STALE)) {
-			settled();
-			this.line.connection.tooLate(this);
+		finally {
+			this.line.connection.endRelease();
 		}
 	}
 
@@ -322,14 +328,20 @@ public class Receipt implements Settlement {
 
 	/** The same, if no route has it. */
 	public final void leave() {
-		if (advance(LEFT)) {
-			left();
-			this.line.connection.leftBehind().count();
-			this.line.done(this);
-			abandon();
+		this.line.connection.beginRelease();
+		try {
+			if (advance(LEFT)) {
+				left();
+				this.line.connection.leftBehind().count();
+				this.line.done(this);
+				abandon();
+			}
+			else if (PROGRESS.compareAndSet(this, GIVEN_BACK, LEFT)) {
+				left();
+			}
 		}
-		else if (PROGRESS.compareAndSet(this, GIVEN_BACK, LEFT)) {
-			left();
+		finally {
+			this.line.connection.endRelease();
 		}
 	}
 

@@ -37,6 +37,10 @@ public final class RecordedConnection implements BareConnection {
 
 	public volatile boolean up = true;
 
+	/** Runs where the writing thread may lose its processor to another. */
+	public volatile Runnable beforeWrite = () -> {
+	};
+
 	public ConnectionEpoch epoch(long number, boolean sessionPresent) {
 		ConnAck ack = new ConnAck(ProtocolVersion.MQTT_5, sessionPresent, 65535, 2, true, null, 0, true, true, true,
 				null, null, null, null, null);
@@ -49,6 +53,7 @@ public final class RecordedConnection implements BareConnection {
 
 	private boolean write(String packet) {
 		this.attempts.add(packet);
+		this.beforeWrite.run();
 		Error thrown = this.failure;
 		if (thrown != null) {
 			throw thrown;
