@@ -48,6 +48,9 @@ final class FrameTable implements AutoCloseable {
 	private static final String FIRST = "SELECT FILE_ID, CONTENT FROM GOBRIDGE_INBOX WHERE INBOX_ID = ? AND FILE_ID < 0 "
 			+ "ORDER BY FILE_ID LIMIT 1";
 
+	private static final String HAD_LISTING = "SELECT 1 FROM GOBRIDGE_SESSION_LEASE WHERE INBOX_ID = ? "
+			+ "AND (HAS_INBOX OR EXISTS (SELECT 1 FROM GOBRIDGE_INBOX WHERE INBOX_ID = ?))";
+
 	private final Lease lease;
 
 	private final long inbox;
@@ -92,8 +95,13 @@ final class FrameTable implements AutoCloseable {
 	}
 
 	void recordImport(String names) throws IOException {
-		require(persist(() -> this.connection.update(LeaseTable.change("IMPORTED = ?"),
-				this.lease.fence.arguments(names)) == 1));
+		changeLease("IMPORTED = ?", names);
+	}
+
+	private void changeLease(String assignment, Object... values) throws IOException {
+		// With useAffectedRows, MariaDB counts only a row that changes.
+		String statement = LeaseTable.change(assignment + ", BEAT = BEAT + 1");
+		require(persist(() -> this.connection.update(statement, this.lease.fence.arguments(values)) == 1));
 	}
 
 	/** The row with the lowest negative file number, which is the newest listing. */
@@ -106,10 +114,14 @@ final class FrameTable implements AutoCloseable {
 		return rows.get(0);
 	}
 
-	boolean hasRows() throws IOException {
-		return !persist(() -> this.connection.query("SELECT 1 FROM GOBRIDGE_INBOX WHERE INBOX_ID = ? LIMIT 1",
-				(row) -> true, this.inbox))
-			.isEmpty();
+	/** Notes in the lease that a listing is stored, so that an emptied table shows. */
+	void recordInbox() throws IOException {
+		changeLease("HAS_INBOX = TRUE");
+	}
+
+	/** Whether a listing was stored once, as the lease or any remaining row shows. */
+	boolean hadListing() throws IOException {
+		return !persist(() -> this.connection.query(HAD_LISTING, (row) -> true, this.inbox, this.inbox)).isEmpty();
 	}
 
 	long size(long file) throws IOException {

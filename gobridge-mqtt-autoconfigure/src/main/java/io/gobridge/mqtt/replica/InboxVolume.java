@@ -54,24 +54,26 @@ public final class InboxVolume {
 
 	private final Path directory;
 
-	/** Stored before the first bytes, so that rows without a listing are damage. */
-	private FrameTable.@Nullable Row firstListing;
-
 	private InboxVolume(Lease lease, FrameTable table) throws IOException {
 		String location = "'" + LogText.escaped(lease.identity.clientId()) + "' in the database";
 		this.lease = lease;
 		this.table = table;
 		FrameTable.Row stored = table.newestListing();
 		// Read again, since a first leader may have begun in between.
-		boolean lost = stored == null && table.hasRows() && table.newestListing() == null;
+		boolean lost = stored == null && table.hadListing() && table.newestListing() == null;
 		this.listing = new FileListing(stored, lease.number(), location);
 		if (lost) {
 			logger.error("The inbox {} has lost the listing of its files, so its messages cannot be read. {}", location,
 					Runbook.INBOX_DAMAGED);
 			this.listing.create(LOST_LISTING);
 		}
-		else if (stored == null) {
-			this.firstListing = this.listing.drain();
+		if (!lease.isOnlooker()) {
+			// In this order and before any bytes, so that a missing listing is damage.
+			if (stored == null) {
+				FrameTable.Row first = this.listing.drain();
+				table.insert(first.key(), 0, first.content());
+			}
+			table.recordInbox();
 		}
 		this.lag = new StreamLag(lease);
 		this.directory = new VolumeFileSystem(this, location).directory();
@@ -198,7 +200,6 @@ public final class InboxVolume {
 			store(tails);
 			if (names != null) {
 				this.table.insert(names.key(), 0, names.content());
-				this.firstListing = null;
 			}
 			this.lag.stored(writes);
 		});
@@ -206,10 +207,6 @@ public final class InboxVolume {
 
 	private void store(List<StoredFile.Tail> tails) throws IOException {
 		for (StoredFile.Tail tail : tails) {
-			if (this.firstListing != null) {
-				this.table.insert(this.firstListing.key(), 0, this.firstListing.content());
-				this.firstListing = null;
-			}
 			this.table.append(tail.file(), tail.at(), tail.bytes());
 		}
 	}

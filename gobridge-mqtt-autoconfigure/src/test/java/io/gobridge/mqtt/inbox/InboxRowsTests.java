@@ -127,10 +127,23 @@ class InboxRowsTests {
 	}
 
 	@Test
+	void anEmptiedTableIsReportedAndTakesNewMessages() {
+		leaveThreeFrames();
+		this.rows.delete();
+		SteppedInbox inbox = lead("route");
+		assertThat(inbox.problems()).containsExactly(Reason.INBOX_DAMAGED);
+		inbox.appendAll(30, 31, 10, "route");
+		SteppedInbox next = lead("route");
+		assertThat(next.problems()).containsExactly(Reason.INBOX_DAMAGED);
+		assertThat(next.drain("route")).containsExactly(30);
+	}
+
+	@Test
 	void aFirstLeaderThatVanishesAtAnyStatementLeavesNoDamage() {
 		AtomicInteger moments = new AtomicInteger();
 		for (int last = 1; moments.get() <= 0; last++) {
 			this.rows.delete();
+			this.rows = new StoredInbox(this.kind);
 			StoredInbox.Tenure first = this.rows.takeOver();
 			moments.set(last);
 			this.rows.statements.atEachStatement(() -> {

@@ -190,7 +190,7 @@ class SchemaMigrationTests {
 			"migration/%s/R__gobridge_003.sql, ec8fee0bee3fd7d368582886d22459fb",
 			"migration/%s/R__gobridge_004.sql, a39ee912c46bc9372e276a02d5430efd",
 			"migration/%s/R__gobridge_005.sql, 9af0bb14d6c0f4df9ac8f7e1c51e3f24",
-			"migration/%s/R__gobridge_006.sql, 60487b63f2f71a0a095f6d1dfec6a5e2",
+			"migration/%s/R__gobridge_006.sql, 1b0673190bd4ca371ca89dbe9993a2f3",
 			"deduplication/%s/R__gobridge_deduplication_001.sql, 53d3ce452f9b08834bc629b479e8eea3" })
 	@Tag("smoke")
 	void shippedScriptsNeverChange(String path, String checksum) throws IOException {
