@@ -21,6 +21,7 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.SessionLease;
+import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionSnapshot;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,8 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 	private static final String DUPLICATE_PREPARED_STATEMENT = "42P05";
 
 	private static final String OPENING = "opening";
+
+	private static final String STANDBY = "standby";
 
 	private final SessionEngine engine;
 
@@ -69,6 +72,9 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 
 	/** Of the last successful look. */
 	private volatile @Nullable LeaseRow seen;
+
+	/** Whether that look left it standing by, without an answer from the broker. */
+	private volatile boolean brokerUnreached;
 
 	private volatile Precondition precondition = Precondition.NONE;
 
@@ -170,6 +176,7 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 			}
 			Lease won = (this.precondition.allows(row) && !this.engine.isRefused()) ? standby.take(this::renewed)
 					: null;
+			reportUnreachedBroker(won == null && this.engine.isUnanswered());
 			this.engine.degradations().end(Degradation.Reason.LEASE_LAPSED, "");
 			return won;
 		}
@@ -178,6 +185,20 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 			unreachable(LeaseCandidate.describe(ex), ex.getSQLState());
 			return null;
 		}
+	}
+
+	/** The problem's events have the readiness checked. */
+	private void reportUnreachedBroker(boolean unreached) {
+		this.brokerUnreached = unreached;
+		if (!unreached) {
+			this.engine.degradations().end(Degradation.Reason.PUBLISH_CONNECTION, STANDBY);
+			return;
+		}
+		this.engine.degradations()
+			.begin(Degradation.Reason.PUBLISH_CONNECTION, STANDBY,
+					"this standby has never reached the broker, so it is not ready to replace the leader",
+					"Check " + SessionSettings.prefix(this.name) + "url and the network, or wait for the broker. "
+							+ Runbook.PUBLISH_CONNECTION);
 	}
 
 	private void unreachable(String failure, @Nullable String sqlState) {
@@ -364,6 +385,7 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 		if (held != null) {
 			held.release();
 		}
+		reportUnreachedBroker(false);
 		this.engine.degradations().end(Degradation.Reason.LEASE_LAPSED, "");
 	}
 
@@ -379,9 +401,13 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 		return held != null && this.leading && held.isConfirmed();
 	}
 
-	/** Whether it has been started, and has never read the lease or could not take it. */
+	/**
+	 * Whether it has been started, and has never read the lease, could not take it, or
+	 * stands by without ever having reached the broker. A leader needs no such proof, so
+	 * that a service which starts while the broker is down has one ready replica.
+	 */
 	boolean isUnproven() {
-		return this.campaign != null && (this.seen == null || this.precondition.isOutOfReach());
+		return this.campaign != null && (this.seen == null || this.precondition.isOutOfReach() || this.brokerUnreached);
 	}
 
 	@Override

@@ -107,6 +107,11 @@ final class PublishingConnection {
 		return this.refused && !this.everAccepted;
 	}
 
+	/** Whether the broker has neither accepted nor refused it so far. */
+	boolean isUnanswered() {
+		return !this.refused && !this.everAccepted;
+	}
+
 	/** Returns when the broker has answered, since readiness depends on that. */
 	void start() {
 		ManagedSession session = this.engine.session();

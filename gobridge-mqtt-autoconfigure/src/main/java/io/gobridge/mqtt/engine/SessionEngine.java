@@ -112,6 +112,11 @@ public final class SessionEngine implements AutoCloseable {
 		return this.assembly.publishing != null && this.assembly.publishing.isRefused();
 	}
 
+	/** Whether its connection for publishing has yet to reach the broker. */
+	boolean isUnanswered() {
+		return this.assembly.publishing != null && this.assembly.publishing.isUnanswered();
+	}
+
 	/** Whether it could not take over from the instance that it is to replace. */
 	boolean isUnproven() {
 		PublishingConnection publishing = this.assembly.publishing;

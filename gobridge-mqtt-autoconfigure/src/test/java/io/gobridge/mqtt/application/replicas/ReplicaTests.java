@@ -291,6 +291,36 @@ class ReplicaTests {
 	}
 
 	@Test
+	void aStandbyIsReadyOnceItHasReachedTheBroker() {
+		begin(DatabaseKind.H2);
+		replica().awaitLeading();
+		TcpTap tap = open(TcpTap.to(this.broker.port()));
+		tap.refuse();
+		Replica standby = replica("url=" + tap.url());
+		await().until(() -> !standby.isReady());
+		await().untilAsserted(() -> assertThat(standby.health().getDetails().get("reasons").toString())
+			.contains("not ready", "gobridge.mqtt.url"));
+		tap.welcome();
+		await().until(() -> standby.isReady() && standby.problems().isEmpty());
+		tap.refuse();
+		tap.cutAll();
+		await().until(() -> standby.problems().contains(Degradation.Reason.PUBLISH_CONNECTION));
+		assertThat(standby.isReady()).as("a later outage hits all replicas").isTrue();
+	}
+
+	@Test
+	void ofReplicasThatStartWithoutTheBrokerTheLeaderIsReady() {
+		begin(DatabaseKind.H2);
+		this.broker.stop();
+		Replica first = replica();
+		await().until(first::isReady);
+		Replica second = replica();
+		await().until(() -> !second.isReady());
+		first.close();
+		await().until(second::isReady);
+	}
+
+	@Test
 	void aLeaseThatWentBackIsReportedAndItsNumberIsNotUsedAgain() {
 		begin(DatabaseKind.H2);
 		replica().awaitLeading().close();
