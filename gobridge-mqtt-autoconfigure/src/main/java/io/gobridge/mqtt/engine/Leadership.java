@@ -73,7 +73,7 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 	/** Of the last successful look. */
 	private volatile @Nullable LeaseRow seen;
 
-	/** Whether that look left it standing by, without an answer from the broker. */
+	/** Its address may be wrong, so it must replace no replica that works. */
 	private volatile boolean brokerUnreached;
 
 	private volatile Precondition precondition = Precondition.NONE;
@@ -166,6 +166,7 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 	}
 
 	private @Nullable Lease attempt(LeaseCandidate standby) {
+		reportUnreachedBroker(this.engine.isUnanswered());
 		try {
 			LeaseRow row = standby.look(() -> this.engine.parts().losses().addAndLog(Loss.LEASE_WENT_BACK, null));
 			LeaseRow before = this.seen;
@@ -174,9 +175,8 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 				logger.info("Session '{}' stands by: {} leads. This replica takes over when that one stops or vanishes",
 						this.name, LogText.escaped(row.holder()));
 			}
-			Lease won = (this.precondition.allows(row) && !this.engine.isRefused()) ? standby.take(this::renewed)
-					: null;
-			reportUnreachedBroker(won == null && this.engine.isUnanswered());
+			boolean fit = this.precondition.allows(row) && !this.brokerUnreached && !this.engine.isRefused();
+			Lease won = fit ? standby.take(this::renewed) : null;
 			this.engine.degradations().end(Degradation.Reason.LEASE_LAPSED, "");
 			return won;
 		}
@@ -196,7 +196,7 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 		}
 		this.engine.degradations()
 			.begin(Degradation.Reason.PUBLISH_CONNECTION, STANDBY,
-					"this standby has never reached the broker, so it is not ready to replace the leader",
+					"this replica has never reached the broker, so it is not ready, and does not lead",
 					"Check " + SessionSettings.prefix(this.name) + "url and the network, or wait for the broker. "
 							+ Runbook.PUBLISH_CONNECTION);
 	}
@@ -401,11 +401,7 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 		return held != null && this.leading && held.isConfirmed();
 	}
 
-	/**
-	 * Whether it has been started, and has never read the lease, could not take it, or
-	 * stands by without ever having reached the broker. A leader needs no such proof, so
-	 * that a service which starts while the broker is down has one ready replica.
-	 */
+	/** Whether it has been started, and has never read the lease or could not take it. */
 	boolean isUnproven() {
 		return this.campaign != null && (this.seen == null || this.precondition.isOutOfReach() || this.brokerUnreached);
 	}

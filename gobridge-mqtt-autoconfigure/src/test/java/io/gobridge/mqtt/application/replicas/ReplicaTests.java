@@ -309,15 +309,19 @@ class ReplicaTests {
 	}
 
 	@Test
-	void ofReplicasThatStartWithoutTheBrokerTheLeaderIsReady() {
+	void aReplicaThatHasNeverReachedTheBrokerLeavesTheLeaseAlone() {
 		begin(DatabaseKind.H2);
-		this.broker.stop();
-		Replica first = replica();
-		await().until(first::isReady);
-		Replica second = replica();
-		await().until(() -> !second.isReady());
-		first.close();
-		await().until(second::isReady);
+		TcpTap tap = open(TcpTap.to(this.broker.port()));
+		tap.refuse();
+		Replica unreached = replica("cluster-id=one", "url=" + tap.url());
+		Replica working = replica("cluster-id=one").awaitLeading();
+		assertThat(leaseNumber()).isOne();
+		working.close();
+		assertThat(unreached.isReady()).isFalse();
+		send(10);
+		tap.welcome();
+		awaitEachOnce();
+		await().until(unreached::isReady);
 	}
 
 	@Test
