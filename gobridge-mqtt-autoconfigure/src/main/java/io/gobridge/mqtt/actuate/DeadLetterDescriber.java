@@ -1,10 +1,13 @@
 package io.gobridge.mqtt.actuate;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
+import io.gobridge.mqtt.deadletter.DeadLetterCause;
 import io.gobridge.mqtt.deadletter.DeadLetterGroup;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.DeadLetterProgress;
@@ -54,11 +57,28 @@ final class DeadLetterDescriber {
 
 	Map<String, @Nullable Object> describe(DeadLetter deadLetter, @Nullable FailedRedrive lastRedrive, boolean shown) {
 		Map<String, @Nullable Object> described = metadata(deadLetter.metadata(), lastRedrive, shown);
+		boolean masked = !Objects.equals(described.get("exceptionMessage"), deadLetter.metadata().exceptionMessage());
+		List<Map<String, @Nullable Object>> causes = new ArrayList<>();
+		for (DeadLetterCause cause : deadLetter.causes()) {
+			Map<String, @Nullable Object> one = cause(cause, shown);
+			masked |= !Objects.equals(one.get("message"), cause.message());
+			causes.add(one);
+		}
+		described.put("causes", causes);
 		described.put("payloadCut", deadLetter.isCut());
 		described.putAll(this.messages.describe(deadLetter.delivery(), shown));
-		if (!Objects.equals(described.get("exceptionMessage"), deadLetter.metadata().exceptionMessage())) {
+		if (masked) {
 			described.put(MessageDescriber.MASKED, true);
 		}
+		return described;
+	}
+
+	private Map<String, @Nullable Object> cause(DeadLetterCause cause, boolean shown) {
+		Map<String, @Nullable Object> described = new LinkedHashMap<>();
+		described.put("exceptionClass", cause.exceptionClass());
+		described.put("message", exceptionMessage(cause.message(), shown || cause.valueFree()));
+		described.put("frames", cause.frames());
+		described.put("omittedFrames", cause.omittedFrames());
 		return described;
 	}
 

@@ -9,6 +9,7 @@ import java.util.Objects;
 import io.gobridge.mqtt.deadletter.DeadLetterGroup;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.DeadLetterQuery;
+import io.gobridge.mqtt.deadletter.DeadLetterTopics;
 import io.gobridge.mqtt.deadletter.FailedRedrive;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,7 @@ import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Shows dead letters: a page, the summary, or one record.
+ * Shows dead letters: a page, the summary, the topics, or one record.
  */
 record DeadLetterListing(MqttDeadLetters deadLetters, DeadLetterDescriber describer, ValueAccess access) {
 
@@ -74,6 +75,22 @@ record DeadLetterListing(MqttDeadLetters deadLetters, DeadLetterDescriber descri
 		summary.put("matching", matching);
 		return withState(security, summary, query.equals(DeadLetterQuery.ALL) ? matching : this.deadLetters.count(),
 				run);
+	}
+
+	WebEndpointResponse<Object> topics(DeadLetterQuery query, int limit) {
+		DeadLetterTopics topics = this.deadLetters.topics(query, limit);
+		Map<String, Object> body = new LinkedHashMap<>();
+		body.put("topics", topics.topics().stream().map(DeadLetterListing::describe).toList());
+		body.put("matching", topics.matching());
+		body.put("others", topics.others());
+		return new WebEndpointResponse<>(body);
+	}
+
+	private static Map<String, Object> describe(DeadLetterTopics.Count count) {
+		Map<String, Object> described = new LinkedHashMap<>();
+		described.put("topic", count.topic());
+		described.put("count", count.count());
+		return described;
 	}
 
 	/** Read before the stores, so that a run that has ended comes with its results. */

@@ -113,7 +113,7 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 	/** Released reads accept any parameter, such as one to bypass a cache. */
 	private boolean onlyWarns(InvocationContext context) {
 		return "mqttdeadletters".equals(this.endpoint.toLowerCaseString())
-				&& !"summary".equals(context.getArguments().get("id"));
+				&& !MqttDeadLettersEndpoint.isOverview(context.getArguments().get("id"));
 	}
 
 	/** The released parameters of a released read may be given twice. */

@@ -38,6 +38,8 @@ public final class MqttDeadLettersEndpoint {
 
 	private static final String SUMMARY = "summary";
 
+	private static final String TOPICS = "topics";
+
 	private final MqttDeadLetters deadLetters;
 
 	private final DeadLetterDescriber describer;
@@ -98,10 +100,6 @@ public final class MqttDeadLettersEndpoint {
 			@Nullable DeadLetterCode code, @Nullable String topicFilter, @Nullable OffsetDateTime from,
 			@Nullable OffsetDateTime until, @Nullable String after, @Nullable Integer limit, @Nullable String format,
 			@Nullable String exceptionClass, @Nullable String without, @Nullable String values) {
-		int size = (limit != null) ? limit : DEFAULT_LIMIT;
-		if (size < 1 || size > MAX_LIMIT) {
-			return Responses.badRequest("limit is " + size + "; it may be 1 to " + MAX_LIMIT);
-		}
 		if (format != null && !"lines".equals(format)) {
 			return Responses.badRequest("format may be 'lines', or left out");
 		}
@@ -110,8 +108,11 @@ public final class MqttDeadLettersEndpoint {
 		}
 		DeadLetterRequest request = new DeadLetterRequest(session, route, code, exceptionClass, without, topicFilter,
 				from, until);
-		return guarded(() -> (format != null) ? this.exports.export(security, request.query(), values != null)
-				: this.listing.page(security, request.query(), after, size));
+		return guarded(() -> {
+			int size = size(limit);
+			return (format != null) ? this.exports.export(security, request.query(), values != null)
+					: this.listing.page(security, request.query(), after, size);
+		});
 	}
 
 	/**
@@ -155,8 +156,7 @@ public final class MqttDeadLettersEndpoint {
 	}
 
 	/**
-	 * Shows one dead letter, or the summary. They share an operation because Actuator has
-	 * no fixed path segments.
+	 * Shows one dead letter, or the summary.
 	 * @param security the caller
 	 * @param id the identifier of a dead letter, or {@code summary}, to which the filters
 	 * apply
@@ -173,17 +173,63 @@ public final class MqttDeadLettersEndpoint {
 	 * for an invalid filter; 404 if there is no such dead letter; 503 if a store cannot
 	 * be read
 	 */
+	public WebEndpointResponse<Object> show(SecurityContext security, String id, @Nullable String session,
+			@Nullable String route, @Nullable DeadLetterCode code, @Nullable String topicFilter,
+			@Nullable OffsetDateTime from, @Nullable OffsetDateTime until, @Nullable String exceptionClass,
+			@Nullable String without) {
+		return show(security, id, session, route, code, topicFilter, from, until, exceptionClass, without, null);
+	}
+
+	/**
+	 * Shows one dead letter, the summary, or the topics. They share an operation because
+	 * Actuator has no fixed path segments.
+	 * @param security the caller
+	 * @param id the identifier of a dead letter, or {@code summary} or {@code topics}, to
+	 * which the filters apply
+	 * @param session only those of this session
+	 * @param route only those of this route
+	 * @param code only those with this code
+	 * @param topicFilter only those whose topic matches this filter
+	 * @param from only those that failed then or later
+	 * @param until only those that failed before
+	 * @param exceptionClass only those with exactly this exception class
+	 * @param without only those without a {@code route}, an {@code exceptionClass}, or
+	 * both, separated by a comma
+	 * @param limit how many topics at most; 100 by default
+	 * @return 200 with the dead letter, or with the {@code groups} or {@code topics},
+	 * largest first; 400 for an invalid filter or limit; 404 if there is no such dead
+	 * letter; 503 if a store cannot be read
+	 */
 	@ReadOperation
 	public WebEndpointResponse<Object> show(SecurityContext security, @Selector String id, @Nullable String session,
 			@Nullable String route, @Nullable DeadLetterCode code, @Nullable String topicFilter,
 			@Nullable OffsetDateTime from, @Nullable OffsetDateTime until, @Nullable String exceptionClass,
-			@Nullable String without) {
-		if (!SUMMARY.equals(id)) {
+			@Nullable String without, @Nullable Integer limit) {
+		if (!isOverview(id)) {
 			return show(security, id);
 		}
 		DeadLetterRequest request = new DeadLetterRequest(session, route, code, exceptionClass, without, topicFilter,
 				from, until);
+		if (TOPICS.equals(id)) {
+			return guarded(() -> this.listing.topics(request.query(), size(limit)));
+		}
+		if (limit != null) {
+			return Responses.badRequest("Field 'limit' is not for the summary, which has all groups; leave it out");
+		}
 		return guarded(() -> this.listing.summary(security, request.query()));
+	}
+
+	/** Whether the last segment of a path stands for many dead letters. */
+	static boolean isOverview(@Nullable Object id) {
+		return SUMMARY.equals(id) || TOPICS.equals(id);
+	}
+
+	private static int size(@Nullable Integer limit) {
+		int size = (limit != null) ? limit : DEFAULT_LIMIT;
+		if (size < 1 || size > MAX_LIMIT) {
+			throw new IllegalArgumentException("limit is " + size + "; it may be 1 to " + MAX_LIMIT);
+		}
+		return size;
 	}
 
 	/**

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.deadletter;
 
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -25,14 +26,27 @@ public final class DeadLetter {
 
 	private final MqttDelivery delivery;
 
+	private final List<DeadLetterCause> causes;
+
 	/**
-	 * Creates a record from what a store has kept.
+	 * Creates a record without causes from what a store has kept.
 	 * @param metadata the metadata
 	 * @param delivery the message
 	 */
 	public DeadLetter(DeadLetterMetadata metadata, MqttDelivery delivery) {
+		this(metadata, delivery, List.of());
+	}
+
+	/**
+	 * Creates a record from what a store has kept.
+	 * @param metadata the metadata
+	 * @param delivery the message
+	 * @param causes the chain of causes, outermost first
+	 */
+	public DeadLetter(DeadLetterMetadata metadata, MqttDelivery delivery, List<DeadLetterCause> causes) {
 		this.metadata = metadata;
 		this.delivery = delivery;
+		this.causes = List.copyOf(causes);
 	}
 
 	/**
@@ -71,6 +85,25 @@ public final class DeadLetter {
 	}
 
 	/**
+	 * Returns the exception and its causes, within 4 KiB. A chain of more than six lacks
+	 * some in the middle.
+	 * @return outermost first; empty if there was no exception, or none was kept
+	 */
+	public List<DeadLetterCause> causes() {
+		return this.causes;
+	}
+
+	/**
+	 * Returns the same record with the stack of a handler that was skipped, in place of
+	 * its causes.
+	 * @param stack where the handler was; empty if it was not on a thread
+	 * @return a record with the same identifier and message
+	 */
+	public DeadLetter skippedAt(List<StackTraceElement> stack) {
+		return new DeadLetter(this.metadata, this.delivery, CauseChain.ofSkipped(stack));
+	}
+
+	/**
 	 * Returns the same record after another failed attempt to handle it.
 	 * @param code why it failed this time
 	 * @param cause what the handler threw, or {@code null}
@@ -81,10 +114,13 @@ public final class DeadLetter {
 	public DeadLetter failedAgain(DeadLetterCode code, @Nullable Throwable cause, @Nullable String reason,
 			Instant failedAt) {
 		DeadLetterMetadata known = this.metadata;
-		return new DeadLetter(new DeadLetterMetadata(known.id(), known.session(), known.route(), known.topic(),
-				known.removedFilter(), known.qos(), known.retained(), known.payloadSize(), code,
-				(cause != null) ? cause.getClass().getName() : null, (cause != null) ? cause.getMessage() : reason,
-				known.attempts() + 1, known.receivedAt(), failedAt, known.direction()), this.delivery);
+		return new DeadLetter(
+				new DeadLetterMetadata(known.id(), known.session(), known.route(), known.topic(), known.removedFilter(),
+						known.qos(), known.retained(), known.payloadSize(), code,
+						(cause != null) ? cause.getClass().getName() : null,
+						(cause != null) ? CauseChain.message(cause) : reason, known.attempts() + 1, known.receivedAt(),
+						failedAt, known.direction()),
+				this.delivery, (cause != null) ? CauseChain.of(cause, code) : List.of());
 	}
 
 	/**
@@ -98,7 +134,7 @@ public final class DeadLetter {
 		return new DeadLetter(new DeadLetterMetadata(known.id(), session, route, known.topic(), known.removedFilter(),
 				known.qos(), known.retained(), known.payloadSize(), known.code(), known.exceptionClass(),
 				known.exceptionMessage(), known.attempts(), known.receivedAt(), known.failedAt(), known.direction()),
-				StoredDelivery.of(this.delivery).withSession(session));
+				StoredDelivery.of(this.delivery).withSession(session), this.causes);
 	}
 
 	/** The same record with another payload, which is whole. */
@@ -107,7 +143,8 @@ public final class DeadLetter {
 		return new DeadLetter(new DeadLetterMetadata(known.id(), known.session(), known.route(), known.topic(),
 				known.removedFilter(), known.qos(), known.retained(), payload.length, known.code(),
 				known.exceptionClass(), known.exceptionMessage(), known.attempts(), known.receivedAt(),
-				known.failedAt(), known.direction()), StoredDelivery.of(this.delivery).withCorrection(payload));
+				known.failedAt(), known.direction()), StoredDelivery.of(this.delivery).withCorrection(payload),
+				this.causes);
 	}
 
 	/** The size of the parts that MQTT does not limit to 64 KiB. */
@@ -131,7 +168,7 @@ public final class DeadLetter {
 	 * Returns the same record with less in it, for a store that does not take all of it:
 	 * first the text of the exception is cut, then the payload is halved each time, then
 	 * the message properties are dropped. Topic, reason and original payload size are
-	 * always kept.
+	 * always kept, and the causes never.
 	 * @return a smaller record with the same identifier, or {@code null} if it cannot get
 	 * smaller
 	 */
@@ -193,6 +230,8 @@ public final class DeadLetter {
 		/** The exception that the message is from. */
 		private @Nullable Throwable source;
 
+		private List<DeadLetterCause> causes = List.of();
+
 		private int attempts;
 
 		private int payloadSize;
@@ -228,12 +267,13 @@ public final class DeadLetter {
 
 		/**
 		 * Sets what the handler threw.
-		 * @param exception the exception; its class and message are kept
+		 * @param exception the exception; its class, message and causes are kept
 		 * @return this builder
 		 */
 		public Builder exception(Throwable exception) {
 			this.exceptionClass = exception.getClass().getName();
-			this.message = exception.getMessage();
+			this.message = CauseChain.message(exception);
+			this.causes = CauseChain.of(exception, this.code);
 			this.source = exception;
 			return this;
 		}
@@ -292,7 +332,7 @@ public final class DeadLetter {
 			return new DeadLetter(new DeadLetterMetadata(id, this.delivery.session(), this.route, this.delivery.topic(),
 					this.removedFilter, this.delivery.qos(), this.delivery.retained(), this.payloadSize, this.code,
 					this.exceptionClass, this.message, this.attempts, this.delivery.receivedAt(), this.failedAt,
-					this.direction), this.delivery);
+					this.direction), this.delivery, this.causes);
 		}
 
 		/**

@@ -50,6 +50,15 @@ final class DeadLetterCatalog {
 		return tally.groups();
 	}
 
+	/**
+	 * A topic may be among the largest of no single store, so several share one tally.
+	 */
+	DeadLetterTopics topics(DeadLetterQuery query, int limit) {
+		List<DeadLetterSearch> holders = searches(query).filter((search) -> !search.list(null, 1).isEmpty()).toList();
+		return (holders.size() == 1) ? holders.get(0).topics(limit)
+				: TopicTally.count((visitor) -> holders.forEach((search) -> search.forEachTopic(visitor)), limit);
+	}
+
 	private Stream<DeadLetterSearch> searches(DeadLetterQuery query) {
 		Predicate<String> topics = topics(query.filter().topicFilter());
 		return this.stores.stream().map((store) -> search(store, query, topics));

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The stored form of a dead letter, in three parts: metadata, properties and payload. The
- * first two begin with a version. Internal.
+ * first two begin with a version. The causes follow the properties, where earlier
+ * versions do not read and no listing does. Internal.
  */
 public final class DeadLetterCodec {
 
@@ -24,6 +25,9 @@ public final class DeadLetterCodec {
 
 	/** The version of a failed redrive, which may follow the metadata. */
 	private static final int REDRIVE = 1;
+
+	/** The version of the causes, which may follow the properties. */
+	private static final int CAUSES = 1;
 
 	private DeadLetterCodec() {
 	}
@@ -41,7 +45,7 @@ public final class DeadLetterCodec {
 
 	/** Properties and payload in one value, since they are read together. */
 	static byte[] message(DeadLetter deadLetter) {
-		return join(properties(deadLetter.delivery()), deadLetter.delivery().payload());
+		return join(properties(deadLetter), deadLetter.delivery().payload());
 	}
 
 	static DeadLetter deadLetter(DeadLetterMetadata metadata, byte[] message) {
@@ -120,7 +124,8 @@ public final class DeadLetterCodec {
 				direction);
 	}
 
-	static byte[] properties(MqttDelivery delivery) {
+	static byte[] properties(DeadLetter deadLetter) {
+		MqttDelivery delivery = deadLetter.delivery();
 		Duration expiry = delivery.messageExpiry();
 		FieldWriter output = new FieldWriter(64).writeByte(VERSION)
 			.writeBoolean(delivery.duplicate())
@@ -131,7 +136,46 @@ public final class DeadLetterCodec {
 			.writeLong((expiry != null) ? expiry.toMillis() : -1)
 			.writeInt(delivery.subscriptionIdentifiers().size());
 		delivery.subscriptionIdentifiers().forEach(output::writeInt);
-		return output.writeUserProperties(delivery.userProperties()).toByteArray();
+		return output.writeUserProperties(delivery.userProperties())
+			.writeRest(causes(deadLetter.causes()))
+			.toByteArray();
+	}
+
+	/** No bytes for no causes. */
+	static byte[] causes(List<DeadLetterCause> causes) {
+		if (causes.isEmpty()) {
+			return new byte[0];
+		}
+		FieldWriter output = new FieldWriter(1024).writeByte(CAUSES).writeInt(causes.size());
+		for (DeadLetterCause cause : causes) {
+			output.writeText(cause.exceptionClass())
+				.writeText(cause.message())
+				.writeBoolean(cause.valueFree())
+				.writeInt(cause.omittedFrames())
+				.writeInt(cause.frames().size());
+			cause.frames().forEach(output::writeText);
+		}
+		return output.toByteArray();
+	}
+
+	/** The causes behind the properties, unless their version is unknown. */
+	private static List<DeadLetterCause> causes(FieldReader input) {
+		if (!input.hasRemaining() || input.readByte() != CAUSES) {
+			return List.of();
+		}
+		List<DeadLetterCause> causes = new ArrayList<>();
+		for (int count = input.readInt(); count > 0; count--) {
+			String exceptionClass = input.readText();
+			String message = input.readOptionalText();
+			boolean valueFree = input.readBoolean();
+			int omittedFrames = input.readInt();
+			List<String> frames = new ArrayList<>();
+			for (int left = input.readInt(); left > 0; left--) {
+				frames.add(input.readText());
+			}
+			causes.add(new DeadLetterCause(exceptionClass, message, frames, omittedFrames, valueFree));
+		}
+		return causes;
 	}
 
 	static DeadLetter deadLetter(DeadLetterMetadata metadata, byte[] properties, byte[] payload) {
@@ -150,7 +194,8 @@ public final class DeadLetterCodec {
 				new StoredDelivery(metadata.topic(), payload, metadata.qos(), metadata.retained(), duplicate,
 						contentType, responseTopic, correlationData, (expiry >= 0) ? Duration.ofMillis(expiry) : null,
 						utf8, input.readUserProperties(), List.copyOf(identifiers), metadata.session(),
-						metadata.receivedAt()));
+						metadata.receivedAt()),
+				causes(input));
 	}
 
 	private static FieldReader open(byte[] bytes, int newest) {

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.deadletter;
 
 import java.util.List;
+import java.util.function.Consumer;
 
 import org.jspecify.annotations.Nullable;
 
@@ -16,5 +17,19 @@ interface DeadLetterSearch {
 
 	/** Largest first. */
 	List<DeadLetterGroup> groups();
+
+	default DeadLetterTopics topics(int limit) {
+		return TopicTally.count(this::forEachTopic, limit);
+	}
+
+	/** Visits the topic of each dead letter, and holds one page at a time. */
+	default void forEachTopic(Consumer<String> visitor) {
+		List<DeadLetterMetadata> page = list(null, DeadLetterCatalog.PAGE);
+		page.forEach((metadata) -> visitor.accept(metadata.topic()));
+		while (page.size() == DeadLetterCatalog.PAGE) {
+			page = list(page.get(page.size() - 1).id(), DeadLetterCatalog.PAGE);
+			page.forEach((metadata) -> visitor.accept(metadata.topic()));
+		}
+	}
 
 }

@@ -4,11 +4,15 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.deadletter.DeadLetterTopics.Count;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
@@ -180,6 +184,42 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 				.query(addRedrive);
 		}
 		return tally.groups();
+	}
+
+	@Override
+	public DeadLetterTopics topics(int limit) {
+		String key = this.store.<@Nullable String>call(JdbcDeadLetterTable::topicKey);
+		if (key == null) {
+			return DeadLetterSearch.super.topics(limit);
+		}
+		return TopicTally.largest(this.store.call((template) -> topics(template, key, limit)), limit, count());
+	}
+
+	/**
+	 * One row stands for each topic, so that long topics can be read a page at a time.
+	 */
+	private List<Count> topics(JdbcTemplate template, String key, int limit) {
+		Map<String, Long> counts = new LinkedHashMap<>();
+		RowCallbackHandler add = (row) -> counts.put(row.getString("NEWEST"), row.getLong("RECORDS"));
+		select(template, "MAX(ID) AS NEWEST, COUNT(*) AS RECORDS",
+				" GROUP BY " + key + " ORDER BY RECORDS DESC, NEWEST LIMIT ?")
+			.param(Math.max(0, limit))
+			.query(add);
+		List<String> ids = List.copyOf(counts.keySet());
+		List<Count> topics = new ArrayList<>();
+		long chars = 0;
+		for (int from = 0; from < ids.size() && chars < TopicTally.MAX_LISTED_CHARS; from += DeadLetterCatalog.PAGE) {
+			List<String> part = ids.subList(from, Math.min(from + DeadLetterCatalog.PAGE, ids.size()));
+			List<Count> page = this.table
+				.ownRows(template, "SELECT ID, TOPIC", "ID " + JdbcDeadLetterTable.in(part.size()))
+				.params(part)
+				.query((row, number) -> new Count(row.getString("TOPIC"),
+						Objects.requireNonNull(counts.get(row.getString("ID")))))
+				.list();
+			topics.addAll(page);
+			chars += page.stream().mapToLong((count) -> count.topic().length()).sum();
+		}
+		return topics;
 	}
 
 	private static DeadLetterGroup group(ResultSet row, @Nullable FailedRedrive redrive) throws SQLException {

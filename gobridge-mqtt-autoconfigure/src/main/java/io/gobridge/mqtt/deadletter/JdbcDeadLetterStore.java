@@ -98,7 +98,7 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 
 	private void insert(JdbcTemplate template, DeadLetter deadLetter, boolean owned) {
 		DeadLetterMetadata metadata = deadLetter.metadata();
-		byte[] properties = DeadLetterCodec.properties(deadLetter.delivery());
+		byte[] properties = DeadLetterCodec.properties(deadLetter);
 		PacketLimit.check(template, metadata.topic() + metadata.route() + metadata.removedFilter()
 				+ metadata.exceptionClass() + metadata.exceptionMessage(), deadLetter.delivery().payload(), properties);
 		JdbcClient.create(template)

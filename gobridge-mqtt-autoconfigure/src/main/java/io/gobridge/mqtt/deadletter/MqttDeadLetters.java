@@ -63,6 +63,19 @@ public interface MqttDeadLetters {
 	}
 
 	/**
+	 * Counts dead letters by topic, in bounded memory. Reads no payloads. Each count is
+	 * exact. Among more than some 30,000 topics, one that is hardly ahead of the others
+	 * may be missing, unless a database server does the counting.
+	 * @param query selects the dead letters
+	 * @param limit how many topics at most; very long topics shorten the list
+	 * @return the topics with the most dead letters
+	 * @throws IllegalArgumentException if the topic filter is invalid
+	 */
+	default DeadLetterTopics topics(DeadLetterQuery query, int limit) {
+		return PagedSearch.of(this, query).topics(limit);
+	}
+
+	/**
 	 * Reads the last failed redrive of dead letters. Not every store records them.
 	 * @param ids their identifiers
 	 * @return the redrive of those that have one, by identifier

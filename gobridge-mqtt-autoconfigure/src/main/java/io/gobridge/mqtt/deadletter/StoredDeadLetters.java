@@ -95,6 +95,11 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 	}
 
 	@Override
+	public DeadLetterTopics topics(DeadLetterQuery query, int limit) {
+		return this.catalog.topics(query, limit);
+	}
+
+	@Override
 	public Map<String, FailedRedrive> lastRedrives(Collection<String> ids) {
 		return this.catalog.lastRedrives(ids);
 	}

@@ -156,9 +156,19 @@ public final class TopicDeadLetterStore implements DeadLetterStore {
 		properties = and(properties, "message-expiry", (expiry != null) ? Long.toString(expiry.toSeconds()) : null);
 		properties = and(properties, "exception-class", metadata.exceptionClass());
 		properties = and(properties, "exception-message", printable(metadata.exceptionMessage()));
+		for (DeadLetterCause cause : deadLetter.causes()) {
+			properties = and(properties, "cause", printable(withoutMessage(cause)));
+		}
 		properties = properties.and(PREFIX + "attempts", Integer.toString(metadata.attempts()));
 		properties = properties.and(PREFIX + "received-at", metadata.receivedAt().toString());
 		return properties.and(PREFIX + "failed-at", metadata.failedAt().toString());
+	}
+
+	/** Nothing masks on a topic, and an inner message may quote a URL with a password. */
+	private static String withoutMessage(DeadLetterCause cause) {
+		StringBuilder text = new StringBuilder(cause.exceptionClass());
+		cause.frames().forEach((frame) -> text.append(" at ").append(frame));
+		return text.toString();
 	}
 
 	private static UserProperties and(UserProperties properties, String name, @Nullable String value) {

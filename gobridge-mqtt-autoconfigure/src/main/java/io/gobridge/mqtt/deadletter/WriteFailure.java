@@ -3,6 +3,7 @@ package io.gobridge.mqtt.deadletter;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.store.StoreException.Kind;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How to treat a failed {@link DeadLetterStore#write}.
@@ -37,6 +38,18 @@ public record WriteFailure(boolean permanent, boolean tooLarge, String problem, 
 	 */
 	public boolean isClassified() {
 		return this.cause instanceof StoreException;
+	}
+
+	/**
+	 * What to write in place of a record that has failed so. The causes go first, so that
+	 * they never cost a part of the message.
+	 * @return {@code null} if a smaller record would not help, or there is none
+	 */
+	public @Nullable DeadLetter shortened(DeadLetter form) {
+		if (!tooLarge()) {
+			return null;
+		}
+		return form.causes().isEmpty() ? form.smaller() : new DeadLetter(form.metadata(), form.delivery());
 	}
 
 }

@@ -80,7 +80,7 @@ record UnsentDeadLetters(String session, Supplier<@Nullable DeadLetterStore> sto
 			if (failure.permanent() && other != null && target != other) {
 				return write(other, whole, whole);
 			}
-			DeadLetter smaller = failure.tooLarge() ? form.smaller() : null;
+			DeadLetter smaller = failure.shortened(form);
 			if (smaller != null) {
 				return write(target, whole, smaller);
 			}

@@ -14,10 +14,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
+import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.deadletter.EmbeddedDeadLetterStore;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.deadletter.StoredDeadLetters;
+import io.gobridge.mqtt.runtime.ValueFreeText;
 import io.gobridge.mqtt.store.EmbeddedStore;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
@@ -130,6 +132,58 @@ class MqttDeadLettersEndpointTests {
 		assertThat(shown.path("correlationData").asString()).isEqualTo("AQID");
 		assertThat(shown.path("userProperties")).hasSize(3);
 		assertThat(shown.path("messageExpiry").asString()).isEqualTo("PT1M30S");
+	}
+
+	@Test
+	void showsTheFramesOfCausesToEverybodyAndTheirMessagesAsValues() {
+		String id = write(DeadLetterCode.CONVERSION_FAILED, ValueFreeText.mark(new IllegalStateException("ours",
+				new ArithmeticException("hush").initCause(ValueFreeText.mark(new Error("hush again"))))));
+		JsonNode hidden = json(endpoint().show(SecurityContext.NONE, id)).path("causes");
+		assertThat(hidden.findValuesAsString("message")).containsExactly("ours", "******", "******");
+		assertThat(hidden.get(1).path("exceptionClass").asString()).isEqualTo("java.lang.ArithmeticException");
+		assertThat(hidden.get(1).at("/frames/0").asString()).contains("(MqttDeadLettersEndpointTests.java:");
+		assertThat(hidden.get(1).path("omittedFrames").asInt()).isPositive();
+		JsonNode shown = json(endpoint(Show.ALWAYS).show(SecurityContext.NONE, id));
+		assertThat(shown.path("causes").findValuesAsString("message")).containsExactly("ours", "hush", "hush again");
+		assertThat(shown.path("masked").asBoolean()).isFalse();
+	}
+
+	@Test
+	void aRecordIsMaskedIfASanitizerChangesOnlyAnInnerMessage() {
+		String id = write(DeadLetterCode.HANDLER_FAILED, new IllegalStateException("outer", new Error("secret")));
+		SanitizingFunction function = SanitizingFunction.sanitizeValue()
+			.ifMatches((data) -> "exceptionMessage".equals(data.getKey()) && "secret".equals(data.getValue()));
+		JsonNode shown = json(new MqttDeadLettersEndpoint(this.deadLetters, Duration.ofSeconds(5), List.of(function),
+				Show.ALWAYS, Set.of())
+			.show(SecurityContext.NONE, id));
+		assertThat(shown.path("causes").findValuesAsString("message")).containsExactly("outer", "******");
+		assertThat(shown.path("masked").asBoolean()).isTrue();
+	}
+
+	@Test
+	void countsTheTopicsOfAllStores() {
+		// The largest topic is that of neither store.
+		List.of(1, 1, 1, 3, 3).forEach(this::write);
+		List.of(2, 2, 2, 3, 3).forEach((second) -> this.otherStore.write(KeptMessage.deadLetter("a", second)).join());
+		this.store.write(KeptMessage.deadLetter("b", 3)).join();
+		assertThat(json(overview("topics", 1)).toString()).isEqualTo("""
+				{"topics":[{"topic":"t/3","count":4}],"matching":10,"others":6}""");
+		assertThat(json(overview("topics", null)).findValuesAsString("topic")).containsExactly("t/3", "t/1", "t/2");
+		assertThat(overview("topics", 0).getStatus()).isEqualTo(400);
+		assertThat(overview("topics", 1001).getStatus()).isEqualTo(400);
+		assertThat(overview("summary", 1).getStatus()).isEqualTo(400);
+	}
+
+	private WebEndpointResponse<Object> overview(String name, @Nullable Integer limit) {
+		return endpoint().show(SecurityContext.NONE, name, "a", null, null, null, null, null, null, null, limit);
+	}
+
+	private String write(DeadLetterCode code, Throwable failure) {
+		DeadLetter deadLetter = DeadLetter.of(new KeptMessage("t", new byte[0], "a"), code, KeptMessage.AT)
+			.exception(failure)
+			.build();
+		this.store.write(deadLetter).join();
+		return deadLetter.id();
 	}
 
 	@Test

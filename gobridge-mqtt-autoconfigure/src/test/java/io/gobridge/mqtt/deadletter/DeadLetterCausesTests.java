@@ -104,6 +104,8 @@ class DeadLetterCausesTests {
 		String id = write(0, "a", DeadLetterCode.HANDLER_FAILED, new NullPointerException()).id();
 		assertThat(letters().redrive(id).join().outcome()).isEqualTo(Outcome.FAILED);
 		assertThat(letters().lastRedrives(List.of(id))).isEmpty();
+		assertThat(letters().find(id).orElseThrow().causes()).extracting(DeadLetterCause::exceptionClass)
+			.containsExactly(NPE);
 		TestDatabase.create(database, kind.platform());
 		letters().redrive(id).join();
 		assertThat(letters().lastRedrives(List.of(id))).containsOnlyKeys(id);
@@ -214,6 +216,7 @@ class DeadLetterCausesTests {
 		assertThat(letters.lastRedrives(List.of(first.id(), second.id(), "ü")))
 			.isEqualTo(Map.of(first.id(), single, second.id(), bulk));
 		assertThat(letters.find(first.id()).orElseThrow().metadata()).isEqualTo(first.metadata());
+		assertThat(letters.find(first.id()).orElseThrow().causes()).isEqualTo(first.causes());
 		assertThat(letters.find(first.id()).orElseThrow().delivery().payload()).containsExactly(1);
 		for (DeadLetterFilter filter : List.of(DeadLetterFilter.ALL, DeadLetterFilter.ALL.withTopicFilter("t/#"))) {
 			assertThat(letters.summary(DeadLetterQuery.of(filter))).extracting(DeadLetterGroup::lastRedrive)

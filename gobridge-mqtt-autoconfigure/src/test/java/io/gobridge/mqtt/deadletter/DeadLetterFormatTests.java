@@ -71,6 +71,25 @@ class DeadLetterFormatTests {
 	}
 
 	@Test
+	void causesFollowThePropertiesAndThoseOfALaterVersionAreIgnored() {
+		String properties = "01 00 00 ffffffff ffffffff ffffffff ffffffffffffffff 00000000 00000000";
+		assertFormat(
+				new DeadLetter(BARE.metadata(), BARE.delivery(),
+						List.of(new DeadLetterCause("E", "m", List.of("a", "b"), 31, true),
+								new DeadLetterCause("F", null, List.of(), 0, false))),
+				"""
+						01 00000001 73 ffffffff 00000001 74 ffffffff 01 00 00000000
+						00000008 52454a4543544544 ffffffff ffffffff 00000000 0000000000000102 0000000000000304""",
+				properties + """
+						01 00000002
+						00000001 45 00000001 6d 01 0000001f 00000002 00000001 61 00000001 62
+						00000001 46 ffffffff 00 00000000 00000000""", "");
+		assertThat(DeadLetterCodec.deadLetter(BARE.metadata(), bytes(properties + "02 ff"), new byte[0]))
+			.usingRecursiveComparison()
+			.isEqualTo(BARE);
+	}
+
+	@Test
 	void laterVersionsAndCutRecordsAreRefused() {
 		assertThatIllegalStateException().isThrownBy(() -> DeadLetterCodec.metadata("id", bytes("03")))
 			.withMessageContaining("unknown version 3");
@@ -105,7 +124,7 @@ class DeadLetterFormatTests {
 		String message = withLength(properties) + payload;
 		String whole = withLength(metadata) + message;
 		assertThat(DeadLetterCodec.metadata(deadLetter.metadata())).isEqualTo(bytes(metadata));
-		assertThat(DeadLetterCodec.properties(deadLetter.delivery())).isEqualTo(bytes(properties));
+		assertThat(DeadLetterCodec.properties(deadLetter)).isEqualTo(bytes(properties));
 		assertThat(DeadLetterCodec.message(deadLetter)).isEqualTo(bytes(message));
 		assertThat(DeadLetterCodec.encode(deadLetter)).isEqualTo(bytes(whole));
 		assertThat(DeadLetterCodec.decode("id", bytes(whole))).usingRecursiveComparison().isEqualTo(deadLetter);

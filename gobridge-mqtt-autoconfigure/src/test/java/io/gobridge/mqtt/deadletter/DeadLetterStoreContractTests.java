@@ -60,6 +60,7 @@ abstract class DeadLetterStoreContractTests {
 		assertThat(found.delivery()).usingRecursiveComparison().ignoringFields("receivedAt").isEqualTo(delivery);
 		assertThat(found.delivery().receivedAt()).isEqualTo(delivery.receivedAt().truncatedTo(ChronoUnit.MILLIS));
 		assertThat(found.metadata().payloadSize()).isEqualTo(5);
+		assertThat(found.causes()).isNotEmpty().isEqualTo(letter.causes());
 	}
 
 	@Test

@@ -41,7 +41,8 @@ class ManyDeadLettersTests {
 			DeadLetterStore store = new EmbeddedDeadLetterStore(embedded, EMBEDDED, "gobridge.mqtt.");
 			CompletableFuture
 				.allOf(IntStream.range(0, EMBEDDED)
-					.mapToObj((number) -> store.write(TestDeadLetters.of("default", "r" + number % 4, "t/x", 100)))
+					.mapToObj((number) -> store
+						.write(TestDeadLetters.of("default", "r" + number % 4, "t/" + number, 100)))
 					.toArray(CompletableFuture[]::new))
 				.join();
 			check("embedded", store, EMBEDDED);
@@ -76,6 +77,9 @@ class ManyDeadLettersTests {
 		assertThat(groups).filteredOn((group) -> group.lastRedrive() != null).hasSize(1);
 		assertThat(timed(name + " count", () -> letters.count(DeadLetterQuery.ALL.withGroup(groups.get(0)))))
 			.isEqualTo(size / 4);
+		DeadLetterTopics devices = timed(name + " topics", () -> letters.topics(DeadLetterQuery.ALL, 100));
+		assertThat(devices.topics()).hasSize(100).allMatch((topic) -> topic.count() == 1);
+		assertThat(devices.others()).isEqualTo(size - 100);
 		for (String topics : List.of("t/+", "+/#", "t/+/#")) {
 			DeadLetterQuery query = DeadLetterQuery.of(DeadLetterFilter.ALL.withTopicFilter(topics));
 			assertThat(timed(name + " summary of " + topics, () -> letters.summary(query))).isEqualTo(groups);

@@ -50,6 +50,7 @@ abstract class RetryStoreContractTests {
 		assertThat(this.store.take(DUE, LATER, LATEST, 10).join()).isEqualTo(new RetryStore.Taken(List.of(), 0, null));
 		DeadLetter message = DeadLetter.of(DeadLetterFixture.full(), DeadLetterCode.HANDLER_FAILED, DUE)
 			.route("r")
+			.exception(new IllegalStateException(new ArithmeticException()))
 			.attempts(4)
 			.build();
 		this.store.add(message, DUE).join();
@@ -62,6 +63,7 @@ abstract class RetryStoreContractTests {
 			assertThat(taken.message().delivery()).usingRecursiveComparison()
 				.ignoringFields("receivedAt")
 				.isEqualTo(message.delivery());
+			assertThat(taken.message().causes()).hasSize(2).isEqualTo(message.causes());
 			assertThat(taken.retries()).isZero();
 		});
 	}

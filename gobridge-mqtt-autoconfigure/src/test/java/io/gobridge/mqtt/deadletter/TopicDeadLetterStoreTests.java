@@ -30,7 +30,7 @@ class TopicDeadLetterStoreTests {
 		DeadLetter letter = DeadLetter
 			.of(DeadLetterFixture.full(), DeadLetterCode.HANDLER_FAILED, DeadLetterFixture.RECEIVED.plusSeconds(2))
 			.route("telemetry")
-			.exception(new IllegalStateException("two\nlines\uFFFF"))
+			.exception(new IllegalStateException("two\nlines\uFFFF", new ArithmeticException("secret")))
 			.attempts(4)
 			.build();
 		CompletableFuture<Void> write = this.store.write(letter);
@@ -57,6 +57,11 @@ class TopicDeadLetterStoreTests {
 		assertThat(properties.first("dead-letter-message-expiry")).isEqualTo("4294967295");
 		assertThat(properties.first("dead-letter-exception-class")).isEqualTo("java.lang.IllegalStateException");
 		assertThat(properties.first("dead-letter-exception-message")).isEqualTo("two lines ");
+		assertThat(properties.all("dead-letter-cause")).hasSize(2)
+			.last()
+			.asString()
+			.startsWith("java.lang.ArithmeticException at " + getClass().getName())
+			.doesNotContain("secret");
 		assertThat(properties.first("dead-letter-attempts")).isEqualTo("4");
 		assertThat(properties.first("dead-letter-failed-at")).isEqualTo("2026-05-01T10:15:32.123Z");
 		assertThat(write).isNotDone();

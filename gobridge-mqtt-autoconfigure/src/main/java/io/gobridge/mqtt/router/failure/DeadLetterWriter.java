@@ -208,7 +208,7 @@ public final class DeadLetterWriter extends RetryingWriter {
 			kept(write, form, (form != write.record) ? DeadLetterOutcome.SHORTENED : DeadLetterOutcome.WRITTEN);
 		}, (failure) -> {
 			this.context.statistics().add(Event.STORE_FAILED);
-			DeadLetter smaller = failure.tooLarge() ? form.smaller() : null;
+			DeadLetter smaller = failure.shortened(form);
 			if (smaller != null) {
 				attempt(write, smaller);
 				return;

@@ -1,0 +1,136 @@
+package io.gobridge.mqtt.deadletter;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reduces an exception and its causes to what a dead letter keeps of them. The
+ * application may override any method of an exception, so none is trusted. Internal.
+ */
+public final class CauseChain {
+
+	/** The most that the stored form of a chain takes. */
+	static final int MAX_BYTES = 4096;
+
+	private static final int MAX_CAUSES = 6;
+
+	/** Ends a chain whose {@code getCause()} creates a new exception each time. */
+	private static final int MAX_DEPTH = 10_000;
+
+	private static final int CLASS_BYTES = 160;
+
+	/** All messages share this, so that most of the room is left to the frames. */
+	private static final int MESSAGE_BYTES = 1500;
+
+	private CauseChain() {
+	}
+
+	/** The causes of a failure, outermost first. */
+	static List<DeadLetterCause> of(Throwable failure, DeadLetterCode code) {
+		List<Throwable> chain = chain(failure);
+		// Behind an exception of the application, ours may name what it made of a
+		// payload.
+		long valueFree = chain.stream().takeWhile((link) -> MessageSeal.applies(code, link)).count();
+		SortedSet<Integer> kept = choose(chain);
+		List<DeadLetterCause> causes = new ArrayList<>();
+		List<List<StackTraceElement>> stacks = new ArrayList<>();
+		for (int index : kept) {
+			Throwable link = chain.get(index);
+			String message = message(link);
+			causes.add(new DeadLetterCause(StoredText.beginning(link.getClass().getName(), CLASS_BYTES),
+					(message != null) ? StoredText.beginning(message, MESSAGE_BYTES / kept.size()) : null, List.of(), 0,
+					index < valueFree));
+			stacks.add(stack(link));
+		}
+		return withFrames(causes, stacks);
+	}
+
+	/** The stack of a skipped handler as the only cause, or none if it is empty. */
+	static List<DeadLetterCause> ofSkipped(List<StackTraceElement> stack) {
+		DeadLetterCause cause = new DeadLetterCause(Thread.class.getName(),
+				"the handler was here when the message was skipped", List.of(), 0, true);
+		return stack.isEmpty() ? List.of() : withFrames(List.of(cause), List.of(stack));
+	}
+
+	/** The frames that a skip would keep of a handler's stack. */
+	public static List<String> frames(List<StackTraceElement> stack) {
+		return ofSkipped(stack).stream().flatMap((cause) -> cause.frames().stream()).toList();
+	}
+
+	/** The message of an exception, or {@code null} if it cannot be read. */
+	static @Nullable String message(Throwable failure) {
+		return read(failure::getMessage);
+	}
+
+	private static List<Throwable> chain(Throwable failure) {
+		List<Throwable> chain = new ArrayList<>();
+		Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+		Throwable link = failure;
+		while (link != null && chain.size() < MAX_DEPTH && seen.add(link)) {
+			chain.add(link);
+			link = read(link::getCause);
+		}
+		return chain;
+	}
+
+	/**
+	 * Keeps both ends of a long chain. Between them it prefers causes with code that no
+	 * other shows, since the application's may be on the stack of just one.
+	 */
+	private static SortedSet<Integer> choose(List<Throwable> chain) {
+		int root = chain.size() - 1;
+		SortedSet<Integer> kept = new TreeSet<>(List.of(0, root));
+		if (chain.size() > MAX_CAUSES) {
+			Set<String> owners = new HashSet<>();
+			kept.forEach((end) -> owners.addAll(FrameSelection.owners(stack(chain.get(end)))));
+			for (int index = root - 1; index > 0 && kept.size() < MAX_CAUSES; index--) {
+				if (owners.addAll(FrameSelection.owners(stack(chain.get(index))))) {
+					kept.add(index);
+				}
+			}
+		}
+		for (int index = root - 1; index > 0 && kept.size() < MAX_CAUSES; index--) {
+			kept.add(index);
+		}
+		return kept;
+	}
+
+	private static List<DeadLetterCause> withFrames(List<DeadLetterCause> causes,
+			List<List<StackTraceElement>> stacks) {
+		List<List<String>> frames = FrameSelection.select(stacks, MAX_BYTES - DeadLetterCodec.causes(causes).length);
+		List<DeadLetterCause> complete = new ArrayList<>();
+		for (int index = 0; index < causes.size(); index++) {
+			DeadLetterCause cause = causes.get(index);
+			complete.add(new DeadLetterCause(cause.exceptionClass(), cause.message(), frames.get(index),
+					stacks.get(index).size() - frames.get(index).size(), cause.valueFree()));
+		}
+		return List.copyOf(complete);
+	}
+
+	private static List<StackTraceElement> stack(Throwable failure) {
+		StackTraceElement[] stack = read(failure::getStackTrace);
+		return (stack != null) ? Stream.of(stack).filter(Objects::nonNull).toList() : List.of();
+	}
+
+	private static <T> @Nullable T read(Supplier<@Nullable T> getter) {
+		try {
+			return getter.get();
+		}
+		catch (Exception | Error ex) {
+			// The message must become a dead letter all the same.
+			return null;
+		}
+	}
+
+}

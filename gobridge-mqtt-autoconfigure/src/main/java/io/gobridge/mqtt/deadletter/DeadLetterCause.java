@@ -1,0 +1,36 @@
+package io.gobridge.mqtt.deadletter;
+
+import java.util.List;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One exception in the chain of causes of a dead letter. For a message that was skipped
+ * in its handler, the class is {@link Thread} and the frames say where the handler was.
+ *
+ * @param exceptionClass the full name of the exception's class
+ * @param message the beginning of its message, or {@code null} if it has none that can be
+ * read
+ * @param frames its top stack frames, and further down those at which the stack enters
+ * the application or a library, such as {@code com.example.A.b(A.java:12)}
+ * @param omittedFrames how many frames were left out, between and below them
+ * @param valueFree whether the engine wrote the message and quoted no value, so that the
+ * endpoint shows it to everybody
+ */
+public record DeadLetterCause(String exceptionClass, @Nullable String message, List<String> frames, int omittedFrames,
+		boolean valueFree) {
+
+	/**
+	 * Creates it.
+	 */
+	public DeadLetterCause {
+		frames = List.copyOf(frames);
+	}
+
+	/** Omits the message, which may quote a payload. */
+	@Override
+	public String toString() {
+		return "cause " + this.exceptionClass;
+	}
+
+}

@@ -1,0 +1,148 @@
+package io.gobridge.mqtt.deadletter;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the stack frames of a chain of causes that fit into a number of bytes.
+ * <p>
+ * The top of a stack may be all driver and framework, and nothing says which code is the
+ * application's. But its line is the first frame of its <i>owner</i>, the first two names
+ * of its package. So the first frame of every owner goes before the rest of the top.
+ */
+final class FrameSelection {
+
+	private static final int TOP_FRAMES = 16;
+
+	private static final int FRAME_BYTES = 200;
+
+	/** Certainly not the application, and on nearly every stack. */
+	private static final List<String> PLATFORM = List.of("java.", "javax.", "jakarta.", "jdk.", "sun.", "com.sun.",
+			"kotlin.", "kotlinx.", "org.springframework.", "io.micrometer.", "reactor.");
+
+	/** Within a rank the causes take turns, and the root cause begins. */
+	private static final Comparator<Candidate> BEST_FIRST = Comparator.comparing(Candidate::rank)
+		.thenComparingInt(Candidate::turn)
+		.thenComparing(Candidate::cause, Comparator.reverseOrder());
+
+	private FrameSelection() {
+	}
+
+	/**
+	 * Returns the chosen frames of each stack, in their order.
+	 * @param stacks outermost cause first
+	 */
+	static List<List<String>> select(List<List<StackTraceElement>> stacks, int maxBytes) {
+		List<Candidate> candidates = new ArrayList<>();
+		List<SortedMap<Integer, String>> chosen = new ArrayList<>();
+		for (int cause = 0; cause < stacks.size(); cause++) {
+			candidates.addAll(candidates(stacks, cause));
+			chosen.add(new TreeMap<>());
+		}
+		candidates.sort(BEST_FIRST);
+		int room = maxBytes;
+		for (Candidate candidate : candidates) {
+			String text = text(stacks.get(candidate.cause()).get(candidate.depth()));
+			room -= Integer.BYTES + text.getBytes(StandardCharsets.UTF_8).length;
+			if (room < 0) {
+				break;
+			}
+			chosen.get(candidate.cause()).put(candidate.depth(), text);
+		}
+		return chosen.stream().map((frames) -> List.copyOf(frames.values())).toList();
+	}
+
+	private static List<Candidate> candidates(List<List<StackTraceElement>> stacks, int cause) {
+		List<StackTraceElement> stack = stacks.get(cause);
+		int unshared = stack.size() - ((cause > 0) ? shared(stack, stacks.get(cause - 1)) : 0);
+		// The root cause is read first, so it repeats the application's line.
+		boolean root = cause == stacks.size() - 1;
+		List<Candidate> candidates = new ArrayList<>();
+		int[] turns = new int[Rank.values().length];
+		Set<String> seen = new HashSet<>();
+		String above = null;
+		for (int depth = 0; depth < stack.size(); depth++) {
+			String owner = owner(stack.get(depth));
+			boolean first = owner != null && seen.add(owner);
+			Rank rank = null;
+			if (depth == 0 || (first && (root || depth < unshared))) {
+				rank = Rank.FIRST;
+			}
+			else if (depth < unshared && owner != null && !owner.equals(above) && !isEngine(stack.get(depth))) {
+				rank = Rank.RETURN;
+			}
+			else if (depth < Math.min(unshared, TOP_FRAMES)) {
+				rank = Rank.TOP;
+			}
+			if (rank != null && turns[rank.ordinal()] < TOP_FRAMES) {
+				candidates.add(new Candidate(rank, turns[rank.ordinal()]++, cause, depth));
+			}
+			above = owner;
+		}
+		return candidates;
+	}
+
+	/** How many frames at the bottom a stack has in common with the enclosing one. */
+	private static int shared(List<StackTraceElement> stack, List<StackTraceElement> enclosing) {
+		int count = 0;
+		while (count < Math.min(stack.size(), enclosing.size())
+				&& stack.get(stack.size() - 1 - count).equals(enclosing.get(enclosing.size() - 1 - count))) {
+			count++;
+		}
+		return count;
+	}
+
+	static Set<String> owners(List<StackTraceElement> stack) {
+		return stack.stream().map(FrameSelection::owner).filter(Objects::nonNull).collect(Collectors.toSet());
+	}
+
+	/** None for the platform, and for proxies, which have no line to show. */
+	private static @Nullable String owner(StackTraceElement frame) {
+		String type = frame.getClassName();
+		boolean generated = frame.getLineNumber() < 0 && (type.contains("$$") || type.contains("$Proxy"));
+		if (generated || PLATFORM.stream().anyMatch(type::startsWith)) {
+			return null;
+		}
+		int first = type.indexOf('.');
+		int second = type.indexOf('.', first + 1);
+		return type.substring(0, Math.max(0, Math.max(first, second)));
+	}
+
+	private static boolean isEngine(StackTraceElement frame) {
+		return frame.getClassName().startsWith("io.gobridge.mqtt.");
+	}
+
+	/** Without class loader and module. A long one keeps its file and line. */
+	private static String text(StackTraceElement frame) {
+		return StoredText.end(new StackTraceElement(frame.getClassName(), frame.getMethodName(), frame.getFileName(),
+				frame.getLineNumber())
+			.toString(), FRAME_BYTES);
+	}
+
+	private enum Rank {
+
+		/** The top frame, and the first frame of each owner. */
+		FIRST,
+
+		/** Where the stack returns to an owner, as to the handler behind a proxy. */
+		RETURN,
+
+		/** The other frames at the top. */
+		TOP
+
+	}
+
+	private record Candidate(Rank rank, int turn, int cause, int depth) {
+	}
+
+}

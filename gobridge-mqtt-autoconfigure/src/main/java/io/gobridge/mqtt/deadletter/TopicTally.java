@@ -1,0 +1,150 @@
+package io.gobridge.mqtt.deadletter;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+import io.gobridge.mqtt.deadletter.DeadLetterTopics.Count;
+
+/**
+ * Finds the topics with the most dead letters in about 12 MiB, however many there are.
+ * <p>
+ * If the topics do not all fit, the first pass only yields an upper estimate for each (a
+ * count-min sketch), and a second pass counts those with the highest. So every count is
+ * exact, but a topic that is hardly ahead of a great many others may be missing.
+ */
+final class TopicTally {
+
+	/** Bounds the topics of a result, which may have 64 KiB each. */
+	static final int MAX_LISTED_CHARS = 1 << 20;
+
+	private static final int MAX_BYTES = 8 << 20;
+
+	/** What a topic takes besides its characters. */
+	private static final int ENTRY_BYTES = 160;
+
+	private static final int SLOT_BITS = 20;
+
+	private static final Comparator<Count> LARGEST_FIRST = Comparator.comparingLong(Count::count)
+		.reversed()
+		.thenComparing(Count::topic);
+
+	private final Map<String, Long> counts = new HashMap<>();
+
+	private long bytes;
+
+	private long matching;
+
+	/** Empty for as long as all topics fit. */
+	private int[] sketch = new int[0];
+
+	/** The estimates of the topics that the second pass counts. */
+	private final TreeSet<Count> candidates = new TreeSet<>(LARGEST_FIRST);
+
+	/** The best estimate that had no room, or none. */
+	private Count refused = new Count("", -1);
+
+	private TopicTally() {
+	}
+
+	/**
+	 * Counts topics.
+	 * @param source gives the topic of each dead letter to a consumer; may be asked twice
+	 */
+	static DeadLetterTopics count(Consumer<Consumer<String>> source, int limit) {
+		TopicTally tally = new TopicTally();
+		source.accept(tally::add);
+		if (tally.sketch.length > 0) {
+			tally.matching = 0;
+			source.accept(tally::recount);
+		}
+		List<Count> counts = new ArrayList<>();
+		tally.counts.forEach((topic, count) -> counts.add(new Count(topic, count)));
+		return largest(counts, limit, tally.matching);
+	}
+
+	static DeadLetterTopics largest(List<Count> counts, int limit, long matching) {
+		List<Count> listed = new ArrayList<>();
+		long chars = 0;
+		long sum = 0;
+		for (Count count : counts.stream().sorted(LARGEST_FIRST).toList()) {
+			if (listed.size() >= limit || chars >= MAX_LISTED_CHARS) {
+				break;
+			}
+			listed.add(count);
+			chars += count.topic().length();
+			sum += count.count();
+		}
+		// A run may have deleted some between two statements.
+		return new DeadLetterTopics(listed, Math.max(matching, sum));
+	}
+
+	private void add(String topic) {
+		this.matching++;
+		if (this.sketch.length > 0) {
+			raise(topic, 1);
+		}
+		else if (this.counts.merge(topic, 1L, Long::sum) == 1) {
+			this.bytes += weight(topic);
+			if (this.bytes > MAX_BYTES) {
+				this.sketch = new int[1 << SLOT_BITS];
+				this.counts.forEach(this::raise);
+				this.counts.clear();
+				this.bytes = 0;
+			}
+		}
+	}
+
+	private void raise(String topic, long count) {
+		int[] slots = slots(topic);
+		int raised = (int) Math.min(Integer.MAX_VALUE, estimate(slots) + count);
+		for (int slot : slots) {
+			this.sketch[slot] = Math.max(this.sketch[slot], raised);
+		}
+	}
+
+	private long estimate(int[] slots) {
+		return Math.min(this.sketch[slots[0]], this.sketch[slots[1]]);
+	}
+
+	/** A topic that has lost its place never returns, since its count would be short. */
+	private void recount(String topic) {
+		this.matching++;
+		if (this.counts.computeIfPresent(topic, (same, count) -> count + 1) != null) {
+			return;
+		}
+		Count candidate = new Count(topic, estimate(slots(topic)));
+		if (LARGEST_FIRST.compare(candidate, this.refused) >= 0) {
+			return;
+		}
+		this.candidates.add(candidate);
+		this.counts.put(topic, 1L);
+		this.bytes += weight(topic);
+		while (this.bytes > MAX_BYTES) {
+			this.refused = this.candidates.last();
+			this.candidates.remove(this.refused);
+			this.counts.remove(this.refused.topic());
+			this.bytes -= weight(this.refused.topic());
+		}
+	}
+
+	/** Not {@link String#hashCode()}, which many short device names have in common. */
+	private static int[] slots(String topic) {
+		long hash = 0;
+		for (int index = 0; index < topic.length(); index++) {
+			hash = (hash ^ (hash >>> 29) ^ topic.charAt(index)) * 0x9E37_79B9_7F4A_7C15L;
+		}
+		hash = (hash ^ (hash >>> 32)) * 0x9E37_79B9_7F4A_7C15L;
+		return new int[] { (int) (hash >>> (Long.SIZE - SLOT_BITS)),
+				(int) ((hash << SLOT_BITS) >>> (Long.SIZE - SLOT_BITS)) };
+	}
+
+	private static long weight(String topic) {
+		return ENTRY_BYTES + 2L * topic.length();
+	}
+
+}
