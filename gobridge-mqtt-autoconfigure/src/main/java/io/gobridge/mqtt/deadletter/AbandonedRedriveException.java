@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.deadletter;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -13,13 +14,25 @@ public final class AbandonedRedriveException extends RuntimeException {
 
 	private final transient CompletableFuture<Void> kept = new CompletableFuture<>();
 
+	private final transient List<StackTraceElement> handlerStack;
+
 	/**
 	 * Creates it.
 	 * @param called whether the handler had the message
+	 * @param handlerStack where the handler was; empty if it was not on a thread
 	 */
-	public AbandonedRedriveException(boolean called) {
+	public AbandonedRedriveException(boolean called, List<StackTraceElement> handlerStack) {
 		super(called ? "An operator has abandoned the call of the handler. Check what it did before you redrive"
 				: "An operator has withdrawn the redrive before the handler got it", null, false, false);
+		this.handlerStack = handlerStack;
+	}
+
+	/**
+	 * Returns where the handler was.
+	 * @return empty if it was not on a thread
+	 */
+	public List<StackTraceElement> handlerStack() {
+		return this.handlerStack;
 	}
 
 	/**

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.runtime;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -42,6 +43,8 @@ public final class AbandonableCall {
 	private volatile boolean abandoned;
 
 	private volatile @Nullable Ending known;
+
+	private volatile List<StackTraceElement> abandonedAt = List.of();
 
 	/**
 	 * Begins a call on the calling thread.
@@ -156,6 +159,8 @@ public final class AbandonableCall {
 				return;
 			}
 			if (this.state == State.ON_THREAD) {
+				// Before the interrupt, and while the handler cannot leave the call.
+				this.abandonedAt = List.of(this.thread.getStackTrace());
 				successor = this.relief.get();
 			}
 			this.abandoned = true;
@@ -185,6 +190,11 @@ public final class AbandonableCall {
 
 	public boolean isAbandoned() {
 		return this.abandoned;
+	}
+
+	/** Where the handler was when it was abandoned; empty if it was not on its thread. */
+	public List<StackTraceElement> abandonedAt() {
+		return this.abandonedAt;
 	}
 
 	/** Completes when the handler's work has ended, even if it was abandoned. */

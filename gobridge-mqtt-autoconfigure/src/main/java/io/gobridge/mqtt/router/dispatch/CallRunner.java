@@ -251,6 +251,7 @@ public final class CallRunner {
 		Worker worker = Worker.current();
 		CompletionStage<?> stage = null;
 		Throwable failure = null;
+		deliveries.forEach(RoutedDelivery::enterCall);
 		try (scope) {
 			// Only an inbox or the dead-letter store can take a message back.
 			boolean abandonable = this.recorder != CallRecorder.NONE
@@ -265,6 +266,7 @@ public final class CallRunner {
 			stage = null;
 			failure = UnreadableFailure.replace(ex);
 		}
+		deliveries.forEach(RoutedDelivery::leaveCall);
 		if (!worker.isRelieved()) {
 			report(deliveries, outcome, stage, failure);
 		}

@@ -169,7 +169,8 @@ public final class RedriveSource implements Settlement, Recovery {
 		}
 		this.routed.withdraw(true);
 		AbandonableCall call = this.routed.call();
-		AbandonedRedriveException abandonment = new AbandonedRedriveException(call != null);
+		AbandonedRedriveException abandonment = new AbandonedRedriveException(call != null,
+				(call != null) ? call.abandonedAt() : List.of());
 		this.abandonment = abandonment;
 		if (call != null) {
 

@@ -84,6 +84,9 @@ public final class RoutedDelivery
 	/** Its latest call, if it may be withdrawn. */
 	private @Nullable AbandonableCall call;
 
+	/** The thread that is in a call with it. Only for showing. */
+	private volatile @Nullable Thread caller;
+
 	/** Ends its wait for a retry. */
 	private @Nullable CompletableFuture<Void> withdrawal;
 
@@ -242,6 +245,30 @@ public final class RoutedDelivery
 			this.call = call;
 			return !isWithdrawn();
 		}
+	}
+
+	void enterCall() {
+		this.caller = Thread.currentThread();
+	}
+
+	/** An abandoned call may end while its successor has the rest of the batch. */
+	void leaveCall() {
+		if (this.caller == Thread.currentThread()) {
+			this.caller = null;
+		}
+	}
+
+	/** Whether a thread is in a call with it, whose stack can be shown. */
+	public boolean hasStack() {
+		return this.caller != null;
+	}
+
+	/** Where its call is now; empty if no thread is in one. */
+	public List<StackTraceElement> stack() {
+		Thread thread = this.caller;
+		List<StackTraceElement> stack = (thread != null) ? List.of(thread.getStackTrace()) : List.of();
+		// The thread may have moved on to another message.
+		return (this.caller == thread) ? stack : List.of();
 	}
 
 	/** Its latest call, unless the route has no inbox. */

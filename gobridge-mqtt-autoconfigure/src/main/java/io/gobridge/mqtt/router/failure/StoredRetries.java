@@ -366,7 +366,8 @@ public final class StoredRetries {
 	/** Like any message that an operator skips, it becomes a dead letter. */
 	private void skipped(StoredRetry message, Route route, AbandonedRedriveException abandonment) {
 		DeadLetter skipped = message.message()
-			.failedAgain(DeadLetterCode.SKIPPED, null, "an operator has skipped this message", this.clock.now());
+			.failedAgain(DeadLetterCode.SKIPPED, null, "an operator has skipped this message", this.clock.now())
+			.skippedAt(abandonment.handlerStack());
 		DeadLetterWriter writes = this.deadLetters;
 		if (writes != null) {
 			writes.whenStored(message.id()).thenRun(() -> {

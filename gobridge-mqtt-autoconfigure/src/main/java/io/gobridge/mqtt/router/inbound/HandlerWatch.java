@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.deadletter.CauseChain;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.router.dispatch.FailureHandling;
@@ -61,8 +62,8 @@ public final class HandlerWatch {
 	/** A skip makes a dead letter. */
 	private final boolean canSkip;
 
-	/** The id of the message that each stuck route can skip. */
-	private final Map<String, String> skippable = new ConcurrentHashMap<>();
+	/** The message that is reported for each stuck route. */
+	private final Map<String, Stuck> reported = new ConcurrentHashMap<>();
 
 	private final RouterStatistics statistics;
 
@@ -134,7 +135,23 @@ public final class HandlerWatch {
 	 * @return the id of a message of the route that is its subject, or {@code null}
 	 */
 	public @Nullable String skippable(Degradation problem) {
-		return (problem.reason() == Degradation.Reason.STUCK_HANDLER) ? this.skippable.get(problem.subject()) : null;
+		Stuck message = reported(problem);
+		return (message != null) ? message.skippable() : null;
+	}
+
+	/**
+	 * Where the handler of a problem is now. It is only shown, and decides nothing.
+	 * @return the frames that a skip would keep; empty unless a stuck handler is on a
+	 * thread
+	 */
+	public List<String> stack(Degradation problem) {
+		Stuck message = reported(problem);
+		RoutedDelivery delivery = (message != null) ? message.delivery() : null;
+		return (delivery != null) ? CauseChain.frames(delivery.stack()) : List.of();
+	}
+
+	private @Nullable Stuck reported(Degradation problem) {
+		return (problem.reason() == Degradation.Reason.STUCK_HANDLER) ? this.reported.get(problem.subject()) : null;
 	}
 
 	/** The session starts, and has no thread yet. */
@@ -188,7 +205,7 @@ public final class HandlerWatch {
 				this.troubles.end(trouble.reason(), trouble.subject());
 			}
 		}
-		this.skippable.keySet().retainAll(stuck.keySet());
+		this.reported.keySet().retainAll(stuck.keySet());
 		stuck.forEach(this::stuck);
 	}
 
@@ -280,21 +297,25 @@ public final class HandlerWatch {
 
 	/** The rest of a batch waits while one of its messages is called alone. */
 	private static Stuck likelierCause(Stuck first, Stuck other) {
-		return (!first.inHandler() && other.inHandler()) ? other : first;
+		if (first.inHandler() != other.inHandler()) {
+			return first.inHandler() ? first : other;
+		}
+		return (!first.hasStack() && other.hasStack()) ? other : first;
 	}
 
 	private Stuck describe(Participant delivery) {
 		String id = skippableId(delivery);
 		return new Stuck(delivery.delivery().topic(), (id != null) ? " (id " + id + ")" : "", this.canSkip ? id : null,
 				delivery instanceof RoutedDelivery routed && (routed.runningSince() != null || routed.isInSharedCall()),
-				delivery instanceof RoutedDelivery routed && hasTransactionSize(routed.route()));
+				delivery instanceof RoutedDelivery routed && hasTransactionSize(routed.route()),
+				(delivery instanceof RoutedDelivery routed) ? routed : null);
 	}
 
 	private static Stuck describe(RedriveSource redelivery) {
 		return new Stuck(redelivery.routed().delivery().topic(),
 				(redelivery.isStoredRetry() ? " (stored retry " : " (redrive of dead letter ") + redelivery.id() + ")",
 				redelivery.routed().isSettled() ? null : redelivery.id(), true,
-				hasTransactionSize(redelivery.routed().route()));
+				hasTransactionSize(redelivery.routed().route()), redelivery.routed());
 	}
 
 	private static boolean hasTransactionSize(Route route) {
@@ -322,7 +343,7 @@ public final class HandlerWatch {
 	private void stuck(String route, Stuck message) {
 		String prefix = SessionSettings.prefix(this.settings.session());
 		String id = message.skippable();
-		this.skippable.compute(route, (same, earlier) -> id);
+		this.reported.put(route, message);
 		String skip = (id != null) ? "To continue and keep the message as a dead letter, skip it in the console, "
 				+ "or POST {\"message\": \"" + id + "\"} to " + this.settings.session() + "/routes/" + route
 				+ "/skip of the mqtt endpoint. " : "";
@@ -334,8 +355,9 @@ public final class HandlerWatch {
 				"route '" + route + "' has not settled a message on " + TopicNames.printable(message.topic())
 						+ message.name() + " that its handler began more than " + seconds(this.settings.stuckAfter())
 						+ " ago",
-				"A thread dump shows what the handler waits for" + likelyCause + ". Raise " + prefix
-						+ "route.stuck-after if handlers may take that long. " + skip + Runbook.STUCK_HANDLER);
+				"The stack in the console or the mqtt endpoint shows what a running handler waits for" + likelyCause
+						+ ". Raise " + prefix + "route.stuck-after if handlers may take that long. " + skip
+						+ Runbook.STUCK_HANDLER);
 	}
 
 	private static @Nullable String skippableId(Participant delivery) {
@@ -498,7 +520,13 @@ public final class HandlerWatch {
 	 * @param skippable the id that a skip request takes, if there is one
 	 * @param transacted whether its route has a transaction size
 	 */
-	private record Stuck(String topic, String name, @Nullable String skippable, boolean inHandler, boolean transacted) {
+	private record Stuck(String topic, String name, @Nullable String skippable, boolean inHandler, boolean transacted,
+			@Nullable RoutedDelivery delivery) {
+
+		boolean hasStack() {
+			return this.delivery != null && this.delivery.hasStack();
+		}
+
 	}
 
 }

@@ -200,7 +200,18 @@ public final class MessageSkipper {
 				.route(this.route)
 				.attempts(this.deliveries.stream().mapToInt(RoutedDelivery::attempts).sum())
 				.reason("an operator has skipped this message")
-				.build();
+				.build()
+				.skippedAt(stack());
+		}
+
+		private List<StackTraceElement> stack() {
+			for (RoutedDelivery delivery : this.deliveries) {
+				AbandonableCall call = delivery.call();
+				if (call != null && call.isAbandoned()) {
+					return call.abandonedAt();
+				}
+			}
+			return List.of();
 		}
 
 		private CompletableFuture<SkipResult> keep(DeadLetter letter) {

@@ -110,6 +110,11 @@ class HangingRedriveTests {
 		awaitActive();
 		assertThat(this.application.handled).containsExactly("good", "bad");
 		assertThat(this.letters.count()).isOne();
+		assertThat(get("mqttdeadletters/" + id).at("/causes/0/frames/0").asString()).contains(".misbehave(");
+		assertThat(get("mqttdeadletters/topics?route=plain&limit=5").at("/topics/0/topic").asString())
+			.isEqualTo("plain");
+		assertThat(HttpAnswer.to(port(), "GET", "mqttdeadletters/topics?rout=plain", null, null).status())
+			.isEqualTo(400);
 
 		checkTransactionOfRedrive();
 		checkStoredRetry();
@@ -138,6 +143,7 @@ class HangingRedriveTests {
 		assertThat(skip("later", id).status()).isEqualTo(200);
 
 		await().until(() -> get("mqttdeadletters/" + id).path("code").asString().equals("SKIPPED"));
+		assertThat(get("mqttdeadletters/" + id).at("/causes/0/frames").toString()).contains("Semaphore", ".misbehave(");
 		await().until(() -> get("mqtt/default").at("/router/retryLater").asInt() == 0);
 		this.device.publish("later", 1, "next");
 		await().until(() -> this.application.handled.contains("next"));

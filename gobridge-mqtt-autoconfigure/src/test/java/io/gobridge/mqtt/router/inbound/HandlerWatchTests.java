@@ -3,18 +3,21 @@ package io.gobridge.mqtt.router.inbound;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.BareDelivery;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.AckOrder;
+import io.gobridge.mqtt.router.lane.LaneThreads;
 import io.gobridge.mqtt.router.support.RouteActivity;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.InboundFlow;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * What is seen of the routes from outside.
@@ -63,9 +66,28 @@ class HandlerWatchTests extends RouterFixture {
 			.satisfies((trouble) -> assertThat(trouble.text()).contains("'slow'", "'a/1'", "60 s",
 					"gobridge.mqtt.sessions.test.route.stuck-after", "runbooks.md#stuck-handler"));
 		assertThat(this.router.needsAttention()).as("the session does what it should").isFalse();
+		assertThat(this.router.watch().stack(this.router.watch().troubles().get(0))).as("the handler has returned")
+			.isEmpty();
 		this.acknowledgments.get(0).acknowledge();
 		this.loop.advance(STUCK_AFTER.dividedBy(4));
 		assertThat(troubles()).isEmpty();
+	}
+
+	@Test
+	void aStuckHandlerShowsWhereItIsWithoutAnInbox() {
+		Semaphore end = new Semaphore(0);
+		this.executor = LaneThreads.platform("test");
+		route(MqttRouteDefinition.builder("slow").topic("a").handler((delivery) -> end.acquire()).build());
+		open(1, false).accept(delivered("a", "x", 1), 1, NONE);
+		await().until(end::hasQueuedThreads);
+		this.loop.advance(STUCK_AFTER.multipliedBy(2));
+		Degradation problem = this.router.watch().troubles().get(0);
+		assertThat(this.router.watch().stack(problem))
+			.anyMatch((frame) -> frame.startsWith("java.util.concurrent.Semaphore.acquire("))
+			.anyMatch((frame) -> frame.contains("(HandlerWatchTests.java:"));
+		end.release();
+		await().until(this.router::areHandlersIdle);
+		assertThat(this.router.watch().stack(problem)).isEmpty();
 	}
 
 	@Test

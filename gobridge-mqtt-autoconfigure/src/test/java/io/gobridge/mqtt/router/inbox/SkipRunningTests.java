@@ -19,6 +19,7 @@ import io.gobridge.mqtt.route.BatchRouteHandler;
 import io.gobridge.mqtt.route.MqttBatch;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.MqttRouteSnapshot;
+import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -51,6 +52,11 @@ class SkipRunningTests extends SkipFixture {
 		assertThat(interrupted).containsOnly(false);
 		assertThat(letter.metadata().attempts()).isOne();
 		assertThat(letter.metadata().route()).isEqualTo("r");
+		assertThat(letter.metadata().exceptionClass()).isNull();
+		assertThat(letter.causes()).as("from before the interrupt")
+			.singleElement()
+			.satisfies((cause) -> assertThat(cause.frames())
+				.anyMatch((frame) -> frame.contains("(SkipRunningTests.java:")));
 	}
 
 	@ParameterizedTest
@@ -120,8 +126,10 @@ class SkipRunningTests extends SkipFixture {
 		publish("a", "bad");
 		until(() -> open.size() == 1 && dispatches().get(0).isIdle());
 
-		awaitEndOfCall(skip(1));
+		DeadLetter letter = skip(1);
 
+		awaitEndOfCall(letter);
+		assertThat(letter.causes()).as("no thread has it").isEmpty();
 		assertThat(open.get(0).acknowledge()).isCompletedWithValue(SettlementResult.ALREADY_SETTLED);
 		assertThat(open.get(0).reject("late")).isCompletedWithValue(SettlementResult.ALREADY_SETTLED);
 		assertThat(counts().handled()).isZero();
@@ -199,10 +207,13 @@ class SkipRunningTests extends SkipFixture {
 		assertThat(this.router.watch().troubles()).singleElement()
 			.satisfies((stuck) -> assertThat(stuck.text()).contains("(id 1)", "{\"message\": \"1\"}", "console",
 					" test/routes/r/skip of the mqtt endpoint"));
+		Degradation problem = this.router.watch().troubles().get(0);
+		until(() -> this.router.watch().stack(problem).toString().contains("SkipFixture.hang("));
 
-		skip(1);
+		assertThat(skip(1).causes().get(0).frames()).anyMatch((frame) -> frame.contains("SkipFixture.hang("));
 
 		assertThat(this.router.watch().troubles()).isEmpty();
+		assertThat(this.router.watch().stack(problem)).isEmpty();
 	}
 
 	@Test
