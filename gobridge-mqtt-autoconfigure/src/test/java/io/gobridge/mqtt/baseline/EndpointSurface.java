@@ -98,6 +98,7 @@ final class EndpointSurface {
 		call(LIST + "/{id}", first, null);
 		call(REDRIVE, first, null);
 		call(LIST + "/summary", "", null);
+		call(LIST + "/topics", "", null);
 		bulkOperations();
 		this.application.repairHandler();
 		call(REDRIVE, first, null);

@@ -445,6 +445,8 @@ class StoreImportTests {
 				assertThat(letters.summary(DeadLetterQuery.ALL).get(0).lastRedrive())
 					.extracting(FailedRedrive::exceptionMessage)
 					.isEqualTo("A bug");
+				assertThat(letters.find(letters.list(DeadLetterFilter.ALL, null, 1).get(0).id()).orElseThrow().causes())
+					.isNotEmpty();
 				assertThat(letters.redriveAll(DeadLetterFilter.ALL, 100).join().succeeded()).isOne();
 				engine.template().publishDurably("out", "4");
 				await().untilAsserted(() -> {
