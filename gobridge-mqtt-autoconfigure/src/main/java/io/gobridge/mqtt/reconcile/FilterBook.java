@@ -141,7 +141,7 @@ final class FilterBook {
 		String name = after.filter().value();
 		ManagedFilter known = needed ? this.filters.put(name, after) : this.filters.remove(name);
 		ManagedFilter before = (known != null) ? known : ManagedFilter.of(after.filter());
-		this.notices.changed(before, after);
+		this.notices.changed(before, after, this.filters.values());
 		if (after.asked() != null) {
 			this.subscribed.put(after.asked().identifier(), after.asked().filter());
 		}

@@ -1,11 +1,14 @@
 package io.gobridge.mqtt.reconcile;
 
+import java.util.Collection;
+
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.plan.WantedSubscription;
 import io.gobridge.mqtt.reconcile.Answer.Grant;
 import io.gobridge.mqtt.reconcile.Answer.Refusal;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.topic.RetainHandling;
+import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +33,7 @@ final class FilterNotices {
 		this.ports = ports;
 	}
 
-	void changed(ManagedFilter before, ManagedFilter after) {
+	void changed(ManagedFilter before, ManagedFilter after, Collection<ManagedFilter> all) {
 		WantedSubscription wanted = after.wanted();
 		if (wanted != null) {
 			if (wanted.filter().isShared()) {
@@ -41,7 +44,7 @@ final class FilterNotices {
 			downgrade(wanted, before, after);
 		}
 		else {
-			leaving(before, after);
+			leaving(before, after, all);
 		}
 	}
 
@@ -123,7 +126,7 @@ final class FilterNotices {
 		return (grant != null && grant.isLower() && grant.asked() == wanted.qos()) ? grant : null;
 	}
 
-	private void leaving(ManagedFilter before, ManagedFilter after) {
+	private void leaving(ManagedFilter before, ManagedFilter after, Collection<ManagedFilter> all) {
 		Refusal refusal = after.refusal();
 		if (refusal != null && isRefusedAnew(before, after)) {
 			logger.warn("Session '{}': the broker does not unsubscribe '{}': {}. It is asked again{}",
@@ -131,19 +134,25 @@ final class FilterNotices {
 					(refusal.due() != null) ? "" : " on the next connection");
 		}
 		else if (after.broker() == BrokerState.DRAINING && before.broker() != BrokerState.DRAINING) {
-			logger.info(
-					"Session '{}': '{}' of an older installation is no longer wanted. What still comes for it "
-							+ "becomes dead letters, and then it is unsubscribed",
-					this.ports.session(), shown(after.filter()));
+			logger.info("Session '{}': no route has the filter '{}' any more, so it is being unsubscribed. {}",
+					this.ports.session(), shown(after.filter()), remainingMessages(after.filter(), all));
 		}
 		else if (before.broker() == BrokerState.EVICTING && after.broker() == BrokerState.UNPROVEN) {
 			logger.info(
-					"Session '{}': '{}' of an older installation is unsubscribed. It is forgotten when "
+					"Session '{}': the former filter '{}' is unsubscribed. It is forgotten when "
 							+ "nothing has come for it for {}{}",
 					this.ports.session(), shown(after.filter()),
 					LogText.duration(this.ports.settings().unmatchedGrace()),
 					(after.due() == null) ? " on a new connection" : "");
 		}
+	}
+
+	private static String remainingMessages(TopicFilter removed, Collection<ManagedFilter> all) {
+		return all.stream()
+			.filter((other) -> other.wanted() != null && other.filter().covers(removed))
+			.findFirst()
+			.map((heir) -> "Its messages are still handled, since '" + shown(heir.filter()) + "' covers it")
+			.orElse("Its remaining messages become dead letters, unless another route matches their topic");
 	}
 
 	int refused() {

@@ -16,6 +16,10 @@ import io.gobridge.mqtt.session.SessionHistory;
 import io.gobridge.mqtt.topic.RetainHandling;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static io.gobridge.mqtt.reconcile.ReconcileFixture.GRACE;
 import static io.gobridge.mqtt.reconcile.ReconcileFixture.IDENTITY;
@@ -63,6 +67,17 @@ class LedgerReconcileTests {
 	private void pass(Duration duration) {
 		this.fixture.loop.advance(duration);
 		this.fixture.answerAll();
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void theLogAnnouncesNoDeadLettersForAFilterThatAWiderOneReplaces(CapturedOutput log) {
+		use(ScriptedLedger.of("doors/+", "old/#"));
+		start(true, "doors/#");
+		pass(GRACE);
+		assertThat(log).contains(
+				"'doors/+' any more, so it is being unsubscribed. Its messages are still handled, since 'doors/#' covers it",
+				"'old/#' any more, so it is being unsubscribed. Its remaining messages become dead letters");
 	}
 
 	@Test

@@ -151,8 +151,10 @@ public final class FailureLog {
 			.warn("Session '{}', route '{}': a message of key {} has used up its retries while "
 					+ "other keys succeeded, so the key's next messages get one attempt each until one succeeds. {}",
 					this.session, route.id(), TopicNames.printable(key), Runbook.HELD_KEYS),
-				(rest) -> logger.warn("Session '{}', route '{}': {} more keys lost their retries in the last {} s",
-						this.session, route.id(), rest, LogLimit.WINDOW.toSeconds()));
+				(rest) -> logger
+					.warn("Session '{}', route '{}': in the last {} s, {} more topics or order keys kept failing while "
+							+ "others succeeded. Their messages get one attempt each until one succeeds; check those devices. {}",
+							this.session, route.id(), LogLimit.WINDOW.toSeconds(), rest, Runbook.HELD_KEYS));
 	}
 
 	/** Logs that one message stops waiting for an outage that was only inferred. */

@@ -71,9 +71,14 @@ final class SessionLog {
 	void connected(String broker, String clientId, ConnectionEpoch epoch) {
 		ConnAck ack = epoch.connAck();
 		this.previousError = null;
-		logger.info("Session '{}' is connected to {} as '{}' ({}, session present: {}, {}, packets of up to {} bytes)",
-				this.name, broker, LogText.escaped(clientId), ack.protocol(), ack.sessionPresent(), epoch,
-				this.settings.maxPacketSize());
+		int largest = this.settings.maxPayloadSize();
+		logger.info(
+				"Session '{}' is connected to {} as '{}' over {}, and {}. Payloads may have up to {} "
+						+ "({}session.max-payload-size); the broker may drop larger ones without notice",
+				this.name, broker, LogText.escaped(clientId), ack.protocol(),
+				ack.sessionPresent() ? "continues with the subscriptions and messages that the broker has kept"
+						: "the broker has begun a new session",
+				(largest % 1024 == 0) ? largest / 1024 + " KiB" : largest + " bytes", this.prefix);
 		Long granted = ack.sessionExpiry();
 		long asked = this.settings.expirySeconds();
 		if (granted != null && granted < asked && !granted.equals(this.warnedExpiry)) {

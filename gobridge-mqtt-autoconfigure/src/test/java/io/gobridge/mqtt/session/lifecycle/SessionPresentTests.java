@@ -147,7 +147,7 @@ class SessionPresentTests {
 	@Test
 	void theLargestMessageThatComesIsShownAtTheStart(CapturedOutput output) {
 		this.fixture.connected();
-		assertThat(output).contains("packets of up to " + (262_144 + 131_072) + " bytes");
+		assertThat(output).contains("Payloads may have up to 256 KiB (gobridge.mqtt.session.max-payload-size)");
 	}
 
 	@Test
