@@ -2,6 +2,7 @@ package io.gobridge.mqtt.autoconfigure;
 
 import io.gobridge.mqtt.actuate.EndpointBodyReader;
 import io.gobridge.mqtt.actuate.ExposedEndpoints;
+import io.gobridge.mqtt.actuate.OperationLog;
 import io.gobridge.mqtt.actuate.ReactiveEndpointAdapter;
 import io.gobridge.mqtt.actuate.ServletBodyAdvice;
 import io.gobridge.mqtt.actuate.ServletEndpointAdapter;
@@ -30,6 +31,11 @@ import org.springframework.web.servlet.DispatcherServlet;
 public final class MqttEndpointWebAutoConfiguration {
 
 	MqttEndpointWebAutoConfiguration() {
+	}
+
+	@Bean
+	OperationLog mqttOperationLog() {
+		return new OperationLog();
 	}
 
 	/**
