@@ -36,18 +36,10 @@ record BacklogListing(BacklogTarget target, MessageDescriber describer, boolean 
 	private static final String SANITIZER_REMEDY = "A SanitizingFunction bean changes values of these messages; "
 			+ "select others, or let it pass their values";
 
-	private static final int DEFAULT_LIMIT = 100;
-
-	private static final int MAX_LIMIT = 1000;
-
 	WebEndpointResponse<Object> run(BacklogSelection selection, @Nullable String after, @Nullable Integer limit,
 			@Nullable String format, @Nullable String values) {
-		if (limit != null && (limit < 1 || limit > MAX_LIMIT)) {
-			return Responses.badRequest("Field 'limit' is " + limit + "; it may be 1 to " + MAX_LIMIT);
-		}
-		if (after != null && !after.matches("\\d{1,18}")) {
-			return Responses.badRequest("Field 'after' must be the id of a message, such as the 'next' of a page");
-		}
+		int size = Pages.size(limit);
+		long last = (after != null) ? Pages.messageId(after) : 0;
 		if (format != null && !"lines".equals(format)) {
 			return Responses.badRequest("Field 'format' may be 'lines', or left out");
 		}
@@ -56,11 +48,11 @@ record BacklogListing(BacklogTarget target, MessageDescriber describer, boolean 
 		}
 		boolean shown = this.access.isShown(this.security);
 
-		BacklogCursor cursor = new BacklogCursor(selection, (after != null) ? Long.parseLong(after) : 0);
+		BacklogCursor cursor = new BacklogCursor(selection, last);
 		if (format != null) {
 			return export(cursor, shown, values != null);
 		}
-		return list(cursor, (limit != null) ? limit : DEFAULT_LIMIT, shown);
+		return list(cursor, size, shown);
 	}
 
 	private WebEndpointResponse<Object> list(BacklogCursor cursor, int limit, boolean shown) {
@@ -93,7 +85,7 @@ record BacklogListing(BacklogTarget target, MessageDescriber describer, boolean 
 	private boolean anyIsMasked(BacklogCursor cursor) {
 		BacklogPage page;
 		do {
-			page = read(cursor, MAX_LIMIT);
+			page = read(cursor, Pages.MAX_LIMIT);
 			for (BacklogPage.Message message : page.messages()) {
 				if (Boolean.TRUE
 					.equals(this.describer.describe(message.delivery(), true).get(MessageDescriber.MASKED))) {
@@ -162,7 +154,7 @@ record BacklogListing(BacklogTarget target, MessageDescriber describer, boolean 
 		}
 
 		private void readPage() {
-			BacklogPage page = this.listing.read(this.cursor, MAX_LIMIT);
+			BacklogPage page = this.listing.read(this.cursor, Pages.MAX_LIMIT);
 			this.messages = page.messages().iterator();
 			this.more = page.more();
 			this.running = this.listing.running();

@@ -62,11 +62,10 @@ record BacklogTarget(MqttSessionParts parts, String route, BacklogControl contro
 		BacklogControl control = parts.router().backlogs();
 		InboxSnapshot inbox = parts.router().inbox();
 		RouteBacklog backlog = (inbox != null) ? inbox.routes().get(route) : null;
-		boolean exists = parts.registry().routes(parts.name()).stream().anyMatch((known) -> known.id().equals(route));
 		if (control == null && parts.router().isInboxEnabled()) {
 			return Responses.conflict("The session is stopped. Start it first");
 		}
-		if (backlog == null && !exists) {
+		if (backlog == null && !parts.hasRoute(route)) {
 			return Responses.notFound();
 		}
 		if (control == null) {

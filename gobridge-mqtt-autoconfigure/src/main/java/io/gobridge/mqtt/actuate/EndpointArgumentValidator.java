@@ -66,9 +66,16 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 			.filter((parameter) -> parameter.getType() != SecurityContext.class)
 			.toList();
 		if (type == OperationType.READ) {
-			return fields(known).isEmpty() ? invoker : (context) -> read(invoker, context, known);
+			return (context) -> takesFields(context, known) ? read(invoker, context, known) : invoker.invoke(context);
 		}
 		return (context) -> write(invoker, context, known);
+	}
+
+	/** The state of a drain has none, although it shares its operation with a match. */
+	private static boolean takesFields(InvocationContext context, List<OperationParameter> known) {
+		List<String> fields = fields(known);
+		return fields.equals(List.of("topic")) ? "match".equals(context.getArguments().get("action"))
+				: !fields.isEmpty();
 	}
 
 	private @Nullable Object read(OperationInvoker invoker, InvocationContext context, List<OperationParameter> known) {

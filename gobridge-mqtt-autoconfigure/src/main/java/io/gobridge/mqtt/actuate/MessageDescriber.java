@@ -1,7 +1,9 @@
 package io.gobridge.mqtt.actuate;
 
 import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -33,8 +35,11 @@ final class MessageDescriber {
 
 	private final Sanitizer sanitizer;
 
+	private final boolean sanitized;
+
 	MessageDescriber(Iterable<SanitizingFunction> sanitizers) {
 		this.sanitizer = new Sanitizer(sanitizers);
+		this.sanitized = sanitizers.iterator().hasNext();
 	}
 
 	/** The fields of a message, without its topic, flags and time. */
@@ -51,11 +56,43 @@ final class MessageDescriber {
 		described.put("correlationData",
 				(correlationData != null) ? masking.apply("correlationData", base64(correlationData)) : null);
 		described.put("userProperties", userProperties(delivery.userProperties(), masking));
-		String text = text(delivery.payload());
-		described.put("payloadEncoding", (text != null) ? TEXT : BASE64);
-		described.put("payload", masking.apply("payload", (text != null) ? text : base64(delivery.payload())));
-		described.put(MASKED, masking.changed);
+		putPayload(described, delivery.payload(), text(delivery.payload()), masking);
 		return described;
+	}
+
+	/**
+	 * The fields of a payload of which only the first bytes are known, or none. With
+	 * sanitizers, a part is masked: they may not recognise a secret that was cut.
+	 * @param size that of the whole payload
+	 */
+	Map<String, @Nullable Object> describeStart(byte @Nullable [] start, int size, boolean shown) {
+		Map<String, @Nullable Object> described = new LinkedHashMap<>();
+		boolean truncated = start != null && start.length < size;
+		described.put("payloadTruncated", truncated);
+		if (start == null) {
+			described.put("payloadEncoding", null);
+			described.put("payload", null);
+			described.put(MASKED, true);
+		}
+		else {
+			putPayload(described, start, truncated ? wholeCharacters(start) : text(start),
+					new Masking(shown && !(truncated && this.sanitized)));
+		}
+		return described;
+	}
+
+	private static void putPayload(Map<String, @Nullable Object> described, byte[] payload, @Nullable String text,
+			Masking masking) {
+		described.put("payloadEncoding", (text != null) ? TEXT : BASE64);
+		described.put("payload", masking.apply("payload", (text != null) ? text : base64(payload)));
+		described.put(MASKED, masking.changed);
+	}
+
+	/** Like {@link #text}, without a last character that was cut. */
+	private static @Nullable String wholeCharacters(byte[] start) {
+		CharBuffer text = CharBuffer.allocate(start.length);
+		CoderResult result = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(start), text, false);
+		return result.isError() ? null : text.flip().toString();
 	}
 
 	/**

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -141,10 +142,26 @@ public final class MqttEndpoint {
 	 * @return its state and what is left, 503 in a standby, or {@code null} if there is
 	 * no such session or action
 	 */
-	@ReadOperation
-	public @Nullable Object progress(@Selector String session, @Selector String action) {
+	public @Nullable Object progress(String session, String action) {
 		MqttSessionParts parts = this.sessions.get(session);
 		return (parts != null && "drain".equals(action)) ? new DrainOperation(parts).show() : null;
+	}
+
+	/**
+	 * Tells which routes would get a message on a topic, or shows a {@link #progress}.
+	 * They share an operation because Actuator has no fixed path segments.
+	 * @param session the name of the session
+	 * @param action {@code match} or {@code drain}
+	 * @param topic the topic name to match
+	 * @return for {@code match}, 200 with the {@code routes} that would get it, or else
+	 * the {@code differences} of all routes, and 400 for an invalid topic name;
+	 * {@code null} if there is no such session or action
+	 */
+	@ReadOperation
+	public @Nullable Object inspect(@Selector String session, @Selector String action, @Nullable String topic) {
+		MqttSessionParts parts = this.sessions.get(session);
+		return (parts != null && "match".equals(action)) ? new MatchOperation(parts).run(topic)
+				: progress(session, action);
 	}
 
 	/**
@@ -167,19 +184,61 @@ public final class MqttEndpoint {
 	 * 404 if there is no such session, route or backlog; 409 without an open inbox; 503
 	 * if it cannot be read
 	 */
+	public WebEndpointResponse<Object> backlog(SecurityContext security, String session, String kind, String id,
+			String action, @Nullable String route, @Nullable String after, @Nullable Integer limit,
+			@Nullable String topicFilter, @Nullable OffsetDateTime olderThan, @Nullable String format,
+			@Nullable String values) {
+		return list(security, session, kind, id, action, route, after, limit, topicFilter, olderThan, format, values,
+				null);
+	}
+
+	/**
+	 * Lists a route's {@link #backlog}, its recent messages with the newest first, or its
+	 * topics with the longest silence first.
+	 * @param security the caller
+	 * @param session the name of the session
+	 * @param kind {@code routes}
+	 * @param id the id of the route, or {@code -}
+	 * @param action {@code backlog}, {@code recent} or {@code topics}
+	 * @param route the id of the route if the path has {@code -}
+	 * @param after the {@code next} of the previous page
+	 * @param limit how many a page has at most; 100 by default
+	 * @param topicFilter for a backlog, only those whose topic matches this filter
+	 * @param olderThan for a backlog, only those that were received before then
+	 * @param format {@code lines} to export a backlog
+	 * @param values {@code required} to refuse an export with masked values
+	 * @param topic for recent messages and topics, only those that match this filter
+	 * @return 200 with {@code messages} or {@code topics}, and {@code next}; 400 for an
+	 * invalid field; 404 if there is no such session, route or action; 409 if traffic is
+	 * not recorded here; 503 in a standby
+	 */
 	@ReadOperation
-	public WebEndpointResponse<Object> backlog(SecurityContext security, @Selector String session,
-			@Selector String kind, @Selector String id, @Selector String action, @Nullable String route,
-			@Nullable String after, @Nullable Integer limit, @Nullable String topicFilter,
-			@Nullable OffsetDateTime olderThan, @Nullable String format, @Nullable String values) {
+	public WebEndpointResponse<Object> list(SecurityContext security, @Selector String session, @Selector String kind,
+			@Selector String id, @Selector String action, @Nullable String route, @Nullable String after,
+			@Nullable Integer limit, @Nullable String topicFilter, @Nullable OffsetDateTime olderThan,
+			@Nullable String format, @Nullable String values, @Nullable String topic) {
 		MqttSessionParts parts = this.sessions.get(session);
-		if (parts == null || !"routes".equals(kind) || !"backlog".equals(action)) {
+		if (parts == null || !"routes".equals(kind) || !Set.of("backlog", "recent", "topics").contains(action)) {
 			return Responses.notFound();
 		}
-		return withRouteId(id, route,
-				(routeId) -> BacklogTarget.with(parts, routeId,
-						(target) -> new BacklogListing(target, this.messages, this.sanitized, this.access, security)
-							.run(target.select(topicFilter, olderThan), after, limit, format, values)));
+		if ("backlog".equals(action)) {
+			return (topic != null) ? Responses.badRequest("Field 'topic' is unknown for a backlog; use 'topicFilter'")
+					: withRouteId(id, route, (routeId) -> BacklogTarget.with(parts, routeId,
+							(target) -> new BacklogListing(target, this.messages, this.sanitized, this.access, security)
+								.run(target.select(topicFilter, olderThan), after, limit, format, values)));
+		}
+		if (Stream.of(topicFilter, olderThan, format, values).anyMatch(Objects::nonNull)) {
+			return Responses.badRequest("The fields 'topicFilter', 'olderThan', 'format' and 'values' are valid only "
+					+ "for a backlog; use 'topic', 'after' and 'limit'");
+		}
+		return withRouteId(id, route, (routeId) -> TrafficListing.with(parts, routeId, topic, after, limit,
+				(listing) -> "topics".equals(action) ? listing.topicActivity() : recent(listing, security)));
+	}
+
+	private Map<String, @Nullable Object> recent(TrafficListing listing, SecurityContext security) {
+		boolean shown = this.access.isShown(security);
+		return listing.recent((message) -> this.messages.describeStart(message.payload(), message.payloadSize(), shown),
+				this.access.describe(security));
 	}
 
 	private static WebEndpointResponse<Object> withRouteId(String inPath, @Nullable String inField,
@@ -351,8 +410,8 @@ public final class MqttEndpoint {
 		return withRouteId(id, route, (routeId) -> switch (action) {
 			case "pause" -> new PauseOperation(parts, routeId).pause(Boolean.TRUE.equals(persist));
 			case "resume" -> new PauseOperation(parts, routeId).resume();
-			case "dead-letter" -> new DeadLetterBacklogOperation(parts, routeId).run(hasRoute(parts, routeId));
-			case "skip" -> new SkipOperation(parts, routeId).run(message, hasRoute(parts, routeId));
+			case "dead-letter" -> new DeadLetterBacklogOperation(parts, routeId).run(parts.hasRoute(routeId));
+			case "skip" -> new SkipOperation(parts, routeId).run(message, parts.hasRoute(routeId));
 			case "discard" -> BacklogTarget.with(parts, routeId,
 					(target) -> new DiscardOperation(target).run(target.select(topicFilter, olderThan), confirm));
 			case "move" -> BacklogTarget.with(parts, routeId, (source) -> new MoveOperation(source).run(targetRoute));
@@ -366,10 +425,6 @@ public final class MqttEndpoint {
 			return Optional.empty();
 		}
 		return Optional.of("Field '" + field + "' is valid only for the action " + owner);
-	}
-
-	private static boolean hasRoute(MqttSessionParts parts, String id) {
-		return parts.routes().stream().anyMatch((route) -> route.id().equals(id));
 	}
 
 }

@@ -17,6 +17,7 @@ import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.route.TransactionalHandler;
 import io.gobridge.mqtt.route.key.TransactionSharing;
 import io.gobridge.mqtt.router.inbound.Router;
+import io.gobridge.mqtt.router.traffic.RouteTraffic;
 import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.SessionMode;
@@ -63,6 +64,15 @@ public record MqttSessionParts(ManagedSession session, Router router, FilterReco
 
 	List<MqttRouteSnapshot> routes() {
 		return this.registry.routes(name()).stream().map(RouteRegistration::snapshot).toList();
+	}
+
+	boolean hasRoute(String id) {
+		return this.registry.routes(name()).stream().anyMatch((route) -> route.id().equals(id));
+	}
+
+	/** Returns {@code null} unless the route exists and its session is active here. */
+	@Nullable RouteTraffic traffic(String route) {
+		return (this.session.state() != SessionState.STANDBY) ? this.router.traffic().of(route) : null;
 	}
 
 	List<SubscriptionStatus> subscriptions() {

@@ -1,11 +1,15 @@
 package io.gobridge.mqtt.actuate;
 
-import io.micrometer.core.instrument.Tags;
+import java.time.Instant;
+import java.util.Objects;
 
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.route.RouteState;
 import io.gobridge.mqtt.router.support.RouterStatistics;
+import io.gobridge.mqtt.router.traffic.RouteTraffic;
 import io.gobridge.mqtt.runtime.SessionClock;
+import io.micrometer.core.instrument.Tags;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The meters of one route.
@@ -30,6 +34,9 @@ record RouteMeters(MeterBinding meters) {
 			this.meters.gauge("route.sharing.suspended", "state",
 					"1 while a route with a transaction size has returned to one transaction per message",
 					Tags.of("route", route), (any) -> (any.sharingSuspension(route) != null) ? 1 : 0);
+			this.meters.gauge("route.silence", "seconds",
+					"How long ago a route last got a message, or became active without one; 0 in a standby",
+					Tags.of("route", route), (any) -> SessionDescriber.seconds(silentSince(any.traffic(route)), clock));
 		}
 		Tags tags = Tags.of("route", route);
 
@@ -50,6 +57,10 @@ record RouteMeters(MeterBinding meters) {
 						return ((registration != null) ? registration.state() : RouteState.STOPPED) == state ? 1 : 0;
 					});
 		}
+	}
+
+	private static @Nullable Instant silentSince(@Nullable RouteTraffic traffic) {
+		return (traffic != null) ? Objects.requireNonNullElse(traffic.lastReceivedAt(), traffic.since()) : null;
 	}
 
 	void deadLetters(String route) {

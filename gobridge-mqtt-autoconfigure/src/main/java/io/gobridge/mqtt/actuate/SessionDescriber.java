@@ -23,6 +23,7 @@ import io.gobridge.mqtt.router.support.RouterSnapshot;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.router.support.RouterStatistics.Event;
 import io.gobridge.mqtt.router.support.WaitingTopic;
+import io.gobridge.mqtt.router.traffic.RouteTraffic;
 import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.ConnAck;
@@ -103,11 +104,12 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock) {
 	private static SessionDescription.RouteDescription describe(MqttRouteSnapshot route, MqttSessionParts parts,
 			@Nullable FailureHandling failures) {
 		List<HeldKey> held = (failures != null) ? failures.heldKeys(HELD_KEYS) : List.of();
+		RouteTraffic traffic = parts.traffic(route.id());
 		return new SessionDescription.RouteDescription(route.id(), route.topics(), route.state().name(),
 				route.handled(), route.failed(), route.deadLettered(), parts.duplicates(route.id()),
 				parts.skipped(route.id()), (failures != null) ? failures.heldKeyCount() : 0,
 				held.stream().map(SessionDescriber::describe).toList(), describe(parts.pauses().status(route.id())),
-				describe(parts.sharingSuspension(route.id())));
+				describe(parts.sharingSuspension(route.id())), (traffic != null) ? traffic.lastReceivedAt() : null);
 	}
 
 	private static SessionDescription.@Nullable SharingSuspended describe(

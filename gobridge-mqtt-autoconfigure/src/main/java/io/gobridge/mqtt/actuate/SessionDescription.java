@@ -129,7 +129,8 @@ record SessionDescription(String state, @Nullable Boolean leader, @Nullable Stri
 	@JsonInclude(JsonInclude.Include.ALWAYS)
 	record RouteDescription(String id, List<String> topics, String state, long handled, long failed, long deadLettered,
 			long duplicates, long skipped, int heldKeyCount, List<HeldKeyDescription> heldKeys,
-			@Nullable PauseDescription pause, @Nullable SharingSuspended sharingSuspended) {
+			@Nullable PauseDescription pause, @Nullable SharingSuspended sharingSuspended,
+			@Nullable Instant lastReceivedAt) {
 	}
 
 	/** Why a route with a transaction size uses one transaction per message. */

@@ -63,7 +63,7 @@ public record SubscriptionStatus(String filter, int qos, @Nullable Integer grant
 	 * What an operator has to know about it.
 	 * @return a sentence, or {@code null} if nothing is wrong
 	 */
-	@Nullable String problem() {
+	public @Nullable String problem() {
 		if (this.reasonCode == null || this.state == SubscriptionState.ACTIVE) {
 			return null;
 		}

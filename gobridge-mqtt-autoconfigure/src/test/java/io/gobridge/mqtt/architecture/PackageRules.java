@@ -37,8 +37,8 @@ final class PackageRules {
 			List.of("transport.codec", "transport.socket", "transport"),
 			List.of("route.method", "route.result", "route.payload", "route.key", "route", "route.json"),
 			List.of("inbox.log", "inbox.queue", "inbox"),
-			List.of("router", "router.support", "router.lane", "router.settlement", "router.dispatch", "router.failure",
-					"router.inbox", "router.inbound"),
+			List.of("router", "router.support", "router.traffic", "router.lane", "router.settlement", "router.dispatch",
+					"router.failure", "router.inbox", "router.inbound"),
 			List.of("engine", "engine.inventory"), List.of("autoconfigure.ssl", "autoconfigure.properties",
 					"autoconfigure.stores", "autoconfigure.diagnostics", "autoconfigure"));
 

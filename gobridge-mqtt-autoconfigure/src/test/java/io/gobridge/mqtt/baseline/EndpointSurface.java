@@ -92,6 +92,10 @@ final class EndpointSurface {
 	private void deadLetters() throws Exception {
 		this.application.deliverTwoFailingMessages();
 		awaitValue(LIST, "", "/deadLetters/1/route", "probe");
+		call("GET mqtt/{session}/routes/probe/recent?limit=1", "default", null);
+		call("GET mqtt/{session}/routes/probe/topics?topic=probe/a", "default", null);
+		call("GET mqtt/{session}/match?topic=probe/a", "default", null);
+		call("GET mqtt/{session}/match?topic=other", "default", null);
 		String first = call(LIST + "?limit={n}", "1", null).at("/deadLetters/0/id").asString();
 		String second = send(LIST + "?after={id}", first, null).json().at("/deadLetters/0/id").asString();
 		call(LIST + "?limit={n}", "0", null);

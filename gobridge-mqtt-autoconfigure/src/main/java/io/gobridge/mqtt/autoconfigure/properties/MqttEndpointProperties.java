@@ -5,16 +5,17 @@ import java.util.Set;
 
 import org.springframework.boot.actuate.endpoint.Show;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.util.unit.DataSize;
 
 /**
- * Who sees what the messages in a backlog say.
+ * Who sees what messages say, and what is recorded of them.
  */
 @ConfigurationProperties("management.endpoint.mqtt")
 public final class MqttEndpointProperties {
 
 	/**
 	 * When to show payload, correlation data and user properties of the messages in a
-	 * backlog.
+	 * backlog, and the payloads of recent ones.
 	 */
 	private Show showValues = Show.NEVER;
 
@@ -23,6 +24,8 @@ public final class MqttEndpointProperties {
 	 * empty, all authenticated users are authorized.
 	 */
 	private final Set<String> roles = new HashSet<>();
+
+	private final Recording recording = new Recording();
 
 	public Show getShowValues() {
 		return this.showValues;
@@ -34,6 +37,44 @@ public final class MqttEndpointProperties {
 
 	public Set<String> getRoles() {
 		return this.roles;
+	}
+
+	public Recording getRecording() {
+		return this.recording;
+	}
+
+	/**
+	 * The recent messages and the topics of each route.
+	 */
+	public static final class Recording {
+
+		/**
+		 * Whether to keep each route's recent messages and topics in memory while the
+		 * endpoint is exposed.
+		 */
+		private boolean enabled = true;
+
+		/**
+		 * How much heap that may take in each session. Three quarters are for topics.
+		 */
+		private DataSize maxSize = DataSize.ofMegabytes(16);
+
+		public boolean isEnabled() {
+			return this.enabled;
+		}
+
+		public void setEnabled(boolean enabled) {
+			this.enabled = enabled;
+		}
+
+		public DataSize getMaxSize() {
+			return this.maxSize;
+		}
+
+		public void setMaxSize(DataSize maxSize) {
+			this.maxSize = maxSize;
+		}
+
 	}
 
 }

@@ -52,8 +52,12 @@ public record BacklogSelection(String route, @Nullable TopicFilter topicFilter, 
 
 	/** Whether it is known to include an entry; one that was let go has no topic. */
 	boolean includes(InboxEntry entry) {
-		String topic = entry.topicIfHeld();
-		return mayInclude(entry.sequence, entry.receivedAt)
+		return includes(entry.sequence, entry.topicIfHeld(), entry.receivedAt);
+	}
+
+	/** Whether it is known to include a message of its route. */
+	public boolean includes(long sequence, @Nullable String topic, long receivedAt) {
+		return mayInclude(sequence, receivedAt)
 				&& (this.topicFilter == null || (topic != null && this.topicFilter.matches(topic)));
 	}
 

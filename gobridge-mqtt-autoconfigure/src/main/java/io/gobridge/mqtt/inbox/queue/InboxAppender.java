@@ -149,6 +149,7 @@ public final class InboxAppender {
 		try {
 			// Backwards, so that the acknowledgements leave together.
 			for (int i = batch.size() - 1; i >= 0; i--) {
+				batch.get(i).number(records.get(i).sequence());
 				batch.get(i).intake.stored();
 			}
 		}
@@ -278,6 +279,8 @@ public final class InboxAppender {
 
 		private List<QueueKey> keys = List.of();
 
+		private boolean numbered;
+
 		public PendingAppend(MqttDelivery message, int[] identifiers, List<QueueKey> keys, IntakeCallback intake,
 				AtomicInteger uncommitted) {
 			this.message = message;
@@ -312,7 +315,15 @@ public final class InboxAppender {
 			this.keys = keys;
 		}
 
+		private void number(long sequence) {
+			if (!this.numbered) {
+				this.numbered = true;
+				this.intake.numbered(sequence);
+			}
+		}
+
 		private void done() {
+			number(IntakeCallback.NOT_STORED);
 			reassign(List.of());
 			if (!isQos0()) {
 				this.uncommitted.decrementAndGet();

@@ -4,8 +4,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 
-import org.jspecify.annotations.Nullable;
-
 import io.gobridge.mqtt.deadletter.AbandonedRedriveException;
 import io.gobridge.mqtt.deadletter.NotHandledException;
 import io.gobridge.mqtt.deadletter.RedriveException;
@@ -18,10 +16,12 @@ import io.gobridge.mqtt.route.PayloadValidationException;
 import io.gobridge.mqtt.router.settlement.DeliveryProgress;
 import io.gobridge.mqtt.router.settlement.DeliveryState;
 import io.gobridge.mqtt.router.settlement.Settlement;
+import io.gobridge.mqtt.router.traffic.Arrival;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.ValueFreeText;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The source of a dead letter or stored retry that goes through a route again. The broker
@@ -54,7 +54,7 @@ public final class RedriveSource implements Settlement, Recovery {
 		this.origin = origin;
 		this.runner = dispatch.runner();
 		this.progress = new DeliveryProgress(attempts, false);
-		this.routed = new RoutedDelivery(this.runner, this, this::call, delivery, this);
+		this.routed = new RoutedDelivery(this.runner, this, this::call, delivery, this, Arrival.NONE);
 	}
 
 	/**

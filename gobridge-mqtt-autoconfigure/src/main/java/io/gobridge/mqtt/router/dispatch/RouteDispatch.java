@@ -7,8 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-import org.jspecify.annotations.Nullable;
-
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.BatchRouteHandler;
@@ -21,6 +19,9 @@ import io.gobridge.mqtt.router.settlement.AnsweredRequests;
 import io.gobridge.mqtt.router.settlement.Settlement;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterStatistics;
+import io.gobridge.mqtt.router.traffic.Arrival;
+import io.gobridge.mqtt.router.traffic.RouteTraffic;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the messages of one route into its lanes, and from there to a call of their own,
@@ -46,11 +47,14 @@ public final class RouteDispatch {
 
 	private final CallRunner runner;
 
+	private final RouteTraffic traffic;
+
 	private final Consumer<RoutedDelivery> turn = this::begin;
 
 	public RouteDispatch(RouterContext context, Route route, HandlerLife life, FailureHandling failures,
-			ReplyHandling replies, AnsweredRequests answered, BatchTiming timing) {
+			ReplyHandling replies, AnsweredRequests answered, BatchTiming timing, RouteTraffic traffic) {
 		this.route = route;
+		this.traffic = traffic;
 		this.failures = failures;
 		this.statistics = context.statistics();
 		this.life = life;
@@ -75,6 +79,10 @@ public final class RouteDispatch {
 
 	public Route route() {
 		return this.route;
+	}
+
+	public RouteTraffic traffic() {
+		return this.traffic;
 	}
 
 	CallRunner runner() {
@@ -154,13 +162,16 @@ public final class RouteDispatch {
 	}
 
 	/**
-	 * Hands a delivery to each of its routes.
+	 * Hands a delivery that bypasses the inbox to each of its routes.
 	 * @return how many of them have been stopped and have not taken it
 	 */
 	public static int offer(List<RouteDispatch> routes, MqttDelivery delivery, @Nullable Settlement settlement) {
 		int gone = 0;
 		for (int i = 0; i < routes.size(); i++) {
-			if (!routes.get(i).offer(delivery, settlement)) {
+			RouteDispatch route = routes.get(i);
+			Arrival arrival = route.traffic.arrived(delivery);
+			if (!route.offer(delivery, settlement, arrival)) {
+				arrival.givenBack();
 				gone++;
 			}
 		}
@@ -169,17 +180,19 @@ public final class RouteDispatch {
 
 	/**
 	 * Hands a delivery to a lane of the route. Never blocks.
+	 * @param arrival is told its outcome
 	 * @return {@code false} if the lane was stopped; the caller then has to take care of
 	 * the delivery
 	 */
 	@RunsOn({ RunsOn.Kind.WIRE, RunsOn.Kind.SESSION })
-	private boolean offer(MqttDelivery delivery, @Nullable Settlement settlement) {
+	public boolean offer(MqttDelivery delivery, @Nullable Settlement settlement, Arrival arrival) {
 		if (settlement == null && this.life.isStopping()) {
 			// The session still receives, but only for its inbox.
 			return false;
 		}
 		Lane lane = this.route.lane(delivery.topic());
-		RoutedDelivery routed = new RoutedDelivery(this.runner, this.failures, this.turn, delivery, settlement);
+		RoutedDelivery routed = new RoutedDelivery(this.runner, this.failures, this.turn, delivery, settlement,
+				arrival);
 		boolean fits = settlement != null || routed.charge(lane.memory());
 		if (fits && lane.offer(routed)) {
 			return true;
@@ -195,6 +208,7 @@ public final class RouteDispatch {
 			routed.releaseCharge();
 			this.statistics.shed(RouterStatistics.Shed.LANE_FULL);
 			this.failures.shed();
+			arrival.givenBack();
 		}
 		return true;
 	}

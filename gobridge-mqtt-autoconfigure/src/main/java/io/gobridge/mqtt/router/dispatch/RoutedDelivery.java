@@ -10,9 +10,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-import io.micrometer.observation.Observation;
-import org.jspecify.annotations.Nullable;
-
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.DeliveryContext;
 import io.gobridge.mqtt.message.MqttDelivery;
@@ -28,8 +25,12 @@ import io.gobridge.mqtt.router.settlement.DeliveryState;
 import io.gobridge.mqtt.router.settlement.Settlement;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterStatistics;
+import io.gobridge.mqtt.router.traffic.Arrival;
+import io.gobridge.mqtt.router.traffic.Outcome;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.Futures;
+import io.micrometer.observation.Observation;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A message on its way through one route, whether it comes from the broker, the inbox or
@@ -70,6 +71,9 @@ public final class RoutedDelivery
 
 	private final DeliveryProgress progress;
 
+	/** Shows operators its outcome. */
+	private final Arrival arrival;
+
 	/** Apart from the state, since its transaction may end during a call or after it. */
 	private volatile Deferral deferral = Deferral.NONE;
 
@@ -100,12 +104,13 @@ public final class RoutedDelivery
 	private int charge;
 
 	RoutedDelivery(CallRunner runner, Recovery recovery, Consumer<RoutedDelivery> turn, MqttDelivery delivery,
-			@Nullable Settlement settlement) {
+			@Nullable Settlement settlement, Arrival arrival) {
 		this.runner = runner;
 		this.recovery = recovery;
 		this.turn = turn;
 		this.delivery = delivery;
 		this.settlement = settlement;
+		this.arrival = arrival;
 		this.progress = (settlement != null) ? settlement.progress() : new DeliveryProgress();
 		this.sibling = (settlement != null) ? settlement.join(this) : null;
 	}
@@ -157,6 +162,7 @@ public final class RoutedDelivery
 	@Override
 	public void discarded() {
 		releaseCharge();
+		this.arrival.givenBack();
 		// A QoS 1 or QoS 2 packet stays unacknowledged: the broker still has it.
 		if (this.settlement == null) {
 			this.runner.statistics().shed(RouterStatistics.Shed.CLOSING);
@@ -353,7 +359,7 @@ public final class RoutedDelivery
 		}
 		if (settles()) {
 			route().registration().countSkipped();
-			release();
+			release(Outcome.SKIPPED);
 		}
 		return true;
 	}
@@ -378,6 +384,7 @@ public final class RoutedDelivery
 
 	/** An attempt has failed, and another may follow. */
 	public void waits() {
+		this.arrival.unlessEnded(Outcome.RETRYING);
 		this.progress.moveTo(DeliveryState.WAITING);
 	}
 
@@ -555,7 +562,7 @@ public final class RoutedDelivery
 		if (settles()) {
 			this.runner.route().registration().countHandled();
 			this.recovery.succeeded(this);
-			release();
+			release(Outcome.HANDLED);
 		}
 	}
 
@@ -566,7 +573,7 @@ public final class RoutedDelivery
 	void duplicate() {
 		if (settles()) {
 			route().registration().countDuplicate();
-			release();
+			release(Outcome.DUPLICATE);
 		}
 	}
 
@@ -630,7 +637,7 @@ public final class RoutedDelivery
 
 		this.runner.route().registration().countHandled();
 		this.recovery.succeeded(this);
-		return inContext(releaseAndTell());
+		return inContext(releaseAndTell(Outcome.HANDLED));
 	}
 
 	@Override
@@ -676,7 +683,8 @@ public final class RoutedDelivery
 	/**
 	 * Acknowledges on behalf of this route, once it has taken the settlement.
 	 */
-	void release() {
+	void release(Outcome outcome) {
+		this.arrival.ended(outcome);
 		this.progress.moveTo(DeliveryState.SETTLED);
 		releaseCharge();
 		if (this.settlement != null) {
@@ -701,8 +709,8 @@ public final class RoutedDelivery
 		}
 	}
 
-	public CompletableFuture<SettlementResult> releaseAndTell() {
-		release();
+	public CompletableFuture<SettlementResult> releaseAndTell(Outcome outcome) {
+		release(outcome);
 		return (this.settlement != null) ? this.settlement.result()
 				: CompletableFuture.completedFuture(SettlementResult.WRITTEN);
 	}
@@ -713,6 +721,7 @@ public final class RoutedDelivery
 	 */
 	public CompletableFuture<SettlementResult> leaveAndTell() {
 		this.progress.moveTo(DeliveryState.LEFT);
+		this.arrival.givenBack();
 		if (this.settlement != null) {
 			this.settlement.leave(this);
 		}

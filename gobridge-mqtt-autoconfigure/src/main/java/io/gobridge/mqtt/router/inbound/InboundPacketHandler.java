@@ -8,6 +8,7 @@ import io.gobridge.mqtt.router.settlement.Receipt;
 import io.gobridge.mqtt.router.support.BrokerQuirks;
 import io.gobridge.mqtt.router.support.ReplyIntake;
 import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.router.traffic.ArrivalLog;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.InboundFlow;
 import io.gobridge.mqtt.session.PoisonMessage;
@@ -66,6 +67,14 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 		MqttDelivery delivery = this.dispatcher.restoreTopic(received, this.rewritesDots);
 		// RabbitMQ sends one copy, and omits the identifier of a filter with dots.
 		int[] identifiers = (delivery == received) ? named : NO_IDENTIFIERS;
+		if (ArrivalLog.isEnabled()) {
+			ArrivalLog.arrived(delivery,
+					this.dispatcher.table()
+						.wanting(delivery, identifiers)
+						.stream()
+						.map((to) -> to.route().id())
+						.toList());
+		}
 		this.scaleIn.arrived(delivery);
 		if (this.tracker.isQuiesced()) {
 			// The reconnect waits for handlers, which may wait for this reply.
@@ -119,6 +128,12 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 	@RunsOn(RunsOn.Kind.WIRE)
 	public void poison(PoisonMessage message) {
 		MqttDelivery delivery = message.delivery();
+		if (ArrivalLog.isEnabled()) {
+			ArrivalLog.refused(delivery, message.payloadSize(), message.problem());
+		}
+		this.dispatcher.table()
+			.matching(delivery.topic())
+			.forEach((route) -> route.traffic().refused(delivery, message.payloadSize()));
 		this.scaleIn.arrived(delivery);
 		if (delivery.qos() > 0) {
 			this.tracker.arrived();

@@ -12,8 +12,6 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 
-import org.jspecify.annotations.Nullable;
-
 import io.gobridge.mqtt.plan.SubscriptionPlan;
 import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.route.RouteRegistration;
@@ -38,7 +36,9 @@ import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.settlement.AnsweredRequests;
 import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.router.traffic.Traffic;
 import io.gobridge.mqtt.session.ConnectionEpoch;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Assembles and holds the routes of a session: those that take deliveries, those of them
@@ -63,6 +63,8 @@ final class RouteSet {
 
 	private final FailureLog log;
 
+	private final Traffic traffic;
+
 	private final Map<RouteRegistration, RouteDispatch> dispatches = new LinkedHashMap<>();
 
 	private final Set<RouteDispatch> paused = new HashSet<>();
@@ -75,13 +77,14 @@ final class RouteSet {
 	private volatile long sessionStart;
 
 	RouteSet(RouterContext context, LaneSettings lanes, @Nullable DeadLetterWriter deadLetters,
-			@Nullable StoredRetries retries, BatchTiming batches, FailureLog log) {
+			@Nullable StoredRetries retries, BatchTiming batches, FailureLog log, Traffic traffic) {
 		this.context = context;
 		this.lanes = lanes;
 		this.deadLetters = deadLetters;
 		this.retries = retries;
 		this.batches = batches;
 		this.log = log;
+		this.traffic = traffic;
 		this.life = newLife(null);
 		this.redeliveries = new RedeliveryCounter(context.settings(), context.clock(), context.ports().degradations());
 		this.recoverer = new DeliveryRecoverer(context, this.redeliveries, deadLetters, retries, log);
@@ -92,6 +95,7 @@ final class RouteSet {
 		this.dispatches.clear();
 		this.paused.clear();
 		this.draining.clear();
+		this.traffic.start();
 		this.life = newLife(inbox);
 		if (this.deadLetters != null) {
 			this.deadLetters.start((inbox != null && inbox.isEnabled()) ? inbox::keep : null);
@@ -136,6 +140,7 @@ final class RouteSet {
 				// What it has taken is still handled, even if it was paused.
 				this.paused.remove(dispatch);
 				route.remove();
+				this.traffic.remove(route.id());
 				withInbox(InboxRouting::finish, dispatch);
 				route.resumeLanes();
 				dispatch.finish();
@@ -164,7 +169,7 @@ final class RouteSet {
 				new FailurePolicy(route, decisions, outages, scheduler, this.recoverer, executor, life, this.log),
 				new ReplySender(this.context, route, decisions.retry(), outages, scheduler, life, executor,
 						this.deadLetters, this.log),
-				new AnsweredRequests(() -> this.sessionStart), this.batches);
+				new AnsweredRequests(() -> this.sessionStart), this.batches, this.traffic.add(route.id()));
 		if (registration.state() == RouteState.PAUSED) {
 			this.paused.add(dispatch);
 			route.pauseLanes();

@@ -11,8 +11,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 
-import org.jspecify.annotations.Nullable;
-
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.deadletter.EmbeddedRetryStore;
@@ -51,6 +49,7 @@ import io.gobridge.mqtt.router.support.RouterSnapshot;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.router.support.UnsettledDelivery;
 import io.gobridge.mqtt.router.support.WaitingTopic;
+import io.gobridge.mqtt.router.traffic.Traffic;
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.runtime.SessionClock;
@@ -59,6 +58,7 @@ import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.ContinuedIntake;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.InboundFlow;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Assembles the inbound side of a session, and starts and stops it. Lives as long as the
@@ -76,6 +76,8 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	private final @Nullable DeadLetterWriter deadLetters;
 
 	private final @Nullable StoredRetries retries;
+
+	private final Traffic traffic;
 
 	private final RouteSet routes;
 
@@ -140,7 +142,8 @@ public final class Router implements InboundFlow, ContinuedIntake {
 				this.redeliveries, log) : null;
 		BatchTiming batches = new BatchTiming(new BrokerWindow(settings.receiveMaximum(), clock), this::unacknowledged,
 				loop);
-		this.routes = new RouteSet(this.context, lanes, deadLetters, this.retries, batches, log);
+		this.traffic = new Traffic(clock);
+		this.routes = new RouteSet(this.context, lanes, deadLetters, this.retries, batches, log, this.traffic);
 		this.dispatcher = new InboundMessageDispatcher(this.context, this.routes, batches, deadLetters, log);
 		this.poisons = new PoisonMessages(settings.session(), deadLetters, clock, statistics(), log.limit());
 		this.inboxes = (directory, executor) -> new InboxRouting(this.context, directory, executor, deadLetters,
@@ -317,6 +320,11 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		return gate;
 	}
 
+	@Override
+	public void elected() {
+		this.traffic.elected();
+	}
+
 	private boolean isStopping() {
 		return this.dispatcher.isQuiesced() || this.routes.life().isStopping();
 	}
@@ -414,6 +422,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		this.dispatcher.quiesce();
 		stopFeeding();
 		interruptHandlers();
+		this.traffic.stop();
 		this.watch.brokerQueue().stop();
 		this.closeDeferred = holdsOnlyCopies();
 		if (!this.closeDeferred) {
@@ -484,6 +493,11 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	/** What the routes have to do. */
 	public HandlerWatch watch() {
 		return this.watch;
+	}
+
+	/** What has arrived for the routes. */
+	public Traffic traffic() {
+		return this.traffic;
 	}
 
 	/** What this router has counted. */

@@ -25,6 +25,7 @@ import io.gobridge.mqtt.inbox.queue.OperatedRoutes;
 import io.gobridge.mqtt.inbox.queue.QueueBacklog;
 import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.router.traffic.Outcome;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
@@ -230,7 +231,12 @@ public final class BacklogControl {
 
 		@Override
 		public void ended(BacklogOrder order) {
-			report(order, Objects.requireNonNull(order.outcome()));
+			BacklogOrder.Outcome outcome = Objects.requireNonNull(order.outcome());
+			report(order, outcome);
+			if (order.action() == Action.DISCARD && outcome.completed()) {
+				feedsOf(order.route()).forEach(
+						(feed) -> feed.dispatch.traffic().withdrawn(order.selection()::includes, Outcome.DISCARDED));
+			}
 			if (order.action() == Action.MOVE) {
 				BacklogControl.this.context.loop().execute(BacklogControl.this.sortAgain);
 			}

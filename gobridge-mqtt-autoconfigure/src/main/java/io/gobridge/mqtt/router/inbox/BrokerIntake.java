@@ -1,10 +1,13 @@
 package io.gobridge.mqtt.router.inbox;
 
+import java.util.List;
+import java.util.function.LongConsumer;
+
 import io.gobridge.mqtt.inbox.queue.IntakeCallback;
 import io.gobridge.mqtt.router.settlement.Receipt;
 
 /** What the broker is owed for a message, on behalf of some of its routes. */
-record BrokerIntake(Receipt receipt, int routes) implements IntakeCallback {
+record BrokerIntake(Receipt receipt, int routes, List<LongConsumer> arrivals) implements IntakeCallback {
 
 	@Override
 	public boolean isStale() {
@@ -14,6 +17,11 @@ record BrokerIntake(Receipt receipt, int routes) implements IntakeCallback {
 	@Override
 	public boolean claim() {
 		return !this.receipt.isStale() && this.receipt.claim();
+	}
+
+	@Override
+	public void numbered(long sequence) {
+		this.arrivals.forEach((arrival) -> arrival.accept(sequence));
 	}
 
 	@Override

@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -343,14 +344,17 @@ public final class InboxRouting {
 	@RunsOn({ RunsOn.Kind.WIRE, RunsOn.Kind.SESSION })
 	public int offer(List<RouteDispatch> routes, MqttDelivery delivery, @Nullable Receipt receipt, int[] identifiers) {
 		List<QueueKey> keys = List.of();
+		List<LongConsumer> arrivals = new ArrayList<>(routes.size());
 		int gone = 0;
 		for (int i = 0; i < routes.size(); i++) {
 			RouteFeed feed = this.feeds.get(routes.get(i));
 			if (feed == null || (receipt == null && !storesQos0(routes.get(i)))
 					|| (!this.enabled && feed.isBypassed(this.batches))) {
 				gone += RouteDispatch.offer(List.of(routes.get(i)), delivery, receipt);
+				continue;
 			}
-			else if (keys.isEmpty()) {
+			arrivals.add(feed.dispatch.traffic().arrivedForInbox(delivery));
+			if (keys.isEmpty()) {
 				keys = feed.keys;
 			}
 			else {
@@ -359,17 +363,18 @@ public final class InboxRouting {
 			}
 		}
 		if (!keys.isEmpty()) {
-			append(delivery, receipt, identifiers, keys);
+			append(delivery, receipt, identifiers, keys, arrivals);
 		}
 		return gone;
 	}
 
-	private void append(MqttDelivery delivery, @Nullable Receipt receipt, int[] identifiers, List<QueueKey> keys) {
+	private void append(MqttDelivery delivery, @Nullable Receipt receipt, int[] identifiers, List<QueueKey> keys,
+			List<LongConsumer> arrivals) {
 		if (receipt != null) {
-			this.inbox.append(delivery, identifiers, keys, new BrokerIntake(receipt, keys.size()));
+			this.inbox.append(delivery, identifiers, keys, new BrokerIntake(receipt, keys.size(), arrivals));
 		}
 		else {
-			this.qos0.append(delivery, identifiers, keys);
+			this.qos0.append(delivery, identifiers, keys, arrivals);
 		}
 	}
 
@@ -383,7 +388,7 @@ public final class InboxRouting {
 			receipt.expect(1);
 		}
 		append(delivery, receipt, identifiers, (coveredBy != null) ? this.waiting.of(QueueKey.Kind.COVERED, coveredBy)
-				: this.waiting.of(QueueKey.Kind.UNMATCHED, List.of()));
+				: this.waiting.of(QueueKey.Kind.UNMATCHED, List.of()), List.of());
 	}
 
 	/** Stores a dead letter, which is then written to its store like any backlog. */

@@ -3,9 +3,11 @@ package io.gobridge.mqtt.router.inbox;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.inbox.Inbox;
+import io.gobridge.mqtt.inbox.queue.IntakeCallback;
 import io.gobridge.mqtt.inbox.queue.Qos0Callback;
 import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.message.MqttDelivery;
@@ -58,13 +60,14 @@ final class Qos0Intake {
 				"Check the disk, or raise the heap.", inbox::isBlocked);
 	}
 
-	void append(MqttDelivery message, int[] identifiers, List<QueueKey> keys) {
+	void append(MqttDelivery message, int[] identifiers, List<QueueKey> keys, List<LongConsumer> arrivals) {
 		int charge = this.memory.charge(message);
 		if (charge == InboundMemory.Account.REFUSED) {
+			arrivals.forEach((arrival) -> arrival.accept(IntakeCallback.NOT_STORED));
 			this.behind.dropped();
 		}
 		else {
-			this.inbox.append(message, identifiers, keys, new Charge(charge));
+			this.inbox.append(message, identifiers, keys, new Charge(charge, arrivals));
 		}
 	}
 
@@ -82,8 +85,16 @@ final class Qos0Intake {
 
 		private final int bytes;
 
-		Charge(int bytes) {
+		private final List<LongConsumer> arrivals;
+
+		Charge(int bytes, List<LongConsumer> arrivals) {
 			this.bytes = bytes;
+			this.arrivals = arrivals;
+		}
+
+		@Override
+		public void numbered(long sequence) {
+			this.arrivals.forEach((arrival) -> arrival.accept(sequence));
 		}
 
 		@Override

@@ -15,10 +15,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.inbox.queue.InboxEntry;
 import io.gobridge.mqtt.inbox.queue.InboxReader;
@@ -35,12 +31,17 @@ import io.gobridge.mqtt.router.settlement.DeliveryState;
 import io.gobridge.mqtt.router.settlement.ParkedMessages;
 import io.gobridge.mqtt.router.settlement.Settlement.Participant;
 import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.router.traffic.Arrival;
+import io.gobridge.mqtt.router.traffic.Outcome;
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.ClockSteps;
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.Loss;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.topic.TopicNames;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Feeds one route from the inbox as a broker would: in order, within a window of
@@ -75,8 +76,6 @@ final class RouteFeed {
 	private final BooleanSupplier open;
 
 	private final int window;
-
-	private final List<RouteDispatch> route;
 
 	private final Mutex lock = new Mutex();
 
@@ -117,7 +116,6 @@ final class RouteFeed {
 			ClockSteps clock, BooleanSupplier open, AtomicLong holdPool) {
 		this.context = context;
 		this.dispatch = dispatch;
-		this.route = List.of(dispatch);
 		this.inbox = inbox;
 		this.limit = limit;
 		this.clock = clock;
@@ -171,6 +169,7 @@ final class RouteFeed {
 					break;
 				}
 				this.allowance--;
+				this.dispatch.traffic().read(entry.sequence(), entry.delivery());
 				if (!this.held.parks(entry)) {
 					offer(new InboxReceipt(this, entry, new DeliveryProgress(), null));
 				}
@@ -204,9 +203,13 @@ final class RouteFeed {
 
 	private void offer(InboxReceipt receipt) {
 		this.unsettled.put(receipt.entry.sequence(), receipt);
-		if (RouteDispatch.offer(this.route, receipt.delivery, receipt) > 0) {
+		if (!this.dispatch.offer(receipt.delivery, receipt, arrival(receipt))) {
 			this.stopping = true;
 		}
+	}
+
+	private Arrival arrival(InboxReceipt receipt) {
+		return this.dispatch.traffic().stored(receipt.entry.sequence());
 	}
 
 	boolean begin(InboxReceipt receipt, Participant participant) {
@@ -276,6 +279,7 @@ final class RouteFeed {
 		}
 		String id = this.key.route();
 		this.dispatch.route().registration().countExpired();
+		arrival(receipt).ended(Outcome.EXPIRED);
 		this.context.statistics().lost(Loss.INBOX_EXPIRED);
 		this.limit.log("expired in " + id,
 				(first) -> logger.warn("Route '{}': a message on {} has expired in the inbox, and is not handled", id,
@@ -544,6 +548,10 @@ final class RouteFeed {
 				this.context.loop().schedule(this::nextRound, Duration.ZERO);
 			}
 		});
+		// Only a skip takes running messages, and it makes a dead letter.
+		this.dispatch.traffic()
+			.withdrawn((sequence, topic, receivedAt) -> chosen.test(sequence) && !result.kept().contains(sequence),
+					evenRunning ? Outcome.DEAD_LETTERED : Outcome.DISCARDED);
 		// Outside the lock, since failure handling takes its own first.
 		begun.forEach(this.dispatch.failures()::released);
 		this.dispatch.purge();

@@ -12,6 +12,7 @@ import io.gobridge.mqtt.runtime.Tenure;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.Election;
+import io.gobridge.mqtt.session.InboundFlow;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionHistory;
 import io.gobridge.mqtt.session.SessionSettings;
@@ -43,6 +44,8 @@ final class Candidacy implements Election.Candidate {
 
 	private final SessionHistory history;
 
+	private final InboundFlow inbound;
+
 	private final SessionLoop loop;
 
 	private final ConnectionCycle cycle;
@@ -64,11 +67,12 @@ final class Candidacy implements Election.Candidate {
 	/** Answered when the connection has ended. */
 	private List<CompletableFuture<Void>> leaving = new ArrayList<>();
 
-	Candidacy(SessionHandle handle, SessionSettings settings, SessionHistory history, SessionLoop loop,
-			ConnectionCycle cycle, SessionStatus status) {
+	Candidacy(SessionHandle handle, SessionSettings settings, SessionHistory history, InboundFlow inbound,
+			SessionLoop loop, ConnectionCycle cycle, SessionStatus status) {
 		this.handle = handle;
 		this.settings = settings;
 		this.history = history;
+		this.inbound = inbound;
 		this.loop = loop;
 		this.cycle = cycle;
 		this.status = status;
@@ -157,6 +161,7 @@ final class Candidacy implements Election.Candidate {
 				this.elected = true;
 				// First, so that no handler begins on what an earlier term has read.
 				this.history.renew();
+				this.inbound.elected();
 				this.handle.tenure(tenure);
 				logger.info("Session '{}': this instance is the leader", this.settings.name());
 				this.cycle.start(false);

@@ -149,7 +149,7 @@ public final class ManagedSession implements MqttSession {
 		this.runs = new ReconcileRuns(reconciler, loop, this.requests, this.status::reconciled);
 		this.cycle = new ConnectionCycle(handle, settings, connector, identifiers, inbound, outbound, history, clock,
 				loop, this.requests, this.runs, this.status, random);
-		this.candidacy = new Candidacy(handle, settings, history, loop, this.cycle, this.status);
+		this.candidacy = new Candidacy(handle, settings, history, inbound, loop, this.cycle, this.status);
 		handle.attach(this);
 	}
 

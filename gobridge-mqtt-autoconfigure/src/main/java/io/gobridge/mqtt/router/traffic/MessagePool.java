@@ -1,0 +1,150 @@
+package io.gobridge.mqtt.router.traffic;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The recent messages of all routes of a session, within a number of bytes. When those
+ * are used up, routes that hold at least the average give way, so busy routes cannot push
+ * out the few messages of a quiet one. Its monitor guards all lists, and no lock but an
+ * {@link Arrival}'s is taken under it.
+ */
+final class MessagePool {
+
+	/** How many messages a route keeps at most. */
+	static final int MESSAGES = 100;
+
+	private final long maxBytes;
+
+	/** The routes that have messages, in the order in which they are asked for room. */
+	private final Set<Share> holders = new LinkedHashSet<>();
+
+	private long bytes;
+
+	MessagePool(long maxBytes) {
+		this.maxBytes = maxBytes;
+	}
+
+	Share newShare() {
+		return new Share();
+	}
+
+	private void makeRoom(Share first) {
+		Share asked = first;
+		while (this.bytes > this.maxBytes) {
+			if (asked.bytes * this.holders.size() >= this.bytes) {
+				asked.dropOldest();
+				asked.arrivals.trimToSize();
+			}
+			else {
+				asked = this.holders.iterator().next();
+				this.holders.remove(asked);
+				this.holders.add(asked);
+			}
+		}
+	}
+
+	/** The messages of one route, oldest first, and so by their sequence numbers. */
+	final class Share {
+
+		private final ArrayList<Arrival> arrivals = new ArrayList<>(0);
+
+		private long bytes;
+
+		private boolean closed;
+
+		void add(Arrival arrival) {
+			synchronized (MessagePool.this) {
+				insert(this.arrivals.size(), arrival);
+			}
+		}
+
+		/** Adds one from the inbox that is older than those that the route saw arrive. */
+		void addEarlier(Arrival arrival) {
+			synchronized (MessagePool.this) {
+				int at = 0;
+				while (at < this.arrivals.size() && this.arrivals.get(at).sequence() != Arrival.UNSTORED
+						&& this.arrivals.get(at).sequence() < arrival.sequence()) {
+					at++;
+				}
+				insert(at, arrival);
+			}
+		}
+
+		private void insert(int at, Arrival arrival) {
+			if (this.closed) {
+				return;
+			}
+			if (this.arrivals.isEmpty()) {
+				MessagePool.this.holders.add(this);
+			}
+			this.arrivals.add(at, arrival);
+			charge(arrival.weight());
+			if (this.arrivals.size() > MESSAGES) {
+				dropOldest();
+			}
+			makeRoom(this);
+		}
+
+		private void dropOldest() {
+			Arrival oldest = this.arrivals.remove(0);
+			charge(-oldest.weight());
+			oldest.forget();
+			if (this.arrivals.isEmpty()) {
+				MessagePool.this.holders.remove(this);
+			}
+		}
+
+		private void charge(int weight) {
+			this.bytes += weight;
+			MessagePool.this.bytes += weight;
+		}
+
+		/** Costs one comparison for a message of a backlog, which is older than all. */
+		Arrival find(long sequence) {
+			synchronized (MessagePool.this) {
+				for (int i = 0; i < this.arrivals.size(); i++) {
+					Arrival arrival = this.arrivals.get(i);
+					long other = arrival.sequence();
+					if (other >= sequence) {
+						return (other == sequence) ? arrival : Arrival.NONE;
+					}
+				}
+				return Arrival.NONE;
+			}
+		}
+
+		List<Arrival> all() {
+			synchronized (MessagePool.this) {
+				return List.copyOf(this.arrivals);
+			}
+		}
+
+		List<RecentMessage> newestFirst() {
+			synchronized (MessagePool.this) {
+				List<RecentMessage> messages = new ArrayList<>(this.arrivals.size());
+				this.arrivals.forEach((arrival) -> messages.add(0, arrival.snapshot()));
+				return messages;
+			}
+		}
+
+		void clear() {
+			synchronized (MessagePool.this) {
+				while (!this.arrivals.isEmpty()) {
+					dropOldest();
+				}
+			}
+		}
+
+		void close() {
+			synchronized (MessagePool.this) {
+				this.closed = true;
+				clear();
+			}
+		}
+
+	}
+
+}

@@ -1,0 +1,168 @@
+package io.gobridge.mqtt.router.traffic;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+
+import io.gobridge.mqtt.message.MqttDelivery;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What has arrived for one route since its session became active or it was registered. A
+ * message counts when it arrives, however long it then waits in the inbox. Safe for any
+ * thread, and nothing blocks.
+ */
+public final class RouteTraffic {
+
+	private static final long NEVER = Long.MIN_VALUE;
+
+	private final Traffic.Period period;
+
+	private final MessagePool.Share recent;
+
+	private final TopicList topics;
+
+	private final AtomicLong lastReceivedAt = new AtomicLong(NEVER);
+
+	private volatile Instant since;
+
+	/** Of the first message that it saw go to the inbox. Set by the inbox's thread. */
+	private volatile long firstStored = Long.MAX_VALUE;
+
+	RouteTraffic(Traffic.Period period, Instant since) {
+		this.period = period;
+		this.since = since;
+		this.recent = period.messages().newShare();
+		this.topics = new TopicList(period.topicRoom());
+	}
+
+	/** A message goes straight to the route. */
+	public Arrival arrived(MqttDelivery message) {
+		return add(message, message.payload().length, Arrival.UNSTORED);
+	}
+
+	/**
+	 * A message for the route goes to the inbox.
+	 * @return takes its sequence number before the route can read it, or 0 if the inbox
+	 * does not store it
+	 */
+	public LongConsumer arrivedForInbox(MqttDelivery message) {
+		Arrival arrival = add(message, message.payload().length, Arrival.BEING_STORED);
+		return (sequence) -> {
+			if (sequence != Arrival.UNSTORED && sequence < this.firstStored) {
+				this.firstStored = sequence;
+			}
+			if (arrival != Arrival.NONE) {
+				arrival.numbered(sequence);
+				arrival.givenBack();
+			}
+		};
+	}
+
+	/** A message on one of the route's topics is too large or malformed. */
+	public void refused(MqttDelivery readable, int payloadSize) {
+		add(readable, payloadSize, Arrival.UNSTORED).ended(Outcome.REFUSED);
+	}
+
+	/**
+	 * The route reads a message from the inbox for the first time. One that came before
+	 * the route was registered counts now, unless an earlier process has received it.
+	 */
+	public void read(long sequence, MqttDelivery message) {
+		if (sequence < this.firstStored && message.receivedAt().toEpochMilli() >= this.period.start().toEpochMilli()
+				&& count(message)) {
+			this.recent.addEarlier(newArrival(message, message.payload().length, sequence));
+		}
+	}
+
+	private Arrival add(MqttDelivery message, int payloadSize, long sequence) {
+		if (!count(message)) {
+			return Arrival.NONE;
+		}
+		Arrival arrival = newArrival(message, payloadSize, sequence);
+		this.recent.add(arrival);
+		return arrival;
+	}
+
+	/** Returns whether messages are recorded. */
+	private boolean count(MqttDelivery message) {
+		long receivedAt = message.receivedAt().toEpochMilli();
+		if (receivedAt > this.lastReceivedAt.get()) {
+			this.lastReceivedAt.accumulateAndGet(receivedAt, Math::max);
+		}
+		if (!isRecorded()) {
+			return false;
+		}
+		this.topics.add(message.topic(), receivedAt, message.retained());
+		return true;
+	}
+
+	private Arrival newArrival(MqttDelivery message, int payloadSize, long sequence) {
+		return new Arrival(this.period.ids().incrementAndGet(), message, payloadSize,
+				this.period.recording().payloads(), sequence);
+	}
+
+	/** The message with a sequence number of the inbox, if it is still a recent one. */
+	public Arrival stored(long sequence) {
+		return isRecorded() ? this.recent.find(sequence) : Arrival.NONE;
+	}
+
+	/** An operator has taken some messages out of the inbox. */
+	public void withdrawn(Selection selection, Outcome outcome) {
+		for (Arrival arrival : this.recent.all()) {
+			long sequence = arrival.sequence();
+			RecentMessage message = arrival.snapshot();
+			if (sequence != Arrival.UNSTORED && sequence != Arrival.BEING_STORED
+					&& selection.includes(sequence, message.topic(), message.receivedAt().toEpochMilli())) {
+				arrival.unlessEnded(outcome);
+			}
+		}
+	}
+
+	/** Whether messages and topics are kept, and not only the last time. */
+	public boolean isRecorded() {
+		return this.period.recording().maxBytes() > 0;
+	}
+
+	/** When it began to count. */
+	public Instant since() {
+		return this.since;
+	}
+
+	/** Returns {@code null} if nothing has arrived. */
+	public @Nullable Instant lastReceivedAt() {
+		long last = this.lastReceivedAt.get();
+		return (last != NEVER) ? Instant.ofEpochMilli(last) : null;
+	}
+
+	/** The recent messages, newest first. */
+	public List<RecentMessage> recent() {
+		return this.recent.newestFirst();
+	}
+
+	public TopicList topics() {
+		return this.topics;
+	}
+
+	void restart(Instant now) {
+		this.since = now;
+		this.lastReceivedAt.set(NEVER);
+		this.recent.clear();
+		this.topics.clear();
+	}
+
+	void close() {
+		this.recent.close();
+		this.topics.close();
+	}
+
+	/** Chooses messages of the inbox. */
+	@FunctionalInterface
+	public interface Selection {
+
+		boolean includes(long sequence, String topic, long receivedAt);
+
+	}
+
+}

@@ -1,0 +1,79 @@
+package io.gobridge.mqtt.router.traffic;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+
+/**
+ * The topics on which one route has received messages. It never evicts one, since the
+ * longest silent topic is the one that an operator looks for. Its monitor guards changes;
+ * a listing takes no lock, so it never holds up the wire.
+ */
+public final class TopicList {
+
+	/** An entry, its node and slots in the map, and the headers of its topic. */
+	private static final int OVERHEAD = 144;
+
+	/** The bytes that the lists of a session may still take. */
+	private final AtomicLong room;
+
+	private final Map<String, TopicActivity> topics = new ConcurrentHashMap<>();
+
+	private long bytes;
+
+	private long unlisted;
+
+	private boolean closed;
+
+	TopicList(AtomicLong room) {
+		this.room = room;
+	}
+
+	synchronized void add(String topic, long receivedAt, boolean retained) {
+		TopicActivity known = this.topics.get(topic);
+		if (known != null) {
+			boolean newest = receivedAt >= known.lastReceivedAt();
+			// With the first copy of the topic, which the map holds as its key.
+			this.topics.put(topic, new TopicActivity(known.topic(), newest ? receivedAt : known.lastReceivedAt(),
+					known.ordinal(), known.count() + 1, newest ? retained : known.retained()));
+		}
+		else if (!this.closed && reserve(OVERHEAD + 2L * topic.length())) {
+			this.topics.put(topic, new TopicActivity(topic, receivedAt, this.topics.size(), 1, retained));
+		}
+		else {
+			this.unlisted++;
+		}
+	}
+
+	private boolean reserve(long weight) {
+		if (this.room.getAndUpdate((left) -> (left >= weight) ? left - weight : left) < weight) {
+			return false;
+		}
+		this.bytes += weight;
+		return true;
+	}
+
+	/** The topics in no order. */
+	public Stream<TopicActivity> stream() {
+		return this.topics.values().stream();
+	}
+
+	/** How many messages came on topics for which there was no room. */
+	public synchronized long unlisted() {
+		return this.unlisted;
+	}
+
+	synchronized void clear() {
+		this.topics.clear();
+		this.room.addAndGet(this.bytes);
+		this.bytes = 0;
+		this.unlisted = 0;
+	}
+
+	synchronized void close() {
+		this.closed = true;
+		clear();
+	}
+
+}

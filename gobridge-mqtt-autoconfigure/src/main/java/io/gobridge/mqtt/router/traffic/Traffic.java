@@ -1,0 +1,92 @@
+package io.gobridge.mqtt.router.traffic;
+
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+import io.gobridge.mqtt.runtime.SessionClock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What has arrived for the routes of a session while it is active on this instance. A
+ * stop forgets it: another instance may get the next messages, and every topic would look
+ * silent. Its monitor guards the changes of periods and routes.
+ */
+public final class Traffic {
+
+	private final SessionClock clock;
+
+	private final Map<String, RouteTraffic> routes = new ConcurrentHashMap<>();
+
+	private Recording recording = Recording.OFF;
+
+	/** Absent while the session is not active. */
+	private @Nullable Period period;
+
+	public Traffic(SessionClock clock) {
+		this.clock = clock;
+	}
+
+	/** Sets what is recorded from the next start on; by default no message or topic. */
+	public synchronized void record(Recording recording) {
+		this.recording = recording;
+	}
+
+	public synchronized void start() {
+		stop();
+		this.period = new Period(this.recording, this.clock.now());
+	}
+
+	public synchronized void stop() {
+		this.period = null;
+		this.routes.values().forEach(RouteTraffic::close);
+		this.routes.clear();
+	}
+
+	/** An exclusive session keeps its routes while another instance leads. */
+	public synchronized void elected() {
+		Instant now = this.clock.now();
+		this.routes.values().forEach((route) -> route.restart(now));
+	}
+
+	/** A route begins. Outside a period it gets no message, and is not listed. */
+	public synchronized RouteTraffic add(String route) {
+		Instant now = this.clock.now();
+		if (this.period == null) {
+			return new RouteTraffic(new Period(Recording.OFF, now), now);
+		}
+		RouteTraffic traffic = new RouteTraffic(this.period, now);
+		this.routes.put(route, traffic);
+		return traffic;
+	}
+
+	/** A route was removed, and its memory is free for the others. */
+	public synchronized void remove(String route) {
+		RouteTraffic traffic = this.routes.remove(route);
+		if (traffic != null) {
+			traffic.close();
+		}
+	}
+
+	/** Returns {@code null} unless the session is active and has the route. */
+	public @Nullable RouteTraffic of(String route) {
+		return this.routes.get(route);
+	}
+
+	/**
+	 * What the routes share from a start to the next stop.
+	 *
+	 * @param topicRoom the bytes that their lists of topics may still take
+	 * @param ids numbers their recent messages
+	 */
+	record Period(Recording recording, Instant start, MessagePool messages, AtomicLong topicRoom, AtomicLong ids) {
+
+		Period(Recording recording, Instant start) {
+			this(recording, start, new MessagePool(recording.messageBytes()), new AtomicLong(recording.topicBytes()),
+					new AtomicLong());
+		}
+
+	}
+
+}

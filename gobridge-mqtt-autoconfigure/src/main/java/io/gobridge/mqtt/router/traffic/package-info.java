@@ -1,0 +1,8 @@
+/**
+ * Internal. What has arrived for each route, kept in memory for operators. Nothing in the
+ * engine depends on it.
+ */
+@NullMarked
+package io.gobridge.mqtt.router.traffic;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,90 @@
+package io.gobridge.mqtt.application.memory;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+
+import io.gobridge.mqtt.application.HttpAnswer;
+import io.gobridge.mqtt.broker.Packets;
+import io.gobridge.mqtt.broker.ScriptedBroker;
+import io.gobridge.mqtt.broker.ScriptedConnection;
+import io.gobridge.mqtt.store.ChildProcess;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * The recording of traffic in a process with a heap of 128 MB. The broker is scripted,
+ * since a real one drops QoS 0 messages that come this fast.
+ */
+@Timeout(600)
+@Tag("slow")
+class RecordingMemoryTests {
+
+	private static final int TOPICS_PER_ROUTE = 1000;
+
+	@AutoClose
+	private final ScriptedBroker broker = ScriptedBroker.run().autoRespond();
+
+	@AutoClose
+	private ChildProcess application;
+
+	@TempDir(cleanup = CleanupMode.ON_SUCCESS)
+	private Path folder;
+
+	private int port;
+
+	@Test
+	void aMillionTopicsOnAThousandRoutesStayWithinTheStatedSize() {
+		start();
+		ScriptedConnection connection = this.broker.connections().get(0);
+		for (int device = 0; device < TOPICS_PER_ROUTE; device++) {
+			String topic = "/devices/%06d/reading".formatted(device);
+			// The last ones are the recent messages.
+			byte[] payload = new byte[(device < TOPICS_PER_ROUTE - 20) ? 8 : 1500];
+			connection.send(IntStream.range(0, RecordingApplication.ROUTES)
+				.mapToObj((route) -> Packets.publish("sites/" + route + topic).payload(payload).build())
+				.toArray(byte[][]::new));
+		}
+
+		JsonNode topics = await().atMost(Duration.ofMinutes(5))
+			.until(() -> get("site999/topics"),
+					(page) -> page.path("matching").asInt() + page.path("unlisted").asInt() == TOPICS_PER_ROUTE);
+		assertThat(topics.path("full").asBoolean()).isTrue();
+		assertThat(topics.at("/topics/0/topic").asString()).isEqualTo("sites/999/devices/000000/reading");
+		assertThat(get("site0/recent").at("/messages/0/payload").asString()).hasSize(1024);
+		await().atMost(Duration.ofMinutes(1))
+			.until(() -> get("site999/recent").at("/messages/0/outcome").asString().matches("HANDLED|DROPPED"));
+		this.application.say("forget");
+		long recorded = Long.parseLong(this.application.line());
+		System.out.printf("recording: %d bytes, %d topics of each route%n", recorded, topics.path("matching").asInt());
+		assertThat(recorded).isBetween(8L << 20, 16L << 20);
+	}
+
+	private void start() {
+		this.application = ChildProcess.start(List.of(),
+				List.of("-Xmx128m", "-XX:+ExitOnOutOfMemoryError", "-XX:+UseSerialGC", "-XX:-UsePerfData",
+						// Otherwise a collection leaves some garbage in place.
+						"-XX:MarkSweepAlwaysCompactCount=1", "-XX:+DisplayVMOutputToStderr", "-cp",
+						System.getProperty("java.class.path")),
+				ProcessBuilder.Redirect.to(this.folder.resolve("application.log").toFile()), RecordingApplication.class,
+				"--spring.application.name=sites", "--server.port=0", "--server.address=127.0.0.1",
+				"--management.endpoints.web.exposure.include=mqtt", "--management.endpoint.mqtt.show-values=always",
+				"--gobridge.mqtt.url=" + this.broker.url(),
+				"--gobridge.mqtt.store.path=" + this.folder.resolve("store"));
+		this.port = Integer.parseInt(this.application.line());
+	}
+
+	private JsonNode get(String path) {
+		return HttpAnswer.to(this.port, "GET", "mqtt/default/routes/" + path, null, null).json();
+	}
+
+}
