@@ -136,7 +136,8 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock) {
 		return new SessionDescription.DegradedDescription(degradation.reason().name(), degradation.subject(),
 				degradation.problem() + ((visible != null) ? ": " + visible : ""), degradation.remedy(),
 				degradation.since(),
-				(skippable != null) ? new SessionDescription.Skip(degradation.subject(), skippable) : null);
+				(skippable != null) ? new SessionDescription.Skip(degradation.subject(), skippable) : null,
+				parts.router().watch().stack(degradation));
 	}
 
 	private static SessionDescription.Connection connection(SessionSnapshot snapshot, SessionSettings settings) {

@@ -32,7 +32,7 @@ record SessionDescription(String state, @Nullable Boolean leader, @Nullable Stri
 	 */
 	@JsonInclude(JsonInclude.Include.ALWAYS)
 	record DegradedDescription(String reason, String subject, String problem, String remedy, Instant since,
-			@Nullable Skip skip) {
+			@Nullable Skip skip, List<String> stack) {
 	}
 
 	/** What a skip request has to name to free a stuck route. */

@@ -78,11 +78,12 @@ class PropertySnippetsTests {
 	}
 
 	static List<Snippet> configurationCanBeUsed() {
-		// Docker Compose, Kubernetes and Liquibase have YAML of their own.
+		// Docker Compose, Kubernetes, Liquibase and Prometheus have YAML of their own.
 		return Snippet.of("properties", "yaml")
 			.stream()
 			.filter((snippet) -> !snippet.text().startsWith("services:") && !snippet.text().contains("apiVersion:"))
-			.filter((snippet) -> !snippet.text().startsWith("databaseChangeLog:"))
+			.filter((snippet) -> !snippet.text().startsWith("databaseChangeLog:")
+					&& !snippet.text().startsWith("groups:"))
 			.toList();
 	}
 

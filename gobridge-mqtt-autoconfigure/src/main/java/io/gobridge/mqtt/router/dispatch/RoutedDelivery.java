@@ -26,7 +26,7 @@ import io.gobridge.mqtt.router.settlement.Settlement;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.router.traffic.Arrival;
-import io.gobridge.mqtt.router.traffic.Outcome;
+import io.gobridge.mqtt.router.traffic.ArrivalOutcome;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.Futures;
 import io.micrometer.observation.Observation;
@@ -359,7 +359,7 @@ public final class RoutedDelivery
 		}
 		if (settles()) {
 			route().registration().countSkipped();
-			release(Outcome.SKIPPED);
+			release(ArrivalOutcome.SKIPPED);
 		}
 		return true;
 	}
@@ -384,7 +384,7 @@ public final class RoutedDelivery
 
 	/** An attempt has failed, and another may follow. */
 	public void waits() {
-		this.arrival.unlessEnded(Outcome.RETRYING);
+		this.arrival.unlessEnded(ArrivalOutcome.RETRYING);
 		this.progress.moveTo(DeliveryState.WAITING);
 	}
 
@@ -562,7 +562,7 @@ public final class RoutedDelivery
 		if (settles()) {
 			this.runner.route().registration().countHandled();
 			this.recovery.succeeded(this);
-			release(Outcome.HANDLED);
+			release(ArrivalOutcome.HANDLED);
 		}
 	}
 
@@ -573,7 +573,7 @@ public final class RoutedDelivery
 	void duplicate() {
 		if (settles()) {
 			route().registration().countDuplicate();
-			release(Outcome.DUPLICATE);
+			release(ArrivalOutcome.DUPLICATE);
 		}
 	}
 
@@ -637,7 +637,7 @@ public final class RoutedDelivery
 
 		this.runner.route().registration().countHandled();
 		this.recovery.succeeded(this);
-		return inContext(releaseAndTell(Outcome.HANDLED));
+		return inContext(releaseAndTell(ArrivalOutcome.HANDLED));
 	}
 
 	@Override
@@ -683,7 +683,7 @@ public final class RoutedDelivery
 	/**
 	 * Acknowledges on behalf of this route, once it has taken the settlement.
 	 */
-	void release(Outcome outcome) {
+	void release(ArrivalOutcome outcome) {
 		this.arrival.ended(outcome);
 		this.progress.moveTo(DeliveryState.SETTLED);
 		releaseCharge();
@@ -709,7 +709,7 @@ public final class RoutedDelivery
 		}
 	}
 
-	public CompletableFuture<SettlementResult> releaseAndTell(Outcome outcome) {
+	public CompletableFuture<SettlementResult> releaseAndTell(ArrivalOutcome outcome) {
 		release(outcome);
 		return (this.settlement != null) ? this.settlement.result()
 				: CompletableFuture.completedFuture(SettlementResult.WRITTEN);

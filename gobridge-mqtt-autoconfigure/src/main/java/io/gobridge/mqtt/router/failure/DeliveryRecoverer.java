@@ -12,7 +12,7 @@ import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.settlement.Settlement;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterStatistics.FailureOutcome;
-import io.gobridge.mqtt.router.traffic.Outcome;
+import io.gobridge.mqtt.router.traffic.ArrivalOutcome;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -83,7 +83,8 @@ public final class DeliveryRecoverer {
 			FailureOutcome outcome) {
 		this.context.statistics().failed(delivery.routeId(), outcome);
 		this.context.ports().errorReplies().givenUp(delivery.delivery(), failure.code(), delivery.context()::run);
-		return delivery.releaseAndTell((outcome == FailureOutcome.DROPPED) ? Outcome.DROPPED : Outcome.DEAD_LETTERED);
+		return delivery.releaseAndTell(
+				(outcome == FailureOutcome.DROPPED) ? ArrivalOutcome.DROPPED : ArrivalOutcome.DEAD_LETTERED);
 	}
 
 	/** A message that the store will not take becomes a dead letter. */
@@ -100,7 +101,7 @@ public final class DeliveryRecoverer {
 					"were stored to be tried again later");
 			delivery.route().registration().countStoredForLater();
 			this.context.statistics().failed(delivery.routeId(), FailureOutcome.RETRY_LATER);
-			return delivery.releaseAndTell(Outcome.RETRY_LATER);
+			return delivery.releaseAndTell(ArrivalOutcome.RETRY_LATER);
 		}).thenCompose((settled) -> settled);
 	}
 

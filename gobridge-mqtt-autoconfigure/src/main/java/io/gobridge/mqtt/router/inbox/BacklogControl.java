@@ -25,7 +25,7 @@ import io.gobridge.mqtt.inbox.queue.OperatedRoutes;
 import io.gobridge.mqtt.inbox.queue.QueueBacklog;
 import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.router.support.RouterContext;
-import io.gobridge.mqtt.router.traffic.Outcome;
+import io.gobridge.mqtt.router.traffic.ArrivalOutcome;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
@@ -234,8 +234,8 @@ public final class BacklogControl {
 			BacklogOrder.Outcome outcome = Objects.requireNonNull(order.outcome());
 			report(order, outcome);
 			if (order.action() == Action.DISCARD && outcome.completed()) {
-				feedsOf(order.route()).forEach(
-						(feed) -> feed.dispatch.traffic().withdrawn(order.selection()::includes, Outcome.DISCARDED));
+				feedsOf(order.route()).forEach((feed) -> feed.dispatch.traffic()
+					.withdrawn(order.selection()::includes, ArrivalOutcome.DISCARDED));
 			}
 			if (order.action() == Action.MOVE) {
 				BacklogControl.this.context.loop().execute(BacklogControl.this.sortAgain);

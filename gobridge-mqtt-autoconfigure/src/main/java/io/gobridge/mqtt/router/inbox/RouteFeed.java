@@ -32,7 +32,7 @@ import io.gobridge.mqtt.router.settlement.ParkedMessages;
 import io.gobridge.mqtt.router.settlement.Settlement.Participant;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.traffic.Arrival;
-import io.gobridge.mqtt.router.traffic.Outcome;
+import io.gobridge.mqtt.router.traffic.ArrivalOutcome;
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.ClockSteps;
 import io.gobridge.mqtt.runtime.LogLimit;
@@ -279,7 +279,7 @@ final class RouteFeed {
 		}
 		String id = this.key.route();
 		this.dispatch.route().registration().countExpired();
-		arrival(receipt).ended(Outcome.EXPIRED);
+		arrival(receipt).ended(ArrivalOutcome.EXPIRED);
 		this.context.statistics().lost(Loss.INBOX_EXPIRED);
 		this.limit.log("expired in " + id,
 				(first) -> logger.warn("Route '{}': a message on {} has expired in the inbox, and is not handled", id,
@@ -551,7 +551,7 @@ final class RouteFeed {
 		// Only a skip takes running messages, and it makes a dead letter.
 		this.dispatch.traffic()
 			.withdrawn((sequence, topic, receivedAt) -> chosen.test(sequence) && !result.kept().contains(sequence),
-					evenRunning ? Outcome.DEAD_LETTERED : Outcome.DISCARDED);
+					evenRunning ? ArrivalOutcome.DEAD_LETTERED : ArrivalOutcome.DISCARDED);
 		// Outside the lock, since failure handling takes its own first.
 		begun.forEach(this.dispatch.failures()::released);
 		this.dispatch.purge();

@@ -44,7 +44,7 @@ public final class Arrival {
 
 	private volatile long sequence;
 
-	private Outcome outcome = Outcome.PENDING;
+	private ArrivalOutcome outcome = ArrivalOutcome.PENDING;
 
 	private Arrival() {
 		this.id = 0;
@@ -70,7 +70,7 @@ public final class Arrival {
 	}
 
 	/** The route has decided about the message, which replaces what was assumed. */
-	public void ended(Outcome outcome) {
+	public void ended(ArrivalOutcome outcome) {
 		if (this != NONE) {
 			synchronized (this) {
 				this.outcome = outcome;
@@ -79,7 +79,7 @@ public final class Arrival {
 	}
 
 	/** Notes an outcome unless the route has decided already. */
-	public void unlessEnded(Outcome outcome) {
+	public void unlessEnded(ArrivalOutcome outcome) {
 		if (this != NONE) {
 			synchronized (this) {
 				this.outcome = this.outcome.isOpen() ? outcome : this.outcome;
@@ -90,7 +90,7 @@ public final class Arrival {
 	/** The route has let the message go unhandled. One in the inbox stays open. */
 	public void givenBack() {
 		if (this.sequence == UNSTORED) {
-			unlessEnded((this.qos == 0) ? Outcome.DROPPED : Outcome.LEFT);
+			unlessEnded((this.qos == 0) ? ArrivalOutcome.DROPPED : ArrivalOutcome.LEFT);
 		}
 	}
 

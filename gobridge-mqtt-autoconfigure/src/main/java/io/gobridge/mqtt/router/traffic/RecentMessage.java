@@ -12,5 +12,5 @@ import org.jspecify.annotations.Nullable;
  * @param payload its first bytes, or {@code null} if none are kept
  */
 public record RecentMessage(long id, String topic, int qos, boolean retained, Instant receivedAt, int payloadSize,
-		byte @Nullable [] payload, Outcome outcome) {
+		byte @Nullable [] payload, ArrivalOutcome outcome) {
 }

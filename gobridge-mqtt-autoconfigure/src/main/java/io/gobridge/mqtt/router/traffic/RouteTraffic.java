@@ -62,7 +62,7 @@ public final class RouteTraffic {
 
 	/** A message on one of the route's topics is too large or malformed. */
 	public void refused(MqttDelivery readable, int payloadSize) {
-		add(readable, payloadSize, Arrival.UNSTORED).ended(Outcome.REFUSED);
+		add(readable, payloadSize, Arrival.UNSTORED).ended(ArrivalOutcome.REFUSED);
 	}
 
 	/**
@@ -109,7 +109,7 @@ public final class RouteTraffic {
 	}
 
 	/** An operator has taken some messages out of the inbox. */
-	public void withdrawn(Selection selection, Outcome outcome) {
+	public void withdrawn(Selection selection, ArrivalOutcome outcome) {
 		for (Arrival arrival : this.recent.all()) {
 			long sequence = arrival.sequence();
 			RecentMessage message = arrival.snapshot();

@@ -118,12 +118,13 @@ class TrafficTests {
 		numbers.get(1).accept(9);
 		numbers.get(2).accept(0);
 		numbers.get(3).accept(0);
-		route.stored(9).ended(Outcome.DEAD_LETTERED);
-		route.stored(8).ended(Outcome.HANDLED);
+		route.stored(9).ended(ArrivalOutcome.DEAD_LETTERED);
+		route.stored(8).ended(ArrivalOutcome.HANDLED);
 		route.stored(7).givenBack();
 
 		assertThat(route.recent()).extracting(RecentMessage::outcome)
-			.containsExactly(Outcome.PENDING, Outcome.LEFT, Outcome.DROPPED, Outcome.DEAD_LETTERED, Outcome.PENDING);
+			.containsExactly(ArrivalOutcome.PENDING, ArrivalOutcome.LEFT, ArrivalOutcome.DROPPED,
+					ArrivalOutcome.DEAD_LETTERED, ArrivalOutcome.PENDING);
 	}
 
 	@Test
@@ -138,10 +139,10 @@ class TrafficTests {
 		route.read(1, old);
 		route.read(2, early);
 		route.read(3, live);
-		route.stored(2).ended(Outcome.HANDLED);
+		route.stored(2).ended(ArrivalOutcome.HANDLED);
 
 		assertThat(route.recent()).extracting(RecentMessage::topic, RecentMessage::outcome)
-			.containsExactly(tuple("live", Outcome.PENDING), tuple("early", Outcome.HANDLED));
+			.containsExactly(tuple("live", ArrivalOutcome.PENDING), tuple("early", ArrivalOutcome.HANDLED));
 		assertThat(route.topics().stream()).extracting(TopicActivity::count).containsExactly(1L, 1L);
 	}
 

@@ -1,7 +1,7 @@
 package io.gobridge.mqtt.router.traffic;
 
 /** What has become of a message on one route. The endpoint shows these names. */
-public enum Outcome {
+public enum ArrivalOutcome {
 
 	/** It waits for its handler, or the handler has it. */
 	PENDING,
