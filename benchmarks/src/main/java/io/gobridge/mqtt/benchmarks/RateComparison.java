@@ -20,11 +20,11 @@ import org.springframework.util.function.ThrowingFunction;
 final class RateComparison {
 
 	private static final List<Setup> SETUPS = List.of(Setup.SPRING_INTEGRATION, Setup.HIVEMQ, Setup.GOBRIDGE,
-			Setup.INBOX, Setup.PRESET, Setup.INBOX_DEDUP);
+			Setup.INBOX, Setup.PRESET, Setup.RECORDING, Setup.INBOX_DEDUP);
 
 	/** Their batches would be those of other setups. */
-	private static final List<Setup> ROW_SETUPS = List.of(Setup.PRESET_DEDUP, Setup.PRESET_TX, Setup.PRESET_TX_DEDUP,
-			Setup.REPLICATED, Setup.REPLICATED_TX);
+	private static final List<Setup> ROW_SETUPS = List.of(Setup.PRESET_DEDUP, Setup.PRESET_TX, Setup.RECORDING_TX,
+			Setup.PRESET_TX_DEDUP, Setup.REPLICATED, Setup.REPLICATED_TX);
 
 	private static final String FASTEST_PEER = "fastest peer";
 
@@ -58,6 +58,9 @@ final class RateComparison {
 			new Target(ROW, Setup.PRESET_DEDUP.name(), FASTEST_PEER, Target.NONE),
 			new Target(ROW, Setup.PRESET_TX_DEDUP.name(), FASTEST_PEER, 200),
 			new Target(ROW, Setup.PRESET_TX_DEDUP.name(), JdbcLoop.SHARED_WITH_KEYS, Target.NONE),
+			new Target(ROW, Setup.RECORDING.name(), Setup.PRESET.name(), Target.NONE),
+			new Target(ROW, Setup.RECORDING_TX.name(), Setup.PRESET_TX.name(), Target.NONE),
+			new Target(BATCH, Setup.RECORDING.name(), Setup.PRESET.name(), Target.NONE),
 			new Target(ROW, Setup.REPLICATED.name(), Setup.PRESET.name(), 70),
 			new Target(ROW, Setup.REPLICATED_TX.name(), Setup.PRESET_TX.name(), 70));
 

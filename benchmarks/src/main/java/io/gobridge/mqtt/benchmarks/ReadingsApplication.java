@@ -10,12 +10,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.router.traffic.Recording;
 import tools.jackson.databind.json.JsonMapper;
 
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -48,6 +51,13 @@ final class ReadingsApplication {
 	@Profile("!gobridge")
 	PeerRoutes peerRoutes(Readings readings, JsonMapper json) {
 		return new PeerRoutes(readings, json);
+	}
+
+	/** Records as an exposed endpoint does that shows values, without a web server. */
+	@Bean
+	@ConditionalOnBooleanProperty("recording")
+	SmartInitializingSingleton recording(SessionEngines engines) {
+		return () -> engines.get("default").router().traffic().record(new Recording(16 << 20, true));
 	}
 
 	public static void main(String[] args) {

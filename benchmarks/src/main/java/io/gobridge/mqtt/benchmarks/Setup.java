@@ -48,6 +48,10 @@ record Setup(String name, String client, List<String> properties, boolean raised
 
 	static final Setup PRESET_TX_DEDUP = PRESET_TX.deduplicating();
 
+	static final Setup RECORDING = GOBRIDGE.variant("recording", "gobridge.mqtt.preset=resilient", "recording=true");
+
+	static final Setup RECORDING_TX = RECORDING.variant("tx", TRANSACTION_SIZE);
+
 	private static final String REPLICAS = "gobridge.mqtt.preset=replicated";
 
 	static final Setup REPLICATED = GOBRIDGE.variant("replicated", REPLICAS,
@@ -60,8 +64,8 @@ record Setup(String name, String client, List<String> properties, boolean raised
 	static final Setup SORTED = storingKeys("sorted");
 
 	static final List<Setup> ALL = List.of(SPRING_INTEGRATION, HIVEMQ, HIVEMQ_WIDE, GOBRIDGE, GOBRIDGE_WIDE, INBOX,
-			PRESET, DEDUP, INBOX_DEDUP, PRESET_DEDUP, PRESET_TX, PRESET_TX_DEDUP, REPLICATED, REPLICATED_TX, DIGESTS,
-			SORTED);
+			PRESET, DEDUP, INBOX_DEDUP, PRESET_DEDUP, PRESET_TX, PRESET_TX_DEDUP, RECORDING, RECORDING_TX, REPLICATED,
+			REPLICATED_TX, DIGESTS, SORTED);
 
 	private static Setup of(String client) {
 		return new Setup(client, client, List.of(), false);
