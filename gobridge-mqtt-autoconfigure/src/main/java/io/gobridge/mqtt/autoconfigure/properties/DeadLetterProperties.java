@@ -28,7 +28,7 @@ public final class DeadLetterProperties {
 
 	/**
 	 * Maximum number of dead letters in the embedded store. When it is full, messages
-	 * that fail are not acknowledged.
+	 * that fail wait in the inbox, or without one are not acknowledged.
 	 */
 	private int maxRecords = 10000;
 
