@@ -4,11 +4,13 @@ import java.util.List;
 
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
+import io.gobridge.mqtt.route.json.CborPayloadFormat;
 import io.gobridge.mqtt.route.json.JsonPayloadFormat;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.dataformat.cbor.CBORMapper;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -19,8 +21,8 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.messaging.converter.JacksonJsonMessageConverter;
 
 /**
- * JSON payloads with Jackson 3 and the application's mapper: the configured one, or else
- * the primary or only one.
+ * JSON and CBOR payloads with Jackson 3 and the application's mapper: the configured one,
+ * or else the primary or only one.
  */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(JsonMapper.class)
@@ -33,9 +35,10 @@ class JacksonPayloadConfiguration {
 	@Bean
 	@ConditionalOnMissingBean
 	PayloadCodec mqttPayloadCodec(ListableBeanFactory beanFactory, ObjectProvider<JsonMapper> mapper,
-			MqttProperties properties) {
+			ObjectProvider<CborPayloadFormat> cbor, MqttProperties properties) {
 		JsonMapper json = mapper(beanFactory, mapper, properties.getJsonMapper());
-		return new PayloadCodec(new JsonPayloadFormat(json), new JacksonJsonMessageConverter(json));
+		return new PayloadCodec(new JsonPayloadFormat(json, cbor.getIfAvailable()),
+				new JacksonJsonMessageConverter(json));
 	}
 
 	private static JsonMapper mapper(ListableBeanFactory beanFactory, ObjectProvider<JsonMapper> mapper,
@@ -60,6 +63,18 @@ class JacksonPayloadConfiguration {
 					names, KEY);
 		}
 		return JsonMapper.builder().build();
+	}
+
+	/** Boot's mapper for CBOR has the same settings and modules as the one for JSON. */
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(CBORMapper.class)
+	static class Cbor {
+
+		@Bean
+		CborPayloadFormat mqttCborPayloadFormat(ObjectProvider<CBORMapper> mapper) {
+			return new CborPayloadFormat(mapper.getIfUnique(CBORMapper::new));
+		}
+
 	}
 
 }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 import io.gobridge.mqtt.autoconfigure.diagnostics.EditDistance;
 import io.gobridge.mqtt.autoconfigure.properties.EntryName;
@@ -24,6 +25,9 @@ import io.gobridge.mqtt.route.MqttRetry;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.RouteConfiguration;
 import io.gobridge.mqtt.route.key.MessageKeys;
+import io.gobridge.mqtt.route.payload.ContentEncoding;
+import io.gobridge.mqtt.route.payload.ContentTypes;
+import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.SessionMode;
@@ -102,10 +106,24 @@ final class MqttRouteConfiguration implements RouteConfiguration, SmartInitializ
 			atLeastOne(keys + "concurrency", route.concurrency());
 			atLeastOne(keys + "batch-size", route.batchSize());
 			atLeastOne(keys + "transaction-size", route.transactionSize());
+			checkValue(keys + "content-type", route.contentType(), ContentTypes::parse);
+			checkValue(keys + "content-encoding", route.contentEncoding(), ContentEncoding::parse);
+			checkValue(keys + "max-inflated-size", route.maxInflatedSize(), RouteContent::checkedLimit);
 			return RetryMapper.map(keys + "retry.", route.retry());
 		}
 		catch (InvalidSettingException ex) {
 			throw new MqttConfigurationException(MqttSessionNames.DEFAULT, ex);
+		}
+	}
+
+	private static <T> void checkValue(String key, @Nullable T value, Consumer<T> parser) {
+		try {
+			if (value != null) {
+				parser.accept(value);
+			}
+		}
+		catch (IllegalArgumentException ex) {
+			throw new InvalidSettingException(key, String.valueOf(ex.getMessage()), "Correct it, or remove the key.");
 		}
 	}
 
@@ -196,6 +214,9 @@ final class MqttRouteConfiguration implements RouteConfiguration, SmartInitializ
 		map.from(route::onOutage).to(builder::onOutage);
 		map.from(route::deduplicateBy).to(builder::deduplicateBy);
 		map.from(route::transactionSize).to(builder::transactionSize);
+		map.from(route::contentType).to(builder::contentType);
+		map.from(route::contentEncoding).to(builder::contentEncoding);
+		map.from(route::maxInflatedSize).to(builder::maxInflatedSize);
 		map.from(route::failureHandler).as((name) -> failureHandler(configured, name)).to(builder::failureHandler);
 		map.from(route::autoStartup).to(builder::autoStartup);
 		map.from(route::batchSize).to(builder::batchSize);

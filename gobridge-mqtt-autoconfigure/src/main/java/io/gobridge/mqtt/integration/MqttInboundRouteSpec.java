@@ -110,6 +110,28 @@ public final class MqttInboundRouteSpec extends MessageProducerSpec<MqttInboundR
 	}
 
 	/**
+	 * Sets the content type that is assumed for messages without one.
+	 * @param contentType for example {@code application/cbor}
+	 * @return this
+	 * @see MqttRouteMessageProducer#setContentType(String)
+	 */
+	public MqttInboundRouteSpec contentType(String contentType) {
+		this.target.setContentType(contentType);
+		return this;
+	}
+
+	/**
+	 * Sets how payloads are compressed.
+	 * @param contentEncoding {@code gzip} or {@code deflate}
+	 * @return this
+	 * @see MqttRouteMessageProducer#setContentEncoding(String)
+	 */
+	public MqttInboundRouteSpec contentEncoding(String contentEncoding) {
+		this.target.setContentEncoding(contentEncoding);
+		return this;
+	}
+
+	/**
 	 * Sets what converts the payload.
 	 * @param converter the converter
 	 * @return this

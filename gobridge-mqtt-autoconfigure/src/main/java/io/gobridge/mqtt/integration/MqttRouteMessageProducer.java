@@ -14,15 +14,15 @@ import org.springframework.integration.channel.DirectChannel;
 import org.springframework.integration.channel.FixedSubscriberChannel;
 import org.springframework.integration.endpoint.MessageProducerSupport;
 import org.springframework.messaging.Message;
+import org.springframework.messaging.MessageHeaders;
 import org.springframework.messaging.MessagingException;
 import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.messaging.support.GenericMessage;
 
 import io.gobridge.mqtt.message.AckMode;
-import io.gobridge.mqtt.message.Acknowledgment;
-import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttConversionException;
+import io.gobridge.mqtt.route.MqttRouteContext;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
@@ -173,6 +173,23 @@ public class MqttRouteMessageProducer extends MessageProducerSupport {
 	}
 
 	/**
+	 * Sets the content type that is assumed for messages without one. It also becomes
+	 * their header.
+	 * @param contentType for example {@code application/cbor}
+	 */
+	public void setContentType(String contentType) {
+		configureRoute((route) -> route.contentType(contentType));
+	}
+
+	/**
+	 * Sets how payloads are compressed. The flow and its converter get them inflated.
+	 * @param contentEncoding {@code gzip} or {@code deflate}
+	 */
+	public void setContentEncoding(String contentEncoding) {
+		configureRoute((route) -> route.contentEncoding(contentEncoding));
+	}
+
+	/**
 	 * Sets what converts the payload to the payload type.
 	 * @param converter receives a message with a {@code byte[]} payload and all headers
 	 */
@@ -227,17 +244,12 @@ public class MqttRouteMessageProducer extends MessageProducerSupport {
 	private MqttRouteDefinitionBuilder handledBy(MqttRouteDefinitionBuilder route, String id) {
 		MessageConverter converter = this.converter;
 		if (converter != null) {
-			return route.handler((MqttDelivery delivery, Acknowledgment acknowledgment) -> {
-				Map<String, Object> headers = headers(delivery, acknowledgment, id);
-				send(convert(converter, new GenericMessage<>(delivery.payload(), headers)), headers);
+			return route.handler(byte[].class, (payload, context) -> {
+				Map<String, Object> headers = headers(context, id);
+				send(convert(converter, new GenericMessage<>(payload, headers)), headers);
 			});
 		}
-		if (this.payloadType == byte[].class) {
-			return route.handler((MqttDelivery delivery, Acknowledgment acknowledgment) -> send(delivery.payload(),
-					headers(delivery, acknowledgment, id)));
-		}
-		return route.handler(this.payloadType,
-				(payload, context) -> send(payload, headers(context.delivery(), context.acknowledgment(), id)));
+		return route.handler(this.payloadType, (payload, context) -> send(payload, headers(context, id)));
 	}
 
 	private Object convert(MessageConverter converter, Message<byte[]> message) {
@@ -259,10 +271,14 @@ public class MqttRouteMessageProducer extends MessageProducerSupport {
 				+ converter.getClass().getName();
 	}
 
-	private Map<String, Object> headers(MqttDelivery delivery, Acknowledgment acknowledgment, String id) {
-		Map<String, Object> headers = DeliveryHeaders.of(delivery);
+	private Map<String, Object> headers(MqttRouteContext context, String id) {
+		Map<String, Object> headers = DeliveryHeaders.of(context.delivery());
+		String contentType = context.contentType();
+		if (contentType != null) {
+			headers.put(MessageHeaders.CONTENT_TYPE, contentType);
+		}
 		headers.put(IntegrationMessageHeaderAccessor.ACKNOWLEDGMENT_CALLBACK,
-				new DeliveryAcknowledgment(acknowledgment, id, this.ackMode == AckMode.MANUAL, this.warned));
+				new DeliveryAcknowledgment(context.acknowledgment(), id, this.ackMode == AckMode.MANUAL, this.warned));
 		return headers;
 	}
 

@@ -2,9 +2,11 @@ package io.gobridge.mqtt.route;
 
 import java.lang.reflect.Type;
 
+import org.jspecify.annotations.Nullable;
+
 /**
- * Internal. JSON. Unlike other formats, it also gets payloads that are mislabelled,
- * padded or in another charset, as clean UTF-8.
+ * Internal. A format of Jackson. Unlike other formats, JSON also gets payloads that are
+ * mislabelled, padded or in another charset, as clean UTF-8.
  */
 public interface BuiltInPayloadFormat extends PayloadFormat {
 
@@ -31,5 +33,13 @@ public interface BuiltInPayloadFormat extends PayloadFormat {
 	 * @return whether the description may be shown to those who may not see payloads
 	 */
 	boolean isValueFree(Exception failure);
+
+	/**
+	 * The format for payloads that this one leaves alone because they are CBOR.
+	 * @return the format, or {@code null} without Jackson's module for it
+	 */
+	default @Nullable BuiltInPayloadFormat cbor() {
+		return null;
+	}
 
 }

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.method.MethodTarget;
+import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.runtime.ValueFreeText;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,8 @@ final class ChoosingRouteHandler implements MqttRouteHandler, StagedHandler {
 
 	private final String description;
 
+	private final RouteContent content;
+
 	private final List<HandlerMethod> methods;
 
 	private final Map<String, Choice> byName = new HashMap<>();
@@ -45,11 +48,13 @@ final class ChoosingRouteHandler implements MqttRouteHandler, StagedHandler {
 	/**
 	 * Creates the handler.
 	 * @param choices the methods
+	 * @param content has the content type of messages without one
 	 * @param description describes the class
 	 * @throws InvalidRouteException if it would be ambiguous which method handles a
 	 * message
 	 */
-	ChoosingRouteHandler(List<Choice> choices, String description) {
+	ChoosingRouteHandler(List<Choice> choices, RouteContent content, String description) {
+		this.content = content;
 		this.description = description;
 		this.methods = choices.stream().map((choice) -> choice.handler.method()).toList();
 		for (Choice choice : choices) {
@@ -86,8 +91,8 @@ final class ChoosingRouteHandler implements MqttRouteHandler, StagedHandler {
 	}
 
 	@Override
-	public Input prepare(MqttDelivery delivery, Acknowledgment acknowledgment) throws Exception {
-		return choose(delivery).handler.prepare(delivery, acknowledgment);
+	public Input prepare(HandlerInvocation invocation) throws Exception {
+		return choose(invocation.delivery()).handler.prepare(invocation);
 	}
 
 	private Choice choose(MqttDelivery delivery) {
@@ -95,7 +100,7 @@ final class ChoosingRouteHandler implements MqttRouteHandler, StagedHandler {
 		for (int i = 0; i < TYPE_PROPERTIES.size() && type == null; i++) {
 			type = delivery.userProperties().first(TYPE_PROPERTIES.get(i));
 		}
-		String contentType = delivery.contentType();
+		String contentType = this.content.contentType(delivery);
 		Choice chosen = (type != null) ? this.byName.get(type) : null;
 		if (chosen == null && contentType != null) {
 			chosen = this.byName.get(contentType);
@@ -153,7 +158,7 @@ final class ChoosingRouteHandler implements MqttRouteHandler, StagedHandler {
 			MqttHandler annotation = Objects
 				.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(target.declared(), MqttHandler.class));
 			HandlerMethodRouteHandler handler = (HandlerMethodRouteHandler) HandlerMethodRouteHandler.create(target,
-					route.ackMode, settings, new RouteTemplates(route.templates()), false);
+					route.ackMode, settings, new RouteTemplates(route.templates()), route.content(), false);
 			Class<?> payload = handler.method().payloadType();
 			List<String> names = List.of(annotation.value());
 			if (names.isEmpty() && payload != null) {

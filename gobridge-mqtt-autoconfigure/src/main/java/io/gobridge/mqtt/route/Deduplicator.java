@@ -13,6 +13,7 @@ import io.gobridge.mqtt.route.key.KeyScope;
 import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.Settled;
+import io.gobridge.mqtt.route.payload.RouteContent;
 
 /**
  * The message keys of a route that de-duplicates: how they are computed, and the stores
@@ -60,9 +61,11 @@ final class Deduplicator {
 
 	private static KeyExpression.DocumentReader documentReader(MqttRouteDefinition route,
 			HandlerMethodSettings settings) {
-		HandlerArgument document = new PayloadArguments(settings, false, "MQTT route " + route.description())
+		HandlerArgument document = new PayloadArguments(settings, false, route.content(),
+				"MQTT route " + route.description())
 			.reader(Map.class, null);
-		return (delivery) -> document.resolve(new HandlerInvocation(delivery, Settled.INSTANCE));
+		// The key is computed from a delivery that is decoded already.
+		return (content) -> document.resolve(new HandlerInvocation(content, Settled.INSTANCE, RouteContent.NONE));
 	}
 
 	private static StagedHandler checkedHandler(MqttRouteDefinition route) {

@@ -41,7 +41,7 @@ final class FormatDecoder implements PayloadDecoder {
 
 	@Override
 	public boolean isJson() {
-		return this.format instanceof BuiltInPayloadFormat;
+		return this.format instanceof BuiltInPayloadFormat && this.format.accepts("application/json");
 	}
 
 	@Override

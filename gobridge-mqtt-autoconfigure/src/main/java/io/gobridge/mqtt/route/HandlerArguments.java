@@ -12,6 +12,7 @@ import io.gobridge.mqtt.route.method.EarlyAcknowledgment;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.KotlinDefaults;
 import io.gobridge.mqtt.route.method.ValidationRequest;
+import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.runtime.ValueFreeText;
 import org.jspecify.annotations.Nullable;
 
@@ -56,12 +57,12 @@ final class HandlerArguments {
 	 * call
 	 * @param description describes the method
 	 */
-	HandlerArguments(AckMode ackMode, HandlerMethodSettings settings, RouteTemplates templates, boolean beanValidation,
-			String description) {
+	HandlerArguments(AckMode ackMode, HandlerMethodSettings settings, RouteTemplates templates, RouteContent content,
+			boolean beanValidation, String description) {
 		this.ackMode = ackMode;
 		this.settings = settings;
 		this.namedValues = new NamedValueArguments(settings.conversionService(), templates);
-		this.payloads = new PayloadArguments(settings, beanValidation, "MQTT route " + description);
+		this.payloads = new PayloadArguments(settings, beanValidation, content, "MQTT route " + description);
 		this.beanValidation = beanValidation;
 	}
 
@@ -111,6 +112,10 @@ final class HandlerArguments {
 	 */
 	@Nullable Class<?> payloadType() {
 		return this.payloadType;
+	}
+
+	RouteContent content() {
+		return this.payloads.route();
 	}
 
 	/** The index of that parameter, or -1. */
@@ -180,11 +185,12 @@ final class HandlerArguments {
 				&& ValueConstants.DEFAULT_NONE.equals(annotation.defaultValue());
 		TypeDescriptor target = new TypeDescriptor(parameter);
 		return (invocation) -> {
-			if (defaulted && invocation.message().getHeaders().get(name) == null) {
+			Message<byte[]> message = invocation.message();
+			if (defaulted && message.getHeaders().get(name) == null) {
 				return null;
 			}
 			try {
-				return convertElements(resolver.resolveArgument(parameter, invocation.message()), target);
+				return convertElements(resolver.resolveArgument(parameter, message), target);
 			}
 			catch (Exception ex) {
 				// Spring's exceptions quote the values of headers here.

@@ -12,6 +12,8 @@ import org.springframework.messaging.support.GenericMessage;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.UserProperties;
+import io.gobridge.mqtt.route.payload.RouteContent;
+import io.gobridge.mqtt.route.payload.UnreadablePayloadException;
 
 /**
  * One call of a handler method, with the sources of its arguments. Those that not every
@@ -23,15 +25,38 @@ final class HandlerInvocation {
 
 	private final Acknowledgment acknowledgment;
 
+	private final RouteContent route;
+
+	private @Nullable MqttDelivery content;
+
 	private @Nullable Message<byte[]> message;
 
-	HandlerInvocation(MqttDelivery delivery, Acknowledgment acknowledgment) {
+	HandlerInvocation(MqttDelivery delivery, Acknowledgment acknowledgment, RouteContent route) {
+		this.route = route;
 		this.delivery = delivery;
 		this.acknowledgment = acknowledgment;
 	}
 
 	MqttDelivery delivery() {
 		return this.delivery;
+	}
+
+	/**
+	 * The delivery as conversion sees it: inflated, and with the content type of the
+	 * route if it has none.
+	 */
+	MqttDelivery content() {
+		MqttDelivery content = this.content;
+		if (content == null) {
+			try {
+				content = this.route.decode(this.delivery);
+			}
+			catch (UnreadablePayloadException ex) {
+				throw PayloadArguments.translate(ex);
+			}
+			this.content = content;
+		}
+		return content;
 	}
 
 	Acknowledgment acknowledgment() {
@@ -41,7 +66,7 @@ final class HandlerInvocation {
 	Message<byte[]> message() {
 		Message<byte[]> message = this.message;
 		if (message == null) {
-			message = new GenericMessage<>(this.delivery.payload(), headers(this.delivery));
+			message = new GenericMessage<>(content().payload(), headers(content()));
 			this.message = message;
 		}
 		return message;

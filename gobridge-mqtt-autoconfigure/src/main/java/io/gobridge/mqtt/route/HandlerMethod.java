@@ -17,6 +17,7 @@ import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.KotlinDefaults;
 import io.gobridge.mqtt.route.method.MethodTarget;
 import io.gobridge.mqtt.route.method.SuspendingFunction;
+import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.route.result.ReturnValues;
 import io.gobridge.mqtt.transaction.DeclaredTransaction;
 import io.gobridge.mqtt.transaction.ReadOnlyWatch;
@@ -57,6 +58,8 @@ final class HandlerMethod {
 
 	private final int payloadIndex;
 
+	private final RouteContent content;
+
 	private final @Nullable String userProperty;
 
 	private final @Nullable DeclaredTransaction transaction;
@@ -74,6 +77,7 @@ final class HandlerMethod {
 		this.suspending = target.isSuspending();
 		this.payloadType = chosen.payloadType();
 		this.payloadIndex = chosen.payloadIndex();
+		this.content = chosen.content();
 		this.userProperty = chosen.userProperty();
 		this.transaction = DeclaredTransaction.of(target.bean(), target.declared(), target.type());
 		this.readOnly = DeclaredTransaction.isReadOnly(target.bean(), target.declared(), target.type());
@@ -105,15 +109,16 @@ final class HandlerMethod {
 	 * @param ackMode who settles
 	 * @param settings the converters and other components for the call
 	 * @param templates the templates of the route
+	 * @param content what the route says about its payloads
 	 * @param batch whether it takes lists, with one element per message
 	 * @return the method with its arguments
 	 * @throws InvalidHandlerException if the method cannot be a handler
 	 */
 	static HandlerMethod of(MethodTarget target, AckMode ackMode, HandlerMethodSettings settings,
-			RouteTemplates templates, boolean batch) {
+			RouteTemplates templates, RouteContent content, boolean batch) {
 		MethodParameter[] parameters = target.parameters();
 		Validator validator = VALIDATION_PRESENT ? HandlerConstraints.unwrap(settings.validator()) : null;
-		HandlerArguments chosen = new HandlerArguments(ackMode, settings, templates, validator != null,
+		HandlerArguments chosen = new HandlerArguments(ackMode, settings, templates, content, validator != null,
 				target.description());
 		HandlerArgument[] arguments = chosen.of(parameters, batch, target.description());
 		requireAcknowledgment(ackMode, parameters);
@@ -145,11 +150,9 @@ final class HandlerMethod {
 		return this.target;
 	}
 
-	/**
-	 * The payload among the arguments of a call, or its bytes if no parameter takes it.
-	 */
-	@Nullable Object payload(MqttDelivery delivery, @Nullable Object[] values) {
-		Object value = (this.payloadIndex >= 0) ? values[this.payloadIndex] : delivery.payload();
+	/** The payload among the arguments of a call, if a parameter takes it. */
+	@Nullable Object payload(@Nullable Object[] values) {
+		Object value = (this.payloadIndex >= 0) ? values[this.payloadIndex] : null;
 		if (value instanceof Optional<?> optional) {
 			return optional.orElse(null);
 		}
@@ -188,7 +191,17 @@ final class HandlerMethod {
 	 * @throws Exception if a value is missing or invalid
 	 */
 	@Nullable Object[] read(MqttDelivery delivery, Acknowledgment acknowledgment) throws Exception {
-		HandlerInvocation invocation = null;
+		return read(delivery, acknowledgment, null);
+	}
+
+	/** Reads the arguments for a caller that needs the inflated payload too. */
+	@Nullable Object[] read(HandlerInvocation invocation) throws Exception {
+		return read(invocation.delivery(), invocation.acknowledgment(), invocation);
+	}
+
+	private @Nullable Object[] read(MqttDelivery delivery, Acknowledgment acknowledgment,
+			@Nullable HandlerInvocation given) throws Exception {
+		HandlerInvocation invocation = given;
 		@Nullable Object[] values = new @Nullable Object[this.arguments.length];
 		for (int i = 0; i < values.length; i++) {
 			if (this.arguments[i] instanceof HandlerArgument.OfDelivery argument) {
@@ -196,7 +209,7 @@ final class HandlerMethod {
 				continue;
 			}
 			if (invocation == null) {
-				invocation = new HandlerInvocation(delivery, acknowledgment);
+				invocation = new HandlerInvocation(delivery, acknowledgment, this.content);
 			}
 			values[i] = this.arguments[i].resolve(invocation);
 		}

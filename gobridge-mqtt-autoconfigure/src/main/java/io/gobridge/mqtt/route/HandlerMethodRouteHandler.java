@@ -13,6 +13,7 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.MethodTarget;
 import io.gobridge.mqtt.route.method.Settled;
+import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.route.result.ReturnValues;
 import io.gobridge.mqtt.runtime.ValueFreeText;
 import io.gobridge.mqtt.transaction.DeclaredTransaction;
@@ -32,9 +33,9 @@ record HandlerMethodRouteHandler(HandlerMethod method, ReturnValueHandler result
 	 * @throws InvalidRouteException if the method cannot be a handler
 	 */
 	static MqttRouteHandler create(MethodTarget target, AckMode ackMode, HandlerMethodSettings settings,
-			RouteTemplates templates, boolean batch) {
+			RouteTemplates templates, RouteContent content, boolean batch) {
 		try {
-			HandlerMethod method = HandlerMethod.of(target, ackMode, settings, templates, batch);
+			HandlerMethod method = HandlerMethod.of(target, ackMode, settings, templates, content, batch);
 			ReturnValueHandler result = new ReturnValueHandler(target, settings.replyPublisher(), templates, batch);
 			return batch ? new Batch(method, result, target.description())
 					: new HandlerMethodRouteHandler(method, result, target.description());
@@ -60,9 +61,10 @@ record HandlerMethodRouteHandler(HandlerMethod method, ReturnValueHandler result
 	}
 
 	@Override
-	public Input prepare(MqttDelivery delivery, Acknowledgment acknowledgment) throws Exception {
-		@Nullable Object[] values = this.method.read(delivery, acknowledgment);
-		return Input.of(this.method, this.method.payload(delivery, values), () -> call(delivery, values));
+	public Input prepare(HandlerInvocation invocation) throws Exception {
+		MqttDelivery delivery = invocation.delivery();
+		@Nullable Object[] values = this.method.read(invocation);
+		return Input.of(this.method, this.method.payload(values), () -> call(delivery, values));
 	}
 
 	private @Nullable CompletionStage<?> call(MqttDelivery delivery, @Nullable Object[] values) throws Exception {
@@ -119,9 +121,9 @@ record HandlerMethodRouteHandler(HandlerMethod method, ReturnValueHandler result
 		}
 
 		@Override
-		public Input prepare(MqttDelivery delivery, Acknowledgment acknowledgment) throws Exception {
-			Row row = read(delivery);
-			return new Input(this.method, this.method.payload(delivery, row.values), row);
+		public Input prepare(HandlerInvocation invocation) throws Exception {
+			Row row = new Row(invocation.delivery(), this.method.read(invocation));
+			return new Input(this.method, this.method.payload(row.values), row);
 		}
 
 		@Override

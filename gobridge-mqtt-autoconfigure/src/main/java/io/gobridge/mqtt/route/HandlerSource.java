@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.route;
 
+import java.util.function.Supplier;
+
 /**
  * Creates a handler that needs converters, which the application context has and a
  * definition does not.
@@ -14,6 +16,6 @@ interface HandlerSource {
 	 * @return the handler
 	 * @throws InvalidRouteException if the handler cannot be created
 	 */
-	MqttRouteHandler create(HandlerMethodSettings settings, MqttRouteDefinition definition);
+	MqttRouteHandler create(Supplier<HandlerMethodSettings> settings, MqttRouteDefinition definition);
 
 }

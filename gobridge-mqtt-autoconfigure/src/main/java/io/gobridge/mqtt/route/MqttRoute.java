@@ -152,6 +152,25 @@ public @interface MqttRoute {
 	OnOutage onOutage() default OnOutage.DEFAULT;
 
 	/**
+	 * The content type that is assumed for messages without one, as all are in MQTT
+	 * 3.1.1. It selects the format, the charset, the converter and the
+	 * {@link MqttHandler} method.
+	 * @return for example {@code application/cbor} or {@code text/plain;charset=GBK};
+	 * empty for none
+	 */
+	String contentType() default "";
+
+	/**
+	 * How payloads are compressed. They are inflated for every parameter except
+	 * {@link io.gobridge.mqtt.message.MqttDelivery}. One that is damaged, or inflates
+	 * beyond {@code gobridge.mqtt.routes.<id>.max-inflated-size} (1 MB), is a conversion
+	 * failure.
+	 * @return {@code gzip}, which passes uncompressed payloads through; {@code deflate},
+	 * with or without a zlib header; empty for no compression
+	 */
+	String contentEncoding() default "";
+
+	/**
 	 * Handles each message once: a SpEL expression over {@code payload} (converted),
 	 * {@code variables} and {@code userProperties} that identifies a message on its
 	 * topic, for example {@code payload.id}. The method runs in a JDBC or JPA transaction

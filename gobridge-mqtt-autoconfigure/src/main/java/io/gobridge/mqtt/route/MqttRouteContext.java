@@ -4,6 +4,7 @@ import java.util.Map;
 
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a handler of a programmatic route may need besides the payload. Belongs to one
@@ -18,6 +19,14 @@ public interface MqttRouteContext {
 	 * @return the delivery
 	 */
 	MqttDelivery delivery();
+
+	/**
+	 * The content type of the message, or else the one that its route assumes.
+	 * @return the content type, or {@code null} if neither has one
+	 */
+	default @Nullable String contentType() {
+		return delivery().contentType();
+	}
 
 	/**
 	 * Settles the delivery; only needed with

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.topic.RetainHandling;
 import io.gobridge.mqtt.topic.TopicFilter;
 import io.gobridge.mqtt.topic.TopicTemplate;
@@ -29,6 +30,8 @@ public final class MqttRouteDefinition {
 
 	private final RouteOrder order;
 
+	private final RouteContent content;
+
 	private final MqttRouteHandler handler;
 
 	private final @Nullable HandlerSource source;
@@ -40,6 +43,7 @@ public final class MqttRouteDefinition {
 		this.topics = List.copyOf(origin.topics);
 		this.templates = List.copyOf(templates);
 		this.order = order;
+		this.content = origin.content();
 		this.handler = handler;
 		this.source = source;
 	}
@@ -62,8 +66,9 @@ public final class MqttRouteDefinition {
 	 */
 	MqttRouteDefinition bind(Supplier<HandlerMethodSettings> settings) {
 		HandlerSource source = this.source;
-		return (source != null) ? new MqttRouteDefinition(this.origin, this.templates, this.order,
-				source.create(settings.get(), this), null) : this;
+		return (source != null)
+				? new MqttRouteDefinition(this.origin, this.templates, this.order, source.create(settings, this), null)
+				: this;
 	}
 
 	/**
@@ -218,6 +223,10 @@ public final class MqttRouteDefinition {
 	 */
 	public int transactionSize() {
 		return this.origin.transactionSize;
+	}
+
+	RouteContent content() {
+		return this.content;
 	}
 
 	boolean hasExplicitId() {

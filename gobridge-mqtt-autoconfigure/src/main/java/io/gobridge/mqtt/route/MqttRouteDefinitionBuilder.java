@@ -5,6 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.gobridge.mqtt.message.AckMode;
+import io.gobridge.mqtt.route.payload.ContentEncoding;
+import io.gobridge.mqtt.route.payload.ContentTypes;
+import io.gobridge.mqtt.route.payload.PayloadRemedies;
+import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.topic.RetainHandling;
 import io.gobridge.mqtt.topic.TopicFilter;
 import io.gobridge.mqtt.topic.TopicTemplate;
@@ -14,6 +18,7 @@ import org.slf4j.LoggerFactory;
 
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.util.Assert;
+import org.springframework.util.unit.DataSize;
 
 /**
  * Builds an {@link MqttRouteDefinition}. Only a topic and a handler are required. Not
@@ -69,6 +74,12 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	MqttRetry retry = MqttRetry.DEFAULT;
 
 	private @Nullable String orderBy;
+
+	private @Nullable String contentType;
+
+	private ContentEncoding contentEncoding = ContentEncoding.IDENTITY;
+
+	private int maxInflatedSize = RouteContent.DEFAULT_MAX_INFLATED_SIZE;
 
 	private @Nullable MqttRouteHandler handler;
 
@@ -181,6 +192,55 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	public MqttRouteDefinitionBuilder orderBy(@Nullable String orderBy) {
 		this.orderBy = (orderBy == null || orderBy.isEmpty()) ? null : orderBy;
 		return this;
+	}
+
+	/**
+	 * Sets the content type that is assumed for messages without one.
+	 * @param contentType for example {@code application/cbor} or
+	 * {@code text/plain;charset=GBK}; empty or {@code null} for none
+	 * @return this
+	 * @see MqttRoute#contentType()
+	 */
+	public MqttRouteDefinitionBuilder contentType(@Nullable String contentType) {
+		return set("contentType", () -> this.contentType = ContentTypes.parse(contentType));
+	}
+
+	/**
+	 * Sets how payloads are compressed. A handler of deliveries still gets the original
+	 * bytes; {@code handler(byte[].class, ...)} gets them inflated.
+	 * @param contentEncoding {@code gzip} or {@code deflate}; empty or {@code null} for
+	 * no compression
+	 * @return this
+	 * @see MqttRoute#contentEncoding()
+	 */
+	public MqttRouteDefinitionBuilder contentEncoding(@Nullable String contentEncoding) {
+		return set("contentEncoding", () -> this.contentEncoding = ContentEncoding.parse(contentEncoding));
+	}
+
+	/**
+	 * Sets the size that a payload may inflate to, by default 1 MB. A larger one is a
+	 * conversion failure. A batch or a shared transaction ends once its payloads together
+	 * have inflated to this size.
+	 * @param size up to 1 GB
+	 * @return this
+	 */
+	public MqttRouteDefinitionBuilder maxInflatedSize(DataSize size) {
+		return set("maxInflatedSize", () -> this.maxInflatedSize = RouteContent.checkedLimit(size));
+	}
+
+	private MqttRouteDefinitionBuilder set(String attribute, Runnable assignment) {
+		try {
+			assignment.run();
+			return this;
+		}
+		catch (IllegalArgumentException ex) {
+			throw invalid(attribute + " " + ex.getMessage(), null);
+		}
+	}
+
+	RouteContent content() {
+		return new RouteContent(this.contentType, this.contentEncoding, this.maxInflatedSize,
+				new PayloadRemedies(this.id));
 	}
 
 	/**
@@ -414,7 +474,7 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	 * @return this
 	 */
 	public MqttRouteDefinitionBuilder handler(Object bean, String method) {
-		return bound((settings, definition) -> RouteMethods.handler(bean, method, settings, definition));
+		return bound((settings, definition) -> RouteMethods.handler(bean, method, settings.get(), definition));
 	}
 
 	private MqttRouteDefinitionBuilder bound(HandlerSource source) {

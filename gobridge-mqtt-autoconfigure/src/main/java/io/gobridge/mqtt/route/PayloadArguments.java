@@ -12,8 +12,10 @@ import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.KotlinDefaults;
 import io.gobridge.mqtt.route.method.PayloadValidation;
 import io.gobridge.mqtt.route.method.ValidationRequest;
+import io.gobridge.mqtt.route.payload.ContentTypes;
 import io.gobridge.mqtt.route.payload.PayloadConversion;
 import io.gobridge.mqtt.route.payload.PayloadText;
+import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.route.payload.UnreadablePayloadException;
 import io.gobridge.mqtt.runtime.ValueFreeText;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,7 @@ import org.springframework.core.MethodParameter;
 import org.springframework.core.Nullness;
 import org.springframework.core.ResolvableType;
 import org.springframework.messaging.Message;
+import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.messaging.handler.annotation.Payload;
 import org.springframework.messaging.support.GenericMessage;
 import org.springframework.validation.Validator;
@@ -31,9 +34,10 @@ import org.springframework.validation.Validator;
  * Creates the arguments of one handler from the payload. A parameter of type
  * {@code byte[]} or {@code String} costs no more than decoding the text.
  *
+ * @param route what the route says about its payloads
  * @param owner who reads the payloads, as the subject of a log line
  */
-record PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, String owner) {
+record PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, RouteContent route, String owner) {
 
 	/**
 	 * Creates the argument of the payload parameter.
@@ -114,21 +118,13 @@ record PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, 
 	private HandlerArgument reader(PayloadConversion.Target target, boolean nullable) {
 		Class<?> raw = target.raw();
 		if (raw == byte[].class || raw == Object.class) {
-			return HandlerArgument.of(MqttDelivery::payload);
+			return ofContent(MqttDelivery::payload);
 		}
 		if (raw == ByteBuffer.class) {
-			return HandlerArgument.of((delivery) -> ByteBuffer.wrap(delivery.payload()).asReadOnlyBuffer());
+			return ofContent((delivery) -> ByteBuffer.wrap(delivery.payload()).asReadOnlyBuffer());
 		}
 		if (raw == String.class || raw == CharSequence.class) {
-			PayloadText text = new PayloadText();
-			return HandlerArgument.of((delivery) -> {
-				try {
-					return text.decode(delivery);
-				}
-				catch (UnreadablePayloadException ex) {
-					throw translate(ex);
-				}
-			});
+			return ofContent(text());
 		}
 		PayloadFormat format = this.settings.format();
 		if (format == null && this.settings.converters().isEmpty() && !PayloadConversion.isScalar(raw)) {
@@ -137,13 +133,63 @@ record PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, 
 							+ ": there is neither a MessageConverter bean nor Jackson",
 					"Add spring-boot-starter-jackson, define a MessageConverter, or take byte[] or String.");
 		}
-		PayloadConversion conversion = new PayloadConversion(this.settings.converters(),
-				(format != null) ? new FormatDecoder(format, target.type(), this.owner) : null,
-				this.settings.conversionService(), target, nullable, this.owner);
+		PayloadConversion conversion = conversion(target, this.settings.converters(), nullable);
 		if (this.settings.converters().isEmpty()) {
-			return HandlerArgument.of((delivery) -> convert(conversion, delivery, null));
+			return ofContent((delivery) -> convert(conversion, delivery, null));
 		}
-		return (invocation) -> convert(conversion, invocation.delivery(), invocation.message());
+		return (invocation) -> convert(conversion, invocation.content(), invocation.message());
+	}
+
+	private HandlerArgument ofContent(HandlerArgument.OfDelivery argument) {
+		return this.route.changesNothing() ? argument : (invocation) -> argument.resolve(invocation.content());
+	}
+
+	private PayloadConversion conversion(PayloadConversion.Target target, List<MessageConverter> converters,
+			boolean nullable) {
+		PayloadConversion conversion = new PayloadConversion(converters, decoder(this.settings.format(), target),
+				decoder(cbor(), target), this.settings.conversionService(), target, nullable, this.route, this.owner);
+		boolean takesAny = target.raw() == String.class && !ContentTypes.isCbor(this.route.contentType());
+		String remedy = takesAny ? null : conversion.checkContentType();
+		if (remedy != null) {
+			throw new InvalidHandlerException("nothing can convert the content type '" + this.route.contentType()
+					+ "' to " + target.type().getTypeName(), remedy + ".");
+		}
+		return conversion;
+	}
+
+	private @Nullable PayloadFormat cbor() {
+		return (this.settings.format() instanceof BuiltInPayloadFormat json) ? json.cbor() : null;
+	}
+
+	private @Nullable FormatDecoder decoder(@Nullable PayloadFormat format, PayloadConversion.Target target) {
+		return (format != null) ? new FormatDecoder(format, target.type(), this.owner) : null;
+	}
+
+	/** As text, the CBOR for "ON" would be "bON". */
+	private HandlerArgument.OfDelivery text() {
+		PayloadText text = new PayloadText(this.route.remedies(), false);
+		boolean declared = ContentTypes.isCbor(this.route.contentType());
+		PayloadConversion.Target target = new PayloadConversion.Target(null, String.class, String.class);
+		PayloadConversion cbor = (declared || cbor() != null) ? conversion(target, List.of(), false) : null;
+		return (delivery) -> {
+			if (cbor != null && delivery.payload().length > 0 && ContentTypes.isCbor(delivery.contentType())) {
+				try {
+					return convert(cbor, delivery, null);
+				}
+				catch (MqttConversionException ex) {
+					// Otherwise only the publisher says CBOR, and may have sent text.
+					if (declared) {
+						throw ex;
+					}
+				}
+			}
+			try {
+				return text.decode(delivery);
+			}
+			catch (UnreadablePayloadException ex) {
+				throw translate(ex);
+			}
+		};
 	}
 
 	private static @Nullable Object convert(PayloadConversion conversion, MqttDelivery delivery,
@@ -156,7 +202,7 @@ record PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, 
 		}
 	}
 
-	private static MqttConversionException translate(UnreadablePayloadException failure) {
+	static MqttConversionException translate(UnreadablePayloadException failure) {
 		MqttConversionException translated = new MqttConversionException(String.valueOf(failure.getMessage()),
 				failure.reason());
 		return failure.isValueFree() ? ValueFreeText.mark(translated) : translated;
@@ -207,7 +253,7 @@ record PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, 
 	}
 
 	private static HandlerArgument optional(HandlerArgument argument) {
-		return (invocation) -> (invocation.delivery().payload().length > 0)
+		return (invocation) -> (invocation.content().payload().length > 0)
 				? Optional.ofNullable(argument.resolve(invocation)) : Optional.empty();
 	}
 

@@ -7,19 +7,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.Settled;
+import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.runtime.ValueFreeText;
 import io.gobridge.mqtt.topic.TopicNames;
 import io.gobridge.mqtt.topic.TopicTemplate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.core.ResolvableType;
 import org.springframework.core.convert.ConversionException;
-import org.springframework.core.convert.ConversionService;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Adapts the payload handlers of programmatic routes. Payloads are converted as for a
@@ -29,26 +33,34 @@ import org.springframework.core.convert.ConversionService;
  */
 final class PayloadHandlers<T> {
 
+	private static final Logger logger = LoggerFactory.getLogger(PayloadHandlers.class);
+
 	private final HandlerArgument payload;
 
 	private final Class<?> type;
 
 	private final RouteTemplates templates;
 
-	private final ConversionService conversionService;
+	private final RouteContent content;
 
-	private PayloadHandlers(Type type, @Nullable Object hint, HandlerMethodSettings settings,
+	private final Supplier<HandlerMethodSettings> settings;
+
+	private PayloadHandlers(Type type, @Nullable Object hint, Supplier<HandlerMethodSettings> settings,
 			MqttRouteDefinition definition) {
+		this.content = definition.content();
+		this.settings = SingletonSupplier.of(settings);
 		try {
-			this.payload = new PayloadArguments(settings, false, "MQTT route " + definition.description()).reader(type,
-					hint);
+			// Bytes need no converters, so a registry without any can have such a route.
+			this.payload = (type == byte[].class) ? (invocation) -> invocation.content().payload()
+					: new PayloadArguments(this.settings.get(), false, this.content,
+							"MQTT route " + definition.description())
+						.reader(type, hint);
 		}
 		catch (InvalidHandlerException ex) {
 			throw InvalidRouteException.of(definition.description(), ex.at("the payload"));
 		}
 		this.type = ResolvableType.forType(type).toClass();
 		this.templates = new RouteTemplates(definition.templates());
-		this.conversionService = settings.conversionService();
 	}
 
 	/**
@@ -56,16 +68,26 @@ final class PayloadHandlers<T> {
 	 * @param hint additional information for converters, or {@code null}
 	 */
 	static <T> HandlerSource single(Type type, @Nullable Object hint, MqttRouteDefinition.PayloadHandler<T> handler) {
-		return (settings, definition) -> new Single<>(new PayloadHandlers<>(type, hint, settings, definition), handler);
+		return (settings, definition) -> {
+			if (definition.batch() != null) {
+				logger.warn("MQTT route {} has a batch size or timeout to no effect: its handler takes single messages",
+						definition.description());
+			}
+			return new Single<>(new PayloadHandlers<>(type, hint, settings, definition), handler);
+		};
 	}
 
 	static <T> HandlerSource batch(Class<T> type, MqttRouteDefinition.BatchHandler<T> handler) {
 		return (settings, definition) -> new Batch<>(new PayloadHandlers<>(type, null, settings, definition), handler);
 	}
 
-	@SuppressWarnings("unchecked")
 	private T payload(MqttDelivery delivery, Acknowledgment acknowledgment) throws Exception {
-		return (T) Objects.requireNonNull(this.payload.resolve(new HandlerInvocation(delivery, acknowledgment)));
+		return payload(new HandlerInvocation(delivery, acknowledgment, this.content));
+	}
+
+	@SuppressWarnings("unchecked")
+	private T payload(HandlerInvocation invocation) throws Exception {
+		return (T) Objects.requireNonNull(this.payload.resolve(invocation));
 	}
 
 	private record Single<T>(PayloadHandlers<T> reader,
@@ -83,9 +105,9 @@ final class PayloadHandlers<T> {
 		}
 
 		@Override
-		public Input prepare(MqttDelivery delivery, Acknowledgment acknowledgment) throws Exception {
-			T payload = this.reader.payload(delivery, acknowledgment);
-			return Input.of(null, payload, () -> call(payload, delivery, acknowledgment));
+		public Input prepare(HandlerInvocation invocation) throws Exception {
+			T payload = this.reader.payload(invocation);
+			return Input.of(null, payload, () -> call(payload, invocation.delivery(), invocation.acknowledgment()));
 		}
 
 		private @Nullable CompletionStage<?> call(T payload, MqttDelivery delivery, Acknowledgment acknowledgment)
@@ -105,15 +127,18 @@ final class PayloadHandlers<T> {
 		}
 
 		@Override
-		public Input prepare(MqttDelivery delivery, Acknowledgment acknowledgment) throws Exception {
-			Element<T> element = read(delivery);
+		public Input prepare(HandlerInvocation invocation) throws Exception {
+			Element<T> element = element(this.reader.payload(invocation), invocation.delivery());
 			return new Input(null, element.payload, element);
 		}
 
 		@Override
 		public Element<T> read(MqttDelivery delivery) throws Exception {
-			return new Element<>(this.reader.payload(delivery, Settled.INSTANCE),
-					this.reader.new Context(delivery, Settled.INSTANCE));
+			return element(this.reader.payload(delivery, Settled.INSTANCE), delivery);
+		}
+
+		private Element<T> element(T payload, MqttDelivery delivery) {
+			return new Element<>(payload, this.reader.new Context(delivery, Settled.INSTANCE));
 		}
 
 		@Override
@@ -152,6 +177,11 @@ final class PayloadHandlers<T> {
 		}
 
 		@Override
+		public @Nullable String contentType() {
+			return PayloadHandlers.this.content.contentType(this.delivery);
+		}
+
+		@Override
 		public Acknowledgment acknowledgment() {
 			return this.acknowledgment;
 		}
@@ -177,7 +207,7 @@ final class PayloadHandlers<T> {
 		public <V> V topicVariable(String name, Class<V> type) {
 			String value = topicVariable(name);
 			try {
-				V converted = PayloadHandlers.this.conversionService.convert(value, type);
+				V converted = PayloadHandlers.this.settings.get().conversionService().convert(value, type);
 				if (converted != null) {
 					return converted;
 				}

@@ -6,6 +6,7 @@ import java.util.Map;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.method.Settled;
+import io.gobridge.mqtt.route.payload.RouteContent;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.ParameterizedTypeReference;
@@ -33,7 +34,7 @@ public final class PayloadReader {
 			@Nullable PayloadFormat format) {
 		this.arguments = new PayloadArguments(
 				new HandlerMethodSettings(conversionService, converters, format, List.of(), null, null), false,
-				"An MQTT request");
+				RouteContent.NONE, "An MQTT request");
 	}
 
 	/**
@@ -53,7 +54,7 @@ public final class PayloadReader {
 		}
 		HandlerArgument reader = this.readers.computeIfAbsent(type, (key) -> this.arguments.reader(type,
 				(type instanceof Class) ? null : ParameterizedTypeReference.forType(type)));
-		return reader.resolve(new HandlerInvocation(delivery, Settled.INSTANCE));
+		return reader.resolve(new HandlerInvocation(delivery, Settled.INSTANCE, RouteContent.NONE));
 	}
 
 }

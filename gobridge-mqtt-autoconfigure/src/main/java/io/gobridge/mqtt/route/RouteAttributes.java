@@ -46,6 +46,8 @@ record RouteAttributes(ConfigurableBeanFactory beanFactory, String description) 
 			.onOutage(annotation.onOutage())
 			.deduplicateBy(text("deduplicateBy", annotation.deduplicateBy()))
 			.autoStartup(bool("autoStartup", annotation.autoStartup()))
+			.contentType(text("contentType", annotation.contentType()))
+			.contentEncoding(text("contentEncoding", annotation.contentEncoding()))
 			.orderBy(text("orderBy", annotation.orderBy()));
 		builder.explicitId = !id.isEmpty();
 		String concurrency = text("concurrency", annotation.concurrency());

@@ -63,11 +63,10 @@ final class RouteMethods {
 			for (MqttRoute annotation : each.annotations()) {
 				MqttRouteDefinitionBuilder builder = new RouteAttributes(beanFactory, description).resolve(annotation,
 						defaultId(bean.name() + "." + each.method().getName(), uses));
-				routes.add(
-						builder
-							.asyncHandler(HandlerMethodRouteHandler.create(target, builder.ackMode, settings,
-									new RouteTemplates(builder.templates()), builder.batch != null))
-							.build());
+				routes.add(builder
+					.asyncHandler(HandlerMethodRouteHandler.create(target, builder.ackMode, settings,
+							new RouteTemplates(builder.templates()), builder.content(), builder.batch != null))
+					.build());
 			}
 		}
 		String description = "of bean '" + bean.name() + "', class " + bean.type().getSimpleName();
@@ -111,7 +110,7 @@ final class RouteMethods {
 					target(method, bean, "of bean '" + bean.name() + "', method " + describe(method, bean.type())),
 					route, settings));
 		}
-		return new ChoosingRouteHandler(choices, description);
+		return new ChoosingRouteHandler(choices, route.content(), description);
 	}
 
 	/**
@@ -138,7 +137,8 @@ final class RouteMethods {
 		Method method = methods.get(0);
 		String description = definition.description() + ", method " + describe(method, type);
 		return HandlerMethodRouteHandler.create(target(method, new Bean(instance, definition.id(), type), description),
-				definition.ackMode(), settings, new RouteTemplates(definition.templates()), definition.batch() != null);
+				definition.ackMode(), settings, new RouteTemplates(definition.templates()), definition.content(),
+				definition.batch() != null);
 	}
 
 	private static String describe(Method method, Class<?> type) {

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 import io.gobridge.mqtt.plan.Demand;
 import io.gobridge.mqtt.plan.DemandOrigin;
+import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.topic.TopicFilter;
 
 /**
@@ -157,6 +158,14 @@ public final class RouteRegistration {
 	 */
 	public List<MqttHandlerInterceptor> interceptors() {
 		return this.configuration.interceptors();
+	}
+
+	/**
+	 * Returns what the route says about its payloads.
+	 * @return their content type and encoding
+	 */
+	public RouteContent content() {
+		return definition().content();
 	}
 
 	/**

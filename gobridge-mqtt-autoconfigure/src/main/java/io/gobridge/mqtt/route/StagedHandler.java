@@ -25,13 +25,14 @@ interface StagedHandler {
 	}
 
 	/** Converts and validates a message. */
-	Input prepare(MqttDelivery delivery, Acknowledgment acknowledgment) throws Exception;
+	Input prepare(HandlerInvocation invocation) throws Exception;
 
 	/**
 	 * A message that is ready for its handler.
 	 *
 	 * @param method the method that gets it, or {@code null} for a lambda
-	 * @param payload the payload as the handler gets it; the bytes if it takes none
+	 * @param payload the payload as the handler gets it, if it {@link #takesPayload takes
+	 * one}
 	 * @param element what {@link BatchRouteHandler#read} returns, otherwise a
 	 * {@link Call}
 	 */
@@ -39,6 +40,11 @@ interface StagedHandler {
 
 		static Input of(@Nullable HandlerMethod method, @Nullable Object payload, Call call) {
 			return new Input(method, payload, call);
+		}
+
+		/** A lambda that takes one never gets {@code null}. */
+		boolean takesPayload() {
+			return (this.method != null) ? this.method.payloadType() != null : this.payload != null;
 		}
 
 	}
@@ -62,8 +68,8 @@ interface StagedHandler {
 		}
 
 		@Override
-		public Input prepare(MqttDelivery delivery, Acknowledgment acknowledgment) {
-			return Input.of(null, delivery.payload(), () -> handle(delivery, acknowledgment));
+		public Input prepare(HandlerInvocation invocation) {
+			return Input.of(null, null, () -> handle(invocation.delivery(), invocation.acknowledgment()));
 		}
 
 	}

@@ -13,6 +13,7 @@ import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.route.key.KeyExpression;
 import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.route.method.Settled;
+import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.route.result.ReturnValues;
 import io.gobridge.mqtt.route.result.StreamedReplies;
 import org.jspecify.annotations.Nullable;
@@ -32,11 +33,18 @@ public final class TransactedMessage {
 	 * Converts a message. Needs no database.
 	 * @param expression computes its key, if the route de-duplicates
 	 */
-	TransactedMessage(StagedHandler handler, MqttDelivery delivery, Acknowledgment acknowledgment,
+	TransactedMessage(StagedHandler handler, MqttDelivery delivery, Acknowledgment acknowledgment, RouteContent route,
 			@Nullable KeyExpression expression) throws Exception {
 		this.early = new EarlySettlement(acknowledgment);
-		this.input = handler.prepare(delivery, this.early);
-		this.key = (expression != null) ? expression.key(delivery, this.input.payload()) : null;
+		HandlerInvocation invocation = new HandlerInvocation(delivery, this.early, route);
+		this.input = handler.prepare(invocation);
+		this.key = (expression != null) ? key(expression, invocation.content(), this.input) : null;
+	}
+
+	/** From the inflated bytes: gzip has the time of compression in its header. */
+	private static MessageKeys.Key key(KeyExpression expression, MqttDelivery content, StagedHandler.Input input)
+			throws Exception {
+		return expression.key(content, input.takesPayload() ? input.payload() : content.payload());
 	}
 
 	StagedHandler.Input input() {

@@ -107,7 +107,7 @@ public final class TransactionalHandler {
 	 */
 	public TransactedMessage read(MqttDelivery delivery, Acknowledgment acknowledgment) throws Exception {
 		try {
-			return new TransactedMessage(this.handler, delivery, acknowledgment,
+			return new TransactedMessage(this.handler, delivery, acknowledgment, this.route.content(),
 					(this.deduplicator != null) ? this.deduplicator.expression() : null);
 		}
 		catch (MissingKeyException ex) {

@@ -28,7 +28,7 @@ class EmptyValueTests {
 	private static final String KEPT = "enabled|client-id|(jdbc\\.)?(url|username|password)|store\\.(path|import-from)"
 			+ "|proxy\\..*|ssl\\.(bundle|alpn)|subscriptions.*|retired.*|exclusive\\.(lock-key|role)|.*\\.payload"
 			+ "|publish\\.outbox\\.name|dead-letter\\.topic|ledger\\.baseline|.*retryable|route\\.outage-exceptions"
-			+ "|session|group|order-by|deduplicate-by|formerly";
+			+ "|session|group|order-by|deduplicate-by|formerly|content-type|content-encoding";
 
 	@Test
 	void everyOtherKeyIsAsIfUnset() {

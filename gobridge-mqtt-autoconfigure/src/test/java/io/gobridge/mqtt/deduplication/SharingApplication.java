@@ -152,10 +152,16 @@ final class SharingApplication implements AutoCloseable {
 	}
 
 	void deliver(List<String> messages, int qos) {
+		deliver(messages.size(),
+				() -> messages.stream().map((message) -> send(message, qos)).toList().forEach(CompletableFuture::join));
+	}
+
+	/** The same for messages that the test sends itself. */
+	void deliver(int count, Runnable sending) {
 		send("a {\"id\":-" + ++this.blockers + "}", 1).join();
 		await().until(this.blocked::tryAcquire);
-		messages.stream().map((message) -> send(message, qos)).toList().forEach(CompletableFuture::join);
-		await().until(() -> queued() == messages.size());
+		sending.run();
+		await().until(() -> queued() == count);
 		this.free.release();
 	}
 

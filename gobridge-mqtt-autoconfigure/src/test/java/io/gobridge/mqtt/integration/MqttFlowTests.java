@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.integration;
 
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.publish.MqttRequestException;
 import io.gobridge.mqtt.publish.PublishOptions;
+import io.gobridge.mqtt.route.Compressed;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRouteSnapshot;
@@ -60,6 +62,7 @@ import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageChannel;
 import org.springframework.messaging.MessageHandler;
 import org.springframework.messaging.MessageHandlingException;
+import org.springframework.messaging.converter.StringMessageConverter;
 import org.springframework.messaging.support.GenericMessage;
 import org.springframework.messaging.support.MessageBuilder;
 
@@ -366,6 +369,27 @@ class MqttFlowTests {
 			peer.publish("flow/7", 1, "17");
 			await().until(() -> this.arrived.size() == 1);
 			assertThat(this.arrived.get(0).getPayload()).isEqualTo(17);
+		});
+	}
+
+	@Test
+	void aConverterGetsTheInflatedPayloadAndTheContentTypeOfTheRoute() {
+		String contentType = "text/plain;charset=GBK";
+		IntegrationFlow flow = IntegrationFlow
+			.from(Mqtt.inboundRoute("flow/gzip")
+				.contentEncoding("gzip")
+				.contentType(contentType)
+				.payloadType(String.class)
+				.messageConverter(new StringMessageConverter()))
+			.handle(arriving())
+			.get();
+		run(flow, (context) -> {
+			peer.publishAsync("flow/gzip", 1, Compressed.gzip("客厅".getBytes(Charset.forName("GBK")), 1),
+					(properties) -> {
+					});
+			await().until(() -> this.arrived.size() == 1);
+			assertThat(this.arrived.get(0).getPayload()).isEqualTo("客厅");
+			assertThat(this.arrived.get(0).getHeaders()).containsEntry("contentType", contentType);
 		});
 	}
 

@@ -192,7 +192,7 @@ class DevicePayloadTests {
 				arguments(Reading.class, of("[" + JSON + "]"), "JSON array"),
 				arguments(Reading.class, of("\"{secret}\""), "JSON string"),
 				arguments(Reading.class, of("{\"celsius\":\"secret\"}"), "not a valid double"),
-				arguments(Event.class, of("{\"at\":\"2026-01-05 10:00:00Z\"}"), "ISO 8601"),
+				arguments(Event.class, of("{\"at\":\"05.01.2026 10:00:00Z\"}"), "ISO 8601"),
 				arguments(Instant.class, of("2026-01-05T10:00:00"), "offset"),
 				arguments(LocalDate.class, of("01/02/26"), "ISO 8601"),
 				arguments(Power.class, of("secret"), "none of [ON, OFF]"),

@@ -8,6 +8,7 @@ import java.util.List;
 import com.sun.management.ThreadMXBean;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.route.method.MethodTarget;
+import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.topic.TopicTemplate;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -44,11 +45,11 @@ class HandlerAllocationTests {
 			.filter((candidate) -> candidate.getName().equals(name))
 			.findFirst()
 			.orElseThrow();
-		MqttRouteHandler handler = HandlerMethodRouteHandler
-			.create(new MethodTarget(HANDLERS, method, method, Handlers.class, name), AckMode.AUTO,
-					new HandlerMethodSettings(new DefaultFormattingConversionService(), List.of(), null, List.of(),
-							null, null),
-					new RouteTemplates(List.of(TopicTemplate.of("sensors/{site}/temperature"))), false);
+		MqttRouteHandler handler = HandlerMethodRouteHandler.create(
+				new MethodTarget(HANDLERS, method, method, Handlers.class, name), AckMode.AUTO,
+				new HandlerMethodSettings(new DefaultFormattingConversionService(), List.of(), null, List.of(), null,
+						null),
+				new RouteTemplates(List.of(TopicTemplate.of("sensors/{site}/temperature"))), RouteContent.NONE, false);
 		TestDelivery delivery = TestDelivery.of("sensors/site-1/temperature", "{\"celsius\":21.5}" + " ".repeat(100));
 		TestAcknowledgment acknowledgment = new TestAcknowledgment();
 		long before = 0;

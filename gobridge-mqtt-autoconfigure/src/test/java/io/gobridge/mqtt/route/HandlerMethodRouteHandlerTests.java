@@ -22,6 +22,7 @@ import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.route.json.JsonPayloadFormat;
 import io.gobridge.mqtt.route.method.MethodTarget;
+import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.topic.TopicTemplate;
 import jakarta.validation.Valid;
 import jakarta.validation.constraints.Max;
@@ -555,7 +556,7 @@ class HandlerMethodRouteHandlerTests {
 			.toList();
 		return HandlerMethodRouteHandler.create(
 				new MethodTarget(this.handlers, method, method, Handlers.class, "the test's " + name), this.ackMode,
-				settings, new RouteTemplates(parsed), this.batch);
+				settings, new RouteTemplates(parsed), RouteContent.NONE, this.batch);
 	}
 
 	record Reading(double celsius) {

@@ -36,9 +36,12 @@ final class PayloadApplication implements AutoCloseable {
 		String id = "route-" + ++this.routes;
 		MqttRouteDefinitionBuilder builder = MqttRouteDefinition.builder(id).topic("dev/{id}/state");
 		handler.accept(builder);
-		DefaultMqttRouteRegistry registry = this.context.getBean(DefaultMqttRouteRegistry.class);
-		registry.register(builder.build());
-		return registry.find(id).definition().handler();
+		this.context.getBean(MqttRouteRegistry.class).register(builder.build());
+		return handler(id);
+	}
+
+	MqttRouteHandler handler(String id) {
+		return this.context.getBean(DefaultMqttRouteRegistry.class).find(id).definition().handler();
 	}
 
 	/** Returns what a new route for a type gets. */

@@ -1,10 +1,14 @@
 package io.gobridge.mqtt.test;
 
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.net.ConnectException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.zip.GZIPOutputStream;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
@@ -22,7 +26,7 @@ import io.gobridge.mqtt.test.MqttRouteResult.Outcome;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The tester with de-duplication, outages and an inbox, and without a database. */
-@MqttTest(properties = "gobridge.mqtt.inbox.enabled=true")
+@MqttTest(properties = { "gobridge.mqtt.inbox.enabled=true", "gobridge.mqtt.routes.readings.content-encoding=gzip" })
 @ContextConfiguration(classes = RouteSettingsTests.Meters.class)
 class RouteSettingsTests {
 
@@ -47,6 +51,17 @@ class RouteSettingsTests {
 			.containsExactly(DeadLetterCode.KEY_REUSED);
 		assertThat(this.tester.send("readings", "{}").deadLetters()).extracting((letter) -> letter.metadata().code())
 			.containsExactly(DeadLetterCode.KEY_MISSING);
+		assertThat(this.meters.stored).containsExactly(1);
+	}
+
+	@Test
+	void payloadsAreInflated() throws IOException {
+		ByteArrayOutputStream payload = new ByteArrayOutputStream();
+		try (GZIPOutputStream gzip = new GZIPOutputStream(payload)) {
+			gzip.write("{\"id\":1}".getBytes(StandardCharsets.UTF_8));
+		}
+		assertThat(this.tester.send(TestMessage.to("readings").payload(payload.toByteArray())).outcome())
+			.isEqualTo(Outcome.HANDLED);
 		assertThat(this.meters.stored).containsExactly(1);
 	}
 

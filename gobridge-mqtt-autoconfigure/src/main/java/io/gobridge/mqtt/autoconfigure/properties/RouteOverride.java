@@ -7,6 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.convert.DurationUnit;
+import org.springframework.util.unit.DataSize;
 
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.route.OnFailure;
@@ -40,6 +41,10 @@ import io.gobridge.mqtt.topic.RetainHandling;
  * @param inboxMinQos the lowest quality of service that goes through the inbox, 0 or 1
  * @param maxLag the age of its oldest message beyond which the session is degraded
  * @param transactionSize how many messages share a transaction at most
+ * @param contentType the content type of messages without one, empty for none
+ * @param contentEncoding how payloads are compressed: gzip, deflate, or empty for not at
+ * all
+ * @param maxInflatedSize the size that a compressed payload may inflate to
  */
 public record RouteOverride(@Nullable String session, @Nullable Integer qos, @Nullable String group,
 		@Nullable Boolean noLocal, @Nullable Boolean retainAsPublished, @Nullable RetainHandling retainHandling,
@@ -48,7 +53,8 @@ public record RouteOverride(@Nullable String session, @Nullable Integer qos, @Nu
 		@Nullable String deduplicateBy, @Nullable String failureHandler, @Nullable Boolean autoStartup,
 		@Nullable Integer batchSize, @DurationUnit(ChronoUnit.FOREVER) @Nullable Duration batchTimeout,
 		@Nullable Retry retry, @Nullable List<String> formerly, @Nullable Integer inboxMinQos,
-		@DurationUnit(ChronoUnit.SECONDS) @Nullable Duration maxLag, @Nullable Integer transactionSize) {
+		@DurationUnit(ChronoUnit.SECONDS) @Nullable Duration maxLag, @Nullable Integer transactionSize,
+		@Nullable String contentType, @Nullable String contentEncoding, @Nullable DataSize maxInflatedSize) {
 
 	/**
 	 * The same keys as those of {@code route.retry}.

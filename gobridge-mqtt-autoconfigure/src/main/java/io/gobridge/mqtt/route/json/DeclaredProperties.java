@@ -8,12 +8,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.PropertyName;
 import tools.jackson.databind.introspect.AnnotatedClass;
 import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.introspect.ClassIntrospector;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The names of the properties that the application's types declare. Any other name in a
@@ -21,11 +21,11 @@ import tools.jackson.databind.json.JsonMapper;
  */
 final class DeclaredProperties {
 
-	private final JsonMapper mapper;
+	private final ObjectMapper mapper;
 
 	private final Map<JavaType, Map<String, JavaType>> byOwner = new ConcurrentHashMap<>();
 
-	DeclaredProperties(JsonMapper mapper) {
+	DeclaredProperties(ObjectMapper mapper) {
 		this.mapper = mapper;
 	}
 

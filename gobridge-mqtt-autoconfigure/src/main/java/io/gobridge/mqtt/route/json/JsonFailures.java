@@ -38,7 +38,7 @@ final class JsonFailures {
 	private static final int MAX_PATH = 200;
 
 	private static final String NOT_A_TIMESTAMP = "a date or time is not in ISO 8601 form, such as 2026-01-05T10:00:00Z"
-			+ " with its T and offset. For another form, set @JsonFormat";
+			+ " with its offset. Without an offset, declare a LocalDateTime; for another form, set @JsonFormat";
 
 	private static final String MISSING = "a required value is missing or null";
 
@@ -56,15 +56,23 @@ final class JsonFailures {
 					"it has more than one JSON document. Send each in its own message, or an array"),
 			new Cause("^Unexpected end-of-input", "the JSON is cut off"),
 			new Cause("^No content", "it has only white space"),
-			new Cause("^Illegal (unquoted )?character", "it has a control character, such as NUL, that is not escaped"),
+			new Cause("^Illegal (unquoted )?character",
+					"it has a control character, such as NUL, that is not escaped" + allow("unescaped-control-chars")),
 			new Cause("^Invalid UTF-8", "it is not valid UTF-8"),
-			new Cause("^Unrecognized token", "it is not JSON: it has text without quotes"),
-			new Cause("^Unexpected character \\('<'", "it is XML or HTML, not JSON"),
-			new Cause("^Unexpected character \\('''", "it has single quotes, which JSON does not allow"),
-			new Cause("^Unexpected character \\('/'.*comment", "it has a comment, which JSON does not allow"),
+			new Cause("^Unrecognized token",
+					"it is not JSON: it has text without quotes. Take a String to get any text"),
+			new Cause("^Unexpected character \\('<'",
+					"it is XML or HTML, not JSON. Take a String, or add a MessageConverter"),
+			new Cause("^Unexpected character \\('''",
+					"it has single quotes, which JSON does not allow" + allow("single-quotes")),
+			new Cause("^Unexpected character \\('/'.*comment",
+					"it has a comment, which JSON does not allow" + allow("java-comments")),
 			new Cause("^Unexpected character \\('[}\\]]'.*(double-quote|expected a (valid )?value)",
-					"it has a trailing comma, or a value is missing"),
-			new Cause("^Unexpected character.*double-quote", "it is not JSON: a property name has no quotes"),
+					"it has a trailing comma, or a value is missing" + allow("trailing-comma")),
+			new Cause("^Unexpected character.*double-quote",
+					"it is not JSON: a property name has no quotes" + allow("unquoted-property-names")),
+			new Cause("^Invalid numeric value: Leading zero",
+					"a number is not written as JSON requires" + allow("leading-zeros-for-numbers")),
 			new Cause("^(Invalid|Unexpected character.* in) numeric value", "a number is not written as JSON requires"),
 			new Cause("^(Cannot map `null`|Missing (required )?creator property)", MISSING),
 			new Cause("^Could not resolve (sub)?type", "its type id is missing or unknown"));
@@ -78,14 +86,34 @@ final class JsonFailures {
 	private JsonFailures() {
 	}
 
+	private static String allow(String feature) {
+		return ". To read it, set spring.jackson.json.read.allow-" + feature + "=true";
+	}
+
 	static String describe(JacksonException failure) {
+		return describe(failure, cause(failure, String.valueOf(failure.getOriginalMessage()), "JSON"));
+	}
+
+	/** The syntax of CBOR has other faults, but its values have the same. */
+	static String describeCbor(JacksonException failure) {
+		String message = String.valueOf(failure.getOriginalMessage());
+		if (message.startsWith("Trailing token")) {
+			return describe(failure, "bytes follow its first CBOR item. Send each in its own message, or an array");
+		}
+		if (failure instanceof StreamReadException && !(failure instanceof InputCoercionException)) {
+			return describe(failure, (message.contains("end-of-input") ? "the CBOR is cut off" : "the CBOR is corrupt")
+					+ ", or it is not CBOR although its content type says so");
+		}
+		return describe(failure, cause(failure, message, "CBOR"));
+	}
+
+	private static String describe(JacksonException failure, @Nullable String cause) {
 		String path = shortened(
 				(failure instanceof DecimalCommaException comma) ? comma.property() : path(failure.getPath()));
 		TokenStreamLocation location = failure.getLocation();
 		String place = failure.getClass().getSimpleName() + (path.isEmpty() ? "" : " at property '" + path + "'")
 				+ ((location != null && location.getLineNr() > 0)
 						? " at line " + location.getLineNr() + ", column " + location.getColumnNr() : "");
-		String cause = cause(failure, String.valueOf(failure.getOriginalMessage()));
 		return (cause != null) ? cause + " (" + place + ")" : place;
 	}
 
@@ -104,7 +132,7 @@ final class JsonFailures {
 		return reference.getPropertyName() != null && !(reference.from() instanceof Map);
 	}
 
-	private static @Nullable String cause(JacksonException failure, String message) {
+	private static @Nullable String cause(JacksonException failure, String message, String format) {
 		if (failure instanceof DecimalCommaException) {
 			return message;
 		}
@@ -131,16 +159,16 @@ final class JsonFailures {
 			return isInKotlinClass(failure) ? MISSING + ". Declare its type as nullable" : MISSING;
 		}
 		if (failure instanceof InputCoercionException) {
-			return "a number is out of range for its type";
+			return "a number is out of range for its type. Declare a larger one";
 		}
 		if (failure instanceof UnrecognizedPropertyException) {
-			return "it has a property that the type does not have";
+			return "it has a property that the type does not have. To skip it, set spring.jackson.deserialization.fail-on-unknown-properties=false";
 		}
 		if (failure instanceof InvalidDefinitionException) {
 			return "Jackson cannot create the type, whatever the payload";
 		}
 		if (failure instanceof MismatchedInputException mismatch && mismatch.getTargetType() != null) {
-			return mismatch(mismatch.getTargetType(), message);
+			return mismatch(mismatch.getTargetType(), message, format);
 		}
 		return (failure instanceof StreamReadException) ? "it is not valid JSON" : null;
 	}
@@ -170,7 +198,7 @@ final class JsonFailures {
 				+ " with spring.jackson.deserialization.fail-on-null-for-primitives=false";
 	}
 
-	private static String mismatch(Class<?> type, String message) {
+	private static String mismatch(Class<?> type, String message, String format) {
 		if (type.isEnum()) {
 			return "a value stands for none of " + LogText.some(Arrays.asList(type.getEnumConstants()));
 		}
@@ -178,7 +206,7 @@ final class JsonFailures {
 			return NOT_A_TIMESTAMP;
 		}
 		Matcher found = FOUND.matcher(message);
-		return (found.find() ? "a JSON " + found.group(1).toLowerCase(Locale.ROOT) + " " : "a ")
+		return (found.find() ? "a " + format + " " + found.group(1).toLowerCase(Locale.ROOT) + " " : "a ")
 				+ "value is not a valid " + type.getSimpleName();
 	}
 

@@ -10,6 +10,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.core.json.JsonReadFeature;
+import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -25,7 +26,9 @@ public final class JsonPayloadFormat implements BuiltInPayloadFormat {
 
 	private final JsonMapper mapper;
 
-	private final SingletonSupplier<JsonMapper> watchable;
+	private final SingletonSupplier<ObjectMapper> watchable;
+
+	private final @Nullable CborPayloadFormat cbor;
 
 	private final DeclaredProperties properties;
 
@@ -34,6 +37,16 @@ public final class JsonPayloadFormat implements BuiltInPayloadFormat {
 	 * @param mapper reads the payloads; thread-safe
 	 */
 	public JsonPayloadFormat(JsonMapper mapper) {
+		this(mapper, null);
+	}
+
+	/**
+	 * Creates a format that has one for CBOR beside it.
+	 * @param mapper reads the payloads; thread-safe
+	 * @param cbor reads those that are CBOR, or {@code null}
+	 */
+	public JsonPayloadFormat(JsonMapper mapper, @Nullable CborPayloadFormat cbor) {
+		this.cbor = cbor;
 		this.mapper = mapper;
 		this.properties = new DeclaredProperties(mapper);
 		this.watchable = SingletonSupplier.of(() -> LossyNumbers.watchable(mapper));
@@ -59,7 +72,8 @@ public final class JsonPayloadFormat implements BuiltInPayloadFormat {
 		KotlinPayloads.check(this.mapper, type, owner);
 		// Created for the first payload: that takes longer than everything else in a
 		// route, and a reader does not reject a type before it reads.
-		SingletonSupplier<ObjectReader> reader = SingletonSupplier.of(() -> createReader(type, owner));
+		SingletonSupplier<ObjectReader> reader = SingletonSupplier
+			.of(() -> LossyNumbers.reader(this.watchable.obtain(), type, owner));
 		return (payload) -> read(reader.obtain(), payload);
 	}
 
@@ -77,9 +91,9 @@ public final class JsonPayloadFormat implements BuiltInPayloadFormat {
 		}
 	}
 
-	private ObjectReader createReader(Type type, String owner) {
-		JsonMapper watchable = this.watchable.obtain();
-		return LossyNumbers.watch(watchable.readerFor(watchable.constructType(type)), owner);
+	@Override
+	public @Nullable BuiltInPayloadFormat cbor() {
+		return this.cbor;
 	}
 
 	@Override

@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.route.json;
 
+import java.lang.reflect.Type;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -16,19 +17,21 @@ import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.InjectableValues;
 import tools.jackson.databind.JavaType;
+import tools.jackson.databind.KeyDeserializer;
+import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.cfg.CoercionAction;
 import tools.jackson.databind.cfg.CoercionInputShape;
 import tools.jackson.databind.cfg.DeserializationContexts;
 import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.cfg.MapperBuilder;
 import tools.jackson.databind.deser.DeserializationContextExt;
 import tools.jackson.databind.deser.DeserializerCache;
 import tools.jackson.databind.deser.DeserializerFactory;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.jdk.EnumDeserializer;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
-import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.type.LogicalType;
 
@@ -54,12 +57,15 @@ final class LossyNumbers {
 		this.owner = owner;
 	}
 
-	/** Returns a copy of a mapper that can be watched, or itself if a copy may differ. */
-	static JsonMapper watchable(JsonMapper mapper) {
-		if (mapper.getClass() != JsonMapper.class) {
+	/**
+	 * Returns a copy of a mapper that can be watched and reads {@link SpacedTimes}, or
+	 * itself if a copy may differ.
+	 */
+	static ObjectMapper watchable(ObjectMapper mapper) {
+		if (!mapper.getClass().getName().startsWith("tools.jackson.")) {
 			return mapper;
 		}
-		JsonMapper.Builder builder = mapper.rebuild();
+		MapperBuilder<?, ?> builder = mapper.rebuild();
 		if (builder.deserializationContexts().getClass() != DeserializationContexts.DefaultImpl.class) {
 			return mapper;
 		}
@@ -68,9 +74,9 @@ final class LossyNumbers {
 			.build();
 	}
 
-	/** Watches a reader of a {@link #watchable} mapper. */
-	static ObjectReader watch(ObjectReader reader, String owner) {
-		return reader.withAttribute(LossyNumbers.class, new LossyNumbers(owner));
+	/** Creates a watched reader of a {@link #watchable} mapper. */
+	static ObjectReader reader(ObjectMapper mapper, Type type, String owner) {
+		return mapper.readerFor(mapper.constructType(type)).withAttribute(LossyNumbers.class, new LossyNumbers(owner));
 	}
 
 	private void position(Class<?> type) {
@@ -154,12 +160,12 @@ final class LossyNumbers {
 
 		private static final long serialVersionUID = 1L;
 
-		private final JsonMapper mapper;
+		private final ObjectMapper mapper;
 
 		/** Whether the position of a constant is also its name, code or alias. */
 		private final transient Map<Enum<?>, Boolean> named = new ConcurrentHashMap<>();
 
-		Modifier(JsonMapper mapper) {
+		Modifier(ObjectMapper mapper) {
 			this.mapper = mapper;
 		}
 
@@ -173,7 +179,16 @@ final class LossyNumbers {
 		@Override
 		public ValueDeserializer<?> modifyDeserializer(DeserializationConfig config,
 				BeanDescription.Supplier description, ValueDeserializer<?> deserializer) {
-			return EpochTimeWatch.appliesTo(description.getBeanClass(), deserializer) ? new EpochTimeWatch(deserializer)
+			Class<?> type = description.getBeanClass();
+			ValueDeserializer<?> watched = EpochTimeWatch.appliesTo(type, deserializer)
+					? new EpochTimeWatch(deserializer) : deserializer;
+			return SpacedTimes.appliesTo(type, deserializer) ? new SpacedTimes(watched) : watched;
+		}
+
+		@Override
+		public KeyDeserializer modifyKeyDeserializer(DeserializationConfig config, JavaType type,
+				KeyDeserializer deserializer) {
+			return SpacedTimes.appliesTo(type.getRawClass(), deserializer) ? new SpacedTimes.Keys(deserializer)
 					: deserializer;
 		}
 

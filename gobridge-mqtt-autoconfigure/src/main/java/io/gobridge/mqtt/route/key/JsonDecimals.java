@@ -15,6 +15,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.payload.PayloadRemedies;
 import io.gobridge.mqtt.route.payload.PayloadText;
 import io.gobridge.mqtt.route.payload.UnreadablePayloadException;
 
@@ -35,7 +36,7 @@ record JsonDecimals(@Nullable Object rounded, @Nullable Object exact) {
 	/** Lenient, since the application's own mapper has accepted the payload. */
 	private static final JsonMapper MAPPER = JsonMapper.builder().enable(JsonReadFeature.values()).build();
 
-	private static final PayloadText TEXT = new PayloadText();
+	private static final PayloadText TEXT = new PayloadText(PayloadRemedies.NONE, false);
 
 	/**
 	 * Reads a payload.

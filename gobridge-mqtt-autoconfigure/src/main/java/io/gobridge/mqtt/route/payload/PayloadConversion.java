@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.core.ResolvableType;
 import org.springframework.core.convert.ConversionService;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageHeaders;
@@ -24,6 +25,7 @@ import org.springframework.messaging.support.MessageBuilder;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.InvalidMimeTypeException;
 import org.springframework.util.MimeTypeUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Converts payloads to the type of one parameter, with the first converter of the
@@ -49,7 +51,13 @@ public final class PayloadConversion {
 
 	private final @Nullable PayloadDecoder format;
 
-	private final PayloadText text = new PayloadText();
+	private final @Nullable PayloadDecoder cbor;
+
+	private final RouteContent route;
+
+	private final PayloadText text;
+
+	private final SingletonSupplier<TypeArguments> typeArguments;
 
 	private final BareValues bare;
 
@@ -64,13 +72,19 @@ public final class PayloadConversion {
 	/**
 	 * Creates the conversion.
 	 * @param format reads payloads that no converter accepts, or {@code null}
+	 * @param cbor reads those that are CBOR, or {@code null}
 	 * @param nullable whether an empty payload is {@code null}
 	 * @param owner who reads the payloads, as the subject of a log line
 	 */
 	public PayloadConversion(List<MessageConverter> converters, @Nullable PayloadDecoder format,
-			ConversionService conversionService, Target target, boolean nullable, String owner) {
+			@Nullable PayloadDecoder cbor, ConversionService conversionService, Target target, boolean nullable,
+			RouteContent route, String owner) {
 		this.converters = converters.toArray(MessageConverter[]::new);
 		this.format = format;
+		this.cbor = cbor;
+		this.route = route;
+		this.text = new PayloadText(route.remedies(), true);
+		this.typeArguments = SingletonSupplier.of(() -> new TypeArguments(ResolvableType.forType(target.type())));
 		this.bare = new BareValues(conversionService, target.type());
 		this.target = target;
 		this.nullable = nullable;
@@ -80,6 +94,18 @@ public final class PayloadConversion {
 	/** Whether values of a class can be read without a message converter or a format. */
 	public static boolean isScalar(Class<?> type) {
 		return BareValues.isScalar(type);
+	}
+
+	/**
+	 * Finds out at the start that the content type of the route would fail its messages.
+	 * @return the remedy, or {@code null} if something may read it
+	 */
+	public @Nullable String checkContentType() {
+		String contentType = this.route.contentType();
+		boolean readable = contentType == null || this.converters.length > 0 || VAGUE.matcher(contentType).matches()
+				|| (this.format != null && this.format.accepts(contentType))
+				|| (ContentTypes.isCbor(contentType) ? this.cbor != null : this.bare.hasOwnConverter());
+		return readable ? null : remedy(contentType, false);
 	}
 
 	/**
@@ -123,6 +149,9 @@ public final class PayloadConversion {
 
 	private @Nullable Object read(MqttDelivery delivery, @Nullable Message<?> declined, byte @Nullable [] recoded) {
 		byte[] payload = delivery.payload();
+		if (this.cbor != null && ContentTypes.isCbor(delivery.contentType())) {
+			return decodeCbor(this.cbor, delivery);
+		}
 		UnreadablePayloadException refusal = null;
 		if (BareValues.isBare(payload[0]) && this.bare.hasOwnConverter()) {
 			// Before JSON, which would take 1 for the second constant of an enum.
@@ -150,7 +179,7 @@ public final class PayloadConversion {
 			}
 		}
 		else if (contentType != null && !VAGUE.matcher(contentType).matches()) {
-			throw (refusal != null) ? refusal : noConverter(contentType);
+			throw (refusal != null && !ContentTypes.isCbor(contentType)) ? refusal : noConverter(delivery);
 		}
 		return readAsText(delivery, declined, failure, refusal);
 	}
@@ -196,7 +225,7 @@ public final class PayloadConversion {
 		if (this.bare.supports(value) && !(json && this.bare.isNotFiniteNumber(value))) {
 			return this.bare.convert(value, json ? (quoted) -> readJson(quoted, declined) : null);
 		}
-		throw (last != null) ? last : noConverter(delivery.contentType());
+		throw (last != null) ? last : noConverter(delivery);
 	}
 
 	/** A converter that was written for a URL takes any text, also a broken document. */
@@ -226,12 +255,26 @@ public final class PayloadConversion {
 		return (value != null) ? value : decode(payload);
 	}
 
-	private @Nullable Object decode(byte[] payload) {
+	private @Nullable Object decodeCbor(PayloadDecoder cbor, MqttDelivery delivery) {
 		try {
-			return Objects.requireNonNull(this.format).decode(payload);
+			return decode(cbor, delivery.payload());
+		}
+		catch (UnreadablePayloadException ex) {
+			this.text.refuseCompressed(delivery);
+			throw ex;
+		}
+	}
+
+	private @Nullable Object decode(byte[] payload) {
+		return decode(Objects.requireNonNull(this.format), payload);
+	}
+
+	private @Nullable Object decode(PayloadDecoder format, byte[] payload) {
+		try {
+			return format.decode(payload);
 		}
 		catch (Exception ex) {
-			throw described("", ex, ex);
+			throw described(format, "", ex, ex);
 		}
 	}
 
@@ -261,7 +304,7 @@ public final class PayloadConversion {
 			catch (Exception ex) {
 				String thrown = ex.getClass().getSimpleName() + " of " + converter.getClass().getSimpleName();
 				throw (this.format != null && ex.getCause() instanceof Exception inner)
-						? described(thrown + ": ", inner, ex) : failure(thrown, ex);
+						? described(this.format, thrown + ": ", inner, ex) : failure(thrown, ex);
 			}
 			if (value != null) {
 				if (!ClassUtils.isAssignableValue(this.target.raw(), value)) {
@@ -269,16 +312,39 @@ public final class PayloadConversion {
 							converter.getClass().getSimpleName() + " returned a " + value.getClass().getTypeName(),
 							null);
 				}
+				checkTypeArguments(converter, value);
 				return value;
 			}
 		}
 		return null;
 	}
 
-	private UnreadablePayloadException noConverter(@Nullable String contentType) {
-		return new UnreadablePayloadException("No converter for a payload " + ((contentType != null)
-				? "of content type " + TopicNames.printable(contentType) : "without a content type") + " to "
-				+ this.target.type().getTypeName());
+	private void checkTypeArguments(MessageConverter converter, Object value) {
+		String misfit = this.typeArguments.obtain().findMisfit(value);
+		if (misfit != null) {
+			throw failure(converter.getClass().getSimpleName() + " returned " + misfit + ". "
+					+ ((converter instanceof SmartMessageConverter) ? "As a SmartMessageConverter, it has to take"
+							: "Make it a SmartMessageConverter, which takes")
+					+ " the generic type from its conversion hint, a MethodParameter or ParameterizedTypeReference",
+					null);
+		}
+	}
+
+	private UnreadablePayloadException noConverter(MqttDelivery delivery) {
+		String contentType = delivery.contentType();
+		return new UnreadablePayloadException("No converter for a payload "
+				+ ((contentType != null) ? "of content type " + TopicNames.printable(contentType)
+						: "without a content type")
+				+ " to " + this.target.type().getTypeName() + ". "
+				+ remedy(contentType, DecodedDelivery.isLabelled(delivery)));
+	}
+
+	private String remedy(@Nullable String contentType, boolean labelled) {
+		if (ContentTypes.isCbor(contentType)) {
+			return "Add " + PayloadRemedies.CBOR_MODULE;
+		}
+		return "Add a MessageConverter bean for it, or take byte[] or String" + ((labelled || contentType == null) ? ""
+				: ", or correct " + this.route.remedies().key("content-type"));
 	}
 
 	private UnreadablePayloadException empty(@Nullable Exception reason) {
@@ -293,8 +359,8 @@ public final class PayloadConversion {
 	}
 
 	/** A failure whose message ends with what the format says about its cause. */
-	private UnreadablePayloadException described(String prefix, Exception cause, Exception thrown) {
-		PayloadDecoder format = Objects.requireNonNull(this.format);
+	private UnreadablePayloadException described(PayloadDecoder format, String prefix, Exception cause,
+			Exception thrown) {
 		return new UnreadablePayloadException(message(this.target.type(), prefix + format.describe(cause)), thrown,
 				format.isValueFree(cause));
 	}

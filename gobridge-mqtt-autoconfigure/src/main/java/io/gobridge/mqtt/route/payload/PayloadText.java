@@ -24,6 +24,19 @@ public final class PayloadText {
 	/** A route sees few content types. Immutable, so threads may race to replace it. */
 	private Declared last = new Declared("", null, false);
 
+	private final PayloadRemedies remedies;
+
+	private final boolean converted;
+
+	/**
+	 * Creates a decoder.
+	 * @param converted whether the text is for a type that converters are asked for
+	 */
+	public PayloadText(PayloadRemedies remedies, boolean converted) {
+		this.remedies = remedies;
+		this.converted = converted;
+	}
+
 	/**
 	 * Decodes a payload.
 	 * @throws UnreadablePayloadException if it is not text
@@ -38,7 +51,7 @@ public final class PayloadText {
 					: decode(payload, StandardCharsets.UTF_8);
 		}
 		if (text == null) {
-			text = decodeOther(payload, declared);
+			text = decodeOther(delivery, declared);
 		}
 		return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
 	}
@@ -66,9 +79,10 @@ public final class PayloadText {
 				: json.getBytes(StandardCharsets.UTF_8);
 	}
 
-	private static String decodeOther(byte[] payload, @Nullable Declared declared) {
-		if (startsWith(payload, 0x1F, 0x8B)) {
-			throw compressed("gzip");
+	private String decodeOther(MqttDelivery delivery, @Nullable Declared declared) {
+		byte[] payload = delivery.payload();
+		if (Inflation.isGzip(payload)) {
+			throw compressed(delivery, "gzip", "gzip");
 		}
 		boolean marked = startsWith(payload, 0xFF, 0xFE) || startsWith(payload, 0xFE, 0xFF);
 		Charset charset = marked ? StandardCharsets.UTF_16 : (declared != null) ? declared.charset : null;
@@ -76,17 +90,41 @@ public final class PayloadText {
 		if (text != null) {
 			return text;
 		}
-		if (startsWith(payload, 0x78, 0x9C) || startsWith(payload, 0x78, 0xDA) || startsWith(payload, 0x78, 0x01)) {
-			throw compressed("zlib");
+		refuseCompressed(delivery);
+		if (ContentTypes.isCbor(delivery.contentType())) {
+			throw new UnreadablePayloadException("The payload is CBOR, and not text. Take byte[], or the type that it "
+					+ "holds, which needs " + PayloadRemedies.CBOR_MODULE);
 		}
-		throw new UnreadablePayloadException((charset != null) ? "The payload is not valid " + charset
-			.name() : "The payload is not valid UTF-8, and its content type names no known charset. If it is text, "
-					+ "declare one, as in 'text/plain; charset=ISO-8859-1'; otherwise take byte[] or add a MessageConverter");
+		throw new UnreadablePayloadException("The payload is not valid "
+				+ ((charset != null) ? charset.name() : "UTF-8, and its content type names no known charset") + ". "
+				+ this.remedies.notText(DecodedDelivery.isLabelled(delivery), this.converted));
 	}
 
-	private static UnreadablePayloadException compressed(String method) {
-		return new UnreadablePayloadException("The payload is compressed with " + method
-				+ ". Take byte[], or add a MessageConverter that inflates it");
+	/** Explains an unreadable payload if it has the signature of a compression. */
+	void refuseCompressed(MqttDelivery delivery) {
+		if (Inflation.isGzip(delivery.payload())) {
+			throw compressed(delivery, "gzip", "gzip");
+		}
+		// Text may begin like zlib with a window other than the usual one.
+		if (Inflation.isZlib(delivery.payload()) && delivery.payload()[0] == 0x78) {
+			throw compressed(delivery, "zlib", "deflate");
+		}
+	}
+
+	private UnreadablePayloadException compressed(MqttDelivery delivery, String method, String encoding) {
+		return new UnreadablePayloadException(
+				"The payload is compressed with " + method + (DecodedDelivery.isInflated(delivery)
+						? " a second time. Take byte[] and inflate it" : ". " + this.remedies.compressed(encoding)));
+	}
+
+	static @Nullable Charset findCharset(String contentType) {
+		Matcher parameter = CHARSET.matcher(contentType);
+		try {
+			return parameter.find() ? Charset.forName(parameter.group(1)) : null;
+		}
+		catch (IllegalArgumentException ex) {
+			return null;
+		}
 	}
 
 	private static @Nullable String decode(byte[] payload, @Nullable Charset charset) {
@@ -104,6 +142,10 @@ public final class PayloadText {
 		catch (CharacterCodingException ex) {
 			return null;
 		}
+	}
+
+	static boolean isUtf8(byte[] payload) {
+		return isAscii(payload) || decode(payload, StandardCharsets.UTF_8) != null;
 	}
 
 	private static boolean isAscii(byte[] payload) {
@@ -143,16 +185,6 @@ public final class PayloadText {
 			Charset charset = findCharset(contentType);
 			return new Declared(contentType, charset, charset != null && !charset.equals(StandardCharsets.UTF_8)
 					&& (!charset.canEncode() || charset.newEncoder().maxBytesPerChar() > 1));
-		}
-
-		private static @Nullable Charset findCharset(String contentType) {
-			Matcher parameter = CHARSET.matcher(contentType);
-			try {
-				return parameter.find() ? Charset.forName(parameter.group(1)) : null;
-			}
-			catch (IllegalArgumentException ex) {
-				return null;
-			}
 		}
 
 	}

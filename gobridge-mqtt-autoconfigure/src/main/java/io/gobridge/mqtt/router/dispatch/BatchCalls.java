@@ -22,6 +22,7 @@ import io.gobridge.mqtt.route.MqttBatch;
 import io.gobridge.mqtt.route.MqttBatchException;
 import io.gobridge.mqtt.route.TransactionalHandler;
 import io.gobridge.mqtt.route.key.MessageKeys;
+import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.router.lane.Worker;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.transaction.DeclaredTransaction;
@@ -65,6 +66,10 @@ final class BatchCalls {
 
 	MqttBatch batch() {
 		return this.batch;
+	}
+
+	RouteContent content() {
+		return this.runner.route().registration().content();
 	}
 
 	/** Records the progress that the lane has left to its next call. */

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.lane.Worker;
 import io.gobridge.mqtt.runtime.SessionLoop;
@@ -34,6 +35,9 @@ final class LaneBatch extends LaneCollector {
 
 	/** Bytes of the QoS 0 budget that the waiting messages hold. */
 	private long charged;
+
+	/** Bytes that the waiting messages will inflate to, which no window counts. */
+	private long inflated;
 
 	/** Whether the source delivers no more before something is settled. */
 	private BooleanSupplier full;
@@ -84,6 +88,8 @@ final class LaneBatch extends LaneCollector {
 	}
 
 	private boolean isFullWith(RoutedDelivery delivery) {
+		RouteContent content = this.calls.content();
+		int inflatedSize = content.inflatedSize(delivery.delivery());
 		this.lock.lock();
 		try {
 			this.waiting.add(delivery);
@@ -91,8 +97,9 @@ final class LaneBatch extends LaneCollector {
 				this.timer = this.timing.after(this.calls.batch().timeout(), this::timeIsOver);
 			}
 			this.charged += delivery.charged();
+			this.inflated += inflatedSize;
 			// Leaves room for the messages that arrive while the batch is handled.
-			return countInGroup(delivery) >= this.calls.batch().size()
+			return countInGroup(delivery) >= this.calls.batch().size() || this.inflated >= content.maxInflatedSize()
 					|| (delivery.charged() > 0 && 2 * this.charged >= this.lane.memory().allowance());
 		}
 		finally {
@@ -122,6 +129,7 @@ final class LaneBatch extends LaneCollector {
 			this.timer.cancel();
 			this.due = false;
 			this.charged = 0;
+			this.inflated = 0;
 			this.groupSizes.clear();
 			return super.take();
 		}

@@ -19,6 +19,7 @@ import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.route.TransactedMessage;
 import io.gobridge.mqtt.route.TransactionalHandler;
 import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
+import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.lane.Worker;
 import io.gobridge.mqtt.runtime.AbandonableCall;
@@ -125,8 +126,13 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 		return null;
 	}
 
-	/** An unreadable message ends the transaction ahead of it, and costs no rollback. */
+	/**
+	 * An unreadable message ends the transaction ahead of it, and costs no rollback. It
+	 * also ends once its payloads have inflated to the limit of the route.
+	 */
 	private void read() {
+		RouteContent content = this.runner.route().registration().content();
+		long inflated = 0;
 		for (RoutedDelivery delivery : this.deliveries) {
 			try {
 				TransactedMessage message = this.handler.read(delivery.delivery(), Postponed.INSTANCE);
@@ -134,6 +140,10 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 					return;
 				}
 				this.messages.add(message);
+				inflated += content.inflatedSize(delivery.delivery());
+				if (inflated >= content.maxInflatedSize()) {
+					return;
+				}
 			}
 			catch (Throwable ex) {
 				delivery.singleOut();

@@ -1,0 +1,71 @@
+package io.gobridge.mqtt.route.payload;
+
+import java.util.regex.Pattern;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.InvalidMimeTypeException;
+import org.springframework.util.MimeTypeUtils;
+
+/**
+ * Reads content types: leniently those of messages, and strictly those of routes.
+ */
+public final class ContentTypes {
+
+	private static final Pattern CBOR = Pattern.compile("(?is)\\s*+(application/(x-)?|[^;]*\\+)?cbor\\s*+(;.*)?");
+
+	/** Spring skips a parameter without a value, as in {@code text/plain;GBK}. */
+	private static final Pattern BARE_PARAMETER = Pattern.compile(";\\s*+[^;=\"\\s][^;=\"]*+(;|$)");
+
+	private static final Pattern CHARSET = Pattern.compile("(?i);\\s*+charset\\s*+=[^;]*+");
+
+	private ContentTypes() {
+	}
+
+	/** Whether a content type says CBOR, also as the suffix of another type. */
+	public static boolean isCbor(@Nullable String contentType) {
+		return contentType != null && !contentType.equals(MimeTypeUtils.APPLICATION_JSON_VALUE)
+				&& CBOR.matcher(contentType).matches();
+	}
+
+	/**
+	 * Checks the content type of a route.
+	 * @return it without surrounding space, or {@code null} if it is blank
+	 * @throws IllegalArgumentException if it is invalid
+	 */
+	public static @Nullable String parse(@Nullable String contentType) {
+		if (contentType == null || contentType.isBlank()) {
+			return null;
+		}
+		String type = contentType.strip();
+		if (CHARSET.matcher(type).find() && PayloadText.findCharset(type) == null) {
+			throw new IllegalArgumentException("is '" + type + "', whose charset this JVM does not know");
+		}
+		if (!isMediaType(type)) {
+			throw new IllegalArgumentException(
+					"is '" + type + "', which is not a media type such as application/cbor or text/plain;charset=GBK");
+		}
+		if (PayloadText.findCharset(type) == null && MimeTypeUtils.parseMimeType(type)
+			.getParameters()
+			.values()
+			.stream()
+			.anyMatch((value) -> PayloadText.findCharset(";charset=" + value) != null)) {
+			throw new IllegalArgumentException("is '" + type + "', which names a charset, but not as 'charset'");
+		}
+		return type;
+	}
+
+	private static boolean isMediaType(String type) {
+		try {
+			return MimeTypeUtils.parseMimeType(type).isConcrete() && !BARE_PARAMETER.matcher(type).find();
+		}
+		catch (InvalidMimeTypeException ex) {
+			return false;
+		}
+	}
+
+	static String withoutCharset(String contentType) {
+		return CHARSET.matcher(contentType).replaceAll("");
+	}
+
+}

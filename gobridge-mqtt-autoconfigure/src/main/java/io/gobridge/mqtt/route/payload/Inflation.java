@@ -1,0 +1,201 @@
+package io.gobridge.mqtt.route.payload;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.zip.CRC32;
+import java.util.zip.DataFormatException;
+import java.util.zip.Inflater;
+
+/**
+ * Inflates one payload, and stops at a limit. {@code GZIPInputStream} does not fit: it
+ * takes a damaged second member for the end, and recurses once for each empty member.
+ */
+final class Inflation {
+
+	private static final int METHOD_DEFLATE = 8;
+
+	private static final int FLAG_HEADER_CRC = 2;
+
+	private static final int FLAG_EXTRA = 4;
+
+	private static final int FLAG_NAME = 8;
+
+	private static final int FLAG_COMMENT = 16;
+
+	private static final int FLAGS_RESERVED = 0xE0;
+
+	private final ByteBuffer input;
+
+	private final int limit;
+
+	private final PayloadRemedies remedies;
+
+	private byte[] output;
+
+	private int size;
+
+	Inflation(byte[] payload, int limit, PayloadRemedies remedies) {
+		this.input = ByteBuffer.wrap(payload).order(ByteOrder.LITTLE_ENDIAN);
+		this.limit = limit;
+		this.remedies = remedies;
+		this.output = new byte[capacity(4L * payload.length + 64)];
+	}
+
+	static boolean isGzip(byte[] payload) {
+		return isGzip(payload, 0);
+	}
+
+	private static boolean isGzip(byte[] payload, int offset) {
+		return payload.length > offset + 1 && payload[offset] == 0x1F && payload[offset + 1] == (byte) 0x8B;
+	}
+
+	/** No encoder begins raw data like this: it would be padding that is not zero. */
+	static boolean isZlib(byte[] payload) {
+		return payload.length > 1 && (payload[0] & 0x8F) == METHOD_DEFLATE
+				&& ((payload[0] << 8) | (payload[1] & 0xFF)) % 31 == 0;
+	}
+
+	/**
+	 * Inflates all members of gzip data.
+	 * @throws UnreadablePayloadException if it is damaged or too large
+	 */
+	byte[] gzip() {
+		Inflater inflater = new Inflater(true);
+		try {
+			do {
+				skipHeader();
+				int start = this.size;
+				inflater.reset();
+				inflate(inflater);
+				checkTrailer(start);
+			}
+			while (isGzip(this.input.array(), this.input.position()));
+			return finish(true);
+		}
+		catch (BufferUnderflowException ex) {
+			throw cutOff("gzip", "");
+		}
+		catch (DataFormatException ex) {
+			throw corrupt("gzip", ex, "");
+		}
+		finally {
+			inflater.end();
+		}
+	}
+
+	/**
+	 * Inflates zlib or raw deflate data.
+	 * @throws UnreadablePayloadException if it is damaged or too large
+	 */
+	byte[] deflate() {
+		if (isGzip(this.input.array())) {
+			throw new UnreadablePayloadException(
+					"The payload is compressed with gzip, not deflate. " + this.remedies.compressed("gzip"));
+		}
+		boolean zlib = isZlib(this.input.array());
+		String otherwise = zlib ? "" : ", or the payload is not compressed. " + this.remedies.notCompressed();
+		Inflater inflater = new Inflater(!zlib);
+		try {
+			inflate(inflater);
+			// Raw data has no checksum, and text with a NUL may inflate by chance.
+			return finish(zlib);
+		}
+		catch (BufferUnderflowException ex) {
+			throw cutOff("deflate", otherwise);
+		}
+		catch (DataFormatException ex) {
+			throw corrupt("deflate", ex, otherwise);
+		}
+		finally {
+			inflater.end();
+		}
+	}
+
+	private void skipHeader() throws DataFormatException {
+		skip(2);
+		int method = this.input.get();
+		int flags = this.input.get();
+		if (method != METHOD_DEFLATE || (flags & FLAGS_RESERVED) != 0) {
+			throw new DataFormatException("invalid header");
+		}
+		// Time, level and operating system.
+		skip(6);
+		if ((flags & FLAG_EXTRA) != 0) {
+			skip(Short.toUnsignedInt(this.input.getShort()));
+		}
+		for (int texts = Integer.bitCount(flags & (FLAG_NAME | FLAG_COMMENT)); texts > 0;) {
+			texts -= (this.input.get() == 0) ? 1 : 0;
+		}
+		skip(((flags & FLAG_HEADER_CRC) != 0) ? 2 : 0);
+	}
+
+	private void skip(int bytes) {
+		if (bytes > this.input.remaining()) {
+			throw new BufferUnderflowException();
+		}
+		this.input.position(this.input.position() + bytes);
+	}
+
+	private void inflate(Inflater inflater) throws DataFormatException {
+		inflater.setInput(this.input);
+		while (!inflater.finished()) {
+			if (this.size == this.output.length) {
+				this.output = Arrays.copyOf(this.output, capacity(2L * this.size));
+			}
+			int inflated = inflater.inflate(this.output, this.size, this.output.length - this.size);
+			this.size += inflated;
+			if (this.size > this.limit) {
+				throw new UnreadablePayloadException(
+						"The payload inflates to more than " + this.limit + " bytes. " + this.remedies.tooLarge());
+			}
+			if (inflater.needsDictionary()) {
+				throw new DataFormatException("needs a preset dictionary");
+			}
+			if (inflated == 0 && !inflater.finished() && inflater.needsInput()) {
+				throw new BufferUnderflowException();
+			}
+		}
+	}
+
+	/** One byte more than the limit shows that it is exceeded. */
+	private int capacity(long wanted) {
+		return (int) Math.min(wanted, this.limit + 1L);
+	}
+
+	private void checkTrailer(int start) throws DataFormatException {
+		CRC32 checksum = new CRC32();
+		checksum.update(this.output, start, this.size - start);
+		if (this.input.getInt() != (int) checksum.getValue()) {
+			throw new DataFormatException("wrong checksum");
+		}
+		if (this.input.getInt() != this.size - start) {
+			throw new DataFormatException("wrong length");
+		}
+	}
+
+	/** Firmware in C may send the rest of its buffer, as NUL bytes. */
+	private byte[] finish(boolean padded) throws DataFormatException {
+		while (this.input.hasRemaining()) {
+			if (this.input.get() != 0 || !padded) {
+				throw new DataFormatException("other bytes follow its end");
+			}
+		}
+		return Arrays.copyOf(this.output, this.size);
+	}
+
+	private UnreadablePayloadException cutOff(String method, String otherwise) {
+		return new UnreadablePayloadException("The " + method + " data is cut off after " + this.input.limit()
+				+ " bytes"
+				+ (otherwise.isEmpty() ? ". The publisher has to finish its stream and send all of it" : otherwise));
+	}
+
+	/** The messages of zlib are constants. */
+	private static UnreadablePayloadException corrupt(String method, DataFormatException cause, String otherwise) {
+		return new UnreadablePayloadException(
+				"The " + method + " data is corrupt (" + cause.getMessage() + ")" + (otherwise.isEmpty()
+						? ". The publisher has to send it unchanged, as bytes and not as text" : otherwise));
+	}
+
+}

@@ -1,0 +1,47 @@
+package io.gobridge.mqtt.route.payload;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sentences that say which setting would make a payload readable.
+ *
+ * @param route the id of the route, or {@code null} for the reply to a request, which has
+ * no settings
+ */
+public record PayloadRemedies(@Nullable String route) {
+
+	/** For payloads without a route. */
+	public static final PayloadRemedies NONE = new PayloadRemedies(null);
+
+	static final String CBOR_MODULE = "tools.jackson.dataformat:jackson-dataformat-cbor";
+
+	String key(String name) {
+		return "gobridge.mqtt.routes[" + this.route + "]." + name;
+	}
+
+	String compressed(String encoding) {
+		return (this.route != null) ? "Set " + key("content-encoding=" + encoding) : "Take byte[] and inflate it";
+	}
+
+	String notCompressed() {
+		return "With " + key("content-encoding=deflate") + ", every payload has to be, also a corrected one";
+	}
+
+	String tooLarge() {
+		return "If it is meant to, raise " + key("max-inflated-size");
+	}
+
+	/**
+	 * The remedies for bytes that are not text.
+	 * @param labelled whether the message has a content type, which a route cannot change
+	 * @param converted whether the type is one that converters are asked for
+	 */
+	String notText(boolean labelled, boolean converted) {
+		String label = (this.route != null && !labelled) ? "set " + key("content-type")
+				: "have the publisher set the content type";
+		return "For another charset or CBOR, " + label + ", as in 'text/plain;charset=ISO-8859-1' or 'application/cbor'"
+				+ ((this.route != null) ? "; for raw deflate, set " + key("content-encoding=deflate") : "")
+				+ ". Otherwise take byte[]" + (converted ? " or add a MessageConverter" : "");
+	}
+
+}

@@ -1,0 +1,113 @@
+package io.gobridge.mqtt.application.memory;
+
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.gobridge.mqtt.application.SessionAwait;
+import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.deadletter.DeadLetterFilter;
+import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.route.Compressed;
+import io.gobridge.mqtt.route.MqttRoute;
+import io.gobridge.mqtt.session.MqttSession;
+import io.gobridge.mqtt.store.ChildProcess;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Sends payloads that inflate beyond the 128 MB heap of a child process. */
+@Tag("slow")
+@Timeout(300)
+@EnabledIfMosquitto
+class InflationMemoryTests {
+
+	private static final int BATCH = 190;
+
+	@Test
+	void aBombBecomesOneDeadLetterAndABatchStaysWithinTheHeap(@TempDir Path store) {
+		byte[] megabyte = " ".repeat(1_000_000).getBytes(StandardCharsets.UTF_8);
+		byte[] bomb = Compressed.gzip(megabyte, 200);
+		try (MosquittoBroker broker = MosquittoBroker.run();
+				TestClient device = TestClient.connect(broker.port());
+				ChildProcess child = ChildProcess.start(List.of(),
+						List.of("-Xmx128m", "-XX:+ExitOnOutOfMemoryError", "-Dgobridge.mqtt.url=" + broker.url(),
+								"-Dgobridge.mqtt.store.path=" + store, "-cp", System.getProperty("java.class.path")),
+						ProcessBuilder.Redirect.INHERIT, Application.class)) {
+			assertThat(child.line()).isEqualTo("ready");
+
+			send(device, "single", bomb);
+			send(device, "single", Compressed.gzip("{\"value\": 21.5}"));
+			assertThat(child.line()).isEqualTo("Reading[value=21.5]");
+
+			byte[] large = Compressed.gzip(megabyte, 1);
+			for (int i = 0; i < BATCH; i++) {
+				send(device, "batch", large);
+			}
+			assertThat(child.line()).isEqualTo("CONVERSION_FAILED of " + bomb.length
+					+ " bytes: The payload inflates to "
+					+ "more than 1048576 bytes. If it is meant to, raise gobridge.mqtt.routes[single].max-inflated-size");
+			assertThat(child.line()).isEqualTo("done");
+		}
+	}
+
+	private static void send(TestClient device, String topic, byte[] payload) {
+		device.publishAsync(topic, 1, payload, (properties) -> {
+		}).join();
+	}
+
+	record Reading(double value) {
+	}
+
+	static class Application {
+
+		private static final PrintStream RESULTS = System.out;
+
+		private static final AtomicInteger BATCHED = new AtomicInteger();
+
+		public static void main(String[] args) {
+			System.setOut(System.err);
+			new ApplicationContextRunner()
+				.withConfiguration(
+						AutoConfigurations.of(JacksonAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+				.withUserConfiguration(Application.class)
+				.withPropertyValues("spring.application.name=memory", "gobridge.mqtt.preset=resilient")
+				.run((context) -> {
+					SessionAwait.awaitActive(context.getBean(MqttSession.class));
+					RESULTS.println("ready");
+					MqttDeadLetters letters = context.getBean(MqttDeadLetters.class);
+					await().atMost(Duration.ofMinutes(2)).until(() -> BATCHED.get() == BATCH && letters.count() > 0);
+					letters.list(DeadLetterFilter.ALL, null, 10)
+						.forEach((letter) -> RESULTS.println(letter.code() + " of " + letter.payloadSize() + " bytes: "
+								+ letter.exceptionMessage()));
+					RESULTS.println("done");
+				});
+		}
+
+		@MqttRoute(id = "single", topic = "single", contentEncoding = "gzip")
+		void single(Reading reading) {
+			RESULTS.println(reading);
+		}
+
+		@MqttRoute(id = "batch", topic = "batch", contentEncoding = "gzip", batchSize = "" + BATCH, batchTimeout = "5s")
+		void batch(List<String> texts) {
+			BATCHED.addAndGet(texts.size());
+		}
+
+	}
+
+}
