@@ -93,6 +93,12 @@ class DeadLetterRecipeTests {
 		assertThat(groups.at("/3/filter/without").asString()).isEqualTo("route,exceptionClass");
 		String comma = firstId("code=CONVERSION_FAILED");
 		assertThat(shell("limit=5", comma)).contains("\"matching\":2", "21,5");
+		assertThat(json(shell("/topics", "")).at("/topics/0/count").asInt()).isEqualTo(4);
+		JsonNode causes = this.actuator
+			.get("mqttdeadletters/" + firstId("exceptionClass=" + groups.at("/1/exceptionClass").asString()))
+			.path("causes");
+		assertThat(causes.get(causes.size() - 1).path("frames").toString()).contains("org.h2.",
+				"(DeadLetterRecipeTests.java:");
 		assertThat(shell("-X POST", comma)).contains("FAILED", "could not be converted");
 
 		checkCorrections(comma);
