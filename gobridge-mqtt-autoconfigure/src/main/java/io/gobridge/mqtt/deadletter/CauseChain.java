@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class CauseChain {
 
 	/** The most that the stored form of a chain takes. */
-	static final int MAX_BYTES = 4096;
+	private static final int MAX_BYTES = 4096;
 
 	private static final int MAX_CAUSES = 6;
 
@@ -56,8 +56,12 @@ public final class CauseChain {
 		return withFrames(causes, stacks);
 	}
 
-	/** The stack of a skipped handler as the only cause, or none if it is empty. */
-	static List<DeadLetterCause> ofSkipped(List<StackTraceElement> stack) {
+	/** The same record with the stack of its skipped handler in place of its causes. */
+	public static DeadLetter skippedAt(DeadLetter letter, List<StackTraceElement> stack) {
+		return new DeadLetter(letter.metadata(), letter.delivery(), ofSkipped(stack));
+	}
+
+	private static List<DeadLetterCause> ofSkipped(List<StackTraceElement> stack) {
 		DeadLetterCause cause = new DeadLetterCause(Thread.class.getName(),
 				"the handler was here when the message was skipped", List.of(), 0, true);
 		return stack.isEmpty() ? List.of() : withFrames(List.of(cause), List.of(stack));

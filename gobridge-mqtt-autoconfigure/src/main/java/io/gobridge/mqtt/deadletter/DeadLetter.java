@@ -94,16 +94,6 @@ public final class DeadLetter {
 	}
 
 	/**
-	 * Returns the same record with the stack of a handler that was skipped, in place of
-	 * its causes.
-	 * @param stack where the handler was; empty if it was not on a thread
-	 * @return a record with the same identifier and message
-	 */
-	public DeadLetter skippedAt(List<StackTraceElement> stack) {
-		return new DeadLetter(this.metadata, this.delivery, CauseChain.ofSkipped(stack));
-	}
-
-	/**
 	 * Returns the same record after another failed attempt to handle it.
 	 * @param code why it failed this time
 	 * @param cause what the handler threw, or {@code null}

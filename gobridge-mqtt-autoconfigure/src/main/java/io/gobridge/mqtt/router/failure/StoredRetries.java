@@ -22,6 +22,7 @@ import org.slf4j.event.Level;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.deadletter.AbandonedRedriveException;
+import io.gobridge.mqtt.deadletter.CauseChain;
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
@@ -365,9 +366,9 @@ public final class StoredRetries {
 
 	/** Like any message that an operator skips, it becomes a dead letter. */
 	private void skipped(StoredRetry message, Route route, AbandonedRedriveException abandonment) {
-		DeadLetter skipped = message.message()
-			.failedAgain(DeadLetterCode.SKIPPED, null, "an operator has skipped this message", this.clock.now())
-			.skippedAt(abandonment.handlerStack());
+		DeadLetter skipped = CauseChain.skippedAt(message.message()
+			.failedAgain(DeadLetterCode.SKIPPED, null, "an operator has skipped this message", this.clock.now()),
+				abandonment.handlerStack());
 		DeadLetterWriter writes = this.deadLetters;
 		if (writes != null) {
 			writes.whenStored(message.id()).thenRun(() -> {

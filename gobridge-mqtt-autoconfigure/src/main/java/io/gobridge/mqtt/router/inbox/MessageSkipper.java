@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.deadletter.AbandonedRedriveException;
+import io.gobridge.mqtt.deadletter.CauseChain;
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.inbox.queue.SingleRecords;
@@ -196,12 +197,13 @@ public final class MessageSkipper {
 		}
 
 		private DeadLetter letter(MqttDelivery message) {
-			return DeadLetter.of(message, DeadLetterCode.SKIPPED, MessageSkipper.this.context.clock().now())
+			DeadLetter letter = DeadLetter
+				.of(message, DeadLetterCode.SKIPPED, MessageSkipper.this.context.clock().now())
 				.route(this.route)
 				.attempts(this.deliveries.stream().mapToInt(RoutedDelivery::attempts).sum())
 				.reason("an operator has skipped this message")
-				.build()
-				.skippedAt(stack());
+				.build();
+			return CauseChain.skippedAt(letter, stack());
 		}
 
 		private List<StackTraceElement> stack() {
