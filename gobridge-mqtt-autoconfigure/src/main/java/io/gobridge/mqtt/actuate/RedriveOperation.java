@@ -33,10 +33,11 @@ record RedriveOperation(MqttDeadLetters deadLetters, DeadLetterDescriber describ
 		if (!shown) {
 			return this.access.forbidden("A corrected payload", security);
 		}
-		return await(id, this.deadLetters.redriveCorrected(id, decode(payload, payloadEncoding), targetRoute), true);
+		return await(id, correct(id, payload, payloadEncoding, targetRoute), true);
 	}
 
-	private static byte[] decode(String payload, @Nullable String encoding) {
+	private CompletableFuture<RedriveResult> correct(String id, String payload, @Nullable String encoding,
+			@Nullable String targetRoute) {
 		if (SanitizableData.SANITIZED_VALUE.equals(payload)) {
 			throw new IllegalArgumentException(
 					"Field 'payload' is the placeholder of a masked value. If you mean it, send it as base64");
@@ -45,11 +46,15 @@ record RedriveOperation(MqttDeadLetters deadLetters, DeadLetterDescriber describ
 			if (!StandardCharsets.UTF_8.newEncoder().canEncode(payload)) {
 				throw new IllegalArgumentException("Field 'payload' is not valid Unicode; send it as base64");
 			}
-			return payload.getBytes(StandardCharsets.UTF_8);
+			return this.deadLetters.redriveCorrectedText(id, payload, targetRoute);
 		}
 		if (!MessageDescriber.BASE64.equalsIgnoreCase(encoding)) {
 			throw new IllegalArgumentException("Field 'payloadEncoding' may be utf-8 or base64");
 		}
+		return this.deadLetters.redriveCorrected(id, decodeBase64(payload), targetRoute);
+	}
+
+	private static byte[] decodeBase64(String payload) {
 		try {
 			// The base64 command wraps its lines.
 			return Base64.getDecoder().decode(payload.replaceAll("[\r\n]", ""));

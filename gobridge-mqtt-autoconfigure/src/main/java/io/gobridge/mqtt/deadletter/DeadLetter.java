@@ -128,13 +128,14 @@ public final class DeadLetter {
 	}
 
 	/** The same record with another payload, which is whole. */
-	DeadLetter corrected(byte[] payload) {
+	DeadLetter corrected(Correction correction) {
 		DeadLetterMetadata known = this.metadata;
-		return new DeadLetter(new DeadLetterMetadata(known.id(), known.session(), known.route(), known.topic(),
-				known.removedFilter(), known.qos(), known.retained(), payload.length, known.code(),
-				known.exceptionClass(), known.exceptionMessage(), known.attempts(), known.receivedAt(),
-				known.failedAt(), known.direction()), StoredDelivery.of(this.delivery).withCorrection(payload),
-				this.causes);
+		return new DeadLetter(
+				new DeadLetterMetadata(known.id(), known.session(), known.route(), known.topic(), known.removedFilter(),
+						known.qos(), known.retained(), correction.payload().length, known.code(),
+						known.exceptionClass(), known.exceptionMessage(), known.attempts(), known.receivedAt(),
+						known.failedAt(), known.direction()),
+				StoredDelivery.of(this.delivery).withCorrection(correction), this.causes);
 	}
 
 	/** The size of the parts that MQTT does not limit to 64 KiB. */

@@ -58,7 +58,7 @@ final class DeadLetterRedriver {
 	 * @throws IllegalArgumentException if the correction is too large
 	 */
 	CompletableFuture<RedriveResult> redrive(DeadLetterCatalog.Found found, @Nullable String targetRoute,
-			byte @Nullable [] correction) {
+			@Nullable Correction correction) {
 		String id = found.deadLetter().id();
 		if (!this.running.add(id)) {
 			return refused(id, "It is being redriven").thenApply(Attempt::result);
@@ -101,7 +101,7 @@ final class DeadLetterRedriver {
 	}
 
 	private CompletableFuture<Attempt> dispatch(DeadLetter deadLetter, @Nullable String targetRoute,
-			byte @Nullable [] correction) {
+			@Nullable Correction correction) {
 		if (targetRoute == null) {
 			return deliver(deadLetter, correction);
 		}
@@ -115,7 +115,7 @@ final class DeadLetterRedriver {
 						+ LogText.escaped(topic) + "'" + remedy(deadLetter));
 	}
 
-	private CompletableFuture<Attempt> deliver(DeadLetter deadLetter, byte @Nullable [] correction) {
+	private CompletableFuture<Attempt> deliver(DeadLetter deadLetter, @Nullable Correction correction) {
 		String id = deadLetter.id();
 		String session = deadLetter.metadata().session();
 		Redrive redrive = this.redrives.get(configuredSession(session));
@@ -131,9 +131,10 @@ final class DeadLetterRedriver {
 			return refused(id, "Only " + deadLetter.delivery().payload().length + " of "
 					+ deadLetter.metadata().payloadSize() + " bytes of its payload were kept" + fetchAgain(deadLetter));
 		}
-		if (correction != null && correction.length > redrive.maxPayloadSize()) {
-			throw new IllegalArgumentException("Field 'payload' has " + correction.length + " bytes, but session '"
-					+ session + "' takes " + redrive.maxPayloadSize() + " at most (session.max-payload-size)");
+		if (correction != null && correction.payload().length > redrive.maxPayloadSize()) {
+			throw new IllegalArgumentException(
+					"Field 'payload' has " + correction.payload().length + " bytes, but session '" + session
+							+ "' takes " + redrive.maxPayloadSize() + " at most (session.max-payload-size)");
 		}
 		return begin(redrive, (correction != null) ? deadLetter.corrected(correction) : deadLetter).handle(
 				(handled, thrown) -> (thrown != null) ? new Attempt(failed(deadLetter, thrown), Futures.unwrap(thrown))

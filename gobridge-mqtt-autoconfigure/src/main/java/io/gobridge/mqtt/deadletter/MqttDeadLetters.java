@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.deadletter;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -151,6 +152,23 @@ public interface MqttDeadLetters {
 	 */
 	default CompletableFuture<RedriveResult> redriveCorrected(String id, byte[] payload, @Nullable String targetRoute) {
 		throw new UnsupportedOperationException("This MqttDeadLetters bean does not implement 'payload'");
+	}
+
+	/**
+	 * Like {@link #redriveCorrected}, with text. It is sent as UTF-8 and marked as that,
+	 * so the handler reads these characters whatever charset its route or the dead letter
+	 * names. This default sends the bytes without the mark.
+	 * @param id the identifier of the dead letter
+	 * @param text replaces its payload
+	 * @param targetRoute a route of any session whose filter matches the topic, or
+	 * {@code null} for the dead letter's own
+	 * @return completes with the outcome when the handler has finished
+	 * @throws IllegalArgumentException if the text exceeds the session's
+	 * {@code max-payload-size}
+	 */
+	default CompletableFuture<RedriveResult> redriveCorrectedText(String id, String text,
+			@Nullable String targetRoute) {
+		return redriveCorrected(id, text.getBytes(StandardCharsets.UTF_8), targetRoute);
 	}
 
 	/**

@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.deadletter;
 
+import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
@@ -136,7 +137,12 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 
 	@Override
 	public CompletableFuture<RedriveResult> redriveCorrected(String id, byte[] payload, @Nullable String targetRoute) {
-		return redriveOne(id, targetRoute, payload.clone());
+		return redriveOne(id, targetRoute, new Correction(payload.clone(), false));
+	}
+
+	@Override
+	public CompletableFuture<RedriveResult> redriveCorrectedText(String id, String text, @Nullable String targetRoute) {
+		return redriveOne(id, targetRoute, new Correction(text.getBytes(StandardCharsets.UTF_8), true));
 	}
 
 	/** Whether a handler has the dead letter now. */
@@ -145,7 +151,7 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 	}
 
 	private CompletableFuture<RedriveResult> redriveOne(String id, @Nullable String targetRoute,
-			byte @Nullable [] correction) {
+			@Nullable Correction correction) {
 		return this.catalog.find(id)
 			.map((found) -> this.redriver.redrive(found, targetRoute, correction)
 				.whenComplete((result, ex) -> log(found.deadLetter(), result, correction != null)))

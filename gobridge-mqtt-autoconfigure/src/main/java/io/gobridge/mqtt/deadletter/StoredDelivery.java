@@ -1,9 +1,7 @@
 package io.gobridge.mqtt.deadletter;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 
 import io.gobridge.mqtt.message.MqttDelivery;
@@ -52,13 +50,11 @@ public record StoredDelivery(String topic, byte[] payload, int qos, boolean reta
 				this.subscriptionIdentifiers, this.session, this.receivedAt);
 	}
 
-	/** Keeps the payload format indicator only if it still holds. */
-	StoredDelivery withCorrection(byte[] payload) {
-		boolean utf8 = this.payloadIsUtf8
-				&& Arrays.equals(payload, new String(payload, StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8));
-		return new StoredDelivery(this.topic, payload, this.qos, this.retained, this.duplicate, this.contentType,
-				this.responseTopic, this.correlationData, this.messageExpiry, utf8, this.userProperties,
-				this.subscriptionIdentifiers, this.session, this.receivedAt);
+	StoredDelivery withCorrection(Correction correction) {
+		return new StoredDelivery(this.topic, correction.payload(), this.qos, this.retained, this.duplicate,
+				correction.contentType(this), this.responseTopic, this.correlationData, this.messageExpiry,
+				correction.isUtf8(this), this.userProperties, this.subscriptionIdentifiers, this.session,
+				this.receivedAt);
 	}
 
 	StoredDelivery withSession(String session) {

@@ -99,7 +99,7 @@ class CauseChainTests {
 	@Test
 	void anotherFailureReplacesTheCausesAndOtherChangesKeepThem() {
 		DeadLetter letter = DeadLetterFixture.letter(1);
-		assertThat(letter.reassign("other", null).corrected(new byte[0]).causes()).hasSize(1)
+		assertThat(letter.reassign("other", null).corrected(new Correction(new byte[0], false)).causes()).hasSize(1)
 			.isEqualTo(letter.causes());
 		assertThat(letter.failedAgain(DeadLetterCode.HANDLER_FAILED, new Unreadable(), null, DeadLetterFixture.RECEIVED)
 			.causes()).extracting(DeadLetterCause::exceptionClass).containsExactly(Unreadable.class.getName());
