@@ -1,13 +1,9 @@
 package io.gobridge.mqtt.actuate;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Objects;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,9 +14,9 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 import org.springframework.boot.json.JsonWriter;
-import org.springframework.core.io.ClassPathResource;
 import org.springframework.util.MimeType;
 import org.springframework.util.MimeTypeUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * The endpoint {@code mqttconsole}: a static page that operates the endpoints
@@ -31,14 +27,6 @@ public final class MqttConsoleEndpoint {
 
 	static final String ID = "mqttconsole";
 
-	private static final String FOLDER = "io/gobridge/mqtt/actuate/console/";
-
-	/** No name can leave the folder. */
-	private static final Pattern FILE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]*\\.(js|css|svg)");
-
-	/** A quoted URL that is relative to the page. */
-	private static final Pattern OWN_URL = Pattern.compile("(?<=[\"'`])" + ID + "/");
-
 	private static final MimeType HTML = MimeType.valueOf("text/html;charset=UTF-8");
 
 	private static final Map<String, MimeType> TYPES = Map.of("js", MimeType.valueOf("text/javascript;charset=UTF-8"),
@@ -48,14 +36,16 @@ public final class MqttConsoleEndpoint {
 			+ "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "
 			+ "require-trusted-types-for 'script'; trusted-types 'none'";
 
-	/**
-	 * The files are small, so nothing is cached, and nothing is stale after an upgrade.
-	 */
 	private static final Map<String, String> HEADERS = Map.of("Content-Security-Policy", POLICY, "X-Frame-Options",
 			"DENY", "X-Content-Type-Options", "nosniff", "Referrer-Policy", "same-origin",
 			"Cross-Origin-Resource-Policy", "same-origin", "Cache-Control", "no-store");
 
+	/** Private, since a shared cache would serve a file without its login. */
+	private static final String KEEP = "private, max-age=31536000, immutable";
+
 	private static final int FOUND = 302;
+
+	private final SingletonSupplier<ConsoleFiles> files = SingletonSupplier.of(ConsoleFiles::fromClassPath);
 
 	private final ExposedEndpoints endpoints;
 
@@ -73,12 +63,16 @@ public final class MqttConsoleEndpoint {
 	 */
 	@ReadOperation(produces = MimeTypeUtils.ALL_VALUE)
 	public WebEndpointResponse<Object> page() {
-		return serve("index.html", HTML);
+		// The endpoint may be mapped to another path than its id.
+		String own = this.endpoints.relativePath(ID, ID);
+		return EndpointHeaders.respond(WebEndpointResponse.STATUS_OK, HTML, HEADERS,
+				this.files.obtain().page(own.isEmpty() ? "." : own));
 	}
 
 	/**
 	 * Serves a file of the page, or its {@code context}: the paths of the other
-	 * endpoints, what they permit, and the CSRF token.
+	 * endpoints, what they permit, and the CSRF token. A browser may keep a file that it
+	 * asked for by the versioned name in the page.
 	 * @param file the segments after the endpoint's path; none after a trailing slash
 	 * @return 200 with the file, 302 to the page after a trailing slash, otherwise 404
 	 */
@@ -86,34 +80,26 @@ public final class MqttConsoleEndpoint {
 	public WebEndpointResponse<Object> file(@Selector(match = Selector.Match.ALL_REMAINING) String... file) {
 		if (file.length == 0) {
 			// Relative, so that it holds behind a proxy.
-			Map<String, String> headers = new HashMap<>(HEADERS);
-			headers.put("Location", "../" + this.endpoints.relativePath(ID, ID));
-			return EndpointHeaders.respond(FOUND, HTML, headers, "");
+			return EndpointHeaders.respond(FOUND, HTML,
+					headersWith("Location", "../" + this.endpoints.relativePath(ID, ID)), "");
 		}
 		String name = String.join("/", file);
 		if ("context".equals(name)) {
 			return new WebEndpointResponse<>((CsrfHeader.Recipient) this::context);
 		}
-		Matcher known = FILE.matcher(name);
-		MimeType type = known.matches() ? TYPES.get(known.group(1)) : null;
-		return (type != null) ? serve(name, type) : Responses.notFound();
-	}
-
-	private WebEndpointResponse<Object> serve(String name, MimeType type) {
-		ClassPathResource file = new ClassPathResource(FOLDER + name, MqttConsoleEndpoint.class.getClassLoader());
-		if (!file.exists()) {
+		ConsoleFiles.File found = this.files.obtain().find(name);
+		if (found == null) {
 			return Responses.notFound();
 		}
-		try {
-			// The endpoint may be mapped to another path than its id.
-			String own = this.endpoints.relativePath(ID, ID);
-			String content = OWN_URL.matcher(file.getContentAsString(StandardCharsets.UTF_8))
-				.replaceAll(Matcher.quoteReplacement((own.isEmpty() ? "." : own) + "/"));
-			return EndpointHeaders.respond(WebEndpointResponse.STATUS_OK, type, HEADERS, content);
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
+		return EndpointHeaders.respond(WebEndpointResponse.STATUS_OK,
+				Objects.requireNonNull(TYPES.get(found.extension())),
+				found.immutable() ? headersWith("Cache-Control", KEEP) : HEADERS, found.content());
+	}
+
+	private static Map<String, String> headersWith(String name, String value) {
+		Map<String, String> headers = new HashMap<>(HEADERS);
+		headers.put(name, value);
+		return headers;
 	}
 
 	private WebEndpointResponse<Object> context(@Nullable CsrfHeader csrf) {
@@ -141,7 +127,7 @@ public final class MqttConsoleEndpoint {
 
 		@Override
 		public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
-			hints.resources().registerPattern(FOLDER + "*");
+			hints.resources().registerPattern(ConsoleFiles.FOLDER + "*");
 			for (String filter : new String[] { "org.springframework.security.web.csrf.CsrfFilter",
 					"org.springframework.security.web.server.csrf.CsrfWebFilter" }) {
 				hints.reflection()

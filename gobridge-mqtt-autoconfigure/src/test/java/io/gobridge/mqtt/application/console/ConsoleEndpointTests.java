@@ -48,7 +48,7 @@ class ConsoleEndpointTests {
 					"management.endpoints.access.max-permitted=READ_ONLY")
 			.run((context) -> {
 				PageClient client = new PageClient(WebStack.url(context, "/app/ui/on-call"));
-				assertServed(client.page(), "text/html;charset=UTF-8");
+				assertServed(client.page(), "text/html;charset=UTF-8", "no-store");
 				assertThat(client.trailingSlashLeadsToPage()).isTrue();
 				assertThat(client.links()).isNotEmpty();
 				for (String link : client.links()) {
@@ -73,11 +73,14 @@ class ConsoleEndpointTests {
 		Resource[] files = new PathMatchingResourcePatternResolver()
 			.getResources("classpath*:io/gobridge/mqtt/actuate/console/*");
 		assertThat(files).hasSizeGreaterThan(1);
+		String version = client.links().get(0).split("\\.")[1];
 		for (Resource file : files) {
 			if (!"index.html".equals(file.getFilename())) {
 				String extension = StringUtils.getFilenameExtension(file.getFilename());
 				HttpResponse<String> response = client.get("on-call/" + file.getFilename(), ACCEPTED.get(extension));
-				assertServed(response, SENT.get(extension));
+				assertServed(response, SENT.get(extension), "no-store");
+				assertServed(client.get("on-call/" + file.getFilename().replace(".", "." + version + "."),
+						ACCEPTED.get(extension)), SENT.get(extension), PageClient.KEPT);
 				assertThat(response.body()).as(file.getFilename()).doesNotContainPattern("[\"'`]mqttconsole/");
 			}
 		}
@@ -91,7 +94,7 @@ class ConsoleEndpointTests {
 		assertThat(client.post("on-call/context")).isEqualTo(405);
 	}
 
-	private static void assertServed(HttpResponse<String> response, String type) {
+	private static void assertServed(HttpResponse<String> response, String type, String caching) {
 		assertThat(response.statusCode()).as("%s", response.uri()).isEqualTo(200);
 		assertThat(response.body()).isNotEmpty();
 		HttpHeaders headers = response.headers();
@@ -103,7 +106,7 @@ class ConsoleEndpointTests {
 		assertThat(headers.allValues("X-Frame-Options")).containsExactly("DENY");
 		assertThat(headers.allValues("X-Content-Type-Options")).containsExactly("nosniff");
 		assertThat(headers.allValues("Referrer-Policy")).containsExactly("same-origin");
-		assertThat(headers.allValues("Cache-Control")).containsExactly("no-store");
+		assertThat(headers.allValues("Cache-Control")).containsExactly(caching);
 	}
 
 }

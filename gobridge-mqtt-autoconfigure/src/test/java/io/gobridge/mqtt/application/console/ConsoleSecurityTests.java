@@ -84,6 +84,7 @@ class ConsoleSecurityTests {
 					.isEqualTo("Set management.endpoint.mqttdeadletters.access=unrestricted");
 				assertThat(unprotected.trailingSlashLeadsToPage()).isTrue();
 				assertThat(unprotected.page().headers().firstValue("Content-Security-Policy")).isPresent();
+				letsTheBrowserKeepTheFiles(new PageClient(page, CHAIN, "session", "Authorization", OPERATOR));
 				// "off" matches with to("mqttconsole"), the others with toAnyEndpoint().
 				for (String chain : List.of("off", "session")) {
 					protectsEveryFile(new PageClient(page, CHAIN, chain), unprotected.links());
@@ -113,6 +114,17 @@ class ConsoleSecurityTests {
 			JsonNode csrf = client.context().path("csrf");
 			assertThat(client.post(PAUSE, csrf.path("header").asString(), csrf.path("token").asString()))
 				.isEqualTo(200);
+		}
+	}
+
+	/** By default, Spring Security forbids caching with three headers. */
+	private static void letsTheBrowserKeepTheFiles(PageClient client) throws Exception {
+		assertThat(client.page().headers().allValues("Cache-Control")).containsExactly("no-store");
+		for (String link : client.links()) {
+			var headers = client.get(link, "*/*").headers();
+			assertThat(headers.allValues("Cache-Control")).as(link).containsExactly(PageClient.KEPT);
+			assertThat(headers.allValues("Pragma")).as(link).isEmpty();
+			assertThat(headers.allValues("Expires")).as(link).isEmpty();
 		}
 	}
 

@@ -23,6 +23,9 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 final class PageClient {
 
+	/** The {@code Cache-Control} of a file with a versioned name. */
+	static final String KEPT = "private, max-age=31536000, immutable";
+
 	private static final String PREFIX = "/proxied";
 
 	private static final String ACCEPTS_PAGE = "text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8";
