@@ -216,7 +216,8 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 						+ "If that is refused too, the run is alive: wait for its end, or stop it there");
 			}
 			this.run = run;
-			logger.info("{} dead letters, at most {} a second", verb(action), perSecond);
+			logger.info("{} the selected dead letters, {} in all. The console and the endpoint mqttdeadletters "
+					+ "show the progress, and can stop it", verb(action), run.progress().total());
 			this.threads.execute(run);
 			return run.ended().whenComplete((result, ex) -> log(result));
 		}

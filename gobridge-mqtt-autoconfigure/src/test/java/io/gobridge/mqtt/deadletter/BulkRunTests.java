@@ -11,7 +11,11 @@ import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.store.EmbeddedStore;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -29,6 +33,20 @@ class BulkRunTests {
 				Runnable::run, InstantSource.system(), System::nanoTime);
 		assertThatIllegalStateException().isThrownBy(() -> letters.redriveAll(DeadLetterFilter.ALL, 1))
 			.withMessageContainingAll("before its restart", "Ask again in 15 s", "refused too");
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void logsHowManyItDeletes(@TempDir Path directory, CapturedOutput output) {
+		try (EmbeddedStore files = new EmbeddedStore(directory)) {
+			DeadLetterStore store = new EmbeddedDeadLetterStore(files, 10, "gobridge.mqtt.");
+			IntStream.range(0, 3).forEach((i) -> store.write(DeadLetterFixture.letter(i)).join());
+			new StoredDeadLetters(List.of(store), Map.of(), (filter) -> (topic) -> true, Runnable::run,
+					InstantSource.system(), System::nanoTime)
+				.deleteMatching(DeadLetterQuery.ALL, 10_000)
+				.join();
+			assertThat(output).contains("Deleting the selected dead letters, 3 in all.").doesNotContain("a second");
+		}
 	}
 
 	@Test
