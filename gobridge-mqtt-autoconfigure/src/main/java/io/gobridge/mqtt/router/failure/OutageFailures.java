@@ -95,7 +95,7 @@ final class OutageFailures {
 				texts.add(text);
 			}
 		}
-		return texts.isEmpty() ? null : String.join("; ", texts);
+		return texts.stream().reduce((outer, inner) -> outer.replaceFirst("\\.$", "") + "; " + inner).orElse(null);
 	}
 
 	private static boolean namesAddress(Throwable failure) {

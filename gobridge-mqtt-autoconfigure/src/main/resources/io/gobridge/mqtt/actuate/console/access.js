@@ -59,6 +59,12 @@ export function mayWrite(endpoint) {
 	return Boolean(path) && writable && !refused;
 }
 
-export function routePath({ session, id }) {
-	return `${access.mqtt.path}/${encodeURIComponent(session)}/routes/${encodeURIComponent(id)}`;
+export function sessionPath(session) {
+	return `${access.mqtt.path}/${encodeURIComponent(session)}`;
+}
+
+/** Servers refuse some characters in a path, so an unusual id goes in a parameter. */
+export function routePath({ session, id }, action) {
+	const routes = `${sessionPath(session)}/routes`;
+	return /^\w[\w.-]*$/.test(id) ? `${routes}/${id}/${action}` : `${routes}/-/${action}?route=${encodeURIComponent(id)}`;
 }

@@ -5,10 +5,10 @@
 import { mayWrite, routePath } from "./access.js";
 import { Dialog, confirmAction } from "./dialog.js";
 import { askToDiscard } from "./discard.js";
-import { button, element, setVisible } from "./dom.js";
+import { button, element } from "./dom.js";
 import { bytes, duration, secondsSince, sentence, shorten, time } from "./format.js";
 import { get, send } from "./http.js";
-import { ListingDialog } from "./listing.js";
+import { Listing } from "./listing.js";
 import { factList, moment, payloadView } from "./message.js";
 import { keepsDeadLetters } from "./model.js";
 import { askToDeadLetter, askToMove } from "./stranded.js";
@@ -25,7 +25,7 @@ function confirmSkip(route, id, subtitle, content) {
 		content,
 		label: "Skip 1",
 		className: "primary danger",
-		action: () => send("POST", `${routePath(route)}/skip`, { message: id }).then(() => "The message is a dead letter.")
+		action: () => send("POST", routePath(route, "skip"), { message: id }).then(() => "The message is a dead letter.")
 	});
 }
 
@@ -54,9 +54,9 @@ function openMessage(route, message, values) {
 	return dialog.closed;
 }
 
-function createMessageRow(dialog, route, message, values) {
+function createMessageRow(listing, route, message, values) {
 	const { topic, runningSince, payload, payloadSize, receivedAt } = message;
-	const thenReload = (ask) => () => ask(route, message, values).then(() => dialog.reload());
+	const thenReload = (ask) => () => ask(route, message, values).then(() => listing.reload());
 	return createRow(COLUMNS,
 		[element("code", "", shorten(topic, 200)),
 			runningSince && element("p", "detail", `In a handler for ${duration(secondsSince(runningSince))}`)],
@@ -65,34 +65,34 @@ function createMessageRow(dialog, route, message, values) {
 		[button("Open", thenReload(openMessage)), maySkip(route) && button("Skip", thenReload(askToSkip), "danger")]);
 }
 
-function addWrites(dialog, route) {
-	const add = (label, ask, className) => dialog.addButton(label, async () => await ask(route) && dialog.close(), className);
-	return [
-		route.stranded && route.candidates.length > 0 && add("Move", askToMove),
-		route.stranded && keepsDeadLetters(route.session) && add("Make dead letters", askToDeadLetter),
-		add("Discard", () => askToDiscard(route, dialog.topicFilter), "danger")
-	].filter(Boolean);
+function addWrites(listing, route) {
+	if (route.stranded && route.candidates.length > 0) {
+		listing.addAction("Move", () => askToMove(route));
+	}
+	if (route.stranded && keepsDeadLetters(route.session)) {
+		listing.addAction("Make dead letters", () => askToDeadLetter(route));
+	}
+	listing.addAction("Discard", () => askToDiscard(route, listing.topicFilter), "danger");
 }
 
-export function openBacklog(listedRoute) {
+export function backlogListing(dialog, listedRoute) {
 	const route = { ...listedRoute };
-	const path = `${routePath(route)}/backlog`;
-	let values;
-	const dialog = new ListingDialog(route.stranded ? "Stranded backlog" : "Backlog", `${route.session} / ${route.id}`, {
+	const path = routePath(route, "backlog");
+	const listing = new Listing(dialog, {
+		label: "Backlog",
+		noun: "messages",
 		columns: COLUMNS,
-		path,
-		exportName: `backlog-${route.id}`,
+		exported: { path, name: `backlog-${route.id}` },
 		async fetchPage(range) {
 			const page = await get(path, range);
-			values = page.values;
 			route.backlog = page.backlog;
-			return { ...page, total: range.topicFilter ? null : page.backlog };
+			return { ...page, items: page.messages, total: range.topicFilter ? null : page.backlog };
 		},
-		createRow: (message) => createMessageRow(dialog, route, message, values),
-		loaded({ messages }) {
-			writes.forEach((write) => setVisible(write, messages.length > 0));
-		}
+		keyOf: ({ id, runningSince }) => `${id} ${runningSince}`,
+		createRow: (message, { values }) => createMessageRow(listing, route, message, values)
 	});
-	const writes = mayWrite("mqtt") ? addWrites(dialog, route) : [];
-	writes.forEach((action) => action.hidden = true);
+	if (mayWrite("mqtt")) {
+		addWrites(listing, route);
+	}
+	return listing;
 }

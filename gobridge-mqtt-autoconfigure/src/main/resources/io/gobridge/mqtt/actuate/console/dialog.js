@@ -91,12 +91,16 @@ export class Dialog {
 		this.addButton("Cancel", () => this.close());
 	}
 
-	/** Adds a link that downloads an export. */
 	addExport(url, name) {
-		const download = `${name.replace(/[^\w.-]+/g, "-")}.jsonl`;
-		return this.footer.appendChild(Object.assign(element("a", "button export", "Export"), { href: url, download }));
+		return this.footer.appendChild(exportLink(url, name));
 	}
 
+}
+
+/** A link that downloads an export. */
+export function exportLink(url, name) {
+	const download = `${name.replace(/[^\w.-]+/g, "-")}.jsonl`;
+	return Object.assign(element("a", "button export", "Export"), { href: url, download });
 }
 
 export function field(label, ...controls) {

@@ -88,7 +88,7 @@ class DiscardDialog extends Dialog {
 		this.#withdraw("Counting…");
 		const offer = this.#offer = { selection: this.#selection() };
 		try {
-			Object.assign(offer, await countSelection(`${routePath(this.#route)}/discard`, offer.selection));
+			Object.assign(offer, await countSelection(routePath(this.#route, "discard"), offer.selection));
 		}
 		finally {
 			if (offer === this.#offer) {
@@ -106,14 +106,14 @@ class DiscardDialog extends Dialog {
 			" will be discarded without being handled. This cannot be undone. Later ones stay.");
 		this.#confirm.textContent = `Discard ${count(offer.count)}`;
 		this.#confirm.ariaDisabled = "false";
-		this.#export.href = exportUrl(`${routePath(this.#route)}/backlog`, offer.selection);
+		this.#export.href = exportUrl(routePath(this.#route, "backlog"), offer.selection);
 		setVisible(this.#export, access.mqtt.values.shown);
 	}
 
 	async #discard() {
 		const offer = this.#offer;
 		try {
-			await send("POST", `${routePath(this.#route)}/discard`, { ...offer.selection, confirm: offer.confirm });
+			await send("POST", routePath(this.#route, "discard"), { ...offer.selection, confirm: offer.confirm });
 		}
 		catch (failure) {
 			this.#withdraw("Count again to continue.");

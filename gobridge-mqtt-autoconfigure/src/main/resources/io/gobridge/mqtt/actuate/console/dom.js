@@ -54,6 +54,12 @@ export function setPill(target, text, tone) {
 	setTone(target, tone);
 }
 
+export function pill(text, tone) {
+	const created = element("span", "pill");
+	setPill(created, text, tone);
+	return created;
+}
+
 /** Moves the focus to the nearest heading, if it is in an element that is about to go. */
 export function releaseFocus(leaving) {
 	if (leaving.contains(document.activeElement)) {

@@ -81,11 +81,24 @@ export function shorten(text, length) {
 	return (text.length > length) ? `${text.slice(0, length)}…` : text;
 }
 
-/** Leaves out the middle, since the message of an exception often ends with its root cause. */
+/**
+ * Shortens the messages of an exception and its causes, which "; " separates. The later sentences of the outer ones go
+ * first, since they are advice; then the middle, since the end names the root cause and its host.
+ */
 export function abridge(text, length) {
+	if (text.length <= length) {
+		return text;
+	}
+	const brief = text.replace(/\. [^;]*; /g, " … ");
 	const head = Math.floor(length / 3);
-	return (text.length > length)
-		? `${text.slice(0, head).replace(/\s\S{0,20}$/, "")} … ${text.slice(head - length).replace(/^\S{0,20}\s/, "")}` : text;
+	const cut = brief.length - (length - head);
+	if (cut <= head) {
+		return brief;
+	}
+	// The end begins with a whole clause, if one starts a little earlier.
+	const clause = Math.max(brief.lastIndexOf("; ", cut), brief.lastIndexOf(": ", cut)) + 2;
+	const tail = (clause > Math.max(head, cut - head)) ? brief.slice(clause) : brief.slice(cut).replace(/^\S{0,20}\s/, "");
+	return `${brief.slice(0, head).replace(/\s\S{0,20}$/, "")} … ${tail}`;
 }
 
 /** The first few of a list, and how many follow. */

@@ -31,7 +31,7 @@ export function serverTime() {
 
 export function urlOf(path, parameters = {}) {
 	const url = new URL(path, PAGE);
-	url.search = new URLSearchParams(Object.entries(parameters).filter(([, value]) => value != null));
+	Object.entries(parameters).filter(([, value]) => value != null).forEach(([name, value]) => url.searchParams.set(name, value));
 	return url.href;
 }
 

@@ -9,6 +9,7 @@ import { count, failureText, words } from "./format.js";
 import { get, send } from "./http.js";
 import { factList, moment, payloadView } from "./message.js";
 import { redriveForm } from "./runs.js";
+import { causesView } from "./stack.js";
 
 function factsOf(letter) {
 	const { lastRedrive } = letter;
@@ -71,7 +72,7 @@ export async function openLetter(id) {
 	const letter = await get(path);
 	const dialog = new Dialog("Dead letter", letter.topic, "medium");
 	const view = payloadView(letter, letter.values);
-	dialog.body.append(view, factsOf(letter));
+	dialog.body.append(view, factsOf(letter), ...(letter.causes.length > 0) ? [causesView(letter.causes)] : []);
 	if (mayWrite("mqttdeadletters")) {
 		addActions(dialog, letter, path, view);
 	}

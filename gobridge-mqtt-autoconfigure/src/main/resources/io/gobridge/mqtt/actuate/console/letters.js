@@ -1,32 +1,80 @@
 /*
- * Lists the dead letters of one cause.
+ * Lists the dead letters of one cause, and their topics.
  */
 
-import { access } from "./access.js";
+import { access, mayWrite } from "./access.js";
 import { button, element } from "./dom.js";
-import { NONE, abridge, ago, shorten, time } from "./format.js";
+import { NONE, abridge, ago, count, plural, shorten, time } from "./format.js";
 import { get } from "./http.js";
 import { openLetter } from "./letter.js";
-import { ListingDialog } from "./listing.js";
+import { Listing } from "./listing.js";
+import { askToDelete, askToRedrive } from "./runs.js";
 import { createRow } from "./table.js";
+import { TabbedDialog } from "./tabs.js";
 
 const COLUMNS = [["Topic", "name"], ["Exception", "text excerpt"], ["Failed", "number time"], ["Actions", "actions"]];
 
-export function openGroup(group) {
-	const dialog = new ListingDialog("Dead letters", group.title, {
+const TOPIC_COLUMNS = [["Topic", "name"], ["Dead letters", "number count"], ["Actions", "actions"]];
+
+/** The endpoint gives the largest ones, and no further pages. */
+const MOST_TOPICS = 100;
+
+/** Asks about the part of a group that a list selects, as it is now. */
+async function askAboutListed(group, listing, ask) {
+	const { topicFilter } = listing;
+	const { groups: [part] } = await get(`${access.mqttdeadletters.path}/summary`, { ...group.filter, topicFilter });
+	if (!part) {
+		await listing.reload();
+		return false;
+	}
+	return ask({ ...part, title: [group.title, topicFilter].filter(Boolean).join(" · ") });
+}
+
+function letterListing(dialog, group) {
+	const { path } = access.mqttdeadletters;
+	const listing = new Listing(dialog, {
+		label: "Messages",
+		noun: "messages",
 		columns: COLUMNS,
-		path: access.mqttdeadletters.path,
-		parameters: group.filter,
-		exportName: `dead-letters-${group.code.toLowerCase()}`,
+		exported: { path, parameters: group.filter, name: `dead-letters-${group.code.toLowerCase()}` },
 		async fetchPage(range) {
-			const page = await get(access.mqttdeadletters.path, { ...group.filter, ...range });
-			return { ...page, messages: page.deadLetters, total: page.matching };
+			const page = await get(path, { ...group.filter, ...range });
+			return { ...page, items: page.deadLetters, total: page.matching };
 		},
+		keyOf: ({ id, lastRedrive }) => `${id} ${lastRedrive?.at}`,
 		createRow: ({ id, topic, exceptionMessage, failedAt, lastRedrive }) => createRow(COLUMNS,
 			[element("code", "", shorten(topic, 200)),
 				lastRedrive && element("p", "detail", `Redrive failed ${ago(lastRedrive.at)}`)],
 			[abridge(exceptionMessage ?? NONE, 270)],
 			[time(failedAt)],
-			[button("Open", () => dialog.attempt(() => openLetter(id).finally(() => dialog.reload())))])
+			[button("Open", () => dialog.attempt(() => openLetter(id).finally(() => listing.reload())))])
 	});
+	if (mayWrite("mqttdeadletters")) {
+		listing.addAction("Redrive all", () => askAboutListed(group, listing, askToRedrive));
+		listing.addAction("Delete all", () => askAboutListed(group, listing, askToDelete), "danger");
+	}
+	return listing;
+}
+
+function topicListing(dialog, group, letters) {
+	return new Listing(dialog, {
+		label: "Topics",
+		noun: "topics",
+		columns: TOPIC_COLUMNS,
+		async fetchPage({ topicFilter }) {
+			const { topics, others } = await get(`${access.mqttdeadletters.path}/topics`,
+				{ ...group.filter, topicFilter, limit: MOST_TOPICS });
+			return { items: topics, notice: (others > 0) ? `Topics that are not listed have ${plural(others, "dead letter")}.` : null };
+		},
+		keyOf: (entry) => `${entry.topic} ${entry.count}`,
+		createRow: (entry) => createRow(TOPIC_COLUMNS, [element("code", "", shorten(entry.topic, 200))], [count(entry.count)],
+			[Boolean(entry.topic) && button("Show", () => dialog.show(letters, entry.topic))])
+	});
+}
+
+export function openGroup(group) {
+	const dialog = new TabbedDialog("Dead letters", group.title);
+	const letters = letterListing(dialog, group);
+	dialog.add(letters, topicListing(dialog, group, letters));
+	dialog.show(letters);
 }

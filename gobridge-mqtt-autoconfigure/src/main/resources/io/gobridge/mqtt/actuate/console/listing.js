@@ -1,20 +1,25 @@
 /*
- * A dialog that lists messages a page at a time, narrows them by a topic filter, and exports them.
+ * A list in a dialog: a page at a time, narrowed by a topic filter, and live or with an export.
  */
 
-import { Dialog, input } from "./dialog.js";
-import { button, element, keep, setNotice, setText, setVisible } from "./dom.js";
-import { count, shorten } from "./format.js";
-import { exportUrl } from "./http.js";
+import { exportLink, input } from "./dialog.js";
+import { button, element, keep, setNotice, setText, setTone, setVisible } from "./dom.js";
+import { count, sentence, shorten } from "./format.js";
+import { RequestError, exportUrl } from "./http.js";
+import { poll } from "./poller.js";
 import { createTable } from "./table.js";
 
 const PAGE_SIZE = 20;
 
-export class ListingDialog extends Dialog {
+const LIVE_INTERVAL = 2_000;
+
+export class Listing {
+
+	#dialog;
 
 	#options;
 
-	/** Where each page up to the current one starts: after which id, and behind how many messages. */
+	/** Where each page up to the current one starts: after which position, and behind how many items. */
 	#pages = [{ after: null, offset: 0 }];
 
 	#nextPage = null;
@@ -22,46 +27,78 @@ export class ListingDialog extends Dialog {
 	/** Only the answer to the latest request is shown. */
 	#requests = 0;
 
+	/** Whether the user's last request has succeeded. A live update must neither overtake it nor hide its error. */
+	#isSettled = false;
+
+	#isFrozen = false;
+
 	#table;
 
 	#filter = input({ type: "search", placeholder: "Topic filter, such as sensors/+/temperature", ariaLabel: "Topic filter" });
 
 	#export;
 
-	/** The topic filter of the messages that are shown, or null. */
+	#actions = [];
+
+	/** The topic filter of the items that are shown, or null. */
 	topicFilter = null;
 
-	#masked = Object.assign(element("p", "notice"), { hidden: true });
+	#notice = Object.assign(element("p", "notice"), { hidden: true });
 
 	#empty = element("p", "empty", "Loading…");
 
 	#range = element("span", "muted");
 
+	#freeze = button("Freeze", () => {
+		this.#isFrozen = !this.#isFrozen;
+		setText(this.#freeze, this.#isFrozen ? "Follow" : "Freeze");
+		return this.#isFrozen || this.#load(this.#pages.slice(0, 1));
+	});
+
 	#previous = button("Previous", () => this.#load(this.#pages.slice(0, -1)));
 
 	#next = button("Next", () => this.#load([...this.#pages, this.#nextPage]));
 
-	#pager = element("div", "pager", this.#range, button("Refresh", () => this.reload()), this.#previous, this.#next);
-
 	/**
-	 * Options: columns, createRow(message), optionally loaded(page), the export's path, parameters and
-	 * exportName, and fetchPage({ after, limit, topicFilter }), which gives { messages, next, values } and any total.
+	 * Options: label, noun, columns, keyOf(item) for as long as a row stays the same, createRow(item, page), and
+	 * fetchPage({ after, limit, topicFilter }), which gives { items, next } and any total, note, notice and its tone.
+	 * Optionally live, or exported with path, parameters and name; a page then has values.
 	 */
-	constructor(title, subtitle, options) {
-		super(title, subtitle, "wide");
+	constructor(dialog, options) {
+		this.#dialog = dialog;
 		this.#options = options;
-		this.#table = Object.assign(createTable(options.columns), { hidden: true, ariaLabel: title });
+		this.label = options.label;
+		this.#table = Object.assign(createTable(options.columns), { hidden: true, ariaLabel: options.label });
 		this.#previous.hidden = this.#next.hidden = true;
 		this.#filter.addEventListener("change", () => this.#applyFilter());
 		this.#filter.addEventListener("input", () => this.#filter.value === "" && this.#applyFilter());
-		this.body.append(this.#filter, this.#masked, this.#table, this.#empty);
-		this.footer.append(this.#pager);
-		this.#export = Object.assign(this.addExport("", options.exportName), { hidden: true });
-		this.reload();
+		this.body = [this.#filter, this.#notice, this.#table, this.#empty];
+		this.footer = [element("div", "pager", this.#range, options.live ? this.#freeze : button("Refresh", () => this.reload()),
+			this.#previous, this.#next)];
+		if (options.exported) {
+			this.#export = Object.assign(exportLink("", options.exported.name), { hidden: true });
+			this.footer.push(this.#export);
+		}
+		if (options.live) {
+			dialog.closed.then(poll(() => this.#follow().then(() => LIVE_INTERVAL)));
+		}
+	}
+
+	/** Adds a button for all items that the filter selects. The dialog closes if ask() resolves to true. */
+	addAction(label, ask, className) {
+		const action = button(label, () => this.#dialog.attempt(async () => await ask() && this.#dialog.close()), className);
+		action.hidden = true;
+		this.#actions.push(action);
+		this.footer.push(action);
 	}
 
 	reload() {
 		return this.#load(this.#pages);
+	}
+
+	narrowTo(topicFilter) {
+		this.#filter.value = topicFilter;
+		return this.#load(this.#pages.slice(0, 1), topicFilter);
 	}
 
 	#applyFilter() {
@@ -69,48 +106,76 @@ export class ListingDialog extends Dialog {
 	}
 
 	async #load(pages, topicFilter = this.topicFilter) {
-		const request = ++this.#requests;
-		await this.attempt(async () => {
-			const { after, offset } = pages.at(-1);
-			const page = await this.#options.fetchPage({ after, limit: PAGE_SIZE, topicFilter });
-			if (request !== this.#requests) {
-				return;
-			}
-			if (page.messages.length === 0 && pages.length > 1) {
-				await this.#load(pages.slice(0, 1));
-				return;
-			}
-			if (pages !== this.#pages) {
-				this.body.scrollTop = 0;
-			}
-			this.#pages = pages;
-			this.topicFilter = topicFilter;
-			this.#nextPage = page.next && { after: page.next, offset: offset + page.messages.length };
-			this.#show(page, offset);
-		});
+		this.#isSettled = false;
+		await this.#dialog.attempt(() => this.#fetch(pages, topicFilter));
 		if (this.#empty.textContent === "Loading…") {
 			this.#empty.hidden = true;
 		}
 	}
 
+	async #follow() {
+		if (!this.#isSettled || this.#isFrozen || this.#pages.length > 1 || !this.#table.isConnected) {
+			return;
+		}
+		try {
+			await this.#fetch(this.#pages, this.topicFilter);
+		}
+		catch (failure) {
+			if (!(failure instanceof RequestError)) {
+				throw failure;
+			}
+			this.#showNotice(`This list is not current. ${sentence(failure.message)}`, "bad");
+		}
+	}
+
+	async #fetch(pages, topicFilter) {
+		const request = ++this.#requests;
+		const { after, offset } = pages.at(-1);
+		const page = await this.#options.fetchPage({ after, limit: PAGE_SIZE, topicFilter });
+		// While it is settled, only a live update can be under way.
+		if (request !== this.#requests || (this.#isSettled && this.#isFrozen)) {
+			return;
+		}
+		if (page.items.length === 0 && pages.length > 1) {
+			await this.#fetch(pages.slice(0, 1), topicFilter);
+			return;
+		}
+		if (pages !== this.#pages) {
+			this.#dialog.body.scrollTop = 0;
+		}
+		this.#pages = pages;
+		this.topicFilter = topicFilter;
+		this.#nextPage = page.next && { after: page.next, offset: offset + page.items.length };
+		this.#isSettled = true;
+		this.#show(page, offset);
+	}
+
+	#showNotice(text, tone) {
+		setNotice(this.#notice, text);
+		setTone(this.#notice, tone);
+	}
+
 	#show(page, offset) {
-		const { messages, total, values } = page;
-		setNotice(this.#masked, values.shown ? null : `Values are masked, so there is no export. ${values.remedy}`);
-		keep(this.#table.tBodies[0], messages, ({ id, runningSince, lastRedrive }) => `${id} ${runningSince} ${lastRedrive?.at}`,
-			this.#options.createRow, () => {});
-		this.#table.hidden = messages.length === 0;
-		const matching = this.topicFilter ? ` matching ${shorten(this.topicFilter, 40)}` : "";
-		setNotice(this.#empty, (messages.length === 0) ? `No messages${matching}.` : null);
-		const last = offset + messages.length;
+		const { noun, keyOf, createRow, exported, live } = this.#options;
+		const { items, total, note, values } = page;
+		this.#showNotice((exported && !values.shown) ? `Values are masked, so there is no export. ${values.remedy}` : page.notice,
+			page.tone);
+		keep(this.#table.tBodies[0], items, keyOf, (item) => createRow(item, page), () => {});
+		this.#table.hidden = items.length === 0;
+		const selection = (this.topicFilter ? ` matching ${shorten(this.topicFilter, 40)}` : "") + (note ? ` ${note}` : "");
+		setNotice(this.#empty, (items.length === 0) ? `No ${noun}${selection}.` : null);
+		const last = offset + items.length;
 		const ofTotal = (total != null) ? ` of ${count(Math.max(total, last))}` : "";
-		setText(this.#range, (last > 0) ? `${count(offset + 1)}–${count(last)}${ofTotal}${matching}` : "");
-		const { path, parameters } = this.#options;
-		this.#export.href = exportUrl(path, { ...parameters, topicFilter: this.topicFilter });
-		setVisible(this.#export, values.shown && messages.length > 0);
+		setText(this.#range, (last > 0) ? `${count(offset + 1)}–${count(last)}${ofTotal}${selection}` : "");
+		if (exported) {
+			this.#export.href = exportUrl(exported.path, { ...exported.parameters, topicFilter: this.topicFilter });
+			setVisible(this.#export, values.shown && items.length > 0);
+		}
+		this.#actions.forEach((action) => setVisible(action, items.length > 0));
+		setVisible(this.#freeze, live && offset === 0);
 		[this.#previous, this.#next].forEach((turn) => setVisible(turn, offset > 0 || Boolean(page.next)));
 		this.#previous.ariaDisabled = String(offset === 0);
 		this.#next.ariaDisabled = String(!page.next);
-		this.#options.loaded?.(page);
 	}
 
 }

@@ -1,5 +1,5 @@
 /*
- * Shows one message, of a backlog or of a dead letter.
+ * Shows one message, a recent one, one of a backlog or a dead letter.
  */
 
 import { element } from "./dom.js";
@@ -30,9 +30,9 @@ export function factList(message, facts) {
 
 export function payloadView(message, values) {
 	const notes = [bytes(message.payloadSize), message.payloadEncoding === "base64" && "Base64", message.payloadCut && "truncated"];
-	const content = values.shown
-		? Object.assign(element("pre", "", shorten(message.payload ?? "", LONGEST_SHOWN)), { tabIndex: 0 })
-		: element("p", "notice", `The payload is masked. ${values.remedy}`);
+	const content = (values.shown && message.payload != null)
+		? Object.assign(element("pre", "", shorten(message.payload, LONGEST_SHOWN)), { tabIndex: 0 })
+		: element("p", "notice", values.shown ? "The payload is not available." : `The payload is masked. ${values.remedy}`);
 	return element("div", "payload", element("h3", "", "Payload ", element("span", "muted", notes.filter(Boolean).join(", "))),
 		content);
 }

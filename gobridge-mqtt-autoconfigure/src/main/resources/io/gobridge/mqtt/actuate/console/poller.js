@@ -7,7 +7,7 @@ const IDLE_FACTOR = 3;
 
 const LONGEST_WAIT = 30_000;
 
-const pollers = [];
+const pollers = new Set();
 
 async function run(poller) {
 	clearTimeout(poller.timer);
@@ -15,7 +15,7 @@ async function run(poller) {
 		poller.again = true;
 		return;
 	}
-	if (document.hidden) {
+	if (document.hidden || !pollers.has(poller)) {
 		return;
 	}
 	Object.assign(poller, { running: true, again: false });
@@ -31,15 +31,16 @@ async function run(poller) {
 	}
 }
 
-/** The task returns the milliseconds until its next run. */
+/** The task returns the milliseconds until its next run. Returns a function that ends the repetition. */
 export function poll(task) {
 	const poller = { task };
-	pollers.push(poller);
+	pollers.add(poller);
 	run(poller);
+	return () => pollers.delete(poller);
 }
 
 export function refresh() {
-	pollers.forEach(run);
+	pollers.forEach((poller) => run(poller));
 }
 
 document.addEventListener("visibilitychange", refresh);

@@ -5,6 +5,7 @@
 import { askToSkipStuck, maySkip } from "./backlog.js";
 import { button, element, keep, setNotice, setText, setTone, setVisible } from "./dom.js";
 import { abridge, count, duration, secondsSince, sentence, shorten, some, words } from "./format.js";
+import { createStack, setFrames } from "./stack.js";
 
 /** Characters of a problem and of its remedy in a closed box. */
 const BRIEF = 200;
@@ -25,16 +26,19 @@ function groupByReason(session, problems) {
 }
 
 function createEntry() {
-	const entry = element("li", "", element("div", "", element("p"), element("p", "remedy")),
+	const entry = element("li", "", element("div", "", element("p"), element("p", "remedy"), createStack("Stack")),
 		button("Skip", () => askToSkipStuck(entry.problem), "danger"));
 	return entry;
 }
 
 function updateEntry(entry, problem) {
 	const [texts, skip] = entry.children;
+	const [text, remedy, stack] = texts.children;
 	entry.problem = problem;
-	setText(texts.firstChild, problem.text);
-	setNotice(texts.lastChild, problem.advice);
+	setText(text, problem.text);
+	setNotice(remedy, problem.advice);
+	setVisible(stack, problem.stack?.length > 0);
+	setFrames(stack, problem.stack ?? []);
 	setVisible(skip, Boolean(problem.skip) && maySkip(problem));
 	skip.ariaLabel = problem.skip ? `Skip the message of route ${problem.skip.route}` : null;
 }

@@ -3,19 +3,20 @@
  */
 
 import { mayWrite, routePath } from "./access.js";
-import { openBacklog } from "./backlog.js";
 import { askToDiscard } from "./discard.js";
 import { $, button, element, setNotice, setPill, setText, setTone, setVisible } from "./dom.js";
-import { count, duration, plural, rate, simpleName, some, time } from "./format.js";
+import { NONE, ago, count, duration, plural, rate, simpleName, some, time } from "./format.js";
 import { send } from "./http.js";
+import { offerMatch } from "./match.js";
 import { NOTABLE_LAG } from "./model.js";
 import { createPlot, drawPlot } from "./plot.js";
+import { hasTraffic, openRoute } from "./route.js";
 import { askToMove } from "./stranded.js";
 import { PagedTable, createRow } from "./table.js";
 import { attempt } from "./toast.js";
 
 const COLUMNS = [["Route", "name"], ["State", "state"], ["Rate", "number rate"], ["Backlog", "number backlog"],
-	["Lag", "number"], ["Handled", "number"], ["Failed", "number"], ["Last 2 min", "trend"], ["Actions", "actions"]];
+	["Lag", "number"], ["Failed", "number"], ["Received", "number time"], ["Last 2 min", "trend"], ["Actions", "actions"]];
 
 const NAMES = new Intl.Collator("en", { numeric: true });
 
@@ -33,13 +34,13 @@ let showsSessions = false;
 function toggle(route) {
 	const [action, body, result] = (route.state === "RUNNING")
 		? ["pause", { persist: true }, "paused, also across restarts"] : ["resume", undefined, "resumed"];
-	return attempt(() => send("POST", `${routePath(route)}/${action}`, body), `Route ${route.id} is ${result}.`);
+	return attempt(() => send("POST", routePath(route, action), body), `Route ${route.id} is ${result}.`);
 }
 
 function create(current) {
 	return createRow(COLUMNS, [element("strong"), " ", element("code", "muted"), element("p", "detail")],
 		[element("span", "pill")], [], [], [], [], [], [createPlot()], [
-			button("Open", () => openBacklog(current())),
+			button("Open", () => openRoute(current())),
 			button("Move", () => askToMove(current())),
 			button("Discard", () => askToDiscard(current()), "danger"),
 			button("", () => toggle(current()))
@@ -73,19 +74,19 @@ function detailOf({ heldKeyCount, heldKeys, catchUp, lag, pause, sharingSuspende
 
 function updateActions([open, move, discard, pause], route) {
 	const writable = mayWrite("mqtt");
-	setVisible(open, route.backlog != null);
+	setVisible(open, route.backlog != null || hasTraffic(route));
 	setVisible(move, writable && route.stranded && route.candidates.length > 0);
 	setVisible(discard, writable && route.stranded);
 	// A pause on a standby would not stop the instance that handles the messages.
 	setVisible(pause, writable && (route.state === "PAUSED" || (route.state === "RUNNING" && !route.standby)));
 	setText(pause, (route.state === "RUNNING") ? "Pause" : "Resume");
 	for (const action of [open, move, discard, pause]) {
-		action.ariaLabel = `${action.textContent} ${(action === pause) ? "route" : "the backlog of"} ${route.id}`;
+		action.ariaLabel = `${action.textContent} ${route.stranded ? "the backlog of" : "route"} ${route.id}`;
 	}
 }
 
 function update(row, route) {
-	const [name, state, perSecond, backlog, lag, handled, failed, trend, actions] = row.cells;
+	const [name, state, perSecond, backlog, lag, failed, received, trend, actions] = row.cells;
 	setText(name.children[0], showsSessions ? `${route.session} / ${route.id}` : route.id);
 	setText(name.children[1], route.state ? some(route.topics) : "no such route");
 	setNotice(name.children[2], detailOf(route));
@@ -94,8 +95,9 @@ function update(row, route) {
 	setText(backlog, count(route.backlog));
 	setText(lag, duration(route.lag));
 	[backlog, lag].forEach((cell) => setTone(cell, (route.lag >= NOTABLE_LAG) ? "warn" : null));
-	setText(handled, count(route.handled));
 	setText(failed, count(route.failed));
+	setText(received, route.lastReceivedAt ? ago(route.lastReceivedAt) : NONE);
+	received.title = route.lastReceivedAt ? `Last message at ${time(route.lastReceivedAt)}` : "";
 	drawPlot(trend.firstChild, route.samples);
 	updateActions(actions.children, route);
 }
@@ -116,11 +118,13 @@ function notableLag({ lag }) {
 
 export function showRoutes(routes, withSessions) {
 	showsSessions = withSessions;
+	offerMatch(routes);
 	table.show([...routes].sort((first, second) => first.urgency - second.urgency
 		|| notableLag(second) - notableLag(first) || NAMES.compare(first.key, second.key)),
 	"No routes. A method with @MqttRoute becomes one.");
 }
 
 export function showRoutesUnavailable(text) {
+	offerMatch([]);
 	table.show([], text);
 }

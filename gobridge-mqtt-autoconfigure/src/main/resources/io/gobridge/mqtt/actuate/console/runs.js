@@ -1,5 +1,5 @@
 /*
- * Redrives or deletes the dead letters of one cause: those that the question counted, and no later ones.
+ * Redrives or deletes the dead letters of one cause, or a part of them: those that the question counted, and no later ones.
  */
 
 import { access } from "./access.js";
@@ -56,8 +56,8 @@ async function countMatching(filter) {
 	return (await get(access.mqttdeadletters.path, { ...filter, limit: 1 })).matching;
 }
 
-/** Returns the button that confirms. */
-function askToRun(group, { verb, className, explain, fields, prepare }) {
+/** Resolves to whether the run was started. */
+function askToRun(group, { verb, className, explain, fields, prepare, guard }) {
 	const filter = boundedFilter(group);
 	const dialog = new Dialog(`${verb} dead letters?`, group.title);
 	const question = dialog.body.appendChild(element("p"));
@@ -83,23 +83,25 @@ function askToRun(group, { verb, className, explain, fields, prepare }) {
 	}
 
 	show(group.count);
-	return confirm;
+	guard?.(confirm);
+	return dialog.closed;
 }
 
 export function askToRedrive(group) {
 	const rate = input({ type: "number", min: 1, value: 100 });
 	const form = redriveForm(group);
-	form.guard(askToRun(group, {
+	return askToRun(group, {
 		verb: "Redrive",
 		className: "primary",
 		explain: " will be handled again, oldest first. Those that fail stay.",
 		fields: () => ({ ...rate.value && { rate: rate.value }, ...form.fields() }),
-		prepare: (dialog) => dialog.body.append(field("Messages a second, at most", rate), ...form.elements)
-	}));
+		prepare: (dialog) => dialog.body.append(field("Messages a second, at most", rate), ...form.elements),
+		guard: form.guard
+	});
 }
 
 export function askToDelete(group) {
-	askToRun(group, {
+	return askToRun(group, {
 		verb: "Delete",
 		className: "primary danger",
 		explain: " will be deleted. This cannot be undone. Later ones stay.",

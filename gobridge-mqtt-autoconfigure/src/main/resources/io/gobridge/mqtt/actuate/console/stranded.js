@@ -14,7 +14,7 @@ export function askToMove(route) {
 		subtitle: `${route.session} / ${route.id}`,
 		content: ["The route that you choose will handle them.", field("To route", target)],
 		label: `Move ${count(route.backlog)}`,
-		action: () => send("POST", `${routePath(route)}/move`, { targetRoute: target.value })
+		action: () => send("POST", routePath(route, "move"), { targetRoute: target.value })
 			.then(() => `Started to move the backlog to ${target.value}.`)
 	});
 }
@@ -25,6 +25,6 @@ export function askToDeadLetter(route) {
 		subtitle: `${route.session} / ${route.id}`,
 		content: ["The messages leave the inbox for the dead-letter store."],
 		label: `Make ${plural(route.backlog, "dead letter")}`,
-		action: () => send("POST", `${routePath(route)}/dead-letter`).then(() => "Started to make dead letters of the backlog.")
+		action: () => send("POST", routePath(route, "dead-letter")).then(() => "Started to make dead letters of the backlog.")
 	});
 }

@@ -29,7 +29,7 @@ final class ConsolePage {
 	private static final String FIND_BUTTON = """
 			const [scope, text, label] = arguments;
 			return [...document.querySelectorAll(scope)].filter((part) => part.innerText.replace(/\\s+/g, " ").includes(text))
-				.flatMap((part) => [...part.querySelectorAll("button")])
+				.flatMap((part) => [...part.querySelectorAll("button, summary")])
 				.find((button) => button.checkVisibility() && button.textContent === label
 					&& button.ariaDisabled !== "true" && button.ariaBusy !== "true") ?? null""";
 
@@ -71,6 +71,10 @@ final class ConsolePage {
 	/** Presses a button of the topmost dialog. */
 	void press(String label) {
 		press(DIALOG + " > :is(footer, .heading)", "", label);
+	}
+
+	void showTab(String label) {
+		press(DIALOG + " nav", "", label);
 	}
 
 	void pressInRow(String scope, String rowText, String label) {
@@ -134,6 +138,16 @@ final class ConsolePage {
 					.map((part) => part.innerText.replace(/\\s+/g, " ").trim())""", selector)).stream()
 			.map(String::valueOf)
 			.toList();
+	}
+
+	/**
+	 * Nothing that a device or a handler wrote has become an element or needs scrolling.
+	 */
+	void assertTextOnlyWithinTheScreen() {
+		assertThat(count(":is(main, dialog) :is(img, b)")).isZero();
+		assertThat(evaluate("""
+				return [...document.querySelectorAll("html, dialog, dialog .body")]
+					.every((part) => part.scrollWidth <= part.clientWidth)""")).isEqualTo(true);
 	}
 
 	long count(String selector) {

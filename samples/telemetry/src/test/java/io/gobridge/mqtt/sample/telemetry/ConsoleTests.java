@@ -118,12 +118,16 @@ class ConsoleTests {
 		this.page.awaitText("#verdict", "Degraded");
 		strand("legacy", "legacy/a", "legacy/b", "legacy/c");
 
+		assertThat(this.page.text("#sessions")).doesNotContain("DrillRoutes.java");
+		this.page.press(".problem li", "reports/monday", "Stack");
+		this.page.awaitText("#sessions pre", "acquireUninterruptibly", "DrillRoutes.onReport(DrillRoutes.java:");
 		this.page.press(".problem li", "reports/monday", "Skip");
 		this.page.awaitText(DIALOG, "reports/monday", "interrupted");
 		this.page.press("Skip 1");
 		this.page.awaitDialogs(0);
 		await().until(() -> bean(DrillRoutes.class).jammed() == 2);
 		this.page.pressInRow("#routes", "reports", "Open");
+		this.page.showTab("Backlog");
 		this.page.pressInRow(DIALOG, "In a handler", "Skip");
 		this.page.awaitText(DIALOG, "reports/tuesday", "interrupted");
 		this.page.press("Skip 1");
@@ -174,12 +178,13 @@ class ConsoleTests {
 		this.page.awaitText("#limits", "POST /actuator/mqtt.", "POST /actuator/mqttdeadletters.", "OPERATOR");
 		this.page.awaitRow("#routes", "legacy", "Stranded");
 		this.page.awaitRow("#causes", "Handler failed");
-		assertThat(this.page.texts("button:not([aria-expanded])")).containsOnly("Open");
+		assertThat(this.page.texts("button:not([aria-expanded])")).containsOnly("Open", "Test a topic");
 		for (String[] place : new String[][] { { "#causes", "Handler failed" }, { "#routes", "legacy" } }) {
 			this.page.pressInRow(place[0], place[1], "Open");
 			this.page.pressInRow(DIALOG, "/", "Open");
 			this.page.awaitText(DIALOG, "The payload is masked", "OPERATOR");
-			assertThat(this.page.texts("dialog :is(button, a)")).containsOnly("✕", "Open", "Refresh");
+			assertThat(this.page.texts("dialog :is(button, a)")).isSubsetOf("✕", "Open", "Refresh", "Messages",
+					"Topics");
 			assertThat(this.browser.getPageSource()).doesNotContain("secret");
 			this.page.closeDialog();
 			this.page.awaitDialogs(1);
@@ -211,7 +216,7 @@ class ConsoleTests {
 		this.page.awaitRow("#subscriptions", "markup/" + MARKUP);
 		this.page.pressInRow("#routes", "reports", "Open");
 		this.page.awaitRow(DIALOG, topic + " " + MARKUP);
-		assertTextOnlyWithinTheScreen();
+		this.page.assertTextOnlyWithinTheScreen();
 		this.page.closeDialog();
 
 		this.page.pressInRow("#routes", "reports", "Resume");
@@ -224,8 +229,8 @@ class ConsoleTests {
 		this.page.pressInRow("#causes", "Handler failed", "Open");
 		this.page.pressInRow(DIALOG, topic + " Redrive failed", "Open");
 		this.page.awaitText(DIALOG, topic, "IllegalArgumentException Cannot print " + MARKUP, "Last redrive");
-		assertThat(this.page.text("pre")).isEqualTo(MARKUP);
-		assertTextOnlyWithinTheScreen();
+		assertThat(this.page.text(".payload > pre")).isEqualTo(MARKUP);
+		this.page.assertTextOnlyWithinTheScreen();
 	}
 
 	@Test
@@ -307,10 +312,9 @@ class ConsoleTests {
 		start();
 		open("operator");
 		this.page.awaitRow("#routes", "reports", "Running");
-		this.page
-			.evaluate("document.querySelector('[aria-label=\"Open the backlog of reports\"]').focus(); return true");
+		this.page.evaluate("document.querySelector('[aria-label=\"Open route reports\"]').focus(); return true");
 		type(Keys.ENTER);
-		this.page.awaitText(DIALOG, "No messages");
+		this.page.awaitText(DIALOG, "No recent messages");
 		type(Keys.ESCAPE);
 		this.page.awaitDialogs(0);
 		// The paused route moves to the top, and its button keeps the focus.
@@ -355,13 +359,33 @@ class ConsoleTests {
 	@Test
 	void namesTheSettingsThatAreMissing() {
 		start("management.endpoints.web.base-path=/manage", "management.endpoint.mqtt.access=read-only",
-				"management.endpoints.web.exposure.include=mqtt,mqttconsole", "gobridge.mqtt.inbox.enabled=false");
+				"management.endpoints.web.exposure.include=mqtt,mqttconsole", "gobridge.mqtt.inbox.enabled=false",
+				"management.endpoint.mqtt.recording.enabled=false");
 		open("operator");
 		this.page.awaitText("#limits", "management.endpoint.mqtt.access", "management.endpoints.web.exposure.include",
 				"gobridge.mqtt.inbox.enabled");
 		this.page.awaitText("#causes", "not exposed");
 		this.page.awaitRow("#routes", "readings", "Running");
-		assertThat(this.page.texts("button")).isEmpty();
+		assertThat(this.page.texts("button")).containsOnly("Open", "Test a topic");
+		this.page.pressInRow("#routes", "readings", "Open");
+		this.page.awaitText(DIALOG + " [role=alert]", "management.endpoint.mqtt.recording.enabled=true");
+		assertThat(this.page.texts(DIALOG + " nav button")).containsExactly("Recent messages", "Topics");
+	}
+
+	@Test
+	void freezesTheRecentMessagesAndSaysThatTheTopicsAreIncomplete() {
+		start("management.endpoint.mqtt.recording.max-size=64KB");
+		open("operator");
+		this.page.pressInRow("#routes", "reports", "Open");
+		this.page.awaitText(DIALOG, "No recent messages");
+		this.page.press("Freeze");
+		IntStream.range(0, 60).forEach((id) -> publish("reports/" + id + "x".repeat(1000), "report " + id));
+		this.page.awaitText("#total-rate", "60 since the start");
+		assertThat(this.page.rows(DIALOG)).isEmpty();
+		this.page.press("Follow");
+		this.page.awaitRow(DIALOG, "reports/59", "Handled");
+		this.page.showTab("Topics");
+		this.page.awaitText(DIALOG + " .notice", "came on topics that are not listed", "recording.max-size");
 	}
 
 	@ParameterizedTest
@@ -385,7 +409,7 @@ class ConsoleTests {
 				"unknown on a standby");
 		assertThat(this.page.text("#sessions")).doesNotContain("Inbox");
 		assertThat(this.page.rows("#routes")).hasSize(2).allMatch((row) -> row.contains("Standby"));
-		assertThat(this.page.texts("#routes button")).isEmpty();
+		assertThat(this.page.texts("#routes td button")).isEmpty();
 		this.page.awaitText("#causes-notice", "this instance stands by");
 		assertThat(this.page.text("#causes")).doesNotContain("No dead letters");
 		assertThat(this.page.texts("#connection")).isEmpty();
@@ -404,7 +428,7 @@ class ConsoleTests {
 		this.page.awaitText("#sessions", "Standby", "The leader is " + InetAddress.getLocalHost().getHostName());
 		this.page.awaitRow("#causes", "Conversion failed", "readings 1");
 		assertThat(this.page.texts("#sessions .problem")).hasSize(1);
-		assertThat(this.page.texts(":is(#routes button, #causes-notice, #limits)")).isEmpty();
+		assertThat(this.page.texts(":is(#routes td button, #causes-notice, #limits)")).isEmpty();
 		assertThat(this.page.text("body")).doesNotContain("directory", "exclusive");
 
 		this.applications.remove(0).close();
@@ -486,13 +510,6 @@ class ConsoleTests {
 
 	private CompletableFuture<Void> register(String route, String topicFilter) {
 		return bean(MqttRouteRegistry.class).register(DrillApplication.idleRoute(route, topicFilter));
-	}
-
-	private void assertTextOnlyWithinTheScreen() {
-		assertThat(this.page.count(":is(main, dialog) :is(img, b)")).isZero();
-		assertThat(this.page.evaluate("""
-				return [...document.querySelectorAll("html, dialog, dialog .body")]
-					.every((part) => part.scrollWidth <= part.clientWidth)""")).isEqualTo(true);
 	}
 
 	/** What the topmost dialog's export downloads. */

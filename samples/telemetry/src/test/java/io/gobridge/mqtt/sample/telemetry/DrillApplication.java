@@ -14,6 +14,7 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -62,6 +63,12 @@ class DrillApplication {
 	SmartInitializingSingleton deviceRoutes(MqttRouteRegistry registry, @Value("${drill.devices:0}") int devices) {
 		return () -> IntStream.range(0, devices)
 			.forEach((index) -> registry.register(idleRoute("device-" + index, "devices/" + index)));
+	}
+
+	@Bean
+	@ConditionalOnBooleanProperty("drill.sensors")
+	DrillSensors sensors() {
+		return new DrillSensors();
 	}
 
 	@Bean
