@@ -176,8 +176,10 @@ public final class DeadLetter {
 		return stored.hasProperties() ? new DeadLetter(this.metadata, stored.withoutProperties()) : null;
 	}
 
+	/** Short enough with its ellipsis, or it would be cut again at every step. */
 	private static String firstWords(String text) {
-		return text.substring(0, text.offsetByCodePoints(0, text.codePointCount(0, FIRST_WORDS))) + "\u2026";
+		int end = FIRST_WORDS - 1;
+		return text.substring(0, Character.isLowSurrogate(text.charAt(end)) ? end - 1 : end) + "\u2026";
 	}
 
 	/**
