@@ -62,8 +62,8 @@ record FilterDifference(TopicFilter filter, int level, @Nullable String expected
 			return "The filter ends after level " + (this.level - 1) + ", but the topic continues with "
 					+ show(this.actual) + (this.actual.isEmpty() ? ": a trailing slash begins a further level" : "");
 		}
-		return "Level " + this.level + " of the topic is " + show(this.actual) + ", but the filter has "
-				+ show(this.expected) + hint(this.expected, this.actual);
+		return "Level " + this.level + " of the topic is " + (this.actual.isEmpty() ? "empty" : show(this.actual))
+				+ ", but the filter has " + show(this.expected) + hint(this.expected, this.actual);
 	}
 
 	private String hint(String expected, String actual) {

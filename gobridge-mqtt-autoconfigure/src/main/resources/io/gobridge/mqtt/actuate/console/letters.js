@@ -19,6 +19,11 @@ const TOPIC_COLUMNS = [["Topic", "name"], ["Dead letters", "number count"], ["Ac
 /** The endpoint gives the largest ones, and no further pages. */
 const MOST_TOPICS = 100;
 
+/** The topic of a refused publish or a malformed packet may select others as a filter, or be none. */
+function isLiteral(topic) {
+	return Boolean(topic) && !/[+#]|^\$share\//.test(topic);
+}
+
 /** Asks about the part of a group that a list selects, as it is now. */
 async function askAboutListed(group, listing, ask) {
 	const { topicFilter } = listing;
@@ -68,7 +73,7 @@ function topicListing(dialog, group, letters) {
 		},
 		keyOf: (entry) => `${entry.topic} ${entry.count}`,
 		createRow: (entry) => createRow(TOPIC_COLUMNS, [element("code", "", shorten(entry.topic, 200))], [count(entry.count)],
-			[Boolean(entry.topic) && button("Show", () => dialog.show(letters, entry.topic))])
+			[isLiteral(entry.topic) && button("Show", () => dialog.show(letters, entry.topic))])
 	});
 }
 
