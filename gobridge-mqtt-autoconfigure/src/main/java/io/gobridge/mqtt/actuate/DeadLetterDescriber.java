@@ -58,15 +58,18 @@ final class DeadLetterDescriber {
 	Map<String, @Nullable Object> describe(DeadLetter deadLetter, @Nullable FailedRedrive lastRedrive, boolean shown) {
 		Map<String, @Nullable Object> described = metadata(deadLetter.metadata(), lastRedrive, shown);
 		boolean masked = !Objects.equals(described.get("exceptionMessage"), deadLetter.metadata().exceptionMessage());
+		Map<String, @Nullable Object> message = this.messages.describe(deadLetter.delivery(), shown);
+		// A parser's exception quotes what a sanitizer has just hidden.
+		boolean innerShown = !Boolean.TRUE.equals(message.get(MessageDescriber.MASKED));
 		List<Map<String, @Nullable Object>> causes = new ArrayList<>();
 		for (DeadLetterCause cause : deadLetter.causes()) {
-			Map<String, @Nullable Object> one = cause(cause, shown);
+			Map<String, @Nullable Object> one = cause(cause, causes.isEmpty() ? shown : innerShown);
 			masked |= !Objects.equals(one.get("message"), cause.message());
 			causes.add(one);
 		}
 		described.put("causes", causes);
 		described.put("payloadCut", deadLetter.isCut());
-		described.putAll(this.messages.describe(deadLetter.delivery(), shown));
+		described.putAll(message);
 		if (masked) {
 			described.put(MessageDescriber.MASKED, true);
 		}

@@ -28,10 +28,6 @@ import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 @WebEndpoint(id = "mqttdeadletters")
 public final class MqttDeadLettersEndpoint {
 
-	private static final int DEFAULT_LIMIT = 100;
-
-	private static final int MAX_LIMIT = 1000;
-
 	private static final int REDRIVEN_A_SECOND = 100;
 
 	private static final int DELETED_A_SECOND = 10_000;
@@ -109,7 +105,7 @@ public final class MqttDeadLettersEndpoint {
 		DeadLetterRequest request = new DeadLetterRequest(session, route, code, exceptionClass, without, topicFilter,
 				from, until);
 		return guarded(() -> {
-			int size = size(limit);
+			int size = Pages.size(limit);
 			return (format != null) ? this.exports.export(security, request.query(), values != null)
 					: this.listing.page(security, request.query(), after, size);
 		});
@@ -211,7 +207,7 @@ public final class MqttDeadLettersEndpoint {
 		DeadLetterRequest request = new DeadLetterRequest(session, route, code, exceptionClass, without, topicFilter,
 				from, until);
 		if (TOPICS.equals(id)) {
-			return guarded(() -> this.listing.topics(request.query(), size(limit)));
+			return guarded(() -> this.listing.topics(request.query(), Pages.size(limit)));
 		}
 		if (limit != null) {
 			return Responses.badRequest("Field 'limit' is not for the summary, which has all groups; leave it out");
@@ -222,14 +218,6 @@ public final class MqttDeadLettersEndpoint {
 	/** Whether the last segment of a path stands for many dead letters. */
 	static boolean isOverview(@Nullable Object id) {
 		return SUMMARY.equals(id) || TOPICS.equals(id);
-	}
-
-	private static int size(@Nullable Integer limit) {
-		int size = (limit != null) ? limit : DEFAULT_LIMIT;
-		if (size < 1 || size > MAX_LIMIT) {
-			throw new IllegalArgumentException("limit is " + size + "; it may be 1 to " + MAX_LIMIT);
-		}
-		return size;
 	}
 
 	/**

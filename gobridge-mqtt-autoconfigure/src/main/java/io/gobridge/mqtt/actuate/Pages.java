@@ -2,7 +2,7 @@ package io.gobridge.mqtt.actuate;
 
 import org.jspecify.annotations.Nullable;
 
-/** The fields by which the listings of a route are paged. */
+/** The fields by which the listings of both endpoints are paged. */
 final class Pages {
 
 	static final int MAX_LIMIT = 1000;

@@ -155,16 +155,16 @@ public interface MqttDeadLetters {
 	}
 
 	/**
-	 * Like {@link #redriveCorrected}, with text. It is sent as UTF-8 and marked as that,
-	 * so the handler reads these characters whatever charset its route or the dead letter
-	 * names. This default sends the bytes without the mark.
+	 * Like {@link #redriveCorrected}, with text. It is encoded so that the handler reads
+	 * these characters, whatever charset its route or the dead letter names. This default
+	 * sends UTF-8.
 	 * @param id the identifier of the dead letter
 	 * @param text replaces its payload
 	 * @param targetRoute a route of any session whose filter matches the topic, or
 	 * {@code null} for the dead letter's own
 	 * @return completes with the outcome when the handler has finished
 	 * @throws IllegalArgumentException if the text exceeds the session's
-	 * {@code max-payload-size}
+	 * {@code max-payload-size}, or does not fit the dead letter's charset
 	 */
 	default CompletableFuture<RedriveResult> redriveCorrectedText(String id, String text,
 			@Nullable String targetRoute) {

@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.deadletter;
 
-import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
@@ -16,6 +15,7 @@ import java.util.function.Predicate;
 import io.gobridge.mqtt.deadletter.DeadLetterRun.Action;
 import io.gobridge.mqtt.deadletter.DeadLetterRun.State;
 import io.gobridge.mqtt.deadletter.RedriveResult.Outcome;
+import io.gobridge.mqtt.message.MqttDelivery;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -137,12 +137,12 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 
 	@Override
 	public CompletableFuture<RedriveResult> redriveCorrected(String id, byte[] payload, @Nullable String targetRoute) {
-		return redriveOne(id, targetRoute, new Correction(payload.clone(), false));
+		return redriveOne(id, targetRoute, (original) -> Correction.ofBytes(payload.clone(), original));
 	}
 
 	@Override
 	public CompletableFuture<RedriveResult> redriveCorrectedText(String id, String text, @Nullable String targetRoute) {
-		return redriveOne(id, targetRoute, new Correction(text.getBytes(StandardCharsets.UTF_8), true));
+		return redriveOne(id, targetRoute, (original) -> Correction.ofText(text, original));
 	}
 
 	/** Whether a handler has the dead letter now. */
@@ -151,9 +151,11 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 	}
 
 	private CompletableFuture<RedriveResult> redriveOne(String id, @Nullable String targetRoute,
-			@Nullable Correction correction) {
+			@Nullable Function<MqttDelivery, Correction> correction) {
 		return this.catalog.find(id)
-			.map((found) -> this.redriver.redrive(found, targetRoute, correction)
+			.map((found) -> this.redriver
+				.redrive(found, targetRoute,
+						(correction != null) ? correction.apply(found.deadLetter().delivery()) : null)
 				.whenComplete((result, ex) -> log(found.deadLetter(), result, correction != null)))
 			.orElseGet(() -> CompletableFuture.completedFuture(new RedriveResult(id, Outcome.NOT_FOUND, null, null)));
 	}

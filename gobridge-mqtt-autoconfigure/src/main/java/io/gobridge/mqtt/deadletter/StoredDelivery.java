@@ -52,9 +52,8 @@ public record StoredDelivery(String topic, byte[] payload, int qos, boolean reta
 
 	StoredDelivery withCorrection(Correction correction) {
 		return new StoredDelivery(this.topic, correction.payload(), this.qos, this.retained, this.duplicate,
-				correction.contentType(this), this.responseTopic, this.correlationData, this.messageExpiry,
-				correction.isUtf8(this), this.userProperties, this.subscriptionIdentifiers, this.session,
-				this.receivedAt);
+				this.contentType, this.responseTopic, this.correlationData, this.messageExpiry, correction.utf8(),
+				this.userProperties, this.subscriptionIdentifiers, this.session, this.receivedAt);
 	}
 
 	StoredDelivery withSession(String session) {

@@ -100,7 +100,7 @@ final class ChoosingRouteHandler implements MqttRouteHandler, StagedHandler {
 		for (int i = 0; i < TYPE_PROPERTIES.size() && type == null; i++) {
 			type = delivery.userProperties().first(TYPE_PROPERTIES.get(i));
 		}
-		String contentType = this.content.contentType(delivery);
+		String contentType = this.content.label(delivery);
 		Choice chosen = (type != null) ? this.byName.get(type) : null;
 		if (chosen == null && contentType != null) {
 			chosen = this.byName.get(contentType);
@@ -158,7 +158,8 @@ final class ChoosingRouteHandler implements MqttRouteHandler, StagedHandler {
 			MqttHandler annotation = Objects
 				.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(target.declared(), MqttHandler.class));
 			HandlerMethodRouteHandler handler = (HandlerMethodRouteHandler) HandlerMethodRouteHandler.create(target,
-					route.ackMode, settings, new RouteTemplates(route.templates()), route.content(), false);
+					route.ackMode, settings, new RouteTemplates(route.templates()),
+					route.content().forChoice(List.of(annotation.value())), false);
 			Class<?> payload = handler.method().payloadType();
 			List<String> names = List.of(annotation.value());
 			if (names.isEmpty() && payload != null) {

@@ -240,7 +240,7 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 
 	RouteContent content() {
 		return new RouteContent(this.contentType, this.contentEncoding, this.maxInflatedSize,
-				new PayloadRemedies(this.id));
+				new PayloadRemedies(this.id), true);
 	}
 
 	/**

@@ -46,7 +46,7 @@ class ContentTypeTests {
 	private static final byte[] READING_IN_CBOR = cbor(Map.of("room_name", "客厅", "value", 21.5));
 
 	@AutoClose
-	private static final PayloadApplication APPLICATION = new PayloadApplication(List.of(Choosing.class),
+	private static final PayloadApplication APPLICATION = new PayloadApplication(List.of(Choosing.class, ByLabel.class),
 			"spring.jackson.property-naming-strategy=SNAKE_CASE");
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
@@ -209,6 +209,27 @@ class ContentTypeTests {
 			.withMessageContainingAll("contentEncoding is 'UTF-8'", "A charset belongs in the content type");
 	}
 
+	@Test
+	void theMethodThatNamesTheTypeOfTheRouteGetsItsMessagesAndTheOthersNeedNotReadIt() throws Exception {
+		byte[] utf8 = "客厅".getBytes(StandardCharsets.UTF_8);
+		APPLICATION.handler("by-label").handle(new Sent(utf8, null, true), new TestAcknowledgment());
+
+		assertThat(ByLabel.text).isEqualTo("客厅");
+	}
+
+	@Test
+	void theContextNamesNoCharsetThatTheInflatedPayloadOverrides() throws Exception {
+		List<String> types = new ArrayList<>();
+		MqttRouteHandler handler = APPLICATION.route((route) -> route.contentType("text/plain;charset=GBK")
+			.contentEncoding("gzip")
+			.handler(byte[].class, (value, context) -> types.add(context.contentType())));
+		for (byte[] payload : List.of("\uFEFF客厅".getBytes(StandardCharsets.UTF_8), "客厅".getBytes(GBK))) {
+			handler.handle(new Sent(Compressed.gzip(payload, 1)), new TestAcknowledgment());
+		}
+
+		assertThat(types).containsExactly("text/plain", "text/plain;charset=GBK");
+	}
+
 	record Reading(String roomName, double value) {
 	}
 
@@ -252,6 +273,28 @@ class ContentTypeTests {
 
 		@MqttHandler
 		void on(Reading reading) {
+			throw new AssertionError(reading);
+		}
+
+	}
+
+	@MqttRoute(id = "by-label", topic = "l", contentType = "text/csv;charset=GBK")
+	static class ByLabel {
+
+		static String text;
+
+		@MqttHandler("text/csv;charset=GBK")
+		void csv(String payload) {
+			text = payload;
+		}
+
+		@MqttHandler("text/plain")
+		void plain(String payload) {
+			throw new AssertionError(payload);
+		}
+
+		@MqttHandler("application/json")
+		void json(Reading reading) {
 			throw new AssertionError(reading);
 		}
 

@@ -10,7 +10,7 @@ import java.util.Set;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
@@ -26,7 +26,7 @@ final class KotlinPayloads {
 	private KotlinPayloads() {
 	}
 
-	static void check(ObjectMapper mapper, Type type, String owner) {
+	static void check(JsonMapper mapper, Type type, String owner) {
 		if (!KotlinDetector.isKotlinPresent()) {
 			return;
 		}

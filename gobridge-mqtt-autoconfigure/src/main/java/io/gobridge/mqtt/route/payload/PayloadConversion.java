@@ -102,8 +102,8 @@ public final class PayloadConversion {
 	 */
 	public @Nullable String checkContentType() {
 		String contentType = this.route.contentType();
-		boolean readable = contentType == null || this.converters.length > 0 || VAGUE.matcher(contentType).matches()
-				|| (this.format != null && this.format.accepts(contentType))
+		boolean readable = contentType == null || !this.route.assumed() || this.converters.length > 0
+				|| VAGUE.matcher(contentType).matches() || (this.format != null && this.format.accepts(contentType))
 				|| (ContentTypes.isCbor(contentType) ? this.cbor != null : this.bare.hasOwnConverter());
 		return readable ? null : remedy(contentType, false);
 	}

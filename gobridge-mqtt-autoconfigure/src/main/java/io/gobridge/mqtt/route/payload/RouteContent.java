@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.route.payload;
 
+import java.util.List;
+
 import io.gobridge.mqtt.message.MqttDelivery;
 import org.jspecify.annotations.Nullable;
 
@@ -12,16 +14,18 @@ import org.springframework.util.unit.DataSize;
  * @param encoding how payloads are compressed
  * @param maxInflatedSize the most bytes that one payload may inflate to
  * @param remedies name these settings
+ * @param assumed whether the handler gets the messages that have that content type, and
+ * so must be able to read it
  */
 public record RouteContent(@Nullable String contentType, ContentEncoding encoding, int maxInflatedSize,
-		PayloadRemedies remedies) {
+		PayloadRemedies remedies, boolean assumed) {
 
 	/** Four times the default of {@code session.max-payload-size}. */
 	public static final int DEFAULT_MAX_INFLATED_SIZE = 1 << 20;
 
 	/** For payloads without a route. */
 	public static final RouteContent NONE = new RouteContent(null, ContentEncoding.IDENTITY, DEFAULT_MAX_INFLATED_SIZE,
-			PayloadRemedies.NONE);
+			PayloadRemedies.NONE, true);
 
 	/**
 	 * Checks a limit for inflated payloads.
@@ -52,9 +56,26 @@ public record RouteContent(@Nullable String contentType, ContentEncoding encodin
 		return new DecodedDelivery(delivery, payload, contentType(delivery, payload));
 	}
 
-	/** The content type of a delivery, or else that of the route. */
+	/** The same for one of several methods, which may be for other content types only. */
+	public RouteContent forChoice(List<String> types) {
+		return new RouteContent(this.contentType, this.encoding, this.maxInflatedSize, this.remedies,
+				this.contentType != null && types.contains(this.contentType));
+	}
+
+	/** The content type of a delivery, or else that of the route as it was set. */
+	public @Nullable String label(MqttDelivery delivery) {
+		return (this.contentType == null || DecodedDelivery.isLabelled(delivery)) ? delivery.contentType()
+				: this.contentType;
+	}
+
+	/**
+	 * The content type by which a delivery is read. Whether the route's charset applies
+	 * depends on the inflated payload.
+	 * @throws UnreadablePayloadException if it cannot be inflated
+	 */
 	public @Nullable String contentType(MqttDelivery delivery) {
-		return contentType(delivery, delivery.payload());
+		String label = label(delivery);
+		return (label != null && PayloadText.findCharset(label) != null) ? decode(delivery).contentType() : label;
 	}
 
 	private @Nullable String contentType(MqttDelivery delivery, byte[] payload) {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -212,6 +213,9 @@ public final class BacklogControl {
 
 	private final class Feeds implements OperatedRoutes {
 
+		/** What the running discard of each route has left to its handlers. */
+		private final Map<String, Set<Long>> spared = new ConcurrentHashMap<>();
+
 		@Override
 		public Instant now() {
 			return BacklogControl.this.context.clock().now();
@@ -221,6 +225,7 @@ public final class BacklogControl {
 		public Set<Long> withdraw(String route, LongPredicate chosen) {
 			Set<Long> kept = new HashSet<>();
 			feedsOf(route).forEach((feed) -> kept.addAll(feed.withdraw(chosen, false).kept()));
+			this.spared.computeIfAbsent(route, (absent) -> ConcurrentHashMap.newKeySet()).addAll(kept);
 			return kept;
 		}
 
@@ -233,9 +238,13 @@ public final class BacklogControl {
 		public void ended(BacklogOrder order) {
 			BacklogOrder.Outcome outcome = Objects.requireNonNull(order.outcome());
 			report(order, outcome);
+			Set<Long> kept = Objects.requireNonNullElse(this.spared.remove(order.route()), Set.of());
 			if (order.action() == Action.DISCARD && outcome.completed()) {
 				feedsOf(order.route()).forEach((feed) -> feed.dispatch.traffic()
-					.withdrawn(order.selection()::includes, ArrivalOutcome.DISCARDED));
+					.withdrawn(
+							(sequence, topic, receivedAt) -> !kept.contains(sequence)
+									&& order.selection().includes(sequence, topic, receivedAt),
+							ArrivalOutcome.DISCARDED));
 			}
 			if (order.action() == Action.MOVE) {
 				BacklogControl.this.context.loop().execute(BacklogControl.this.sortAgain);

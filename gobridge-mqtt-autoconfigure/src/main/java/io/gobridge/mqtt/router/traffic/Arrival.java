@@ -65,7 +65,7 @@ public final class Arrival {
 		this.sequence = sequence;
 		if (keepsPayload) {
 			byte[] whole = message.payload();
-			this.payload = (whole.length > PAYLOAD_BYTES) ? Arrays.copyOf(whole, PAYLOAD_BYTES) : whole;
+			this.payload = Arrays.copyOf(whole, Math.min(whole.length, PAYLOAD_BYTES));
 		}
 	}
 

@@ -54,6 +54,12 @@ class CorrectedTextTests {
 				}
 			}
 
+			assertThat(ids.stream()
+				.map((id) -> application
+					.request("POST", "mqttdeadletters/" + id + "/redrive", "{\"payload\": \"\uD83D\uDE00\"}")
+					.status()))
+				.containsExactlyInAnyOrder(400, 409);
+			assertThat(labels.read().remove("\uD83D\uDE00")).isTrue();
 			assertThat(labels.read()).filteredOn((text) -> !text.equals("bad")).hasSize(4).containsOnly(TEXT);
 		}
 	}

@@ -122,6 +122,32 @@ class TrafficEndpointTests {
 	}
 
 	@Test
+	void aDiscardDoesNotClaimTheMessageThatAHandlerHas() {
+		start(PRESET);
+		Semaphore begun = new Semaphore(0);
+		Semaphore released = new Semaphore(0);
+		this.application.bean(MqttRouteRegistry.class)
+			.register(MqttRouteDefinition.builder("slow").topic("slow").handler((delivery) -> {
+				begun.release();
+				released.acquire();
+			}).build())
+			.join();
+		this.device.publish("slow", 1, "1");
+		this.device.publish("slow", 1, "2");
+		begun.acquireUninterruptibly();
+		await().until(() -> get("mqtt/default/routes/slow/backlog").path("messages").size() == 2);
+
+		String discard = "mqtt/default/routes/slow/discard";
+		JsonNode token = this.application.request("POST", discard, "{}").json().path("confirm");
+		this.application.request("POST", discard, "{\"confirm\": " + token + "}");
+		await().until(() -> this.application.session().at("/inbox/operations/0/endedAt").isString());
+
+		assertThat(outcomes("slow")).containsExactly("DISCARDED", "PENDING");
+		released.release();
+		await().until(() -> outcomes("slow"), List.of("DISCARDED", "HANDLED")::equals);
+	}
+
+	@Test
 	void eachRouteShowsItsOwnOutcomeAlsoDuringARetry() {
 		start(PRESET, "gobridge.mqtt.route.retry.max-retries=1000");
 		Semaphore repaired = new Semaphore(0);
