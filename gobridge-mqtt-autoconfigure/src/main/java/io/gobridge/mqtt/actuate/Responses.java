@@ -26,6 +26,10 @@ final class Responses {
 		return new WebEndpointResponse<>(WebEndpointResponse.STATUS_NOT_FOUND);
 	}
 
+	static WebEndpointResponse<Object> notFound(String message) {
+		return message(WebEndpointResponse.STATUS_NOT_FOUND, message);
+	}
+
 	static WebEndpointResponse<Object> badRequest(@Nullable String message) {
 		return message(WebEndpointResponse.STATUS_BAD_REQUEST, message);
 	}

@@ -11,10 +11,13 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.gobridge.mqtt.route.MqttRouteSnapshot;
 import io.gobridge.mqtt.router.traffic.RecentMessage;
 import io.gobridge.mqtt.router.traffic.RouteTraffic;
 import io.gobridge.mqtt.router.traffic.TopicActivity;
+import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.topic.TopicFilter;
+import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
@@ -46,7 +49,8 @@ record TrafficListing(MqttSessionParts parts, String route, RouteTraffic traffic
 				return parts.hasRoute(route)
 						? Responses.conflict("The session is not active on this instance, so "
 								+ "nothing arrives here. Start it, or ask the instance that leads")
-						: Responses.notFound();
+						: Responses.notFound("The session has no route " + TopicNames.printable(route) + "; it has "
+								+ LogText.some(parts.routes().stream().map(MqttRouteSnapshot::id).toList()));
 			}
 			if (!traffic.isRecorded()) {
 				return Responses.conflict("Traffic is not recorded. Set " + KEYS + "enabled=true");
@@ -62,6 +66,10 @@ record TrafficListing(MqttSessionParts parts, String route, RouteTraffic traffic
 	}
 
 	private static Predicate<String> filter(@Nullable String topic) {
+		if (topic != null && List.of(topic.split("/")).contains(" ")) {
+			// The empty answer would say that these devices have sent nothing.
+			throw new IllegalArgumentException("Field 'topic' has a space for a level. In a URL, write + as %2B");
+		}
 		try {
 			return (topic != null) ? TopicFilter.of(topic)::matches : (any) -> true;
 		}

@@ -218,6 +218,23 @@ class ContentTypeTests {
 	}
 
 	@Test
+	void aLabelThatNamesOnlyTheCompressionLeadsToItsSetting() throws Exception {
+		Sent json = new Sent(
+				Compressed.gzip("{\"room_name\":\"客厅\",\"value\":21.5}".getBytes(StandardCharsets.UTF_8), 1),
+				"application/gzip", false);
+		assertThatExceptionOfType(MqttConversionException.class).isThrownBy(() -> APPLICATION.read(Reading.class, json))
+			.withMessageContaining("content-encoding=gzip");
+		assertThatExceptionOfType(InvalidRouteException.class)
+			.isThrownBy(() -> read("application/gzip", Reading.class, json))
+			.withMessageContainingAll("content-encoding=gzip", "name what is inside");
+
+		assertThat(read(null, Reading.class, json)).isEqualTo(READING);
+		assertThat(
+				read(CBOR, Reading.class, new Sent(Compressed.gzip(READING_IN_CBOR, 1), "application/x-gzip", false)))
+			.isEqualTo(READING);
+	}
+
+	@Test
 	void theContextNamesNoCharsetThatTheInflatedPayloadOverrides() throws Exception {
 		List<String> types = new ArrayList<>();
 		MqttRouteHandler handler = APPLICATION.route((route) -> route.contentType("text/plain;charset=GBK")

@@ -37,8 +37,9 @@ final class JsonFailures {
 	/** An unknown property has whatever name the publisher chose, however long. */
 	private static final int MAX_PATH = 200;
 
-	private static final String NOT_A_TIMESTAMP = "a date or time is not in ISO 8601 form, such as 2026-01-05T10:00:00Z"
-			+ " with its offset. Without an offset, declare a LocalDateTime; for another form, set @JsonFormat";
+	private static final String NOT_A_TIMESTAMP = "a date or time is not in the ISO 8601 form of its type. For "
+			+ "2026-01-05T10:00:00+08:00, declare an Instant or OffsetDateTime. Without an offset, declare a LocalDateTime; "
+			+ "for another form, set @JsonFormat";
 
 	private static final String MISSING = "a required value is missing or null";
 
@@ -102,7 +103,7 @@ final class JsonFailures {
 		}
 		if (failure instanceof StreamReadException && !(failure instanceof InputCoercionException)) {
 			return describe(failure, (message.contains("end-of-input") ? "the CBOR is cut off" : "the CBOR is corrupt")
-					+ ", or it is not CBOR although its content type says so");
+					+ ", or it is not CBOR although the content type of the message or its route says so");
 		}
 		return describe(failure, cause(failure, message, "CBOR"));
 	}

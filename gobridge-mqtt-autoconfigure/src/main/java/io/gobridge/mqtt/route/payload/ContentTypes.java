@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.route.payload;
 
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,9 @@ public final class ContentTypes {
 
 	private static final Pattern CBOR = Pattern.compile("(?is)\\s*+(application/(x-)?|[^;]*\\+)?cbor\\s*+(;.*)?");
 
+	private static final Pattern COMPRESSION = Pattern
+		.compile("(?is)\\s*+(?:application/(?:x-)?)?(gzip|zlib|deflate)\\s*+(;.*)?");
+
 	/** Spring skips a parameter without a value, as in {@code text/plain;GBK}. */
 	private static final Pattern BARE_PARAMETER = Pattern.compile(";\\s*+[^;=\"\\s][^;=\"]*+(;|$)");
 
@@ -26,6 +30,18 @@ public final class ContentTypes {
 	public static boolean isCbor(@Nullable String contentType) {
 		return contentType != null && !contentType.equals(MimeTypeUtils.APPLICATION_JSON_VALUE)
 				&& CBOR.matcher(contentType).matches();
+	}
+
+	/**
+	 * The {@code content-encoding} for a type that names only a compression.
+	 * @return {@code null} for any other type
+	 */
+	static @Nullable String encodingOf(@Nullable String contentType) {
+		Matcher compression = COMPRESSION.matcher((contentType != null) ? contentType : "");
+		if (!compression.matches()) {
+			return null;
+		}
+		return "gzip".equalsIgnoreCase(compression.group(1)) ? "gzip" : "deflate";
 	}
 
 	/**

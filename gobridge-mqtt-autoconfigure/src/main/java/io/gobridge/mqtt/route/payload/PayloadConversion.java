@@ -343,6 +343,11 @@ public final class PayloadConversion {
 		if (ContentTypes.isCbor(contentType)) {
 			return "Add " + PayloadRemedies.CBOR_MODULE;
 		}
+		String encoding = ContentTypes.encodingOf(contentType);
+		if (encoding != null) {
+			return this.route.remedies().compressed(encoding) + (labelled ? ""
+					: ", and let " + this.route.remedies().key("content-type") + " name what is inside");
+		}
 		return "Add a MessageConverter bean for it, or take byte[] or String" + ((labelled || contentType == null) ? ""
 				: ", or correct " + this.route.remedies().key("content-type"));
 	}

@@ -64,8 +64,15 @@ public record RouteContent(@Nullable String contentType, ContentEncoding encodin
 
 	/** The content type of a delivery, or else that of the route as it was set. */
 	public @Nullable String label(MqttDelivery delivery) {
-		return (this.contentType == null || DecodedDelivery.isLabelled(delivery)) ? delivery.contentType()
-				: this.contentType;
+		return keepsItsLabel(delivery) ? delivery.contentType() : this.contentType;
+	}
+
+	/** A label such as {@code application/gzip} says nothing of the inflated bytes. */
+	private boolean keepsItsLabel(MqttDelivery delivery) {
+		if (!DecodedDelivery.isLabelled(delivery)) {
+			return this.contentType == null;
+		}
+		return this.encoding == ContentEncoding.IDENTITY || ContentTypes.encodingOf(delivery.contentType()) == null;
 	}
 
 	/**
@@ -79,8 +86,8 @@ public record RouteContent(@Nullable String contentType, ContentEncoding encodin
 	}
 
 	private @Nullable String contentType(MqttDelivery delivery, byte[] payload) {
-		if (this.contentType == null || DecodedDelivery.isLabelled(delivery)) {
-			return delivery.contentType();
+		if (this.contentType == null || keepsItsLabel(delivery)) {
+			return label(delivery);
 		}
 		// Much UTF-8 is also valid GBK, so what the publisher says must win.
 		boolean utf8 = delivery.payloadIsUtf8() || (payload.length > 2 && payload[0] == (byte) 0xEF

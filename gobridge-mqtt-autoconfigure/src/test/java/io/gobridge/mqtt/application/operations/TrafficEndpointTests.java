@@ -203,15 +203,17 @@ class TrafficEndpointTests {
 		assertThat(log).containsOnlyOnce("a message on 'readings/1' (QoS 1, 6 bytes) is for the routes [readings]")
 			.doesNotContain("s3cr3t");
 
-		for (String query : List.of("recent?topic=a/%23/b", "topics?topic=", "recent?after=x", "topics?after=1",
-				"topics?limit=0", "recent?topicFilter=a", "topics?format=lines", "backlog?topic=a",
-				"recent?topics=a")) {
+		for (String query : List.of("recent?topic=a/%23/b", "topics?topic=", "topics?topic=readings/+",
+				"recent?after=x", "topics?after=1", "topics?limit=0", "recent?topicFilter=a", "topics?format=lines",
+				"backlog?topic=a", "recent?topics=a")) {
 			assertThat(this.application.request("GET", READINGS + query, null)).as(query).satisfies((answer) -> {
 				assertThat(answer.status()).isEqualTo(400);
 				assertThat(answer.body()).contains("'" + query.replaceAll(".*\\?|=.*", "") + "'");
 			});
 		}
-		assertThat(status("mqtt/default/routes/unknown/recent")).isEqualTo(404);
+		HttpAnswer unknown = this.application.request("GET", "mqtt/default/routes/unknown/recent", null);
+		assertThat(unknown.status()).isEqualTo(404);
+		assertThat(unknown.body()).contains("[readings]");
 		assertThat(get("mqtt/default/routes/-/topics?route=readings").path("topics")).hasSize(1);
 		assertThat(status("mqtt/default/drain?cache=1")).isEqualTo(200);
 		assertThat(status("mqtt/default/other?cache=1")).isEqualTo(404);
