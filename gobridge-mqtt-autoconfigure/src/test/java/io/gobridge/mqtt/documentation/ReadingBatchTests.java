@@ -55,7 +55,7 @@ class ReadingBatchTests {
 	private static final int READINGS = Integer.getInteger("batch.readings", 1000);
 
 	@ParameterizedTest
-	@CsvSource({ "ReadingBatch, batches", "ReadingForwarder, delivery" })
+	@CsvSource({ "ReadingBatch, shared-transactions", "ReadingForwarder, async-handlers" })
 	void theDocumentationHasThem(String sample, String page) throws IOException {
 		String source = Files.readString(Path.of("src/test/java/io/gobridge/mqtt/documentation/" + sample + ".java"));
 		assertThat(Files.readString(Path.of("../docs/" + page + ".md")))

@@ -18,13 +18,13 @@ import org.springframework.boot.test.util.TestPropertyValues
 import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import org.springframework.stereotype.Component
 
-/** The Kotlin handler of the page on routes is the one below, and works. */
+/** The Kotlin handler of the page on asynchronous handlers is the one below, and works. */
 @Tag("slow")
 class KotlinSnippetTests {
 
 	@Test
 	fun thePageShowsThisHandler() {
-		val snippet = File("../docs/routes.md").readText().substringAfter("```kotlin\n", "missing").substringBefore("```")
+		val snippet = File("../docs/async-handlers.md").readText().substringAfter("```kotlin\n", "missing").substringBefore("```")
 		val source = File("src/test/kotlin/io/gobridge/mqtt/documentation/KotlinSnippetTests.kt").readText()
 		assertThat(source).containsIgnoringWhitespaces(snippet)
 		assertThat(snippet).contains("@MqttRoute")
