@@ -46,9 +46,30 @@ class PropertiesPageTests {
 			|---|---|---|---|
 			""";
 
+	private static final String TAIL = """
+
+			## A setting has no effect
+
+			An unknown key in a file fails the start. An unknown environment variable or system property is logged with the nearest key.
+
+			- **Variables.** `session.keep-alive` is `GOBRIDGE_MQTT_SESSION_KEEPALIVE` or `…_KEEP_ALIVE`. A list is replaced whole, from index 0.
+			- **Names.** `plantA`, `PLANTA` and `PLANT_A` all configure the session or route `plant-a`. A session keeps the spelling of its
+			  file, so its client identifier stays. With variables alone, `PLANTA` is `planta`, and `PLANT_A` is `plant-a` unless there is a
+			  session `plant`.
+			- **YAML.** Quote text: unquoted, `0042` becomes `34` and `OFF` becomes `false`. The log names such keys. Quoting a client
+			  identifier can change it, so [retire the old session](../session-retirement.md).
+			- **Placeholders.** An unset `${NAME}` stays literal text, even in a password. The log names the key.
+			- **Empty values.** An empty value, as from `${PRESET:}`, gives the key its default, or what a named session inherits. An empty
+			  list has no elements, text such as a `password`, `group` or `payload` stays empty, and an empty `enabled` is `false`. An empty
+			  `url`, `jdbc.url`, `client-id` of a durable session, `store.path`, `exclusive.lock-key` or `publish.outbox.name` fails the start,
+			  since the default would lead elsewhere.
+			- **Units.** Give each duration its unit, as in `30d`. The log names a number that looks like another unit.
+			- **Refresh.** Keys are read at the start, but [credentials can rotate](../security.md#tokens-and-passwords).
+			""";
+
 	@Test
 	void propertiesPageIsUpToDate() throws IOException {
-		new GeneratedPage("docs/appendix/properties.md").isUpToDate(HEAD + rows());
+		new GeneratedPage("docs/appendix/properties.md").isUpToDate(HEAD + rows() + TAIL);
 	}
 
 	private static String rows() throws IOException {
