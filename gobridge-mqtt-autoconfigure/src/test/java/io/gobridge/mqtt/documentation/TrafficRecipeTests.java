@@ -25,12 +25,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** Runs the commands and the alert of the page "Traffic" as they stand. */
+/** Runs the documented commands about traffic, and the alert on silence. */
 @Tag("slow")
 @Timeout(120)
 class TrafficRecipeTests {
 
-	private static final String PAGE = "traffic.md";
+	private static final String PAGE = "console.md";
 
 	@TempDir
 	private Path folder;
@@ -38,6 +38,7 @@ class TrafficRecipeTests {
 	@Test
 	@EnabledIfMosquitto
 	void theCommandsAnswerTheirQuestions() throws IOException {
+		assumeTrue(!shell("command -v jq").isBlank(), "Needs jq");
 		try (MosquittoBroker broker = MosquittoBroker.run();
 				TestClient device = TestClient.connect(broker.port());
 				ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)
@@ -53,7 +54,7 @@ class TrafficRecipeTests {
 			String session = recent.lines().findFirst().orElseThrow() + "\n";
 
 			await().untilAsserted(() -> assertThat(shell(recent)).contains("north/roof", "north/cellar", "HANDLED"));
-			assertThat(shell(session + Recipe.block(PAGE, "shell", "/topics"))).contains("north/roof")
+			assertThat(shell(session + Recipe.block(PAGE, "shell", "readings/topics"))).contains("north/roof")
 				.doesNotContain("cellar");
 			assertThat(shell(session + Recipe.block(PAGE, "shell", "/match")))
 				.contains(Recipe.block(PAGE, "text", "Level 1").strip());
@@ -63,7 +64,7 @@ class TrafficRecipeTests {
 	@Test
 	void theAlertFiresAfterItsTime() throws IOException {
 		assumeTrue(!shell("command -v promtool").isBlank(), "Needs Debian's prometheus");
-		Files.writeString(this.folder.resolve("rules.yml"), Recipe.block(PAGE, "yaml", "alert:"));
+		Files.writeString(this.folder.resolve("rules.yml"), Recipe.block("observability.md", "yaml", "alert:"));
 		Files.writeString(this.folder.resolve("test.yml"), """
 				rule_files: [rules.yml]
 				tests:
