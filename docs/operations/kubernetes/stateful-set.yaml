@@ -5,6 +5,7 @@ metadata:
   name: telemetry
 data:
   application.properties: |
+    gobridge.mqtt.preset=resilient
     gobridge.mqtt.url=mqtts://broker.example.org
     gobridge.mqtt.username=telemetry
     gobridge.mqtt.client-id=telemetry
@@ -12,7 +13,6 @@ data:
     gobridge.mqtt.client-id-suffix=hostname
     gobridge.mqtt.assert-stable-identity=true
     gobridge.mqtt.store.path=/data
-    gobridge.mqtt.shutdown.drain-timeout=25s
     management.server.port=8081
     management.endpoints.web.exposure.include=health,prometheus,mqtt,mqttdeadletters
 ---
@@ -45,8 +45,8 @@ spec:
       labels:
         app: telemetry
     spec:
-      # The drain timeout and 8 s, then up to 30 s for the requests of the web server.
-      terminationGracePeriodSeconds: 70
+      # The drain timeout, up to 30 s for the requests of the web server, and 25 s to end the session.
+      terminationGracePeriodSeconds: 80
       securityContext:
         runAsNonRoot: true
         runAsUser: 1000
