@@ -384,7 +384,50 @@
 	</dependencies>
 
 	<build>
+		<resources>
+			<resource>
+				<directory>src/main/resources</directory>
+			</resource>
+			<resource>
+				<directory>src/main/resources-filtered</directory>
+				<filtering>true</filtering>
+			</resource>
+		</resources>
 		<plugins>
+			<plugin>
+				<!-- The commit for build.properties, or empty values without git or a repository. -->
+				<groupId>org.apache.maven.plugins</groupId>
+				<artifactId>maven-antrun-plugin</artifactId>
+				<executions>
+					<execution>
+						<id>read-commit</id>
+						<phase>generate-resources</phase>
+						<goals>
+							<goal>run</goal>
+						</goals>
+						<configuration>
+							<exportAntProperties>true</exportAntProperties>
+							<target xmlns:if="ant:if">
+								<available property="commit.available" file="${project.basedir}/../.git" />
+								<macrodef name="commit">
+									<attribute name="property" />
+									<attribute name="format" />
+									<sequential>
+										<exec if:set="commit.available" executable="git" dir="${project.basedir}/.." outputproperty="@{property}" discardError="true" failifexecutionfails="false">
+											<!-- Only this repository, never one around it. -->
+											<env key="GIT_DIR" value=".git" />
+											<arg line="log -1 --no-show-signature --date=short --format=@{format}" />
+										</exec>
+										<property name="@{property}" value="" />
+									</sequential>
+								</macrodef>
+								<commit property="commit.id" format="%H" />
+								<commit property="commit.date" format="%cd" />
+							</target>
+						</configuration>
+					</execution>
+				</executions>
+			</plugin>
 			<plugin>
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-jar-plugin</artifactId>

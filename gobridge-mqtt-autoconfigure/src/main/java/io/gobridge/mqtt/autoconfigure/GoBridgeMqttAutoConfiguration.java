@@ -89,10 +89,11 @@ import org.springframework.validation.Validator;
 @EnableConfigurationProperties(MqttProperties.class)
 @Import({ DeduplicationConfiguration.class, JacksonPayloadConfiguration.class, LockElectionConfiguration.class,
 		StoreInventoryConfiguration.class, TransactionTrackingConfiguration.class })
-@ImportRuntimeHints(PahoHints.class)
+@ImportRuntimeHints({ PahoHints.class, StarterBuild.Hints.class })
 public final class GoBridgeMqttAutoConfiguration {
 
 	GoBridgeMqttAutoConfiguration() {
+		StarterBuild.log();
 	}
 
 	@Bean
