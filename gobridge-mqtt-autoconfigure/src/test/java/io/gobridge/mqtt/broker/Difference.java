@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What brokers do each in their own way. The tests expect of a {@link BrokerKind} just
- * what it declares, and {@code docs/brokers.md} has a row for each.
+ * what it declares, and {@code docs/appendix/broker-differences.md} has a row for each.
  */
 public enum Difference {
 

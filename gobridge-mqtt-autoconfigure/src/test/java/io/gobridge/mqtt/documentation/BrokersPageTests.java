@@ -20,6 +20,8 @@ class BrokersPageTests {
 
 	private static final String PAGE = "docs/brokers.md";
 
+	private static final String DIFFERENCES = "docs/appendix/broker-differences.md";
+
 	private static final String BEGIN = "<!-- Generated: run BrokersPageTests with -Ddocs.write=true -->\n";
 
 	private static final String END = "<!-- End of what is generated -->\n";
@@ -31,10 +33,10 @@ class BrokersPageTests {
 
 	@Test
 	void differencesAreThoseThatTheTestsExpect() throws Exception {
-		String page = Snippet.read(Snippet.ROOT.resolve(PAGE));
+		String page = Snippet.read(Snippet.ROOT.resolve(DIFFERENCES));
 		int begin = page.indexOf(BEGIN) + BEGIN.length();
 		String rows = Arrays.stream(Difference.values()).map(BrokersPageTests::row).collect(Collectors.joining());
-		new GeneratedPage(PAGE).isUpToDate(page.substring(0, begin) + """
+		new GeneratedPage(DIFFERENCES).isUpToDate(page.substring(0, begin) + """
 
 				| Behaviour | MQTT 5 | Brokers | Response of the session |
 				|---|---|---|---|
