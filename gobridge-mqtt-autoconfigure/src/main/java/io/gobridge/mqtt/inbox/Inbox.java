@@ -15,7 +15,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 
 import io.gobridge.mqtt.inbox.log.InboxHealth;
 import io.gobridge.mqtt.inbox.log.InboxLog;
@@ -31,6 +30,7 @@ import io.gobridge.mqtt.inbox.queue.InboxReadScheduler;
 import io.gobridge.mqtt.inbox.queue.InboxReader;
 import io.gobridge.mqtt.inbox.queue.IntakeCallback;
 import io.gobridge.mqtt.inbox.queue.JournalReplay;
+import io.gobridge.mqtt.inbox.queue.Linger;
 import io.gobridge.mqtt.inbox.queue.ProgressJournal;
 import io.gobridge.mqtt.inbox.queue.QueueBacklog;
 import io.gobridge.mqtt.inbox.queue.QueueKey;
@@ -58,10 +58,6 @@ public final class Inbox {
 	/** A power cut repeats what was finished in this time. */
 	static final Duration CHECKPOINT_INTERVAL = Duration.ofMillis(500);
 
-	private static final Duration LINGER = Duration.ofMillis(1);
-
-	private static final int MAX_LINGERS = 8;
-
 	private static final String WRITTEN = "written";
 
 	private static final String MAINTAINED = "checkpointed";
@@ -88,6 +84,8 @@ public final class Inbox {
 	private final InboxHealth health;
 
 	private final InboxReadScheduler scheduler;
+
+	private final Linger linger = new Linger();
 
 	private final InboxAppender appender;
 
@@ -127,9 +125,6 @@ public final class Inbox {
 
 	private volatile boolean due;
 
-	/** The thread that waits for a larger group, to be woken when that is complete. */
-	private volatile @Nullable Thread lingering;
-
 	/** Whether orders wait while intake catches up. */
 	private volatile boolean resting;
 
@@ -149,7 +144,8 @@ public final class Inbox {
 
 	private List<Segment<InboxQueue>> sparse = List.of();
 
-	private int lingered;
+	/** Whether the last step has left work, which a sync must not delay by waiting. */
+	private boolean busy;
 
 	private boolean reserveDue;
 
@@ -166,7 +162,7 @@ public final class Inbox {
 		this.readErrors.waitWith(null);
 		this.journal = JournalReplay.apply(this.log, this.queues, settings.session()).resume();
 		this.scheduler = new InboxReadScheduler(this.log, this.queues, this.health, settings.session());
-		this.appender = new InboxAppender(this.log, this.queues, this.scheduler);
+		this.appender = new InboxAppender(this.log, this.queues, this.scheduler, this.linger);
 		this.scanner = new BacklogScanner(this.log, this.queues, settings.session(), this::signal);
 		this.operator = new BacklogOperator(this.log, this.queues, this.scheduler, new OperatorHost());
 		this.qos0Mark = new Qos0Mark(directory.path());
@@ -219,10 +215,7 @@ public final class Inbox {
 	/** Stores a message for some keys. */
 	public void append(MqttDelivery message, int[] identifiers, List<QueueKey> keys, IntakeCallback intake) {
 		submit(new InboxAppender.PendingAppend(message, identifiers, keys, intake, this.uncommitted));
-		Thread lingering = this.lingering;
-		if (lingering != null && this.uncommitted.get() >= InboxAppender.group(this.settings.window())) {
-			LockSupport.unpark(lingering);
-		}
+		this.linger.arrived(this.uncommitted.get());
 	}
 
 	/**
@@ -525,7 +518,8 @@ public final class Inbox {
 			maintain();
 		}
 		boolean more = this.scheduler.fill();
-		if (lingers()) {
+		if (!more && !this.busy && this.appender.mayWaitForMore()) {
+			this.linger.await(this.uncommitted::get);
 			return true;
 		}
 		if (!this.appender.isEmpty() || this.appender.isFull() || this.blocked) {
@@ -542,7 +536,8 @@ public final class Inbox {
 			more |= holdReserve();
 		}
 		// A commit or a rewrite may have left a reader behind that has room.
-		return this.scheduler.fill() | more;
+		this.busy = this.scheduler.fill() | more;
+		return this.busy;
 	}
 
 	private void add(InboxAppender.PendingAppend append) {
@@ -588,23 +583,6 @@ public final class Inbox {
 			checkpoint();
 		}
 		return this.appender.commit();
-	}
-
-	/** Waits a moment for a larger group, as long as messages keep coming. */
-	private boolean lingers() {
-		if (this.lingered < MAX_LINGERS && this.appender.mayWaitForMore(this.settings.window())) {
-			this.lingering = Thread.currentThread();
-			if (this.uncommitted.get() < InboxAppender.group(this.settings.window())) {
-				LockSupport.parkNanos(LINGER.toNanos());
-			}
-			this.lingering = null;
-			if (!this.tasks.isEmpty()) {
-				this.lingered++;
-				return true;
-			}
-		}
-		this.lingered = 0;
-		return false;
 	}
 
 	private void applySettlements() {

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.inbox.queue;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,8 +28,11 @@ public final class InboxAppender {
 
 	private static final int FRAME_BYTES = 1 << 20;
 
-	/** Below the smallest usual window of a broker, 20, so that a burst never waits. */
-	private static final int GROUP = 16;
+	/** A route with this backlog does not get to a new message soon. */
+	private static final int BEHIND = 32;
+
+	/** No window bounds QoS 0 messages, and they have no other copy. */
+	private static final int MOST_WAITING_QOS0 = 16;
 
 	/** For the header and the keys of a frame, which no estimate of a record includes. */
 	private static final int FRAME_OVERHEAD = 1024;
@@ -43,14 +47,17 @@ public final class InboxAppender {
 
 	private final InboxReadScheduler scheduler;
 
+	private final Linger linger;
+
 	private boolean full;
 
 	private boolean dropping;
 
-	public InboxAppender(InboxLog<InboxQueue> log, QueueTable queues, InboxReadScheduler scheduler) {
+	public InboxAppender(InboxLog<InboxQueue> log, QueueTable queues, InboxReadScheduler scheduler, Linger linger) {
 		this.log = log;
 		this.queues = queues;
 		this.scheduler = scheduler;
+		this.linger = linger;
 	}
 
 	public void add(PendingAppend append) {
@@ -96,17 +103,20 @@ public final class InboxAppender {
 	}
 
 	/**
-	 * Whether the messages are few, and no route would get to them soon. A sync for each
-	 * would then only take the disk from the database.
+	 * Whether more messages can come, and no route would get to these soon. A sync now
+	 * would only take the disk and a processor from the handlers.
 	 */
-	public boolean mayWaitForMore(int window) {
-		boolean urgent = this.full || !this.deadLetters.isEmpty();
-		if (this.pending.isEmpty() || urgent || this.pending.size() >= group(window)) {
+	public boolean mayWaitForMore() {
+		if (this.pending.isEmpty() || this.full || !this.deadLetters.isEmpty()) {
+			return false;
+		}
+		int unacknowledged = countUnacknowledged(this.pending);
+		if (!this.linger.wantsMore(unacknowledged) || this.pending.size() - unacknowledged >= MOST_WAITING_QOS0) {
 			return false;
 		}
 		for (PendingAppend append : this.pending) {
 			for (QueueKey key : append.keys) {
-				if (this.queues.backlogOf(key) < 2 * GROUP) {
+				if (this.queues.backlogOf(key) < BEHIND + this.pending.size()) {
 					return false;
 				}
 			}
@@ -114,14 +124,14 @@ public final class InboxAppender {
 		return true;
 	}
 
-	/** How many messages are worth a sync without waiting for more. */
-	public static int group(int window) {
-		return Math.min(GROUP, window / 2);
+	private static int countUnacknowledged(Collection<PendingAppend> appends) {
+		return (int) appends.stream().filter((append) -> !append.isQos0() && !append.isDeadLetter()).count();
 	}
 
 	/** Returns whether anything was stored. */
 	public boolean commit() throws IOException {
 		List<PendingAppend> batch = take();
+		this.linger.ended(countUnacknowledged(batch));
 		if (batch.isEmpty()) {
 			this.full &= !isEmpty();
 			return false;

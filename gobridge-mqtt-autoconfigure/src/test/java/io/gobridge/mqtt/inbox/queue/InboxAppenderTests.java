@@ -107,12 +107,50 @@ class InboxAppenderTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "32, 1, 100, true", "31, 1, 100, false", "32, 16, 100, false", "32, 5, 10, false" })
-	void waitsForMoreOnlyWithFewMessagesForRoutesThatAreBehind(int backlog, int pending, int window, boolean waits)
+	@CsvSource({ "100, 1, 49, true", "100, 1, 50, false", "20, 5, 9, true", "20, 5, 10, false", "1, 40, 1, false" })
+	void waitsOnlyForHalfOfWhatTheBrokerHasSentAtOnce(int frame, int frames, int pending, boolean waits)
 			throws IOException {
+		for (int i = 0; i < frames; i++) {
+			this.fixture.append(this.route, QueueFixture.topics(frame));
+		}
+		offer(pending);
+		assertThat(this.fixture.appender.mayWaitForMore()).isEqualTo(waits);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "33, 1, true", "32, 1, false", "42, 10, true", "41, 10, false" })
+	void waitsOnlyForRoutesThatAreWellBehind(int backlog, int pending, boolean waits) throws IOException {
 		this.fixture.append(this.route, QueueFixture.topics(backlog));
-		Stream.of(QueueFixture.topics(pending)).forEach((topic) -> this.fixture.offer(topic, 0, this.route));
-		assertThat(this.fixture.appender.mayWaitForMore(window)).isEqualTo(waits);
+		offer(pending);
+		assertThat(this.fixture.appender.mayWaitForMore()).isEqualTo(waits);
+	}
+
+	@Test
+	void aMessageForARouteThatKeepsUpEndsTheWait() throws IOException {
+		this.fixture.append(this.route, QueueFixture.topics(100));
+		offer(1);
+		assertThat(this.fixture.appender.mayWaitForMore()).isTrue();
+		this.fixture.offer("alarm", 0, QueueFixture.route("alarms", "alarm"));
+		assertThat(this.fixture.appender.mayWaitForMore()).isFalse();
+	}
+
+	@Test
+	void waitsOnlyOnceForAWindowThatHasShrunk() throws IOException {
+		this.fixture.append(this.route, QueueFixture.topics(192));
+		offer(20);
+		for (int turn = 0; turn < Linger.MAX_TURNS; turn++) {
+			assertThat(this.fixture.appender.mayWaitForMore()).isTrue();
+			this.fixture.linger.await(this.fixture.uncommitted::get);
+		}
+		assertThat(this.fixture.appender.mayWaitForMore()).isFalse();
+		this.fixture.appender.commit();
+
+		offer(20);
+		assertThat(this.fixture.appender.mayWaitForMore()).isFalse();
+	}
+
+	private void offer(int messages) {
+		Stream.of(QueueFixture.topics(messages)).forEach((topic) -> this.fixture.offer(topic, 0, this.route));
 	}
 
 }

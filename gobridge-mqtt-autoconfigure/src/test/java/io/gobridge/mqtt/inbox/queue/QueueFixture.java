@@ -48,6 +48,8 @@ final class QueueFixture implements AutoCloseable {
 
 	final InboxReadScheduler scheduler;
 
+	final Linger linger = new Linger();
+
 	final InboxAppender appender;
 
 	QueueFixture(Path path, long maxSize) {
@@ -55,7 +57,7 @@ final class QueueFixture implements AutoCloseable {
 		InboxHealth health = new InboxHealth("test", maxSize, directory, this.degradations);
 		this.log = LogRecovery.open(directory, maxSize, this.queues, health);
 		this.scheduler = new InboxReadScheduler(this.log, this.queues, health, "test");
-		this.appender = new InboxAppender(this.log, this.queues, this.scheduler);
+		this.appender = new InboxAppender(this.log, this.queues, this.scheduler, this.linger);
 	}
 
 	static QueueKey route(String id, String... filters) {
