@@ -39,7 +39,7 @@ class PropertiesPageTests {
 
 			`routes.<id>` has the attributes of `@MqttRoute`: see [routes](../routes.md#overriding-attributes).
 			`subscriptions` is a list with `subscriptions[0].filter` and `subscriptions[0].qos` (1). `on-failure` accepts `default` only
-			on a route. `retired` is a list whose keys are in [end a session](../session-retirement.md). [Stores](../stores.md) and [dead letters](../dead-letters.md) explain `store`, `ledger`,
+			on a route. `retired` is a list whose keys are in [end a session](../changes.md#retire-a-session). [Stores](../inbox.md#the-store-directory) and [dead letters](../dead-letters.md) explain `store`, `ledger`,
 			`dead-letter` and `jdbc`, and [MQTT 3.1.1](../mqtt-3.1.1.md) what `session.protocol` changes.
 
 			| key | type | default | meaning |
@@ -57,7 +57,7 @@ class PropertiesPageTests {
 			  file, so its client identifier stays. With variables alone, `PLANTA` is `planta`, and `PLANT_A` is `plant-a` unless there is a
 			  session `plant`.
 			- **YAML.** Quote text: unquoted, `0042` becomes `34` and `OFF` becomes `false`. The log names such keys. Quoting a client
-			  identifier can change it, so [retire the old session](../session-retirement.md).
+			  identifier can change it, so [retire the old session](../changes.md#retire-a-session).
 			- **Placeholders.** An unset `${NAME}` stays literal text, even in a password. The log names the key.
 			- **Empty values.** An empty value, as from `${PRESET:}`, gives the key its default, or what a named session inherits. An empty
 			  list has no elements, text such as a `password`, `group` or `payload` stays empty, and an empty `enabled` is `false`. An empty

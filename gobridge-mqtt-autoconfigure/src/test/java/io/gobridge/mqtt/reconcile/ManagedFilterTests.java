@@ -154,7 +154,7 @@ class ManagedFilterTests {
 						# What can happen to a filter
 
 						Made from the code by `ManagedFilterTests`; do not edit. The engine keeps one record for each topic filter. It has a state at the
-						broker and a state in the [ledger](../stores.md), and each event moves both. An empty cell is an event that cannot happen there; it
+						broker and a state in the [ledger](../inbox.md#the-store-directory), and each event moves both. An empty cell is an event that cannot happen there; it
 						would be an error. The names are those of `BrokerState`, `LedgerState` and `FilterEvent`, whose comments say what they mean.
 
 						## The broker
