@@ -117,6 +117,9 @@ final class HandlerMethod {
 	static HandlerMethod of(MethodTarget target, AckMode ackMode, HandlerMethodSettings settings,
 			RouteTemplates templates, RouteContent content, boolean batch) {
 		MethodParameter[] parameters = target.parameters();
+		if (VALIDATION_PRESENT && HandlerConstraints.lacksProvider(settings.validator())) {
+			settings = settings.withoutValidator();
+		}
 		Validator validator = VALIDATION_PRESENT ? HandlerConstraints.unwrap(settings.validator()) : null;
 		HandlerArguments chosen = new HandlerArguments(ackMode, settings, templates, content, validator != null,
 				target.description());

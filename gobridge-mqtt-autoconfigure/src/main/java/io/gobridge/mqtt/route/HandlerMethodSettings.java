@@ -30,4 +30,9 @@ public record HandlerMethodSettings(ConversionService conversionService, List<Me
 		argumentResolvers = List.copyOf(argumentResolvers);
 	}
 
+	HandlerMethodSettings withoutValidator() {
+		return new HandlerMethodSettings(this.conversionService, this.converters, this.format, this.argumentResolvers,
+				null, this.replyPublisher);
+	}
+
 }

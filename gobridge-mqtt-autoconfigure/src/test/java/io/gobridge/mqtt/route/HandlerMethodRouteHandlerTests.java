@@ -44,6 +44,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.boot.validation.autoconfigure.ValidatorAdapter;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.MethodParameter;
 import org.springframework.format.support.DefaultFormattingConversionService;
 import org.springframework.messaging.Message;
@@ -433,6 +435,22 @@ class HandlerMethodRouteHandlerTests {
 			assertRefused("blankElements", "parameter 1", "no Bean Validation");
 			assertRefused("atLeastFive", "parameter 1", "no Bean Validation");
 			assertRefused("validatedMethod", "@Validated", "no Bean Validation");
+		}
+	}
+
+	@Test
+	void theValidatorOfSpringMvcCountsOnlyWithAProvider() throws Exception {
+		try (OptionalValidatorFactoryBean optional = new OptionalValidatorFactoryBean()) {
+			// Until it is initialized, it is as empty as without a provider.
+			this.validator = ValidatorAdapter.get(new GenericApplicationContext(), optional);
+			assertThat(call("text", TestDelivery.of("a", "plain"))).isEqualTo("plain");
+			assertRefused("valid", "there is no Validator", "spring-boot-starter-validation");
+			assertRefused("atLeastFive", "no Bean Validation");
+			assertRefused("validatedMethod", "no Bean Validation");
+
+			optional.afterPropertiesSet();
+			assertThatExceptionOfType(PayloadValidationException.class)
+				.isThrownBy(() -> call("atLeastFive", TestDelivery.of("a", "4")));
 		}
 	}
 

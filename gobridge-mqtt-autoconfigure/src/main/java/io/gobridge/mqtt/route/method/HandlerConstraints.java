@@ -19,6 +19,7 @@ import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.validation.SmartValidator;
 import org.springframework.validation.annotation.Validated;
+import org.springframework.validation.beanvalidation.OptionalValidatorFactoryBean;
 
 /**
  * The Bean Validation constraints on the parameters of one handler method, including
@@ -96,6 +97,17 @@ public final class HandlerConstraints {
 			// Another kind of validator, or one without a Bean Validation provider.
 			return null;
 		}
+	}
+
+	/**
+	 * Recognizes the validator that Spring MVC and WebFlux define even without a Bean
+	 * Validation provider. It can validate nothing.
+	 * @param validator the validator of the application
+	 * @return whether it is that one, as it is or in Spring Boot's adapter
+	 */
+	public static boolean lacksProvider(org.springframework.validation.@Nullable Validator validator) {
+		Object target = (validator instanceof OptionalValidatorFactoryBean) ? validator : unwrap(validator);
+		return target instanceof OptionalValidatorFactoryBean optional && !optional.supports(Object.class);
 	}
 
 	private static Class<?>[] groups(Method method, Class<?> type) {
