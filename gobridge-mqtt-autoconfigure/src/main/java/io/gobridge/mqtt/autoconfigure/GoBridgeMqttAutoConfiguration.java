@@ -12,6 +12,7 @@ import io.gobridge.mqtt.actuate.SessionReadiness;
 import io.gobridge.mqtt.autoconfigure.diagnostics.IgnoredKeyReporter;
 import io.gobridge.mqtt.autoconfigure.diagnostics.SpringBootVersionCondition;
 import io.gobridge.mqtt.autoconfigure.diagnostics.ValueAdvisor;
+import io.gobridge.mqtt.autoconfigure.properties.BareZero;
 import io.gobridge.mqtt.autoconfigure.properties.EmptyValues;
 import io.gobridge.mqtt.autoconfigure.properties.MapEntryAdvisor;
 import io.gobridge.mqtt.autoconfigure.properties.MapEntryCache;
@@ -114,6 +115,11 @@ public final class GoBridgeMqttAutoConfiguration {
 	@Bean
 	static EmptyValues mqttEmptyValues() {
 		return new EmptyValues();
+	}
+
+	@Bean
+	static BareZero mqttBareZero() {
+		return new BareZero();
 	}
 
 	@Bean

@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.gobridge.mqtt.autoconfigure.properties.BareZero;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,7 +70,8 @@ class PropertySnippetsTests {
 		environment.getPropertySources().forEach((source) -> environment.getPropertySources().remove(source.getName()));
 		load(snippet).forEach(environment.getPropertySources()::addLast);
 		Binder.get(environment)
-			.bind(PREFIX, Bindable.of(PROPERTIES), new NoUnboundElementsBindHandler(BindHandler.DEFAULT));
+			.bind(PREFIX, Bindable.of(PROPERTIES),
+					new BareZero().apply(new NoUnboundElementsBindHandler(BindHandler.DEFAULT)));
 		for (PropertySource<?> source : environment.getPropertySources()) {
 			assertThat(((EnumerablePropertySource<?>) source).getPropertyNames())
 				.filteredOn((key) -> !key.startsWith(PREFIX))

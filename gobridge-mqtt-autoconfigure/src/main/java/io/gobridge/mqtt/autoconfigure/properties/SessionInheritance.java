@@ -63,7 +63,7 @@ public final class SessionInheritance implements ConfigurationPropertiesBindHand
 		boolean ownProxy = context.getBinder().bind(session.append("proxy.url"), Bindable.of(String.class)).isBound();
 		ConnectionProperties inherited = context.getBinder()
 			.bindOrCreate(ROOT, Bindable.of(ConnectionProperties.class),
-					new EmptyValues().apply(new InheritedKeys(ownProxy)));
+					new EmptyValues().apply(new BareZero().apply(new InheritedKeys(ownProxy))));
 		inherited.getSession().inherited();
 		@SuppressWarnings("unchecked")
 		T existing = (T) inherited;
