@@ -6,15 +6,20 @@ import java.util.concurrent.CompletableFuture;
  * Settles one delivery for one route. Works once, from any thread, without I/O on the
  * calling thread; every further call results in {@link SettlementResult#ALREADY_SETTLED}.
  * <p>
- * The acknowledgement leaves when all routes that the delivery matched have settled it
- * and, unless {@code session.ack-order} is {@code settled}, when everything received
- * before it at the same QoS has been settled too (MQTT 5, section 4.6). The returned
- * future therefore completes when the packet has been handed to the socket, not when the
- * method returns. It never completes exceptionally. Dependent stages may block, and may
- * wait for other acknowledgements: they do not run on a thread that the connection needs.
+ * A message from the inbox, as with a preset, is acknowledged to the broker once it is
+ * stored. Settling it concerns only this route, and waits neither for other messages nor
+ * for a connection.
  * <p>
- * Once the connection has ended, the result is {@link SettlementResult#STALE}: the broker
- * delivers the message again on the next connection if it keeps the session.
+ * Without an inbox, the acknowledgement leaves when all routes that the delivery matched
+ * have settled it and, unless {@code session.ack-order} is {@code settled}, when
+ * everything received before it at the same QoS has been settled too (MQTT 5, section
+ * 4.6). The returned future therefore completes when the packet has been handed to the
+ * socket, not when the method returns. Once the connection has ended, the result is
+ * {@link SettlementResult#STALE}: the broker delivers the message again on the next
+ * connection if it keeps the session.
+ * <p>
+ * The future never completes exceptionally. Dependent stages may block, and may wait for
+ * other acknowledgements: they do not run on a thread that the connection needs.
  */
 public interface Acknowledgment {
 
@@ -38,14 +43,15 @@ public interface Acknowledgment {
 	CompletableFuture<SettlementResult> reject(String reason);
 
 	/**
-	 * Leave the message to the broker: it stays unacknowledged and is delivered again on
-	 * a later connection. Later messages are still acknowledged, except those on the same
-	 * topic that this route has not started on: they are left as well, so that they do
-	 * not overtake it. After {@code route.max-redeliveries} such connections the message
-	 * becomes a dead letter instead. At QoS 0 the broker does not redeliver, so the
-	 * message is dropped.
-	 * @return {@link SettlementResult#STALE}, at once, if the message is left to the
-	 * broker
+	 * Have the message delivered again: by the inbox after a delay, or without one by the
+	 * broker on a later connection, until which it stays unacknowledged. Later messages
+	 * are still settled, except those on the same topic that this route has not started
+	 * on: they wait as well, so that they do not overtake it. After
+	 * {@code route.max-redeliveries} redeliveries the message becomes a dead letter
+	 * instead. The broker does not redeliver at QoS 0, so such a message is dropped
+	 * unless it came through the inbox.
+	 * @return {@link SettlementResult#STALE}, at once, if the message is to be delivered
+	 * again
 	 */
 	CompletableFuture<SettlementResult> redeliver();
 

@@ -6,16 +6,19 @@ package io.gobridge.mqtt.message;
 public enum SettlementResult {
 
 	/**
-	 * The acknowledgement was handed to the socket of the connection that the delivery
-	 * arrived on. A delivery at QoS 0 has no acknowledgement and counts as written.
+	 * The inbox has taken the settlement, which a crash may still undo. Without an inbox,
+	 * the acknowledgement was handed to the socket of the connection that the delivery
+	 * arrived on; a delivery at QoS 0 has no acknowledgement and counts as written.
 	 * Inside a transaction this result can precede the commit: see
 	 * {@link Acknowledgment}.
 	 */
 	WRITTEN,
 
 	/**
-	 * The connection that the delivery arrived on is gone. Nothing was written: a broker
-	 * that keeps the session delivers the message again.
+	 * Nothing was written: the message was given back, the inbox has taken this delivery
+	 * back, or without an inbox the connection that it arrived on is gone. The inbox, or
+	 * a broker that keeps the session, delivers the message again, unless an operator has
+	 * removed it.
 	 */
 	STALE,
 
@@ -26,7 +29,7 @@ public enum SettlementResult {
 
 	/**
 	 * The settlement could not be carried out, for example because a record could not be
-	 * stored. The delivery stays unacknowledged.
+	 * stored. The message stays in the inbox, or without one unacknowledged.
 	 */
 	FAILED
 

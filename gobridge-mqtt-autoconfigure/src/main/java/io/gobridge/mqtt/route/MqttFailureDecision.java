@@ -23,7 +23,9 @@ public enum MqttFailureDecision {
 	/** Acknowledged and dropped. */
 	DROP,
 
-	/** Left to the broker, which delivers it again on a later connection. */
+	/**
+	 * Delivered again by the inbox, or without one by the broker on a later connection.
+	 */
 	REDELIVER
 
 }

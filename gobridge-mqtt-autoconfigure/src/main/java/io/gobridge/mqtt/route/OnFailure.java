@@ -13,7 +13,7 @@ public enum OnFailure {
 
 	/**
 	 * Written to the dead-letter store, then acknowledged. If the write fails, the
-	 * delivery stays unacknowledged.
+	 * message stays in the inbox, or without one unacknowledged.
 	 */
 	DEAD_LETTER,
 
@@ -23,9 +23,10 @@ public enum OnFailure {
 	DROP,
 
 	/**
-	 * Left unacknowledged, so that a broker which keeps the session delivers it again on
-	 * a later connection. At QoS 0 the message is dropped, as brokers do not redeliver
-	 * it.
+	 * Delivered again by the inbox, at any QoS. Without an inbox it is left
+	 * unacknowledged, so that a broker which keeps the session delivers it again on a
+	 * later connection. A message at QoS 0 that did not come through the inbox is
+	 * dropped, as brokers do not redeliver it.
 	 */
 	REDELIVER,
 
