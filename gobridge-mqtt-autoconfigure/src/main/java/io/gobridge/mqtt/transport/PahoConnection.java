@@ -59,7 +59,7 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 	 */
 	private static final Duration BROKEN_PIPE = Duration.ofMillis(500);
 
-	private static final Duration THREAD_CHECK = Duration.ofMillis(500);
+	private static final Duration THREAD_CHECK = Duration.ofSeconds(1);
 
 	private final String threadPrefix;
 

@@ -33,6 +33,9 @@ class ScaleTests {
 
 	private static final int CHANGES = 40;
 
+	/** For a while after many sessions have started, the compiler is busy. */
+	private static final int SECONDS_BEFORE_REST = Integer.getInteger("scale.settle-seconds", 0);
+
 	private static final int SECONDS_AT_REST = Integer.getInteger("scale.rest-seconds", 3);
 
 	@TempDir
@@ -66,6 +69,7 @@ class ScaleTests {
 				figures.append("a further route in %d ms, ".formatted(change(application)));
 				figures.append("heap %d MiB, ".formatted(application.ask("heap") >> 20));
 				figures.append("threads %d, ".formatted(application.ask("threads")));
+				LockSupport.parkNanos(TimeUnit.SECONDS.toNanos((long) manySessions * SECONDS_BEFORE_REST));
 				long before = application.ask("cpu");
 				LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(SECONDS_AT_REST));
 				figures.append("at rest %.1f %% of a processor, "

@@ -45,7 +45,7 @@ public final class BrokerQueueWatch {
 	 */
 	private static final Duration INTERVAL = Duration.ofMillis(170);
 
-	private static final Duration IDLE_INTERVAL = Duration.ofMillis(500);
+	private static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
 
 	/** A slow disk does not show at every check. */
 	private static final Duration SLOW_DISK_MEMORY = Duration.ofSeconds(1);
