@@ -97,6 +97,10 @@ final class ApplicationProcess {
 		return condition;
 	}
 
+	ProcessHandle handle() {
+		return this.process.toHandle();
+	}
+
 	Duration cpuTime() {
 		return this.process.info().totalCpuDuration().orElse(Duration.ZERO);
 	}

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
+import io.gobridge.mqtt.benchmarks.ProcessorMeter.Role;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,8 @@ final class Deployment implements AutoCloseable {
 	private final String classPath;
 
 	private final List<String> jvmArguments = new ArrayList<>();
+
+	private final PostgreSql database;
 
 	private final ReadingTable table;
 
@@ -57,7 +60,8 @@ final class Deployment implements AutoCloseable {
 		testbed.options()
 			.applicationArguments()
 			.forEach((argument) -> this.jvmArguments.add(argument.replace("{dir}", this.directory.toString())));
-		this.table = new ReadingTable(testbed.database());
+		this.database = testbed.database();
+		this.table = new ReadingTable(this.database);
 		this.stored = new SharedCounter(this.directory);
 		this.broker = Mosquitto.start(setup.raisedQueue() ? List.of(Setup.RAISED_QUEUE) : List.of(),
 				ProcessBuilder.Redirect.PIPE);
@@ -83,6 +87,11 @@ final class Deployment implements AutoCloseable {
 				: List.of("gobridge.mqtt.enabled=false", "peer.port=" + this.broker.port()));
 		return new ApplicationProcess(this.classPath, this.jvmArguments, properties,
 				this.directory.resolve(name + ".log"), this.alarms);
+	}
+
+	Map<Role, List<ProcessHandle>> processes() throws IOException {
+		return Map.of(Role.APPLICATION, List.of(this.application.handle()), Role.POSTGRESQL, this.database.processes(),
+				Role.MOSQUITTO, List.of(this.broker.handle()), Role.PUBLISHER, List.of(ProcessHandle.current()));
 	}
 
 	/** Launches the application again after it was stopped or killed. */

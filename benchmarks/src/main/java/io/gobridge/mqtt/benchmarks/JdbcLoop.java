@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.benchmarks;
 
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -9,8 +10,11 @@ import java.sql.Statement;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
+
+import io.gobridge.mqtt.benchmarks.ProcessorMeter.Role;
 
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.datasource.init.ScriptUtils;
@@ -48,6 +52,8 @@ final class JdbcLoop extends RateTrack {
 
 	private static final int DIGEST_SIZE = 32;
 
+	private final PostgreSql database;
+
 	private final ReadingTable table;
 
 	private final int size;
@@ -60,6 +66,7 @@ final class JdbcLoop extends RateTrack {
 
 	JdbcLoop(String id, PostgreSql database, Ingest ingest) throws SQLException {
 		super(id);
+		this.database = database;
 		this.table = new ReadingTable(database);
 		this.batched = ingest == Ingest.BATCH;
 		this.size = (this.batched || id.startsWith(SHARED)) ? Ingest.BATCH_SIZE : 1;
@@ -69,6 +76,11 @@ final class JdbcLoop extends RateTrack {
 
 	static List<String> names(Ingest ingest) {
 		return (ingest == Ingest.ROW) ? List.of(WITH_KEYS, PLAIN, SHARED_WITH_KEYS, SHARED) : List.of(WITH_KEYS, PLAIN);
+	}
+
+	@Override
+	Map<Role, List<ProcessHandle>> processes() throws IOException {
+		return Map.of(Role.APPLICATION, List.of(ProcessHandle.current()), Role.POSTGRESQL, this.database.processes());
 	}
 
 	@Override

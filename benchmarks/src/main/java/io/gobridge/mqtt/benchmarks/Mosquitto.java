@@ -89,6 +89,10 @@ final class Mosquitto implements AutoCloseable {
 		return this.process.inputReader();
 	}
 
+	ProcessHandle handle() {
+		return this.process.toHandle();
+	}
+
 	int port() {
 		return this.port;
 	}

@@ -83,6 +83,12 @@ final class PostgreSql implements AutoCloseable {
 		return url(name);
 	}
 
+	/** The processes of the open connections, and the background workers. */
+	List<ProcessHandle> processes() throws IOException {
+		long server = Long.parseLong(Files.readAllLines(this.directory.resolve("data/postmaster.pid")).get(0));
+		return ProcessHandle.of(server).stream().flatMap(ProcessHandle::children).toList();
+	}
+
 	String version() {
 		return Objects.requireNonNull(sql(url("postgres")).queryForObject("show server_version", String.class))
 			.split(" ")[0];

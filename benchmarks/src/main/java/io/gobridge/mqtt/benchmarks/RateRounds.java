@@ -5,9 +5,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.gobridge.mqtt.benchmarks.ProcessorMeter.Role;
 
 /**
  * Measures tracks one at a time in interleaved rounds, and prints their rates and ratios.
@@ -61,6 +66,25 @@ final class RateRounds {
 			this.testbed.print("| `%s` | %,.0f | %,.0f | %,.0f |", track.id(), spread.median(), spread.min(),
 					spread.max());
 		}
+		printProcessorTimes(tracks);
+	}
+
+	private void printProcessorTimes(List<Track> tracks) {
+		String header = "%n| Processor time for each row in us, median | Application | PostgreSQL | Mosquitto | Publisher |%n|---|---|---|---|---|%n";
+		for (Track track : tracks) {
+			if (track instanceof RateTrack timed && !timed.processorTimes().get(0).isEmpty()) {
+				this.testbed.print(header + "| %s | %s |", track.id(),
+						Stream.of(Role.values())
+							.map((role) -> median(timed.processorTimes(), role))
+							.collect(Collectors.joining(" | ")));
+				header = "";
+			}
+		}
+	}
+
+	private static String median(List<Map<Role, Double>> runs, Role role) {
+		double[] times = runs.stream().mapToDouble((run) -> run.getOrDefault(role, 0.0)).toArray();
+		return String.format(Locale.ROOT, "%.1f", Spread.of(times).median());
 	}
 
 	/** Adds a yardstick that has, in each round, the best rate of some contenders. */

@@ -1,6 +1,12 @@
 package io.gobridge.mqtt.benchmarks;
 
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
+
+import io.gobridge.mqtt.benchmarks.ProcessorMeter.Role;
 
 /**
  * A track of the end-to-end benchmark, whose runs are timed as a whole.
@@ -14,8 +20,22 @@ abstract class RateTrack extends Track {
 	 */
 	static final int AHEAD = 800;
 
+	/** Of each run, those of the warm-up included. */
+	private final List<Map<Role, Double>> processorTimes = new ArrayList<>();
+
 	RateTrack(String id) {
 		super(id);
+	}
+
+	/** The processes whose processor time is measured. */
+	Map<Role, List<ProcessHandle>> processes() throws IOException {
+		return Map.of();
+	}
+
+	/** The microseconds of processor time for each message, in each measured run. */
+	final List<Map<Role, Double>> processorTimes() {
+		int runs = this.processorTimes.size();
+		return this.processorTimes.subList(runs - result().samples().size(), runs);
 	}
 
 	/** Comes before a run; not timed. */
@@ -34,9 +54,11 @@ abstract class RateTrack extends Track {
 		int messages = wanted - wanted % Ingest.BATCH_SIZE;
 		try {
 			prepare(messages);
+			ProcessorMeter meter = new ProcessorMeter(processes());
 			long start = System.nanoTime();
 			transfer(messages);
 			double rate = messages * 1e9 / (System.nanoTime() - start);
+			this.processorTimes.add(meter.microseconds(messages));
 			finish(messages);
 			sentPerSecond(rate);
 			return new Sample(rate, Double.NaN, Double.NaN, Double.NaN, messages, messages, 0);

@@ -1,7 +1,11 @@
 package io.gobridge.mqtt.benchmarks;
 
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeoutException;
+
+import io.gobridge.mqtt.benchmarks.ProcessorMeter.Role;
 
 /**
  * One route of a running application, fed as fast as it stores.
@@ -16,6 +20,11 @@ final class StoringTrack extends RateTrack {
 		super(deployment.setup().name());
 		this.deployment = deployment;
 		this.ingest = ingest;
+	}
+
+	@Override
+	Map<Role, List<ProcessHandle>> processes() throws IOException {
+		return this.deployment.processes();
 	}
 
 	@Override

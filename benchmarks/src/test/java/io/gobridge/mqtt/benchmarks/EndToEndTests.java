@@ -37,6 +37,7 @@ class EndToEndTests {
 		}
 		assertThat(tables).contains("| Batches of 100 | `gobridge-inbox-dedup` | `jdbc-dedup` |",
 				"| Rows missing, rows doubled, dead letters | 0, 0, 0 |");
+		assertThat(tables).containsPattern("\\| gobridge-inbox-dedup \\| [1-9][\\d.]+( \\| [\\d.]+){3} \\|");
 	}
 
 	@Test

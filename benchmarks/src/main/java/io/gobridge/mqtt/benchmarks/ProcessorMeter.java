@@ -1,0 +1,46 @@
+package io.gobridge.mqtt.benchmarks;
+
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Tells which processes have used the processors during a run. They all share the
+ * machine, so any of them may be what limits a rate.
+ */
+final class ProcessorMeter {
+
+	private final Map<Role, List<ProcessHandle>> processes;
+
+	private final Map<ProcessHandle, Duration> before = new HashMap<>();
+
+	/** Begins to measure. */
+	ProcessorMeter(Map<Role, List<ProcessHandle>> processes) {
+		this.processes = processes;
+		processes.values().stream().flatMap(List::stream).forEach((each) -> this.before.put(each, used(each)));
+	}
+
+	private static Duration used(ProcessHandle process) {
+		return process.info().totalCpuDuration().orElse(Duration.ZERO);
+	}
+
+	/** The microseconds for each message so far. A process that has ended adds none. */
+	Map<Role, Double> microseconds(int messages) {
+		Map<Role, Double> result = new EnumMap<>(Role.class);
+		this.processes.forEach((role, handles) -> result.put(role,
+				handles.stream()
+					.mapToLong((each) -> Math.max(0, used(each).minus(this.before.get(each)).toNanos()))
+					.sum() / 1e3 / messages));
+		return result;
+	}
+
+	/** What a process is in a run. A JDBC loop counts as the application. */
+	enum Role {
+
+		APPLICATION, POSTGRESQL, MOSQUITTO, PUBLISHER
+
+	}
+
+}
