@@ -458,7 +458,7 @@ final class FilterUpkeep {
 									+ "dead-letter.store to embedded, jdbc or topic, so that they are kept there"
 									+ Remedies.UNLESS_SHARED,
 							"give the messages up: start once with " + this.ports.settings().prefix()
-									+ "session.clean-start=true")));
+									+ "session.clean-start=true" + Remedies.UNLESS_ELECTED)));
 	}
 
 }

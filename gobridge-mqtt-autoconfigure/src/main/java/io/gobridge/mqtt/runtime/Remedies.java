@@ -9,6 +9,10 @@ public final class Remedies {
 	/** Follows advice to use the embedded store, where the session is unknown. */
 	public static final String UNLESS_SHARED = " (an exclusive or replicated session cannot use embedded)";
 
+	/** Follows advice to start clean, which an elected session refuses. */
+	public static final String UNLESS_ELECTED = " (an exclusive or replicated session takes another client-id instead, "
+			+ "and ends the old one by gobridge.mqtt.retired)";
+
 	/** What gives an exclusive session an inbox. */
 	public static final String REPLICATED = "preset=replicated instead of session.mode=exclusive";
 

@@ -89,7 +89,7 @@ final class ProtocolChoice {
 		String prefix = SessionSettings.prefix(this.settings.name());
 		return switch (this.settings.mode()) {
 			case PERSISTENT -> "give up the session and the messages that wait in it: start once with " + prefix
-					+ "session.clean-start=true";
+					+ "session.clean-start=true" + io.gobridge.mqtt.runtime.Remedies.UNLESS_ELECTED;
 			case EXCLUSIVE -> "begin a new session with another " + prefix
 					+ "client-id, and end the old one by gobridge.mqtt.retired";
 			case EPHEMERAL -> "restart the application";

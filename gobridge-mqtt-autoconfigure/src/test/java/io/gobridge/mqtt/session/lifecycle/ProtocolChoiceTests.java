@@ -114,7 +114,8 @@ class ProtocolChoiceTests {
 		assertThat(migration.reason()).contains("made in MQTT 3.1.1", "gobridge.mqtt.session.protocol is 5");
 		assertThat(migration.waysOut()).hasSize(2)
 			.anyMatch((way) -> way.contains("gobridge.mqtt.session.protocol=3.1.1"))
-			.anyMatch((way) -> way.contains("gobridge.mqtt.session.clean-start=true"));
+			.anyMatch((way) -> way.contains("gobridge.mqtt.session.clean-start=true")
+					&& way.contains("replicated session takes another client-id"));
 		this.fixture.history.protocol = null;
 		this.fixture.session.reconnect();
 		this.fixture.loop.runReady();
