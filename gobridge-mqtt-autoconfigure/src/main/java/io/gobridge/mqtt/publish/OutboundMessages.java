@@ -190,7 +190,7 @@ public final class OutboundMessages implements OutboundFlow {
 	}
 
 	private void watch(ConnectionEpoch epoch, PublishWatchdog watching) {
-		this.loop.schedule(() -> {
+		this.loop.scheduleCheck(() -> {
 			if (!epoch.isRetired()) {
 				watch(epoch, watching);
 				locked(watching::check);

@@ -32,6 +32,17 @@ public interface SessionLoop extends Executor, AutoCloseable {
 	Cancellable schedule(Runnable task, Duration delay);
 
 	/**
+	 * Runs the next of a series of checks, in about one period. A loop may move it by
+	 * half a period, so that checks fall due together.
+	 * @param check the task
+	 * @param period the time between two checks
+	 * @return cancels the task if it has not begun
+	 */
+	default Cancellable scheduleCheck(Runnable check, Duration period) {
+		return schedule(check, period);
+	}
+
+	/**
 	 * Runs a task later, or on the thread that closes the loop if that comes first.
 	 * @param task the task; short, and safe for any thread
 	 * @param delay how long from now at most

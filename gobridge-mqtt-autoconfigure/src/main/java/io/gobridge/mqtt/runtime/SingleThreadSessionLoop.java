@@ -109,6 +109,11 @@ final class SingleThreadSessionLoop implements SessionLoop {
 	}
 
 	@Override
+	public Cancellable scheduleCheck(Runnable check, Duration period) {
+		return schedule(check, Duration.ofNanos(Ticks.until(System.nanoTime(), period.toNanos())));
+	}
+
+	@Override
 	public void scheduleAtLatestOnClose(Runnable task, Duration delay) {
 		this.dueOnClose.add(task);
 		schedule(() -> {

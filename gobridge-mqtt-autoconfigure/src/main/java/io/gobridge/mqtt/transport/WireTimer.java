@@ -5,8 +5,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.runtime.Ticks;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -40,21 +42,26 @@ final class WireTimer implements Executor {
 	}
 
 	/**
-	 * Runs a task repeatedly, not at a fixed rate: runs missed while the process was
-	 * suspended are not made up for.
-	 * @param period how long after the end of one run the next begins, in nanoseconds
+	 * Runs a task repeatedly, on the {@link Ticks} of its period. Runs missed while the
+	 * process was suspended are not made up for.
+	 * @param period the time between two runs, in nanoseconds
 	 * @param task the task
 	 * @return cancels it
 	 */
 	Future<?> every(long period, Runnable task) {
-		return this.executor.scheduleWithFixedDelay(() -> {
+		AtomicLong lastRun = new AtomicLong(System.nanoTime());
+		return this.executor.scheduleAtFixedRate(() -> {
 			try {
-				task.run();
+				long now = System.nanoTime();
+				if (now - lastRun.get() >= period / 2) {
+					lastRun.set(now);
+					task.run();
+				}
 			}
 			catch (Throwable ex) {
 				logFailure(ex);
 			}
-		}, period, period, TimeUnit.NANOSECONDS);
+		}, Ticks.until(lastRun.get(), period), period, TimeUnit.NANOSECONDS);
 	}
 
 	private static void logFailure(Throwable failure) {

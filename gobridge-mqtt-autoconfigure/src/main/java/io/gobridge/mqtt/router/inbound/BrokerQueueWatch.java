@@ -152,7 +152,7 @@ public final class BrokerQueueWatch {
 			this.warning = null;
 		}
 		boolean idle = queues.isEmpty() && this.lastOldest == null;
-		this.context.loop().schedule(() -> update(connection, queues), idle ? IDLE_INTERVAL : INTERVAL);
+		this.context.loop().scheduleCheck(() -> update(connection, queues), idle ? IDLE_INTERVAL : INTERVAL);
 	}
 
 	/**

@@ -91,7 +91,7 @@ public final class RouteLagWatch {
 	}
 
 	private void schedule() {
-		this.next = this.context.loop().schedule(this::update, INTERVAL);
+		this.next = this.context.loop().scheduleCheck(this::update, INTERVAL);
 	}
 
 	@RunsOn(RunsOn.Kind.SESSION)
