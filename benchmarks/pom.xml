@@ -43,6 +43,8 @@
 		<bench.stored-keys>10000000</bench.stored-keys>
 		<bench.backlog.seconds>600</bench.backlog.seconds>
 		<bench.backlog.route>batch</bench.backlog.route>
+		<bench.takeover.messages>500000</bench.takeover.messages>
+		<bench.growth.seconds>1800</bench.growth.seconds>
 		<bench.app.args />
 		<bench.keep>false</bench.keep>
 		<startup.runs>9</startup.runs>
@@ -179,7 +181,7 @@
 									<goal>exec</goal>
 								</goals>
 								<configuration>
-									<commandlineArgs>${bench.jvm.args} -Dbench.parts=${bench.parts} -Dbench.contenders=${bench.contenders} -Dbench.runs=${bench.runs} -Dbench.seconds=${bench.seconds} -Dbench.warmup=${bench.warmup} -Dbench.receive-maximum=${bench.receive-maximum} -Dbench.scale=${bench.scale} -Dbench.kills=${bench.kills} -Dbench.deployments=${bench.deployments} -Dbench.patience=${bench.patience} -Dbench.rows.receive-maximum=${bench.rows.receive-maximum} -Dbench.stored-keys=${bench.stored-keys} -Dbench.messages=${bench.messages} -Dbench.backlog.seconds=${bench.backlog.seconds} -Dbench.backlog.route=${bench.backlog.route} &quot;-Dbench.app.args=${bench.app.args}&quot; -Dbench.keep=${bench.keep} &quot;-Dbench.baseline=${bench.baseline}&quot; -cp %classpath io.gobridge.mqtt.benchmarks.EndToEnd</commandlineArgs>
+									<commandlineArgs>${bench.jvm.args} -Dbench.parts=${bench.parts} -Dbench.contenders=${bench.contenders} -Dbench.runs=${bench.runs} -Dbench.seconds=${bench.seconds} -Dbench.warmup=${bench.warmup} -Dbench.receive-maximum=${bench.receive-maximum} -Dbench.scale=${bench.scale} -Dbench.kills=${bench.kills} -Dbench.deployments=${bench.deployments} -Dbench.patience=${bench.patience} -Dbench.rows.receive-maximum=${bench.rows.receive-maximum} -Dbench.stored-keys=${bench.stored-keys} -Dbench.messages=${bench.messages} -Dbench.backlog.seconds=${bench.backlog.seconds} -Dbench.backlog.route=${bench.backlog.route} -Dbench.takeover.messages=${bench.takeover.messages} -Dbench.growth.seconds=${bench.growth.seconds} &quot;-Dbench.app.args=${bench.app.args}&quot; -Dbench.keep=${bench.keep} &quot;-Dbench.baseline=${bench.baseline}&quot; -cp %classpath io.gobridge.mqtt.benchmarks.EndToEnd</commandlineArgs>
 								</configuration>
 							</execution>
 						</executions>

@@ -20,7 +20,7 @@ final class Contenders {
 			GoBridgeContender.bytes(), GoBridgeContender.json());
 
 	private static final List<Contender> TIMED = List.of(SpringIntegrationContender.automatic(),
-			HiveMqContender.automatic(), GoBridgeContender.bytes());
+			HiveMqContender.automatic(), GoBridgeContender.bytes(), GoBridgeContender.preset());
 
 	private Contenders() {
 	}

@@ -29,6 +29,9 @@ final class GoBridgeContender implements Contender {
 
 	private static final String DATA_SOURCE = "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration";
 
+	private static final Path STORE = Path.of(System.getProperty("java.io.tmpdir"),
+			"gobridge-benchmarks-" + ProcessHandle.current().pid());
+
 	private final String id;
 
 	private final Class<?> application;
@@ -37,8 +40,7 @@ final class GoBridgeContender implements Contender {
 
 	private GoBridgeContender(String id, Class<?> application) {
 		// No broker outlives a run.
-		this(id, application, List.of("--gobridge.mqtt.store.path=" + Path.of(System.getProperty("java.io.tmpdir"),
-				"gobridge-benchmarks-" + ProcessHandle.current().pid())));
+		this(id, application, List.of("--gobridge.mqtt.store.path=" + STORE));
 	}
 
 	private GoBridgeContender(String id, Class<?> application, List<String> arguments) {
@@ -62,6 +64,11 @@ final class GoBridgeContender implements Contender {
 	 */
 	static Contender json() {
 		return new GoBridgeContender("gobridge-json", JsonRoute.class);
+	}
+
+	/** The method that takes the bytes, with the preset. */
+	static Contender preset() {
+		return inbox(Setup.PRESET, STORE.resolve("preset"));
 	}
 
 	/**
