@@ -110,7 +110,7 @@ final class SingleThreadSessionLoop implements SessionLoop {
 
 	@Override
 	public Cancellable scheduleCheck(Runnable check, Duration period) {
-		return schedule(check, Duration.ofNanos(Ticks.until(System.nanoTime(), period.toNanos())));
+		return schedule(check, Duration.ofNanos(Ticks.until(SessionClock.SYSTEM.nanoTime(), period.toNanos())));
 	}
 
 	@Override

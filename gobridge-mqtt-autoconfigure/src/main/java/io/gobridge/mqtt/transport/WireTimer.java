@@ -7,6 +7,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.runtime.Ticks;
 import org.slf4j.LoggerFactory;
@@ -49,10 +50,10 @@ final class WireTimer implements Executor {
 	 * @return cancels it
 	 */
 	Future<?> every(long period, Runnable task) {
-		AtomicLong lastRun = new AtomicLong(System.nanoTime());
+		AtomicLong lastRun = new AtomicLong(SessionClock.SYSTEM.nanoTime());
 		return this.executor.scheduleAtFixedRate(() -> {
 			try {
-				long now = System.nanoTime();
+				long now = SessionClock.SYSTEM.nanoTime();
 				if (now - lastRun.get() >= period / 2) {
 					lastRun.set(now);
 					task.run();
