@@ -24,18 +24,23 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * An empty database on a real MariaDB server with default settings. The server listens on
- * loopback, is shared by all tests and ends with the JVM.
+ * An empty database on a real MariaDB server, which listens on loopback. The server with
+ * default settings is shared by all tests and ends with the JVM.
  */
 public final class MariaDb implements AutoCloseable {
 
 	private static final AtomicInteger DATABASES = new AtomicInteger();
 
-	private static Server server;
+	private static Server shared;
+
+	private final Server server;
 
 	private final String name = "app" + DATABASES.incrementAndGet();
 
-	private MariaDb() {
+	private MariaDb(Server server) {
+		this.server = server;
+		server.start();
+		new JdbcTemplate(server.dataSource("")).execute("CREATE DATABASE " + this.name);
 	}
 
 	public static boolean isInstalled() {
@@ -47,27 +52,33 @@ public final class MariaDb implements AutoCloseable {
 	 * @return the database
 	 */
 	public static synchronized MariaDb start() {
-		if (server == null) {
-			server = new Server();
+		if (shared == null) {
+			shared = new Server();
 		}
-		server.start();
-		MariaDb database = new MariaDb();
-		new JdbcTemplate(server.dataSource("")).execute("CREATE DATABASE " + database.name);
-		return database;
+		return new MariaDb(shared);
+	}
+
+	/**
+	 * Creates an empty database on a private server, which {@link #close()} ends.
+	 * @param options the server's options, such as {@code --binlog-format=STATEMENT}
+	 * @return the database
+	 */
+	public static MariaDb startWith(String... options) {
+		return new MariaDb(new Server(options));
 	}
 
 	/**
 	 * Kills the server, as a crash would. Committed data stays.
 	 */
 	public void stop() {
-		server.kill();
+		this.server.kill();
 	}
 
 	/**
 	 * Restarts the stopped server on the same port.
 	 */
 	public void startAgain() {
-		server.start();
+		this.server.start();
 	}
 
 	/**
@@ -75,7 +86,7 @@ public final class MariaDb implements AutoCloseable {
 	 * @return the URL
 	 */
 	public String url() {
-		return server.url(this.name);
+		return this.server.url(this.name);
 	}
 
 	/**
@@ -83,15 +94,20 @@ public final class MariaDb implements AutoCloseable {
 	 * @return the data source
 	 */
 	public DataSource dataSource() {
-		return server.dataSource(this.name);
+		return this.server.dataSource(this.name);
 	}
 
 	/**
-	 * Leaves the server running for other tests. Its files are deleted with the JVM.
+	 * Ends a private server, and leaves the shared one running for other tests.
 	 */
 	@Override
 	public void close() {
-		server.start();
+		if (this.server == shared) {
+			this.server.start();
+		}
+		else {
+			this.server.delete();
+		}
 	}
 
 	private static Path program(String name) {
@@ -109,15 +125,15 @@ public final class MariaDb implements AutoCloseable {
 
 		private final Path directory;
 
+		private final List<String> options;
+
 		private volatile Process process;
 
-		Server() {
+		Server(String... options) {
+			this.options = List.of(options);
 			try {
 				this.directory = Files.createTempDirectory("gobridge-mariadb");
-				Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-					kill();
-					FileSystemUtils.deleteRecursively(this.directory.toFile());
-				}));
+				Runtime.getRuntime().addShutdownHook(new Thread(this::delete));
 				Process install = launch("mariadb-install-db", "--auth-root-authentication-method=normal",
 						"--skip-test-db", "--skip-name-resolve");
 				if (install.onExit().join().exitValue() != 0) {
@@ -141,6 +157,11 @@ public final class MariaDb implements AutoCloseable {
 			if (this.process != null) {
 				this.process.destroyForcibly().onExit().join();
 			}
+		}
+
+		void delete() {
+			kill();
+			FileSystemUtils.deleteRecursively(this.directory.toFile());
 		}
 
 		String url(String database) {
@@ -169,6 +190,7 @@ public final class MariaDb implements AutoCloseable {
 					"--datadir=" + this.directory.resolve("data"), "--tmpdir=" + this.directory));
 			if ("mariadbd".equals(name)) {
 				command.add("--user=" + System.getProperty("user.name"));
+				command.addAll(this.options);
 			}
 			command.addAll(List.of(arguments));
 			try {
