@@ -62,6 +62,7 @@ final class EndpointSurface {
 		endpoints.session();
 		endpoints.deadLetters();
 		endpoints.inbox();
+		endpoints.replica();
 		endpoints.drain();
 		endpoints.purge();
 		endpoints.awaitField(HEALTH, "narrow", "/details/brokerQueueing");
@@ -96,6 +97,9 @@ final class EndpointSurface {
 		call("GET mqtt/{session}/routes/probe/topics?topic=probe/a", "default", null);
 		call("GET mqtt/{session}/match?topic=probe/a", "default", null);
 		call("GET mqtt/{session}/match?topic=other", "default", null);
+		call("GET mqtt/{session}/match", "default", null);
+		call("GET mqtt/{session}/routes/unknown/recent", "default", null);
+		call("GET mqtt/{session}/routes/unknown/topics", "default", null);
 		String first = call(LIST + "?limit={n}", "1", null).at("/deadLetters/0/id").asString();
 		String second = send(LIST + "?after={id}", first, null).json().at("/deadLetters/0/id").asString();
 		call(LIST + "?limit={n}", "0", null);
@@ -168,6 +172,17 @@ final class EndpointSurface {
 		call("POST " + route + "move", "slow", "{\"targetRoute\": \"heir\"}");
 		call("POST " + route + "move", "removed", "{\"targetRoute\": \"heir\"}");
 		awaitValue(SESSION, "inbox", "/inbox/operations/1/state", "COMPLETED");
+	}
+
+	private void replica() throws Exception {
+		awaitValue(SESSION, "replica", "/state", "ACTIVE");
+		JsonNode session = send("GET mqtt/replica", "", null).json();
+		for (String field : List.of("leader", "leaderName", "inbox")) {
+			this.surface.add("GET mqtt/replica 200 ." + field, type(session.path(field)));
+		}
+		this.surface.add("GET health/mqtt/replica .details.leader",
+				type(send(HEALTH, "replica", null).json().at("/details/leader")));
+		call("POST mqtt/replica/drain", "", "{}");
 	}
 
 	private void drain() throws Exception {
