@@ -23,6 +23,7 @@ import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.SessionLease;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionSnapshot;
+import io.gobridge.mqtt.store.JdbcRefusal;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +42,10 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 	private static final long CLOSE_SECONDS = 3;
 
 	private static final String SYNTAX_OR_ACCESS = "42";
+
+	private static final String H2_ACCESS = "90096";
+
+	private static final String REACH_IT = "Check that the database can be reached and written to; no restart is needed.";
 
 	private static final String DUPLICATE_PREPARED_STATEMENT = "42P05";
 
@@ -105,7 +110,7 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 		});
 		looked.completeOnTimeout(null, Lease.DURATION.toMillis(), TimeUnit.MILLISECONDS).join();
 		if (this.seen == null && this.engine.degradations().current().stream().noneMatch(Leadership::isOfLease)) {
-			unreachable("no answer", null);
+			unreachable("no answer", REACH_IT);
 		}
 		if (this.seen != null && this.lease == null) {
 			WarmUp.await(this.engine.settings());
@@ -168,6 +173,9 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 	private @Nullable Lease attempt(LeaseCandidate standby) {
 		reportUnreachedBroker(this.engine.isUnanswered());
 		try {
+			if (this.seen == null) {
+				standby.tryWrites();
+			}
 			LeaseRow row = standby.look(() -> this.engine.parts().losses().addAndLog(Loss.LEASE_WENT_BACK, null));
 			LeaseRow before = this.seen;
 			this.seen = row;
@@ -182,7 +190,7 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 		}
 		catch (SQLException ex) {
 			logger.debug("Session '{}': the lease cannot be read", this.name, ex);
-			unreachable(LeaseCandidate.describe(ex), ex.getSQLState());
+			unreachable(LeaseCandidate.describe(ex), remedy(ex));
 			return null;
 		}
 	}
@@ -201,19 +209,28 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 							+ Runbook.PUBLISH_CONNECTION);
 	}
 
-	private void unreachable(String failure, @Nullable String sqlState) {
+	private void unreachable(String failure, String remedy) {
 		this.engine.degradations()
 			.begin(Degradation.Reason.LEASE_LAPSED, "",
-					"this replica cannot read or take the lease in the database, so it cannot take over: " + failure,
-					remedy(sqlState) + " " + Runbook.LEASE_LAPSED);
+					"this replica cannot use its tables in the database, so it cannot take over: " + failure,
+					remedy + " " + Runbook.LEASE_LAPSED);
 	}
 
-	private static String remedy(@Nullable String sqlState) {
+	private static String remedy(SQLException failure) {
+		JdbcRefusal refusal = JdbcRefusal.of(failure);
+		if (refusal == JdbcRefusal.LOGIN) {
+			return refusal.remedy() + " If the application's pool logs in, its credentials could not be copied: set "
+					+ "gobridge.mqtt.jdbc.url, jdbc.username and jdbc.password, which may name the same database.";
+		}
+		if (refusal != null) {
+			return refusal.remedy();
+		}
+		String sqlState = failure.getSQLState();
 		if (DUPLICATE_PREPARED_STATEMENT.equals(sqlState)) {
 			return "Behind PgBouncer, add prepareThreshold=0 to the JDBC URL.";
 		}
-		if (sqlState == null || !sqlState.startsWith(SYNTAX_OR_ACCESS)) {
-			return "Check that the database can be reached and written to; no restart is needed.";
+		if (sqlState == null || !(sqlState.startsWith(SYNTAX_OR_ACCESS) || sqlState.equals(H2_ACCESS))) {
+			return REACH_IT;
 		}
 		return "If the tables GOBRIDGE_SESSION_LEASE and GOBRIDGE_INBOX are missing, set "
 				+ "gobridge.mqtt.jdbc.initialize-schema=always, or run the scripts in "
@@ -401,9 +418,17 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 		return held != null && this.leading && held.isConfirmed();
 	}
 
-	/** Whether it has been started, and has never read the lease or could not take it. */
+	/**
+	 * Whether it has been started, and has never been able to use its tables, could not
+	 * take the lease, or has it and cannot open the inbox.
+	 */
 	boolean isUnproven() {
-		return this.campaign != null && (this.seen == null || this.precondition.isOutOfReach() || this.brokerUnreached);
+		return this.campaign != null && (this.seen == null || this.precondition.isOutOfReach() || this.brokerUnreached
+				|| this.engine.degradations().current().stream().anyMatch(Leadership::isOfOpening));
+	}
+
+	private static boolean isOfOpening(Degradation problem) {
+		return problem.reason() == Degradation.Reason.INBOX_BLOCKED && problem.subject().equals(OPENING);
 	}
 
 	@Override

@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.store.JdbcRefusal;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.StringUtils;
@@ -44,6 +45,8 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	private long highestNumber;
 
+	private boolean withLedger;
+
 	/**
 	 * Opens no connection yet.
 	 * @param source makes connections that no pool limits
@@ -67,6 +70,16 @@ public final class LeaseCandidate implements AutoCloseable {
 	/** What the lease says while this replica has it. */
 	public String holder() {
 		return this.holder;
+	}
+
+	/** Says that the ledger is in the same database. Called before any other method. */
+	public void includeLedger() {
+		this.withLedger = true;
+	}
+
+	/** Fails unless the database takes the writes of a leader. Changes nothing. */
+	public void tryWrites() throws SQLException {
+		TrialWrites.run(this.source, this.withLedger);
 	}
 
 	/**
@@ -131,9 +144,9 @@ public final class LeaseCandidate implements AutoCloseable {
 		return Lease.begin(this.source, this.identity, fence, this.clock, askedAt, renewals);
 	}
 
-	/** Names a failure without its text, which may quote values or credentials. */
+	/** Names a failure, without any text that may quote values or credentials. */
 	public static String describe(SQLException failure) {
-		return DirectConnection.describe(failure);
+		return DirectConnection.describe(failure) + JdbcRefusal.quote(failure);
 	}
 
 	/** The next look connects again. */

@@ -69,8 +69,11 @@ final class JdbcFailures {
 			return failure(Kind.UNAVAILABLE, "takes no changes in a read-only transaction" + state,
 					"Remove readOnly = true from the transaction, or connect to a database that is not a replica.", ex);
 		}
-		return failure(Kind.UNAVAILABLE, "failed: " + ex.getClass().getSimpleName() + state,
-				"Check that the database can be reached; no restart is needed.", ex);
+		JdbcRefusal refusal = (sql != null) ? JdbcRefusal.of(sql) : null;
+		return failure(Kind.UNAVAILABLE,
+				"failed: " + ex.getClass().getSimpleName() + state + ((sql != null) ? JdbcRefusal.quote(sql) : ""),
+				(refusal != null) ? refusal.remedy() : "Check that the database can be reached; no restart is needed.",
+				ex);
 	}
 
 	/**

@@ -243,6 +243,9 @@ public final class SessionStores implements AutoCloseable {
 		StoreAssignment assign() {
 			LeaseCandidate lease = this.settings.isReplicated()
 					? database(this.session, "inbox.store").lease(this.session.clientId(), this.prefix) : null;
+			if (lease != null && this.ledgerBean == null) {
+				lease.includeLedger();
+			}
 			SubscriptionLedger ledger = ledger();
 			PauseStores pauses = PauseStores.of(this.directory.path(), this.prefix, SessionStores.this.pauseThreads,
 					(this.ledgerBean != null || this.stores.ledger() == LedgerStorage.JDBC) ? ledger : null,

@@ -1,0 +1,51 @@
+package io.gobridge.mqtt.store;
+
+import java.sql.SQLException;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Why a database that can be reached does not serve us. Internal.
+ */
+public enum JdbcRefusal {
+
+	/** It does not accept the user or the password. */
+	LOGIN("Check the user name and the password."),
+
+	/** InnoDB cannot log a write under READ COMMITTED as a statement. */
+	BINARY_LOG("Set the server's binlog_format to MIXED or ROW, which applies to new connections.");
+
+	private static final int MYSQL_BINLOG_NEEDS_ROWS = 1665;
+
+	private final String remedy;
+
+	JdbcRefusal(String remedy) {
+		this.remedy = remedy;
+	}
+
+	/** Returns {@code null} for any other failure. */
+	public static @Nullable JdbcRefusal of(SQLException failure) {
+		String state = String.valueOf(failure.getSQLState());
+		// The second is what PostgreSQL's driver reports when it has no password.
+		if (state.startsWith("28")
+				|| (state.equals("08004") && String.valueOf(failure.getMessage()).contains("password"))) {
+			return LOGIN;
+		}
+		return (state.equals("HY000") && failure.getErrorCode() == MYSQL_BINLOG_NEEDS_ROWS) ? BINARY_LOG : null;
+	}
+
+	/**
+	 * The database's own words, to be appended to the name of a failure. Empty unless
+	 * they are known to hold neither values nor credentials.
+	 */
+	public static String quote(SQLException failure) {
+		// A driver may add the statement on further lines.
+		return (of(failure) == BINARY_LOG) ? ": \"" + String.valueOf(failure.getMessage()).split("\\R", 2)[0] + "\""
+				: "";
+	}
+
+	public String remedy() {
+		return this.remedy;
+	}
+
+}
