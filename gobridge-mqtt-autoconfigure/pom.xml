@@ -244,6 +244,12 @@
 			<scope>test</scope>
 		</dependency>
 		<dependency>
+			<groupId>com.alibaba</groupId>
+			<artifactId>druid</artifactId>
+			<version>1.2.28</version>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
 			<!-- JPA and Flyway come without Boot's modules, which would configure them in every test application. -->
 			<groupId>org.springframework</groupId>
 			<artifactId>spring-orm</artifactId>

@@ -93,7 +93,9 @@ public final class MqttSchemaInitializer extends DataSourceScriptDatabaseInitial
 			platform = DatabaseDriver.fromProductName(product).getId();
 			JdbcSchemaMigrator migrator = new JdbcSchemaMigrator(platform);
 			if (migrator.isSupported()) {
-				return migrate(migrator, connection);
+				try (Connection beside = MigrationConnection.beside(getDataSource(), connection)) {
+					return migrate(migrator, (beside != null) ? beside : connection);
+				}
 			}
 		}
 		finally {

@@ -1,0 +1,68 @@
+package io.gobridge.mqtt.autoconfigure.stores;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Objects;
+
+import javax.sql.DataSource;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.jdbc.support.JdbcUtils;
+
+/**
+ * A connection for migrations beside the pool, whose SQL filter may be unable to parse
+ * them.
+ */
+final class MigrationConnection {
+
+	private static final Logger logger = LoggerFactory.getLogger(MigrationConnection.class);
+
+	private static final String POSTGRESQL_PLACE = "SELECT CURRENT_USER, current_setting('search_path')";
+
+	private MigrationConnection() {
+	}
+
+	/**
+	 * Opens one that would create the same tables as a connection of the pool.
+	 * @return {@code null} if there is none, since not every setting of a pool can be
+	 * copied
+	 */
+	static @Nullable Connection beside(DataSource pool, Connection pooled) {
+		Connection connection = null;
+		try {
+			DataSource unpooled = UnpooledDataSource.of(pool, () -> {
+			});
+			connection = (unpooled != null) ? unpooled.getConnection() : null;
+			if (connection != null && place(connection).equals(place(pooled))) {
+				// The application's own limit, since a migration may take long.
+				connection.setNetworkTimeout(Runnable::run, pooled.getNetworkTimeout());
+				return connection;
+			}
+		}
+		catch (SQLException | RuntimeException ex) {
+			logger.debug("There is no connection beside the pool: {}", ex.getClass().getName());
+		}
+		JdbcUtils.closeConnection(connection);
+		return null;
+	}
+
+	/** Where new tables go, and whose they are. */
+	private static List<String> place(Connection connection) throws SQLException {
+		String catalog = Objects.toString(connection.getCatalog());
+		if (!"PostgreSQL".equals(connection.getMetaData().getDatabaseProductName())) {
+			return List.of(catalog, Objects.toString(connection.getSchema()));
+		}
+		try (Statement statement = connection.createStatement();
+				ResultSet row = statement.executeQuery(POSTGRESQL_PLACE)) {
+			row.next();
+			return List.of(catalog, row.getString(1), row.getString(2));
+		}
+	}
+
+}
