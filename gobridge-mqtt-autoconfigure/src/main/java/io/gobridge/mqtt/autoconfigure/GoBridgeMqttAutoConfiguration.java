@@ -8,6 +8,8 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
+import javax.sql.DataSource;
+
 import io.gobridge.mqtt.actuate.SessionReadiness;
 import io.gobridge.mqtt.autoconfigure.diagnostics.IgnoredKeyReporter;
 import io.gobridge.mqtt.autoconfigure.diagnostics.SpringBootVersionCondition;
@@ -263,6 +265,12 @@ public final class GoBridgeMqttAutoConfiguration {
 		availability.ifAvailable((keeper) -> {
 		});
 		return new SessionReadiness(mqttSessionEngines::states, mqttSessionEngines::isUnproven, events);
+	}
+
+	@Bean
+	DatabaseWarnings mqttDatabaseWarnings(MqttSessionNames mqttSessionNames, MqttProperties properties,
+			Environment environment, ObjectProvider<DataSource> dataSource) {
+		return new DatabaseWarnings(List.copyOf(mqttSessionNames.names()), properties, environment, dataSource);
 	}
 
 	@Bean

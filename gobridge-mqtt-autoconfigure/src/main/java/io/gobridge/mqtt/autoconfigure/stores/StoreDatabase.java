@@ -92,7 +92,8 @@ public final class StoreDatabase implements AutoCloseable {
 			// Without the URL or the cause, which may quote a password.
 			throw new MqttConfigurationException(prefix + "jdbc.url",
 					"cannot be used (" + ex.getClass().getSimpleName() + ")",
-					"Set a URL such as jdbc:postgresql://host/database, and add its driver and spring-boot-starter-jdbc.");
+					"Set a URL such as jdbc:postgresql://host/database?socketTimeout=30, and add its driver and "
+							+ "spring-boot-starter-jdbc.");
 		}
 	}
 

@@ -78,7 +78,7 @@ class PlantConfiguration {
 		@Bean
 		JdbcConnectionDetails embeddedDatabaseConnectionDetails(Server embeddedDatabase) {
 			String url = "jdbc:h2:tcp://" + LOOPBACK + ":" + embeddedDatabase.getPort() + "/" + this.key
-					+ ";DB_CLOSE_ON_EXIT=FALSE;DB_CLOSE_DELAY=-1";
+					+ ";DB_CLOSE_ON_EXIT=FALSE;DB_CLOSE_DELAY=-1;NETWORK_TIMEOUT=30000";
 			return new JdbcConnectionDetails() {
 
 				@Override
