@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -106,6 +107,23 @@ class CompressedMessageTests {
 
 		await().untilAsserted(() -> assertThat(this.received).containsExactly(gzip(plain, 1), next));
 		assertThat(this.application.context.getBean(MqttDeadLetters.class).count()).isZero();
+	}
+
+	@Test
+	void nestedTagsBecomeADeadLetterAlthoughOnlyTheKeyReadsThem() {
+		this.application.registry()
+			.register(route().contentType("application/cbor")
+				.deduplicateBy("payload.id")
+				.handler((delivery) -> this.received.add(delivery.payload()))
+				.build())
+			.join();
+		byte[] next = CBORMapper.shared().writeValueAsBytes(Map.of("id", 1));
+
+		send("other", gzip(HexFormat.of().parseHex("c6".repeat(900_000) + "00"), 1));
+		send("other", next);
+
+		assertThat(this.application.awaitDeadLetters(1).get(0).exceptionMessage()).contains("Tag nesting");
+		await().untilAsserted(() -> assertThat(this.received).containsExactly(next));
 	}
 
 	@Test

@@ -4,6 +4,7 @@ import java.lang.reflect.Type;
 
 import io.gobridge.mqtt.route.BuiltInPayloadFormat;
 import io.gobridge.mqtt.route.payload.ContentTypes;
+import io.gobridge.mqtt.route.payload.TokenLimit;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.exc.StreamConstraintsException;
@@ -46,7 +47,13 @@ public final class CborPayloadFormat implements BuiltInPayloadFormat {
 		// Every route has this decoder, and few get CBOR.
 		SingletonSupplier<ObjectReader> reader = SingletonSupplier
 			.of(() -> LossyNumbers.reader(this.watchable.obtain(), type, owner));
-		return (payload) -> reader.obtain().readValue(payload);
+		return (payload) -> read(reader.obtain(), payload);
+	}
+
+	private static @Nullable Object read(ObjectReader reader, byte[] payload) {
+		int maxDepth = reader.parserFactory().streamReadConstraints().getMaxNestingDepth();
+		TokenLimit.check(payload, () -> reader.createParser(payload), CborTags.check(payload, maxDepth));
+		return reader.readValue(payload);
 	}
 
 	@Override

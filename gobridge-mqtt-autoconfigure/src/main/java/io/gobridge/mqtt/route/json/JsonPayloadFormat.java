@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Locale;
 
 import io.gobridge.mqtt.route.BuiltInPayloadFormat;
+import io.gobridge.mqtt.route.payload.TokenLimit;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.exc.StreamConstraintsException;
@@ -79,7 +80,7 @@ public final class JsonPayloadFormat implements BuiltInPayloadFormat {
 
 	private @Nullable Object read(ObjectReader reader, byte[] payload) {
 		try {
-			return reader.readValue(payload);
+			return readBounded(reader, payload);
 		}
 		catch (StreamReadException ex) {
 			byte[] respelled = this.mapper.isEnabled(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
@@ -87,8 +88,13 @@ public final class JsonPayloadFormat implements BuiltInPayloadFormat {
 			if (Arrays.equals(respelled, payload)) {
 				throw DecimalCommaException.insteadOf(ex, reader, payload, this.properties);
 			}
-			return reader.readValue(respelled);
+			return readBounded(reader, respelled);
 		}
+	}
+
+	private static @Nullable Object readBounded(ObjectReader reader, byte[] payload) {
+		TokenLimit.check(payload, () -> reader.createParser(payload), false);
+		return reader.readValue(payload);
 	}
 
 	@Override

@@ -6,10 +6,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
+import io.gobridge.mqtt.route.payload.TokenLimit;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.json.JsonReadFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -43,12 +45,19 @@ record JsonDecimals(@Nullable Object rounded, @Nullable Object exact) {
 	 * @param converted what the expression has read; a tree gets trees, anything else
 	 * maps
 	 * @return {@code null} if it is no JSON, or rounding loses nothing
+	 * @throws MissingKeyException if it is too much to read, and may have been rounded
 	 */
-	static @Nullable JsonDecimals of(MqttDelivery delivery, @Nullable Object converted) {
+	static @Nullable JsonDecimals of(MqttDelivery delivery, @Nullable Object converted, String expression) {
 		if (!mayHaveLongNumber(delivery.payload())) {
 			return null;
 		}
 		try (JsonParser parser = MAPPER.createParser(TEXT.decode(delivery))) {
+			if (exceedsLimit(delivery)) {
+				if (converted != null && KeyExpression.isRaw(converted.getClass())) {
+					return null;
+				}
+				throw new MissingKeyException(expression, "cannot be evaluated (the payload has too many tokens)");
+			}
 			parser.nextToken();
 			JsonDecimals document = read(parser);
 			if (document.rounded == null || document.rounded.equals(document.exact)) {
@@ -61,6 +70,16 @@ record JsonDecimals(@Nullable Object rounded, @Nullable Object exact) {
 		}
 		catch (JacksonException | UnreadablePayloadException ex) {
 			return null;
+		}
+	}
+
+	private static boolean exceedsLimit(MqttDelivery delivery) {
+		try {
+			TokenLimit.check(delivery.payload(), () -> MAPPER.createParser(TEXT.decode(delivery)), false);
+			return false;
+		}
+		catch (StreamConstraintsException ex) {
+			return true;
 		}
 	}
 
@@ -102,24 +121,33 @@ record JsonDecimals(@Nullable Object rounded, @Nullable Object exact) {
 	private static JsonDecimals readObject(JsonParser parser) {
 		Map<String, @Nullable Object> rounded = new LinkedHashMap<>();
 		Map<String, @Nullable Object> exact = new LinkedHashMap<>();
+		boolean differs = false;
 		for (String name = parser.nextName(); name != null; name = parser.nextName()) {
 			parser.nextToken();
 			JsonDecimals entry = read(parser);
 			rounded.put(name, entry.rounded);
 			exact.put(name, entry.exact);
+			differs |= entry.differs();
 		}
-		return new JsonDecimals(rounded, exact);
+		return new JsonDecimals(rounded, differs ? exact : rounded);
 	}
 
 	private static JsonDecimals readArray(JsonParser parser) {
 		List<@Nullable Object> rounded = new ArrayList<>();
 		List<@Nullable Object> exact = new ArrayList<>();
+		boolean differs = false;
 		while (parser.nextToken() != JsonToken.END_ARRAY) {
 			JsonDecimals element = read(parser);
 			rounded.add(element.rounded);
 			exact.add(element.exact);
+			differs |= element.differs();
 		}
-		return new JsonDecimals(rounded, exact);
+		return new JsonDecimals(rounded, differs ? exact : rounded);
+	}
+
+	/** The readings share the parts that are the same in both. */
+	private boolean differs() {
+		return this.rounded != this.exact;
 	}
 
 	private static JsonDecimals readDecimal(String text, double rounded) {

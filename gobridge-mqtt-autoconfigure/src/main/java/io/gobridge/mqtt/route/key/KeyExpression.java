@@ -114,7 +114,7 @@ public final class KeyExpression {
 		return new KeyReferences(text, parse(text).getAST()).readsOnly(KeyReferences.USER_PROPERTIES);
 	}
 
-	private static boolean isRaw(Class<?> type) {
+	static boolean isRaw(Class<?> type) {
 		return type == Object.class || type == byte[].class || CharSequence.class.isAssignableFrom(type)
 				|| ByteBuffer.class.isAssignableFrom(type);
 	}
@@ -166,7 +166,8 @@ public final class KeyExpression {
 	/** The value in form 2, or {@code null} if form 1 has all its digits. */
 	private byte @Nullable [] exactValue(MqttDelivery delivery, @Nullable Object payload, byte[] value)
 			throws ReflectiveOperationException {
-		JsonDecimals json = (JACKSON_PRESENT && this.readsPayload) ? JsonDecimals.of(delivery, payload) : null;
+		JsonDecimals json = (JACKSON_PRESENT && this.readsPayload) ? JsonDecimals.of(delivery, payload, this.text)
+				: null;
 		if (json == null) {
 			return null;
 		}

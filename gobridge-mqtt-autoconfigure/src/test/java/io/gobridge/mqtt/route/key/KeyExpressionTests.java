@@ -61,6 +61,17 @@ class KeyExpressionTests {
 	}
 
 	@Test
+	void theSecondReadingForLongDecimalsIsBoundedToo() throws Exception {
+		String text = "{\"id\":0.12345678901234567890,\"rest\":[" + "{},".repeat(300_000) + "0]}";
+		TestDelivery large = TestDelivery.of("meters/7", text);
+		// As a MessageConverter might read it, which the bound does not apply to.
+		assertThatExceptionOfType(MissingKeyException.class)
+			.isThrownBy(() -> expression("payload.id", null).key(large, Map.of("id", 0.12345678901234568)))
+			.withMessageContaining("too many tokens");
+		assertThat(expression("payload", null).key(large, text).value()).isEqualTo(key("payload", text));
+	}
+
+	@Test
 	void differentValuesGiveDifferentKeys() throws Exception {
 		List<Object> values = List.of("a", "A", "a ", "\u00e4", "a\u0308", "a\0", "\ud800", "\ud801",
 				"x".repeat(100_000), "x".repeat(100_000) + "y", List.of("a", "bc"), List.of("ab", "c"),

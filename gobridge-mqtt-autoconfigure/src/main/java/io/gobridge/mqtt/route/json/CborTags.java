@@ -1,0 +1,62 @@
+package io.gobridge.mqtt.route.json;
+
+import java.nio.ByteBuffer;
+
+import tools.jackson.core.exc.StreamConstraintsException;
+
+/**
+ * Looks at the tags of a CBOR payload. They are no tokens to Jackson, so none of its
+ * limits counts them, and it collects nested ones in quadratic time.
+ */
+final class CborTags {
+
+	private static final int BYTES = 2;
+
+	private static final int TEXT = 3;
+
+	private static final int TAG = 6;
+
+	private static final int STRING_REFERENCE = 25;
+
+	private CborTags() {
+	}
+
+	/**
+	 * Walks the heads of all items (RFC 8949, section 3), also behind a malformed one.
+	 * @return whether an item refers to an earlier string
+	 * @throws StreamConstraintsException if tags are nested too deeply
+	 */
+	static boolean check(byte[] payload, int maxDepth) {
+		ByteBuffer input = ByteBuffer.wrap(payload);
+		boolean references = false;
+		int depth = 0;
+		while (input.hasRemaining()) {
+			int head = Byte.toUnsignedInt(input.get());
+			int type = head >> 5;
+			long argument = argument(head & 0x1F, input);
+			depth = (type == TAG) ? depth + 1 : 0;
+			if (depth > maxDepth) {
+				throw new StreamConstraintsException("Tag nesting exceeds the maximum allowed (" + maxDepth
+						+ "). Correct the publisher, or set maxNestingDepth in the StreamReadConstraints of the mapper");
+			}
+			references |= type == TAG && argument == STRING_REFERENCE;
+			if ((type == BYTES || type == TEXT) && argument > 0 && argument <= input.remaining()) {
+				input.position(input.position() + (int) argument);
+			}
+		}
+		return references;
+	}
+
+	/** Is 0 for an indefinite length, whose chunks have heads of their own. */
+	private static long argument(int information, ByteBuffer input) {
+		if (information < 24) {
+			return information;
+		}
+		long argument = 0;
+		for (int left = (information < 28) ? 1 << (information - 24) : 0; left > 0 && input.hasRemaining(); left--) {
+			argument = (argument << Byte.SIZE) | Byte.toUnsignedInt(input.get());
+		}
+		return argument;
+	}
+
+}
