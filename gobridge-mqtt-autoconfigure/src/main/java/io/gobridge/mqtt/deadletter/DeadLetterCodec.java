@@ -34,7 +34,7 @@ public final class DeadLetterCodec {
 
 	/** A whole record in one value. */
 	public static byte[] encode(DeadLetter deadLetter) {
-		return join(metadata(deadLetter.metadata()), message(deadLetter));
+		return join(deadLetter.delivery().payload(), metadata(deadLetter.metadata()), properties(deadLetter));
 	}
 
 	/** The reverse of {@link #encode}. */
@@ -45,7 +45,7 @@ public final class DeadLetterCodec {
 
 	/** Properties and payload in one value, since they are read together. */
 	static byte[] message(DeadLetter deadLetter) {
-		return join(properties(deadLetter), deadLetter.delivery().payload());
+		return join(deadLetter.delivery().payload(), properties(deadLetter));
 	}
 
 	static DeadLetter deadLetter(DeadLetterMetadata metadata, byte[] message) {
@@ -53,10 +53,12 @@ public final class DeadLetterCodec {
 		return deadLetter(metadata, input.readBytes(), input.readRest());
 	}
 
-	private static byte[] join(byte[] first, byte[] rest) {
-		return new FieldWriter(Integer.BYTES + first.length + rest.length).writeBytes(first)
-			.writeRest(rest)
-			.toByteArray();
+	/** Copies the payload once, behind the other parts. */
+	private static byte[] join(byte[] payload, byte[]... parts) {
+		FieldWriter output = new FieldWriter(
+				payload.length + Arrays.stream(parts).mapToInt((part) -> Integer.BYTES + part.length).sum());
+		Arrays.stream(parts).forEach(output::writeBytes);
+		return output.writeRest(payload).toByteArray();
 	}
 
 	static byte[] metadata(DeadLetterMetadata metadata) {

@@ -5,6 +5,7 @@ import java.util.Objects;
 import io.gobridge.mqtt.inbox.log.InboxRecord;
 import io.gobridge.mqtt.inbox.log.RecordOwner;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.runtime.HeapSize;
 import org.jspecify.annotations.Nullable;
 
 /** A message that the inbox has handed to one reader. */
@@ -44,7 +45,7 @@ public final class InboxEntry {
 		this.sequence = record.sequence();
 		this.size = record.size();
 		this.receivedAt = record.receivedAt();
-		this.weight = 512 + delivery.estimatedSize();
+		this.weight = HeapSize.of(512 + delivery.estimatedSize());
 		this.delivery = delivery;
 	}
 

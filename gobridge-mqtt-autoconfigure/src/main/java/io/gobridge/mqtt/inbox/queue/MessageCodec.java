@@ -39,8 +39,9 @@ final class MessageCodec {
 				| (message.payloadIsUtf8() ? UTF_8 : 0) | (properties ? PROPERTIES : 0);
 		byte[] topic = message.topic().getBytes(StandardCharsets.UTF_8);
 		byte[] payload = message.payload();
+		// After properties, the writer grows to exactly what a large payload needs.
 		FieldWriter fields = new FieldWriter(
-				9 + topic.length + 4 * identifiers.length + payload.length + (properties ? 256 : 0))
+				9 + topic.length + 4 * identifiers.length + (properties ? 256 : payload.length))
 			.writeByte(flags)
 			.writeBytes(topic)
 			.writeInt(identifiers.length);

@@ -16,7 +16,7 @@ import io.gobridge.mqtt.runtime.Futures;
  * until it is written; a write that waits here needs no copy, and can be cancelled once
  * its message has gone back to the broker.
  */
-final class StoreWriteQueue {
+public final class StoreWriteQueue {
 
 	private final long limit;
 
@@ -31,7 +31,7 @@ final class StoreWriteQueue {
 
 	private boolean draining;
 
-	StoreWriteQueue(long limit) {
+	public StoreWriteQueue(long limit) {
 		this.limit = limit;
 	}
 
@@ -40,7 +40,7 @@ final class StoreWriteQueue {
 	 * @param owed whether the broker still waits for the acknowledgement; a write for
 	 * which that ceases to hold may be failed without an attempt
 	 */
-	CompletableFuture<Void> submit(int bytes, BooleanSupplier owed, Supplier<CompletableFuture<Void>> action) {
+	public CompletableFuture<Void> submit(int bytes, BooleanSupplier owed, Supplier<CompletableFuture<Void>> action) {
 		Write write = new Write(bytes, owed.getAsBoolean() ? owed : () -> true, action, new CompletableFuture<>());
 		List<Write> abandoned = new ArrayList<>();
 		boolean now;

@@ -19,6 +19,7 @@ import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.router.failure.DeadLetterWriter;
+import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.topic.TopicNames;
@@ -56,6 +57,9 @@ final class DeadLetterFeed {
 
 	private int writing;
 
+	/** Of the records that are being written, each of which is a copy of its entry. */
+	private long writingBytes;
+
 	private long written;
 
 	/** They keep their places, so that the rest of the backlog stays on disk. */
@@ -78,7 +82,8 @@ final class DeadLetterFeed {
 
 	@RunsOn(RunsOn.Kind.SESSION)
 	private void pump() {
-		while (mayWrite() && this.writing + this.refused.size() < AT_A_TIME) {
+		while (mayWrite() && this.writing + this.refused.size() < AT_A_TIME
+				&& this.writingBytes <= this.context.settings().memory().copyLimit()) {
 			InboxEntry entry = this.reader.poll();
 			if (entry == null) {
 				break;
@@ -116,9 +121,14 @@ final class DeadLetterFeed {
 	}
 
 	private void write(InboxEntry entry) {
+		int bytes = InboundMemory.weight(entry.delivery());
 		this.writing++;
+		this.writingBytes += bytes;
 		this.writer.writeToStore(() -> letter(entry), this.routing::isOpen, null)
-			.whenComplete((metadata, failure) -> this.context.loop().execute(() -> written(entry, metadata, failure)));
+			.whenComplete((metadata, failure) -> this.context.loop().execute(() -> {
+				this.writingBytes -= bytes;
+				written(entry, metadata, failure);
+			}));
 	}
 
 	private void retryRefused() {

@@ -39,8 +39,10 @@ import io.gobridge.mqtt.router.dispatch.BatchTiming;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.router.dispatch.RouteTable;
 import io.gobridge.mqtt.router.failure.DeadLetterWriter;
+import io.gobridge.mqtt.router.failure.StoreWriteQueue;
 import io.gobridge.mqtt.router.settlement.Receipt;
 import io.gobridge.mqtt.router.settlement.Settlement;
+import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.InboxSnapshot;
 import io.gobridge.mqtt.router.support.RouteBacklog;
 import io.gobridge.mqtt.router.support.RouterContext;
@@ -68,6 +70,9 @@ public final class InboxRouting {
 	private final Inbox inbox;
 
 	private final @Nullable DeadLetterWriter deadLetters;
+
+	/** The inbox gets a copy of each dead letter. */
+	private final StoreWriteQueue letterWrites;
 
 	private final BatchTiming batches;
 
@@ -120,6 +125,7 @@ public final class InboxRouting {
 		RouterSettings settings = context.settings();
 		this.context = context;
 		this.deadLetters = deadLetters;
+		this.letterWrites = new StoreWriteQueue(settings.memory().copyLimit());
 		this.batches = batches;
 		this.limit = limit;
 		this.clock = new ClockSteps(context.clock());
@@ -393,10 +399,14 @@ public final class InboxRouting {
 
 	/** Stores a dead letter, which is then written to its store like any backlog. */
 	public CompletableFuture<Void> keep(DeadLetter record, BooleanSupplier owed) {
-		LetterIntake intake = new LetterIntake(owed, new CompletableFuture<>());
-		this.inbox.append(DeadLetterFeed.wrap(record, this.context.clock().now()), new int[0],
-				this.waiting.of(QueueKey.Kind.DEAD_LETTER, List.of()), intake);
-		return intake.kept();
+		return this.letterWrites.submit(InboundMemory.weight(record.delivery()), owed, () -> {
+			LetterIntake intake = new LetterIntake(owed, new CompletableFuture<>());
+			if (!intake.isStale()) {
+				this.inbox.append(DeadLetterFeed.wrap(record, this.context.clock().now()), new int[0],
+						this.waiting.of(QueueKey.Kind.DEAD_LETTER, List.of()), intake);
+			}
+			return intake.kept();
+		});
 	}
 
 	/** How many messages wait for a route. */

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.router.support;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.runtime.HeapSize;
 
 /**
  * The shares of the heap that inbound messages and their replies may occupy. All sessions
@@ -66,6 +67,11 @@ public final class InboundMemory {
 		return perSession(BUFFER_LIMIT);
 	}
 
+	/** For each step that copies dead letters; it may be exceeded by one. */
+	public long copyLimit() {
+		return bufferLimit() / 2;
+	}
+
 	public boolean hasRoomForReplies() {
 		return this.replyBytes.get() < BUFFER_LIMIT;
 	}
@@ -75,7 +81,7 @@ public final class InboundMemory {
 	}
 
 	public static int weight(MqttDelivery delivery) {
-		return OVERHEAD + delivery.estimatedSize();
+		return HeapSize.of(OVERHEAD + delivery.estimatedSize());
 	}
 
 	public Account newAccount() {
