@@ -57,14 +57,17 @@ class PresetTests {
 	}
 
 	/** Fails as well if the preset comes to set a further key. */
-	@Test
-	void equalsTheKeysOfItsRelease() throws IOException {
-		MqttProperties spelledOut = bind(Files.readAllLines(Path.of("src/test/resources/baseline/c798cb40/preset.txt"))
+	@ParameterizedTest
+	@CsvSource({ "resilient, c798cb40/preset.txt", "resilient, c43941ba/preset.txt",
+			"replicated, c43941ba/preset-replicated.txt" })
+	void equalsTheKeysOfItsRelease(String name, String file) throws IOException {
+		MqttProperties spelledOut = bind(Files.readAllLines(Path.of("src/test/resources/baseline", file))
 			.stream()
 			.filter((line) -> !line.startsWith("#"))
 			.toArray(String[]::new));
-		MqttProperties preset = bind("preset=resilient");
+		MqttProperties preset = bind("preset=" + name);
 		assertThat(PresetKeys.of(preset)).isEqualTo(PresetKeys.of(spelledOut));
+		assertThat(ReplicaKeys.of(preset)).isEqualTo(ReplicaKeys.of(spelledOut));
 		assertThat(map(preset)).usingRecursiveComparison().isEqualTo(map(spelledOut));
 	}
 

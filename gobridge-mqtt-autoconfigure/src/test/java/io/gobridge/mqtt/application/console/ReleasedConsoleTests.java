@@ -56,6 +56,28 @@ class ReleasedConsoleTests {
 	@ParameterizedTest
 	@EnumSource
 	void everyRequestKeepsItsEffect(WebStack stack, @TempDir Path store) {
+		run("c798cb40", stack, store, () -> {
+			load();
+			repairBacklog();
+			repairDeadLetters();
+			repairStrandedBacklog();
+		});
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void everyAddedRequestKeepsItsEffect(WebStack stack, @TempDir Path store) {
+		run("c43941ba", stack, store, () -> {
+			matchTopics();
+			repairDeadLettersByTopic();
+			inspectTraffic();
+			assertPausedPersistently(this.console.send("pause persistently", 200));
+			repairBacklogByParameter();
+			repairStrandedBacklogByParameter();
+		});
+	}
+
+	private void run(String release, WebStack stack, Path store, ThrowingRunnable requests) {
 		try (ScriptedBroker broker = ScriptedBroker.run().autoRespond()) {
 			stack.runner(store)
 				.withPropertyValues("management.endpoints.web.exposure.include=*",
@@ -64,17 +86,14 @@ class ReleasedConsoleTests {
 						"gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.inbox.enabled=true",
 						"gobridge.mqtt.route.retry.max-retries=0", "gobridge.mqtt.router.unmatched-grace=300ms")
 				.run((context) -> {
-					this.console = new ReleasedConsole("c798cb40", context);
+					this.console = new ReleasedConsole(release, context);
 					this.routes = context.getBean(MqttRouteRegistry.class);
 					this.letters = context.getBean(MqttDeadLetters.class);
 					MqttSession session = context.getBean(MqttSession.class);
 					eventually(() -> assertThat(session.state()).isEqualTo(SessionState.ACTIVE));
 					this.connection = broker.connections().get(0);
 					register("meters", "meters/#");
-					load();
-					repairBacklog();
-					repairDeadLetters();
-					repairStrandedBacklog();
+					requests.run();
 					assertThat(this.console.unsent()).isEmpty();
 				});
 		}
@@ -161,6 +180,91 @@ class ReleasedConsoleTests {
 		this.console.send("redrive group elsewhere", 202);
 		assertHandled("late:1", "late:2");
 		awaitLetters(0);
+	}
+
+	private void matchTopics() throws Exception {
+		assertThat(this.console.send("match", 200).path("routes").findValuesAsString("id")).containsExactly("meters");
+		JsonNode mismatch = this.console.send("mismatch", 200);
+		assertThat(mismatch.path("routes")).isEmpty();
+		assertThat(mismatch.at("/differences/0/expected").asString()).isEqualTo("meters");
+	}
+
+	private void repairDeadLettersByTopic() throws Exception {
+		this.failing = true;
+		deliver("meters/a/1", "deleted", "deleted");
+		deliver("meters/b/1", "redriven");
+		deliver("meters/c", "left");
+		awaitLetters(4);
+		this.failing = false;
+		JsonNode topics = this.console.send("group topics", 200).path("topics");
+		assertThat(topics.findValuesAsString("topic")).startsWith("meters/a/1").hasSize(3);
+		assertThat(topics.at("/0/count").asInt()).isEqualTo(2);
+		assertThat(this.console.send("selected group topics", 200).findValuesAsString("topic"))
+			.containsExactly("meters/b/1");
+		JsonNode part = this.console.send("summary of selection", 200).at("/groups/0");
+		assertThat(part.path("count").asInt()).isOne();
+		assertThat(part.at("/filter/topicFilter").asString()).isEqualTo("meters/b/#");
+		this.console.send("redrive selection", 202);
+		assertHandled("meters:redriven");
+		// It is refused until the redrive has ended.
+		eventually(() -> this.console.send("delete selection", 202));
+		awaitLetters(1);
+	}
+
+	/** With the four earlier messages on three topics, both lists have a second page. */
+	private void inspectTraffic() throws Exception {
+		for (int device = 1; device <= 20; device++) {
+			deliver(((device < 20) ? "meters/d/" : "meters/b/") + device, "reading " + device);
+		}
+		eventually(() -> assertThat(this.handled).hasSize(20));
+		this.handled.clear();
+		JsonNode recent = this.console.send("recent", 200);
+		assertThat(recent.findValuesAsString("payload")).hasSize(20).startsWith("reading 20");
+		assertThat(this.console.send("next recent page", 200, recent.path("next").asString())
+			.findValuesAsString("payload")).containsExactly("deleted", "deleted");
+		JsonNode topics = this.console.send("topics", 200);
+		assertThat(topics.findValuesAsString("topic")).hasSize(20).startsWith("meters/a/1");
+		assertThat(
+				this.console.send("next topics page", 200, topics.path("next").asString()).findValuesAsString("topic"))
+			.containsExactly("meters/b/20");
+	}
+
+	private void repairBacklogByParameter() throws Exception {
+		register("tenant/1", "tenant/#");
+		assertPausedPersistently(this.console.send("pause by parameter", 200));
+		deliver("tenant/b", "skipped", "discarded");
+		deliver("tenant/a", "kept");
+		JsonNode backlog = this.console.send("backlog by parameter", 200);
+		assertThat(backlog.findValuesAsString("payload")).containsExactly("skipped", "discarded", "kept");
+		assertThat(payloads(this.console.export("export by parameter"))).containsExactly("skipped", "discarded",
+				"kept");
+		this.console.send("skip by parameter", 200, backlog.at("/messages/0/id").asString());
+		this.console.send("discard by parameter", 202,
+				this.console.send("count by parameter", 400).path("confirm").asString());
+		this.console.send("resume by parameter", 200);
+		assertHandled("tenant/1:kept");
+		awaitLetters(2);
+		assertThat(this.console.send("recent by parameter", 200).findValuesAsString("payload")).startsWith("kept");
+		assertThat(this.console.send("topics by parameter", 200).findValuesAsString("topic"))
+			.containsExactly("tenant/b", "tenant/a");
+	}
+
+	private void repairStrandedBacklogByParameter() {
+		this.routes.pause("tenant/1").join();
+		deliver("tenant/a", "moved");
+		deliver("tenant/b", "stranded");
+		this.routes.unregister("tenant/1").join();
+		register("heir", "tenant/a");
+		eventually(() -> this.console.send("move by parameter", 202));
+		assertHandled("heir:moved");
+		eventually(() -> this.console.send("dead-letter by parameter", 202));
+		awaitLetters(3);
+	}
+
+	private static void assertPausedPersistently(JsonNode route) {
+		assertThat(route.path("state").asString()).isEqualTo("PAUSED");
+		assertThat(route.at("/pause/persistent").asBoolean()).isTrue();
+		assertThat(route.at("/pause/stored").asBoolean()).isTrue();
 	}
 
 	private void register(String id, String filter) {
