@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.store.EmbeddedStore;
 import io.gobridge.mqtt.store.ReleasedData;
@@ -42,6 +43,22 @@ class ReleasedCausesTests {
 				assertThat(letter.delivery().payload()).asString().isEqualTo("21,5");
 			});
 		}
+	}
+
+	@ParameterizedTest
+	@MethodSource("io.gobridge.mqtt.store.ReleasedData#fifth")
+	void asAReleaseStoredThem(ReleasedData data) {
+		DeadLetterStore store = data.deadLetters();
+		Instant later = ReleasedData.TIME.plusSeconds(3600);
+		StoredRetry retry = data.retries("billing/caused").take(later, later, later, 1).join().messages().get(0);
+		List<String> frames = IntStream.rangeClosed(1, 16).mapToObj("com.example.A.b(A.java:%d)"::formatted).toList();
+		assertThat(List.of(store.find("caused").orElseThrow(), store.find("causedoutbound").orElseThrow(),
+				retry.message()))
+			.allSatisfy(
+					(letter) -> assertThat(letter.causes()).containsExactly(
+							new DeadLetterCause("io.gobridge.mqtt.route.MqttConversionException", "No valid Zähler",
+									List.of(), 0, true),
+							new DeadLetterCause("java.lang.NumberFormatException", null, frames, 84, false)));
 	}
 
 	@ParameterizedTest

@@ -47,7 +47,7 @@ class ReleasedRedrivesTests {
 	}
 
 	@ParameterizedTest
-	@MethodSource("io.gobridge.mqtt.store.ReleasedData#fourth")
+	@MethodSource({ "io.gobridge.mqtt.store.ReleasedData#fourth", "io.gobridge.mqtt.store.ReleasedData#fifth" })
 	void asAReleaseStoredThem(ReleasedData data) {
 		DeadLetterStore store = data.deadLetters();
 		assertRedrives(store,

@@ -9,6 +9,7 @@ import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
 import io.gobridge.mqtt.store.DatabaseKind;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import org.springframework.core.io.ClassPathResource;
@@ -33,11 +34,10 @@ class ReleasedKeysTests {
 
 	@Tag("slow")
 	@ParameterizedTest
-	@EnumSource
-	void keysOfAllThreeFormsMatch(DatabaseKind kind) {
-		DataSource database = kind.createEmpty();
-		new ResourceDatabasePopulator(new ClassPathResource("released-data/c798cb40/keys-" + kind.platform() + ".sql"))
-			.execute(database);
+	@CsvSource({ "c798cb40, H2", "c798cb40, POSTGRESQL", "c798cb40, MARIADB", "c43941ba, H2", "c43941ba, POSTGRESQL",
+			"c43941ba, MARIADB" })
+	void keysOfAllThreeFormsMatch(String release, DatabaseKind kind) {
+		DataSource database = restore(release, kind);
 
 		assertThat(KeyedApplication.deliver(database, topicsOf("known", "new")))
 			.containsExactlyInAnyOrderElementsOf(topicsOf("new"));
@@ -51,6 +51,32 @@ class ReleasedKeysTests {
 		assertThat(KeyedApplication.deliver(database, topicsOf("known", "sorted", "newer"),
 				"gobridge.mqtt.route.deduplication-keys=sorted"))
 			.containsExactlyInAnyOrderElementsOf(topicsOf("newer"));
+	}
+
+	/** PostgreSQL does not commit implicitly, so it has no pending claims. */
+	@Tag("slow")
+	@ParameterizedTest
+	@EnumSource(names = { "H2", "MARIADB" })
+	void aPendingClaimDoesNotCount(DatabaseKind kind) {
+		DataSource database = restore("c43941ba", kind);
+		int keys = KeyedRoutes.keys(database);
+
+		KeyedRoutes.application(database).run((context) -> {
+			KeyedRoutes routes = new KeyedRoutes(context);
+			routes.registerRaw("archive");
+			assertThat(routes.handle("archive", "{\"id\":\"handled\"}", "{\"id\":\"failed\"}"))
+				.containsExactly(Verdict.DUPLICATE, Verdict.NEW);
+			assertThat(routes.handle("archive", "{\"id\":\"failed\"}")).containsExactly(Verdict.DUPLICATE);
+		});
+		assertThat(KeyedRoutes.keys(database)).as("the pending key had a row").isEqualTo(keys);
+	}
+
+	private static DataSource restore(String release, DatabaseKind kind) {
+		DataSource database = kind.createEmpty();
+		new ResourceDatabasePopulator(
+				new ClassPathResource("released-data/" + release + "/keys-" + kind.platform() + ".sql"))
+			.execute(database);
+		return database;
 	}
 
 	private static List<String> topicsOf(String... devices) {

@@ -13,6 +13,7 @@ import io.gobridge.mqtt.ledger.JdbcSubscriptionLedger;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.RecordFiles;
+import io.gobridge.mqtt.store.ReleasedData;
 import io.gobridge.mqtt.store.StoreException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
@@ -38,9 +41,18 @@ class ReleasedPausesTests {
 			new Pause("tenant/ä 1+#", "default", true, false, SINCE, List.of()),
 			new Pause("alarms", "default", false, true, SINCE, List.of()));
 
-	@Test
-	void inADirectory() throws IOException {
-		Path fixture = new ClassPathResource("released-data/pause-1").getFile().toPath();
+	@Tag("slow")
+	@ParameterizedTest
+	@MethodSource("io.gobridge.mqtt.store.ReleasedData#fifth")
+	void inTheLedgerOfARelease(ReleasedData data) {
+		assertThat(LedgerPauseStore.of(data.ledger(), "paused").read().join())
+			.containsExactlyInAnyOrderElementsOf(PAUSES);
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "pause-1", "c43941ba" })
+	void inADirectory(String name) throws IOException {
+		Path fixture = new ClassPathResource("released-data/" + name).getFile().toPath();
 		assertThat(directory(fixture).read().join()).containsExactlyInAnyOrderElementsOf(PAUSES);
 	}
 

@@ -74,23 +74,26 @@ public final class ReleasedData implements AutoCloseable {
 
 	/** From the second release on. */
 	public static Stream<ReleasedData> second() {
-		return Stream.concat(
-				Stream.of("0fc4182", "21927824", "c798cb40").map((release) -> new ReleasedData(release, null, false)),
-				secondInDatabases());
+		return Stream.concat(Stream.of("0fc4182", "21927824", "c798cb40", "c43941ba")
+			.map((release) -> new ReleasedData(release, null, false)), secondInDatabases());
 	}
 
 	public static Stream<ReleasedData> secondInDatabases() {
 		return Stream.concat(Stream.concat(databases("0fc4182", false), databases("0fc4182", true)),
-				Stream.concat(databases("21927824", true), databases("c798cb40", true)));
+				Stream.of("21927824", "c798cb40", "c43941ba").flatMap((release) -> databases(release, true)));
 	}
 
 	/** From the third release on. */
 	public static Stream<ReleasedData> third() {
-		return Stream.concat(stores("21927824"), fourth());
+		return Stream.of("21927824", "c798cb40", "c43941ba").flatMap(ReleasedData::stores);
 	}
 
 	public static Stream<ReleasedData> fourth() {
 		return stores("c798cb40");
+	}
+
+	public static Stream<ReleasedData> fifth() {
+		return stores("c43941ba");
 	}
 
 	private static Stream<ReleasedData> stores(String release) {
@@ -113,6 +116,10 @@ public final class ReleasedData implements AutoCloseable {
 		return "c798cb40".equals(this.release);
 	}
 
+	public boolean isFifthRelease() {
+		return "c43941ba".equals(this.release);
+	}
+
 	public boolean isEmbedded() {
 		return this.kind == null;
 	}
@@ -127,7 +134,11 @@ public final class ReleasedData implements AutoCloseable {
 	}
 
 	public RetryStore retries() {
-		return (this.kind != null) ? new JdbcRetryStore(jdbc(), OWNER) : new EmbeddedRetryStore(embedded(), OWNER);
+		return retries(OWNER);
+	}
+
+	public RetryStore retries(String owner) {
+		return (this.kind != null) ? new JdbcRetryStore(jdbc(), owner) : new EmbeddedRetryStore(embedded(), owner);
 	}
 
 	public Outbox outbox() {

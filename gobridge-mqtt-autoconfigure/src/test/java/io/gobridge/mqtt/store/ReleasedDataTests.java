@@ -77,10 +77,11 @@ class ReleasedDataTests {
 			expected.add(metadata("outbound", "PUBLISH_REFUSED", 4, DeadLetterDirection.OUT));
 			expected.add(metadata("cut", "OVER_LIMIT", 400_000, DeadLetterDirection.IN));
 		}
-		if (data.isThirdRelease() || data.isFourthRelease()) {
+		boolean fromFourth = data.isFourthRelease() || data.isFifthRelease();
+		if (data.isThirdRelease() || fromFourth) {
 			codes.addAll(List.of("ROUTE_MISSING", "KEY_MISSING", "KEY_REUSED"));
 		}
-		if (data.isFourthRelease()) {
+		if (fromFourth) {
 			codes.addAll(List.of("PROCESS_CRASHED", "SKIPPED"));
 		}
 		codes.forEach((code) -> expected
@@ -91,10 +92,14 @@ class ReleasedDataTests {
 				false, null, null, null, null, true, UserProperties.empty(), List.of(), "other", TIME);
 		expected.add(new DeadLetterMetadata("bare", "other", null, "t", null, 1, false, 0, DeadLetterCode.REJECTED,
 				null, null, 0, TIME, TIME.plusSeconds(1), DeadLetterDirection.IN));
-		if (data.isFourthRelease()) {
+		if (fromFourth) {
 			// Their identifiers are generated. ReleasedRedrivesTests checks their fields.
 			expected
 				.addAll(store.list(null, 100).stream().filter((letter) -> "meters".equals(letter.route())).toList());
+		}
+		if (data.isFifthRelease()) {
+			expected.add(caused("caused", DeadLetterDirection.IN));
+			expected.add(caused("causedoutbound", DeadLetterDirection.OUT));
 		}
 		assertThat(store.list(null, 100)).containsExactlyInAnyOrderElementsOf(expected);
 	}
@@ -169,6 +174,12 @@ class ReleasedDataTests {
 		return new DeadLetterMetadata(id, "default", "plant", "plant/ä/😀", "plant/+/+", 2, true, payloadSize,
 				DeadLetterCode.valueOf(code), "java.lang.IllegalStateException", "it's 5 €", 3, TIME,
 				TIME.plusSeconds(1), direction);
+	}
+
+	private static DeadLetterMetadata caused(String id, DeadLetterDirection direction) {
+		return new DeadLetterMetadata(id, "other", null, "t", null, 1, false, 0, DeadLetterCode.REJECTED,
+				"io.gobridge.mqtt.route.MqttConversionException", "No valid Zähler", 0, TIME, TIME.plusSeconds(1),
+				direction);
 	}
 
 	private static LedgerIdentity identity(String clientId) {

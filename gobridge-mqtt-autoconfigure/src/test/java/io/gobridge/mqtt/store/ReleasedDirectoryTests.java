@@ -14,6 +14,9 @@ import io.gobridge.mqtt.route.MqttRoute;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -25,16 +28,22 @@ import static org.awaitility.Awaitility.await;
 /**
  * Takes over the whole directory of a release that was killed while it had the preset.
  */
+@ParameterizedClass
+@ValueSource(strings = { "c798cb40", "c43941ba" })
 class ReleasedDirectoryTests {
 
 	private final Meters meters = new Meters();
+
+	@Parameter
+	String release;
 
 	@TempDir
 	Path store;
 
 	@BeforeEach
 	void restore() throws IOException {
-		FileSystemUtils.copyRecursively(Path.of("src/test/resources/released-data/c798cb40/preset"), this.store);
+		FileSystemUtils.copyRecursively(Path.of("src/test/resources/released-data", this.release, "preset"),
+				this.store);
 	}
 
 	@Test

@@ -207,8 +207,8 @@ class SchemaMigrationTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void tablesOfTheThirdAndFourthReleaseBecomeCurrent(DatabaseKind kind) {
-		for (String release : List.of("21927824", "c798cb40")) {
+	void tablesFromTheThirdReleaseOnBecomeCurrent(DatabaseKind kind) {
+		for (String release : List.of("21927824", "c798cb40", "c43941ba")) {
 			DataSource database = kind.createAsOf(release);
 			initialize(database);
 			assertCurrent(kind, database);

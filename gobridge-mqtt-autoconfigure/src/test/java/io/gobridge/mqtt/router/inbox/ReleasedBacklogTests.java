@@ -7,6 +7,9 @@ import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.inbox.queue.BacklogOrder;
 import io.gobridge.mqtt.router.failure.HeldDeadLetters;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.util.FileSystemUtils;
 
@@ -14,7 +17,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 /** Continues the inboxes that a release left behind when it was killed. */
+@ParameterizedClass
+@ValueSource(strings = { "c798cb40", "c43941ba" })
 class ReleasedBacklogTests extends BacklogFixture {
+
+	@Parameter
+	String release;
 
 	@Test
 	void journalTellsOfTheThirdCrashWithOneMessage() throws IOException {
@@ -39,7 +47,7 @@ class ReleasedBacklogTests extends BacklogFixture {
 	}
 
 	private void restore(String fixture) throws IOException {
-		FileSystemUtils.copyRecursively(Path.of("src/test/resources/released-data/c798cb40", fixture), inbox());
+		FileSystemUtils.copyRecursively(Path.of("src/test/resources/released-data", this.release, fixture), inbox());
 	}
 
 }
