@@ -170,14 +170,16 @@ public final class RecordedHistory implements SessionHistory {
 			return null;
 		}
 		String prefix = this.settings.prefix();
-		return new MigrationRequired(
-				"the broker has kept a session (Session Present = 1) of whose subscriptions nothing is recorded, so they "
-						+ "may deliver messages that nobody handles. Another instance is running with this client id, or "
-						+ "this is the wrong " + this.ledger.place() + ", or " + prefix
-						+ "ledger.store has changed, or the record was lost, or another client library has made the session",
+		return new MigrationRequired("another instance or developer may use the same " + prefix
+				+ "client-id: the broker has kept a session "
+				+ "(Session Present = 1) of whose subscriptions nothing is recorded. If not, this is the wrong "
+				+ this.ledger.place() + ", or " + prefix
+				+ "ledger.store has changed, or the record was lost, or another client library has made the session",
 				List.of(),
-				List.of("stop the other one if another instance is running, and restore the ledger of the older installation ("
-						+ prefix + "store.path or its database)",
+				List.of("set a " + prefix
+						+ "client-id of your own if somebody else uses this one, since the other ways "
+						+ "would take messages from them",
+						"restore the ledger of the older installation (" + prefix + "store.path or its database)",
 						"name the exact filters that the older installation has left behind in " + prefix
 								+ "ledger.baseline, or by POST to ledger/baseline of the endpoint 'mqtt'",
 						"let the broker discard the session and the messages in it, once, by " + prefix

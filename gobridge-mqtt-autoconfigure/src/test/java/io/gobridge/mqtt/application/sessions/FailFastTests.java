@@ -65,8 +65,7 @@ class FailFastTests {
 			assertFails(at(broker.url()), "or another client library has made the session",
 					"gobridge.mqtt.ledger.baseline");
 			assertFails(at(broker.url()),
-					"Another instance is running with this client id, or this is the wrong store path "
-							+ this.folder.toAbsolutePath().resolve("store"),
+					"If not, this is the wrong store path " + this.folder.toAbsolutePath().resolve("store"),
 					"gobridge.mqtt.ledger.unknown-history=clean");
 		}
 	}

@@ -233,7 +233,7 @@ class MigrationOnBrokersTests {
 					assertThat(reconcile.path("state").asString()).isEqualTo("MIGRATION_REQUIRED");
 					assertThat(texts(reconcile.path("migration").path("filters"))).contains("drained/b/#")
 						.isSubsetOf(left);
-					assertThat(texts(reconcile.path("migration").path("waysOut"))).hasSize(3);
+					assertThat(texts(reconcile.path("migration").path("waysOut"))).hasSize(4);
 					assertThat(texts(reconcile.path("ledger"))).contains(left);
 					assertThat(version.migrations).singleElement()
 						.satisfies((event) -> assertThat(event.migration().filters()).contains("drained/b/#"));
@@ -315,7 +315,7 @@ class MigrationOnBrokersTests {
 
 		private static void awaitMigration(PacketTap tap, MqttSession session) {
 			await().atMost(PATIENCE).until(() -> session.state() == SessionState.MIGRATION_REQUIRED);
-			assertThat(Objects.requireNonNull(session.snapshot().migration()).waysOut()).hasSize(3);
+			assertThat(Objects.requireNonNull(session.snapshot().migration()).waysOut()).hasSize(4);
 			assertThat(tap.acknowledged()).isEmpty();
 		}
 
