@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import io.gobridge.mqtt.ledger.LastSeen;
 import io.gobridge.mqtt.ledger.LedgerHistory;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
+import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,23 +68,41 @@ public final class AbandonedSessionDetector {
 		// First, since it runs a migration that an unavailable database has postponed.
 		List<LedgerHistory> own = ownHistories();
 		String application = this.inventory.application();
+		RecordedAddresses addresses = new RecordedAddresses(this.store);
 		List<Candidate> found = new ArrayList<>();
 		this.store.clientIds(application).forEach((identity, clientId) -> {
-			Candidate candidate = new Candidate(identity, clientId);
+			Candidate candidate = new Candidate(identity, clientId, addresses.of(identity));
 			if (!this.inventory.isConfigured(identity) && !candidate.resolve(own, now)) {
 				found.add(candidate);
 			}
 		});
 		this.ledgers.forEach((identity, assignment) -> {
-			String clientId = assignment.settings().session().clientId();
-			if (this.store.recordOwner(identity, application, clientId) && !found.isEmpty() && !application.isEmpty()) {
-				logger.info(
-						"Session '{}': client id '{}' is new. This application also has broker sessions as {}. "
-								+ "If it replaces one, set gobridge.mqtt.retired[0].client-id to that one",
-						assignment.session(), clientId, found.stream().map((other) -> other.clientId).toList());
+			SessionSettings session = assignment.settings().session();
+			addresses.record(identity, session.addresses());
+			if (this.store.recordOwner(identity, application, session.clientId()) && !found.isEmpty()
+					&& !application.isEmpty()) {
+				announce(assignment.session(), session.clientId(), found);
 			}
 		});
 		return found;
+	}
+
+	private void announce(String session, String clientId, List<Candidate> others) {
+		List<String> elsewhere = others.stream()
+			.filter((other) -> other.clientId.equals(clientId))
+			.map((other) -> Objects.requireNonNullElse(other.address, "an earlier address or cluster-id"))
+			.toList();
+		if (elsewhere.isEmpty()) {
+			logger.info(
+					"Session '{}': client id '{}' is new. This application also has broker sessions as {}. "
+							+ "If it replaces one, set gobridge.mqtt.retired[0].client-id to that one",
+					session, clientId, others.stream().map((other) -> other.clientId).toList());
+		}
+		else {
+			logger.info("Session '{}': client id '{}' also has a session at {}. If that is the same broker, retire "
+					+ "nothing. If you have left that broker, set gobridge.mqtt.retired[0].url to its address, and "
+					+ "gobridge.mqtt.retired[0].client-id", session, clientId, String.join(" and at ", elsewhere));
+		}
 	}
 
 	private List<LedgerHistory> ownHistories() {
@@ -106,6 +125,8 @@ public final class AbandonedSessionDetector {
 
 		private final String clientId;
 
+		private final @Nullable String address;
+
 		private Instant due = Instant.MIN;
 
 		private @Nullable LastSeen seen;
@@ -114,9 +135,10 @@ public final class AbandonedSessionDetector {
 
 		private int missed;
 
-		Candidate(LedgerIdentity identity, String clientId) {
+		Candidate(LedgerIdentity identity, String clientId, @Nullable String address) {
 			this.identity = identity;
 			this.clientId = clientId;
+			this.address = address;
 		}
 
 		boolean isDue(Instant now) {
@@ -145,11 +167,12 @@ public final class AbandonedSessionDetector {
 			this.due = now.plus(current.renewalInterval());
 			if (this.missed == MISSED_RENEWALS && isSameApplication(history, own)) {
 				logger
-					.warn("The database records {} subscription(s) of this application for client id '{}', which no instance "
+					.warn("The database records {} subscription(s) of this application for client id '{}'{}, which no instance "
 							+ "has used since {}: {}. The broker may still queue messages for them. To keep those as dead letters, "
 							+ "set gobridge.mqtt.retired[0].client-id to it, and its url if the broker changed. "
 							+ "Ignore this if its instance will return, or if only the address or cluster-id of the same broker changed",
-							history.entries().size(), this.clientId, current.at(),
+							history.entries().size(), this.clientId,
+							(this.address != null) ? " at " + this.address : "", current.at(),
 							StoreInventory.shown(history.filters()));
 			}
 			return this.missed >= MISSED_RENEWALS;

@@ -16,6 +16,7 @@ import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.stores.DatabaseStores;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.DeadLetterQuery;
@@ -72,8 +73,10 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
+import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -327,6 +330,41 @@ class StoreImportTests {
 			await().atMost(Duration.ofSeconds(90)).until(() -> this.output.getAll().contains("which no instance"));
 			awaitWarning("1 subscription", "[in/", "'old" + this.id, "retired[0].client-id");
 			assertThat(this.output).contains("client id '" + this.id + "' is new");
+		});
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "true", "false" })
+	void changedAddressIsNotTakenForANewClientId(boolean recorded) {
+		ApplicationContextRunner application = application("app", "jdbc");
+		leaveSession(application, "");
+		if (!recorded) {
+			// Earlier releases did not record the address.
+			new JdbcTemplate(this.database).update("DELETE FROM GOBRIDGE_LEDGER_OWNER WHERE APPLICATION_NAME <> 'app'");
+		}
+		try (ScriptedBroker moved = ScriptedBroker.run().autoRespond()) {
+			application.withPropertyValues("gobridge.mqtt.url=" + moved.url())
+				.run((context) -> await().until(() -> this.output.getAll().contains("retired[0].client-id")));
+		}
+		assertThat(this.output).doesNotContain("is new")
+			.contains("client id '" + this.id + "' also has a session at "
+					+ (recorded ? broker.url() : "an earlier address or cluster-id"), "retired[0].url");
+	}
+
+	@Test
+	void anAddressOfFormat1IsRead() {
+		ApplicationContextRunner application = application("billing", "jdbc")
+			.withPropertyValues("gobridge.mqtt.client-id=billing-1", "gobridge.mqtt.auto-startup=false");
+		new ResourceDatabasePopulator(new ClassPathResource("released-data/address-1/owners.sql"))
+			.execute(this.database);
+		LedgerIdentity old = LedgerIdentity.of("mqtts://old-broker.example.org", "billing-1");
+		SubscriptionLedger ledger = new JdbcSubscriptionLedger(new JdbcStore(this.database, Runnable::run));
+		ledger.remember(old, List.of(new LedgerEntry(TopicFilter.of("in/#"), 2))).join();
+		ledger.seen(old, new LastSeen(Instant.now(), 86_400)).join();
+		application.run((context) -> {
+			StoreInventory inventory = context.getBean(StoreInventory.class);
+			new AbandonedSessionDetector(inventory, inventory.stores().get(1)).check(Instant.now());
+			await().until(() -> this.output.getAll().contains("also has a session at mqtts://old-broker.example.org"));
 		});
 	}
 
