@@ -183,7 +183,7 @@ final class PropertiesMapper {
 			.receiveMaximum(ReplicaKeys.of(this.properties).receiveMaximum())
 			.maxPayloadSize(maxPayloadSize())
 			.will(will(session.getWill()))
-			.reconnect(new ReconnectSettings(reconnect.getInitialDelay(), reconnect.getMaxDelay(),
+			.reconnect(new ReconnectSettings(reconnect.getInitialDelay(), reconnect.configuredMaxDelay(),
 					reconnect.getMultiplier()))
 			.drainTimeout(this.properties.getShutdown().getDrainTimeout())
 			.failFast(session.isFailFast());

@@ -49,7 +49,8 @@ final class OutboxSender {
 
 	static final Duration POLL = Duration.ofMillis(500);
 
-	private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+	/** Any less would give up sooner on a message that is refused without a reason. */
+	private static final Duration LONGEST_PAUSE = Duration.ofSeconds(8);
 
 	/** How many messages are taken from the outbox at a time. */
 	private static final int WINDOW = 1024;

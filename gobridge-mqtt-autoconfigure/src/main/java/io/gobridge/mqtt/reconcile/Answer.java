@@ -93,12 +93,10 @@ sealed interface Answer {
 
 		private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
 
-		private static final Duration LAST_RETRY = Duration.ofSeconds(30);
-
 		static Refusal after(@Nullable Refusal before, int code, @Nullable String reason, long now) {
 			int attempts = (before != null) ? before.attempts + 1 : 1;
 			return new Refusal(code, reason, attempts,
-					now + Backoff.delay(FIRST_RETRY, 2, attempts - 1, LAST_RETRY).toNanos());
+					now + Backoff.delay(FIRST_RETRY, 2, attempts - 1, Backoff.LONGEST_IN_OUTAGE).toNanos());
 		}
 
 		static Refusal forConnection(int code, String reason) {

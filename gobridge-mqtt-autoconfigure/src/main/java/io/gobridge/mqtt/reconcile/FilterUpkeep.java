@@ -14,6 +14,7 @@ import io.gobridge.mqtt.router.support.BrokerQuirks;
 import io.gobridge.mqtt.router.support.InboundActivity;
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.session.ConnectionEpoch;
@@ -52,6 +53,8 @@ final class FilterUpkeep {
 
 	/** Completes when everything being written to the ledger is done. */
 	private CompletableFuture<Void> writing = CompletableFuture.completedFuture(null);
+
+	private final LogLimit.Thinning failedWrites = new LogLimit.Thinning();
 
 	private volatile boolean applicationReady;
 
@@ -203,7 +206,10 @@ final class FilterUpkeep {
 	private CompletableFuture<Void> write(List<ManagedFilter> filters, CompletableFuture<Void> written, String failed) {
 		filters.forEach(this.book::put);
 		CompletableFuture<Void> known = written.whenComplete((done, failure) -> {
-			if (failure != null) {
+			if (failure == null) {
+				this.failedWrites.reset();
+			}
+			else if (this.failedWrites.isDue(this.ports.clock().nanoTime())) {
 				logger.warn("Session '{}': {} {}: {}. Retrying", this.ports.session(), filters.size(), failed,
 						Futures.unwrap(failure).getMessage());
 			}

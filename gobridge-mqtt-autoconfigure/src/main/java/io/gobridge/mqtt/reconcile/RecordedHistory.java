@@ -64,6 +64,9 @@ public final class RecordedHistory implements SessionHistory {
 	/** Whether filters were subscribed in the session. */
 	private boolean subscribed;
 
+	/** Every attempt to connect asks again. */
+	private boolean cleanStartLogged;
+
 	private @Nullable LastSeen lastSeen;
 
 	/** According to the ledger. */
@@ -103,6 +106,7 @@ public final class RecordedHistory implements SessionHistory {
 
 	@Override
 	public void renew() {
+		this.cleanStartLogged = false;
 		this.knowledge = Knowledge.UNKNOWN;
 	}
 
@@ -152,7 +156,8 @@ public final class RecordedHistory implements SessionHistory {
 	@Override
 	public boolean wantsCleanStart() {
 		boolean clean = this.knowledge == Knowledge.UNKNOWN && this.unknownHistory == UnknownHistory.CLEAN;
-		if (clean) {
+		if (clean && !this.cleanStartLogged) {
+			this.cleanStartLogged = true;
 			logger.warn("Session '{}': nothing is recorded of the subscriptions that the broker may have "
 					+ "kept, so it is told to discard the session and the messages in it, as "
 					+ "ledger.unknown-history is clean", this.settings.session());

@@ -10,6 +10,8 @@ final class LostException extends Exception {
 
 	private static final long serialVersionUID = 1L;
 
+	private static final int SERVER_BUSY = 0x89;
+
 	private final transient Disconnection reason;
 
 	private final boolean connected;
@@ -34,6 +36,16 @@ final class LostException extends Exception {
 	boolean isRefused() {
 		return switch (this.reason.kind()) {
 			case REFUSED, TLS_FAILED, NO_CREDENTIALS -> true;
+			default -> false;
+		};
+	}
+
+	/** Whether the broker is away, or says that it cannot serve yet. */
+	boolean isOutage() {
+		return switch (this.reason.kind()) {
+			case UNREACHABLE -> true;
+			case REFUSED ->
+				this.reason.reasonCode() == ReasonCodes.SERVER_UNAVAILABLE || this.reason.reasonCode() == SERVER_BUSY;
 			default -> false;
 		};
 	}

@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 
 import io.gobridge.mqtt.ledger.LedgerHistory;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.BrokerConnector;
@@ -19,6 +20,7 @@ import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.session.event.MqttSessionEvent;
 import io.gobridge.mqtt.session.event.MqttSessionRetiredEvent;
+import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,6 +88,8 @@ public final class Retirement {
 
 	private boolean warned;
 
+	private volatile boolean outage;
+
 	/** How often in a row the connection was cut before anything was achieved. */
 	private int cuts;
 
@@ -131,12 +135,20 @@ public final class Retirement {
 	 * @throws InterruptedException if the application stops
 	 */
 	boolean attempt(boolean requested) throws InterruptedException {
+		this.outage = false;
 		try (Claim claim = this.claims.get()) {
 			return isHeld(claim) && attempt(requested, claim);
 		}
 		catch (RuntimeException ex) {
+			this.outage = Futures.unwrap(ex) instanceof StoreException failure
+					&& failure.getKind() == StoreException.Kind.UNAVAILABLE;
 			return failed(String.valueOf(ex.getMessage()));
 		}
+	}
+
+	/** Whether the last attempt failed because the broker or the store was away. */
+	boolean isInOutage() {
+		return this.outage;
 	}
 
 	private boolean attempt(boolean requested, Claim claim) throws InterruptedException {
@@ -150,6 +162,7 @@ public final class Retirement {
 		}
 		catch (LostException ex) {
 			if (!isTakenBack(ex)) {
+				this.outage = ex.isOutage();
 				return failed(ex.getMessage() + (ex.isRefused()
 						? ". Check url, username, password and ssl under " + this.retired.key() : ""));
 			}

@@ -25,7 +25,8 @@ import org.springframework.context.SmartLifecycle;
 /**
  * Ends the sessions that are no longer needed, a few at a time, beside everything else:
  * neither the start nor the sessions in use wait for it. What cannot be ended yet is
- * tried again, after a minute at first and every hour in the end.
+ * tried again: within seconds during an outage, and otherwise after a minute at first and
+ * every hour in the end.
  */
 public final class Retirements implements SmartLifecycle {
 
@@ -300,7 +301,7 @@ public final class Retirements implements SmartLifecycle {
 					this.requested = false;
 				}
 				else {
-					schedule(this.backoff.next());
+					schedule(this.retirement.isInOutage() ? Backoff.LONGEST_IN_OUTAGE : this.backoff.next());
 				}
 			});
 		}

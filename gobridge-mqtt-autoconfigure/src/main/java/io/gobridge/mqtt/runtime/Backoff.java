@@ -7,6 +7,12 @@ import java.time.Duration;
  */
 public final class Backoff {
 
+	/**
+	 * The longest delay while a dependency is away, so that its return is noticed within
+	 * seconds.
+	 */
+	public static final Duration LONGEST_IN_OUTAGE = Duration.ofSeconds(5);
+
 	private final Duration first;
 
 	private final Duration last;

@@ -138,6 +138,36 @@ public final class LogLimit {
 
 	}
 
+	/**
+	 * Spaces the lines about a failure that is retried every few seconds, up to two
+	 * minutes apart. Not thread-safe.
+	 */
+	public static final class Thinning {
+
+		private final Backoff pauses = new Backoff(Duration.ofSeconds(2), Duration.ofMinutes(2));
+
+		private boolean failing;
+
+		private long next;
+
+		/** Whether the line for a failure at this time is to be written. */
+		public boolean isDue(long nanoTime) {
+			if (this.failing && nanoTime - this.next < 0) {
+				return false;
+			}
+			this.failing = true;
+			this.next = nanoTime + this.pauses.next().toNanos();
+			return true;
+		}
+
+		/** The failure has passed, so the next one is written at once. */
+		public void reset() {
+			this.failing = false;
+			this.pauses.reset();
+		}
+
+	}
+
 	private static final class Window {
 
 		private final Object kind;

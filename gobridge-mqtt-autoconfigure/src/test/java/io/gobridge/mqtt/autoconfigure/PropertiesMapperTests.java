@@ -21,6 +21,7 @@ import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.MqttCredentialsProvider;
+import io.gobridge.mqtt.session.ReconnectSettings;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionProtocol;
 import io.gobridge.mqtt.session.SessionSettings;
@@ -151,6 +152,17 @@ class PropertiesMapperTests {
 		assertThat(set).isEqualTo(new StoreSettings(Path.of("/var/lib/orders"), LedgerStorage.JDBC,
 				List.of(TopicFilter.of("a/#"), TopicFilter.of("$share/g/b/+")), UnknownHistory.CLEAN,
 				DeadLetterStorage.TOPIC, "dead/orders/kept", 7, null));
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "multiplier=2, PT5S, PT2M", "max-delay=5s, PT5S, PT5S", "max-delay=2m, PT2M, PT2M",
+			"initial-delay=20s, PT20S, PT2M", "initial-delay=3m, PT3M, PT3M" })
+	void onlyAnUnsetMaxDelayDependsOnTheFailure(String key, Duration inOutage, Duration afterRefusal) {
+		ReconnectSettings settings = map("default", null, "client-id=c", "url=mqtt://broker", "reconnect." + key)
+			.session()
+			.reconnect();
+		assertThat(settings.maxDelay()).isEqualTo(inOutage);
+		assertThat(settings.maxDelayAfterRefusal()).isEqualTo(afterRefusal);
 	}
 
 	@Test

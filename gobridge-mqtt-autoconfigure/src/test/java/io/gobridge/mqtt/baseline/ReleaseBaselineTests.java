@@ -80,12 +80,25 @@ class ReleaseBaselineTests {
 			assertThat(baseline.subjects()).as("%s of %s", file, release).isNotEmpty();
 			Path conflicts = release.toPath().resolve("superseded.txt");
 			List<String> superseded = Files.exists(conflicts) ? Files.readAllLines(conflicts) : List.of();
-			baseline.breaksIn(current.apply(baseline))
+			Surface now = current.apply(baseline);
+			List<String> corrected = corrected(now);
+			baseline.breaksIn(now)
 				.stream()
-				.filter((found) -> !superseded.contains(found))
+				.filter((found) -> !superseded.contains(found) && !corrected.contains(found))
 				.forEach((found) -> breaks.add(release.getName() + " " + found));
 		}
 		return breaks;
+	}
+
+	/** The breaks that {@code corrected.txt} excuses in this build. */
+	private static List<String> corrected(Surface now) throws IOException {
+		return Files.readAllLines(BASELINES.resolve("corrected.txt"))
+			.stream()
+			.filter((line) -> !line.isBlank() && !line.startsWith("#"))
+			.map((line) -> line.split(" \\| "))
+			.filter((parts) -> now.traits(parts[0]).contains(parts[2]))
+			.map((parts) -> parts[0] + ": no longer " + parts[1])
+			.toList();
 	}
 
 	private static void assertNone(List<String> breaks) {

@@ -425,6 +425,17 @@ class DurableOutboxTests {
 	}
 
 	@Test
+	void aQuotaThatLastsIsTriedWithinSeconds() {
+		connect();
+		publish("a", PublishOptions.builder().timeout(Duration.ofHours(1)).build());
+		for (int time = 1; time <= 10; time++) {
+			assertThat(this.connection.sent()).as("time %s", time).containsExactly("a");
+			answer(PublishAnswer.PUBACK, "a", 0x97);
+			this.loop.advance(Duration.ofSeconds(8));
+		}
+	}
+
+	@Test
 	void anErrorWithoutAReasonIsTriedFiveTimes() {
 		connect();
 		publish("a", PublishOptions.builder().timeout(Duration.ofHours(1)).build());

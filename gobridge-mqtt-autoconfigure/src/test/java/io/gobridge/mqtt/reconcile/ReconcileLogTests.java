@@ -55,6 +55,29 @@ class ReconcileLogTests {
 	}
 
 	@Test
+	void aLedgerThatStaysAwayIsLoggedEverMoreSeldom(CapturedOutput output) {
+		ScriptedLedger ledger = new ScriptedLedger();
+		ReconcileFixture fixture = new ReconcileFixture(ledger, UnknownHistory.FAIL);
+		fixture.history.load();
+		fixture.loop.runReady();
+		ledger.away = true;
+		fixture.start(plan("a"));
+		for (int n = 0; n < 60; n++) {
+			fixture.loop.advance(Duration.ofSeconds(5));
+			fixture.reconcile();
+		}
+		assertLines(output, "cannot be recorded in the ledger", 8);
+	}
+
+	@Test
+	void aCleanStartIsAnnouncedOnceHoweverManyAttemptsFail(CapturedOutput output) {
+		ReconcileFixture fixture = new ReconcileFixture(new ScriptedLedger(), UnknownHistory.CLEAN);
+		assertThat(fixture.history.wantsCleanStart()).isTrue();
+		assertThat(fixture.history.wantsCleanStart()).isTrue();
+		assertLines(output, "told to discard the session", 1);
+	}
+
+	@Test
 	void aRefusalIsLoggedOnceForACodeOnAConnection(CapturedOutput output) {
 		ReconcileFixture fixture = new ReconcileFixture(true).start(plan("a"));
 		fixture.answer(0x87);

@@ -54,7 +54,7 @@ class RefusedSubscriptionTests {
 			assertThat(this.fixture.takeSent()).containsExactly("SUBSCRIBE b:1:1 with identifier");
 			this.fixture.answer(0x87);
 		}
-		assertThat(delays).containsExactly(1L, 2L, 4L, 8L, 16L, 30L, 30L);
+		assertThat(delays).containsExactly(1L, 2L, 4L, 5L, 5L, 5L, 5L);
 		assertThat(this.fixture.refused).as("the same code on the same connection").hasSize(1);
 		this.fixture.loop.advance(Duration.ofSeconds(30));
 		this.fixture.answer(0x97);

@@ -3,6 +3,8 @@ package io.gobridge.mqtt.autoconfigure.properties;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 
+import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.convert.DurationUnit;
 
 /**
@@ -19,10 +21,13 @@ public final class ReconnectProperties {
 	private Duration initialDelay = Duration.ofSeconds(1);
 
 	/**
-	 * Maximum delay between two attempts. Needs a unit.
+	 * Maximum delay between two attempts, at least the initial one. Unless it is set,
+	 * delays after refusals and protocol violations grow to two minutes. Needs a unit.
 	 */
 	@DurationUnit(ChronoUnit.FOREVER)
-	private Duration maxDelay = Duration.ofMinutes(2);
+	private Duration maxDelay = Duration.ofSeconds(5);
+
+	private @Nullable Duration configuredMaxDelay;
 
 	/**
 	 * Factor by which the delay grows with each attempt.
@@ -43,6 +48,15 @@ public final class ReconnectProperties {
 
 	public void setMaxDelay(Duration maxDelay) {
 		this.maxDelay = maxDelay;
+		this.configuredMaxDelay = maxDelay;
+	}
+
+	/**
+	 * Returns the maximum delay if it is set, since only then does it bound all delays.
+	 * @return the delay, or {@code null}
+	 */
+	public @Nullable Duration configuredMaxDelay() {
+		return this.configuredMaxDelay;
 	}
 
 	public double getMultiplier() {

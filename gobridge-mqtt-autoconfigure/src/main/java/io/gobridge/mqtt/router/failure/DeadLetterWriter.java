@@ -51,8 +51,6 @@ public final class DeadLetterWriter extends RetryingWriter {
 	/** How long a record waits for the inbox before each attempt at the store. */
 	private static final Duration FIRST_WAIT = Duration.ofSeconds(1);
 
-	private static final Duration LAST_WAIT = Duration.ofSeconds(30);
-
 	private final DeadLetterStore store;
 
 	private final @Nullable DeadLetterStore reserve;
@@ -130,7 +128,7 @@ public final class DeadLetterWriter extends RetryingWriter {
 	 */
 	private CompletableFuture<DeadLetterMetadata> writeBuffered(Buffer buffer, DeadLetter record, BooleanSupplier owed,
 			@Nullable AttemptContext handler) {
-		Backoff waits = new Backoff(FIRST_WAIT, LAST_WAIT);
+		Backoff waits = new Backoff(FIRST_WAIT, Backoff.LONGEST_IN_OUTAGE);
 		AtomicLong deadline = new AtomicLong();
 		BooleanSupplier waiting = () -> this.context.clock().nanoTime() - deadline.get() < 0;
 		BooleanSupplier overdue = () -> !waiting.getAsBoolean() && owed.getAsBoolean();

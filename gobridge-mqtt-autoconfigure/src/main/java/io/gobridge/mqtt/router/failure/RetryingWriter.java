@@ -34,10 +34,6 @@ public abstract class RetryingWriter {
 
 	private static final Duration FIRST_DELAY = Duration.ofSeconds(1);
 
-	private static final Duration LAST_DELAY = Duration.ofSeconds(30);
-
-	private static final Duration LAST_PROBE_DELAY = Duration.ofMinutes(1);
-
 	private static final String WAIT_IN_INBOX = "They wait in the inbox, and QoS 0 messages that bypass it are dropped; "
 			+ "the write is tried again.";
 
@@ -218,7 +214,7 @@ public abstract class RetryingWriter {
 
 		private final @Nullable AttemptContext handler;
 
-		private final Backoff backoff = new Backoff(FIRST_DELAY, LAST_DELAY);
+		private final Backoff backoff = new Backoff(FIRST_DELAY, Backoff.LONGEST_IN_OUTAGE);
 
 		private final CompletableFuture<DeadLetterMetadata> written = new CompletableFuture<>();
 
@@ -266,7 +262,7 @@ public abstract class RetryingWriter {
 									+ "the write is tried again.");
 			RetryingWriter.this.failing = true;
 			if (RetryingWriter.this.probing.compareAndSet(false, true)) {
-				probeAfter(new Backoff(FIRST_DELAY, LAST_PROBE_DELAY));
+				probeAfter(new Backoff(FIRST_DELAY, Backoff.LONGEST_IN_OUTAGE));
 			}
 			scheduleIf(isWanted(), failure);
 		}

@@ -15,6 +15,7 @@ import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Which version of MQTT a session speaks. With {@code auto} it dials MQTT 5, and MQTT
@@ -36,6 +37,9 @@ final class ProtocolChoice {
 	private final String key;
 
 	private boolean decided;
+
+	/** Each round may fall back again, which is logged once. */
+	private boolean fellBack;
 
 	ProtocolChoice(SessionSettings settings, SessionHandle handle) {
 		this.settings = settings;
@@ -117,8 +121,10 @@ final class ProtocolChoice {
 			// nobody.
 			this.handle.protocol(ProtocolVersion.MQTT_3_1_1);
 			if (this.handle.needOfMqtt5() == null) {
-				logger.info("Session '{}': the broker at {} does not speak MQTT 5, so MQTT 3.1.1 is tried",
-						this.settings.name(), attempt.address());
+				logger.atLevel(this.fellBack ? Level.DEBUG : Level.INFO)
+					.log("Session '{}': the broker at {} does not speak MQTT 5, so MQTT 3.1.1 is tried",
+							this.settings.name(), attempt.address());
+				this.fellBack = true;
 				return true;
 			}
 		}

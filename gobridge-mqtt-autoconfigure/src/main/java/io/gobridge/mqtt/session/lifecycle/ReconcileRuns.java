@@ -28,8 +28,6 @@ final class ReconcileRuns {
 
 	private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
 
-	private static final Duration LAST_RETRY = Duration.ofSeconds(30);
-
 	private final Reconciler reconciler;
 
 	private final SessionLoop loop;
@@ -55,7 +53,7 @@ final class ReconcileRuns {
 	/** Answered by the run after it, which begins after these requests. */
 	private List<CompletableFuture<Reconciler.Outcome>> next = new ArrayList<>();
 
-	private final Backoff backoff = new Backoff(FIRST_RETRY, LAST_RETRY);
+	private final Backoff backoff = new Backoff(FIRST_RETRY, Backoff.LONGEST_IN_OUTAGE);
 
 	private final SessionTimer retry;
 

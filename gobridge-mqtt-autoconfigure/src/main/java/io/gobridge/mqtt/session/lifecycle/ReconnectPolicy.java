@@ -27,6 +27,9 @@ import io.gobridge.mqtt.session.ReconnectSettings;
  * <li>also a growing extra delay after each protocol violation that we detected
  * ourselves.
  * </ul>
+ * Unless a maximum is set, the back-off ends at five seconds, because a broker that is
+ * back drops what its queue cannot hold. It grows further only while every round ends
+ * with a connection that is cut, as it does between two clients with one identifier.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class ReconnectPolicy {
@@ -55,6 +58,11 @@ final class ReconnectPolicy {
 	private int refusals;
 
 	private boolean refusedInRound;
+
+	/** The last rounds in a row whose connection was cut or taken over. */
+	private int cuts;
+
+	private boolean cutInRound;
 
 	private int shortLived;
 
@@ -88,6 +96,7 @@ final class ReconnectPolicy {
 		else if (reason.kind() == Disconnection.Kind.LOST) {
 			this.shortLived++;
 		}
+		this.cutInRound = reason.kind() == Disconnection.Kind.LOST || isTakeover(reason);
 		if (isTakeover(reason)) {
 			this.takeovers++;
 			this.lastTakeover = this.clock.nanoTime();
@@ -132,6 +141,7 @@ final class ReconnectPolicy {
 	private void forget() {
 		this.rounds = 0;
 		this.refusals = 0;
+		this.cuts = 0;
 		this.shortLived = 0;
 		this.takeovers = 0;
 		this.violations = 0;
@@ -145,10 +155,17 @@ final class ReconnectPolicy {
 		double multiplier = this.settings.multiplier();
 		Duration delay = Backoff.delay(this.settings.initialDelay(), multiplier, this.rounds++,
 				this.settings.maxDelay());
+		Duration longest = this.settings.maxDelayAfterRefusal();
+		if (this.cutInRound) {
+			delay = longer(delay, Backoff.delay(this.settings.initialDelay(), multiplier, this.cuts++, longest));
+			this.cutInRound = false;
+		}
+		else {
+			this.cuts = 0;
+		}
 		if (this.refusedInRound) {
 			Duration base = longer(REFUSED_BASE, this.settings.initialDelay());
-			delay = longer(delay,
-					Backoff.delay(base, multiplier, this.refusals++, longer(base, this.settings.maxDelay())));
+			delay = longer(delay, Backoff.delay(base, multiplier, this.refusals++, longer(base, longest)));
 			this.refusedInRound = false;
 		}
 		Duration total = jitter(delay);
@@ -156,8 +173,7 @@ final class ReconnectPolicy {
 			total = total.plus(Backoff.delay(TAKEOVER_BASE, 2, this.takeovers - 2, TAKEOVER_MAX));
 		}
 		if (this.violations >= 1 && isRecent(this.lastViolation)) {
-			total = total.plus(jitter(
-					Backoff.delay(this.settings.initialDelay(), 2, this.violations - 1, this.settings.maxDelay())));
+			total = total.plus(jitter(Backoff.delay(this.settings.initialDelay(), 2, this.violations - 1, longest)));
 		}
 		return total;
 	}

@@ -1,10 +1,15 @@
 package io.gobridge.mqtt.session.lifecycle;
 
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.ConnectRequest;
@@ -41,13 +46,25 @@ final class SessionLog {
 	/** The failure of the previous attempt, so that its remedy is logged only once. */
 	private @Nullable String previousError;
 
+	/** By address, since the last connection or start. */
+	private final Map<String, LogLimit.Thinning> failures = new HashMap<>();
+
+	/** The kinds of failure that were logged since then. */
+	private final Set<List<Object>> causes = new HashSet<>();
+
 	SessionLog(SessionSettings settings) {
 		this.settings = settings;
 		this.name = settings.name();
 		this.prefix = SessionSettings.prefix(this.name);
 	}
 
+	private void forgetFailures() {
+		this.failures.clear();
+		this.causes.clear();
+	}
+
 	void starting(boolean connectedBefore) {
+		forgetFailures();
 		if (this.settings.mode().isDurable() && this.settings.cleanStart() && !connectedBefore) {
 			logger.warn(
 					"Session '{}' starts clean, as {}session.clean-start is set: the broker discards the session of "
@@ -71,6 +88,7 @@ final class SessionLog {
 	void connected(String broker, String clientId, ConnectionEpoch epoch) {
 		ConnAck ack = epoch.connAck();
 		this.previousError = null;
+		forgetFailures();
 		int largest = this.settings.maxPayloadSize();
 		logger.info(
 				"Session '{}' is connected to {} as '{}' over {}, and {}. Payloads may have up to {} "
@@ -122,7 +140,13 @@ final class SessionLog {
 		warnIfMoved(reason);
 	}
 
-	void attemptFailed(String broker, Disconnection reason, @Nullable String remedy, Duration delay) {
+	void attemptFailed(String broker, Disconnection reason, @Nullable String remedy, Duration delay, long nanoTime) {
+		boolean due = this.failures.computeIfAbsent(broker, (first) -> new LogLimit.Thinning()).isDue(nanoTime);
+		boolean newCause = this.causes.add(List.of(broker, reason.kind(), reason.reasonCode()));
+		if (!due && !newCause) {
+			logger.debug("Session '{}' has failed again at {}: {}", this.name, broker, reason.message());
+			return;
+		}
 		boolean repeated = reason.message().equals(this.previousError);
 		logger.warn("Session '{}' could not connect to {}: {}", this.name, broker,
 				LogText.sentences(reason.message(), "Retrying in " + LogText.duration(delay), repeated ? null : remedy,

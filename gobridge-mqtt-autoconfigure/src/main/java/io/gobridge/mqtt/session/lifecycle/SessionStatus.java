@@ -251,7 +251,7 @@ final class SessionStatus {
 		recordError(reason.message());
 		this.snapshot = newSnapshot();
 		String remedy = Remedies.of(reason, this.settings, false);
-		this.log.attemptFailed(attempt.address(), reason, remedy, delay);
+		this.log.attemptFailed(attempt.address(), reason, remedy, delay, this.clock.nanoTime());
 		// If another address is tried at once, that one may work.
 		if (delay.isZero()) {
 			return;

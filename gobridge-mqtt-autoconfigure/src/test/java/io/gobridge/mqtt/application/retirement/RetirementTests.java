@@ -378,13 +378,24 @@ class RetirementTests {
 	}
 
 	@Test
+	void itContinuesSoonAfterTheBrokerIsBack() {
+		this.broker.respondWith(Responder.connack(Packets.connack().reasonCode(0x88).build()));
+		run((retirements) -> {
+			await().atMost(PATIENCE).until(() -> retirements.statuses().get(0).problem() != null);
+			this.broker.autoRespond();
+			// After other failures, the next attempt comes later than this waits.
+			reached(retirements, RetirementState.ENDED);
+		}, "gobridge.mqtt.retired[0].filters=old/#");
+	}
+
+	@Test
 	void aSessionThatIsStartedAgainIsNotEnded() {
 		this.clock.setSpeed(REAL_TIME);
 		application("gobridge.mqtt.reconnect.initial-delay=20ms").run((context) -> {
 			Retirements retirements = context.getBean(Retirements.class);
 			ManagedSession session = (ManagedSession) context.getBean(MqttSession.class);
 			await().atMost(PATIENCE).until(() -> session.state() == SessionState.ACTIVE);
-			this.other.respondWith(Responder.connack(Packets.connack().reasonCode(0x88).build()));
+			this.other.respondWith(Responder.connack(Packets.connack().reasonCode(0x87).build()));
 			retirements.request(session, false).join();
 			await().atMost(PATIENCE)
 				.until(() -> retirements.statuses().size() == 2 && retirements.statuses().get(1).problem() != null);

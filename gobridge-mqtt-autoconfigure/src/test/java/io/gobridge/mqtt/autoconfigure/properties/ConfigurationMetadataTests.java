@@ -119,7 +119,7 @@ class ConfigurationMetadataTests {
 		table.put("session.will.retain", "false");
 		table.put("session.will.delay", NONE);
 		table.put("reconnect.initial-delay", "1s");
-		table.put("reconnect.max-delay", "2m");
+		table.put("reconnect.max-delay", "5s");
 		table.put("reconnect.multiplier", "2");
 		table.put("reconcile.timeout", "30s");
 		table.put("reconcile.max-filters-per-packet", "8");

@@ -92,7 +92,7 @@ class DeadLetterTroubleTests extends RouterFixture {
 		assertThat(this.connection.written).isEmpty();
 		assertThat(lines("is degraded")).as("one line, however often it is tried").hasSize(1);
 		this.store.refusal = null;
-		this.loop.advance(Duration.ofSeconds(30));
+		this.loop.advance(Duration.ofSeconds(5));
 		assertThat(this.degradations.current()).isEmpty();
 		assertThat(this.connection.written).containsExactly("PUBACK 1");
 	}
@@ -105,9 +105,9 @@ class DeadLetterTroubleTests extends RouterFixture {
 		this.loop.advance(Duration.ofMinutes(5));
 		assertThat(this.degradations.current()).hasSize(1);
 		assertThat(this.store.asked).as("nobody waits for it at QoS 0").isOne();
-		assertThat(this.store.probes).as("asked less and less often").isBetween(5, 12);
+		assertThat(this.store.probes).as("asked every five seconds in the end").isBetween(60, 63);
 		this.store.refusal = null;
-		this.loop.advance(Duration.ofMinutes(1));
+		this.loop.advance(Duration.ofSeconds(5));
 		assertThat(this.degradations.current()).isEmpty();
 		int probes = this.store.probes;
 		this.loop.advance(Duration.ofMinutes(10));

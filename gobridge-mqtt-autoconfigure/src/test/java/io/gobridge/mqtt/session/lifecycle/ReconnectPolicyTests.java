@@ -25,6 +25,9 @@ class ReconnectPolicyTests {
 
 	private static final Duration BRIEFLY = Duration.ofMillis(100);
 
+	private static final ReconnectSettings TWO_MINUTES = new ReconnectSettings(Duration.ofSeconds(1),
+			Duration.ofMinutes(2), 2);
+
 	private final SteppedClock clock = new SteppedClock();
 
 	private double random;
@@ -46,7 +49,39 @@ class ReconnectPolicyTests {
 	}
 
 	@Test
+	void anOutageIsRetriedEveryFiveSecondsByDefault() {
+		assertThat(fullSeconds(6, ScriptedConnector.unreachable())).containsExactly(1L, 2L, 4L, 5L, 5L, 5L);
+	}
+
+	/** What a broker that restarts, or the load balancer in front of it, may answer. */
+	@ParameterizedTest
+	@CsvSource({ "REFUSED, 0x80", "REFUSED, 0x88", "REFUSED, 0x89", "REFUSED, 0x97", "REFUSED, 0x9F",
+			"SERVER_DISCONNECT, 0x8B", "TLS_FAILED, -1", "NO_CREDENTIALS, -1", "STORE_FAILED, -1" })
+	void whatMayPassIsAnOutage(Disconnection.Kind kind, int reasonCode) {
+		assertThat(fullSeconds(20, new Disconnection(kind, reasonCode, "not now", null))).last().isEqualTo(5L);
+	}
+
+	@Test
+	void violationsGrowToTwoMinutesByDefault() {
+		assertThat(fullSeconds(12, ScriptedConnector.violation())).last().isEqualTo(5L + 120L);
+	}
+
+	@Test
+	void cutConnectionsGrowToTwoMinutesUnlessTheBrokerIsAwayBetweenThem() {
+		List<Long> delays = IntStream.range(0, 8).mapToObj((n) -> afterCut()).toList();
+		assertThat(delays).containsExactly(1L, 2L, 4L, 8L, 16L, 32L, 64L, 120L);
+		assertThat(fullSeconds(1, ScriptedConnector.unreachable())).containsExactly(5L);
+		assertThat(afterCut()).isEqualTo(5L);
+	}
+
+	private long afterCut() {
+		this.policy.connectionEnded(ScriptedConnector.lost(), BRIEFLY);
+		return this.policy.nextDelay().multipliedBy(2).toSeconds();
+	}
+
+	@Test
 	void growsToTheCapAndStaysThere() {
+		this.policy = policy(TWO_MINUTES);
 		assertThat(fullSeconds(10, ScriptedConnector.unreachable())).containsExactly(1L, 2L, 4L, 8L, 16L, 32L, 64L,
 				120L, 120L, 120L);
 	}
@@ -93,8 +128,8 @@ class ReconnectPolicyTests {
 
 	@Test
 	void refusalsForGoodWaitLongerThanOutages() {
-		assertThat(fullSeconds(5, ScriptedConnector.refused(0x88))).containsExactly(1L, 2L, 4L, 8L, 16L);
-		assertThat(fullSeconds(5, ScriptedConnector.refused(0x87))).containsExactly(32L, 64L, 120L, 120L, 120L);
+		assertThat(fullSeconds(5, ScriptedConnector.refused(0x88))).containsExactly(1L, 2L, 4L, 5L, 5L);
+		assertThat(fullSeconds(5, ScriptedConnector.refused(0x87))).containsExactly(30L, 60L, 120L, 120L, 120L);
 	}
 
 	@ParameterizedTest
@@ -126,6 +161,7 @@ class ReconnectPolicyTests {
 
 	@Test
 	void shortConnectionsDoNotResetTheBackOff() {
+		this.policy = policy(TWO_MINUTES);
 		assertThat(fullSeconds(4, ScriptedConnector.unreachable())).containsExactly(1L, 2L, 4L, 8L);
 		this.policy.connectionEnded(ScriptedConnector.lost(), Duration.ofMillis(29_999));
 		assertThat(this.policy.nextDelay()).isEqualTo(Duration.ofSeconds(8));

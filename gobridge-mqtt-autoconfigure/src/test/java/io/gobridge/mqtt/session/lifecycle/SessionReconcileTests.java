@@ -97,7 +97,7 @@ class SessionReconcileTests {
 			delays.add(this.fixture.delay().toSeconds());
 			this.fixture.advance(this.fixture.delay());
 		}
-		assertThat(delays).containsExactly(1L, 2L, 4L, 8L, 16L, 30L, 30L);
+		assertThat(delays).containsExactly(1L, 2L, 4L, 5L, 5L, 5L, 5L);
 		assertThat(this.fixture.dials()).isEqualTo(1);
 		this.fixture.reconciler.finish(Outcome.CONVERGED);
 		assertThat(this.fixture.state()).isEqualTo(SessionState.ACTIVE);

@@ -33,7 +33,7 @@ class SessionReconnectTests {
 	@Test
 	void brokerThatIsDownAtStartIsTriedAgain() {
 		this.fixture.start();
-		for (int seconds = 1; seconds <= 16; seconds *= 2) {
+		for (int seconds : new int[] { 1, 2, 4, 5, 5 }) {
 			this.fixture.end(ScriptedConnector.unreachable());
 			assertThat(this.fixture.state()).isEqualTo(SessionState.CONNECTING);
 			assertThat(this.fixture.lastError()).isEqualTo("connection refused");
@@ -67,7 +67,7 @@ class SessionReconnectTests {
 			assertThat(this.fixture.state()).isEqualTo(SessionState.RECONNECTING);
 			delays.add(this.fixture.delay().multipliedBy(2).toSeconds());
 		}
-		assertThat(delays).containsExactly(2L, 4L, 8L, 16L, 32L, 64L, 120L, 120L, 120L, 120L);
+		assertThat(delays).containsExactly(2L, 4L, 5L, 5L, 5L, 30L, 60L, 120L, 120L, 120L);
 		this.fixture.advance(this.fixture.delay());
 		this.fixture.accept(true);
 		assertThat(this.fixture.state()).isEqualTo(SessionState.ACTIVE);
@@ -75,7 +75,7 @@ class SessionReconnectTests {
 		assertThat(this.fixture.session.statistics().connects(ConnectOutcome.REFUSED)).isEqualTo(10);
 		// Not yet stable, so the loss does not bring back the short delays.
 		this.fixture.end(ScriptedConnector.lost());
-		assertThat(this.fixture.delay()).isEqualTo(Duration.ofSeconds(60));
+		assertThat(this.fixture.delay()).isEqualTo(Duration.ofMillis(2500));
 		this.fixture.advance(this.fixture.delay());
 		this.fixture.accept(true);
 		this.fixture.advance(Duration.ofSeconds(30));
@@ -139,8 +139,20 @@ class SessionReconnectTests {
 		this.fixture.connector.always((dial) -> dial.end(ScriptedConnector.unreachable()));
 		this.fixture.start();
 		this.fixture.advance(Duration.ofMinutes(10));
-		assertThat(this.fixture.dials()).isBetween(10, 25);
+		assertThat(this.fixture.dials()).as("2.5 s apart, with the shortest jitter").isBetween(240, 245);
 		assertThat(this.fixture.connector.mostOpen()).isEqualTo(1);
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void anOutageIsLoggedEverMoreSeldomAndANewCauseAtOnce(CapturedOutput output) {
+		this.fixture.connector.always((dial) -> dial.end(ScriptedConnector.unreachable()));
+		this.fixture.start();
+		this.fixture.advance(Duration.ofMinutes(20));
+		assertThat(output.getAll().lines().filter((line) -> line.contains("could not connect"))).hasSizeBetween(10, 16);
+		this.fixture.connector.always((dial) -> dial.end(ScriptedConnector.refused(0x88)));
+		this.fixture.advance(Duration.ofSeconds(10));
+		assertThat(output).containsOnlyOnce("0x88 Server unavailable");
 	}
 
 	@Test
