@@ -39,6 +39,8 @@ spec:
       securityContext:
         runAsNonRoot: true
         runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
       containers:
         - name: telemetry
           image: registry.example.org/telemetry:1.0.0
@@ -82,6 +84,8 @@ spec:
               memory: 512Mi
           securityContext:
             allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
             readOnlyRootFilesystem: true
           volumeMounts:
             - name: config

@@ -50,6 +50,8 @@ spec:
       securityContext:
         runAsNonRoot: true
         runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
         # Makes the volume writable for the application.
         fsGroup: 1000
       containers:
@@ -90,6 +92,8 @@ spec:
               memory: 512Mi
           securityContext:
             allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
             # A store that is not on the volume fails at the first start, not at the second deployment.
             readOnlyRootFilesystem: true
           volumeMounts:

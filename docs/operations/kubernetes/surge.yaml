@@ -56,6 +56,8 @@ spec:
       securityContext:
         runAsNonRoot: true
         runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
         # Makes the volume writable for the application.
         fsGroup: 1000
         fsGroupChangePolicy: OnRootMismatch
@@ -97,6 +99,8 @@ spec:
               memory: 512Mi
           securityContext:
             allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
             # A store that is not on the volume fails at the first start, not at the second deployment.
             readOnlyRootFilesystem: true
           volumeMounts:

@@ -13,21 +13,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import io.fabric8.kubernetes.api.model.Capabilities;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.PodSecurityContext;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.SeccompProfile;
+import io.fabric8.kubernetes.api.model.SecurityContext;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 import tools.jackson.databind.json.JsonMapper;
@@ -45,6 +53,10 @@ class KubernetesManifestsTests {
 		.of(ConfigMap.class, Service.class, StatefulSet.class, Deployment.class, PodDisruptionBudget.class,
 				PersistentVolumeClaim.class)
 		.collect(Collectors.toMap(Class::getSimpleName, (type) -> type));
+
+	private static final Pattern YAML_BLOCK = Pattern.compile("(?s)```ya?ml\n(.*?)```");
+
+	private static final Pattern CONTAINERS = Pattern.compile("\\b(containers|initContainers):");
 
 	/** The model collects what it does not know; without that place it refuses it. */
 	private static final ObjectMapper STRICT = new ObjectMapper()
@@ -71,6 +83,54 @@ class KubernetesManifestsTests {
 		assertThat(properties.stringPropertyNames()).isNotEmpty()
 			.filteredOn((name) -> name.startsWith("gobridge.") || name.startsWith("management."))
 			.isSubsetOf(knownProperties());
+	}
+
+	/** Allows less than the standard, so that its other controls cannot be broken. */
+	@ParameterizedTest
+	@MethodSource("pods")
+	void everyPodMeetsTheRestrictedStandard(PodSpec pod) {
+		PodSecurityContext security = pod.getSecurityContext();
+		assertThat(security.getRunAsNonRoot()).isTrue();
+		assertThat(security.getRunAsUser()).isPositive();
+		assertThat(security.getSeccompProfile()).isEqualTo(new SeccompProfile(null, "RuntimeDefault"));
+		assertThat(fields(security)).isSubsetOf("runAsNonRoot", "runAsUser", "seccompProfile", "fsGroup",
+				"fsGroupChangePolicy");
+		assertThat(fields(pod)).doesNotContain("hostNetwork", "hostPID", "hostIPC", "ephemeralContainers");
+		assertThat(pod.getVolumes()).allSatisfy((volume) -> assertThat(fields(volume)).isSubsetOf("name", "configMap",
+				"secret", "emptyDir", "persistentVolumeClaim"));
+		assertThat(Stream.concat(pod.getInitContainers().stream(), pod.getContainers().stream()))
+			.allSatisfy((container) -> {
+				SecurityContext own = container.getSecurityContext();
+				assertThat(own.getAllowPrivilegeEscalation()).isFalse();
+				assertThat(own.getCapabilities()).isEqualTo(new Capabilities(List.of(), List.of("ALL")));
+				assertThat(fields(own)).isSubsetOf("allowPrivilegeEscalation", "capabilities",
+						"readOnlyRootFilesystem");
+				assertThat(STRICT.valueToTree(container).findValues("hostPort")).isEmpty();
+				assertThat(STRICT.valueToTree(container).findValues("host")).isEmpty();
+			});
+	}
+
+	/** Of the manifests, and of the examples on pages that have a container. */
+	static List<Named<PodSpec>> pods() throws IOException {
+		List<Named<PodSpec>> pods = new ArrayList<>();
+		try (Stream<Path> files = Files.walk(Path.of("../../docs"))) {
+			for (Path file : files.filter((path) -> path.toString().matches("(?!.*node_modules).*\\.(md|ya?ml)"))
+				.toList()) {
+				String text = Files.readString(file);
+				Stream<String> sources = file.toString().endsWith(".md")
+						? YAML_BLOCK.matcher(text).results().map((block) -> block.group(1)) : Stream.of(text);
+				sources.filter(CONTAINERS.asPredicate())
+					.flatMap((source) -> parse(source).stream())
+					.flatMap((resource) -> STRICT.valueToTree(resource).findParents("containers").stream())
+					.forEach((pod) -> pods.add(Named.of(file.toString(), STRICT.convertValue(pod, PodSpec.class))));
+			}
+		}
+		assertThat(pods).hasSizeGreaterThanOrEqualTo(3);
+		return pods;
+	}
+
+	private static List<String> fields(Object model) {
+		return STRICT.valueToTree(model).properties().stream().map(Map.Entry::getKey).toList();
 	}
 
 	@ParameterizedTest
