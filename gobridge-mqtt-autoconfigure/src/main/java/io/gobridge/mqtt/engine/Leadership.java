@@ -349,7 +349,7 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 				return null;
 			}
 			logger.warn("Session '{}': this replica has lost its lease, and stands by. The next leader handles what "
-					+ "this one has not finished", this.name);
+					+ "this one has stored and not finished", this.name);
 			return this.engine.stopSession();
 		});
 		if (stopped == null) {

@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.router.inbound;
 
+import java.util.function.Consumer;
+
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.router.failure.PoisonMessages;
@@ -33,6 +35,8 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 
 	private final ScaleInDrain scaleIn;
 
+	private final Consumer<AcknowledgmentTracker> ended;
+
 	private final ReplyIntake replies;
 
 	private final boolean durable;
@@ -40,7 +44,8 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 	private final boolean rewritesDots;
 
 	InboundPacketHandler(RouterContext context, AcknowledgmentTracker tracker, InboundMessageDispatcher dispatcher,
-			Surplus surplus, PoisonMessages poisons, ScaleInDrain scaleIn) {
+			Surplus surplus, PoisonMessages poisons, ScaleInDrain scaleIn, Consumer<AcknowledgmentTracker> ended) {
+		this.ended = ended;
 		this.tracker = tracker;
 		this.dispatcher = dispatcher;
 		this.surplus = surplus.of(tracker);
@@ -79,6 +84,7 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 		if (this.tracker.isQuiesced()) {
 			// The reconnect waits for handlers, which may wait for this reply.
 			this.replies.take(delivery);
+			this.tracker.refuse(delivery.qos());
 			this.dispatcher.storeOrRefuse(delivery, identifiers);
 		}
 		else if (delivery.qos() == 0) {
@@ -112,7 +118,7 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 		boolean reply = poison == null && this.replies.take(delivery);
 		if (this.durable) {
 			this.tracker.overflowed();
-			this.dispatcher.refuse(delivery.qos());
+			refuse(delivery.qos());
 			return false;
 		}
 		if (!reply) {
@@ -139,7 +145,7 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 			this.tracker.arrived();
 		}
 		if (this.tracker.isQuiesced()) {
-			this.dispatcher.refuse(delivery.qos());
+			refuse(delivery.qos());
 		}
 		else if (delivery.qos() == 0 || message.packetId() == 0) {
 			this.poisons.drop(message);
@@ -158,6 +164,12 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 				this.tracker.addQos2(delivery, message.packetId(), (copy, receipt) -> giveUp(receipt, message));
 			}
 		}
+	}
+
+	/** Leaves a message to the broker without tracking it, or drops it at QoS 0. */
+	void refuse(int qos) {
+		this.tracker.refuse(qos);
+		this.dispatcher.refuse(qos);
 	}
 
 	private void giveUp(Receipt receipt, PoisonMessage message) {
@@ -192,6 +204,7 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 
 	@Override
 	public void retired() {
+		this.ended.accept(this.tracker);
 		this.dispatcher.retired(this.tracker);
 		this.tracker.retire();
 	}

@@ -13,18 +13,15 @@ import io.gobridge.mqtt.session.PoisonMessage;
  */
 final class IntakeGate implements InboundFlow.OfEpoch {
 
-	private final InboundFlow.OfEpoch packets;
-
-	private final InboundMessageDispatcher dispatcher;
+	private final InboundPacketHandler packets;
 
 	private final BooleanSupplier closed;
 
 	/** Set before the gate is looked at, so that whoever closed it sees the reader. */
 	private volatile boolean passing;
 
-	IntakeGate(InboundFlow.OfEpoch packets, InboundMessageDispatcher dispatcher, BooleanSupplier closed) {
+	IntakeGate(InboundPacketHandler packets, BooleanSupplier closed) {
 		this.packets = packets;
-		this.dispatcher = dispatcher;
 		this.closed = closed;
 	}
 
@@ -63,7 +60,7 @@ final class IntakeGate implements InboundFlow.OfEpoch {
 		}
 		this.passing = true;
 		if (this.closed.getAsBoolean()) {
-			this.dispatcher.refuse(qos);
+			this.packets.refuse(qos);
 			return false;
 		}
 		return true;

@@ -310,12 +310,12 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		if (this.retries != null && !isStopping()) {
 			this.retries.begin();
 		}
-		OfEpoch packets = new InboundPacketHandler(this.context, tracker, this.dispatcher, this.surplus, this.poisons,
-				this.scaleIn);
+		InboundPacketHandler packets = new InboundPacketHandler(this.context, tracker, this.dispatcher, this.surplus,
+				this.poisons, this.scaleIn, this::reportUnacknowledged);
 		if (!keepsReceiving()) {
 			return packets;
 		}
-		IntakeGate gate = new IntakeGate(packets, this.dispatcher, () -> this.intakeClosed);
+		IntakeGate gate = new IntakeGate(packets, () -> this.intakeClosed);
 		this.gate = gate;
 		return gate;
 	}
@@ -463,6 +463,13 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		boolean deposed = this.context.settings().inbox().shared() && !this.context.ports().ours().getAsBoolean();
 		CompletableFuture<Void> closed = closeInbox();
 		this.reported.set((deposed ? closed : closed.thenRun(this::reportBacklog)).exceptionally((failure) -> null));
+	}
+
+	private void reportUnacknowledged(AcknowledgmentTracker ended) {
+		boolean stops = this.dispatcher.isQuiesced() || this.intakeClosed;
+		if (stops && ended.windowUsed() > 0 && !this.context.settings().emptying()) {
+			StopBacklogLog.unacknowledged(this.context, ended.windowUsed(), keepsReceiving() && ended.unsettled() == 0);
+		}
 	}
 
 	private void reportBacklog() {

@@ -3,16 +3,18 @@ package io.gobridge.mqtt.router.inbound;
 import java.util.Map;
 import java.util.TreeMap;
 
+import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.router.support.InboxSnapshot;
 import io.gobridge.mqtt.router.support.RouteBacklog;
 import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.session.SessionSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Logs what a stop leaves in the inbox. Every deployment under load leaves something, so
- * it warns only if the next process may not simply continue.
+ * Logs what a stop leaves in the inbox and at the broker. Every deployment under load
+ * leaves something, so it warns only if the next process may not simply continue.
  */
 final class StopBacklogLog {
 
@@ -37,9 +39,25 @@ final class StopBacklogLog {
 			.log("Session '{}' stops with a backlog of {} messages in its inbox (by route: {}{}). {}{}",
 					context.settings().session(), messages, largest, (others > 0) ? " and " + others + " more" : "",
 					trouble,
-					context.settings().inbox().shared() ? "The replica that leads next handles them"
+					context.settings().inbox().shared() ? "The replica that leads next handles that backlog"
 							: "The next process on this store directory handles them. If none follows, start this "
 									+ "instance again and drain it before you delete the directory");
+	}
+
+	/**
+	 * Logs what the last connection has not acknowledged.
+	 * @param late whether all came in the moment of a handover, after the intake closed
+	 */
+	static void unacknowledged(RouterContext context, int messages, boolean late) {
+		boolean ordinary = late && context.settings().durable() && !context.ports().degradations().wasDegradedAtStop();
+		logger.atLevel(ordinary ? Level.INFO : Level.WARN)
+			.log("Session '{}' stops with {} unacknowledged messages. {}", context.settings().session(), messages,
+					context.settings().durable()
+							? "Without a connection, the broker keeps only as many as its queue holds (1,000 by default "
+									+ "on Mosquitto and HiveMQ CE), later ones included. Unless another instance has "
+									+ "taken over, start one soon. " + Runbook.BROKER_QUEUEING
+							: "They are lost, since the broker does not keep an ephemeral session. To keep them, set "
+									+ SessionSettings.prefix(context.settings().session()) + "session.mode=persistent");
 	}
 
 	private static String trouble(RouterContext context, InboxSnapshot inbox) {

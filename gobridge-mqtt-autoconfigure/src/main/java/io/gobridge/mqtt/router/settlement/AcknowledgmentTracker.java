@@ -71,6 +71,8 @@ public final class AcknowledgmentTracker {
 	/** How many threads are settling or leaving a packet. */
 	private final AtomicInteger releasing = new AtomicInteger();
 
+	private final AtomicInteger refused = new AtomicInteger();
+
 	private volatile Intake intake = Intake.OPEN;
 
 	private volatile Window window = Window.OPEN;
@@ -247,6 +249,31 @@ public final class AcknowledgmentTracker {
 		if (this.intake == Intake.OPEN) {
 			this.intake = Intake.OVERFLOWED;
 		}
+	}
+
+	/** Counts a message that is turned away without a receipt. */
+	@RunsOn(RunsOn.Kind.WIRE)
+	public void refuse(int qos) {
+		if (qos > 0) {
+			this.refused.incrementAndGet();
+		}
+	}
+
+	/** How many packets were turned away, which {@link #unsettled()} does not count. */
+	public int refused() {
+		return this.refused.get();
+	}
+
+	/** How many places of the window are taken. */
+	public int windowUsed() {
+		return unsettled() + refused();
+	}
+
+	/** The same in words that complete "the window is". */
+	public String windowUse() {
+		int used = windowUsed();
+		int size = this.settings.receiveMaximum();
+		return Math.round(100.0 * used / size) + " % used (" + used + " of " + size + ")";
 	}
 
 	/** Called when the connection stops accepting deliveries. */
