@@ -19,6 +19,7 @@ import io.gobridge.mqtt.route.key.TransactionSharing;
 import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.router.traffic.RouteTraffic;
 import io.gobridge.mqtt.runtime.Losses;
+import io.gobridge.mqtt.session.Consequences;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSnapshot;
@@ -81,6 +82,7 @@ public record MqttSessionParts(ManagedSession session, Router router, FilterReco
 
 	/**
 	 * Why the session is degraded, if it is, and what its parts cannot do in any state.
+	 * One cause is one problem.
 	 */
 	List<Degradation> degradations() {
 		SessionSnapshot snapshot = this.session.snapshot();
@@ -95,7 +97,20 @@ public record MqttSessionParts(ManagedSession session, Router router, FilterReco
 		all.addAll(snapshot.degradations());
 		all.addAll(this.router.watch().troubles());
 		all.addAll(this.publishing.get());
-		return all;
+		if (snapshot.state() == SessionState.RECONNECTING) {
+			// The state and the last error already say that the broker is away.
+			all.removeIf((problem) -> problem.reason() == Degradation.Reason.PUBLISH_CONNECTION);
+		}
+		return Consequences.removeFrom(all).stream().map(this::withWindow).toList();
+	}
+
+	/** While nothing is acknowledged, the window tells how much time is left. */
+	private Degradation withWindow(Degradation problem) {
+		Degradation.Reason reason = problem.reason();
+		String use = (reason == Degradation.Reason.LEASE_LAPSED || reason == Degradation.Reason.INBOX_BLOCKED)
+				? this.router.watch().windowUse() : null;
+		return (use != null) ? new Degradation(reason, problem.subject(), problem.problem() + ". The window is " + use,
+				problem.remedy(), problem.since()) : problem;
 	}
 
 	/**

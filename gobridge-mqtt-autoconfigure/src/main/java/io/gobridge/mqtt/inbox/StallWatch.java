@@ -58,9 +58,11 @@ final class StallWatch {
 	private void check(long step, Duration age) {
 		boolean sameStep = this.working.getAsBoolean() && this.steps.get() == step;
 		this.stalled = sameStep && age.compareTo(LIMIT) >= 0;
-		this.health.stalled(this.stalled, age);
+		boolean explained = this.health.isBlockageExplained();
+		this.health.stalled(this.stalled && !explained, age);
 		if (sameStep) {
-			checkLater(step, age);
+			// Once the cause is gone, the step gets its time again.
+			checkLater(step, explained ? Duration.ZERO : age);
 			return;
 		}
 		this.watching.set(false);

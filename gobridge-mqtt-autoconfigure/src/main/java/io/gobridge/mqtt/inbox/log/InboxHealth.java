@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.Runbook;
+import io.gobridge.mqtt.session.Consequences;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.Degradations;
@@ -201,6 +202,11 @@ public final class InboxHealth {
 				"the volume of the inbox " + this.directory.path() + " has no room left beyond a reserve for "
 						+ "draining it, so no message is acknowledged and the broker may drop what exceeds its queue",
 				"It continues when there is room. " + howToMakeRoom(true));
+	}
+
+	/** Whether the session reports why the inbox cannot work. Safe for any thread. */
+	public boolean isBlockageExplained() {
+		return Consequences.isExplained(Reason.INBOX_BLOCKED, this.degradations.current());
 	}
 
 	/** Whether work on the files hangs, and for how long. Safe for any thread. */

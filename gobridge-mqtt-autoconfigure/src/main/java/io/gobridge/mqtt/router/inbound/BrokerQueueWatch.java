@@ -32,6 +32,9 @@ import org.slf4j.LoggerFactory;
  * each lane, and that of the connection as a whole. With an inbox, lanes hold up no
  * acknowledgement, and the queue in front of its disk takes their place.
  * <p>
+ * A window in which the number of messages still reaches new highs is not full. That
+ * holds the warning back, until half of it is used.
+ * <p>
  * The session's thread owns the state, and publishes the warning to any thread.
  */
 public final class BrokerQueueWatch {
@@ -73,6 +76,11 @@ public final class BrokerQueueWatch {
 
 	/** When a message was last found to have waited from one check to the next. */
 	private long lastDiskWait;
+
+	/** The most unacknowledged messages since the queues began, and when that was. */
+	private int peak;
+
+	private long peakAt;
 
 	BrokerQueueWatch(RouterContext context, Supplier<List<RouteDispatch>> routes,
 			Supplier<@Nullable UnsettledDelivery> oldest, BooleanSupplier oldestWaits) {
@@ -145,14 +153,24 @@ public final class BrokerQueueWatch {
 				overdue |= queued && now - since >= LIMIT.toNanos();
 			}
 		}
-		if (overdue) {
-			warn();
+		int used = connection.windowUsed();
+		if (previous.isEmpty() || used > this.peak) {
+			this.peak = used;
+			this.peakAt = now;
+		}
+		if (overdue && (now - this.peakAt >= LIMIT.toNanos() || isShortOfRoom(connection))) {
+			warn(connection);
 		}
 		else {
 			this.warning = null;
 		}
 		boolean idle = queues.isEmpty() && this.lastOldest == null;
 		this.context.loop().scheduleCheck(() -> update(connection, queues), idle ? IDLE_INTERVAL : INTERVAL);
+	}
+
+	/** Messages that are turned away have met the limit of memory. */
+	private boolean isShortOfRoom(AcknowledgmentTracker connection) {
+		return 2 * this.peak > this.context.settings().receiveMaximum() || connection.refused() > 0;
 	}
 
 	/**
@@ -181,21 +199,27 @@ public final class BrokerQueueWatch {
 		return this.routes.get().stream().flatMap((dispatch) -> dispatch.route().allLanes()).toList();
 	}
 
-	private void warn() {
+	private void warn(AcknowledgmentTracker connection) {
 		String session = this.context.settings().session();
 		Degradation known = this.warning;
-		Degradation current = (known != null) ? known : describe(SessionSettings.prefix(session));
+		Cause cause = cause(SessionSettings.prefix(session));
+		Degradation current = new Degradation(Degradation.Reason.BROKER_QUEUEING, "",
+				"the window of unacknowledged messages is " + connection.windowUse() + ", and messages have queued for "
+						+ LIMIT.toSeconds() + " s. Once the broker grants no more, which may be far below 100 %, it "
+						+ "queues later messages, and may drop them at its queue limit" + cause.waitsFor(),
+				cause.remedy() + Runbook.BROKER_QUEUEING, (known != null) ? known.since() : this.context.clock().now());
 		this.limit.logFirst(session, () -> logger.warn("Session '{}': {}", session, current.text()));
 		this.warning = current;
 	}
 
-	private Degradation describe(String prefix) {
+	private Cause cause(String prefix) {
 		if (this.inbox != null && this.context.settings().inbox().shared()) {
-			return describe(". They wait for the inbox " + this.inbox + ", which is slow, away or full",
+			return new Cause(". They wait for the inbox " + this.inbox + ", which is slow, away or full",
 					"Check that database, or raise the broker's queue limit (1,000 by default on Mosquitto and HiveMQ CE). ");
 		}
 		if (this.inbox != null) {
-			return describe(". They wait for the disk of the inbox " + this.inbox + ", which is slow, hangs or is full",
+			return new Cause(
+					". They wait for the disk of the inbox " + this.inbox + ", which is slow, hangs or is full",
 					"Check that disk, or raise the broker's queue limit (1,000 by default on Mosquitto and HiveMQ CE). ");
 		}
 		UnsettledDelivery oldest = this.oldest.get();
@@ -203,17 +227,13 @@ public final class BrokerQueueWatch {
 				: oldest.routes().isEmpty()
 						? ". The oldest message waits for a paused or missing route, or for its dead letter"
 						: ". The oldest message waits for the routes " + oldest.routes();
-		return describe(waitsFor,
+		return new Cause(waitsFor,
 				"Raise the broker's queue limit (1,000 by default on Mosquitto and HiveMQ CE), raise the concurrency of "
 						+ "slow routes, or set " + Remedies.inbox(prefix, this.context.settings().inbox().exclusive())
 						+ ". ");
 	}
 
-	private Degradation describe(String waitsFor, String remedy) {
-		return new Degradation(Degradation.Reason.BROKER_QUEUEING, "",
-				"the window of unacknowledged messages may be full: messages have queued for " + LIMIT.toSeconds()
-						+ " s. The broker then queues later messages, and may drop them at its queue limit" + waitsFor,
-				remedy + Runbook.BROKER_QUEUEING, this.context.clock().now());
+	private record Cause(String waitsFor, String remedy) {
 	}
 
 }

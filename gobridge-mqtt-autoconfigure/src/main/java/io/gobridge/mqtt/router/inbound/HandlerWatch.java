@@ -38,6 +38,7 @@ import io.gobridge.mqtt.router.support.UnsettledDelivery;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
+import io.gobridge.mqtt.session.Consequences;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.SessionSettings;
@@ -367,7 +368,7 @@ public final class HandlerWatch {
 
 	private void windowFull(@Nullable AcknowledgmentTracker epoch) {
 		long written = this.statistics.resultCount(SettlementResult.WRITTEN);
-		if (epoch == null || !(epoch.isFull() || waitsWithoutHandler(oldest()))) {
+		if (epoch == null || isWindowExplained() || !(epoch.isFull() || waitsWithoutHandler(oldest()))) {
 			this.full = null;
 		}
 		else if (epoch != this.full || written != this.written) {
@@ -376,20 +377,35 @@ public final class HandlerWatch {
 			this.written = written;
 		}
 		UnsettledDelivery oldest = (this.full != null) ? oldest() : null;
-		if (oldest == null || this.clock.nanoTime() - this.fullSince < this.settings.stuckAfter().toNanos()) {
+		if (epoch == null || oldest == null
+				|| this.clock.nanoTime() - this.fullSince < this.settings.stuckAfter().toNanos()) {
 			this.troubles.end(Degradation.Reason.WINDOW_FULL, "");
 			return;
 		}
 		this.troubles.begin(Degradation.Reason.WINDOW_FULL, "",
-				((epoch != null && epoch.isFull())
+				(epoch.isFull()
 						? "the broker sends no more: " + this.settings.receiveMaximum()
 								+ " messages are unacknowledged, which is the Receive Maximum"
-						: "unacknowledged messages hold up the session") + ", and none was acknowledged for "
-						+ seconds(this.settings.stuckAfter()),
+						: "unacknowledged messages hold up the session: the window is " + epoch.windowUse())
+						+ ", and none was acknowledged for " + seconds(this.settings.stuckAfter()),
 				"The oldest came on "
 						+ TopicNames.printable(oldest.topic()) + " and waits for " + (oldest.routes().isEmpty()
 								? "a route, or for its dead letter to be written" : "the routes " + oldest.routes())
 						+ ". " + Runbook.STUCK_HANDLER);
+	}
+
+	private boolean isWindowExplained() {
+		return Consequences.isExplained(Degradation.Reason.WINDOW_FULL, this.degradations.current())
+				|| Consequences.isExplained(Degradation.Reason.WINDOW_FULL, this.troubles.current());
+	}
+
+	/**
+	 * How much of the window is used, in words.
+	 * @return {@code null} without a connection
+	 */
+	public @Nullable String windowUse() {
+		AcknowledgmentTracker epoch = this.connection.get();
+		return (epoch != null) ? epoch.windowUse() : null;
 	}
 
 	/**

@@ -15,6 +15,8 @@ import io.gobridge.mqtt.router.support.RouteActivity;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.InboundFlow;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -107,6 +109,36 @@ class HandlerWatchTests extends RouterFixture {
 		retire(epoch);
 		this.loop.advance(STUCK_AFTER.dividedBy(4));
 		assertThat(troubles()).isEmpty();
+	}
+
+	@ParameterizedTest
+	@EnumSource(names = { "LEASE_LAPSED", "INBOX_BLOCKED", "OUTAGE", "DEAD_LETTERS" })
+	void aFullWindowIsNoProblemOfItsOwnWhileItsCauseIsReported(Degradation.Reason cause) {
+		fillWindow();
+		this.degradations.begin(cause, "", "it is down", "");
+		this.loop.advance(STUCK_AFTER.multipliedBy(2));
+		assertThat(troubles()).isEmpty();
+		this.degradations.end(cause, "");
+		this.loop.advance(STUCK_AFTER.dividedBy(2));
+		assertThat(troubles()).as("it gets time to empty").isEmpty();
+		this.loop.advance(STUCK_AFTER);
+		assertThat(troubles()).containsExactly(Degradation.Reason.WINDOW_FULL);
+	}
+
+	@Test
+	void aStuckHandlerThatFillsTheWindowIsOneProblem() {
+		fillWindow();
+		runLanes();
+		this.loop.advance(STUCK_AFTER.multipliedBy(2));
+		assertThat(troubles()).containsExactly(Degradation.Reason.STUCK_HANDLER);
+	}
+
+	private void fillWindow() {
+		route(manual("slow", "a"));
+		InboundFlow.OfEpoch epoch = open(1, false);
+		for (int i = 1; i <= 8; i++) {
+			epoch.accept(delivered("a", "x", 1), i, NONE);
+		}
 	}
 
 	@Test

@@ -41,17 +41,21 @@ class InboxQueueWatchTests extends RouterFixture {
 
 	private int packetId;
 
+	private int brokerWindow = BROKER_WINDOW;
+
+	private int receiveMaximum = 192;
+
 	@BeforeEach
 	void start() {
 		start(new RouterSettings.Inbox(true, 1 << 30, false));
 	}
 
 	private void start(RouterSettings.Inbox inbox) {
-		RouterContext context = context(AckOrder.RECEIVED, 192);
+		RouterContext context = context(AckOrder.RECEIVED, this.receiveMaximum);
 		RouterSettings off = context.settings();
-		RouterSettings settings = new RouterSettings("test", true, 192, Long.MAX_VALUE, AckOrder.RECEIVED,
-				off.onFailure(), GRACE, off.retry(), 3, off.stuckAfter(), false, false, off.memory(), inbox,
-				off.outages());
+		RouterSettings settings = new RouterSettings("test", true, this.receiveMaximum, Long.MAX_VALUE,
+				AckOrder.RECEIVED, off.onFailure(), GRACE, off.retry(), 3, off.stuckAfter(), false, false, off.memory(),
+				inbox, off.outages());
 		this.router = new Router(settings, new LaneSettings(this.lanes::add, 192, 4, 1), this.loop, this.clock,
 				context.ports());
 		this.router.watch().brokerQueue().enable();
@@ -91,6 +95,27 @@ class InboxQueueWatchTests extends RouterFixture {
 	}
 
 	@Test
+	void aWideWindowThatStillTakesMessagesWarnsOnlyOnceItIsHalfUsed() {
+		widen(3000, 3000);
+		assertThat(warningWithin(14, 60_000)).isNull();
+		assertThat(warningWithin(2, 60_000).text()).contains("50 % used", "of 3000").doesNotContain("may be full");
+	}
+
+	@Test
+	void aBrokerThatGrantsLessThanAWideWindowIsWarnedOfAtOnce() {
+		widen(60_000, BROKER_WINDOW);
+		assertThat(warningWithin(7, 60_000).text()).contains("0 % used (20 of 60000)", "grants no more");
+	}
+
+	private void widen(int ours, int granted) {
+		stop();
+		this.routes.clear();
+		this.receiveMaximum = ours;
+		this.brokerWindow = granted;
+		start();
+	}
+
+	@Test
 	void separateHiccupsDoNotAddUp() {
 		for (int round = 0; round < 3; round++) {
 			assertThat(warningWithin(1, 1000)).isNull();
@@ -104,7 +129,7 @@ class InboxQueueWatchTests extends RouterFixture {
 			if (millis % syncMillis == 0) {
 				sync();
 			}
-			if (this.router.snapshot().unsettled() < BROKER_WINDOW) {
+			if (this.router.snapshot().unsettled() < this.brokerWindow) {
 				this.epoch.accept(new StoredDelivery("a", new byte[1], 1, false, false, null, null, null, null, false,
 						UserProperties.empty(), List.of(), "test", this.clock.now()), ++this.packetId, NONE);
 			}
