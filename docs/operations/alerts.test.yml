@@ -354,3 +354,128 @@ tests:
           - { labels: '{job="failover", instance="b", alertname="MqttLeaseWentBack"}', value: 1 }
           - { labels: '{job="wrong-password", instance="new", alertname="MqttPublishConnectionDown"}', value: 1 }
           - { labels: '{job="broker-away", instance="a", alertname="MqttBrokerAway"}', value: 1 }
+
+  # One cause raises one alert, and a second one only for a loss that the first does not predict.
+  - interval: 1m
+    input_series:
+      # The inbox and the ledger notice the outage before the lease does.
+      - series: gobridge_mqtt_session_lease_confirmed{job="database-down", instance="a", session="default"}
+        values: 1x9 0x9 1x20
+      - series: gobridge_mqtt_session_lease_confirmed{job="database-down", instance="b", session="default"}
+        values: 0x40
+      - series: gobridge_mqtt_session_degradations{job="database-down", instance="a", session="default", reason="lease-lapsed"}
+        values: 0x9 1x9 0x20
+      - series: gobridge_mqtt_session_degradations{job="database-down", instance="a", session="default", reason="inbox-blocked"}
+        values: 0x9 1 0x29
+      - series: gobridge_mqtt_store_failures_total{job="database-down", instance="a", session="default", store="ledger"}
+        values: 0x9 1x30
+      - series: gobridge_mqtt_settlement_window_utilization_ratio{job="database-down", instance="a", session="default"}
+        values: 0x9 0.006x9 0x20
+      - series: gobridge_mqtt_settlement_window_utilization_ratio{job="database-down", instance="b", session="default"}
+        values: 0x40
+
+      - series: gobridge_mqtt_session_lease_confirmed{job="window-used-up", instance="a", session="default"}
+        values: 1x19 0x20
+      - series: gobridge_mqtt_session_degradations{job="window-used-up", instance="a", session="default", reason="lease-lapsed"}
+        values: 0x19 1x20
+      - series: gobridge_mqtt_session_degradations{job="window-used-up", instance="a", session="default", reason="inbox-blocked"}
+        values: 0x19 1x20
+      - series: gobridge_mqtt_session_degradations{job="window-used-up", instance="a", session="default", reason="broker-queueing"}
+        values: 0x24 1x15
+
+      - series: gobridge_mqtt_session_degradations{job="disk-hangs", instance="a", session="default", reason="inbox-blocked"}
+        values: 0x19 1x5 0x14
+      - series: gobridge_mqtt_session_degradations{job="disk-hangs", instance="a", session="default", reason="broker-queueing"}
+        values: 0x19 1x6 0x13
+
+      - series: gobridge_mqtt_session_degradations{job="outage-without-inbox", instance="a", session="default", reason="outage"}
+        values: 0x19 1x20
+      - series: gobridge_mqtt_session_degradations{job="outage-without-inbox", instance="a", session="default", reason="broker-queueing"}
+        values: 0x19 1x20
+
+      - series: gobridge_mqtt_session_lease_confirmed{job="broker-away", instance="a", session="default"}
+        values: 1x40
+      - series: gobridge_mqtt_session_state{job="broker-away", instance="a", session="default", state="reconnecting"}
+        values: 0x19 1x20
+      - series: gobridge_mqtt_session_connects_total{job="broker-away", instance="a", session="default", outcome="unreachable", reason_code="none"}
+        values: 0x19 1+1x20
+      - series: gobridge_mqtt_session_degradations{job="broker-away", instance="a", session="default", reason="publish-connection"}
+        values: 0x19 1x20
+      - series: gobridge_mqtt_session_lease_confirmed{job="broker-away", instance="b", session="default"}
+        values: 0x40
+      - series: gobridge_mqtt_session_degradations{job="broker-away", instance="b", session="default", reason="publish-connection"}
+        values: 0x19 1x20
+    promql_expr_test:
+      - expr: count by (job, instance, alertname) (max_over_time(ALERTS{alertstate="firing"}[40m]))
+        eval_time: 40m
+        exp_samples:
+          - { labels: '{job="database-down", alertname="MqttNoLeader"}', value: 1 }
+          - { labels: '{job="window-used-up", alertname="MqttNoLeader"}', value: 1 }
+          - { labels: '{job="window-used-up", instance="a", alertname="MqttBrokerQueueing"}', value: 1 }
+          - { labels: '{job="disk-hangs", instance="a", alertname="MqttInboxBlocked"}', value: 1 }
+          - { labels: '{job="outage-without-inbox", instance="a", alertname="MqttRouteOutage"}', value: 1 }
+          - { labels: '{job="outage-without-inbox", instance="a", alertname="MqttBrokerQueueing"}', value: 1 }
+          - { labels: '{job="broker-away", instance="a", alertname="MqttBrokerAway"}', value: 1 }
+    alert_rule_test:
+      - alertname: MqttNoLeader
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { job: database-down, session: default, severity: critical }
+            exp_annotations:
+              summary: "No replica of database-down has the lease of session default, so no message is acknowledged. The window is 0.6% used"
+              runbook_url: docs/operations/runbooks.md#lease-lapsed
+
+  # Services whose instances have the same names, and come and go.
+  - interval: 1m
+    input_series:
+      - series: up{job="replicas-vanish", instance="a"}
+        values: 1x19 stale
+      - series: gobridge_mqtt_session_leader{job="replicas-vanish", instance="a", session="default"}
+        values: 1x19 stale
+      - series: gobridge_mqtt_session_lease_confirmed{job="replicas-vanish", instance="a", session="default"}
+        values: 1x19 stale
+      - series: up{job="replicas-vanish", instance="b"}
+        values: 1x19 stale
+      - series: gobridge_mqtt_session_leader{job="replicas-vanish", instance="b", session="default"}
+        values: 0x19 stale
+      - series: gobridge_mqtt_session_lease_confirmed{job="replicas-vanish", instance="b", session="default"}
+        values: 0x19 stale
+
+      - series: up{job="pod-vanishes", instance="a"}
+        values: 1x19 stale
+      - series: gobridge_mqtt_session_leader{job="pod-vanishes", instance="a", session="default"}
+        values: 1x19 stale
+
+      - series: up{job="successor-crashes", instance="a"}
+        values: 1x19 stale
+      - series: gobridge_mqtt_session_leader{job="successor-crashes", instance="a", session="default"}
+        values: 1x19 stale
+      - series: up{job="successor-crashes", instance="b"}
+        values: _x20 0x20
+
+      - series: up{job="down", instance="a"}
+        values: 1x19 0x20
+      - series: gobridge_mqtt_session_leader{job="down", instance="a", session="default"}
+        values: 1x19 stale
+
+      - series: gobridge_mqtt_session_leader{job="deployed", instance="a", session="default"}
+        values: 1x19 stale
+      - series: gobridge_mqtt_session_leader{job="deployed", instance="b", session="default"}
+        values: _x21 1x20
+
+      - series: gobridge_mqtt_session_degradations{job="outage", instance="a", session="default", reason="outage"}
+        values: 1x40
+      - series: gobridge_mqtt_route_held_keys{job="held", instance="a", session="default", route="r"}
+        values: 1x40
+      - series: gobridge_mqtt_route_oldest_age_seconds{job="held", instance="a", session="default", route="r"}
+        values: 0+60x40
+    promql_expr_test:
+      - expr: count by (job, instance, alertname) (max_over_time(ALERTS{alertstate="firing"}[40m]))
+        eval_time: 40m
+        exp_samples:
+          - { labels: '{job="replicas-vanish", alertname="MqttServiceGone"}', value: 1 }
+          - { labels: '{job="pod-vanishes", alertname="MqttServiceGone"}', value: 1 }
+          - { labels: '{job="successor-crashes", alertname="MqttServiceGone"}', value: 1 }
+          - { labels: '{job="down", instance="a", alertname="MqttApplicationDown"}', value: 1 }
+          - { labels: '{job="outage", instance="a", alertname="MqttRouteOutage"}', value: 1 }
+          - { labels: '{job="held", instance="a", alertname="MqttKeysHeld"}', value: 1 }

@@ -1,6 +1,7 @@
 # Alerts for Prometheus, at least one for each runbook. Include the file under `rule_files`.
 #
-# Every alert but MqttNoLeader keeps the labels of the instance and `session`. Severities: `critical` where messages are lost or
+# A `job` is one service. Every alert keeps `job` and `session`, and all but MqttNoLeader and MqttServiceGone the labels of the instance.
+# One cause raises one critical alert, and another only for a loss. Severities: `critical` where messages are lost or
 # nothing is handled, `warning` where somebody has to look within the day. Counters are compared over windows that are longer
 # than the longest delay between two attempts to connect. Each `runbook_url` is a path in the repository: prefix it with the address
 # of your copy.
@@ -214,7 +215,7 @@ groups:
       - alert: MqttKeysHeld
         expr: |
           gobridge_mqtt_route_held_keys > 0 and gobridge_mqtt_route_oldest_age_seconds > 60
-            unless on (instance, session) gobridge_mqtt_session_degradations{reason="outage"} > 0
+            unless on (job, instance, session) gobridge_mqtt_session_degradations{reason="outage"} > 0
         for: 5m
         labels:
           severity: warning
@@ -231,9 +232,14 @@ groups:
           summary: "A route of session {{ $labels.session }} of {{ $labels.instance }} holds too many messages, so all of its keys wait"
           runbook_url: docs/operations/runbooks.md#held-keys
 
-      # A queue of 1,000 overflows within seconds, so one sample is enough.
+      # A queue of 1,000 overflows within seconds, so one sample is enough. MqttInboxBlocked predicts the same loss.
       - alert: MqttBrokerQueueing
-        expr: max_over_time(gobridge_mqtt_session_degradations{reason="broker-queueing"}[5m]) > 0
+        expr: |
+          max_over_time(gobridge_mqtt_session_degradations{reason="broker-queueing"}[5m]) > 0
+          unless on (job, instance, session) (
+            max_over_time(gobridge_mqtt_session_degradations{reason="inbox-blocked"}[6m]) > 0
+            unless on (job, instance, session) max_over_time(gobridge_mqtt_session_degradations{reason="lease-lapsed"}[6m]) > 0
+          )
         labels:
           severity: critical
         annotations:
@@ -259,8 +265,11 @@ groups:
           runbook_url: docs/operations/runbooks.md#inbox-full
 
       # A full inbox takes messages again whenever a route makes a little room, so one sample is enough.
+      # A database that is away has the alerts of the lease.
       - alert: MqttInboxBlocked
-        expr: max_over_time(gobridge_mqtt_session_degradations{reason="inbox-blocked"}[5m]) > 0
+        expr: |
+          max_over_time(gobridge_mqtt_session_degradations{reason="inbox-blocked"}[5m]) > 0
+            unless on (job, instance, session) max_over_time(gobridge_mqtt_session_degradations{reason="lease-lapsed"}[6m]) > 0
         labels:
           severity: critical
         annotations:
@@ -368,7 +377,7 @@ groups:
 
       - alert: MqttStoreFails
         expr: |
-          sum without (store) (
+          (sum without (store) (
             gobridge_mqtt_store_failures_total{store="ledger"} > 0 unless (
               last_over_time(gobridge_mqtt_store_failures_total{store="ledger"}[1h] offset 10m)
               unless on (job, instance) time() - process_start_time_seconds < 600
@@ -382,7 +391,8 @@ groups:
               unless on (job, instance) time() - process_start_time_seconds < 600
             )
             or increase(gobridge_mqtt_session_connects_total{outcome="store"}[10m])
-          ) > 0
+          ) > 0)
+          unless on (job, instance, session) max_over_time(gobridge_mqtt_session_degradations{reason="lease-lapsed"}[11m]) > 0
         labels:
           severity: critical
         annotations:
@@ -399,6 +409,19 @@ groups:
           summary: "{{ $labels.instance }}, which has MQTT sessions, does not answer"
           runbook_url: docs/operations/runbooks.md#store-damaged
 
+      # Pods that leave service discovery leave no `up` behind. It ends after six hours, for a service that is meant to be gone.
+      - alert: MqttServiceGone
+        expr: |
+          max by (job, session) (last_over_time(gobridge_mqtt_session_leader[6h]))
+            unless on (job) gobridge_mqtt_session_leader
+            unless on (job) (up == 0 and on (job, instance) last_over_time(gobridge_mqtt_session_leader[6h]))
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "No instance of {{ $labels.job }} is left, so nobody has session {{ $labels.session }}"
+          runbook_url: docs/operations/runbooks.md#service-gone
+
       - alert: MqttTakeoverFailed
         expr: gobridge_mqtt_session_degradations{reason="takeover-failed"} > 0
         labels:
@@ -410,12 +433,14 @@ groups:
       # Only replicas have this meter. If one job scrapes several services, or several members of a shared subscription, add the
       # labels that tell them apart: otherwise the leader of one hides that another has none.
       - alert: MqttNoLeader
-        expr: max by (job, session) (gobridge_mqtt_session_lease_confirmed) == 0
+        expr: |
+          max by (job, session) (gobridge_mqtt_settlement_window_utilization_ratio or gobridge_mqtt_session_lease_confirmed)
+            and max by (job, session) (gobridge_mqtt_session_lease_confirmed) == 0
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "No replica of {{ $labels.job }} has the lease of session {{ $labels.session }}, so no message is acknowledged"
+          summary: "No replica of {{ $labels.job }} has the lease of session {{ $labels.session }}, so no message is acknowledged. The window is {{ $value | humanizePercentage }} used"
           runbook_url: docs/operations/runbooks.md#lease-lapsed
 
       # While another replica leads, this one is only no spare.
@@ -445,11 +470,15 @@ groups:
           summary: "The database of session {{ $labels.session }} of {{ $labels.instance }} has lost commits, and perhaps messages"
           runbook_url: docs/operations/runbooks.md#lease-went-back
 
-      # A session that cannot connect either has an alert of its own.
+      # A session that cannot connect either has an alert of its own, and that of a leader stands for its standbys too.
       - alert: MqttPublishConnectionDown
         expr: |
           gobridge_mqtt_session_degradations{reason="publish-connection"} > 0
             unless ignoring (reason, state) gobridge_mqtt_session_state{state=~"connecting|reconnecting"} == 1
+            unless on (job, session) (
+              gobridge_mqtt_session_state{state=~"connecting|reconnecting"} == 1
+              and on (job, instance, session) gobridge_mqtt_session_lease_confirmed == 1
+            )
         for: 2m
         labels:
           severity: critical

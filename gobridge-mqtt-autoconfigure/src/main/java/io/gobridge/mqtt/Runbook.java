@@ -96,7 +96,10 @@ public enum Runbook {
 	LEASE_WENT_BACK,
 
 	/** The connection for publishing is refused or down. */
-	PUBLISH_CONNECTION;
+	PUBLISH_CONNECTION,
+
+	/** No instance of a service is left. Only an alert can tell. */
+	SERVICE_GONE;
 
 	private final String address = "docs/operations/runbooks.md#" + name().toLowerCase(Locale.ROOT).replace('_', '-');
 

@@ -1,6 +1,8 @@
 package io.gobridge.mqtt.documentation;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -21,6 +23,25 @@ class DashboardTests {
 				assertThat(target.path("instant").asBoolean(false)).as("%s", target).isTrue();
 				assertThat(target.path("range").asBoolean(true)).as("%s", target).isFalse();
 			});
+	}
+
+	@Test
+	void everyQueryShowsOneService() {
+		JsonNode dashboard = JsonMapper.shared().readTree(Path.of("../docs/operations/dashboard.json"));
+		List<String> queries = new ArrayList<>(dashboard.findValuesAsString("expr"));
+		List<String> single = new ArrayList<>();
+		for (JsonNode variable : dashboard.path("templating").path("list")) {
+			if (variable.path("multi").asBoolean(false) || variable.path("includeAll").asBoolean(false)) {
+				queries.add(variable.path("query").path("query").asString());
+			}
+			else {
+				single.add(variable.path("name").asString());
+			}
+		}
+		assertThat(single).contains("job");
+		assertThat(queries).isNotEmpty()
+			.allSatisfy((query) -> assertThat(query).contains("job=\"$job\"")
+				.doesNotContainPattern("gobridge_\\w++(?!\\{job=\"\\$job\")"));
 	}
 
 }

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.sample.telemetry;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -83,6 +84,13 @@ class MonitoringTests {
 	}
 
 	@Test
+	void everyAlertKeepsServicesApart() throws IOException {
+		assertThat(Files.readString(OPERATIONS.resolve("alerts.yml"))).doesNotContainPattern("\\b(by|on) \\((?!job\\b)")
+			.doesNotContainPattern("\\b(without|ignoring) \\([^)]*\\bjob\\b")
+			.doesNotContainPattern("\\b(sum|min|max|avg|count|absent) ?\\(");
+	}
+
+	@Test
 	void everyPanelOfTheDashboardFindsItsMeters() {
 		JsonNode dashboard = JsonMapper.shared().readTree(OPERATIONS.resolve("dashboard.json"));
 		for (JsonNode panel : dashboard.path("panels")) {
@@ -90,6 +98,7 @@ class MonitoringTests {
 				String expression = target.path("expr")
 					.asString()
 					.replace("$__rate_interval", "1m")
+					.replace("$job", "sample")
 					.replaceAll("\\$(instance|session)", ".*");
 				assertThat(expression).doesNotContain("$");
 				assertKnown(panel.path("title").asString(), expression, target.path("legendFormat").asString());
@@ -101,6 +110,7 @@ class MonitoringTests {
 						variable.path("query")
 							.path("query")
 							.asString()
+							.replace("$job", "sample")
 							.replaceFirst("label_values\\((.+), (\\w+)\\)", "count by ($2) ($1)"),
 						"");
 			}
