@@ -100,7 +100,9 @@ export async function getContext() {
 	return context;
 }
 
-function write(method, path, body) {
+function write(method, path, fields) {
+	// The endpoints take parameters only from a request with a JSON body.
+	const body = fields ?? (path.includes("?") ? {} : undefined);
 	return request(urlOf(path), {
 		method,
 		headers: { ...body && { "Content-Type": "application/json" }, ...csrf && { [csrf.header]: csrf.token } },

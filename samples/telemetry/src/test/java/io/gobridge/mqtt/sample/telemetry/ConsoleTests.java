@@ -308,6 +308,23 @@ class ConsoleTests {
 	}
 
 	@Test
+	void operatesRoutesWhoseIdsFitNoPath() {
+		start();
+		register("tenant/1", "tenant/1/#").join();
+		strand("tenant/2", "tenant/2/a");
+		open("operator");
+
+		this.page.pressInRow("#routes", "tenant/1", "Pause");
+		this.page.awaitRow("#routes", "tenant/1", "Paused");
+		this.page.pressInRow("#routes", "tenant/1", "Resume");
+		this.page.awaitRow("#routes", "tenant/1", "Running");
+		this.page.pressInRow("#routes", "Stranded", "Open");
+		this.page.press("Make dead letters");
+		this.page.press("Make 1 dead letter");
+		await().until(() -> deadLetters() == 1);
+	}
+
+	@Test
 	void worksByKeyboardAndSurvivesALostConnectionTokenAndLogin() {
 		start();
 		open("operator");
