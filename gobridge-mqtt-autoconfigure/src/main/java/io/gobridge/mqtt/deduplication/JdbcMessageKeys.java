@@ -13,11 +13,12 @@ import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
-import org.springframework.dao.ConcurrencyFailureException;
+import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.BadSqlGrammarException;
 
 import io.gobridge.mqtt.route.DeduplicationKeys;
 import io.gobridge.mqtt.route.key.MessageKeys;
+import io.gobridge.mqtt.transaction.DatabaseFailures;
 
 /**
  * Records keys in the handler's transaction. The primary key decides between instances:
@@ -80,13 +81,13 @@ final class JdbcMessageKeys implements MessageKeys {
 			try {
 				return this.transaction.execute(() -> work.run(claim.make(resolved.get())));
 			}
-			catch (ConcurrencyFailureException ex) {
-				if (claim.isMade() || attempt == ATTEMPTS) {
-					throw ex;
-				}
-			}
 			catch (BadSqlGrammarException ex) {
 				throw claim.isMade() ? ex : table.schema().refused(ex);
+			}
+			catch (DataAccessException ex) {
+				if (claim.isMade() || attempt == ATTEMPTS || !DatabaseFailures.mayBeConflict(ex)) {
+					throw ex;
+				}
 			}
 		}
 	}

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.deduplication;
 
 import java.nio.ByteBuffer;
 import java.sql.Connection;
+import java.sql.SQLTransactionRollbackException;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -18,7 +19,6 @@ import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.JdbcTransactions;
 import io.gobridge.mqtt.transaction.ApplicationTransaction;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
-import org.jspecify.annotations.Nullable;
 
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DuplicateKeyException;
@@ -203,7 +203,7 @@ final class KeyTable {
 				this.jdbc.execute("SELECT 1");
 			}
 			else if (parts(keys).mapToInt((part) -> replaceClaim(part, claim)).sum() != keys.size()) {
-				throw rolledBack(null);
+				throw rolledBack(new SQLTransactionRollbackException("The claim on a key is gone"));
 			}
 		}
 		catch (DataAccessException ex) {
@@ -221,7 +221,7 @@ final class KeyTable {
 	}
 
 	/** No TransactionException, after which Spring would not roll back. */
-	private static RuntimeException rolledBack(@Nullable Throwable cause) {
+	private static RuntimeException rolledBack(Throwable cause) {
 		return new IllegalStateException(
 				"The database has rolled back the transaction after an SQL error that the handler caught. "
 						+ "Let SQL errors propagate, or confine them to a savepoint",

@@ -109,7 +109,10 @@ final class ObstacleWatch {
 		if (this.unguarded) {
 			return SharingObstacle.NO_GUARD;
 		}
-		// After a deadlock, MariaDB has ended the transaction itself.
+		// First, since the database itself may have ended or aborted the transaction.
+		if (DatabaseFailures.isLockConflict(failure)) {
+			return SharingObstacle.LOCK_CONFLICT;
+		}
 		if (this.ended && !DatabaseFailures.isRollback(failure)) {
 			return SharingObstacle.ENDED_IN_CALL;
 		}
@@ -122,7 +125,7 @@ final class ObstacleWatch {
 		if (states.contains(ABORTED) || (!this.declared && failure instanceof UnexpectedRollbackException)) {
 			return SharingObstacle.CAUGHT_ERROR;
 		}
-		return DatabaseFailures.isLockConflict(failure) ? SharingObstacle.LOCK_CONFLICT : null;
+		return null;
 	}
 
 }

@@ -9,10 +9,10 @@ import java.util.function.Function;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.transaction.DatabaseFailures;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.NestedRuntimeException;
-import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.ConnectionCallback;
@@ -25,7 +25,7 @@ import org.springframework.transaction.TransactionException;
  * application rolls back.
  * <p>
  * Instances that write the same thing at the same time do no harm: an operation that hits
- * a duplicate key, a deadlock or a serialization failure is run again.
+ * a duplicate key, or loses against another transaction, is run again.
  */
 public final class JdbcStore {
 
@@ -140,13 +140,11 @@ public final class JdbcStore {
 					return operation.apply(template);
 				});
 			}
-			catch (DuplicateKeyException | ConcurrencyFailureException ex) {
-				if (attempt == ATTEMPTS) {
+			catch (DataAccessException | TransactionException ex) {
+				if (attempt == ATTEMPTS
+						|| !(ex instanceof DuplicateKeyException || DatabaseFailures.mayBeConflict(ex))) {
 					throw this.failures.of(ex);
 				}
-			}
-			catch (DataAccessException | TransactionException ex) {
-				throw this.failures.of(ex);
 			}
 		}
 	}

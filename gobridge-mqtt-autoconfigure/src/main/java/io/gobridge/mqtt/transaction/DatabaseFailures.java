@@ -33,10 +33,23 @@ public final class DatabaseFailures {
 
 	private static final int MYSQL_PACKET_TOO_LARGE = 1153;
 
-	private static final int MYSQL_LOCK_WAIT_TIMEOUT = 1205;
+	/**
+	 * The standard's; PostgreSQL's deadlock and lock timeout; H2's timeout and update.
+	 */
+	private static final Set<String> CONFLICT_STATES = Set.of("40001", "40P01", "55P03", "HYT00", "90131");
 
-	/** Of PostgreSQL and H2. */
-	private static final Set<String> LOCK_TIMEOUT_STATES = Set.of("55P03", "HYT00");
+	/** With {@code innodb_snapshot_isolation}. Rolls the whole transaction back. */
+	private static final String MARIADB_RECORD_CHANGED = "HY000 1020";
+
+	/** Also a lock timeout, and MySQL's user locks, group replication and NOWAIT. */
+	private static final Set<String> CONFLICT_ERRORS = Set.of(MARIADB_RECORD_CHANGED, "HY000 1205", "HY000 3058",
+			"40000 3101", "HY000 3572");
+
+	/** A stale version, or a rollback after an error that the handler has caught. */
+	private static final Set<String> POSSIBLE_CONFLICT_TYPES = Set.of(
+			"org.springframework.dao.ConcurrencyFailureException", "jakarta.persistence.OptimisticLockException",
+			"org.hibernate.StaleStateException", "java.sql.SQLTransactionRollbackException",
+			"org.springframework.transaction.UnexpectedRollbackException");
 
 	private DatabaseFailures() {
 	}
@@ -136,20 +149,49 @@ public final class DatabaseFailures {
 	 * @return whether locks are at fault
 	 */
 	public static boolean isLockConflict(Throwable failure) {
-		return isRollback(failure) || causes(failure).stream()
-			.anyMatch((cause) -> LOCK_TIMEOUT_STATES.contains(String.valueOf(OutageTable.sqlState(cause)))
-					|| OutageTable.errorCode(cause) == MYSQL_LOCK_WAIT_TIMEOUT);
+		return causes(failure).stream()
+			.anyMatch((cause) -> CONFLICT_STATES.contains(String.valueOf(OutageTable.sqlState(cause)))
+					|| CONFLICT_ERRORS.contains(stateAndCode(cause)));
 	}
 
 	/**
-	 * Whether the database has rolled back, as after a deadlock (SQL state class 40).
+	 * Whether another transaction may be the cause. Unlike {@link #isLockConflict}, this
+	 * includes failures that can also recur forever, such as a stale version.
+	 * @param failure any exception
+	 * @return whether it is no proof of a bad message
+	 */
+	public static boolean mayBeConflict(Throwable failure) {
+		return isLockConflict(failure) || causes(failure).stream()
+			.flatMap(OutageTable::types)
+			.anyMatch((type) -> POSSIBLE_CONFLICT_TYPES.contains(type.getName()));
+	}
+
+	/**
+	 * Whether a failure is a lock conflict that Spring files as non-transient, as it does
+	 * with every error that it does not know.
+	 * @param type a class that the failure, or one of its causes, belongs to
+	 * @param failure any exception
+	 * @return whether that class is wrong about it
+	 */
+	public static boolean isMisfiledConflict(Class<?> type, Throwable failure) {
+		return type.getName().equals("org.springframework.dao.NonTransientDataAccessException")
+				&& isLockConflict(failure);
+	}
+
+	private static String stateAndCode(Throwable failure) {
+		return OutageTable.sqlState(failure) + " " + OutageTable.errorCode(failure);
+	}
+
+	/**
+	 * Whether the database has rolled back, as after a deadlock.
 	 * @param failure any exception
 	 * @return whether it has
 	 */
 	public static boolean isRollback(Throwable failure) {
 		return causes(failure).stream()
 			.anyMatch(
-					(cause) -> cause instanceof SQLException sql && String.valueOf(sql.getSQLState()).startsWith("40"));
+					(cause) -> cause instanceof SQLException sql && (String.valueOf(sql.getSQLState()).startsWith("40")
+							|| stateAndCode(sql).equals(MARIADB_RECORD_CHANGED)));
 	}
 
 	/**

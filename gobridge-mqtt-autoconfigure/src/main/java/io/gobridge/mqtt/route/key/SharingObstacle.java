@@ -16,8 +16,9 @@ public enum SharingObstacle {
 	/** Committed or rolled back; a missing savepoint does not tell which. */
 	ENDED_IN_CALL(false,
 			"a shared transaction ended during a call, through a stored procedure or statement that commits or rolls "
-					+ "back, or a deadlock that the handler caught. Its messages are repeated, which doubles the rows "
-					+ "that were committed. Remove that commit, or remove transactionSize"),
+					+ "back, or a deadlock or other conflict that the handler caught. Its messages are repeated, which "
+					+ "doubles the rows that were committed. Let SQL errors propagate, remove that commit, or remove "
+					+ "transactionSize"),
 
 	/** Such as a procedure that commits on PostgreSQL. */
 	REFUSED(false,

@@ -215,6 +215,14 @@ final class FailedDelivery implements LaneGate.Entry {
 	}
 
 	private MqttFailureDecision review(MqttFailureDecision proposed) {
+		MqttFailureDecision decision = weighAgainstOtherKeys(proposed);
+		// Under contention, any number of retries is used up now and then.
+		boolean retries = decision != MqttFailureDecision.DEFAULT && outage().outlasts(this.failure)
+				&& this.policy.decisions.retries(this.failure);
+		return retries ? MqttFailureDecision.RETRY : decision;
+	}
+
+	private MqttFailureDecision weighAgainstOtherKeys(MqttFailureDecision proposed) {
 		if (!this.scheduler.isolates(this.delivery)) {
 			return proposed;
 		}

@@ -43,6 +43,9 @@ final class KeyIsolation {
 			return MqttFailureDecision.DEFAULT;
 		}
 		this.evidence.endWait(key);
+		if (failure.conflict) {
+			return failure.proposed;
+		}
 		MqttFailureDecision decision = retryOrEnd(key, message, failure);
 		if (decision != MqttFailureDecision.RETRY) {
 			this.overlap.givenUp(key, message, this.clock.now(), this.evidence.lastSuccess());
@@ -116,14 +119,16 @@ final class KeyIsolation {
 	 * recognized outage
 	 * @param end what follows the route's last retry
 	 * @param ownFault whether no dependency can have caused it
+	 * @param conflict whether another transaction may have caused it, so that it says
+	 * nothing about the key
 	 * @param retryable whether the settings ever retry it
 	 * @param mayInfer whether the message would wait out an outage that is inferred
 	 * @param duringStop whether the session is stopping
 	 * @param arrival when the message arrived
 	 * @param callLength how long the attempt took
 	 */
-	record Failure(MqttFailureDecision proposed, MqttFailureDecision end, boolean ownFault, boolean retryable,
-			boolean mayInfer, boolean duringStop, Instant arrival, Duration callLength) {
+	record Failure(MqttFailureDecision proposed, MqttFailureDecision end, boolean ownFault, boolean conflict,
+			boolean retryable, boolean mayInfer, boolean duringStop, Instant arrival, Duration callLength) {
 	}
 
 }

@@ -226,6 +226,11 @@ public final class Outages {
 			return waits() && !isOutage(failure) && mayWait();
 		}
 
+		/** Whether a failure is a lock conflict that is retried beyond the last retry. */
+		boolean outlasts(Throwable failure) {
+			return DatabaseFailures.isLockConflict(failure) && mayInfer(failure) && !isPastTimeout();
+		}
+
 		/**
 		 * A removed route has to finish, and only an inbox keeps the message for its
 		 * return.

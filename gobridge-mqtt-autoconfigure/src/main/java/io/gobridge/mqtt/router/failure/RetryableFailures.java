@@ -40,7 +40,8 @@ final class RetryableFailures {
 			Class<?> type = cause.getClass(); type != null; type = type.getSuperclass()) {
 				Boolean known = this.named.get(type);
 				if (known != null) {
-					return known || isRetryableOutage(type, failure);
+					return known || isRetryableOutage(type, failure)
+							|| DatabaseFailures.isMisfiledConflict(type, failure);
 				}
 			}
 			cause = cause.getCause();

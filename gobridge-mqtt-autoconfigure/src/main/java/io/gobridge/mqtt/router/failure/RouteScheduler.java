@@ -11,6 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
+import io.gobridge.mqtt.transaction.DatabaseFailures;
 import org.jspecify.annotations.Nullable;
 
 import io.gobridge.mqtt.route.MqttFailureDecision;
@@ -170,8 +171,8 @@ public final class RouteScheduler {
 		String key = key(delivery);
 		boolean ownFault = proposed != MqttFailureDecision.DEFAULT && !this.decisions.mayBeOutage(thrown);
 		KeyIsolation.Failure failure = new KeyIsolation.Failure(proposed, this.decisions.end(), ownFault,
-				this.decisions.isRetryable(thrown), mayInfer, this.life.isStopping(), delivery.delivery().receivedAt(),
-				Duration.ofNanos(callLength(delivery)));
+				DatabaseFailures.mayBeConflict(thrown), this.decisions.isRetryable(thrown), mayInfer,
+				this.life.isStopping(), delivery.delivery().receivedAt(), Duration.ofNanos(callLength(delivery)));
 		boolean tested = history.testsOutage;
 		MqttFailureDecision decision = change((opened) -> {
 			MqttFailureDecision reviewed = this.rules.review(key, history, failure);

@@ -37,8 +37,8 @@ class KeyIsolationTests {
 	}
 
 	private MqttFailureDecision review(String key, FailureHistory message, MqttFailureDecision proposed) {
-		return this.rules.review(key, message, new KeyIsolation.Failure(proposed, DEAD_LETTER, false, true, true, false,
-				this.clock.now(), Duration.ZERO));
+		return this.rules.review(key, message, new KeyIsolation.Failure(proposed, DEAD_LETTER, false, false, true, true,
+				false, this.clock.now(), Duration.ZERO));
 	}
 
 }
