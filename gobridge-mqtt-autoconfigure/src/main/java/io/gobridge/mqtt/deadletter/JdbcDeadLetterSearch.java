@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 
 import io.gobridge.mqtt.deadletter.DeadLetterTopics.Count;
 import io.gobridge.mqtt.store.JdbcStore;
+import io.gobridge.mqtt.store.JdbcText;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
@@ -74,16 +75,10 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 	}
 
 	private void requireText(String column, @Nullable String value) {
-		if (value == null) {
-			return;
-		}
-		if (value.indexOf(0) >= 0) {
-			// No row has it, and PostgreSQL refuses to look for it.
-			require("1 = 0");
-		}
-		else {
+		if (value != null) {
+			JdbcText text = JdbcDeadLetterTable.text(column, value);
 			// MySQL and MariaDB ignore trailing spaces in a comparison.
-			require(column + " = ? AND CHAR_LENGTH(" + column + ") = CHAR_LENGTH(?)", value, value);
+			require(column + " = ? AND CHAR_LENGTH(" + column + ") = CHAR_LENGTH(?)", text, text);
 		}
 	}
 
@@ -108,13 +103,18 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 		String pattern = filter.replaceAll("[!%_]", "!$0").replace('+', '%');
 		if (filter.endsWith("/#")) {
 			String parent = pattern.substring(0, pattern.length() - 2);
-			require("(TOPIC LIKE ? ESCAPE '!' OR TOPIC LIKE ? ESCAPE '!') AND TOPIC LIKE '_%'", parent, parent + "/%");
+			require("(TOPIC LIKE ? ESCAPE '!' OR TOPIC LIKE ? ESCAPE '!') AND TOPIC LIKE '_%'", topic(parent),
+					topic(parent + "/%"));
 			this.firstLevels = filter.contains("+") ? parent : null;
 		}
 		else if (!"#".equals(filter)) {
 			require("TOPIC LIKE ? ESCAPE '!' AND CHAR_LENGTH(TOPIC) - CHAR_LENGTH(REPLACE(TOPIC, '/', '')) = ?",
-					pattern, StringUtils.countOccurrencesOf(filter, "/"));
+					topic(pattern), StringUtils.countOccurrencesOf(filter, "/"));
 		}
+	}
+
+	private static JdbcText topic(String pattern) {
+		return JdbcDeadLetterTable.text("TOPIC", pattern);
 	}
 
 	/** Rounds up, since rows have whole milliseconds. */
@@ -134,7 +134,7 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 		return this.table
 			.ownRows(template, "SELECT " + columns, this.conditions + " AND " + levels + " LIKE ? ESCAPE '!'" + rest)
 			.params(this.parameters)
-			.param(pattern);
+			.param(topic(pattern));
 	}
 
 	@Override
@@ -213,7 +213,7 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 			List<Count> page = this.table
 				.ownRows(template, "SELECT ID, TOPIC", "ID " + JdbcDeadLetterTable.in(part.size()))
 				.params(part)
-				.query((row, number) -> new Count(row.getString("TOPIC"),
+				.query((row, number) -> new Count(JdbcText.read(row, "TOPIC"),
 						Objects.requireNonNull(counts.get(row.getString("ID")))))
 				.list();
 			topics.addAll(page);
@@ -223,8 +223,8 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 	}
 
 	private static DeadLetterGroup group(ResultSet row, @Nullable FailedRedrive redrive) throws SQLException {
-		return new DeadLetterGroup(row.getString("SESSION_NAME"), row.getString("ROUTE"),
-				DeadLetterCode.ofStored(row.getString("ERROR_CODE")), row.getString("EXCEPTION_CLASS"),
+		return new DeadLetterGroup(JdbcText.read(row, "SESSION_NAME"), JdbcText.readOptional(row, "ROUTE"),
+				DeadLetterCode.ofStored(row.getString("ERROR_CODE")), JdbcText.readOptional(row, "EXCEPTION_CLASS"),
 				row.getLong("RECORDS"), Instant.ofEpochMilli(row.getLong("FIRST_AT")),
 				Instant.ofEpochMilli(row.getLong("LAST_AT")), redrive);
 	}

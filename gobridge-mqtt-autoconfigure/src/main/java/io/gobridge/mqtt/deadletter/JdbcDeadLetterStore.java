@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.deadletter;
 
-import java.sql.Types;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.RowCallbackHandler;
-import org.springframework.jdbc.core.SqlParameterValue;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /**
@@ -104,16 +102,16 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 		JdbcClient.create(template)
 			.sql(owned ? INSERT.formatted(", APPLICATION_NAME", ", ?") : INSERT.formatted("", ""))
 			.param(metadata.id())
-			.param(metadata.session())
-			.param(new SqlParameterValue(Types.VARCHAR, metadata.route()))
-			.param(metadata.topic())
-			.param(new SqlParameterValue(Types.VARCHAR, metadata.removedFilter()))
+			.param(JdbcDeadLetterTable.text("SESSION_NAME", metadata.session()))
+			.param(JdbcDeadLetterTable.text("ROUTE", metadata.route()))
+			.param(JdbcDeadLetterTable.text("TOPIC", metadata.topic()))
+			.param(JdbcDeadLetterTable.text("REMOVED_FILTER", metadata.removedFilter()))
 			.param(metadata.qos())
 			.param(metadata.retained())
 			.param(metadata.payloadSize())
 			.param(metadata.code().name())
-			.param(new SqlParameterValue(Types.VARCHAR, metadata.exceptionClass()))
-			.param(new SqlParameterValue(Types.VARCHAR, metadata.exceptionMessage()))
+			.param(JdbcDeadLetterTable.text("EXCEPTION_CLASS", metadata.exceptionClass()))
+			.param(JdbcDeadLetterTable.text("EXCEPTION_MESSAGE", metadata.exceptionMessage()))
 			.param(metadata.attempts())
 			.param(metadata.receivedAt().toEpochMilli())
 			.param(metadata.failedAt().toEpochMilli())
@@ -154,9 +152,11 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 				return 0;
 			}
 			return this.table
-				.restrict(template, RECORD_REDRIVE, "ID = ?", redrive.at().toEpochMilli(), redrive.message(),
-						JdbcDeadLetterTable.text(redrive.exceptionClass()),
-						JdbcDeadLetterTable.text(redrive.exceptionMessage()), redrive.valueFree())
+				.restrict(template, RECORD_REDRIVE, "ID = ?", redrive.at().toEpochMilli(),
+						JdbcDeadLetterTable.text("REDRIVE_MESSAGE", redrive.message()),
+						JdbcDeadLetterTable.text("REDRIVE_EXCEPTION_CLASS", redrive.exceptionClass()),
+						JdbcDeadLetterTable.text("REDRIVE_EXCEPTION_MESSAGE", redrive.exceptionMessage()),
+						redrive.valueFree())
 				.param(JdbcDeadLetterTable.comparable(id))
 				.update();
 		});

@@ -3,14 +3,13 @@ package io.gobridge.mqtt.deadletter;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Types;
 import java.time.Instant;
 
+import io.gobridge.mqtt.store.JdbcText;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.ResultSetExtractor;
-import org.springframework.jdbc.core.SqlParameterValue;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /**
@@ -66,8 +65,8 @@ final class JdbcDeadLetterTable {
 		return this.hasRedriveColumns;
 	}
 
-	SqlParameterValue application() {
-		return text(this.application);
+	JdbcText application() {
+		return text("APPLICATION_NAME", this.application);
 	}
 
 	/** Prepares a SELECT or DELETE that is restricted to the rows of this application. */
@@ -91,8 +90,8 @@ final class JdbcDeadLetterTable {
 			.param(application());
 	}
 
-	static SqlParameterValue text(@Nullable String value) {
-		return new SqlParameterValue(Types.VARCHAR, value);
+	static JdbcText text(String column, @Nullable String value) {
+		return JdbcText.of("GOBRIDGE_DEAD_LETTER", column, value);
 	}
 
 	/**
@@ -136,19 +135,22 @@ final class JdbcDeadLetterTable {
 	}
 
 	static DeadLetterMetadata metadata(ResultSet row) throws SQLException {
-		return new DeadLetterMetadata(row.getString("ID"), row.getString("SESSION_NAME"), row.getString("ROUTE"),
-				row.getString("TOPIC"), row.getString("REMOVED_FILTER"), row.getInt("QOS"), row.getBoolean("RETAINED"),
+		return new DeadLetterMetadata(row.getString("ID"), JdbcText.read(row, "SESSION_NAME"),
+				JdbcText.readOptional(row, "ROUTE"), JdbcText.read(row, "TOPIC"),
+				JdbcText.readOptional(row, "REMOVED_FILTER"), row.getInt("QOS"), row.getBoolean("RETAINED"),
 				row.getInt("PAYLOAD_SIZE"), DeadLetterCode.ofStored(row.getString("ERROR_CODE")),
-				row.getString("EXCEPTION_CLASS"), row.getString("EXCEPTION_MESSAGE"), row.getInt("ATTEMPTS"),
-				Instant.ofEpochMilli(row.getLong("RECEIVED_AT")), Instant.ofEpochMilli(row.getLong("FAILED_AT")),
+				JdbcText.readOptional(row, "EXCEPTION_CLASS"), JdbcText.readOptional(row, "EXCEPTION_MESSAGE"),
+				row.getInt("ATTEMPTS"), Instant.ofEpochMilli(row.getLong("RECEIVED_AT")),
+				Instant.ofEpochMilli(row.getLong("FAILED_AT")),
 				DeadLetterDirection.OUT.name().equals(row.getString("DIRECTION")) ? DeadLetterDirection.OUT
 						: DeadLetterDirection.IN);
 	}
 
 	static FailedRedrive redrive(ResultSet row) throws SQLException {
 		return new FailedRedrive(Instant.ofEpochMilli(row.getLong("REDRIVE_AT")),
-				String.valueOf(row.getString("REDRIVE_MESSAGE")), row.getString("REDRIVE_EXCEPTION_CLASS"),
-				row.getString("REDRIVE_EXCEPTION_MESSAGE"), row.getBoolean("REDRIVE_VALUE_FREE"));
+				String.valueOf(JdbcText.readOptional(row, "REDRIVE_MESSAGE")),
+				JdbcText.readOptional(row, "REDRIVE_EXCEPTION_CLASS"),
+				JdbcText.readOptional(row, "REDRIVE_EXCEPTION_MESSAGE"), row.getBoolean("REDRIVE_VALUE_FREE"));
 	}
 
 }

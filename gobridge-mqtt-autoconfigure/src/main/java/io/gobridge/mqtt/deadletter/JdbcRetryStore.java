@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.store.JdbcStore;
+import io.gobridge.mqtt.store.JdbcText;
 import io.gobridge.mqtt.store.PacketLimit;
 import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.store.StoreException.Kind;
@@ -54,7 +55,7 @@ public final class JdbcRetryStore implements RetryStore {
 
 	private final JdbcStore store;
 
-	private final String owner;
+	private final JdbcText owner;
 
 	/**
 	 * Creates a store.
@@ -63,7 +64,7 @@ public final class JdbcRetryStore implements RetryStore {
 	 */
 	public JdbcRetryStore(JdbcStore store, String owner) {
 		this.store = store;
-		this.owner = owner;
+		this.owner = JdbcText.of("GOBRIDGE_RETRY", "OWNER", owner);
 	}
 
 	@Override
@@ -73,7 +74,8 @@ public final class JdbcRetryStore implements RetryStore {
 			PacketLimit.check(template, message.metadata().topic(), content);
 			// An earlier attempt may have been committed even though it failed.
 			if (JdbcClient.create(template).sql(EXISTS).param(message.id()).query(Long.class).single() == 0) {
-				template.update(INSERT, message.id(), this.owner, message.metadata().topic(), due.toEpochMilli(),
+				template.update(INSERT, message.id(), this.owner,
+						JdbcText.of("GOBRIDGE_RETRY", "TOPIC", message.metadata().topic()), due.toEpochMilli(),
 						content);
 			}
 		}).exceptionallyCompose((thrown) -> CompletableFuture.failedFuture(whole(thrown)));

@@ -14,6 +14,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.store.JdbcStore;
+import io.gobridge.mqtt.store.JdbcText;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
@@ -134,7 +135,7 @@ public final class JdbcSubscriptionLedger implements SubscriptionLedger {
 	private static List<StoredEntry> entries(JdbcClient client, String key) {
 		return client.sql(SELECT)
 			.param(key)
-			.query((row, number) -> new StoredEntry(row.getString(1), row.getInt(2), row.getInt(3)))
+			.query((row, number) -> new StoredEntry(JdbcText.read(row, "FILTER"), row.getInt(2), row.getInt(3)))
 			.list();
 	}
 
@@ -175,8 +176,8 @@ public final class JdbcSubscriptionLedger implements SubscriptionLedger {
 			LedgerEntry next = (old != null) ? old.updatedBy(entry) : entry;
 			int origin = StoredEntry.originOf(next);
 			if (old == null) {
-				inserts
-					.add(new Object[] { key, hash(entry.filter()), entry.filter().value(), next.identifier(), origin });
+				JdbcText filter = JdbcText.of("GOBRIDGE_LEDGER_FILTER", "FILTER", entry.filter().value());
+				inserts.add(new Object[] { key, hash(entry.filter()), filter, next.identifier(), origin });
 			}
 			else if (!next.equals(old)) {
 				updates.add(new Object[] { next.identifier(), origin, key, hash(entry.filter()) });

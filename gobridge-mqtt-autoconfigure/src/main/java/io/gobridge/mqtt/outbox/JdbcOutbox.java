@@ -17,6 +17,7 @@ import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.JdbcLease;
 import io.gobridge.mqtt.store.JdbcStore;
+import io.gobridge.mqtt.store.JdbcText;
 import io.gobridge.mqtt.store.PacketLimit;
 
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -70,7 +71,7 @@ public final class JdbcOutbox implements Outbox {
 
 	private final OutboxTransactions transactions;
 
-	private final String name;
+	private final JdbcText name;
 
 	private final long maxRecords;
 
@@ -95,11 +96,15 @@ public final class JdbcOutbox implements Outbox {
 	public JdbcOutbox(JdbcStore store, String name, int maxRecords, String keys, SessionClock clock) {
 		this.store = store;
 		this.transactions = new OutboxTransactions(store.transactions(), true);
-		this.name = name;
+		this.name = text("OUTBOX", name);
 		this.maxRecords = maxRecords;
 		this.keys = keys;
 		this.clock = clock;
 		this.lease = new JdbcLease(name, clock::nanoTime);
+	}
+
+	private static JdbcText text(String column, String value) {
+		return JdbcText.of("GOBRIDGE_OUTBOX", column, value);
 	}
 
 	@Override
@@ -131,7 +136,7 @@ public final class JdbcOutbox implements Outbox {
 			}
 			this.store.join((template) -> {
 				PacketLimit.check(template, record.publish().topic(), content);
-				return template.update(INSERT, this.name, record.id(), record.publish().topic(),
+				return template.update(INSERT, this.name, record.id(), text("TOPIC", record.publish().topic()),
 						record.storedAt().toEpochMilli(), content);
 			});
 		}
@@ -214,8 +219,8 @@ public final class JdbcOutbox implements Outbox {
 	@Override
 	public CompletableFuture<Void> fail(Entry entry, MqttPublishException failure) {
 		return this.store
-			.update((template) -> template.update(FAIL, StoredFailure.encode(failure), this.clock.now().toEpochMilli(),
-					entry.position()))
+			.update((template) -> template.update(FAIL, text("FAILURE", StoredFailure.encode(failure)),
+					this.clock.now().toEpochMilli(), entry.position()))
 			.thenRun(this.records::decrementAndGet);
 	}
 
@@ -241,7 +246,7 @@ public final class JdbcOutbox implements Outbox {
 						outcomes.remove(row.getString(1));
 					}
 					else if (row.getInt(2) == FAILED) {
-						outcomes.put(row.getString(1), row.getString(3));
+						outcomes.put(row.getString(1), JdbcText.read(row, "FAILURE"));
 						told.add(new Object[] { row.getString(1) });
 					}
 				});

@@ -10,6 +10,7 @@ import java.util.List;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.store.JdbcText;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,7 +64,12 @@ final class DirectConnection implements AutoCloseable {
 			throws SQLException {
 		try (PreparedStatement statement = open().prepareStatement(sql)) {
 			for (int i = 0; i < arguments.length; i++) {
-				statement.setObject(i + 1, arguments[i]);
+				if (arguments[i] instanceof JdbcText text) {
+					text.setValue(statement, i + 1);
+				}
+				else {
+					statement.setObject(i + 1, arguments[i]);
+				}
 			}
 			return execution.read(statement);
 		}

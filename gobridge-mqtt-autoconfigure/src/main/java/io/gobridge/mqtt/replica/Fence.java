@@ -14,7 +14,9 @@ record Fence(long inbox, long number, String holder) {
 
 	/** The arguments of a statement that ends with {@link LeaseTable#HELD}. */
 	Object[] arguments(Object... before) {
-		return Stream.concat(Stream.of(before), Stream.of(this.inbox, this.number, this.holder)).toArray();
+		return Stream
+			.concat(Stream.of(before), Stream.of(this.inbox, this.number, LeaseTable.text("HOLDER", this.holder)))
+			.toArray();
 	}
 
 }

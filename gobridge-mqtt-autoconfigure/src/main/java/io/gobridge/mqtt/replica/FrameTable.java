@@ -95,7 +95,7 @@ final class FrameTable implements AutoCloseable {
 	}
 
 	void recordImport(String names) throws IOException {
-		changeLease("IMPORTED = ?", names);
+		changeLease("IMPORTED = ?", LeaseTable.text("IMPORTED", names));
 	}
 
 	private void changeLease(String assignment, Object... values) throws IOException {

@@ -10,6 +10,8 @@ import java.util.function.Function;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.store.JdbcText;
+
 /** The inboxes in one database, whoever has them. Methods block. Thread-safe. */
 public final class InboxCatalog {
 
@@ -35,10 +37,9 @@ public final class InboxCatalog {
 	/** Reads all leases, and locks none. */
 	public List<Entry> list() throws SQLException {
 		try (DirectConnection connection = new DirectConnection(this.dataSource, Lease.DURATION)) {
-			return connection.query(LIST,
-					(row) -> new Entry(
-							new ReplicaIdentity(row.getString("CLIENT_ID"), row.getString("APPLICATION_NAME")),
-							LeaseRow.of(row)));
+			return connection.query(LIST, (row) -> new Entry(
+					new ReplicaIdentity(JdbcText.read(row, "CLIENT_ID"), JdbcText.read(row, "APPLICATION_NAME")),
+					LeaseRow.of(row)));
 		}
 	}
 

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.replica;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 
+import io.gobridge.mqtt.store.JdbcText;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +22,8 @@ public record LeaseRow(long number, long beat, @Nullable String holder, @Nullabl
 
 	/** Reads a row that begins with the {@link #COLUMNS}. */
 	static LeaseRow of(ResultSet row) throws SQLException {
-		return new LeaseRow(row.getLong(1), row.getLong(2), row.getString(3), row.getString(4));
+		return new LeaseRow(row.getLong(1), row.getLong(2), JdbcText.readOptional(row, "HOLDER"),
+				JdbcText.readOptional(row, "IMPORTED"));
 	}
 
 }

@@ -5,6 +5,8 @@ import java.util.List;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.store.JdbcText;
+
 /** The statements on the lease of one client identifier. For one thread at a time. */
 final class LeaseTable implements AutoCloseable {
 
@@ -47,12 +49,13 @@ final class LeaseTable implements AutoCloseable {
 	/** Takes the lease, unless it has changed since it was read. */
 	boolean take(LeaseRow read, Fence next) throws SQLException {
 		if (!read.equals(LeaseRow.ABSENT)) {
-			return this.connection.update(TAKE, next.number(), next.holder(), this.identity.application(), next.inbox(),
-					read.number(), read.beat()) == 1;
+			return this.connection.update(TAKE, next.number(), text("HOLDER", next.holder()),
+					text("APPLICATION_NAME", this.identity.application()), next.inbox(), read.number(),
+					read.beat()) == 1;
 		}
 		try {
-			this.connection.update(CREATE, next.inbox(), next.number(), next.holder(), this.identity.clientId(),
-					this.identity.application());
+			this.connection.update(CREATE, next.inbox(), next.number(), text("HOLDER", next.holder()),
+					text("CLIENT_ID", this.identity.clientId()), text("APPLICATION_NAME", this.identity.application()));
 			return true;
 		}
 		catch (SQLException ex) {
@@ -69,6 +72,10 @@ final class LeaseTable implements AutoCloseable {
 
 	void release(Fence fence) throws SQLException {
 		this.connection.update(change("HOLDER = NULL"), fence.arguments());
+	}
+
+	static JdbcText text(String column, String value) {
+		return JdbcText.of("GOBRIDGE_SESSION_LEASE", column, value);
 	}
 
 	/** A statement that only the holder's {@link Fence#arguments} let take effect. */

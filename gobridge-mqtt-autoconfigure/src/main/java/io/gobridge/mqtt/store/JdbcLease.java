@@ -30,7 +30,7 @@ public final class JdbcLease {
 	private static final String RELEASE = "UPDATE GOBRIDGE_OUTBOX_LEASE SET HOLDER = NULL, RENEWAL = RENEWAL + 1 "
 			+ "WHERE OUTBOX = ? AND HOLDER = ?";
 
-	private final String name;
+	private final JdbcText name;
 
 	private final LongSupplier nanoTime;
 
@@ -44,7 +44,7 @@ public final class JdbcLease {
 	 * @param nanoTime the time for intervals
 	 */
 	public JdbcLease(String name, LongSupplier nanoTime) {
-		this.name = name;
+		this.name = JdbcText.of("GOBRIDGE_OUTBOX_LEASE", "OUTBOX", name);
 		this.nanoTime = nanoTime;
 	}
 

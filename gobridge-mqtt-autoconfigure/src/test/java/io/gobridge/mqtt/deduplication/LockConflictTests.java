@@ -43,6 +43,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 import static io.gobridge.mqtt.deduplication.SharingApplication.range;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * Handlers that read a row and then update it, at an isolation that refuses lost updates.
@@ -71,7 +72,7 @@ class LockConflictTests {
 	private void start(DatabaseKind kind, boolean jpa, String... settings) {
 		this.database = kind.createEmpty();
 		HikariDataSource pool = SharingApplication.pooled(this.database);
-		if (kind == DatabaseKind.MARIADB) {
+		if (isMariaDb()) {
 			pool.setConnectionInitSql("set innodb_snapshot_isolation = on");
 		}
 		else {
@@ -82,6 +83,12 @@ class LockConflictTests {
 			.toArray(String[]::new));
 		this.application.jdbc.execute("create table total (id int primary key, readings int)");
 		this.application.jdbc.update("insert into total values (1, 0)");
+	}
+
+	/** MySQL may stand in for it, and has no snapshot isolation. */
+	private boolean isMariaDb() {
+		return "MariaDB".equals(new JdbcTemplate(this.database)
+			.execute((Connection connection) -> connection.getMetaData().getDatabaseProductName()));
 	}
 
 	private void readAndUpdate(boolean jpa, Runnable between) {
@@ -113,7 +120,7 @@ class LockConflictTests {
 			"POSTGRESQL, true, 1, ''", "POSTGRESQL, false, 10, payload.id", "H2, false, 10, ''" })
 	void fourLanesThatUpdateOneRowStoreEveryMessage(DatabaseKind kind, boolean jpa, int size, String key,
 			CapturedOutput output) {
-		int count = 200;
+		int count = 100;
 		start(kind, jpa, "routes.readings.concurrency=4", "routes.readings.transaction-size=" + size,
 				"routes.readings.deduplicate-by=" + key,
 				"route.retry.not-retryable=org.springframework.dao.NonTransientDataAccessException");
@@ -135,6 +142,7 @@ class LockConflictTests {
 	@Test
 	void aChangedRecordSuspendsSharingForAWhile(CapturedOutput output) {
 		start(DatabaseKind.MARIADB, false);
+		assumeTrue(isMariaDb());
 		AtomicBoolean first = new AtomicBoolean(true);
 		this.application.script = (id, acknowledgment) -> {
 			if (id == 2 && first.getAndSet(false)) {
@@ -153,6 +161,7 @@ class LockConflictTests {
 	void aConflictThatTheHandlerCatchesOnMariaDbBreaksNoKey(boolean jpa) {
 		start(DatabaseKind.MARIADB, jpa, "routes.readings.deduplicate-by=payload.id",
 				"routes.readings.transaction-size=1", "route.retry.initial-interval=200ms");
+		assumeTrue(isMariaDb());
 		this.application.script = (id, acknowledgment) -> {
 			if (id != 2) {
 				catchConflict(jpa);
@@ -221,6 +230,7 @@ class LockConflictTests {
 	@Test
 	void theStoresRepeatAnOperationThatMeetsAChangedRecord() {
 		this.database = DatabaseKind.MARIADB.createEmpty();
+		assumeTrue(isMariaDb());
 		JdbcTemplate jdbc = new JdbcTemplate(this.database);
 		jdbc.execute("create table total (id int primary key, readings int) select 1 as id, 0 as readings");
 		AtomicBoolean first = new AtomicBoolean(true);

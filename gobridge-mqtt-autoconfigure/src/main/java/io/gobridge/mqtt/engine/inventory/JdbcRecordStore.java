@@ -33,6 +33,7 @@ import io.gobridge.mqtt.outbox.Outbox;
 import io.gobridge.mqtt.replica.InboxCatalog;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.JdbcStore;
+import io.gobridge.mqtt.store.JdbcText;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
@@ -85,10 +86,11 @@ public final class JdbcRecordStore implements RecordStore {
 	}
 
 	private List<RecordGroup> count(RecordGroup.Type type, String columns, String from) {
-		return this.store
-			.call((template) -> template.query("SELECT COUNT(*), " + columns + " FROM " + from + " GROUP BY " + columns,
-					(row, number) -> new RecordGroup(type, row.getString(2),
-							(row.getMetaData().getColumnCount() > 2) ? row.getString(3) : null, row.getLong(1))));
+		String key = columns.split(",")[0];
+		return this.store.call((template) -> template.query(
+				"SELECT COUNT(*), " + columns + " FROM " + from + " GROUP BY " + columns,
+				(row, number) -> new RecordGroup(type, JdbcText.read(row, key), (row.getMetaData().getColumnCount() > 2)
+						? JdbcText.readOptional(row, "APPLICATION_NAME") : null, row.getLong(1))));
 	}
 
 	private boolean hasApplicationColumn() {
@@ -114,7 +116,7 @@ public final class JdbcRecordStore implements RecordStore {
 			int replaced = template.update("DELETE FROM GOBRIDGE_LEDGER_OWNER WHERE SESSION_KEY = ?", identity.key());
 			template.update(
 					"INSERT INTO GOBRIDGE_LEDGER_OWNER (SESSION_KEY, APPLICATION_NAME, CLIENT_ID) VALUES (?, ?, ?)",
-					identity.key(), application, clientId);
+					identity.key(), owner(application), JdbcText.of("GOBRIDGE_LEDGER_OWNER", "CLIENT_ID", clientId));
 			return replaced == 0;
 		})));
 		return added.get();
@@ -123,12 +125,19 @@ public final class JdbcRecordStore implements RecordStore {
 	@Override
 	public Map<LedgerIdentity, String> clientIds(String application) {
 		Map<LedgerIdentity, String> clientIds = new HashMap<>();
-		ifTableExists("GOBRIDGE_LEDGER_OWNER", () -> this.store
-			.call((template) -> template.query(
-					"SELECT SESSION_KEY, CLIENT_ID FROM GOBRIDGE_LEDGER_OWNER WHERE APPLICATION_NAME = ?",
-					(row, number) -> Map.entry(new LedgerIdentity(row.getString(1)), row.getString(2)), application))
-			.forEach((entry) -> clientIds.put(entry.getKey(), entry.getValue())));
+		ifTableExists("GOBRIDGE_LEDGER_OWNER",
+				() -> this.store
+					.call((template) -> template.query(
+							"SELECT SESSION_KEY, CLIENT_ID FROM GOBRIDGE_LEDGER_OWNER WHERE APPLICATION_NAME = ?",
+							(row, number) -> Map.entry(new LedgerIdentity(row.getString(1)),
+									JdbcText.read(row, "CLIENT_ID")),
+							owner(application)))
+					.forEach((entry) -> clientIds.put(entry.getKey(), entry.getValue())));
 		return clientIds;
+	}
+
+	private static JdbcText owner(String application) {
+		return JdbcText.of("GOBRIDGE_LEDGER_OWNER", "APPLICATION_NAME", application);
 	}
 
 	private void ifTableExists(String table, Runnable query) {
@@ -229,30 +238,38 @@ public final class JdbcRecordStore implements RecordStore {
 
 	@Override
 	public Set<String> outboxIds(String name) {
-		return this.store.call((template) -> new HashSet<>(template
-			.query("SELECT MESSAGE FROM GOBRIDGE_OUTBOX WHERE OUTBOX = ?", (row, number) -> row.getString(1), name)));
+		return this.store
+			.call((template) -> new HashSet<>(template.query("SELECT MESSAGE FROM GOBRIDGE_OUTBOX WHERE OUTBOX = ?",
+					(row, number) -> row.getString(1), JdbcText.of("GOBRIDGE_OUTBOX", "OUTBOX", name))));
 	}
 
 	@Override
 	public boolean rename(RecordGroup group, String key, String application) {
 		this.store.call((template) -> switch (group.type()) {
-			case RETRIES ->
-				template.update("UPDATE GOBRIDGE_RETRY SET OWNER = ?, DUE_AT = 0 WHERE OWNER = ?", key, group.key());
-			case OUTBOX -> template.update("UPDATE GOBRIDGE_OUTBOX SET OUTBOX = ? WHERE OUTBOX = ?", key, group.key());
+			case RETRIES -> template.update("UPDATE GOBRIDGE_RETRY SET OWNER = ?, DUE_AT = 0 WHERE OWNER = ?",
+					JdbcText.of("GOBRIDGE_RETRY", "OWNER", key), JdbcText.of("GOBRIDGE_RETRY", "OWNER", group.key()));
+			case OUTBOX -> template.update("UPDATE GOBRIDGE_OUTBOX SET OUTBOX = ? WHERE OUTBOX = ?",
+					JdbcText.of("GOBRIDGE_OUTBOX", "OUTBOX", key),
+					JdbcText.of("GOBRIDGE_OUTBOX", "OUTBOX", group.key()));
 			case DEAD_LETTERS -> renameDeadLetters(template, group, key, application);
 		});
 		return true;
 	}
 
 	private static int renameDeadLetters(JdbcTemplate template, RecordGroup group, String session, String application) {
+		String table = "GOBRIDGE_DEAD_LETTER";
+		JdbcText from = JdbcText.of(table, "SESSION_NAME", group.key());
+		JdbcText to = JdbcText.of(table, "SESSION_NAME", session);
+		JdbcText owner = JdbcText.of(table, "APPLICATION_NAME", application);
 		String update = "UPDATE GOBRIDGE_DEAD_LETTER SET SESSION_NAME = ?";
 		if (!JdbcDeadLetterStore.hasApplicationColumn(template)) {
-			return template.update(update + " WHERE SESSION_NAME = ?", session, group.key());
+			return template.update(update + " WHERE SESSION_NAME = ?", to, from);
 		}
 		update += ", APPLICATION_NAME = ? WHERE SESSION_NAME = ? AND APPLICATION_NAME ";
 		return (group.application() != null)
-				? template.update(update + "= ?", session, application, group.key(), group.application())
-				: template.update(update + "IS NULL", session, application, group.key());
+				? template.update(update + "= ?", to, owner, from,
+						JdbcText.of(table, "APPLICATION_NAME", group.application()))
+				: template.update(update + "IS NULL", to, owner, from);
 	}
 
 	@Override

@@ -1,0 +1,168 @@
+package io.gobridge.mqtt.store;
+
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Types;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.function.IntPredicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.jdbc.support.SqlValue;
+
+/**
+ * A text as the parameter of a statement, for a column that may lack some of its
+ * characters. In format 1, each of those is stored as U+001F and its code point in
+ * braces, such as <code>{1F600}</code>.
+ * <p>
+ * All other characters stay as they are, so the rows of earlier releases still match. An
+ * escape has no slash or wildcard, so this also serves for {@code LIKE} patterns. Only a
+ * text beyond ASCII costs a look at the column's encoding.
+ */
+public final class JdbcText implements SqlValue {
+
+	private static final char ESCAPE = 0x1F;
+
+	private static final Pattern ESCAPED = Pattern.compile(ESCAPE + "\\{((?:10|[0-9A-F])?[0-9A-F]{1,4})}");
+
+	private static final IntPredicate ASCII = (c) -> c < 0x80;
+
+	private static final IntPredicate UNICODE = (c) -> true;
+
+	/** PostgreSQL refuses NUL, and no encoding has half of a surrogate pair. */
+	private static final IntPredicate STORABLE = (c) -> c != 0 && Character.getType(c) != Character.SURROGATE;
+
+	private final String table;
+
+	private final String column;
+
+	private final @Nullable String text;
+
+	private JdbcText(String table, String column, @Nullable String text) {
+		this.table = table;
+		this.column = column;
+		this.text = text;
+	}
+
+	/** A value to store in a column, or to compare it with. */
+	public static JdbcText of(String table, String column, @Nullable String text) {
+		return new JdbcText(table, column, text);
+	}
+
+	/** Reads a column that is never null. */
+	public static String read(ResultSet row, String column) throws SQLException {
+		return Objects.requireNonNull(readOptional(row, column));
+	}
+
+	/** Reads a column that may be null. */
+	public static @Nullable String readOptional(ResultSet row, String column) throws SQLException {
+		String stored = row.getString(column);
+		if (stored == null || stored.indexOf(ESCAPE) < 0) {
+			return stored;
+		}
+		return ESCAPED.matcher(stored)
+			.replaceAll(
+					(escape) -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(escape.group(1), 16))));
+	}
+
+	@Override
+	public void setValue(PreparedStatement statement, int index) throws SQLException {
+		if (this.text == null) {
+			statement.setNull(index, Types.VARCHAR);
+			return;
+		}
+		int[] wanted = this.text.codePoints().filter(ASCII.negate().and(STORABLE)).distinct().toArray();
+		IntPredicate fits = (wanted.length == 0) ? ASCII
+				: repertoire(statement.getConnection(), new String(wanted, 0, wanted.length));
+		statement.setObject(index, escape(this.text, fits));
+	}
+
+	private static String escape(String text, IntPredicate fits) {
+		StringBuilder stored = new StringBuilder(text.length());
+		for (int at = 0; at < text.length(); at = text.offsetByCodePoints(at, 1)) {
+			int c = text.codePointAt(at);
+			boolean ambiguous = c == ESCAPE && text.startsWith("{", at + 1);
+			if (ambiguous || !STORABLE.test(c) || !fits.test(c)) {
+				stored.append(ESCAPE).append('{').append(Integer.toHexString(c).toUpperCase(Locale.ROOT)).append('}');
+			}
+			else {
+				stored.appendCodePoint(c);
+			}
+		}
+		return stored.toString();
+	}
+
+	/** Is not cached, since a routing data source leads to several databases. */
+	private IntPredicate repertoire(Connection connection, String wanted) throws SQLException {
+		return switch (connection.getMetaData().getDatabaseProductName()) {
+			case "PostgreSQL" -> ofPostgreSql(connection);
+			case "MariaDB", "MySQL" -> ofMySql(connection, wanted);
+			default -> UNICODE;
+		};
+	}
+
+	/** A trial would fail, and abort the transaction. */
+	private static IntPredicate ofPostgreSql(Connection connection) throws SQLException {
+		String encoding = ask(connection, "SELECT current_setting('server_encoding')");
+		return switch (encoding) {
+			// The second stores any bytes.
+			case "UTF8", "SQL_ASCII" -> UNICODE;
+			// Java lacks these or their names.
+			case "LATIN6", "LATIN7", "LATIN8", "LATIN10", "WIN866" ->
+				among(ask(connection, "SELECT string_agg(chr(c), '') FROM generate_series(128, 255) AS c"));
+			// Java's tables have symbols and rare letters that PostgreSQL's lack.
+			case "EUC_JP" -> ASCII.or(ofJava(encoding).and(Character::isLetter));
+			case "EUC_TW" -> ASCII.or(ofJava(encoding).and(ofJava("Big5"))
+				.and(Character::isLetter)
+				.and((c) -> Character.toString(c).getBytes(Charset.forName(encoding)).length == 2));
+			default ->
+				ofJava(encoding.replace("WIN", "windows-").replace("ISO_8859_", "ISO-8859-").replace("KOI8", "KOI8-"));
+		};
+	}
+
+	/** The trial also finds what the encoding of the connection lacks. */
+	private IntPredicate ofMySql(Connection connection, String wanted) throws SQLException {
+		String characterSet = ask(connection,
+				"SELECT CHARSET(MAX(" + this.column + ")) FROM " + this.table + " WHERE 1 = 0");
+		return among(ask(connection, "SELECT CONVERT(? USING " + characterSet + ")", wanted));
+	}
+
+	private static String ask(Connection connection, String query, String... arguments) throws SQLException {
+		try (PreparedStatement statement = connection.prepareStatement(query)) {
+			for (int i = 0; i < arguments.length; i++) {
+				statement.setString(i + 1, arguments[i]);
+			}
+			try (ResultSet row = statement.executeQuery()) {
+				row.next();
+				return String.valueOf(row.getString(1));
+			}
+		}
+	}
+
+	private static IntPredicate among(String characters) {
+		return ASCII.or(characters.codePoints().boxed().collect(Collectors.toSet())::contains);
+	}
+
+	private static IntPredicate ofJava(String name) {
+		Charset charset = Charset.isSupported(name) ? Charset.forName(name) : StandardCharsets.US_ASCII;
+		// Some encoders take a character and return a similar one.
+		return ASCII.or((c) -> {
+			String character = Character.toString(c);
+			return character.equals(new String(character.getBytes(charset), charset));
+		});
+	}
+
+	@Override
+	public void cleanup() {
+		// Holds no resources.
+	}
+
+}
