@@ -2,6 +2,7 @@ package io.gobridge.mqtt.router.failure;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.Runbook;
@@ -9,6 +10,7 @@ import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.SessionClock;
@@ -38,6 +40,9 @@ public final class PoisonMessages {
 	private final RouterStatistics statistics;
 
 	private final LogLimit limit;
+
+	/** Of the messages whose dead letters are on their way to the inbox. */
+	private final AtomicLong inboxBytes = new AtomicLong();
 
 	public PoisonMessages(String session, @Nullable DeadLetterWriter writes, SessionClock clock,
 			RouterStatistics statistics, LogLimit limit) {
@@ -75,8 +80,16 @@ public final class PoisonMessages {
 			tell(message, "acknowledged and dropped");
 			return CompletableFuture.completedFuture(null);
 		}
+		int bytes = writes.isBuffered() ? InboundMemory.weight(message.delivery()) : 0;
+		this.inboxBytes.addAndGet(bytes);
 		return writes.write(() -> letter(message), owed, null)
+			.whenComplete((letter, failure) -> this.inboxBytes.addAndGet(-bytes))
 			.thenAccept((letter) -> tell(message, kept(letter) + " and acknowledged"));
+	}
+
+	/** The bytes that the inbox has yet to store. 0 without one. */
+	public long inboxBytes() {
+		return this.inboxBytes.get();
 	}
 
 	/**

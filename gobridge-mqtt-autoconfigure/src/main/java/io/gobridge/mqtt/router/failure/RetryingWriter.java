@@ -56,7 +56,7 @@ public abstract class RetryingWriter {
 	RetryingWriter(RouterContext context) {
 		this.context = context;
 		this.bufferLimit = context.settings().memory().bufferLimit();
-		this.queue = new StoreWriteQueue(this.bufferLimit / 2);
+		this.queue = new StoreWriteQueue(context.settings().memory().copyLimit());
 	}
 
 	/** Makes one attempt, which ends in one of the outcomes of {@link Write}. */

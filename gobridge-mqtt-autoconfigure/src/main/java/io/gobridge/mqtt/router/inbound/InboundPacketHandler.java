@@ -39,6 +39,8 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 
 	private final ReplyIntake replies;
 
+	private final long bufferLimit;
+
 	private final boolean durable;
 
 	private final boolean rewritesDots;
@@ -52,6 +54,7 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 		this.poisons = poisons;
 		this.scaleIn = scaleIn;
 		this.replies = context.ports().replies();
+		this.bufferLimit = context.settings().memory().bufferLimit();
 		this.durable = context.settings().durable();
 		this.rewritesDots = BrokerQuirks.rewritesDots(tracker.epoch().connAck());
 	}
@@ -123,8 +126,8 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 		}
 		if (!reply) {
 			this.tracker.arrived();
-			this.surplus.awaitStored(this.poisons.overflow(delivery,
-					(poison != null) ? poison.payloadSize() : delivery.payload().length));
+			int size = (poison != null) ? poison.payloadSize() : delivery.payload().length;
+			this.surplus.awaitStored(this.poisons.overflow(delivery, size)::isDone);
 			this.tracker.addSettled(delivery, packetId);
 		}
 		return reply;
@@ -163,6 +166,9 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 				// written.
 				this.tracker.addQos2(delivery, message.packetId(), (copy, receipt) -> giveUp(receipt, message));
 			}
+			// Or a burst would outrun the disk, and reach the limit that costs a
+			// reconnect.
+			this.surplus.awaitStored(() -> this.poisons.inboxBytes() <= this.bufferLimit);
 		}
 	}
 

@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.router.inbound;
 
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -133,10 +132,10 @@ final class Surplus {
 			return room > 0;
 		}
 
-		/** Paces the reader by the dead-letter store, until that fails to answer once. */
+		/** Paces the reader by the writing of dead letters, until that stalls once. */
 		@RunsOn(RunsOn.Kind.WIRE)
-		void awaitStored(CompletableFuture<?> write) {
-			this.storeStalled = this.storeStalled || !await(write::isDone);
+		void awaitStored(BooleanSupplier stored) {
+			this.storeStalled = this.storeStalled || !await(stored);
 		}
 
 		private boolean await(BooleanSupplier condition) {
