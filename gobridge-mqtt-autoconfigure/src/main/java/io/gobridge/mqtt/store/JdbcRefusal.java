@@ -44,6 +44,7 @@ public enum JdbcRefusal {
 				: "";
 	}
 
+	/** What to do about it, as a sentence. */
 	public String remedy() {
 		return this.remedy;
 	}
