@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.deduplication;
 
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.runtime.SessionClock;
@@ -16,10 +17,15 @@ import org.slf4j.LoggerFactory;
  * @param session the name of the session
  * @param duration positive
  * @param clock measures the transactions
+ * @param sentAlone set once the pool has refused it as a part of another statement
  */
-record HandlerIdleTimeout(String session, Duration duration, SessionClock clock) {
+record HandlerIdleTimeout(String session, Duration duration, SessionClock clock, AtomicBoolean sentAlone) {
 
 	private static final Logger logger = LoggerFactory.getLogger(HandlerIdleTimeout.class);
+
+	HandlerIdleTimeout(String session, Duration duration, SessionClock clock) {
+		this(session, duration, clock, new AtomicBoolean());
+	}
 
 	IdleTransactionTimeout ofDatabase() {
 		return IdleTransactionTimeout.ofHandlers(this.duration);

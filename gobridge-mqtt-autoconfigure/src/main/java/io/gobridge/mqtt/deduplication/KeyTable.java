@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
-import io.gobridge.mqtt.store.IdleTransactionTimeout;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.JdbcTransactions;
 import io.gobridge.mqtt.transaction.ApplicationTransaction;
@@ -83,14 +82,13 @@ final class KeyTable {
 	 */
 	int insert(List<StoredKey> keys, long claim, long expiresAt) {
 		PendingIdleTimeout idleTimeout = OpenTransaction.currentIdleTimeout();
-		IdleTransactionTimeout joined = this.schema.platform().equals("postgresql") ? idleTimeout.take() : null;
-		String where = (joined != null) ? " WHERE " + joined.postgreSqlCondition() : "";
-		String row = (joined != null) ? "SELECT ?, ?, ?, ?" + where : "VALUES " + ROW;
+		if (this.schema.platform().equals("postgresql")) {
+			Integer inserted = idleTimeout.join(
+					(timeout) -> insertOnPostgreSql(keys, claim, expiresAt, " WHERE " + timeout.postgreSqlCondition()));
+			return (inserted != null) ? inserted : insertOnPostgreSql(keys, claim, expiresAt, "");
+		}
 		idleTimeout.send();
 		return switch (this.schema.platform()) {
-			case "postgresql" -> (keys.size() == 1)
-					? this.jdbc.update("INSERT" + INTO + row + SKIP_KNOWN, values(keys, claim, expiresAt))
-					: insertArrays(keys, claim, expiresAt, where);
 			case "mariadb",
 					"mysql" ->
 				parts(keys).mapToInt((part) -> this.jdbc.update(
@@ -99,6 +97,14 @@ final class KeyTable {
 					.sum();
 			default -> keys.stream().mapToInt((key) -> insertOne(key, claim, expiresAt)).sum();
 		};
+	}
+
+	private int insertOnPostgreSql(List<StoredKey> keys, long claim, long expiresAt, String where) {
+		if (keys.size() != 1) {
+			return insertArrays(keys, claim, expiresAt, where);
+		}
+		String row = where.isEmpty() ? "VALUES " + ROW : "SELECT ?, ?, ?, ?" + where;
+		return this.jdbc.update("INSERT" + INTO + row + SKIP_KNOWN, values(keys, claim, expiresAt));
 	}
 
 	/** One prepared statement for every size of batch. */

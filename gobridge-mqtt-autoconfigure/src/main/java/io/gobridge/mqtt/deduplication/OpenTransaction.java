@@ -51,7 +51,7 @@ final class OpenTransaction {
 
 	OpenTransaction(PlatformTransactionManager manager, TransactionStatus status, @Nullable Connection connection,
 			@Nullable HandlerIdleTimeout idleTimeout) {
-		this.idleTimeout = new PendingIdleTimeout(connection, (idleTimeout != null) ? idleTimeout.ofDatabase() : null);
+		this.idleTimeout = new PendingIdleTimeout(connection, idleTimeout);
 		this.idleWarning = (idleTimeout != null) ? idleTimeout.watch() : null;
 		this.manager = manager;
 		this.status = status;

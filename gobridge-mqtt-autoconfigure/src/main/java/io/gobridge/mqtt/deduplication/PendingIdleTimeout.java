@@ -6,6 +6,7 @@ import java.sql.SQLException;
 import io.gobridge.mqtt.store.IdleTransactionTimeout;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.transaction.CannotCreateTransactionException;
 
 /**
@@ -18,26 +19,49 @@ final class PendingIdleTimeout {
 	private final @Nullable Connection connection;
 
 	/** {@code null} without one, or once it is sent. */
-	private @Nullable IdleTransactionTimeout timeout;
+	private @Nullable HandlerIdleTimeout timeout;
 
-	PendingIdleTimeout(@Nullable Connection connection, @Nullable IdleTransactionTimeout timeout) {
+	PendingIdleTimeout(@Nullable Connection connection, @Nullable HandlerIdleTimeout timeout) {
 		this.connection = connection;
 		this.timeout = timeout;
 	}
 
-	/** Returns it once, to a caller that sends it to PostgreSQL. */
-	@Nullable IdleTransactionTimeout take() {
-		IdleTransactionTimeout taken = this.timeout;
+	/**
+	 * Sends it to PostgreSQL as a part of a statement, unless a SQL filter of the pool
+	 * refuses that, as Druid's does.
+	 * @return the statement's result, or {@code null} if it has not run. The timeout is
+	 * applied in both cases
+	 */
+	<T, E extends Exception> @Nullable T join(JoinedStatement<T, E> statement) throws E {
+		HandlerIdleTimeout pending = this.timeout;
+		if (pending == null || pending.sentAlone().get()) {
+			send();
+			return null;
+		}
 		this.timeout = null;
-		return taken;
+		try {
+			return statement.runWith(pending.ofDatabase());
+		}
+		catch (Exception ex) {
+			// Whatever PostgreSQL or its driver reports has a state.
+			if (!(NestedExceptionUtils.getMostSpecificCause(ex) instanceof SQLException refusal)
+					|| refusal.getSQLState() != null) {
+				throw ex;
+			}
+			this.timeout = pending;
+			send();
+			pending.sentAlone().set(true);
+			return null;
+		}
 	}
 
-	/** Sends it by itself, unless it was taken. */
+	/** Sends it by itself, unless it was sent. */
 	void send() {
-		IdleTransactionTimeout taken = take();
+		HandlerIdleTimeout taken = this.timeout;
+		this.timeout = null;
 		try {
 			if (taken != null && this.connection != null) {
-				taken.applyTo(this.connection);
+				taken.ofDatabase().applyTo(this.connection);
 			}
 		}
 		catch (IllegalStateException ex) {
@@ -46,6 +70,13 @@ final class PendingIdleTimeout {
 		catch (SQLException ex) {
 			throw new CannotCreateTransactionException("route.transaction-idle-timeout cannot be applied", ex);
 		}
+	}
+
+	/** A statement of the engine that also applies the timeout. */
+	interface JoinedStatement<T, E extends Exception> {
+
+		T runWith(IdleTransactionTimeout timeout) throws E;
+
 	}
 
 }

@@ -6,7 +6,6 @@ import java.sql.Savepoint;
 import java.sql.Statement;
 import java.util.Set;
 
-import io.gobridge.mqtt.store.IdleTransactionTimeout;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,9 +53,8 @@ final class SavepointGuard {
 	static SavepointGuard set(Connection connection, Set<String> proven, PendingIdleTimeout idleTimeout)
 			throws SQLException {
 		String driver = connection.getMetaData().getDriverName();
-		IdleTransactionTimeout joined = POSTGRESQL_DRIVER.equals(driver) ? idleTimeout.take() : null;
-		if (joined != null) {
-			update(connection, joined.postgreSqlStatement() + "; SAVEPOINT " + NAME);
+		if (POSTGRESQL_DRIVER.equals(driver) && idleTimeout
+			.join((timeout) -> update(connection, timeout.postgreSqlStatement() + "; SAVEPOINT " + NAME)) != null) {
 			return new SavepointGuard(connection, null, false);
 		}
 		idleTimeout.send();

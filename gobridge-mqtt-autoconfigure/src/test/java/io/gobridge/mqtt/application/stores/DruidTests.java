@@ -44,12 +44,15 @@ class DruidTests {
 	@TempDir
 	Path directory;
 
-	/** On PostgreSQL the filter forbids the function that sets the idle timeout. */
+	/**
+	 * On PostgreSQL the filter refuses the idle timeout as a part of another statement.
+	 */
 	@ParameterizedTest
 	@EnabledIfMosquitto
-	@CsvSource({ "MARIADB, replicated, 30s", "MARIADB, resilient, 0", "POSTGRESQL, replicated, 0" })
-	void anApplicationCreatesItsTablesAndUsesEachStore(DatabaseKind kind, String preset, String idleTimeout)
-			throws SQLException {
+	@CsvSource({ "MARIADB, replicated, 1, 0", "MARIADB, resilient, 1, 0", "POSTGRESQL, replicated, 1, 1",
+			"POSTGRESQL, replicated, 10, 1" })
+	void anApplicationCreatesItsTablesAndUsesEachStore(DatabaseKind kind, String preset, int transactionSize,
+			long refusals) throws SQLException {
 		DataSource database = kind.createEmpty();
 		JdbcTemplate sql = new JdbcTemplate(database);
 		sql.execute("CREATE TABLE reading (n VARCHAR(9))");
@@ -64,7 +67,7 @@ class DruidTests {
 				.withBean(Readings.class, () -> new Readings(new JdbcTemplate(pool)))
 				.withPropertyValues("spring.application.name=meters", "gobridge.mqtt.preset=" + preset,
 						"gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.store.path=" + this.directory,
-						"gobridge.mqtt.route.transaction-idle-timeout=" + idleTimeout,
+						"gobridge.mqtt.routes.readings.transaction-size=" + transactionSize,
 						"gobridge.mqtt.jdbc.initialize-schema=always", "gobridge.mqtt.ledger.store=jdbc",
 						"gobridge.mqtt.dead-letter.store=jdbc", "gobridge.mqtt.publish.outbox.store=jdbc")
 				.run((context) -> {
@@ -77,7 +80,7 @@ class DruidTests {
 					device.subscribe("commands", 1);
 					context.getBean(MqttTemplate.class).publishDurably("commands", "reboot");
 					await().until(() -> device.count() == 1);
-					assertThat(pool.getWallStatMap()).containsEntry("violationCount", 0L);
+					assertThat(pool.getWallStatMap()).containsEntry("violationCount", refusals);
 				});
 		}
 	}
@@ -128,7 +131,8 @@ class DruidTests {
 		DruidDataSource pool = new DruidDataSource();
 		try (Connection connection = database.getConnection()) {
 			pool.setUrl(connection.getMetaData().getURL());
-			pool.setUsername(connection.getMetaData().getUserName());
+			// MySQL's driver appends the host.
+			pool.setUsername(connection.getMetaData().getUserName().split("@")[0]);
 		}
 		pool.setValidationQuery("SELECT 1");
 		return pool;
