@@ -451,6 +451,28 @@
 
 	<profiles>
 		<profile>
+			<id>promises</id>
+			<properties>
+				<test.forks>4</test.forks>
+			</properties>
+		</profile>
+		<profile>
+			<!-- Only then, since a second driver changes what the others see on the class path. -->
+			<id>mysql</id>
+			<activation>
+				<property>
+					<name>test.mysql</name>
+				</property>
+			</activation>
+			<dependencies>
+				<dependency>
+					<groupId>com.mysql</groupId>
+					<artifactId>mysql-connector-j</artifactId>
+					<scope>test</scope>
+				</dependency>
+			</dependencies>
+		</profile>
+		<profile>
 			<id>full</id>
 			<properties>
 				<!-- The slow tests wait even more, for brokers, databases and restarts. -->

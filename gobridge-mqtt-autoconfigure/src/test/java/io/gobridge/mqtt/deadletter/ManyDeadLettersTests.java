@@ -54,7 +54,8 @@ class ManyDeadLettersTests {
 	void inADatabase(DatabaseKind kind) {
 		DataSource database = kind.create();
 		String numbers = (kind == DatabaseKind.POSTGRESQL) ? "generate_series(1, " + ROWS + ") AS seq"
-				: "seq_1_to_" + ROWS;
+				: "JSON_TABLE(CONCAT('[', REPEAT('0,', " + (ROWS - 1)
+						+ "), '0]'), '$[*]' COLUMNS (seq FOR ORDINALITY)) AS numbers";
 		new JdbcTemplate(database).update("""
 				INSERT INTO GOBRIDGE_DEAD_LETTER (ID, SESSION_NAME, ROUTE, TOPIC, QOS, RETAINED, ERROR_CODE,
 					EXCEPTION_CLASS, ATTEMPTS, RECEIVED_AT, FAILED_AT, PAYLOAD_SIZE, PAYLOAD, PROPERTIES)

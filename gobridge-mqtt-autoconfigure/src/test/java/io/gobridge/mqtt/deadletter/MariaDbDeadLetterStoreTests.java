@@ -24,7 +24,7 @@ class MariaDbDeadLetterStoreTests extends JdbcDeadLetterContractTests {
 	@BeforeAll
 	static void start() {
 		server = MariaDb.start();
-		TestDatabase.create(server.dataSource(), "mariadb");
+		TestDatabase.create(server.dataSource(), MariaDb.platform());
 	}
 
 	@AfterAll
@@ -46,7 +46,7 @@ class MariaDbDeadLetterStoreTests extends JdbcDeadLetterContractTests {
 				.withThrowableThat()
 				.havingCause()
 				.isInstanceOf(StoreException.class)
-				.withMessageContaining("jdbc:mariadb://127.0.0.1");
+				.withMessageContaining("jdbc:" + MariaDb.platform() + "://127.0.0.1");
 		}
 		finally {
 			server.startAgain();

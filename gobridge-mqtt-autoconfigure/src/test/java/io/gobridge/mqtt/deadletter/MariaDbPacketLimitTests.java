@@ -28,7 +28,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Tests messages around MariaDB's default {@code max_allowed_packet} of 16 MiB.
+ * Tests messages around MariaDB's default {@code max_allowed_packet} of 16 MiB. MySQL's
+ * is four times that.
  */
 @EnabledIfMariaDb
 @Tag("slow")
@@ -39,7 +40,7 @@ class MariaDbPacketLimitTests {
 	@CsvSource({ "9216, 0", "16384, 1" })
 	void oversizedMessageIsNotTakenForAnOutage(int kibibytes, byte filler) {
 		JdbcStore store = store("");
-		DeadLetter letter = letter(kibibytes, filler);
+		DeadLetter letter = letter(MariaDb.isMySql() ? 4 * kibibytes : kibibytes, filler);
 		assertFails(new JdbcDeadLetterStore(store, () -> 0).write(letter), Kind.TOO_LARGE);
 		assertFails(new JdbcRetryStore(store, "app").add(letter, Instant.EPOCH), Kind.REFUSED);
 		OutboundPublish publish = new OutboundPublish("t", letter.delivery().payload(), 1, false, false, null, null,
@@ -59,7 +60,7 @@ class MariaDbPacketLimitTests {
 
 	private static JdbcStore store(String options) {
 		DataSource database = new DriverManagerDataSource(MariaDb.start().url() + options);
-		TestDatabase.create(database, "mariadb");
+		TestDatabase.create(database, MariaDb.platform());
 		return new JdbcStore(database, Runnable::run);
 	}
 

@@ -19,7 +19,7 @@ class MariaDbRetryStoreTests extends RetryStoreContractTests {
 	@BeforeAll
 	static void start() {
 		server = MariaDb.start();
-		TestDatabase.create(server.dataSource(), "mariadb");
+		TestDatabase.create(server.dataSource(), MariaDb.platform());
 	}
 
 	@AfterAll

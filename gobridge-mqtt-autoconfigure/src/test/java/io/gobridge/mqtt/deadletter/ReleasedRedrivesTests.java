@@ -68,13 +68,13 @@ class ReleasedRedrivesTests {
 	}
 
 	@Tag("slow")
+	@Tag("promise")
 	@ParameterizedTest
 	@EnumSource
 	void inADatabase(DatabaseKind kind) {
 		DataSource database = kind.createAsOf("0fc4182");
 		String migration = "io/gobridge/mqtt/store/jdbc/migration/" + kind.platform() + "/R__gobridge_";
-		new ResourceDatabasePopulator(false, false, "UTF-8",
-				new ClassPathResource("released-data/0fc4182/data-" + kind.platform() + ".sql"),
+		new ResourceDatabasePopulator(false, false, "UTF-8", kind.released("0fc4182/data"),
 				new ClassPathResource(migration + "003.sql"), new ClassPathResource(migration + "004.sql"),
 				new ClassPathResource(migration + "005.sql"),
 				new ClassPathResource("released-data/schema-5/redrives.sql"))

@@ -74,7 +74,7 @@ class EarlyCommitTests {
 	@EnumSource(names = { "H2", "MARIADB" })
 	void storedPendingClaimsDoNotCount(DatabaseKind kind) {
 		DataSource database = kind.createEmpty();
-		new ResourceDatabasePopulator(new ClassPathResource("released-data/21927824/keys-" + kind.platform() + ".sql"),
+		new ResourceDatabasePopulator(kind.released("21927824/keys"),
 				new ClassPathResource("released-data/key-claims-2/pending.sql"))
 			.execute(database);
 		List<String> topics = KeyedApplication.topicsOf("known");

@@ -196,7 +196,7 @@ class LockConflictTests {
 		AtomicInteger reachedCommit = new AtomicInteger();
 		Runnable writeSkew = () -> {
 			jdbc.queryForObject(READ, Integer.class);
-			jdbc.update("insert into stored values (1, 0)");
+			jdbc.update("insert into handled values (1, 0)");
 			if (reachedCommit.get() < 3) {
 				transaction.executeWithoutResult((other) -> {
 					this.application.rows();

@@ -12,7 +12,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,8 +23,7 @@ class ReleasedKeysTests {
 	@EnumSource
 	void messagesThatTheReleaseHandledAreDuplicates(DatabaseKind kind) {
 		DataSource database = kind.createEmpty();
-		new ResourceDatabasePopulator(new ClassPathResource("released-data/21927824/keys-" + kind.platform() + ".sql"))
-			.execute(database);
+		new ResourceDatabasePopulator(kind.released("21927824/keys")).execute(database);
 		List<String> unknown = KeyedApplication.topicsOf("new");
 		List<String> all = Stream.concat(KeyedApplication.topicsOf("known").stream(), unknown.stream()).toList();
 
@@ -33,6 +31,7 @@ class ReleasedKeysTests {
 	}
 
 	@Tag("slow")
+	@Tag("promise")
 	@ParameterizedTest
 	@CsvSource({ "c798cb40, H2", "c798cb40, POSTGRESQL", "c798cb40, MARIADB", "c43941ba, H2", "c43941ba, POSTGRESQL",
 			"c43941ba, MARIADB" })
@@ -55,6 +54,7 @@ class ReleasedKeysTests {
 
 	/** PostgreSQL does not commit implicitly, so it has no pending claims. */
 	@Tag("slow")
+	@Tag("promise")
 	@ParameterizedTest
 	@EnumSource(names = { "H2", "MARIADB" })
 	void aPendingClaimDoesNotCount(DatabaseKind kind) {
@@ -73,9 +73,7 @@ class ReleasedKeysTests {
 
 	private static DataSource restore(String release, DatabaseKind kind) {
 		DataSource database = kind.createEmpty();
-		new ResourceDatabasePopulator(
-				new ClassPathResource("released-data/" + release + "/keys-" + kind.platform() + ".sql"))
-			.execute(database);
+		new ResourceDatabasePopulator(kind.released(release + "/keys")).execute(database);
 		return database;
 	}
 

@@ -21,6 +21,7 @@ import io.gobridge.mqtt.publish.PublishOptions;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.router.inbox.SkipResult;
 import io.gobridge.mqtt.store.DatabaseKind;
+import io.gobridge.mqtt.store.MariaDb;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.junit.jupiter.api.AutoClose;
@@ -45,6 +46,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 import static io.gobridge.mqtt.deduplication.SharingApplication.range;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 /** Where sharing goes wrong, a route returns to one transaction per message. */
 @EnabledIfMosquitto
@@ -88,7 +90,7 @@ class SharedTransactionFallbackTests {
 		this.application.script = (id, acknowledgment) -> {
 			if (id == message && first.getAndSet(false)) {
 				this.application.jdbc.execute("rollback");
-				this.application.jdbc.update("insert into stored values (?, 0)", id);
+				this.application.jdbc.update("insert into handled values (?, 0)", id);
 			}
 		};
 	}
@@ -165,7 +167,7 @@ class SharedTransactionFallbackTests {
 			.register(
 					MqttRouteDefinition.builder("devices").topic("devices").transactionSize(10).handler((delivery) -> {
 						int id = Integer.parseInt(new String(delivery.payload(), StandardCharsets.UTF_8));
-						this.application.jdbc.update("insert into stored values (?, 0)", id);
+						this.application.jdbc.update("insert into handled values (?, 0)", id);
 						mqtt.publishDurably("stored", String.valueOf(id), PublishOptions.builder().qos(1).build());
 						try {
 							this.application.jdbc.update("insert into total values (0, 0)");
@@ -256,12 +258,13 @@ class SharedTransactionFallbackTests {
 	@ParameterizedTest
 	@EnumSource(names = { "POSTGRESQL", "MARIADB" })
 	void skippingAMessageThatWaitsForARowLockFreesTheOthers(DatabaseKind kind, CapturedOutput output) throws Exception {
+		assumeFalse(MariaDb.isMySql(), "MySQL ends the wait only at innodb_lock_wait_timeout, after 50 s");
 		DataSource database = kind.createEmpty();
 		start(database, "routes.readings.deduplicate-by=payload.id", "routes.readings.transaction-size=20",
 				"inbox.enabled=true", "store.path=" + this.folder);
 		createTotals();
 		// The repetitions wait for the rows of the transaction that hangs, too.
-		this.application.jdbc.execute("create unique index stored_id on stored (id)");
+		this.application.jdbc.execute("create unique index stored_id on handled (id)");
 		this.application.script = (id, acknowledgment) -> count((id == 6) ? 0 : 1);
 		try (Connection other = database.getConnection()) {
 			other.setAutoCommit(false);

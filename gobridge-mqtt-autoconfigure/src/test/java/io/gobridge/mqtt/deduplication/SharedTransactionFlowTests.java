@@ -296,7 +296,7 @@ class SharedTransactionFlowTests {
 		this.kind = DatabaseKind.POSTGRESQL;
 		startWithInbox("route.on-outage=wait");
 		// The repetitions wait for the locks of the transaction that hangs.
-		this.application.jdbc.execute("create unique index on stored (id)");
+		this.application.jdbc.execute("create unique index on handled (id)");
 		AtomicBoolean ended = new AtomicBoolean();
 		this.application.script = (id, acknowledgment) -> {
 			if (id == 3) {

@@ -76,7 +76,7 @@ class SharedTransactionTests {
 	void waitingMessagesShareTransactionsThatEndAtTheirSizeOrAfterFiftyMilliseconds() {
 		List<Integer> earlierRows = new CopyOnWriteArrayList<>();
 		this.application.script = (id, acknowledgment) -> earlierRows
-			.add(this.application.jdbc.queryForObject("select count(*) from stored where id < ?", Integer.class, id));
+			.add(this.application.jdbc.queryForObject("select count(*) from handled where id < ?", Integer.class, id));
 		this.application.deliver(25);
 		this.application.awaitHandled(25);
 		assertThat(earlierRows).as("what each call sees, also of JPA").isEqualTo(range(0, 24));
@@ -189,7 +189,8 @@ class SharedTransactionTests {
 		try (Connection other = this.application.jdbc.getDataSource().getConnection();
 				Statement statement = other.createStatement()) {
 			other.setAutoCommit(false);
-			statement.execute("insert into account select seq, 0 from seq_10_to_500");
+			statement.execute("insert into account with recursive numbers (n) as "
+					+ "(select 10 union all select n + 1 from numbers where n < 500) select n, 0 from numbers");
 			statement.execute("update account set balance = 2 where id = 2");
 			CompletableFuture<Void> crossing = CompletableFuture.runAsync(() -> {
 				try {

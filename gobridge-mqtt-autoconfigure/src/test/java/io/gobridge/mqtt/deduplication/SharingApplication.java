@@ -87,7 +87,7 @@ final class SharingApplication implements AutoCloseable {
 			Consumer<AnnotationConfigApplicationContext> beans, String... settings) {
 		HikariDataSource pool = (database instanceof HikariDataSource given) ? given : pooled(database);
 		this.jdbc = new JdbcTemplate(pool);
-		this.jdbc.execute("create table stored (id int, life int)");
+		this.jdbc.execute("create table handled (id int, life int)");
 		TestPropertyValues.of(Stream
 			.concat(Stream.of("url=" + broker.url(), "client-id=" + UUID.randomUUID(), "jdbc.initialize-schema=always",
 					"ledger.store=jdbc", "dead-letter.store=jdbc", "publish.outbox.store=jdbc",
@@ -190,7 +190,7 @@ final class SharingApplication implements AutoCloseable {
 	}
 
 	List<Integer> rows() {
-		return this.jdbc.queryForList("select id from stored order by id", Integer.class);
+		return this.jdbc.queryForList("select id from handled order by id", Integer.class);
 	}
 
 	/** The calls of each transaction, whatever its outcome. */
@@ -257,7 +257,7 @@ final class SharingApplication implements AutoCloseable {
 				manager.persist(new KilledApplication.Stored(reading.id(), 0));
 			}
 			else {
-				this.application.jdbc.update("insert into stored (id, life) values (?, 0)", reading.id());
+				this.application.jdbc.update("insert into handled (id, life) values (?, 0)", reading.id());
 			}
 			this.application.script.run(reading.id(), acknowledgment);
 			return String.valueOf(reading.id());

@@ -159,8 +159,7 @@ class SortedKeysTests {
 	@EnumSource
 	void digestsOfTheReleaseAndSortedKeysOfForm3AreStillKnown(DatabaseKind kind) throws Exception {
 		DataSource database = kind.createEmpty();
-		new ResourceDatabasePopulator(new ClassPathResource("released-data/21927824/keys-" + kind.platform() + ".sql"))
-			.execute(database);
+		new ResourceDatabasePopulator(kind.released("21927824/keys")).execute(database);
 		for (String line : new ClassPathResource("released-data/deduplication-3/form-3.csv")
 			.getContentAsString(StandardCharsets.US_ASCII)
 			.split("\\R")) {

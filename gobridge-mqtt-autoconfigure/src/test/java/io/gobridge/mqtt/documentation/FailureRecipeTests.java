@@ -16,6 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.gobridge.mqtt.store.MariaDb;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -195,7 +196,8 @@ class FailureRecipeTests {
 
 	@Test
 	void anIdleTimeoutFreesItOnMariaDb() throws SQLException {
-		assertLockIsFreed(DatabaseKind.MARIADB, "SET idle_transaction_timeout = 5", "SELECT 1");
+		assertLockIsFreed(DatabaseKind.MARIADB,
+				MariaDb.isMySql() ? "SET wait_timeout = 5" : "SET idle_transaction_timeout = 5", "SELECT 1");
 	}
 
 	@Test

@@ -10,6 +10,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.store.MariaDb;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import io.gobridge.mqtt.store.DatabaseKind;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 /**
  * The changelog of the page "Databases" creates the tables before the starter needs them,
@@ -50,6 +52,7 @@ class LiquibaseRecipeTests {
 	@ParameterizedTest
 	@CsvSource({ "POSTGRESQL, postgresql", "H2, h2", "MARIADB, mariadb", "MARIADB, mysql" })
 	void createsTheTables(DatabaseKind kind, String platform) throws IOException {
+		assumeFalse(MariaDb.isMySql() && "mariadb".equals(platform), "MySQL cannot run MariaDB's scripts");
 		runTwice(kind.createEmpty(), platform);
 	}
 

@@ -23,7 +23,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -175,9 +174,7 @@ class InboxRowsTests {
 	@Test
 	void formatOneOpensWhole() {
 		DataSource database = this.kind.create();
-		new ResourceDatabasePopulator(
-				new ClassPathResource("released-data/inbox-database-1/data-" + this.kind.platform() + ".sql"))
-			.execute(database);
+		new ResourceDatabasePopulator(this.kind.released("inbox-database-1/data")).execute(database);
 		this.rows = new StoredInbox(database, "billing");
 
 		SteppedInbox inbox = lead("first", "second", "late");

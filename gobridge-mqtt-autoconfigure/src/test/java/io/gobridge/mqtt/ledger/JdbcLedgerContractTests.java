@@ -122,7 +122,7 @@ abstract class JdbcLedgerContractTests extends SubscriptionLedgerContractTests {
 			assertThatExceptionOfType(CompletionException.class).isThrownBy(refused::join)
 				.withCauseInstanceOf(StoreException.class)
 				.satisfies((ex) -> assertThat(ex.getCause()).hasMessageContaining("jdbc:")
-					.hasMessageContaining("SQLState 23")
+					.hasMessageContaining("mysql".equals(platform()) ? "SQLState HY000, 3819" : "SQLState 23")
 					.hasMessageNotContaining("secret")
 					.hasMessageNotContaining(SESSION.key())
 					.hasNoCause());

@@ -18,7 +18,7 @@ class MariaDbSubscriptionLedgerTests extends DatabaseServerLedgerContractTests {
 	@BeforeAll
 	static void start() {
 		server = MariaDb.start();
-		TestDatabase.create(server.dataSource(), "mariadb");
+		TestDatabase.create(server.dataSource(), MariaDb.platform());
 	}
 
 	@AfterAll
@@ -28,7 +28,7 @@ class MariaDbSubscriptionLedgerTests extends DatabaseServerLedgerContractTests {
 
 	@Override
 	String platform() {
-		return "mariadb";
+		return MariaDb.platform();
 	}
 
 	@Override

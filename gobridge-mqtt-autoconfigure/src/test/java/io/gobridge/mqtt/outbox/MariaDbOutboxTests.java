@@ -30,7 +30,7 @@ class MariaDbOutboxTests extends JdbcOutboxContractTests {
 	static void start() {
 		server = MariaDb.start();
 		dataSource = server.dataSource();
-		TestDatabase.create(dataSource, "mariadb");
+		TestDatabase.create(dataSource, MariaDb.platform());
 	}
 
 	@AfterAll
@@ -46,8 +46,8 @@ class MariaDbOutboxTests extends JdbcOutboxContractTests {
 	@Test
 	void aTransactionThatOnlyReadsIsNamed() {
 		JdbcTransactionManager manager = new JdbcTransactionManager(dataSource);
-		// This driver does not pass the read-only flag on to the server.
-		manager.setEnforceReadOnly(true);
+		// Unlike MySQL's, MariaDB's driver does not pass the read-only flag on.
+		manager.setEnforceReadOnly(!MariaDb.isMySql());
 		TransactionTemplate reading = new TransactionTemplate(manager);
 		reading.setReadOnly(true);
 		assertThatExceptionOfType(CompletionException.class)

@@ -39,6 +39,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 /**
  * Tests the stores where databases and their drivers differ.
@@ -123,6 +124,7 @@ class DatabaseBehaviorTests {
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
 	void insertIgnoreKeepsAStandbyOnMariaDbQuietAndTheLockExclusive(CapturedOutput output) {
+		assumeFalse(MariaDb.isMySql(), "MySQL's driver logs no errors");
 		DataSource database = DatabaseKind.MARIADB.createEmpty();
 		new ResourceDatabasePopulator(new ClassPathResource("org/springframework/integration/jdbc/schema-mysql.sql"))
 			.execute(database);

@@ -1,5 +1,8 @@
 package io.gobridge.mqtt.store;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.UUID;
 
@@ -7,7 +10,9 @@ import javax.sql.DataSource;
 
 import org.postgresql.ds.PGSimpleDataSource;
 
+import org.springframework.core.io.ByteArrayResource;
 import org.springframework.core.io.ClassPathResource;
+import org.springframework.core.io.Resource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
@@ -24,7 +29,7 @@ public enum DatabaseKind {
 	private static PostgreSql postgreSql;
 
 	public String platform() {
-		return name().toLowerCase(Locale.ROOT);
+		return (this == MARIADB) ? MariaDb.platform() : name().toLowerCase(Locale.ROOT);
 	}
 
 	/**
@@ -33,6 +38,7 @@ public enum DatabaseKind {
 	 * @return a data source without a pool
 	 */
 	public DataSource createEmpty() {
+		assumeTrue(this == MARIADB || !MariaDb.isMySql(), "The run on MySQL leaves out the other databases");
 		String name = "test" + UUID.randomUUID().toString().replace("-", "");
 		return switch (this) {
 			case H2 -> new DriverManagerDataSource("jdbc:h2:mem:" + name + ";DB_CLOSE_DELAY=-1");
@@ -61,10 +67,30 @@ public enum DatabaseKind {
 	 */
 	public DataSource createAsOf(String release) {
 		DataSource dataSource = createEmpty();
-		new ResourceDatabasePopulator(
-				new ClassPathResource("released-data/" + release + "/schema-" + platform() + ".sql"))
-			.execute(dataSource);
+		new ResourceDatabasePopulator(released(release + "/schema")).execute(dataSource);
 		return dataSource;
+	}
+
+	/**
+	 * Returns a script of a release. MySQL gets that of MariaDB, without the one clause
+	 * that it lacks.
+	 * @param name the path below {@code released-data}, up to the platform
+	 * @return the script
+	 */
+	public Resource released(String name) {
+		Resource script = new ClassPathResource(
+				"released-data/" + name + "-" + name().toLowerCase(Locale.ROOT) + ".sql");
+		if (!"mysql".equals(platform())) {
+			return script;
+		}
+		try {
+			return new ByteArrayResource(script.getContentAsString(StandardCharsets.UTF_8)
+				.replace("ADD COLUMN IF NOT EXISTS", "ADD COLUMN")
+				.getBytes(StandardCharsets.UTF_8));
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
 	}
 
 	private static synchronized DataSource createPostgreSqlSchema(String name) {

@@ -25,9 +25,13 @@ import org.springframework.util.FileSystemUtils;
 
 /**
  * An empty database on a real MariaDB server, which listens on loopback. The server with
- * default settings is shared by all tests and ends with the JVM.
+ * default settings is shared by all tests and ends with the JVM. With
+ * {@code -Dtest.mysql=<prefix>}, the MySQL that is installed there takes its place, with
+ * its own driver and scripts.
  */
 public final class MariaDb implements AutoCloseable {
+
+	private static final String MYSQL_PREFIX = System.getProperty("test.mysql");
 
 	private static final AtomicInteger DATABASES = new AtomicInteger();
 
@@ -44,7 +48,19 @@ public final class MariaDb implements AutoCloseable {
 	}
 
 	public static boolean isInstalled() {
-		return program("mariadbd") != null && program("mariadb-install-db") != null;
+		return isMySql() || (program("mariadbd") != null && program("mariadb-install-db") != null);
+	}
+
+	public static boolean isMySql() {
+		return MYSQL_PREFIX != null;
+	}
+
+	/**
+	 * Returns the name of the server's product in JDBC URLs and in the scripts' paths.
+	 * @return {@code mariadb} or {@code mysql}
+	 */
+	public static String platform() {
+		return isMySql() ? "mysql" : "mariadb";
 	}
 
 	/**
@@ -134,8 +150,9 @@ public final class MariaDb implements AutoCloseable {
 			try {
 				this.directory = Files.createTempDirectory("gobridge-mariadb");
 				Runtime.getRuntime().addShutdownHook(new Thread(this::delete));
-				Process install = launch("mariadb-install-db", "--auth-root-authentication-method=normal",
-						"--skip-test-db", "--skip-name-resolve");
+				Process install = isMySql() ? launchServer("--initialize-insecure") : launch(
+						program("mariadb-install-db"),
+						List.of("--auth-root-authentication-method=normal", "--skip-test-db", "--skip-name-resolve"));
 				if (install.onExit().join().exitValue() != 0) {
 					throw failure();
 				}
@@ -147,7 +164,7 @@ public final class MariaDb implements AutoCloseable {
 
 		void start() {
 			if (this.process == null || !this.process.isAlive()) {
-				this.process = launch("mariadbd", "--bind-address=127.0.0.1", "--port=" + this.port,
+				this.process = launchServer("--bind-address=127.0.0.1", "--port=" + this.port,
 						"--socket=" + this.directory.resolve("socket"));
 				Awaitility.await("MariaDB").atMost(Duration.ofMinutes(2)).until(this::acceptsConnections);
 			}
@@ -165,7 +182,7 @@ public final class MariaDb implements AutoCloseable {
 		}
 
 		String url(String database) {
-			return "jdbc:mariadb://127.0.0.1:" + this.port + "/" + database + "?user=root";
+			return "jdbc:" + platform() + "://127.0.0.1:" + this.port + "/" + database + "?user=root";
 		}
 
 		DataSource dataSource(String database) {
@@ -184,15 +201,22 @@ public final class MariaDb implements AutoCloseable {
 			}
 		}
 
-		private Process launch(String name, String... arguments) {
-			// A starting server deletes the temporary tables that it finds in its tmpdir.
-			List<String> command = new ArrayList<>(List.of(program(name).toString(), "--no-defaults",
-					"--datadir=" + this.directory.resolve("data"), "--tmpdir=" + this.directory));
-			if ("mariadbd".equals(name)) {
-				command.add("--user=" + System.getProperty("user.name"));
-				command.addAll(this.options);
+		private Process launchServer(String... arguments) {
+			List<String> all = new ArrayList<>(List.of("--user=" + System.getProperty("user.name")));
+			if (isMySql()) {
+				// Its second protocol would listen on a fixed port, on every interface.
+				all.add("--mysqlx=OFF");
 			}
-			command.addAll(List.of(arguments));
+			all.addAll(this.options);
+			all.addAll(List.of(arguments));
+			return launch(isMySql() ? Path.of(MYSQL_PREFIX, "bin", "mysqld") : program("mariadbd"), all);
+		}
+
+		private Process launch(Path program, List<String> arguments) {
+			// A starting server deletes the temporary tables that it finds in its tmpdir.
+			List<String> command = new ArrayList<>(List.of(program.toString(), "--no-defaults",
+					"--datadir=" + this.directory.resolve("data"), "--tmpdir=" + this.directory));
+			command.addAll(arguments);
 			try {
 				return new ProcessBuilder(command).redirectErrorStream(true)
 					.redirectOutput(Redirect.appendTo(this.directory.resolve("log").toFile()))

@@ -155,7 +155,7 @@ public final class ReleasedData implements AutoCloseable {
 			this.database = new HikariDataSource();
 			this.database.setMinimumIdle(0);
 			this.database.setDataSource(this.kind.createAsOf(this.release));
-			new ResourceDatabasePopulator(false, false, "UTF-8", resource("data-" + this.kind.platform() + ".sql"))
+			new ResourceDatabasePopulator(false, false, "UTF-8", this.kind.released(this.release + "/data"))
 				.execute(this.database);
 			if (this.migrated) {
 				new JdbcTemplate(this.database).execute(new JdbcSchemaMigrator(this.kind.platform())::migrate);

@@ -25,7 +25,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
-import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
@@ -35,6 +34,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Takes over the database of a release that was killed while it led the replicas. */
 @Tag("slow")
+@Tag("promise")
 class ReleasedReplicaTests {
 
 	private final Routes routes = new Routes();
@@ -43,9 +43,7 @@ class ReleasedReplicaTests {
 	@EnumSource
 	void leaseBacklogAndPauseAreTakenOver(DatabaseKind kind) {
 		DataSource database = kind.createAsOf("c43941ba");
-		new ResourceDatabasePopulator(false, false, "UTF-8",
-				new ClassPathResource("released-data/c43941ba/replica-" + kind.platform() + ".sql"))
-			.execute(database);
+		new ResourceDatabasePopulator(false, false, "UTF-8", kind.released("c43941ba/replica")).execute(database);
 		try (ScriptedBroker broker = ScriptedBroker.run().autoRespond()) {
 			new ApplicationContextRunner()
 				.withConfiguration(

@@ -25,6 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Opens the columns that schema versions 3 and 4 added.
  */
 @Tag("slow")
+@Tag("promise")
 class ReleasedOwnersTests {
 
 	@ParameterizedTest
@@ -32,8 +33,7 @@ class ReleasedOwnersTests {
 	void ownersOfDeadLettersAndHistoriesAreRead(DatabaseKind kind) {
 		DataSource database = kind.createAsOf("0fc4182");
 		String migration = "io/gobridge/mqtt/store/jdbc/migration/" + kind.platform() + "/R__gobridge_";
-		new ResourceDatabasePopulator(false, false, "UTF-8",
-				new ClassPathResource("released-data/0fc4182/data-" + kind.platform() + ".sql"),
+		new ResourceDatabasePopulator(false, false, "UTF-8", kind.released("0fc4182/data"),
 				new ClassPathResource(migration + "003.sql"), new ClassPathResource(migration + "004.sql"),
 				new ClassPathResource("released-data/schema-4/owners.sql"))
 			.execute(database);

@@ -34,6 +34,7 @@ import io.gobridge.mqtt.application.Analyses;
 import io.gobridge.mqtt.autoconfigure.stores.MqttSchemaInitializer;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.JdbcSchemaHints;
+import io.gobridge.mqtt.store.MariaDb;
 import io.gobridge.mqtt.store.TestDatabase;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Tag;
@@ -62,6 +63,7 @@ import org.springframework.util.DigestUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 /**
  * Tests that every way of creating or upgrading the tables leads to the same schema.
@@ -69,6 +71,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 @Timeout(120)
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
+@Tag("promise")
 class SchemaMigrationTests {
 
 	private static final String MIGRATIONS = "io/gobridge/mqtt/store/jdbc/migration/";
@@ -119,6 +122,7 @@ class SchemaMigrationTests {
 	@ParameterizedTest
 	@CsvSource({ "H2, h2", "POSTGRESQL, postgresql", "MARIADB, mariadb", "MARIADB, mysql" })
 	void migrationsCompletePartlyUpgradedTablesAndAreRepeatable(DatabaseKind kind, String platform) {
+		assumeFalse(MariaDb.isMySql() && "mariadb".equals(platform), "MySQL cannot run MariaDB's scripts");
 		DataSource database = kind.createAsOf("f8974e9");
 		new JdbcTemplate(database).execute("ALTER TABLE GOBRIDGE_LEDGER ADD COLUMN LAST_SEEN_AT BIGINT");
 		TestDatabase.create(database, platform);
@@ -165,9 +169,7 @@ class SchemaMigrationTests {
 		for (String release : RELEASES) {
 			DataSource database = kind.createEmpty();
 			flyway(database, "flyway/first");
-			new ResourceDatabasePopulator(
-					new ClassPathResource("released-data/" + release + "/schema-" + kind.platform() + ".sql"))
-				.execute(database);
+			new ResourceDatabasePopulator(kind.released(release + "/schema")).execute(database);
 			assertThat(flyway(database, "flyway/first", MIGRATIONS + kind.platform())).isEqualTo(6);
 			assertCurrent(kind, database);
 			Flyway previous = Flyway.configure()
@@ -252,17 +254,18 @@ class SchemaMigrationTests {
 	@Test
 	void userWithoutAlterPrivilegeStartsOnlyOnUsableTables(CapturedOutput output) {
 		initialize(withoutAlter(DatabaseKind.MARIADB.createAsOf("0fc4182")));
-		assertThat(output).contains("Continuing with schema version 2", MIGRATIONS + "mariadb");
+		assertThat(output).contains("Continuing with schema version 2", MIGRATIONS + MariaDb.platform());
 		DataSource unusable = withoutAlter(DatabaseKind.MARIADB.createAsOf("f8974e9"));
 		FailureAnalysis analysis = Analyses.of(catchThrowable(() -> initialize(unusable)));
 		assertThat(analysis.getDescription()).contains("migration 2", "ALTER command denied");
-		assertThat(analysis.getAction()).contains(MIGRATIONS + "mariadb");
+		assertThat(analysis.getAction()).contains(MIGRATIONS + MariaDb.platform());
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "Oracle", "Unheard Of" })
 	void databaseWithoutScriptsIsExplained(String product) {
-		FailureAnalysis analysis = Analyses.of(catchThrowable(() -> initialize(reportingProduct(product))));
+		DataSource database = reportingProduct(product);
+		FailureAnalysis analysis = Analyses.of(catchThrowable(() -> initialize(database)));
 		assertThat(analysis.getDescription()).contains(product, "gobridge.mqtt.jdbc.initialize-schema");
 		assertThat(analysis.getAction()).contains("PostgreSQL, MySQL, MariaDB or H2");
 	}

@@ -173,7 +173,7 @@ class StoreImportTests {
 	@EnabledIfMariaDb
 	void onMariaDb() {
 		try (MariaDb server = MariaDb.start()) {
-			moveThrough(server.dataSource(), "mariadb");
+			moveThrough(server.dataSource(), MariaDb.platform());
 		}
 	}
 
