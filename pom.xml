@@ -64,8 +64,8 @@
 		<surefire.runOrder>alphabetical</surefire.runOrder>
 		<!-- Left to the profile "full". The tag "smoke" keeps one test of a slow class in every build. -->
 		<test.excluded>slow &amp; !smoke</test.excluded>
-		<test.full>false</test.full>
-		<test.remaining>false</test.remaining>
+		<!-- Which brokers of a @BrokerMatrix run: the usual ones, the further ones, or both. -->
+		<test.brokers>usual</test.brokers>
 		<!-- Prints the totals and the failures, and no line for each class. -->
 		<test.quiet>true</test.quiet>
 		<!-- What tests log goes to target/surefire-reports. -->
@@ -265,8 +265,7 @@
 						<forkCount>${test.forks}</forkCount>
 						<excludedGroups>${test.excluded}</excludedGroups>
 						<systemPropertyVariables>
-							<test.full>${test.full}</test.full>
-							<test.remaining>${test.remaining}</test.remaining>
+							<test.brokers>${test.brokers}</test.brokers>
 						</systemPropertyVariables>
 						<statelessTestsetInfoReporter>
 							<disable>${test.quiet}</disable>
@@ -497,16 +496,38 @@
 			<id>full</id>
 			<properties>
 				<test.excluded/>
-				<test.full>true</test.full>
+				<test.brokers>both</test.brokers>
 				<test.quiet>false</test.quiet>
 			</properties>
 		</profile>
 		<profile>
-			<!-- With "full", which it must follow here: leaves out what a build without profiles has run. -->
+			<!-- This and the next three divide what a build without profiles leaves out. TierTests checks that. -->
+			<id>promises</id>
+			<properties>
+				<test.excluded>!slow | smoke | !promise</test.excluded>
+				<test.quiet>false</test.quiet>
+			</properties>
+		</profile>
+		<profile>
+			<!-- This and the next two go with "full", which they must follow here. -->
 			<id>remaining</id>
 			<properties>
-				<test.excluded>(!slow | smoke) &amp; !matrix</test.excluded>
-				<test.remaining>true</test.remaining>
+				<test.excluded>!slow | smoke | promise | chaos</test.excluded>
+				<test.brokers>usual</test.brokers>
+			</properties>
+		</profile>
+		<profile>
+			<id>chaos</id>
+			<properties>
+				<test.excluded>!slow | smoke | promise | !chaos</test.excluded>
+				<test.brokers>usual</test.brokers>
+			</properties>
+		</profile>
+		<profile>
+			<id>other-brokers</id>
+			<properties>
+				<test.excluded>!matrix</test.excluded>
+				<test.brokers>further</test.brokers>
 			</properties>
 		</profile>
 		<profile>

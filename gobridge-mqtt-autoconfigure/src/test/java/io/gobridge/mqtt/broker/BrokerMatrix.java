@@ -5,7 +5,6 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
-import java.lang.reflect.AnnotatedElement;
 import java.util.Locale;
 import java.util.stream.Stream;
 
@@ -17,15 +16,12 @@ import org.junit.jupiter.params.provider.ArgumentsProvider;
 import org.junit.jupiter.params.provider.ArgumentsSource;
 import org.junit.jupiter.params.support.AnnotationConsumer;
 import org.junit.jupiter.params.support.ParameterDeclarations;
-import org.junit.platform.commons.support.AnnotationSupport;
-
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Runs a test class, whose constructor takes a {@link BrokerKind}, on several brokers.
  * {@code -Dbrokers=rabbitmq,moquette} chooses them, and {@code -Dbrokers=all} means each
- * there is. The profile {@code remaining} selects its tag, to run a quick class on the
- * further brokers.
+ * there is. The profile {@code other-brokers} selects its tag, to run it on the further
+ * brokers alone.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -62,28 +58,23 @@ public @interface BrokerMatrix {
 		@Override
 		public Stream<? extends Arguments> provideArguments(ParameterDeclarations parameters,
 				ExtensionContext context) {
-			return choose(System.getProperty("brokers", ""), context.getRequiredTestClass()).map(Arguments::of);
+			return choose(System.getProperty("brokers", "")).map(Arguments::of);
 		}
 
-		private Stream<BrokerKind> choose(String names, Class<?> tests) {
-			boolean ranAlready = Boolean.getBoolean("test.remaining") && !hasSlowTests(tests);
+		private Stream<BrokerKind> choose(String names) {
 			return switch (names) {
-				case "" -> Stream.concat(ranAlready ? Stream.empty() : Stream.of(this.matrix.value()),
-						Boolean.getBoolean("test.full") ? Stream.of(this.matrix.full()) : Stream.empty());
+				case "" -> ofProfile();
 				case "all" -> Stream.of(BrokerKind.values());
 				default -> Stream.of(names.split(",")).map((name) -> BrokerKind.valueOf(name.toUpperCase(Locale.ROOT)));
 			};
 		}
 
-		private static boolean hasSlowTests(Class<?> tests) {
-			return isSlow(tests) || Stream.of(ReflectionUtils.getAllDeclaredMethods(tests)).anyMatch(Chosen::isSlow)
-					|| Stream.of(tests.getDeclaredClasses()).anyMatch(Chosen::hasSlowTests);
-		}
-
-		private static boolean isSlow(AnnotatedElement element) {
-			return AnnotationSupport.findRepeatableAnnotations(element, Tag.class)
-				.stream()
-				.anyMatch((tag) -> "slow".equals(tag.value()));
+		private Stream<BrokerKind> ofProfile() {
+			return switch (System.getProperty("test.brokers", "usual")) {
+				case "further" -> Stream.of(this.matrix.full());
+				case "both" -> Stream.concat(Stream.of(this.matrix.value()), Stream.of(this.matrix.full()));
+				default -> Stream.of(this.matrix.value());
+			};
 		}
 
 	}

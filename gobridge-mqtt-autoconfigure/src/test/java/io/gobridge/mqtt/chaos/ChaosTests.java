@@ -29,6 +29,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
  * {@code -Dchaos.preset} chooses.
  */
 @Tag("slow")
+@Tag("chaos")
 @Timeout(7200)
 class ChaosTests {
 

@@ -47,6 +47,7 @@ import static org.awaitility.Awaitility.await;
 @EnabledIfPostgreSql
 @Timeout(1800)
 @Tag("slow")
+@Tag("promise")
 class DeduplicationKillTests {
 
 	private static final int KILLS = Integer.getInteger("dedup.kills", 2);

@@ -54,6 +54,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @EnabledIfPostgreSql
 @Timeout(1800)
 @Tag("slow")
+@Tag("promise")
 class SharedTransactionKillTests {
 
 	private static final int KILLS = Integer.getInteger("shared.kills", 1);

@@ -49,6 +49,7 @@ import static org.mockito.Mockito.mockStatic;
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
 @Tag("slow")
+@Tag("promise")
 class ReadmeBrokerOutageTests {
 
 	private static final int MESSAGES = 2000;

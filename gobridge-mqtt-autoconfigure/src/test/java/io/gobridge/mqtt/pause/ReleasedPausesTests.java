@@ -42,6 +42,7 @@ class ReleasedPausesTests {
 			new Pause("alarms", "default", false, true, SINCE, List.of()));
 
 	@Tag("slow")
+	@Tag("promise")
 	@ParameterizedTest
 	@MethodSource("io.gobridge.mqtt.store.ReleasedData#fifth")
 	void inTheLedgerOfARelease(ReleasedData data) {
@@ -57,6 +58,7 @@ class ReleasedPausesTests {
 	}
 
 	@Tag("slow")
+	@Tag("promise")
 	@ParameterizedTest
 	@EnumSource
 	void inADatabaseThatWasNeverMigrated(DatabaseKind kind) {

@@ -19,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  * Kills processes with SIGKILL in the middle of writing and looks at what they leave.
  */
 @Tag("slow")
+@Tag("promise")
 class StoreCrashTests {
 
 	@TempDir

@@ -32,6 +32,7 @@ import static org.awaitility.Awaitility.await;
  */
 @Timeout(300)
 @Tag("slow")
+@Tag("promise")
 @EnabledIfMosquitto
 class BadRequestTests {
 

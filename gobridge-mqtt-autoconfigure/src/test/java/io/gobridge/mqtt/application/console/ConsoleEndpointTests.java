@@ -24,6 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @Timeout(300)
 @Tag("slow")
+@Tag("promise")
 class ConsoleEndpointTests {
 
 	private static final Map<String, String> ACCEPTED = Map.of("js", "*/*", "css", "text/css,*/*;q=0.1", "svg",

@@ -41,6 +41,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @Timeout(300)
 @Tag("slow")
+@Tag("promise")
 class ConsoleSecurityTests {
 
 	private static final String CHAIN = "Chain";

@@ -23,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Writes with the headers that browsers, proxies and scripts send. */
 @Timeout(300)
 @Tag("slow")
+@Tag("promise")
 class CrossOriginTests {
 
 	private static final String ROUTE = "/actuator/mqtt/default/routes/alarms/";

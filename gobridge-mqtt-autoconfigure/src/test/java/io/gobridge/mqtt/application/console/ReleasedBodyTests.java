@@ -24,6 +24,7 @@ import static org.awaitility.Awaitility.await;
  */
 @Timeout(300)
 @Tag("slow")
+@Tag("promise")
 class ReleasedBodyTests {
 
 	private final HttpClient client = HttpClient.newHttpClient();

@@ -35,6 +35,7 @@ import static org.awaitility.Awaitility.await;
  */
 @Timeout(300)
 @Tag("slow")
+@Tag("promise")
 class ReleasedConsoleTests {
 
 	private final List<String> handled = new CopyOnWriteArrayList<>();

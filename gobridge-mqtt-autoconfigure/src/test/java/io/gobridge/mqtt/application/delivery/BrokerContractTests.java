@@ -64,6 +64,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 				BrokerKind.RABBITMQ_4, BrokerKind.ACTIVEMQ, BrokerKind.MOQUETTE, BrokerKind.NATS })
 @Timeout(300)
 @Tag("slow")
+@Tag("promise")
 class BrokerContractTests {
 
 	/** NATS delivers a message again only after 30 s. */

@@ -28,6 +28,7 @@ import static org.awaitility.Awaitility.await;
  */
 @Timeout(300)
 @Tag("slow")
+@Tag("promise")
 class CoveredBacklogTests {
 
 	private static final int MESSAGES = 500;

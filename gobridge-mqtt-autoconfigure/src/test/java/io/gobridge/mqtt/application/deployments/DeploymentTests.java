@@ -46,6 +46,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @EnabledIfPostgreSql
 @Timeout(1800)
 @Tag("slow")
+@Tag("promise")
 class DeploymentTests {
 
 	private static final boolean UNBOUNDED = System.getProperty("deploy.rate") != null;

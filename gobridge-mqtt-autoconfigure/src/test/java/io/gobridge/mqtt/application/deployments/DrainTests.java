@@ -40,6 +40,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @EnabledIfMosquitto
 @Timeout(180)
 @Tag("slow")
+@Tag("promise")
 class DrainTests {
 
 	@AutoClose

@@ -52,6 +52,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @EnabledIfMosquitto
 @Timeout(180)
 @Tag("slow")
+@Tag("promise")
 @ExtendWith(OutputCaptureExtension.class)
 class KeepReceivingTests {
 

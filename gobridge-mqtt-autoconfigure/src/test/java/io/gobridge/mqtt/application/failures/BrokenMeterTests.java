@@ -50,6 +50,7 @@ import static org.awaitility.Awaitility.await;
 
 /** With only the preset, a broken meter does not hold up the others. */
 @Tag("slow")
+@Tag("promise")
 @Timeout(600)
 @EnabledIfMosquitto
 class BrokenMeterTests {

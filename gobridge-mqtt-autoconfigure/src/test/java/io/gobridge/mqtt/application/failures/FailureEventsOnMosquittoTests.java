@@ -39,6 +39,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * busy: {@code FailureEventTests} bounds them on a stepped clock.
  */
 @Tag("slow")
+@Tag("promise")
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
 class FailureEventsOnMosquittoTests {

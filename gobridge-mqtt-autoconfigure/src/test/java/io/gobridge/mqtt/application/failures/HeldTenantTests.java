@@ -38,6 +38,7 @@ import static org.awaitility.Awaitility.await;
  * {@code -Dhold.messages} sets how many messages wait.
  */
 @Tag("slow")
+@Tag("promise")
 @Timeout(600)
 @EnabledIfMosquitto
 class HeldTenantTests {

@@ -52,6 +52,7 @@ import static org.awaitility.Awaitility.await;
  */
 @EnabledIfMosquitto
 @Tag("slow")
+@Tag("promise")
 class OutageOnMosquittoTests {
 
 	private static final List<String> NUMBERS = IntStream.range(0, 60).mapToObj(Integer::toString).toList();

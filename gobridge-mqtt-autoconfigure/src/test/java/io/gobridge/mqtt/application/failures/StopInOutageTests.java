@@ -28,6 +28,7 @@ import static org.awaitility.Awaitility.await;
 
 /** What the log says when a session stops while its database is down. */
 @Tag("slow")
+@Tag("promise")
 @Timeout(120)
 @EnabledIfMosquitto
 @ExtendWith(OutputCaptureExtension.class)

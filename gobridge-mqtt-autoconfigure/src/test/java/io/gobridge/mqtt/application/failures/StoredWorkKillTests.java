@@ -57,6 +57,7 @@ import static org.awaitility.Awaitility.await;
  */
 @EnabledIfMosquitto
 @Tag("slow")
+@Tag("promise")
 @Timeout(300)
 class StoredWorkKillTests {
 

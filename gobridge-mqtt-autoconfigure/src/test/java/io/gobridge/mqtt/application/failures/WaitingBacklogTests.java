@@ -43,6 +43,7 @@ import static org.awaitility.Awaitility.await;
  */
 @EnabledIfMosquitto
 @Tag("slow")
+@Tag("promise")
 class WaitingBacklogTests {
 
 	private static final List<String> NUMBERS = List.of("1", "2", "3");

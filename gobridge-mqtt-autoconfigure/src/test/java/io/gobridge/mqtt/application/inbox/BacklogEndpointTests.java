@@ -48,6 +48,7 @@ import static org.awaitility.Awaitility.await;
 @Timeout(300)
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
+@Tag("promise")
 class BacklogEndpointTests {
 
 	private static final String ODD_ID = "meters #2 \u00e4+%.json";

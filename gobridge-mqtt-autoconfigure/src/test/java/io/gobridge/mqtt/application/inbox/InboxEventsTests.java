@@ -35,6 +35,7 @@ import static org.awaitility.Awaitility.await;
 @ParameterizedClass(name = "{0}")
 @EnumSource(names = { "MOSQUITTO", "MOSQUITTO_311", "HIVEMQ" })
 @Tag("slow")
+@Tag("promise")
 class InboxEventsTests extends ReadingsFixture {
 
 	/** More than a queue of 1,000 and a window of 192. */

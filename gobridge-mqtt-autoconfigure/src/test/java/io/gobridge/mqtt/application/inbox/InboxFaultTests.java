@@ -48,6 +48,7 @@ import static org.mockito.Mockito.mockStatic;
 @Timeout(120)
 @EnabledIfMosquitto
 @Tag("slow")
+@Tag("promise")
 @ExtendWith(OutputCaptureExtension.class)
 class InboxFaultTests {
 

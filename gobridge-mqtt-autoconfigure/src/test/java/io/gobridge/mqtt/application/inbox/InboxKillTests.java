@@ -34,6 +34,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @EnabledIfMosquitto
 @Timeout(600)
 @Tag("slow")
+@Tag("promise")
 class InboxKillTests {
 
 	private static final int RATE = 200;

@@ -38,6 +38,7 @@ import static org.awaitility.Awaitility.await;
 @Timeout(120)
 @EnabledIfMosquitto
 @Tag("slow")
+@Tag("promise")
 class LostInboxTests {
 
 	private static final String OFF = "inbox.enabled=false";

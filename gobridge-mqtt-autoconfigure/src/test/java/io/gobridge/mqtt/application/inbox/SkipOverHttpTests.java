@@ -40,6 +40,7 @@ import static org.awaitility.Awaitility.await;
 @EnabledIfMosquitto
 @Timeout(120)
 @Tag("slow")
+@Tag("promise")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SkipOverHttpTests {
 

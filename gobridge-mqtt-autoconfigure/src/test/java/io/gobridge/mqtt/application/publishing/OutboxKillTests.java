@@ -37,6 +37,7 @@ import static org.awaitility.Awaitility.await;
  */
 @Timeout(1800)
 @Tag("slow")
+@Tag("promise")
 class OutboxKillTests {
 
 	private static final int MESSAGES = Integer.getInteger("outbox.messages", 1_200);

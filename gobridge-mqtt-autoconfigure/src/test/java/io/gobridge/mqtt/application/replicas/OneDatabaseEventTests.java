@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 import static io.gobridge.mqtt.application.replicas.EventSize.await;
 import static io.gobridge.mqtt.application.replicas.Service.ONLY;
@@ -32,6 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 @Tag("slow")
+@Tag("promise")
 class OneDatabaseEventTests {
 
 	/** The first may leave no trace. The next finds the suspect, and two more count. */
@@ -139,8 +139,6 @@ class OneDatabaseEventTests {
 
 	@Test
 	@Order(6)
-	@EnabledIfSystemProperty(named = "replicas.full", matches = "true",
-			disabledReason = "the next test has QoS 1 devices too")
 	void theDatabaseIsDown() {
 		Machine leader = service.scaleTo(2, ONLY);
 		try (Event event = Event.begin("database down", service)) {

@@ -43,6 +43,7 @@ import static org.awaitility.Awaitility.await;
 /** Replicas in one JVM, on Mosquitto and a database with their default settings. */
 @EnabledIfMosquitto
 @Tag("slow")
+@Tag("promise")
 class ReplicaTests {
 
 	/** More than the queue of a client that is not connected. */

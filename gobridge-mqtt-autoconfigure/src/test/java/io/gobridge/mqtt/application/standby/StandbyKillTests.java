@@ -34,6 +34,7 @@ import static org.assertj.core.api.Assertions.contentOf;
 @EnabledIfMosquitto
 @Timeout(900)
 @Tag("slow")
+@Tag("promise")
 class StandbyKillTests {
 
 	private static final int KILLS = Integer.getInteger("standby.kills", 1);

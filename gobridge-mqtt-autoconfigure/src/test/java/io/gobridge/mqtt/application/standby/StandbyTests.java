@@ -71,6 +71,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 @EnabledIfMosquitto
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
+@Tag("promise")
 class StandbyTests {
 
 	private static final PublishOptions PATIENT = PublishOptions.builder().timeout(Duration.ofMinutes(2)).build();

@@ -40,6 +40,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Timeout(180)
 @EnabledIfMosquitto
 @Tag("slow")
+@Tag("promise")
 class ReleasedApplicationTests {
 
 	private static final Map<String, Long> DEAD_LETTERS = Map.of("f8974e9", 7L, "0fc4182", 13L, "21927824", 16L,

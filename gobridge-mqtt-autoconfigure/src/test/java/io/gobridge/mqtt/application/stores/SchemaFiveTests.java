@@ -37,6 +37,7 @@ import static org.awaitility.Awaitility.await;
 @Timeout(120)
 @EnabledIfMosquitto
 @Tag("slow")
+@Tag("promise")
 @ExtendWith(OutputCaptureExtension.class)
 class SchemaFiveTests {
 

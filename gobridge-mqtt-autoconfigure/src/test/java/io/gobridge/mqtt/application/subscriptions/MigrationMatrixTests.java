@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -35,6 +37,7 @@ class MigrationMatrixTests {
 
 	@Test
 	@EnabledIfMosquitto
+	@Tag("promise")
 	void killedInARowOnMosquitto() throws IOException {
 		try (MosquittoBroker broker = MosquittoBroker.builder().start()) {
 			killedInARow(broker.port());
@@ -51,6 +54,8 @@ class MigrationMatrixTests {
 	@Test
 	@EnabledIfMosquitto
 	@EnabledIfSystemProperty(named = "matrix.all", matches = "true")
+	@Tag("chaos")
+	@Execution(ExecutionMode.CONCURRENT)
 	void killedAtEachStepOnMosquitto() throws IOException {
 		try (MosquittoBroker broker = MosquittoBroker.builder().start()) {
 			killedAtEachStep("Mosquitto", broker.port());
@@ -59,6 +64,8 @@ class MigrationMatrixTests {
 
 	@Test
 	@EnabledIfSystemProperty(named = "matrix.all", matches = "true")
+	@Tag("chaos")
+	@Execution(ExecutionMode.CONCURRENT)
 	void killedAtEachStepOnHiveMq() throws IOException {
 		try (HiveMqBroker broker = HiveMqBroker.builder().inMemory().start()) {
 			killedAtEachStep("HiveMQ", broker.port());

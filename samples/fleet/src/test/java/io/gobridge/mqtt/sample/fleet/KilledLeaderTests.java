@@ -28,6 +28,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT, properties = "fleet.restart-after=0s")
 @DirtiesContext
 @Tag("slow")
+@Tag("promise")
 class KilledLeaderTests {
 
 	private final RestClient page;

@@ -37,6 +37,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @EnabledIfChromium
 @TestInstance(Lifecycle.PER_CLASS)
 @Tag("slow")
+@Tag("promise")
 class ConsoleQuestionsTests {
 
 	/** Valid as a level of a topic. */
