@@ -51,7 +51,9 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -152,7 +154,16 @@ class NarrowEncodingTests {
 		assertThat(all.topics(9).topics()).hasSize(2).contains(new DeadLetterTopics.Count(TOPIC, 1));
 	}
 
-	/** Pins format 1, and that other text stays as earlier releases have stored it. */
+	@Test
+	void formatOneOpensWhole() {
+		new ResourceDatabasePopulator(new ClassPathResource("released-data/escaped-text-1/letter.sql"))
+			.execute(this.database);
+		assertThat(new JdbcDeadLetterStore(this.store, System::nanoTime).list(null, 9))
+			.extracting(DeadLetterMetadata::topic, DeadLetterMetadata::exceptionMessage)
+			.containsExactly(tuple("plant/ж\uD83D\uDE00/1", "a\0b\u001F{E4}"));
+	}
+
+	/** Other text stays as earlier releases have stored it. */
 	@Test
 	void onlyWhatTheColumnLacksIsEscaped() {
 		JdbcDeadLetterStore letters = new JdbcDeadLetterStore(this.store, System::nanoTime);
