@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  * intake until the broker's queue overflows.
  * <p>
  * The widest frame is proof of a window that wide. A sync waits for half of it, so the
- * broker can send the other half meanwhile. A wait in vain discards the proof, since the
- * window may have shrunk. Only for the thread of the inbox, except for {@link #arrived}.
+ * broker can send the other half meanwhile. A wait that times out discards the proof,
+ * since the window may have shrunk. Only for the thread of the inbox, except for
+ * {@link #arrived}.
  */
 public final class Linger {
 
@@ -22,7 +23,7 @@ public final class Linger {
 
 	static final int MAX_TURNS = 20;
 
-	/** The most QoS 1 and 2 messages in one frame, since the last wait in vain. */
+	/** The most QoS 1 and 2 messages in one frame, since a wait last timed out. */
 	private volatile int widest;
 
 	private volatile @Nullable Thread waiting;
