@@ -48,6 +48,9 @@ final class PublishingConnection {
 
 	private volatile boolean refused;
 
+	/** Whether the latest refusal came before any credentials were sent. */
+	private volatile boolean handshakeFailed;
+
 	private volatile boolean everAccepted;
 
 	PublishingConnection(EngineSettings used, EnginePorts ports, BrokerConnector connector, Degradations degradations,
@@ -131,6 +134,9 @@ final class PublishingConnection {
 	}
 
 	private void failed(Disconnection reason, boolean hopeless) {
+		if (hopeless) {
+			this.handshakeFailed = reason.kind() == Disconnection.Kind.TLS_FAILED;
+		}
 		if (hopeless && !this.refused) {
 			this.refused = true;
 			// As a new problem, whose event has the readiness checked.
@@ -154,14 +160,22 @@ final class PublishingConnection {
 			this.degradations.begin(Degradation.Reason.PUBLISH_CONNECTION, "",
 					"the broker refuses the connection for publishing, so a new instance is not ready, and a replica "
 							+ "does not lead: " + why,
-					"Correct the credentials. If the broker allows them only one client identifier, set " + this.key
-							+ "=false. " + Runbook.PUBLISH_CONNECTION);
+					refusalRemedy());
 		}
 		else {
 			this.degradations.begin(Degradation.Reason.PUBLISH_CONNECTION, "",
 					"the connection for publishing is down, so publishes wait: " + why,
 					"It connects again by itself. " + Runbook.PUBLISH_CONNECTION);
 		}
+	}
+
+	private String refusalRemedy() {
+		if (this.handshakeFailed) {
+			return "Check the port and the certificates. A load balancer whose broker is away ends the handshake too. "
+					+ Runbook.TLS;
+		}
+		return "Correct the credentials. If the broker allows them only one client identifier, set " + this.key
+				+ "=false. " + Runbook.PUBLISH_CONNECTION;
 	}
 
 	CompletableFuture<Void> stop() {

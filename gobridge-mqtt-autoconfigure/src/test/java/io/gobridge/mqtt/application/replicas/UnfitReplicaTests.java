@@ -37,7 +37,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 import static org.awaitility.Awaitility.await;
 
-/** A replica that its database does not let work is not ready, and says why. */
+/** A replica that its surroundings do not let work is not ready, and says why. */
 @EnabledIfMosquitto
 @Tag("slow")
 class UnfitReplicaTests {
@@ -143,6 +143,16 @@ class UnfitReplicaTests {
 						.doesNotContain("can be reached", "hunter2")));
 				assertThat(context.getBean(SessionEngines.class).isUnproven()).isTrue();
 			});
+	}
+
+	/** A load balancer without a broker ends the handshake in the same way. */
+	@Test
+	void aFailedHandshakeIsNotBlamedOnTheCredentials() {
+		try (Replica replica = new Replica(this.broker.url().replaceFirst("^\\w+", "mqtts"),
+				new DatabaseLink(DatabaseKind.H2.create()), this.directory, new ArrayList<>())) {
+			assertUnfit(replica, "The TLS handshake failed", "load balancer");
+			assertThat(replica.session.snapshot().degradations().get(0).text()).doesNotContain("credentials");
+		}
 	}
 
 	private static String h2() {
