@@ -77,6 +77,11 @@ final class Replica implements AutoCloseable {
 			.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC;
 	}
 
+	/** Spring Boot says "ready" first, and the thread of the events may answer it. */
+	void awaitUnready() {
+		await().until(() -> !isReady());
+	}
+
 	Health health() {
 		return new MqttSessionHealthIndicator(this.context.getBean(SessionEngines.class).parts().get(0),
 				SessionClock.SYSTEM)

@@ -272,7 +272,7 @@ class ReplicaTests {
 		DatabaseLink link = new DatabaseLink(this.database);
 		link.cut(true);
 		Replica replica = replica(link);
-		assertThat(replica.isReady()).isFalse();
+		replica.awaitUnready();
 		assertThat(replica.problems()).containsExactly(Degradation.Reason.LEASE_LAPSED);
 		link.cut(false);
 		await().until(replica::isReady);
@@ -284,7 +284,7 @@ class ReplicaTests {
 		this.database = DatabaseKind.H2.create();
 		this.broker = open(MosquittoBroker.builder().user("fleet", "right").start());
 		Replica refused = replica("username=fleet", "password=wrong");
-		assertThat(refused.isReady()).isFalse();
+		refused.awaitUnready();
 		assertThat(refused.health().getDetails().get("reasons").toString()).contains("publish.own-connection=false");
 		Replica accepted = replica("username=fleet", "password=right").awaitLeading();
 		assertThat(accepted.isReady()).isTrue();

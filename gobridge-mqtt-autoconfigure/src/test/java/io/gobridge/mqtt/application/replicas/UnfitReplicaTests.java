@@ -111,7 +111,7 @@ class UnfitReplicaTests {
 		sql.execute("ALTER TABLE GOBRIDGE_INBOX ADD CONSTRAINT FULL_DISK CHECK (START_AT < 0)");
 		try (Replica replica = replica(database)) {
 			await().until(() -> replica.problems().contains(Degradation.Reason.INBOX_BLOCKED));
-			await().until(() -> !replica.isReady());
+			replica.awaitUnready();
 			sql.execute("ALTER TABLE GOBRIDGE_INBOX DROP CONSTRAINT FULL_DISK");
 			await().until(replica.awaitLeading()::isReady);
 		}
@@ -164,7 +164,7 @@ class UnfitReplicaTests {
 	}
 
 	private static void assertUnfit(Replica replica, String reason, String remedy) {
-		assertThat(replica.isReady()).as("ready").isFalse();
+		replica.awaitUnready();
 		await().untilAsserted(() -> assertThat(replica.session.snapshot().degradations()).singleElement()
 			.satisfies((problem) -> assertThat(problem.text()).contains(reason, remedy)));
 		assertThat(replica.isReady()).as("ready").isFalse();
