@@ -233,7 +233,7 @@ class MigrationOnBrokersTests {
 					assertThat(reconcile.path("state").asString()).isEqualTo("MIGRATION_REQUIRED");
 					assertThat(texts(reconcile.path("migration").path("filters"))).contains("drained/b/#")
 						.isSubsetOf(left);
-					assertThat(texts(reconcile.path("migration").path("waysOut"))).hasSize(4);
+					assertThat(texts(reconcile.path("migration").path("waysOut"))).hasSize(3);
 					assertThat(texts(reconcile.path("ledger"))).contains(left);
 					assertThat(version.migrations).singleElement()
 						.satisfies((event) -> assertThat(event.migration().filters()).contains("drained/b/#"));
