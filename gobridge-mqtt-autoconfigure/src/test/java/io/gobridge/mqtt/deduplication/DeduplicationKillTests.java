@@ -92,7 +92,7 @@ class DeduplicationKillTests {
 				TestClient publisher = TestClient.connect(broker.port())) {
 			this.jdbc = new JdbcTemplate(database.dataSource());
 			this.jdbc
-				.execute("create table stored (id int not null, life int not null); create index on stored (life)");
+				.execute("create table handled (id int not null, life int not null); create index on handled (life)");
 			this.settings.addAll(List.of("spring.application.name=meters", "jpa=" + jpa,
 					"group=" + ((instances > 1) ? "meters" : ""),
 					"spring.datasource.url=" + ((PGSimpleDataSource) database.dataSource()).getUrl(),
@@ -226,7 +226,7 @@ class DeduplicationKillTests {
 	}
 
 	private int count(String what, String condition) {
-		return this.jdbc.queryForObject("select " + what + " from stored where " + condition, Integer.class);
+		return this.jdbc.queryForObject("select " + what + " from handled where " + condition, Integer.class);
 	}
 
 }

@@ -98,7 +98,7 @@ class KilledApplication {
 				this.entities.persist(new Stored(reading.id(), this.life));
 			}
 			else {
-				this.jdbc.update("insert into stored (id, life) values (?, ?)", reading.id(), this.life);
+				this.jdbc.update("insert into handled (id, life) values (?, ?)", reading.id(), this.life);
 			}
 		}
 
@@ -114,7 +114,7 @@ class KilledApplication {
 	}
 
 	/** The table has no key, whatever the mapping says. */
-	@Entity(name = "stored")
+	@Entity(name = "handled")
 	static class Stored {
 
 		@Id
