@@ -159,8 +159,8 @@ class NarrowEncodingTests {
 		new ResourceDatabasePopulator(new ClassPathResource("released-data/escaped-text-1/letter.sql"))
 			.execute(this.database);
 		assertThat(new JdbcDeadLetterStore(this.store, System::nanoTime).list(null, 9))
-			.extracting(DeadLetterMetadata::topic, DeadLetterMetadata::exceptionMessage)
-			.containsExactly(tuple("plant/ж\uD83D\uDE00/1", "a\0b\u001F{E4}"));
+			.extracting(DeadLetterMetadata::route, DeadLetterMetadata::topic, DeadLetterMetadata::exceptionMessage)
+			.containsExactly(tuple("plants\0", "plant/ж\uD83D\uDE00/1", "b\u001F{E4}"));
 	}
 
 	/** Other text stays as earlier releases have stored it. */
