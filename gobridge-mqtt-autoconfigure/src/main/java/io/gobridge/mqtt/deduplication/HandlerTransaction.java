@@ -225,8 +225,9 @@ public final class HandlerTransaction implements RouteTransaction {
 
 	@Override
 	public void watch(Consumer<SharingObstacle> listener) {
-		OpenTransaction.current().watch(this.declared, listener);
+		ObstacleWatch watch = OpenTransaction.current().watch(this.declared, listener);
 		OpenTransaction.current().idleTimeout().send();
+		watch.guardAlone();
 	}
 
 	@Override

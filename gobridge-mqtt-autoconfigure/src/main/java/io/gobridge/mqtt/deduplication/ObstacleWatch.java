@@ -39,6 +39,9 @@ final class ObstacleWatch {
 	/** Until it is released or the transaction rolls back; none for a single message. */
 	private @Nullable SavepointGuard guard;
 
+	/** That of a single message, where a rollback would go unnoticed. */
+	private @Nullable SavepointGuard loneGuard;
+
 	private boolean unguarded;
 
 	private boolean ended;
@@ -64,12 +67,28 @@ final class ObstacleWatch {
 		}
 	}
 
+	/** Prepares for the call of one message. */
+	void guardAlone() {
+		try {
+			this.loneGuard = (this.connection != null) ? SavepointGuard.setAgainstRollback(this.connection) : null;
+		}
+		catch (IllegalStateException ex) {
+			// A lazy connection, for which a routing data source has no target yet.
+		}
+		catch (SQLException ex) {
+			throw new IllegalStateException("The savepoint of the handler's transaction cannot be set", ex);
+		}
+	}
+
 	/** Fails if the database has undone work of the calls, or would at the commit. */
 	void beforeCommit() {
 		try {
 			if (this.guard != null) {
 				this.guard.release();
 				this.guard = null;
+			}
+			else if (this.loneGuard != null) {
+				this.loneGuard.failIfRolledBack();
 			}
 			else if (this.connection != null) {
 				failIfAborted(this.connection);

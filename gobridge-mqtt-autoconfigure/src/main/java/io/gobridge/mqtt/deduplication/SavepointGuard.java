@@ -1,7 +1,9 @@
 package io.gobridge.mqtt.deduplication;
 
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
 import java.sql.Savepoint;
 import java.sql.Statement;
 import java.util.Set;
@@ -29,6 +31,8 @@ final class SavepointGuard {
 
 	private static final String NAME = "gobridge_guard";
 
+	private static final int MYSQL_NO_SUCH_SAVEPOINT = 1305;
+
 	private static final int VALIDATION_SECONDS = 5;
 
 	private final Connection connection;
@@ -37,6 +41,9 @@ final class SavepointGuard {
 	private final @Nullable Savepoint savepoint;
 
 	private final boolean marked;
+
+	/** The session's count at the start, if the handler may commit. */
+	private @Nullable String rollbacks;
 
 	private SavepointGuard(Connection connection, @Nullable Savepoint savepoint, boolean marked) {
 		this.connection = connection;
@@ -69,6 +76,45 @@ final class SavepointGuard {
 			proven.add(driver);
 		}
 		return new SavepointGuard(connection, connection.setSavepoint(), false);
+	}
+
+	/**
+	 * Guards the transaction of one message, whose handler may commit it, as a stored
+	 * procedure does. A missing savepoint does not tell a commit from a rollback, and the
+	 * session's count of rollbacks includes those of single statements, so it takes both.
+	 * @return {@code null} unless the database is MariaDB or MySQL
+	 */
+	static @Nullable SavepointGuard setAgainstRollback(Connection connection) throws SQLException {
+		String product = connection.getMetaData().getDatabaseProductName();
+		if (!"MariaDB".equals(product) && !"MySQL".equals(product)) {
+			return null;
+		}
+		SavepointGuard guard = new SavepointGuard(connection, connection.setSavepoint(), false);
+		guard.rollbacks = guard.countRollbacks();
+		return guard;
+	}
+
+	private @Nullable String countRollbacks() throws SQLException {
+		try (Statement statement = this.connection.createStatement();
+				ResultSet row = statement.executeQuery("SHOW SESSION STATUS LIKE 'Handler_rollback'")) {
+			return row.next() ? row.getString(2) : null;
+		}
+	}
+
+	/** Fails if a rollback may have ended the transaction since the guard was set. */
+	void failIfRolledBack() throws SQLException {
+		// The count comes first, since drivers log a release that fails.
+		if (this.rollbacks != null && this.rollbacks.equals(countRollbacks())) {
+			return;
+		}
+		try {
+			release();
+		}
+		catch (SQLException ex) {
+			throw (ex.getErrorCode() != MYSQL_NO_SUCH_SAVEPOINT) ? ex
+					: new SQLTransactionRollbackException("The transaction has ended after a rollback, as when the "
+							+ "handler catches a deadlock. Let SQL errors propagate", ex);
+		}
 	}
 
 	/** The driver must release a savepoint that exists, and refuse one that is gone. */

@@ -157,10 +157,10 @@ class LockConflictTests {
 
 	/** Only PostgreSQL still tells the error at the commit. */
 	@ParameterizedTest
-	@ValueSource(booleans = { false, true })
-	void aConflictThatTheHandlerCatchesOnMariaDbBreaksNoKey(boolean jpa) {
-		start(DatabaseKind.MARIADB, jpa, "routes.readings.deduplicate-by=payload.id",
-				"routes.readings.transaction-size=1", "route.retry.initial-interval=200ms");
+	@CsvSource({ "false, payload.id", "true, payload.id", "false, ''" })
+	void aConflictThatTheHandlerCatchesOnMariaDbBreaksNoKey(boolean jpa, String key) {
+		start(DatabaseKind.MARIADB, jpa, "routes.readings.deduplicate-by=" + key, "routes.readings.transaction-size=1",
+				"route.retry.initial-interval=200ms");
 		assumeTrue(isMariaDb());
 		this.application.script = (id, acknowledgment) -> {
 			if (id != 2) {

@@ -108,7 +108,8 @@ class SharedTransactionFallbackTests {
 		deliver(1, 20);
 
 		assertThat(this.application.rows()).isEqualTo(range(1, 20));
-		assertThat(this.application.transactions()).hasSize(20);
+		assertThat(this.application.transactions()).as("a failed release repeats the message that rolled back")
+			.hasSize(release.equals("ignored") ? 20 : 21);
 		assertThat(output).containsOnlyOnce(WARNING + " until the next start").contains("release savepoints");
 	}
 

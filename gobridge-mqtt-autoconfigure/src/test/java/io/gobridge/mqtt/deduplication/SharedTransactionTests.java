@@ -157,12 +157,21 @@ class SharedTransactionTests {
 
 	@Test
 	void anErrorThatTheLastHandlerCatchesUndoesNoEarlierMessage() {
+		catchAnErrorInTheLastOf(4);
+	}
+
+	@Test
+	void anErrorThatALoneHandlerCatchesLosesNoRow() {
+		catchAnErrorInTheLastOf(1);
+	}
+
+	private void catchAnErrorInTheLastOf(int count) {
 		this.application.jdbc.execute("create table account (id int primary key, balance int)");
 		range(1, 2).forEach((id) -> this.application.jdbc.update("insert into account values (?, 0)", id));
 		List<DataAccessException> caught = new CopyOnWriteArrayList<>();
 		this.application.script = (id, acknowledgment) -> {
 			try {
-				if (id == 4 && this.first.getAndSet(false)) {
+				if (id == count && this.first.getAndSet(false)) {
 					failStatement();
 				}
 			}
@@ -171,12 +180,12 @@ class SharedTransactionTests {
 			}
 		};
 
-		this.application.deliver(4);
+		this.application.deliver(count);
 
-		this.application.awaitHandled(4);
+		this.application.awaitHandled(count);
 		assertThat(caught).hasSize(1);
-		assertThat(this.application.rows()).isEqualTo(range(1, 4));
-		assertThat(this.application.transactions()).hasSize(5);
+		assertThat(this.application.rows()).isEqualTo(range(1, count));
+		assertThat(this.application.transactions()).hasSize(1 + count);
 	}
 
 	/** MariaDB undoes a whole transaction only for a deadlock, and picks the smaller. */

@@ -35,7 +35,8 @@ public interface RouteTransaction {
 	}
 
 	/**
-	 * Makes the current transaction, of one message, fail if the database has aborted it.
+	 * Makes the current transaction, of one message, fail if the database has aborted it
+	 * or rolled it back.
 	 * @param listener is told after a failure if that shows an obstacle
 	 */
 	default void watch(Consumer<SharingObstacle> listener) {
