@@ -1,5 +1,5 @@
 /**
- * Internal, apart from the types of its beans. Health, meters and endpoints.
+ * Internal: health, meters and endpoints. The types of its beans are not internal.
  */
 @NullMarked
 package io.gobridge.mqtt.actuate;

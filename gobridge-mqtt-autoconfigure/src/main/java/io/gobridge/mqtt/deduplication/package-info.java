@@ -1,5 +1,5 @@
 /**
- * Internal. The keys of handled messages in the application's database, written in the
+ * Internal: the keys of handled messages in the application's database, written in the
  * transaction of the handler.
  */
 @NullMarked

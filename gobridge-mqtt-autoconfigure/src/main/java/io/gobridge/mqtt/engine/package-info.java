@@ -1,5 +1,5 @@
 /**
- * Internal. Assembles the parts of a session, and starts and stops them.
+ * Internal: assembles the parts of a session, and starts and stops them.
  */
 @NullMarked
 package io.gobridge.mqtt.engine;

@@ -1,5 +1,5 @@
 /**
- * Internal. Holds acknowledged messages on local disk until their routes have finished
+ * Internal: holds acknowledged messages on local disk until their routes have finished
  * with them, and schedules the work on its log and queues.
  */
 @NullMarked

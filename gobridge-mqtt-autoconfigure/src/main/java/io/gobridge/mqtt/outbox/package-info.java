@@ -1,6 +1,6 @@
 /**
- * Internal. The outbox: messages that are stored first, and then sent by one instance at
- * a time until the broker has acknowledged them.
+ * Internal: the outbox (messages that are stored first, and then sent by one instance at
+ * a time until the broker has acknowledged them).
  */
 @NullMarked
 package io.gobridge.mqtt.outbox;

@@ -1,5 +1,5 @@
 /**
- * Internal. The pauses that operators ask for, and where they are stored.
+ * Internal: the pauses that operators ask for, and where they are stored.
  */
 @NullMarked
 package io.gobridge.mqtt.pause;

@@ -1,6 +1,6 @@
 /**
- * Internal, apart from the property types {@code BrokerType} and {@code UnknownHistory}.
- * Brings the subscriptions at the broker in line with the plan.
+ * Internal: brings the subscriptions at the broker in line with the plan. The property
+ * types {@code BrokerType} and {@code UnknownHistory} are not internal.
  */
 @NullMarked
 package io.gobridge.mqtt.reconcile;

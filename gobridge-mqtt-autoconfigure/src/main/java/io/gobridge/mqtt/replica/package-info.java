@@ -1,6 +1,6 @@
 /**
- * Internal. What the replicas of a session share in a database: the lease that elects
- * their leader, and the files of the inbox.
+ * Internal: what the replicas of a session share in a database (the lease that elects
+ * their leader, and the files of the inbox).
  */
 @NullMarked
 package io.gobridge.mqtt.replica;

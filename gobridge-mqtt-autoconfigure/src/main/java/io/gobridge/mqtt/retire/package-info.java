@@ -1,6 +1,6 @@
 /**
- * Internal, apart from the bean type {@code Retirements}. Ending sessions that nobody
- * needs any more, at their broker and in the ledger.
+ * Internal: ending sessions that nobody needs any more, at their broker and in the
+ * ledger. The bean type {@code Retirements} is not internal.
  */
 @NullMarked
 package io.gobridge.mqtt.retire;

@@ -1,5 +1,5 @@
 /**
- * Internal. Threads, time, back-off, leases and log limits, usable by every package.
+ * Internal: threads, time, back-off, leases and log limits, usable by every package.
  */
 @NullMarked
 package io.gobridge.mqtt.runtime;

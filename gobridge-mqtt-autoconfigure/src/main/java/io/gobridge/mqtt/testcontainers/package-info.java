@@ -1,5 +1,5 @@
 /**
- * Internal. Connection details from brokers in Testcontainers.
+ * Internal: connection details from brokers in Testcontainers.
  */
 @NullMarked
 package io.gobridge.mqtt.testcontainers;

@@ -1,5 +1,5 @@
 /**
- * Internal. Tracks the application's Spring transactions, and classifies database
+ * Internal: tracks the application's Spring transactions, and classifies database
  * failures.
  */
 @NullMarked

@@ -1,5 +1,5 @@
 /**
- * Internal. Explains failed starts and suspicious properties.
+ * Internal: explains failed starts and suspicious properties.
  */
 @NullMarked
 package io.gobridge.mqtt.autoconfigure.diagnostics;

@@ -1,5 +1,5 @@
 /**
- * Internal. The classes to which {@code gobridge.mqtt.*} is bound. The keys are API; the
+ * Internal: the classes to which {@code gobridge.mqtt.*} is bound. The keys are API; the
  * classes are not.
  */
 @NullMarked

@@ -1,5 +1,5 @@
 /**
- * Internal. Creates the TLS sockets of a session from an SSL bundle of Spring Boot, and
+ * Internal: creates the TLS sockets of a session from an SSL bundle of Spring Boot, and
  * follows its reloads.
  */
 @NullMarked

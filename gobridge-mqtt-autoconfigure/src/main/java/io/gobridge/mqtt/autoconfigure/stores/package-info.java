@@ -1,5 +1,5 @@
 /**
- * Internal. Chooses each session's stores from its properties and the application's
+ * Internal: chooses each session's stores from its properties and the application's
  * beans, and has the tables created at startup.
  */
 @NullMarked

@@ -1,5 +1,5 @@
 /**
- * Internal. Connection details from brokers in Docker Compose.
+ * Internal: connection details from brokers in Docker Compose.
  */
 @NullMarked
 package io.gobridge.mqtt.docker.compose;

@@ -1,5 +1,5 @@
 /**
- * Internal. Finds and imports stored records that no session claims, such as after a
+ * Internal: finds and imports stored records that no session claims, such as after a
  * rename.
  */
 @NullMarked

@@ -1,5 +1,5 @@
 /**
- * Internal. The files of an inbox: segments, checkpoints, recovery and rewriting.
+ * Internal: the files of an inbox (segments, checkpoints, recovery and rewriting).
  */
 @NullMarked
 package io.gobridge.mqtt.inbox.log;

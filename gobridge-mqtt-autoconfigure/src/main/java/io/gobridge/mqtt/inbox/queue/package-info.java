@@ -1,5 +1,5 @@
 /**
- * Internal. The queues of an inbox: their progress, appending, reading and sorting.
+ * Internal: the queues of an inbox (their progress, appending, reading and sorting).
  */
 @NullMarked
 package io.gobridge.mqtt.inbox.queue;

@@ -1,5 +1,5 @@
 /**
- * Internal. Reads JSON payloads with Jackson.
+ * Internal: reads JSON payloads with Jackson.
  */
 @NullMarked
 package io.gobridge.mqtt.route.json;

@@ -1,5 +1,5 @@
 /**
- * Internal. Computes the keys by which a route de-duplicates messages.
+ * Internal: computes the keys by which a route de-duplicates messages.
  */
 @NullMarked
 package io.gobridge.mqtt.route.key;

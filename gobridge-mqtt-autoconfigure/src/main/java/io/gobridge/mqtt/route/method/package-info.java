@@ -1,5 +1,5 @@
 /**
- * Internal. Reflection on handler methods: targets, parameters and validation.
+ * Internal: reflection on handler methods (targets, parameters and validation).
  */
 @NullMarked
 package io.gobridge.mqtt.route.method;

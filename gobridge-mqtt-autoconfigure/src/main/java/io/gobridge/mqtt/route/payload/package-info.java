@@ -1,5 +1,5 @@
 /**
- * Internal. Converts payloads and other text of a message to the types of a handler.
+ * Internal: converts payloads and other text of a message to the types of a handler.
  */
 @NullMarked
 package io.gobridge.mqtt.route.payload;

@@ -1,5 +1,5 @@
 /**
- * Internal. Turns a handler's return value into a future.
+ * Internal: turns a handler's return value into a future.
  */
 @NullMarked
 package io.gobridge.mqtt.route.result;

@@ -1,5 +1,5 @@
 /**
- * Internal. Takes a delivery through one route: its lane, its batch and its handler.
+ * Internal: takes a delivery through one route (its lane, its batch and its handler).
  */
 @NullMarked
 package io.gobridge.mqtt.router.dispatch;

@@ -1,5 +1,6 @@
 /**
- * Internal. What follows a failed handler or reply: retries, dead letters and redelivery.
+ * Internal: what follows a failed handler or reply (retries, dead letters and
+ * redelivery).
  */
 @NullMarked
 package io.gobridge.mqtt.router.failure;

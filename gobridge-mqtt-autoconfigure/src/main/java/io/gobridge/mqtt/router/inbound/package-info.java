@@ -1,5 +1,5 @@
 /**
- * Internal. Takes the packets of a connection, finds their routes, and holds those that
+ * Internal: takes the packets of a connection, finds their routes, and holds those that
  * have none. Assembles the router.
  */
 @NullMarked

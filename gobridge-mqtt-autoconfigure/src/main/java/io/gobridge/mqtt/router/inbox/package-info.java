@@ -1,6 +1,6 @@
 /**
- * Internal. The inbox as a second source of deliveries: what goes into it, and how each
- * route is fed from it.
+ * Internal: the inbox as a second source of deliveries (what goes into it, and how each
+ * route is fed from it).
  */
 @NullMarked
 package io.gobridge.mqtt.router.inbox;

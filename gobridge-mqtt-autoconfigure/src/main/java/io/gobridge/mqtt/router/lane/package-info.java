@@ -1,5 +1,5 @@
 /**
- * Internal. The queues on which a route's handlers run in order.
+ * Internal: the queues on which a route's handlers run in order.
  */
 @NullMarked
 package io.gobridge.mqtt.router.lane;

@@ -1,5 +1,5 @@
 /**
- * Internal. Decides when a message may be acknowledged, and writes the acknowledgement.
+ * Internal: decides when a message may be acknowledged, and writes the acknowledgement.
  * Knows neither dispatch nor failure handling.
  */
 @NullMarked

@@ -1,6 +1,6 @@
 /**
- * Internal. What the router's packages and their callers share: settings, ports,
- * statistics and snapshots.
+ * Internal: what the router's packages and their callers share (settings, ports,
+ * statistics and snapshots).
  */
 @NullMarked
 package io.gobridge.mqtt.router.support;

@@ -1,5 +1,5 @@
 /**
- * Internal. What has arrived for each route, kept in memory for operators. Nothing in the
+ * Internal: what has arrived for each route, kept in memory for operators. Nothing in the
  * engine depends on it.
  */
 @NullMarked

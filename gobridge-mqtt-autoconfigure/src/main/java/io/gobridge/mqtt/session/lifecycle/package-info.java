@@ -1,5 +1,5 @@
 /**
- * Internal. The state machine of a session: connecting, reconnecting and stopping.
+ * Internal: the state machine of a session (connecting, reconnecting and stopping).
  */
 @NullMarked
 package io.gobridge.mqtt.session.lifecycle;

@@ -1,5 +1,5 @@
 /**
- * Internal. The byte stream below MQTT: TCP, proxy tunnels, TLS and WebSocket.
+ * Internal: the byte stream below MQTT (TCP, proxy tunnels, TLS and WebSocket).
  */
 @NullMarked
 package io.gobridge.mqtt.transport.socket;
