@@ -88,7 +88,8 @@ public final class FormerInbox implements AutoCloseable {
 		try {
 			InboxVolume volume = InboxVolume.open(lease);
 			work.accept(volume.directory());
-			// If its replicas return, what they once imported has moved on.
+			// Clears the record of its own import: that data has just been moved out, so
+			// replicas that return to this inbox must run their import again.
 			volume.recordImport("");
 		}
 		catch (StoreException ex) {
