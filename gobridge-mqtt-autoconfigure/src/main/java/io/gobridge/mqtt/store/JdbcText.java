@@ -7,8 +7,12 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Types;
+import java.util.Collections;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,8 +28,8 @@ import org.springframework.jdbc.support.SqlValue;
  * braces, such as <code>{1F600}</code>.
  * <p>
  * All other characters stay as they are, so the rows of earlier releases still match. An
- * escape has no slash or wildcard, so this also serves for {@code LIKE} patterns. Only a
- * text beyond ASCII costs a look at the column's encoding.
+ * escape has no slash or wildcard, so this also serves for {@code LIKE} patterns. The
+ * first text beyond ASCII on a connection costs a look at the column's encoding.
  */
 public final class JdbcText implements SqlValue {
 
@@ -39,6 +43,16 @@ public final class JdbcText implements SqlValue {
 
 	/** PostgreSQL refuses NUL, and no encoding has half of a surrogate pair. */
 	private static final IntPredicate STORABLE = (c) -> c != 0 && Character.getType(c) != Character.SURROGATE;
+
+	/** An encoding that has this character has all. */
+	private static final String EMOJI = Character.toString(0x1F600);
+
+	/**
+	 * By physical connection, since a routing data source leads to several databases, and
+	 * a pool hands out a new proxy each time.
+	 */
+	private static final Map<Connection, Map<String, String>> ANSWERS = Collections
+		.synchronizedMap(new WeakHashMap<>());
 
 	private final String table;
 
@@ -100,7 +114,6 @@ public final class JdbcText implements SqlValue {
 		return stored.toString();
 	}
 
-	/** Is not cached, since a routing data source leads to several databases. */
 	private IntPredicate repertoire(Connection connection, String wanted) throws SQLException {
 		return switch (connection.getMetaData().getDatabaseProductName()) {
 			case "PostgreSQL" -> ofPostgreSql(connection);
@@ -111,13 +124,13 @@ public final class JdbcText implements SqlValue {
 
 	/** A trial would fail, and abort the transaction. */
 	private static IntPredicate ofPostgreSql(Connection connection) throws SQLException {
-		String encoding = ask(connection, "SELECT current_setting('server_encoding')");
+		String encoding = askOnce(connection, "", "SELECT current_setting('server_encoding')");
 		return switch (encoding) {
 			// The second stores any bytes.
 			case "UTF8", "SQL_ASCII" -> UNICODE;
 			// Java lacks these or their names.
 			case "LATIN6", "LATIN7", "LATIN8", "LATIN10", "WIN866" ->
-				among(ask(connection, "SELECT string_agg(chr(c), '') FROM generate_series(128, 255) AS c"));
+				among(askOnce(connection, "", "SELECT string_agg(chr(c), '') FROM generate_series(128, 255) AS c"));
 			// Java's tables have symbols and rare letters that PostgreSQL's lack.
 			case "EUC_JP" -> ASCII.or(ofJava(encoding).and(Character::isLetter));
 			case "EUC_TW" -> ASCII.or(ofJava(encoding).and(ofJava("Big5"))
@@ -130,9 +143,26 @@ public final class JdbcText implements SqlValue {
 
 	/** The trial also finds what the encoding of the connection lacks. */
 	private IntPredicate ofMySql(Connection connection, String wanted) throws SQLException {
-		String characterSet = ask(connection,
+		String characterSet = askOnce(connection, connection.getCatalog(),
 				"SELECT CHARSET(MAX(" + this.column + ")) FROM " + this.table + " WHERE 1 = 0");
-		return among(ask(connection, "SELECT CONVERT(? USING " + characterSet + ")", wanted));
+		String trial = "SELECT CONVERT(? USING " + characterSet + ")";
+		if (characterSet.equals("utf8mb4") && askOnce(connection, "", trial, EMOJI).equals(EMOJI)) {
+			return UNICODE;
+		}
+		return among(ask(connection, trial, wanted));
+	}
+
+	/** The scope is whatever else the answer depends on. */
+	private static String askOnce(Connection connection, String scope, String query, String... arguments)
+			throws SQLException {
+		Map<String, String> answers = ANSWERS.computeIfAbsent(connection.unwrap(Connection.class),
+				(physical) -> new ConcurrentHashMap<>());
+		String answer = answers.get(scope + query);
+		if (answer == null) {
+			answer = ask(connection, query, arguments);
+			answers.put(scope + query, answer);
+		}
+		return answer;
 	}
 
 	private static String ask(Connection connection, String query, String... arguments) throws SQLException {
