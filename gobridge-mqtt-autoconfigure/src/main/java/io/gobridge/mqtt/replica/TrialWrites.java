@@ -4,6 +4,7 @@ import java.sql.SQLException;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.store.JdbcFailures;
 import io.gobridge.mqtt.store.JdbcStore;
 
 /**
@@ -32,12 +33,8 @@ final class TrialWrites {
 					+ sql.update(DELETE) + (withLedger ? sql.update(LEDGER) : 0));
 		}
 		catch (RuntimeException ex) {
-			for (Throwable cause = ex; cause != null; cause = cause.getCause()) {
-				if (cause instanceof SQLException failure) {
-					throw failure;
-				}
-			}
-			throw new SQLException("The driver or the DataSource has failed", ex);
+			SQLException failure = JdbcFailures.sqlException(ex);
+			throw (failure != null) ? failure : new SQLException("The driver or the DataSource has failed", ex);
 		}
 	}
 

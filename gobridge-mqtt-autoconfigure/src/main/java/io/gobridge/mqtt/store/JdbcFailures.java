@@ -19,7 +19,7 @@ import org.springframework.jdbc.BadSqlGrammarException;
  * Explains a failure of the database. Databases put the values that they reject into
  * their messages, so those messages are left out.
  */
-final class JdbcFailures {
+public final class JdbcFailures {
 
 	/** String data, right truncation. */
 	private static final String DATA_TRUNCATED = "22001";
@@ -99,7 +99,8 @@ final class JdbcFailures {
 		return new StoreException(kind, location(), problem, remedy, cause);
 	}
 
-	private static @Nullable SQLException sqlException(Throwable ex) {
+	/** The outermost one among the causes. */
+	public static @Nullable SQLException sqlException(Throwable ex) {
 		for (Throwable cause = ex; cause != null; cause = cause.getCause()) {
 			if (cause instanceof SQLException sql) {
 				return sql;
