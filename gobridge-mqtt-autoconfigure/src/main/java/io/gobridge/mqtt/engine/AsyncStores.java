@@ -42,14 +42,9 @@ public final class AsyncStores {
 		try {
 			threads.execute(() -> {
 				try {
-					operation.get().whenComplete((value, failure) -> {
-						if (failure != null) {
-							result.completeExceptionally(Futures.unwrap(failure));
-						}
-						else {
-							result.complete(value);
-						}
-					});
+					operation.get()
+						.whenComplete((value, failure) -> Futures.complete(result, value,
+								(failure != null) ? Futures.unwrap(failure) : null));
 				}
 				catch (Throwable ex) {
 					result.completeExceptionally(ex);

@@ -9,9 +9,7 @@ import io.gobridge.mqtt.deadletter.RetryStore;
 import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.outbox.Outbox;
 import io.gobridge.mqtt.retire.StoredWork;
-import io.gobridge.mqtt.router.support.InboxSnapshot;
 import io.gobridge.mqtt.router.support.RetryLater;
-import io.gobridge.mqtt.router.support.RouteBacklog;
 import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,9 +48,8 @@ record StoredWorkCounter(SessionAssembly session) {
 	}
 
 	private @Nullable Long countInbox() {
-		InboxSnapshot inbox = this.session.router.inbox();
-		if (inbox != null) {
-			return inbox.unrouted() + inbox.routes().values().stream().mapToLong(RouteBacklog::messages).sum();
+		if (this.session.router.inbox() != null) {
+			return this.session.router.backlog();
 		}
 		if (Inbox.hasSegments(this.session.settings.stores().inbox(this.session.session.name()))) {
 			// Opening it here would lock it, and fail a start at that moment.

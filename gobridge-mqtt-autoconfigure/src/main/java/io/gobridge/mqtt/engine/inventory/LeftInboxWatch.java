@@ -2,27 +2,21 @@ package io.gobridge.mqtt.engine.inventory;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.inbox.ClosedInbox;
 import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.replica.InboxCatalog;
-import io.gobridge.mqtt.replica.Lease;
 import io.gobridge.mqtt.replica.LeaseRow;
 import io.gobridge.mqtt.replica.ReplicaIdentity;
 import io.gobridge.mqtt.runtime.LogText;
-import io.gobridge.mqtt.runtime.SessionClock;
-import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.store.StoreException;
@@ -33,10 +27,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Reports backlogs that have to do with replicas, and that nobody reads: in a database
  * under a lease of this application that nobody renews, or on the disk of a session that
- * is replicated now. It only reads. Has its own thread, which ends if there is no replica
- * and no such inbox.
+ * is replicated now. It only reads. For one thread.
  */
-final class LeftInboxWatch implements AutoCloseable {
+final class LeftInboxWatch {
 
 	private static final Logger logger = LoggerFactory.getLogger(LeftInboxWatch.class);
 
@@ -46,56 +39,21 @@ final class LeftInboxWatch implements AutoCloseable {
 	 */
 	private static final int UNCHANGED_LOOKS = 3;
 
-	private static final int CLOSE_MILLIS = 1000;
-
 	private final StoreInventory inventory;
 
 	private final List<SessionEngine> engines;
 
 	private final List<SessionEngine> replicas;
 
-	private final BooleanSupplier importing;
-
 	/** By the subject of their report. */
 	private final Map<String, Sighting> sightings = new HashMap<>();
 
 	private final Set<SessionEngine> countedOnDisk = new HashSet<>();
 
-	private final CountDownLatch closed = new CountDownLatch(1);
-
-	private final Thread thread = Threads.daemon("gobridge-mqtt-left-inboxes", null, this::run);
-
-	/**
-	 * Starts nothing.
-	 * @param importing whether a replica has yet to finish an import
-	 */
-	LeftInboxWatch(StoreInventory inventory, Collection<SessionEngine> engines, BooleanSupplier importing) {
+	LeftInboxWatch(StoreInventory inventory, Collection<SessionEngine> engines) {
 		this.inventory = inventory;
 		this.engines = List.copyOf(engines);
 		this.replicas = engines.stream().filter((engine) -> engine.leadership() != null).toList();
-		this.importing = importing;
-	}
-
-	void start() {
-		if (!this.inventory.databases().isEmpty()) {
-			this.thread.start();
-		}
-	}
-
-	private void run() {
-		List<JdbcRecordStore> databases = new ArrayList<>(this.inventory.databases());
-		try {
-			do {
-				if (!this.importing.getAsBoolean()) {
-					this.replicas.forEach(this::checkDisk);
-					databases.removeIf((database) -> this.closed.getCount() == 0 || !check(database));
-				}
-			}
-			while (!databases.isEmpty() && !SessionClock.SYSTEM.await(this.closed, Lease.DURATION));
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-		}
 	}
 
 	/** Repeated, since the old process may still have the inbox, or come back to it. */
@@ -136,7 +94,8 @@ final class LeftInboxWatch implements AutoCloseable {
 	}
 
 	/** Returns whether the database has to be watched further. */
-	private boolean check(JdbcRecordStore database) {
+	boolean check(JdbcRecordStore database) {
+		this.replicas.forEach(this::checkDisk);
 		boolean home = !this.replicas.isEmpty() && this.inventory.isHomeOfReplicas(database);
 		try {
 			List<InboxCatalog.Entry> inboxes = this.inventory.unclaimedInboxes(database)
@@ -219,18 +178,6 @@ final class LeftInboxWatch implements AutoCloseable {
 					"To move its messages to session '" + session + "', add '" + name + "' to "
 							+ SessionSettings.prefix(session) + "store.import-from and restart. " + more
 							+ Runbook.INBOX_STRANDED);
-	}
-
-	/** Does not interrupt: that would close the file of an embedded database. */
-	@Override
-	public void close() {
-		this.closed.countDown();
-		try {
-			this.thread.join(CLOSE_MILLIS);
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-		}
 	}
 
 	/** A lease, and how often in a row it was seen like this. */

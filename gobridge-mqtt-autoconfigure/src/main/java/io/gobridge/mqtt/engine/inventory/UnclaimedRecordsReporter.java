@@ -1,14 +1,15 @@
 package io.gobridge.mqtt.engine.inventory;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.deadletter.WriteFailure;
@@ -16,6 +17,7 @@ import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.ledger.LastSeen;
 import io.gobridge.mqtt.ledger.LedgerEntry;
 import io.gobridge.mqtt.ledger.LedgerHistory;
+import io.gobridge.mqtt.replica.Lease;
 import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.Threads;
@@ -29,14 +31,14 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationListener;
 
 /**
- * Warns once about unclaimed records. Has its own thread, so that an unavailable database
- * does not delay the start.
+ * Warns once about unclaimed records, and keeps watching for left inboxes. Has its own
+ * threads, so that an unavailable database does not delay the start.
  */
 public final class UnclaimedRecordsReporter implements ApplicationListener<MqttSessionConnectedEvent>, AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(UnclaimedRecordsReporter.class);
 
-	private static final int RETRY_SECONDS = 10;
+	private static final Duration RETRY = Duration.ofSeconds(10);
 
 	private static final int CLOSE_MILLIS = 1000;
 
@@ -48,7 +50,8 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 
 	private final CountDownLatch closed = new CountDownLatch(1);
 
-	private final Thread thread = Threads.daemon("gobridge-mqtt-inventory", null, this::report);
+	private final List<Thread> threads = List.of(Threads.daemon("gobridge-mqtt-inventory", null, this::report),
+			Threads.daemon("gobridge-mqtt-left-inboxes", null, this::watchInboxes));
 
 	private final BooleanSupplier importing;
 
@@ -61,7 +64,7 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 	public UnclaimedRecordsReporter(StoreInventory inventory, boolean usesDatabase, Collection<SessionEngine> engines,
 			BooleanSupplier importing) {
 		this.importing = importing;
-		this.inboxes = new LeftInboxWatch(inventory, engines, importing);
+		this.inboxes = new LeftInboxWatch(inventory, engines);
 		this.inventory = inventory;
 		this.usesDatabase = usesDatabase;
 	}
@@ -74,8 +77,7 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 
 	public void start() {
 		if (this.started.compareAndSet(false, true)) {
-			this.thread.start();
-			this.inboxes.start();
+			this.threads.forEach(Thread::start);
 		}
 	}
 
@@ -93,11 +95,20 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 				checks.add(() -> detector.check(SessionClock.SYSTEM.now()));
 			}
 		}
+		repeat(checks, this::finishes, RETRY);
+	}
+
+	private void watchInboxes() {
+		repeat(new ArrayList<>(this.inventory.databases()),
+				(database) -> !this.importing.getAsBoolean() && !this.inboxes.check(database), Lease.DURATION);
+	}
+
+	private <T> void repeat(List<T> tasks, Predicate<T> finishes, Duration interval) {
 		try {
 			do {
-				checks.removeIf((check) -> this.closed.getCount() == 0 || finishes(check));
+				tasks.removeIf((task) -> this.closed.getCount() == 0 || finishes.test(task));
 			}
-			while (!checks.isEmpty() && !this.closed.await(RETRY_SECONDS, TimeUnit.SECONDS));
+			while (!tasks.isEmpty() && !SessionClock.SYSTEM.await(this.closed, interval));
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
@@ -205,9 +216,10 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 	@Override
 	public void close() {
 		this.closed.countDown();
-		this.inboxes.close();
 		try {
-			this.thread.join(CLOSE_MILLIS);
+			for (Thread thread : this.threads) {
+				thread.join(CLOSE_MILLIS);
+			}
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
