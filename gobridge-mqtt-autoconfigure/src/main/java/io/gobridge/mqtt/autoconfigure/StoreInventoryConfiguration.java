@@ -15,7 +15,6 @@ import io.gobridge.mqtt.autoconfigure.stores.StoreDatabase;
 import io.gobridge.mqtt.autoconfigure.stores.UnpooledDataSource;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
-import io.gobridge.mqtt.engine.Takeover;
 import io.gobridge.mqtt.engine.inventory.JdbcRecordStore;
 import io.gobridge.mqtt.engine.inventory.ReplicaImports;
 import io.gobridge.mqtt.engine.inventory.StoreImporter;
@@ -107,8 +106,7 @@ final class StoreInventoryConfiguration {
 		return () -> {
 			List<SessionEngine> now = new ArrayList<>();
 			for (SessionEngine engine : mqttSessionEngines.all()) {
-				Takeover takeover = engine.takeover();
-				if (takeover == null || !takeover.defer(importer)) {
+				if (!engine.takeover().defer(importer)) {
 					now.add(engine);
 				}
 			}

@@ -8,12 +8,10 @@ import java.util.function.Consumer;
 
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.publish.MqttOperations;
-import io.gobridge.mqtt.publish.ReplyConverter;
 import io.gobridge.mqtt.reconcile.ReconcileSnapshot;
 import io.gobridge.mqtt.reconcile.ReconcileState;
 import io.gobridge.mqtt.retire.Emptying;
 import io.gobridge.mqtt.retire.EmptyingLedger;
-import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.Degradation;
@@ -29,10 +27,6 @@ import org.jspecify.annotations.Nullable;
  * is removed, and what waits becomes dead letters.
  */
 public final class EmptyingEngine implements Emptying {
-
-	static final ReplyConverter NO_REPLIES = (delivery, type) -> {
-		throw new IllegalStateException("It sends no requests");
-	};
 
 	private static final Duration LATENESS = Duration.ofSeconds(5);
 
@@ -62,16 +56,13 @@ public final class EmptyingEngine implements Emptying {
 		this.quietSince = clock.nanoTime();
 		this.events = events;
 		this.window = settings.reconcile().unmatchedGrace();
-		String name = settings.session().name();
 		SubscriptionLedger ledger = store.ledger();
 		SessionStore emptying = new SessionStore((ledger != null) ? new EmptyingLedger(ledger, protocol) : null,
 				store.identity(), store.earlier(),
 				(own) -> store.deadLetters().create((publisher != null) ? publisher : own), store.reserve(),
 				store.embedded(), null, null);
 		this.engine = new SessionEngine(settings, emptying, null,
-				new EnginePorts(new DefaultMqttRouteRegistry(List.of(name), name), NO_REPLIES, this::happened,
-						connector)
-					.withClock(clock));
+				EnginePorts.of(settings.session().name(), this::happened, connector, clock));
 	}
 
 	private void happened(MqttSessionEvent event) {

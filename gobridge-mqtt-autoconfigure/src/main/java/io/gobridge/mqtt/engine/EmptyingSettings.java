@@ -5,10 +5,8 @@ import java.util.List;
 
 import io.gobridge.mqtt.publish.PublishSettings;
 import io.gobridge.mqtt.publish.ReplyTopic;
-import io.gobridge.mqtt.reconcile.BrokerType;
 import io.gobridge.mqtt.reconcile.UnknownHistory;
 import io.gobridge.mqtt.retire.RetiredSession;
-import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.session.ReconnectSettings;
 import io.gobridge.mqtt.session.SessionSettings;
@@ -46,21 +44,8 @@ public final class EmptyingSettings {
 	/** Connects like the session that it belongs to, without its will. */
 	public static SessionSettings.Builder connection(EngineSettings engine, String clientId) {
 		SessionSettings used = engine.session();
-		return SessionSettings.builder(RetiredSession.name(used.name(), clientId))
-			.clientId(clientId)
-			.protocol(used.protocol())
-			.addresses(used.addresses())
-			.clusterId(engine.stores().clusterId())
-			.credentials(used.credentials())
-			.authenticator(used.authenticator())
-			.allowPlaintextCredentials(used.allowPlaintextCredentials())
-			.sslSocketFactory(used.sslSocketFactory())
-			.verifyHostname(used.verifyHostname())
+		return engine.connection(RetiredSession.name(used.name(), clientId), clientId)
 			.expiry((used.expiry().compareTo(EXPIRY) > 0) ? used.expiry() : EXPIRY)
-			.keepAlive(used.keepAlive())
-			.connectTimeout(used.connectTimeout())
-			.receiveMaximum(used.receiveMaximum())
-			.maxPayloadSize(used.maxPayloadSize())
 			.reconnect(LATER)
 			.drainTimeout(DRAIN);
 	}
@@ -69,22 +54,11 @@ public final class EmptyingSettings {
 	public static EngineSettings engine(EngineSettings used, SessionSettings.Builder connection,
 			List<TopicFilter> filters) {
 		SessionSettings session = connection.build();
-		String name = session.name();
-		RouterSettings router = used.router();
 		StoreSettings stores = used.stores();
-		// The setting says nothing about a broker at another address.
-		BrokerType brokerType = used.session().addresses().containsAll(session.addresses())
-				? used.reconcile().brokerType() : BrokerType.AUTO;
-		return new EngineSettings(session, used.network(),
-				new RouterSettings(name, true, session.receiveMaximum(), router.maxHeldBytes(), router.ackOrder(),
-						OnFailure.DEAD_LETTER, grace(used), router.retry(), router.maxRedeliveries(),
-						router.stuckAfter(), true, false, router.memory(), RouterSettings.Inbox.OFF,
-						RouterSettings.Outages.DEFAULT),
-				used.reconcile().emptying(name, brokerType), PublishSettings.DEFAULT,
-				new ReplyTopic(ReplyTopic.DEFAULT, session.clientId(), "0"), false, used.lanes(), List.of(), false,
+		return used.derive(session, RouterSettings.Inbox.OFF, grace(used), PublishSettings.DEFAULT,
+				new ReplyTopic(ReplyTopic.DEFAULT, session.clientId(), "0"),
 				new StoreSettings(stores.path(), stores.ledger(), filters, UnknownHistory.FAIL, stores.deadLetters(),
-						stores.deadLetterTopic(), stores.maxDeadLetters(), connection.clusterId()),
-				OutboxChoice.NONE, null, null, null);
+						stores.deadLetterTopic(), stores.maxDeadLetters(), connection.clusterId()));
 	}
 
 }

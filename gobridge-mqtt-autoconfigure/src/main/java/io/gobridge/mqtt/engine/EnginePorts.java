@@ -42,9 +42,13 @@ public record EnginePorts(DefaultMqttRouteRegistry registry, MessageConverter co
 				PublishObservations.NONE, events, connector, SessionClock.SYSTEM);
 	}
 
-	EnginePorts withClock(SessionClock clock) {
-		return new EnginePorts(this.registry, this.converter, this.replyConverter, this.customizers,
-				this.receiveObservations, this.publishObservations, this.events, this.connector, clock);
+	/** For an engine with a registry of its own, which makes no requests. */
+	static EnginePorts of(String session, Consumer<MqttSessionEvent> events, @Nullable BrokerConnector connector,
+			SessionClock clock) {
+		return new EnginePorts(new DefaultMqttRouteRegistry(List.of(session), session), new StringMessageConverter(),
+				(delivery, type) -> {
+					throw new IllegalStateException("It sends no requests");
+				}, List.of(), ReceiveObservations.NONE, PublishObservations.NONE, events, connector, clock);
 	}
 
 }

@@ -1,11 +1,14 @@
 package io.gobridge.mqtt.engine;
 
+import java.time.Duration;
 import java.util.List;
 
 import io.gobridge.mqtt.plan.Demand;
 import io.gobridge.mqtt.publish.PublishSettings;
 import io.gobridge.mqtt.publish.ReplyTopic;
+import io.gobridge.mqtt.reconcile.BrokerType;
 import io.gobridge.mqtt.reconcile.ReconcileSettings;
+import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.session.InvalidSettingException;
@@ -48,6 +51,55 @@ public record EngineSettings(SessionSettings session, NetworkSettings network, R
 			@Nullable ExclusiveSettings exclusive) {
 		this(session, network, router, reconcile, publish, replyTopic, errorReplies, lanes, declared, noLocal, stores,
 				outbox, retries, needOfMqtt5, exclusive, false);
+	}
+
+	/** Connects to the same broker in the same way, without the will. */
+	SessionSettings.Builder connection(String name, String clientId) {
+		SessionSettings used = this.session;
+		return SessionSettings.builder(name)
+			.clientId(clientId)
+			.protocol(used.protocol())
+			.addresses(used.addresses())
+			.clusterId(this.stores.clusterId())
+			.credentials(used.credentials())
+			.authenticator(used.authenticator())
+			.allowPlaintextCredentials(used.allowPlaintextCredentials())
+			.sslSocketFactory(used.sslSocketFactory())
+			.verifyHostname(used.verifyHostname())
+			.expiry(used.expiry())
+			.keepAlive(used.keepAlive())
+			.connectTimeout(used.connectTimeout())
+			.receiveMaximum(used.receiveMaximum())
+			.maxPayloadSize(used.maxPayloadSize())
+			.reconnect(used.reconnect())
+			.drainTimeout(used.drainTimeout());
+	}
+
+	/**
+	 * The settings of an engine that works for this one, and has no declared filters,
+	 * outbox, retries or election.
+	 * @param emptying the grace window of one that keeps every message as a dead letter;
+	 * {@code null} for others
+	 */
+	EngineSettings derive(SessionSettings session, RouterSettings.Inbox inbox, @Nullable Duration emptying,
+			PublishSettings publish, ReplyTopic replyTopic, StoreSettings stores) {
+		RouterSettings router = this.router;
+		ReconcileSettings reconcile = this.reconcile;
+		boolean durable = session.mode().isDurable();
+		// The setting says nothing about a broker at another address.
+		BrokerType broker = this.session.addresses().containsAll(session.addresses()) ? reconcile.brokerType()
+				: BrokerType.AUTO;
+		return new EngineSettings(session, this.network,
+				new RouterSettings(session.name(), durable, session.receiveMaximum(), router.maxHeldBytes(),
+						router.ackOrder(), (emptying != null) ? OnFailure.DEAD_LETTER : OnFailure.DROP,
+						(emptying != null) ? emptying : router.unmatchedGrace(), router.retry(),
+						router.maxRedeliveries(), router.stuckAfter(), emptying != null, false, router.memory(), inbox,
+						router.outages()),
+				new ReconcileSettings(session.name(), durable, reconcile.timeout(), reconcile.maxFiltersPerPacket(),
+						reconcile.unmatchedGrace(), reconcile.orphanUnsubscribeTimeout(),
+						reconcile.qosRecheckInterval(), emptying != null, broker),
+				publish, replyTopic, false, this.lanes, List.of(), false, stores, OutboxChoice.NONE, null,
+				(emptying != null) ? null : this.needOfMqtt5, null);
 	}
 
 	/** Whether replicas share the session, with their inbox and lease in a database. */

@@ -2,8 +2,6 @@ package io.gobridge.mqtt.engine;
 
 import java.nio.file.Path;
 
-import io.gobridge.mqtt.router.support.InboxSnapshot;
-import io.gobridge.mqtt.router.support.RouteBacklog;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.store.StoreDirectory;
@@ -23,9 +21,8 @@ final class InboxOwnership {
 	}
 
 	/** Called when the inbox is open, and before any route reads it. */
-	static void assume(String session, Path directory, InboxSnapshot inbox, StoreOwner owner) {
+	static void assume(String session, Path directory, long messages, StoreOwner owner) {
 		StoreOwner previous = StoreDirectory.sign(directory, owner);
-		long messages = inbox.unrouted() + inbox.routes().values().stream().mapToLong(RouteBacklog::messages).sum();
 		if (previous != null && messages > 0 && !previous.application().equals(owner.application())) {
 			logger.warn("Session '{}': {} takes over {} messages that {} left in the inbox {}. That is right after "
 					+ "a rename. If these are two applications, stop this one, since its routes get those messages, "

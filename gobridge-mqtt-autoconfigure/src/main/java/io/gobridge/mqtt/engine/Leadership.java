@@ -1,11 +1,12 @@
 package io.gobridge.mqtt.engine;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.actuate.ReplicaStatus;
@@ -13,13 +14,10 @@ import io.gobridge.mqtt.replica.InboxVolume;
 import io.gobridge.mqtt.replica.Lease;
 import io.gobridge.mqtt.replica.LeaseCandidate;
 import io.gobridge.mqtt.replica.LeaseRow;
-import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.Loss;
-import io.gobridge.mqtt.runtime.Mutex;
-import io.gobridge.mqtt.runtime.SessionClock;
-import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.SessionLease;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionSnapshot;
@@ -30,11 +28,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a replica stand by, lead, and stand by again. A thread looks at the lease, and
- * opens the inbox once it has it. A tenure that is lost ends with an ordinary stop of the
- * session, and the next one is an ordinary start. Thread-safe.
+ * The turn of the replica that has the lease. Looks at the lease, takes it when it is
+ * free and this replica is fit to lead, and reports what is in the way. Thread-safe.
  */
-public final class Leadership implements Succession, SessionLease, ReplicaStatus {
+public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 
 	private static final Logger logger = LoggerFactory.getLogger(Leadership.class);
 
@@ -53,38 +50,28 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 
 	private static final String STANDBY = "standby";
 
-	private final SessionEngine engine;
+	private final SessionAssembly assembly;
 
 	private final String name;
 
 	private final LeaseCandidate candidate;
 
-	/**
-	 * Held while the session starts or takes over, so that a stop comes before or after.
-	 */
-	private final Mutex lock = new Mutex();
+	/** From the start until the stop, through all tenures. */
+	private volatile boolean wanted;
 
-	/** Held by the thread that uses the candidate, which may outlive its start. */
-	private final Mutex looking = new Mutex();
+	/** Completes after the first look of the current start. */
+	private volatile CompletableFuture<Void> looked = new CompletableFuture<>();
 
-	/** Open once the current start is withdrawn; {@code null} without one. */
-	private volatile @Nullable CountDownLatch campaign;
-
-	private volatile @Nullable Lease lease;
-
-	/** Whether the stores of that lease are open, so that the stop hands it over. */
-	private volatile boolean leading;
+	/** The latest, which may be over. */
+	private volatile @Nullable LeaseGrant grant;
 
 	/** Of the last successful look. */
 	private volatile @Nullable LeaseRow seen;
 
-	/** Its address may be wrong, so it must replace no replica that works. */
-	private volatile boolean brokerUnreached;
-
 	private volatile Precondition precondition = Precondition.NONE;
 
-	Leadership(SessionEngine engine, String name, LeaseCandidate candidate) {
-		this.engine = engine;
+	Leadership(SessionAssembly assembly, String name, LeaseCandidate candidate) {
+		this.assembly = assembly;
 		this.name = name;
 		this.candidate = candidate;
 	}
@@ -95,97 +82,85 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 	}
 
 	@Override
-	public void start(SessionEngine same) {
-		CompletableFuture<Void> looked = new CompletableFuture<>();
-		this.lock.run(() -> {
-			if (this.campaign != null) {
-				looked.complete(null);
-				return;
-			}
-			CountDownLatch withdrawn = new CountDownLatch(1);
-			this.campaign = withdrawn;
-			CompletableFuture<Void> takenOver = standBy();
-			Threads.daemon("gobridge-mqtt-" + this.name + "-standby", null, () -> run(withdrawn, takenOver, looked))
-				.start();
-		});
-		looked.completeOnTimeout(null, Lease.DURATION.toMillis(), TimeUnit.MILLISECONDS).join();
-		if (this.seen == null && this.engine.degradations().current().stream().noneMatch(Leadership::isOfLease)) {
+	public void standBy(String session) {
+		if (!this.wanted) {
+			this.looked = new CompletableFuture<>();
+			this.wanted = true;
+		}
+	}
+
+	@Override
+	public boolean isTakenByAnother() {
+		this.looked.completeOnTimeout(null, Lease.DURATION.toMillis(), TimeUnit.MILLISECONDS).join();
+		if (this.seen == null && !reports(Degradation.Reason.LEASE_LAPSED, "")) {
 			unreachable("no answer", REACH_IT);
 		}
-		if (this.seen != null && this.lease == null) {
-			WarmUp.await(this.engine.settings());
-		}
+		return this.seen != null && !isHeld();
 	}
 
-	private static boolean isOfLease(Degradation problem) {
-		return problem.reason() == Degradation.Reason.LEASE_LAPSED;
+	private boolean reports(Degradation.Reason reason, String subject) {
+		return degradations().current()
+			.stream()
+			.anyMatch((one) -> one.reason() == reason && one.subject().equals(subject));
 	}
 
-	private CompletableFuture<Void> standBy() {
-		CompletableFuture<Void> takenOver = new CompletableFuture<>();
-		this.leading = false;
-		this.lease = null;
-		this.engine.standBy(takenOver);
-		return takenOver;
+	private Degradations degradations() {
+		return this.assembly.handle.degradations();
 	}
 
-	private void run(CountDownLatch withdrawn, CompletableFuture<Void> first, CompletableFuture<Void> looked) {
-		CompletableFuture<Void> takenOver = first;
-		while (takenOver != null) {
-			Lease won = this.looking.<@Nullable Lease>get(() -> awaitLease(withdrawn, looked));
-			if (won == null) {
-				return;
-			}
-			try {
-				if (takeOver(won, withdrawn, looked)) {
-					takenOver.complete(null);
-					won.ended().join();
-					takenOver = returnToStandby(withdrawn);
-				}
-			}
-			catch (RuntimeException | Error ex) {
-				logger.error("Session '{}': this replica cannot take over, and leaves the lease to another one. It is "
-						+ "FAILED until it is restarted", this.name, ex);
-				takenOver.completeExceptionally(ex);
-				return;
-			}
-		}
+	private boolean isRefused() {
+		return this.assembly.publishing != null && this.assembly.publishing.isRefused();
 	}
 
-	/** Returns {@code null} once the start is withdrawn. */
-	private @Nullable Lease awaitLease(CountDownLatch withdrawn, CompletableFuture<Void> looked) {
+	@Override
+	public void await() {
 		try (LeaseCandidate standby = this.candidate) {
-			while (withdrawn.getCount() > 0) {
+			while (this.wanted) {
 				Lease won = attempt(standby);
 				if (won != null) {
-					return won;
+					keep(won);
+					return;
 				}
-				looked.complete(null);
-				SessionClock.SYSTEM.await(withdrawn, LeaseCandidate.LOOK_INTERVAL);
+				this.looked.complete(null);
+				LockSupport.parkNanos(LeaseCandidate.LOOK_INTERVAL.toNanos());
+				// It would end every later pause at once.
+				Thread.interrupted();
 			}
 		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
+	}
+
+	private synchronized void keep(Lease won) {
+		if (!this.wanted) {
+			won.release();
+			return;
 		}
-		return null;
+		this.grant = new LeaseGrant(won);
+		this.looked.complete(null);
+	}
+
+	@Override
+	public @Nullable Grant take() {
+		return isHeld() ? this.grant : null;
 	}
 
 	private @Nullable Lease attempt(LeaseCandidate standby) {
-		reportUnreachedBroker(this.engine.isUnanswered());
+		// Its address may be wrong, so it must replace no replica that works.
+		boolean unreached = this.assembly.publishing != null && this.assembly.publishing.isUnanswered();
+		reportUnreachedBroker(unreached);
 		try {
 			if (this.seen == null) {
 				standby.tryWrites();
 			}
-			LeaseRow row = standby.look(() -> this.engine.parts().losses().addAndLog(Loss.LEASE_WENT_BACK, null));
+			LeaseRow row = standby.look(() -> this.assembly.parts.losses().addAndLog(Loss.LEASE_WENT_BACK, null));
 			LeaseRow before = this.seen;
 			this.seen = row;
 			if (row.holder() != null && (before == null || !row.holder().equals(before.holder()))) {
 				logger.info("Session '{}' stands by: {} leads. This replica takes over when that one stops or vanishes",
 						this.name, LogText.escaped(row.holder()));
 			}
-			boolean fit = this.precondition.allows(row) && !this.brokerUnreached && !this.engine.isRefused();
+			boolean fit = this.precondition.allows(row) && !unreached && !isRefused();
 			Lease won = fit ? standby.take(this::renewed) : null;
-			this.engine.degradations().end(Degradation.Reason.LEASE_LAPSED, "");
+			degradations().end(Degradation.Reason.LEASE_LAPSED, "");
 			return won;
 		}
 		catch (SQLException ex) {
@@ -197,23 +172,20 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 
 	/** The problem's events have the readiness checked. */
 	private void reportUnreachedBroker(boolean unreached) {
-		this.brokerUnreached = unreached;
 		if (!unreached) {
-			this.engine.degradations().end(Degradation.Reason.PUBLISH_CONNECTION, STANDBY);
+			degradations().end(Degradation.Reason.PUBLISH_CONNECTION, STANDBY);
 			return;
 		}
-		this.engine.degradations()
-			.begin(Degradation.Reason.PUBLISH_CONNECTION, STANDBY,
-					"this replica has never reached the broker, so it is not ready, and does not lead",
-					"Check " + SessionSettings.prefix(this.name) + "url and the network, or wait for the broker. "
-							+ Runbook.PUBLISH_CONNECTION);
+		degradations().begin(Degradation.Reason.PUBLISH_CONNECTION, STANDBY,
+				"this replica has never reached the broker, so it is not ready, and does not lead",
+				"Check " + SessionSettings.prefix(this.name) + "url and the network, or wait for the broker. "
+						+ Runbook.PUBLISH_CONNECTION);
 	}
 
 	private void unreachable(String failure, String remedy) {
-		this.engine.degradations()
-			.begin(Degradation.Reason.LEASE_LAPSED, "",
-					"this replica cannot use its tables in the database, so it cannot take over: " + failure,
-					remedy + " " + Runbook.LEASE_LAPSED);
+		degradations().begin(Degradation.Reason.LEASE_LAPSED, "",
+				"this replica cannot use its tables in the database, so it cannot take over: " + failure,
+				remedy + " " + Runbook.LEASE_LAPSED);
 	}
 
 	private static String remedy(SQLException failure) {
@@ -239,183 +211,93 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 
 	private void renewed(@Nullable SQLException failure) {
 		if (failure == null) {
-			this.engine.degradations().end(Degradation.Reason.LEASE_LAPSED, "");
+			degradations().end(Degradation.Reason.LEASE_LAPSED, "");
 			reportBlockedTakeover();
 			yieldIfRefused();
 			return;
 		}
-		this.engine.degradations()
-			.begin(Degradation.Reason.LEASE_LAPSED, "",
-					"the leader cannot renew its lease in the database, so handlers wait and no message is "
-							+ "acknowledged: " + LeaseCandidate.describe(failure),
-					"Restore the database, and do not stop this replica meanwhile. Beyond its queue, the broker keeps "
-							+ "messages only while this connection lasts, and only if it grants a wide window, which "
-							+ "HiveMQ CE and MQTT 3.1.1 do not. A second database in gobridge.mqtt.jdbc.url, or a larger "
-							+ "queue, avoids that limit. " + Runbook.LEASE_LAPSED);
+		degradations().begin(Degradation.Reason.LEASE_LAPSED, "",
+				"the leader cannot renew its lease in the database, so handlers wait and no message is "
+						+ "acknowledged: " + LeaseCandidate.describe(failure),
+				"Restore the database, and do not stop this replica meanwhile. Beyond its queue, the broker keeps "
+						+ "messages only while this connection lasts, and only if it grants a wide window, which "
+						+ "HiveMQ CE and MQTT 3.1.1 do not. A second database in gobridge.mqtt.jdbc.url, or a larger "
+						+ "queue, avoids that limit. " + Runbook.LEASE_LAPSED);
 	}
 
 	/** An inbox reports its own stalls only once it is open. */
 	private void reportBlockedTakeover() {
-		Lease held = this.lease;
-		String obstacle = (held != null && !this.leading) ? held.obstacle() : null;
+		LeaseGrant held = this.grant;
+		String obstacle = (held != null && !held.leading) ? held.lease.obstacle() : null;
 		if (obstacle == null) {
-			this.engine.degradations().end(Degradation.Reason.INBOX_BLOCKED, OPENING);
+			degradations().end(Degradation.Reason.INBOX_BLOCKED, OPENING);
 			return;
 		}
-		this.engine.degradations()
-			.begin(Degradation.Reason.INBOX_BLOCKED, OPENING,
-					"this replica has the lease but cannot open the inbox, so nobody is connected: " + obstacle,
-					"Check that the database has room, and that its user may read, insert and delete in "
-							+ "GOBRIDGE_INBOX. " + Runbook.LEASE_LAPSED);
+		degradations().begin(Degradation.Reason.INBOX_BLOCKED, OPENING,
+				"this replica has the lease but cannot open the inbox, so nobody is connected: " + obstacle,
+				"Check that the database has room, and that its user may read, insert and delete in "
+						+ "GOBRIDGE_INBOX. " + Runbook.LEASE_LAPSED);
 	}
 
 	/** Another replica may have credentials that work. */
 	private void yieldIfRefused() {
-		Lease held = this.lease;
-		SessionSnapshot session = this.engine.session().snapshot();
-		if (held != null && this.leading && this.engine.isRefused() && session.connAck() == null
-				&& session.lastError() != null) {
+		LeaseGrant held = this.grant;
+		SessionSnapshot session = this.assembly.session.snapshot();
+		if (held != null && held.leading && isRefused() && session.connAck() == null && session.lastError() != null) {
 			logger.warn("Session '{}': the broker refuses this replica, so it gives up its lease", this.name);
 			held.release();
 		}
 	}
 
-	/** Returns {@code false} if the tenure or the start has ended meanwhile. */
-	private boolean takeOver(Lease won, CountDownLatch withdrawn, CompletableFuture<Void> looked) {
-		return this.lock.get(() -> {
-			this.lease = won;
-			looked.complete(null);
-			try {
-				if (withdrawn.getCount() > 0) {
-					open(won);
-					this.leading = true;
-					String former = Objects.requireNonNull(this.seen).holder();
-					logger.info("Session '{}': this replica leads, with lease number {}, as {}{}", this.name,
-							won.number(), this.candidate.holder(), (former != null) ? ". The lease of "
-									+ LogText.escaped(former) + " had run out, so its last work may be repeated" : "");
-				}
-			}
-			catch (IOException | RuntimeException ex) {
-				if (!won.isOver() && ex instanceof RuntimeException failure) {
-					throw failure;
-				}
-				logger.debug("Session '{}': the tenure has ended during the takeover", this.name, ex);
-			}
-			finally {
-				this.engine.degradations().end(Degradation.Reason.INBOX_BLOCKED, OPENING);
-				if (!this.leading) {
-					won.release();
-					this.lease = null;
-					this.engine.undoStart();
-				}
-			}
-			return this.leading;
-		});
-	}
-
-	private void open(Lease won) throws IOException {
-		InboxVolume volume = InboxVolume.open(won);
-		this.precondition.fulfil(Objects.requireNonNull(this.seen), volume);
-		this.engine.open(volume.directory());
-		// A paused route must not begin with its backlog.
-		while (!won.isOver() && !arePausesRead(won)) {
-			won.pause(LeaseCandidate.LOOK_INTERVAL);
+	@Override
+	public synchronized void withdraw() {
+		this.wanted = false;
+		LeaseGrant held = this.grant;
+		if (held != null && !held.leading) {
+			held.release();
 		}
-		won.checkTenure();
-		this.engine.activateRoutes();
-	}
-
-	private boolean arePausesRead(Lease won) {
-		CompletableFuture<Void> read = this.engine.parts().pauses().load();
-		try {
-			Futures.join(CompletableFuture.anyOf(read, won.ended()));
-			return read.isDone();
-		}
-		catch (StoreException ex) {
-			if (ex.getKind() != StoreException.Kind.UNAVAILABLE) {
-				throw ex;
-			}
-			logger.debug("Session '{}': the pauses cannot be read yet", this.name, ex);
-			return false;
-		}
-	}
-
-	/**
-	 * Returns the signal of the next takeover, or {@code null} if there is to be none.
-	 */
-	private @Nullable CompletableFuture<Void> returnToStandby(CountDownLatch withdrawn) {
-		CompletableFuture<Void> stopped = this.lock.<@Nullable CompletableFuture<Void>>get(() -> {
-			if (withdrawn.getCount() == 0) {
-				return null;
-			}
-			logger.warn("Session '{}': this replica has lost its lease, and stands by. The next leader handles what "
-					+ "this one has stored and not finished", this.name);
-			return this.engine.stopSession();
-		});
-		if (stopped == null) {
-			return null;
-		}
-		stopped.join();
-		return this.lock.<@Nullable CompletableFuture<Void>>get(() -> {
-			if (withdrawn.getCount() == 0) {
-				return null;
-			}
-			// Backlog, routes and pauses are the next leader's, so none is shown or kept.
-			this.engine.router().start();
-			this.engine.parts().pauses().abandonUnstored();
-			return standBy();
-		});
 	}
 
 	@Override
-	public void withdraw(SessionEngine same) {
-		CountDownLatch withdrawn = this.campaign;
-		if (withdrawn == null) {
-			return;
-		}
-		withdrawn.countDown();
-		Lease opening = this.lease;
-		if (opening != null && !this.leading) {
-			// The takeover may be waiting for the database.
-			opening.release();
-		}
-		this.lock.run(() -> this.campaign = (this.campaign == withdrawn) ? null : this.campaign);
+	public void giveUp(Throwable failure) {
+		logger.error("Session '{}': this replica cannot take over, and leaves the lease to another one. It is "
+				+ "FAILED until it is restarted", this.name, failure);
 	}
 
 	@Override
 	public CompletableFuture<Boolean> handOver() {
-		Lease held = this.lease;
-		if (held == null) {
+		LeaseGrant held = this.grant;
+		if (held == null || !held.leading) {
 			return CompletableFuture.completedFuture(false);
 		}
-		return this.engine.router()
-			.closeInbox()
+		return this.assembly.router.closeInbox()
 			.copy()
 			.completeOnTimeout(null, CLOSE_SECONDS, TimeUnit.SECONDS)
-			.handle((none, failure) -> held)
+			.handle((none, failure) -> held.lease)
 			.thenCompose(Lease::release);
 	}
 
 	/** The session has stopped, even if that was abandoned before the handover. */
 	void stopped() {
-		Lease held = this.lease;
+		LeaseGrant held = this.grant;
+		this.grant = null;
 		if (held != null) {
 			held.release();
 		}
 		reportUnreachedBroker(false);
-		this.engine.degradations().end(Degradation.Reason.LEASE_LAPSED, "");
+		degradations().end(Degradation.Reason.LEASE_LAPSED, "");
 	}
 
 	@Override
 	public boolean isHeld() {
-		Lease held = this.lease;
+		LeaseGrant held = this.grant;
 		return held != null && !held.isOver();
 	}
 
 	@Override
 	public boolean isConfirmed() {
-		Lease held = this.lease;
-		return held != null && this.leading && held.isConfirmed();
+		LeaseGrant held = this.grant;
+		return held != null && held.leading && held.lease.isConfirmed();
 	}
 
 	/**
@@ -423,12 +305,9 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 	 * take the lease, or has it and cannot open the inbox.
 	 */
 	boolean isUnproven() {
-		return this.campaign != null && (this.seen == null || this.precondition.isOutOfReach() || this.brokerUnreached
-				|| this.engine.degradations().current().stream().anyMatch(Leadership::isOfOpening));
-	}
-
-	private static boolean isOfOpening(Degradation problem) {
-		return problem.reason() == Degradation.Reason.INBOX_BLOCKED && problem.subject().equals(OPENING);
+		return this.wanted && (this.seen == null || this.precondition.isOutOfReach()
+				|| reports(Degradation.Reason.PUBLISH_CONNECTION, STANDBY)
+				|| reports(Degradation.Reason.INBOX_BLOCKED, OPENING));
 	}
 
 	@Override
@@ -442,7 +321,8 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 
 	@Override
 	public @Nullable StoreException refusal() {
-		if (this.campaign == null || (this.leading && isHeld())) {
+		LeaseGrant held = this.grant;
+		if (!this.wanted || (held != null && held.leading && !held.isOver())) {
 			return null;
 		}
 		String leader = isHeld() ? null : leader();
@@ -450,6 +330,70 @@ public final class Leadership implements Succession, SessionLease, ReplicaStatus
 				((leader != null) ? "is in use by the leader " + leader : "has no leader yet")
 						+ ", and this replica stands by",
 				"Ask the leader, or try again after the takeover.", null);
+	}
+
+	/** One tenure, with its inbox in the database. */
+	private final class LeaseGrant implements Grant {
+
+		private final Lease lease;
+
+		/** As it was before this replica took it. */
+		private final LeaseRow before = Objects.requireNonNull(Leadership.this.seen);
+
+		private @Nullable InboxVolume volume;
+
+		/** Whether its stores are open, so that the stop hands it over. */
+		private volatile boolean leading;
+
+		LeaseGrant(Lease lease) {
+			this.lease = lease;
+			lease.ended().thenRun(this::reportEnd);
+		}
+
+		@Override
+		public void prepare() throws IOException {
+			this.volume = InboxVolume.open(this.lease);
+			Leadership.this.precondition.fulfil(this.before, this.volume);
+		}
+
+		@Override
+		public Path inbox(Path local) {
+			return Objects.requireNonNull(this.volume).directory();
+		}
+
+		@Override
+		public void activated() {
+			this.leading = true;
+			degradations().end(Degradation.Reason.INBOX_BLOCKED, OPENING);
+			String former = this.before.holder();
+			logger.info("Session '{}': this replica leads, with lease number {}, as {}{}", Leadership.this.name,
+					this.lease.number(), Leadership.this.candidate.holder(), (former != null) ? ". The lease of "
+							+ LogText.escaped(former) + " had run out, so its last work may be repeated" : "");
+		}
+
+		private void reportEnd() {
+			degradations().end(Degradation.Reason.INBOX_BLOCKED, OPENING);
+			if (this.leading && Leadership.this.wanted) {
+				logger.warn("Session '{}': this replica has lost its lease, and stands by. The next leader handles "
+						+ "what this one has stored and not finished", Leadership.this.name);
+			}
+		}
+
+		@Override
+		public boolean isOver() {
+			return this.lease.isOver();
+		}
+
+		@Override
+		public CompletableFuture<Void> ended() {
+			return this.lease.ended();
+		}
+
+		@Override
+		public void release() {
+			this.lease.release();
+		}
+
 	}
 
 	/** Something that must have happened before any replica leads. */

@@ -10,9 +10,7 @@ import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.publish.PublishOutcome;
 import io.gobridge.mqtt.publish.PublishSettings;
 import io.gobridge.mqtt.publish.PublishStatistics;
-import io.gobridge.mqtt.reconcile.ReconcileSettings;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
-import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.ReceiveObservations;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.runtime.LogText;
@@ -21,12 +19,12 @@ import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.Disconnection;
-import io.gobridge.mqtt.session.OnLoss;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.event.MqttSessionConnectedEvent;
 import io.gobridge.mqtt.session.event.MqttSessionEvent;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The second connection of a session, over which its template publishes and makes
@@ -36,7 +34,7 @@ import io.gobridge.mqtt.session.lifecycle.ManagedSession;
  */
 final class PublishingConnection {
 
-	private final SessionEngine engine;
+	private final SessionAssembly assembly;
 
 	/** Those of the session that it belongs to. */
 	private final Degradations degradations;
@@ -46,10 +44,8 @@ final class PublishingConnection {
 	/** Completes when the first round of attempts since the start has had its answer. */
 	private volatile CompletableFuture<Void> answered = new CompletableFuture<>();
 
-	private volatile boolean refused;
-
-	/** Whether the latest refusal came before any credentials were sent. */
-	private volatile boolean handshakeFailed;
+	/** The latest since the broker last accepted it. */
+	private volatile Disconnection.@Nullable Kind refusal;
 
 	private volatile boolean everAccepted;
 
@@ -59,71 +55,59 @@ final class PublishingConnection {
 		String name = settings.session().name();
 		this.degradations = degradations;
 		this.key = SessionSettings.prefix(name) + "publish.own-connection";
-		this.engine = new SessionEngine(settings,
-				new SessionStore(null, null, null, (template) -> null, null, null, null, null), null,
+		this.assembly = new SessionAssembly(settings, SessionStore.of(null), null,
 				new EnginePorts(new DefaultMqttRouteRegistry(List.of(name), name), ports.converter(),
 						ports.replyConverter(), List.of(), ReceiveObservations.NONE, ports.publishObservations(),
 						this::happened, connector, ports.clock()),
 				losses);
-		this.engine.session().onOutage((reason) -> report(reason.message()));
-		this.engine.session().onFailedRound(this::failed);
+		this.assembly.session.onOutage((reason) -> report(reason.message()));
+		this.assembly.session.onFailedRound(this::failed);
 	}
 
 	private static EngineSettings settings(EngineSettings used) {
 		SessionSettings main = used.session();
 		String instance = UUID.randomUUID().toString().substring(0, 8);
-		SessionSettings session = new SessionSettings(main.name() + "/publishing", SessionMode.EPHEMERAL,
-				main.protocol(), main.clientId().isEmpty() ? "" : main.clientId() + "-" + instance, main.addresses(),
-				main.credentials(), main.authenticator(), main.allowPlaintextCredentials(), main.sslSocketFactory(),
-				main.verifyHostname(), main.expiry(), false, OnLoss.CONTINUE, main.keepAlive(), main.connectTimeout(),
-				main.receiveMaximum(), main.maxPayloadSize(), null, main.reconnect(), main.drainTimeout(), false);
-		RouterSettings router = used.router();
-		ReconcileSettings reconcile = used.reconcile();
+		SessionSettings session = used
+			.connection(main.name() + "/publishing", main.clientId().isEmpty() ? "" : main.clientId() + "-" + instance)
+			.mode(SessionMode.EPHEMERAL)
+			.build();
 		PublishSettings publish = used.publish();
-		return new EngineSettings(session, used.network(),
-				new RouterSettings(session.name(), false, router.receiveMaximum(), router.maxHeldBytes(),
-						router.ackOrder(), OnFailure.DROP, router.unmatchedGrace(), router.retry(),
-						router.maxRedeliveries(), router.stuckAfter(), false, false, router.memory(),
-						RouterSettings.Inbox.OFF, router.outages()),
-				new ReconcileSettings(session.name(), false, reconcile.timeout(), reconcile.maxFiltersPerPacket(),
-						reconcile.unmatchedGrace(), reconcile.orphanUnsubscribeTimeout(),
-						reconcile.qosRecheckInterval(), false, reconcile.brokerType()),
+		return used.derive(session, RouterSettings.Inbox.OFF, null,
 				new PublishSettings(publish.timeout(), publish.bufferSize(), publish.onOverflow(), null,
 						publish.bufferMemory(), publish.rateLimit(), publish.ackTimeout()),
-				used.replyTopic().of(session.clientId(), instance), false, used.lanes(), List.of(), false,
-				used.stores(), OutboxChoice.NONE, null, used.needOfMqtt5(), null);
+				used.replyTopic().of(session.clientId(), instance), used.stores());
 	}
 
-	SessionEngine engine() {
-		return this.engine;
+	SessionAssembly assembly() {
+		return this.assembly;
 	}
 
 	/** Whether the broker has refused it, and has not accepted it since. */
 	boolean isRefused() {
-		return this.refused;
+		return this.refusal != null;
 	}
 
 	/**
 	 * A later refusal is no reason to refuse traffic: it may hit all instances at once.
 	 */
 	boolean wasOnlyRefused() {
-		return this.refused && !this.everAccepted;
+		return isRefused() && !this.everAccepted;
 	}
 
 	/** Whether the broker has neither accepted nor refused it so far. */
 	boolean isUnanswered() {
-		return !this.refused && !this.everAccepted;
+		return !isRefused() && !this.everAccepted;
 	}
 
 	/** Returns when the broker has answered, since readiness depends on that. */
-	void start() {
-		ManagedSession session = this.engine.session();
+	void start(Runnable engine) {
+		ManagedSession session = this.assembly.session;
 		if (session.isRunning()) {
 			return;
 		}
 		CompletableFuture<Void> first = new CompletableFuture<>();
 		this.answered = first;
-		this.engine.startAlone();
+		engine.run();
 		Duration bound = session.settings().connectTimeout();
 		first.orTimeout(bound.toMillis(), TimeUnit.MILLISECONDS).exceptionally((timeout) -> {
 			if (session.snapshot().connAck() == null) {
@@ -134,11 +118,9 @@ final class PublishingConnection {
 	}
 
 	private void failed(Disconnection reason, boolean hopeless) {
-		if (hopeless) {
-			this.handshakeFailed = reason.kind() == Disconnection.Kind.TLS_FAILED;
-		}
-		if (hopeless && !this.refused) {
-			this.refused = true;
+		boolean first = hopeless && !isRefused();
+		this.refusal = hopeless ? reason.kind() : this.refusal;
+		if (first) {
 			// As a new problem, whose event has the readiness checked.
 			this.degradations.end(Degradation.Reason.PUBLISH_CONNECTION, "");
 		}
@@ -148,7 +130,7 @@ final class PublishingConnection {
 
 	private void happened(MqttSessionEvent event) {
 		if (event instanceof MqttSessionConnectedEvent) {
-			this.refused = false;
+			this.refusal = null;
 			this.everAccepted = true;
 			this.degradations.end(Degradation.Reason.PUBLISH_CONNECTION, "");
 			this.answered.complete(null);
@@ -156,7 +138,7 @@ final class PublishingConnection {
 	}
 
 	private void report(String why) {
-		if (this.refused) {
+		if (isRefused()) {
 			this.degradations.begin(Degradation.Reason.PUBLISH_CONNECTION, "",
 					"the broker refuses the connection for publishing, so a new instance is not ready, and a replica "
 							+ "does not lead: " + why,
@@ -170,16 +152,12 @@ final class PublishingConnection {
 	}
 
 	private String refusalRemedy() {
-		if (this.handshakeFailed) {
+		if (this.refusal == Disconnection.Kind.TLS_FAILED) {
 			return "Check the port and the certificates. A load balancer whose broker is away ends the handshake too. "
 					+ Runbook.TLS;
 		}
 		return "Correct the credentials. If the broker allows them only one client identifier, set " + this.key
 				+ "=false. " + Runbook.PUBLISH_CONNECTION;
-	}
-
-	CompletableFuture<Void> stop() {
-		return this.engine.stop().thenRun(() -> this.degradations.end(Degradation.Reason.PUBLISH_CONNECTION, ""));
 	}
 
 	/** Counts the publishes over both connections of a session. */

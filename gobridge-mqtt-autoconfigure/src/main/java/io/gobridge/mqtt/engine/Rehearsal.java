@@ -6,13 +6,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 import io.gobridge.mqtt.publish.PublishSettings;
-import io.gobridge.mqtt.reconcile.ReconcileSettings;
 import io.gobridge.mqtt.reconcile.UnknownHistory;
-import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
-import io.gobridge.mqtt.route.OnFailure;
-import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.store.EmbeddedStore;
 
@@ -46,18 +43,14 @@ final class Rehearsal {
 	}
 
 	private static void takeOver(EngineSettings settings) {
-		DefaultMqttRouteRegistry registry = new DefaultMqttRouteRegistry(List.of(NAME), NAME);
-		registry.declare(MqttRouteDefinition.builder(NAME).topic(NAME + "/+").handler((delivery) -> {
+		EnginePorts ports = EnginePorts.of(NAME, (event) -> {
+		}, null, SessionClock.SYSTEM);
+		ports.registry().declare(MqttRouteDefinition.builder(NAME).topic(NAME + "/+").handler((delivery) -> {
 		}).build());
-		EnginePorts ports = new EnginePorts(registry, EmptyingEngine.NO_REPLIES, (event) -> {
-		}, null);
 		try (EmbeddedStore embedded = new EmbeddedStore(settings.stores().path());
-				SessionEngine engine = new SessionEngine(settings,
-						new SessionStore(null, null, null, (template) -> null, null, embedded, null, null), null,
-						ports)) {
+				SessionEngine engine = new SessionEngine(settings, SessionStore.of(embedded), null, ports)) {
 			try {
-				engine.open();
-				engine.activateRoutes();
+				SessionEngine.activate(List.of(engine), EngineState.STOPPED, Grant.PERMANENT);
 			}
 			finally {
 				SessionEngine.await(engine.stop());
@@ -73,18 +66,9 @@ final class Rehearsal {
 		RouterSettings router = used.router();
 		RouterSettings.Inbox inbox = new RouterSettings.Inbox(true, INBOX_BYTES, false, router.inbox().minQos(),
 				router.inbox().isolateFailures(), false);
-		ReconcileSettings reconcile = used.reconcile();
-		return new EngineSettings(session, used.network(),
-				new RouterSettings(NAME, true, router.receiveMaximum(), router.maxHeldBytes(), router.ackOrder(),
-						OnFailure.DROP, router.unmatchedGrace(), router.retry(), router.maxRedeliveries(),
-						router.stuckAfter(), false, false, new InboundMemory(), inbox, router.outages()),
-				new ReconcileSettings(NAME, true, reconcile.timeout(), reconcile.maxFiltersPerPacket(),
-						reconcile.unmatchedGrace(), reconcile.orphanUnsubscribeTimeout(),
-						reconcile.qosRecheckInterval()),
-				PublishSettings.DEFAULT, used.replyTopic(), false, used.lanes(), List.of(), false,
+		return used.derive(session, inbox, null, PublishSettings.DEFAULT, used.replyTopic(),
 				new StoreSettings(directory, used.stores().ledger(), List.of(), UnknownHistory.FAIL,
-						DeadLetterStorage.NONE, used.stores().deadLetterTopic(), 1, null),
-				OutboxChoice.NONE, null, null, null);
+						DeadLetterStorage.NONE, used.stores().deadLetterTopic(), 1, null));
 	}
 
 }

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
-import java.util.function.Supplier;
 
 import io.gobridge.mqtt.actuate.DeadLetterLevel;
 import io.gobridge.mqtt.actuate.MqttSessionParts;
@@ -53,7 +52,6 @@ import io.gobridge.mqtt.session.event.MqttDeadLetteredEvent;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.gobridge.mqtt.session.lifecycle.RecoveryReconnect;
 import io.gobridge.mqtt.session.lifecycle.SessionHandle;
-import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.transport.PahoBrokerConnector;
 import org.jspecify.annotations.Nullable;
 
@@ -114,15 +112,22 @@ final class SessionAssembly {
 
 	final OperatorPauses pauses;
 
+	/** Only a replica has one. */
+	final @Nullable Leadership leadership;
+
+	/** Replaced before the start if the session waits for its directory. */
+	volatile Turn turn;
+
 	/**
 	 * Creates the components.
-	 * @param leadership that of a replica
 	 * @param shared the losses of the session that this one publishes for
 	 */
-	SessionAssembly(EngineSettings settings, SessionStore store, @Nullable Election election,
-			@Nullable Leadership leadership, EnginePorts ports, @Nullable Losses shared,
-			Supplier<@Nullable StoreException> storeRefusal) {
+	SessionAssembly(EngineSettings settings, SessionStore store, @Nullable Election election, EnginePorts ports,
+			@Nullable Losses shared) {
 		String name = settings.session().name();
+		Leadership leadership = (store.lease() != null) ? new Leadership(this, name, store.lease()) : null;
+		this.leadership = leadership;
+		this.turn = (leadership != null) ? leadership : Turn.ALWAYS;
 		PacketIdentifiers identifiers = new PacketIdentifiers();
 		this.settings = settings;
 		this.store = store;
@@ -155,7 +160,7 @@ final class SessionAssembly {
 		this.sessionTemplate = template(this, ports, durable);
 		this.publishing = settings.ownConnection()
 				? new PublishingConnection(settings, ports, dialler, this.handle.degradations(), losses) : null;
-		this.template = (this.publishing != null) ? template(this.publishing.engine().assembly(), ports, durable)
+		this.template = (this.publishing != null) ? template(this.publishing.assembly(), ports, durable)
 				: this.sessionTemplate;
 
 		this.deadLetters = store.deadLetters().create(this.sessionTemplate);
@@ -168,8 +173,7 @@ final class SessionAssembly {
 				this.router::coverage, this.history, adapter, adapter));
 
 		this.session = new ManagedSession(this.handle, settings.session(), dialler, identifiers, this.router,
-				this.replies.requests(),
-				(this.history != null) ? new HistoryWithPauses(this.history, this.pauses) : SessionHistory.NONE,
+				this.replies.requests(), (this.history != null) ? this.history : SessionHistory.NONE,
 				this.messages.sendingAfter(this.reconciler), CLOCK, this.loop, ports.events(), this.callers);
 		limitRoutes(name);
 		reportTo(losses);
@@ -178,9 +182,9 @@ final class SessionAssembly {
 						this.template.statistics()) : this.template.statistics(),
 				this.template.requestStatistics(), this.registry, this.history, this.outbox,
 				(this.deadLetters != null) ? new DeadLetterLevel(this.deadLetters,
-						() -> this.session.isRunning() && (leadership != null || storeRefusal.get() == null),
+						() -> this.session.isRunning() && (leadership != null || this.turn.refusal() == null),
 						this.callers, CLOCK) : null,
-				storeRefusal, losses, this.pauses, leadership, this::publishingProblems);
+				() -> this.turn.refusal(), losses, this.pauses, leadership, this::publishingProblems);
 	}
 
 	private static MqttTemplate template(SessionAssembly sender, EnginePorts ports, DurablePublishing durable) {
@@ -189,7 +193,7 @@ final class SessionAssembly {
 	}
 
 	private List<Degradation> publishingProblems() {
-		return (this.publishing != null) ? this.publishing.engine().degradations().current() : List.of();
+		return (this.publishing != null) ? this.publishing.assembly().handle.degradations().current() : List.of();
 	}
 
 	private void reportTo(Losses losses) {
@@ -235,9 +239,11 @@ final class SessionAssembly {
 			return null;
 		}
 		StoreSettings stores = this.settings.stores();
-		return new RecordedHistory(this.settings.reconcile(),
+		RecordedHistory history = new RecordedHistory(this.settings.reconcile(),
 				exclusive ? new ExclusiveLedger(ledger, this.handle::isOurs) : ledger, identity, this.store.earlier(),
 				stores.baseline(), stores.unknownHistory(), this.loop);
+		history.include(this.pauses::renew, this.pauses::load);
+		return history;
 	}
 
 	/**

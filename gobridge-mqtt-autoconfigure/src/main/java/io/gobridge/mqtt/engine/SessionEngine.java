@@ -1,29 +1,32 @@
 package io.gobridge.mqtt.engine;
 
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.actuate.MqttSessionParts;
-import io.gobridge.mqtt.deadletter.DeadLetter;
-import io.gobridge.mqtt.deadletter.DeadLetterDirection;
 import io.gobridge.mqtt.deadletter.Redrive;
-import io.gobridge.mqtt.deadletter.RedriveException;
 import io.gobridge.mqtt.plan.SubscriptionPlan;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.reconcile.FilterReconciler;
+import io.gobridge.mqtt.replica.LeaseCandidate;
 import io.gobridge.mqtt.retire.StoredWork;
 import io.gobridge.mqtt.route.OnFailure;
-import io.gobridge.mqtt.router.dispatch.RedriveSource;
 import io.gobridge.mqtt.router.inbound.RoutePlanner;
 import io.gobridge.mqtt.router.inbound.Router;
-import io.gobridge.mqtt.router.inbox.AbandonedCalls;
-import io.gobridge.mqtt.router.support.InboxSnapshot;
-import io.gobridge.mqtt.runtime.Losses;
+import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.session.ConnectRequest;
+import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.Election;
 import io.gobridge.mqtt.session.ProtocolVersion;
@@ -39,7 +42,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Starts and stops the components of one session, which {@link SessionAssembly} creates.
  * Lives as long as the context; can be restarted after a stop, as happens when a context
- * is paused.
+ * is paused. It alone holds the session's {@link EngineState}. Apart from those of a
+ * stop, each move is made under the lock of its {@link Takeover}.
  */
 public final class SessionEngine implements AutoCloseable {
 
@@ -53,6 +57,20 @@ public final class SessionEngine implements AutoCloseable {
 
 	private final InboxLossCheck inboxLoss;
 
+	/** The engine of the connection for publishing. */
+	private final @Nullable SessionEngine publisher;
+
+	/** Whether it only works for a configured session, and has no inbox or routes. */
+	private final boolean auxiliary;
+
+	private final AtomicReference<EngineState> state = new AtomicReference<>(EngineState.STOPPED);
+
+	/** From the opening of its stores until they are closed again. */
+	private volatile @Nullable Grant grant;
+
+	/** The last start or stop that the application has asked for. Guarded by this. */
+	private CompletableFuture<Void> requested = CompletableFuture.completedFuture(null);
+
 	/** Of the latest start; used by one thread at a time, to start or stop. */
 	private volatile @Nullable RoutePlanner planner;
 
@@ -60,68 +78,59 @@ public final class SessionEngine implements AutoCloseable {
 
 	private volatile @Nullable StoreOwner owner;
 
-	private final @Nullable Leadership leadership;
-
-	/** Only if it waits for its directory or its lease. */
-	private volatile @Nullable Succession succession;
-
-	/** From a start in standby until the stores are open, or the stop. */
-	private volatile boolean standingBy;
-
-	/** From the opening of its stores until they are closed again. */
-	private volatile boolean open;
+	private volatile Takeover takeover;
 
 	/**
 	 * Assembles an engine.
 	 * @param election decides who uses an exclusive session; {@code null} for others
 	 */
 	public SessionEngine(EngineSettings settings, SessionStore store, @Nullable Election election, EnginePorts ports) {
-		this(settings, store, election, ports, null);
+		this(new SessionAssembly(settings, store, election, ports, null), settings.router().emptying());
 	}
 
-	/** Assembles an engine whose losses may count as those of another. */
-	SessionEngine(EngineSettings settings, SessionStore store, @Nullable Election election, EnginePorts ports,
-			@Nullable Losses losses) {
-		this.name = settings.session().name();
-		this.leadership = (store.lease() != null) ? new Leadership(this, this.name, store.lease()) : null;
-		this.succession = this.leadership;
-		this.assembly = new SessionAssembly(settings, store, election, this.leadership, ports, losses,
-				this::storeRefusal);
-		this.inboxLoss = new InboxLossCheck(this.assembly);
-		this.assembly.session.controlledBy(new SessionSwitch(this, this.assembly.callers));
+	private SessionEngine(SessionAssembly assembly, boolean auxiliary) {
+		this.name = assembly.settings.session().name();
+		this.assembly = assembly;
+		this.auxiliary = auxiliary;
+		this.inboxLoss = new InboxLossCheck(assembly);
+		this.publisher = (assembly.publishing != null) ? new SessionEngine(assembly.publishing.assembly(), true) : null;
+		this.takeover = new Takeover(assembly.turn, List.of(this), "gobridge-mqtt-" + this.name + "-standby",
+				new Mutex());
+		assembly.session.controlledBy(() -> inOrder(() -> {
+			start();
+			return CompletableFuture.completedFuture(null);
+		}), () -> inOrder(this::stop));
+	}
+
+	/** On a thread of its own, since a start may wait for a store. */
+	private synchronized CompletableFuture<Void> inOrder(Supplier<CompletableFuture<Void>> request) {
+		this.requested = this.requested.exceptionally((failure) -> null)
+			.thenComposeAsync((none) -> request.get(), this.assembly.callers);
+		return this.requested.copy();
 	}
 
 	/** Called before the start, for a session that is configured and no replica. */
-	void join(StoreOwner owner, @Nullable Takeover takeover) {
+	void join(StoreOwner owner, @Nullable Takeover shared) {
 		this.owner = owner;
-		this.succession = takeover;
+		if (shared != null) {
+			this.takeover = shared;
+			this.assembly.turn = shared.turn;
+		}
 	}
 
-	/** The takeover of its directory, or {@code null} if that is never waited for. */
-	public @Nullable Takeover takeover() {
-		return (this.succession instanceof Takeover takeover) ? takeover : null;
+	public Takeover takeover() {
+		return this.takeover;
 	}
 
 	/** Returns {@code null} unless it is a replica. */
 	public @Nullable Leadership leadership() {
-		return this.leadership;
-	}
-
-	/** Whether the broker refuses the credentials of this instance. */
-	boolean isRefused() {
-		return this.assembly.publishing != null && this.assembly.publishing.isRefused();
-	}
-
-	/** Whether its connection for publishing has yet to reach the broker. */
-	boolean isUnanswered() {
-		return this.assembly.publishing != null && this.assembly.publishing.isUnanswered();
+		return this.assembly.leadership;
 	}
 
 	/** Whether it could not take over from the instance that it is to replace. */
 	boolean isUnproven() {
-		PublishingConnection publishing = this.assembly.publishing;
-		return (publishing != null && publishing.wasOnlyRefused())
-				|| (this.leadership != null && this.leadership.isUnproven());
+		return (this.assembly.publishing != null && this.assembly.publishing.wasOnlyRefused())
+				|| (this.assembly.leadership != null && this.assembly.leadership.isUnproven());
 	}
 
 	SessionAssembly assembly() {
@@ -129,25 +138,26 @@ public final class SessionEngine implements AutoCloseable {
 	}
 
 	private Stream<SessionEngine> publisher() {
-		return Stream.ofNullable(this.assembly.publishing).map(PublishingConnection::engine);
+		return Stream.ofNullable(this.publisher);
 	}
 
 	/** Why its store directory or inbox cannot be used yet, or {@code null}. */
 	public @Nullable StoreException storeRefusal() {
-		Succession succession = this.succession;
-		return (succession != null) ? succession.refusal() : null;
+		return this.assembly.turn.refusal();
 	}
 
-	SessionStore store() {
-		return this.assembly.store;
+	EngineState state() {
+		return Objects.requireNonNull(this.state.get());
 	}
 
-	boolean isOpen() {
-		return this.open;
+	@Nullable Grant grant() {
+		return this.grant;
 	}
 
+	/** Whether it was started, and its inbox is not open. */
 	boolean isStandingBy() {
-		return this.standingBy;
+		EngineState state = state();
+		return state == EngineState.OPENING || (state != EngineState.STOPPED && this.grant == null);
 	}
 
 	Stream<RequestReplies> replies() {
@@ -181,7 +191,7 @@ public final class SessionEngine implements AutoCloseable {
 	 * Whether it was started and messages may arrive, including those for paused routes.
 	 */
 	public boolean isConsuming() {
-		return (this.planner != null || this.standingBy)
+		return (wasStarted() || isStandingBy())
 				&& (!settings().declared().isEmpty() || !this.assembly.registry.routes(this.name).isEmpty());
 	}
 
@@ -221,37 +231,8 @@ public final class SessionEngine implements AutoCloseable {
 		return new StoredWorkCounter(this.assembly).count();
 	}
 
-	/**
-	 * Gives dead letters to their routes again, or publishes them again.
-	 */
 	public Redrive redrive() {
-		return new Redrive() {
-
-			@Override
-			public CompletableFuture<Void> redrive(DeadLetter deadLetter) {
-				AbandonedCalls.checkRedrive(deadLetter.id());
-				if (deadLetter.metadata().direction() == DeadLetterDirection.IN && awaitsPauses()) {
-					return CompletableFuture.failedFuture(new RedriveException(RedriveException.Reason.STOPPED,
-							"The session has not read from its ledger which routes are paused. Try again when it has "
-									+ "reached the ledger"));
-				}
-				return (deadLetter.metadata().direction() == DeadLetterDirection.OUT)
-						? UnsentDeadLetters.publish(deadLetter.delivery(), template())
-						: router().redrive(deadLetter.id(), deadLetter.delivery(), deadLetter.metadata().route())
-							.exceptionallyCompose(
-									(failure) -> CompletableFuture.failedFuture(RedriveSource.explain(failure)));
-			}
-
-			@Override
-			public void abandon(String deadLetter) {
-				router().abandon(null, deadLetter);
-			}
-
-		};
-	}
-
-	private boolean awaitsPauses() {
-		return this.assembly.handle.isOurs() && !this.assembly.pauses.areRestored();
+		return new SessionRedrive(this.assembly);
 	}
 
 	/**
@@ -285,8 +266,8 @@ public final class SessionEngine implements AutoCloseable {
 	}
 
 	/**
-	 * Opens the store, activates the routes, then dials. With a {@link Succession}, all
-	 * that waits while the directory or the lease is in use, and the session stands by.
+	 * Opens the store, activates the routes, then dials. All that waits while it is not
+	 * its {@link Turn}, and the session stands by. Does nothing if it is running.
 	 * @throws io.gobridge.mqtt.store.StoreException if a durable session cannot open its
 	 * embedded store, or a session its inbox
 	 * @throws io.gobridge.mqtt.transport.CustomizerFailedException if a customizer of the
@@ -295,67 +276,117 @@ public final class SessionEngine implements AutoCloseable {
 	 * each other; nothing is dialled then
 	 */
 	public void start() {
+		if (state() == EngineState.STOPPING) {
+			// Only its handlers may have been stopped.
+			stop().join();
+		}
+		if (state() != EngineState.STOPPED) {
+			return;
+		}
 		SessionSettings dialled = settings().session();
 		this.assembly.connector.tryCustomizers(
 				() -> ConnectRequest.of(dialled, dialled.addresses().get(0), ProtocolVersion.MQTT_5, false));
-		if (session().isStopping()) {
-			// Only its handlers were stopped.
-			await(stop());
-		}
-		if (!settings().router().emptying()) {
+		if (!this.auxiliary) {
 			RouteStartLog.write(this.name, this.assembly.registry.routes(this.name));
 		}
-		PublishingConnection publishing = this.assembly.publishing;
 		try {
-			if (publishing != null) {
-				publishing.start();
-			}
-			Succession succession = this.succession;
-			if (succession != null) {
-				succession.start(this);
-			}
-			else {
-				startNow();
-			}
+			publisher().forEach((engine) -> Objects.requireNonNull(this.assembly.publishing).start(engine::start));
+			this.takeover.start(this);
 		}
 		catch (RuntimeException ex) {
+			releaseDurableWrites();
 			await(stopPublishing());
 			throw ex;
 		}
 	}
 
-	/** Starts a session that has no directory, and no routes of the application. */
-	void startAlone() {
-		if (session().isStopping()) {
-			await(stop());
+	/** Returns {@code false} if the session is elsewhere, as after a stop. */
+	private boolean move(EngineState from, EngineState to) {
+		if (!from.leadsTo(to)) {
+			throw new IllegalStateException("A session cannot move from " + from + " to " + to);
 		}
-		openSessionPublishing();
-		this.assembly.recovery.started();
-		router().start();
-		activateRoutes();
-		session().begin();
+		return this.state.compareAndSet(from, to);
 	}
 
-	void startNow() {
-		try {
-			open();
-			activateRoutes();
-			session().begin();
+	/** Starts without stores, routes or a connection, unless a stop has come first. */
+	boolean standBy(EngineState from) {
+		if (!move(from, EngineState.STANDING_BY)) {
+			return false;
 		}
-		catch (RuntimeException ex) {
-			undoStart();
-			throw ex;
+		if (from == EngineState.REVOKED) {
+			// Backlog, routes and pauses are the next leader's, so none is shown or kept.
+			router().start();
+			this.assembly.pauses.abandonUnstored();
+		}
+		openSessionPublishing();
+		session().begin(true);
+		return true;
+	}
+
+	/**
+	 * Imports, opens and activates, in steps, so that no handler runs unless all sessions
+	 * could open their stores. If a step fails, all return to where they came from.
+	 * @return the sessions that are to {@link #connect}; none if the grant has ended
+	 */
+	static List<SessionEngine> activate(List<SessionEngine> candidates, EngineState from, Grant grant) {
+		List<SessionEngine> sessions = candidates.stream().filter((engine) -> engine.accept(grant, from)).toList();
+		boolean active = false;
+		try {
+			if (!sessions.isEmpty()) {
+				grant.prepare();
+				sessions.forEach((engine) -> engine.open(grant));
+				if (!grant.isOver()) {
+					sessions.forEach(SessionEngine::activateRoutes);
+					grant.activated();
+					sessions.forEach((engine) -> engine.move(EngineState.OPENING, EngineState.ACTIVE));
+					active = true;
+				}
+			}
+		}
+		catch (IOException | RuntimeException ex) {
+			if (!grant.isOver() && ex instanceof RuntimeException failure) {
+				throw failure;
+			}
+			logger.debug("Session '{}': the tenure has ended during the takeover", sessions.get(0).name, ex);
 		}
 		finally {
-			releaseDurableWrites();
+			if (!active) {
+				grant.release();
+				sessions.forEach((engine) -> engine.undoOpening(from));
+			}
 		}
+		return active ? sessions : List.of();
 	}
 
-	/** Starts without stores, routes or a connection. */
-	void standBy(CompletableFuture<Void> takenOver) {
-		this.standingBy = true;
-		openSessionPublishing();
-		session().begin(takenOver);
+	private boolean accept(Grant grant, EngineState from) {
+		// First, so that a stop which finds it opening can release the grant.
+		this.grant = grant;
+		boolean accepted = move(from, EngineState.OPENING);
+		this.grant = accepted ? grant : null;
+		return accepted;
+	}
+
+	void connect(EngineState origin) {
+		if (origin == EngineState.STANDING_BY) {
+			session().takenOver(null);
+		}
+		else {
+			session().begin();
+		}
+		releaseDurableWrites();
+	}
+
+	/** The session could not take over, and the turn has been given up. */
+	void fail(Throwable failure) {
+		move(EngineState.STANDING_BY, EngineState.FAILED);
+		session().takenOver(failure);
+		releaseDurableWrites();
+	}
+
+	/** Stops a session whose grant has ended, unless it is being stopped anyway. */
+	CompletableFuture<Void> revoke(Grant ended) {
+		return (this.grant == ended && move(EngineState.ACTIVE, EngineState.REVOKED)) ? stopSession()
+				: CompletableFuture.completedFuture(null);
 	}
 
 	/** Durable publishes wait for the embedded outbox. */
@@ -366,19 +397,14 @@ public final class SessionEngine implements AutoCloseable {
 	}
 
 	/** The store takes the durable publishes that have waited, or refuses them. */
-	void releaseDurableWrites() {
+	private void releaseDurableWrites() {
 		if (this.assembly.outbox != null) {
 			this.assembly.outbox.releaseWrites();
 		}
 	}
 
 	/** Opens the stores and the inbox. No handler runs yet. */
-	void open() {
-		open(null);
-	}
-
-	/** The same for a replica, whose inbox is in a database. */
-	void open(@Nullable Path sharedInbox) {
+	private void open(Grant grant) {
 		this.assembly.store.open();
 		warnIfDeadLettersAreDropped();
 		if (this.assembly.history != null) {
@@ -386,54 +412,73 @@ public final class SessionEngine implements AutoCloseable {
 		}
 		this.assembly.recovery.started();
 		openSessionPublishing();
-		startRouter(sharedInbox);
-		this.assembly.pauses.open(router().inbox() != null && sharedInbox == null);
-		this.open = true;
+		startRouter(grant.inbox(settings().stores().inbox(this.name)));
+		this.assembly.pauses.open(router().inbox() != null && !settings().isReplicated());
+		// A paused route must not begin with its backlog.
+		while (settings().isReplicated() && !grant.isOver() && !arePausesRead(grant)) {
+			LockSupport.parkNanos(LeaseCandidate.LOOK_INTERVAL.toNanos());
+		}
 	}
 
-	void activateRoutes() {
+	private boolean arePausesRead(Grant grant) {
+		try {
+			Futures.join(CompletableFuture.anyOf(this.assembly.pauses.load(), grant.ended()));
+			return true;
+		}
+		catch (StoreException ex) {
+			if (ex.getKind() != StoreException.Kind.UNAVAILABLE) {
+				throw ex;
+			}
+			logger.debug("Session '{}': the pauses cannot be read yet", this.name, ex);
+			return false;
+		}
+	}
+
+	private void activateRoutes() {
 		plan();
 		router().lag().start();
-		this.standingBy = false;
 		if (this.applicationReady) {
 			reconciler().applicationReady();
 		}
 	}
 
-	/** Closes what a start that failed has opened. */
-	void undoStart() {
+	private void undoOpening(EngineState origin) {
 		router().lag().stop();
 		this.assembly.registry.detach(this.name);
 		await(router().closeInbox());
 		this.inboxLoss.stopped();
-		this.open = false;
+		this.grant = null;
+		move(EngineState.OPENING, origin);
 	}
 
-	/** Waits for a takeover that is under way, and takes no part in a later one. */
-	private void withdraw() {
-		Succession succession = this.succession;
-		if (succession != null) {
-			succession.withdraw(this);
+	/**
+	 * Takes the session out of every later takeover, and waits for one that is under way.
+	 * That ends at once if its grant can be released, and otherwise runs to its end.
+	 */
+	private void beginStop() {
+		boolean opening = this.state.getAndSet(EngineState.STOPPING) == EngineState.OPENING;
+		Grant held = this.grant;
+		if (opening && held != null) {
+			held.release();
 		}
+		this.takeover.withdraw();
 	}
 
-	private void startRouter(@Nullable Path sharedInbox) {
+	private void startRouter(Path inbox) {
 		// A session that is being retired may have the name of one that runs.
-		if (settings().router().emptying()) {
+		if (this.auxiliary) {
 			router().start();
 			return;
 		}
 		await(router().closeInbox());
-		if (sharedInbox != null) {
-			router().start(sharedInbox, this.assembly.inboxThread);
+		if (settings().isReplicated()) {
+			router().start(inbox, this.assembly.inboxThread);
 			return;
 		}
-		Path inbox = settings().stores().inbox(this.name);
 		this.inboxLoss.start(() -> router().start(inbox, this.assembly.inboxThread));
 		StoreOwner owner = this.owner;
-		InboxSnapshot opened = router().inbox();
-		if (owner != null && opened != null) {
-			InboxOwnership.assume(this.name, inbox, opened, owner);
+		if (owner != null && router().inbox() != null) {
+			InboxOwnership.assume(this.name, inbox, router().backlog(), owner);
 		}
 		if (settings().router().inbox().enabled()) {
 			ContainerLayer.warnIfItHoldsInbox(inbox);
@@ -477,7 +522,7 @@ public final class SessionEngine implements AutoCloseable {
 	 * @return completes when there is no handler left to wait for
 	 */
 	CompletableFuture<Void> quiesce() {
-		withdraw();
+		beginStop();
 		CompletableFuture<Void> handled = new CompletableFuture<>();
 		this.assembly.registry.detach(this.name);
 		session().quiesce(() -> handled.complete(null));
@@ -490,29 +535,30 @@ public final class SessionEngine implements AutoCloseable {
 	 * @return completes when the session has stopped
 	 */
 	public CompletableFuture<Void> stop() {
-		withdraw();
+		beginStop();
 		// Last, since handlers publish over it.
-		return stopSession().thenCompose((none) -> stopPublishing());
+		return stopSession().thenCompose((none) -> stopPublishing())
+			.thenRun(() -> move(EngineState.STOPPING, EngineState.STOPPED));
 	}
 
 	private CompletableFuture<Void> stopPublishing() {
-		PublishingConnection publishing = this.assembly.publishing;
-		return (publishing != null) ? publishing.stop() : CompletableFuture.completedFuture(null);
+		return (this.publisher != null)
+				? this.publisher.stop().thenRun(() -> degradations().end(Degradation.Reason.PUBLISH_CONNECTION, ""))
+				: CompletableFuture.completedFuture(null);
 	}
 
 	/** Stops all but the connection for publishing. */
-	CompletableFuture<Void> stopSession() {
+	private CompletableFuture<Void> stopSession() {
 		CompletableFuture<Void> stopped = new CompletableFuture<>();
 		this.assembly.registry.detach(this.name);
 		session().stop(() -> {
 			router().lag().stop();
-			if (this.leadership != null) {
-				this.leadership.stopped();
+			if (this.assembly.leadership != null) {
+				this.assembly.leadership.stopped();
 			}
 			// Also for a session that was never started.
 			this.assembly.replies.requests().stop();
 			releaseDurableWrites();
-			this.standingBy = false;
 			reconciler().stopped();
 			RoutePlanner planner = this.planner;
 			if (planner != null) {
@@ -528,7 +574,7 @@ public final class SessionEngine implements AutoCloseable {
 										+ "for {} s. The next start may repeat finished work. Check the volume",
 								this.name, INBOX_CLOSE_SECONDS);
 					}
-					this.open = false;
+					this.grant = null;
 					stopped.complete(null);
 				});
 		});

@@ -66,9 +66,7 @@ public final class SessionEngines implements AutoCloseable {
 	 * and is still running.
 	 */
 	public boolean isStartedByHand() {
-		return !isAutoStartup() && all().stream()
-			.map(SessionEngine::session)
-			.anyMatch((session) -> session.isRunning() || session.isStopping());
+		return !isAutoStartup() && all().stream().anyMatch((engine) -> engine.state() != EngineState.STOPPED);
 	}
 
 	/**

@@ -43,6 +43,11 @@ public record SessionStore(@Nullable SubscriptionLedger ledger, @Nullable Ledger
 		this(ledger, identity, earlier, deadLetters, reserve, embedded, outbox, retries, PauseStores.NONE, null);
 	}
 
+	/** For a session that keeps nothing but an inbox, if that. */
+	static SessionStore of(@Nullable EmbeddedStore embedded) {
+		return new SessionStore(null, null, null, (template) -> null, null, embedded, null, null);
+	}
+
 	public SessionStore decorate(String session, @Nullable OutboxDecorator decorator) {
 		return (decorator == null || this.outbox == null) ? this
 				: new SessionStore(this.ledger, this.identity, this.earlier, this.deadLetters, this.reserve,

@@ -1,14 +1,10 @@
 package io.gobridge.mqtt.engine;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -18,48 +14,34 @@ import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.store.DirectoryClaim;
-import io.gobridge.mqtt.store.EmbeddedStore;
 import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.store.StoreOwner;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Starts the sessions of one context that share a store directory: at once if it is free,
- * and otherwise together as soon as it is. Until then they stand by. Thread-safe.
+ * Starts the sessions that share a {@link Turn}: at once if it is theirs, and otherwise
+ * together as soon as it is. Until then they stand by. Thread-safe.
  */
-public final class Takeover implements Succession {
+public final class Takeover {
 
-	private static final Logger logger = LoggerFactory.getLogger(Takeover.class);
-
-	/** Adds to the time without a connection. A look takes a few system calls. */
-	private static final Duration POLL = Duration.ofMillis(10);
+	final Turn turn;
 
 	private final List<SessionEngine> sessions;
 
-	private final EmbeddedStore store;
+	private final String threadName;
 
-	private final DirectoryClaim claim;
-
-	/** Shared with the other contexts of this process. Guards all that follows. */
+	/**
+	 * Held while sessions start or take over, so that a stop comes before or after. The
+	 * contexts of this process share that of a directory.
+	 */
 	private final Mutex lock;
 
-	/** The sessions that stand by, each with the signal to connect. */
-	private final Map<SessionEngine, CompletableFuture<Void>> waiting = new LinkedHashMap<>();
+	private boolean watching;
 
-	private @Nullable Consumer<List<SessionEngine>> deferred;
-
-	private @Nullable Thread watcher;
-
-	private Takeover(EmbeddedStores.Use directory, StoreOwner owner, List<SessionEngine> sessions, String keys) {
-		Set<Path> inboxes = new HashSet<>();
-		sessions.forEach((engine) -> inboxes
-			.add(directory.path().resolve(engine.settings().stores().path().relativize(inboxOf(engine)))));
+	Takeover(Turn turn, List<SessionEngine> sessions, String threadName, Mutex lock) {
+		this.turn = turn;
 		this.sessions = List.copyOf(sessions);
-		this.store = directory.store();
-		this.claim = new DirectoryClaim(this.store, owner, inboxes, keys);
-		this.lock = directory.takeovers();
+		this.threadName = threadName;
+		this.lock = lock;
 	}
 
 	/**
@@ -73,7 +55,7 @@ public final class Takeover implements Succession {
 			.filter((engine) -> engine.settings().stores().onLocked() == OnLocked.WAIT)
 			.findFirst()
 			.filter((engine) -> sessions.stream().anyMatch(Takeover::needsDirectory))
-			.map((engine) -> new Takeover(directory, owner, sessions, SessionSettings.prefix(engine.session().name())))
+			.map((engine) -> share(directory, owner, sessions, SessionSettings.prefix(engine.session().name())))
 			.orElse(null);
 		sessions.forEach((engine) -> engine.join(owner, takeover));
 		List<SessionEngine> starting = sessions.stream().filter(automatic).toList();
@@ -82,8 +64,17 @@ public final class Takeover implements Succession {
 			starting.forEach((engine) -> WarmUp.begin(engine.settings()));
 		}
 		else {
-			starting.forEach((engine) -> engine.store().beginToOpen());
+			starting.forEach((engine) -> engine.assembly().store.beginToOpen());
 		}
+	}
+
+	private static Takeover share(EmbeddedStores.Use directory, StoreOwner owner, List<SessionEngine> sessions,
+			String keys) {
+		Set<Path> inboxes = new HashSet<>();
+		sessions.forEach((engine) -> inboxes
+			.add(directory.path().resolve(engine.settings().stores().path().relativize(inboxOf(engine)))));
+		Turn turn = new DirectoryTurn(directory.store(), new DirectoryClaim(directory.store(), owner, inboxes, keys));
+		return new Takeover(turn, sessions, "gobridge-mqtt-standby", directory.takeovers());
 	}
 
 	/**
@@ -101,144 +92,116 @@ public final class Takeover implements Succession {
 	}
 
 	private boolean claimEarly() {
-		return this.lock.get(() -> {
-			try {
-				return this.claim.attempt();
-			}
-			catch (StoreException ex) {
-				// The start tries again, and reports it.
-				this.claim.abandon();
-				return false;
-			}
-		});
+		try {
+			return this.lock.get(() -> this.turn.take() != null);
+		}
+		catch (StoreException ex) {
+			// The start tries again, and reports it.
+			return false;
+		}
 	}
 
 	/**
-	 * Leaves work on the stores to the takeover, unless the directory is ours already.
+	 * Leaves work on the stores to the takeover of a directory, unless that is ours
+	 * already or is never waited for.
 	 * @param work gets the sessions of the directory, before they open their stores
 	 * @return whether it was deferred
 	 */
 	public boolean defer(Consumer<List<SessionEngine>> work) {
-		return this.lock.get(() -> {
-			this.deferred = this.claim.isHeld() ? null : work;
-			return this.deferred != null;
-		});
+		return this.turn instanceof DirectoryTurn directory
+				&& this.lock.get(() -> directory.defer(() -> work.accept(this.sessions)));
 	}
 
-	@Override
-	public @Nullable StoreException refusal() {
-		return this.store.refusal();
-	}
-
-	/**
-	 * Starts a session, or lets it stand by.
-	 * @throws StoreException if a stranger uses the directory
-	 */
-	@Override
-	public void start(SessionEngine engine) {
+	/** Starts a session, or lets it stand by. */
+	void start(SessionEngine engine) {
 		this.lock.run(() -> {
-			if (this.waiting.containsKey(engine)) {
+			if (engine.state() != EngineState.STOPPED) {
 				return;
 			}
-			if (!this.waiting.isEmpty() || !isOurs()) {
-				standBy(engine);
-				return;
+			// Unless a session is open, another context may have opened their inboxes.
+			Grant grant = !waiting().isEmpty() ? null
+					: this.sessions.stream()
+						.map(SessionEngine::grant)
+						.filter(Objects::nonNull)
+						.findAny()
+						.orElseGet(this.turn::take);
+			if (grant != null) {
+				takeOver(List.of(engine), EngineState.STOPPED, grant);
 			}
-			runDeferred();
-			engine.startNow();
+			else {
+				standBy(engine, EngineState.STOPPED);
+			}
 		});
-		if (engine.isStandingBy()) {
+		if (engine.state() == EngineState.STANDING_BY && this.turn.isTakenByAnother()) {
 			WarmUp.await(engine.settings());
 		}
 	}
 
-	/** While all sessions were stopped, another context may have opened their inboxes. */
-	private boolean isOurs() {
-		try {
-			return (this.claim.isHeld() && this.sessions.stream().anyMatch(SessionEngine::isOpen))
-					|| this.claim.attempt();
-		}
-		catch (StoreException ex) {
-			this.claim.abandon();
-			throw ex;
+	private List<SessionEngine> waiting() {
+		return this.sessions.stream().filter((engine) -> engine.state() == EngineState.STANDING_BY).toList();
+	}
+
+	private void standBy(SessionEngine engine, EngineState from) {
+		if (engine.standBy(from)) {
+			this.turn.standBy(engine.session().name());
+			if (!this.watching) {
+				Threads.daemon(this.threadName, null, this::watch).start();
+				this.watching = true;
+			}
 		}
 	}
 
-	private void runDeferred() {
-		if (this.deferred != null) {
-			this.deferred.accept(this.sessions);
-			this.deferred = null;
-		}
-	}
-
-	private void standBy(SessionEngine engine) {
-		CompletableFuture<Void> takenOver = new CompletableFuture<>();
-		engine.standBy(takenOver);
-		this.waiting.put(engine, takenOver);
-		logger.info("Session '{}' stands by: the store {} is in use by {}. It takes over when that one stops",
-				engine.session().name(), this.store.directory(), this.claim.awaited());
-		if (this.watcher == null) {
-			Thread thread = Threads.daemon("gobridge-mqtt-standby", null, this::watch);
-			thread.start();
-			this.watcher = thread;
-		}
-	}
-
-	@Override
-	public void withdraw(SessionEngine engine) {
+	/** Returns once a takeover that is under way has ended. */
+	void withdraw() {
 		this.lock.run(() -> {
-			this.waiting.remove(engine);
-			if (this.waiting.isEmpty()) {
-				this.claim.withdraw();
+			if (waiting().isEmpty()) {
+				this.turn.withdraw();
 			}
 		});
 	}
 
 	private void watch() {
-		while (this.lock.get(this::keepsWaiting)) {
-			LockSupport.parkNanos(POLL.toNanos());
-			// It would close the channel of the lock.
-			Thread.interrupted();
-		}
-	}
-
-	private boolean keepsWaiting() {
-		try {
-			if (!this.waiting.isEmpty()) {
-				if (!this.claim.attempt()) {
-					return true;
+		boolean waits = true;
+		while (waits) {
+			try {
+				awaitTurnAndLock();
+				List<SessionEngine> waiting = waiting();
+				Grant grant = waiting.isEmpty() ? null : this.turn.take();
+				if (grant != null) {
+					takeOver(waiting, EngineState.STANDING_BY, grant);
 				}
-				takeOver();
+			}
+			catch (RuntimeException | Error ex) {
+				this.turn.giveUp(ex);
+				waiting().forEach((engine) -> engine.fail(ex));
+			}
+			finally {
+				waits = !waiting().isEmpty();
+				this.watching = waits;
+				this.lock.unlock();
 			}
 		}
-		catch (RuntimeException | Error ex) {
-			fail(ex);
-		}
-		this.waiting.keySet().forEach(SessionEngine::releaseDurableWrites);
-		this.waiting.clear();
-		this.watcher = null;
-		return false;
 	}
 
-	/** In steps, so that no handler runs unless all sessions could open their stores. */
-	private void takeOver() {
-		runDeferred();
-		this.waiting.keySet().forEach(SessionEngine::open);
-		this.waiting.keySet().forEach(SessionEngine::activateRoutes);
-		this.waiting.values().forEach((takenOver) -> takenOver.complete(null));
-		logger.info("This instance has taken over the store {}", this.store.directory());
-	}
-
-	private void fail(Throwable failure) {
-		logger.error("This instance cannot take over the store {}, and leaves it to another one. Its sessions are "
-				+ "FAILED until they are restarted", this.store.directory(), failure);
+	private void awaitTurnAndLock() {
 		try {
-			this.waiting.keySet().forEach(SessionEngine::undoStart);
+			this.turn.await();
 		}
 		finally {
-			this.claim.abandon();
-			this.waiting.values().forEach((takenOver) -> takenOver.completeExceptionally(failure));
+			this.lock.lock();
 		}
+	}
+
+	private void takeOver(List<SessionEngine> engines, EngineState from, Grant grant) {
+		for (SessionEngine engine : SessionEngine.activate(engines, from, grant)) {
+			engine.connect(from);
+			grant.ended().thenRun(Threads.daemon(this.threadName, null, () -> returnToStandby(engine, grant))::start);
+		}
+	}
+
+	private void returnToStandby(SessionEngine engine, Grant ended) {
+		SessionEngine.await(this.lock.get(() -> engine.revoke(ended)));
+		this.lock.run(() -> standBy(engine, EngineState.REVOKED));
 	}
 
 }

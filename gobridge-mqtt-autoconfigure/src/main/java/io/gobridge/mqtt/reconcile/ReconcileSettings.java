@@ -50,17 +50,6 @@ public record ReconcileSettings(String session, boolean durable, Duration timeou
 		}
 	}
 
-	/**
-	 * The same for a session that is only there to be emptied.
-	 * @param name its name
-	 * @param brokerType the type of its broker
-	 * @return settings of a durable session
-	 */
-	public ReconcileSettings emptying(String name, BrokerType brokerType) {
-		return new ReconcileSettings(name, true, this.timeout, this.maxFiltersPerPacket, this.unmatchedGrace,
-				this.orphanUnsubscribeTimeout, this.qosRecheckInterval, true, brokerType);
-	}
-
 	String prefix() {
 		return SessionSettings.prefix(this.session);
 	}

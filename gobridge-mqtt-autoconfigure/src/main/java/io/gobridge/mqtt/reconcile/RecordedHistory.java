@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.ledger.FilterOrigin;
@@ -79,6 +80,11 @@ public final class RecordedHistory implements SessionHistory {
 	private Consumer<LedgerHistory> reader = (read) -> {
 	};
 
+	private Runnable renewOthers = () -> {
+	};
+
+	private Supplier<CompletableFuture<Void>> loadOthers = () -> CompletableFuture.completedFuture(null);
+
 	/**
 	 * Written by the session's thread; the thread that reads a CONNACK may prove it
 	 * empty.
@@ -104,8 +110,15 @@ public final class RecordedHistory implements SessionHistory {
 		this.stillThere = new SessionTimer(loop);
 	}
 
+	/** Adds other records of the ledger, which are read whenever the filters are. */
+	public void include(Runnable renew, Supplier<CompletableFuture<Void>> load) {
+		this.renewOthers = renew;
+		this.loadOthers = load;
+	}
+
 	@Override
 	public void renew() {
+		this.renewOthers.run();
 		this.cleanStartLogged = false;
 		this.knowledge = Knowledge.UNKNOWN;
 	}
@@ -115,10 +128,11 @@ public final class RecordedHistory implements SessionHistory {
 		// An unknown past is read again before every CONNECT: it may have been recorded
 		// meanwhile.
 		if (this.knowledge != Knowledge.UNKNOWN) {
-			return CompletableFuture.completedFuture(null);
+			return this.loadOthers.get();
 		}
 		return inLoop(this.ledger.read(this.identity, this.earlier).thenCompose(this::withBaseline))
-			.thenAccept(this::loaded);
+			.thenAccept(this::loaded)
+			.thenCompose((done) -> this.loadOthers.get());
 	}
 
 	private CompletableFuture<Optional<LedgerHistory>> withBaseline(Optional<LedgerHistory> history) {

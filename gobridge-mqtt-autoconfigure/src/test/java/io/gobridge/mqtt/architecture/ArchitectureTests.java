@@ -204,6 +204,11 @@ class ArchitectureTests {
 	}
 
 	@Test
+	void noCycleOfFilesInTheEngineExceedsSix() {
+		assertThat(PackageRules.largestCycleOfFiles(engine, BASE + ".engine")).hasSizeLessThanOrEqualTo(6);
+	}
+
+	@Test
 	void observationsStayInRouterAndPublish() {
 		PackageRules.observationsOnlyWhereMessagesPass(BASE).check(engine);
 	}

@@ -56,8 +56,7 @@ final class Candidacy implements Election.Candidate {
 
 	private boolean stopping;
 
-	/** Of the current start, until it has completed. */
-	private @Nullable CompletableFuture<Void> takeover;
+	private boolean awaitsTakeover;
 
 	private volatile boolean answered;
 
@@ -78,31 +77,23 @@ final class Candidacy implements Election.Candidate {
 		this.status = status;
 	}
 
-	/**
-	 * Starts the session.
-	 * @param takeover completes when the stores are open, or fails with the reason
-	 */
-	void start(CompletableFuture<Void> takeover) {
+	void start(boolean standsBy) {
 		this.stopping = false;
 		this.elected = false;
 		this.leaving = new ArrayList<>();
-		this.takeover = null;
-		if (takeover.isDone() && !takeover.isCompletedExceptionally()) {
+		this.awaitsTakeover = standsBy;
+		if (!standsBy) {
 			stand();
 			return;
 		}
-		this.takeover = takeover;
 		stayDisconnected();
 		this.status.awaitingTakeover();
-		takeover.whenComplete((none, failure) -> this.loop.execute(() -> takenOver(takeover, failure)));
 	}
 
-	private void takenOver(CompletableFuture<Void> takeover, @Nullable Throwable failure) {
-		if (this.stopping || takeover != this.takeover) {
-			return;
-		}
+	/** The stores are open, or could not be opened. A stop comes only after this. */
+	void takenOver(@Nullable Throwable failure) {
 		if (failure == null) {
-			this.takeover = null;
+			this.awaitsTakeover = false;
 			stand();
 			return;
 		}
@@ -277,7 +268,7 @@ final class Candidacy implements Election.Candidate {
 	 */
 	void end(Runnable then) {
 		Election election = this.handle.election();
-		if (election == null || this.takeover != null) {
+		if (election == null || this.awaitsTakeover) {
 			then.run();
 			return;
 		}

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionClock;
@@ -93,7 +94,17 @@ public final class ManagedSession implements MqttSession {
 
 	private final Candidacy candidacy;
 
-	private volatile @Nullable SessionControl control;
+	/** The engine replaces both, since it knows all parts of the session. */
+	private volatile Supplier<CompletableFuture<Void>> starter = () -> {
+		begin();
+		return CompletableFuture.completedFuture(null);
+	};
+
+	private volatile Supplier<CompletableFuture<Void>> stopper = () -> {
+		CompletableFuture<Void> done = new CompletableFuture<>();
+		stop(() -> done.complete(null));
+		return done;
+	};
 
 	/** Guards the life: start and stop come from any thread. */
 	private final Mutex lifeLock = new Mutex();
@@ -259,30 +270,20 @@ public final class ManagedSession implements MqttSession {
 		this.loop.execute(() -> this.cycle.requireMigration(migration));
 	}
 
-	/** Leaves starting and stopping to a control that knows all parts of the session. */
-	public void controlledBy(SessionControl control) {
-		this.control = control;
+	/** Sets what {@link #start()} and {@link #stop()} do. */
+	public void controlledBy(Supplier<CompletableFuture<Void>> starter, Supplier<CompletableFuture<Void>> stopper) {
+		this.starter = starter;
+		this.stopper = stopper;
 	}
 
 	@Override
 	public CompletableFuture<Void> start() {
-		SessionControl control = this.control;
-		if (control != null) {
-			return control.start();
-		}
-		begin();
-		return CompletableFuture.completedFuture(null);
+		return this.starter.get();
 	}
 
 	@Override
 	public CompletableFuture<Void> stop() {
-		SessionControl control = this.control;
-		if (control != null) {
-			return control.stop();
-		}
-		CompletableFuture<Void> done = new CompletableFuture<>();
-		stop(() -> done.complete(null));
-		return done;
+		return this.stopper.get();
 	}
 
 	/**
@@ -290,14 +291,19 @@ public final class ManagedSession implements MqttSession {
 	 * @throws IllegalStateException while the session is being stopped
 	 */
 	public void begin() {
-		begin(CompletableFuture.completedFuture(null));
+		begin(false);
 	}
 
 	/**
-	 * Like {@link #begin()}, but stands by until the store directory is taken over.
-	 * @param takeover completes then; its failure is that of the session
+	 * Ends the standby that {@link #begin(boolean)} has begun.
+	 * @param failure why the session cannot connect, or {@code null} to let it
 	 */
-	public void begin(CompletableFuture<Void> takeover) {
+	public void takenOver(@Nullable Throwable failure) {
+		this.loop.execute(() -> this.candidacy.takenOver(failure));
+	}
+
+	/** Like {@link #begin()}, but may stand by until it has {@link #takenOver}. */
+	public void begin(boolean standsBy) {
 		this.lifeLock.lock();
 		try {
 			if (this.life == Life.STOPPING) {
@@ -314,7 +320,7 @@ public final class ManagedSession implements MqttSession {
 			this.requests.open();
 			// Within the lock, or a stop that follows at once could reach the session
 			// thread before the start that it ends.
-			this.loop.execute(() -> this.candidacy.start(takeover));
+			this.loop.execute(() -> this.candidacy.start(standsBy));
 		}
 		finally {
 			this.lifeLock.unlock();

@@ -1,0 +1,100 @@
+package io.gobridge.mqtt.engine;
+
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+
+import io.gobridge.mqtt.store.DirectoryClaim;
+import io.gobridge.mqtt.store.EmbeddedStore;
+import io.gobridge.mqtt.store.StoreException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The turn of whoever has the lock of a store directory. It is its own grant. */
+final class DirectoryTurn implements Turn, Grant {
+
+	private static final Logger logger = LoggerFactory.getLogger(Takeover.class);
+
+	/** Adds to the time without a connection. A look takes a few system calls. */
+	private static final Duration POLL = Duration.ofMillis(10);
+
+	private final EmbeddedStore store;
+
+	private final DirectoryClaim claim;
+
+	private @Nullable Runnable deferred;
+
+	private boolean awaited;
+
+	DirectoryTurn(EmbeddedStore store, DirectoryClaim claim) {
+		this.store = store;
+		this.claim = claim;
+	}
+
+	/** Fails with a {@link StoreException} if a stranger uses the directory. */
+	@Override
+	public @Nullable Grant take() {
+		try {
+			return this.claim.attempt() ? this : null;
+		}
+		catch (StoreException ex) {
+			this.claim.abandon();
+			throw ex;
+		}
+	}
+
+	boolean defer(Runnable work) {
+		this.deferred = this.claim.isHeld() ? null : work;
+		return this.deferred != null;
+	}
+
+	@Override
+	public void standBy(String session) {
+		this.awaited = true;
+		logger.info("Session '{}' stands by: the store {} is in use by {}. It takes over when that one stops", session,
+				this.store.directory(), this.claim.awaited());
+	}
+
+	@Override
+	public void await() {
+		LockSupport.parkNanos(POLL.toNanos());
+		// It would close the channel of the lock.
+		Thread.interrupted();
+	}
+
+	@Override
+	public void prepare() {
+		if (this.deferred != null) {
+			this.deferred.run();
+			this.deferred = null;
+		}
+	}
+
+	@Override
+	public void activated() {
+		if (this.awaited) {
+			this.awaited = false;
+			logger.info("This instance has taken over the store {}", this.store.directory());
+		}
+	}
+
+	@Override
+	public void withdraw() {
+		this.awaited = false;
+		this.claim.withdraw();
+	}
+
+	@Override
+	public void giveUp(Throwable failure) {
+		logger.error("This instance cannot take over the store {}, and leaves it to another one. Its sessions are "
+				+ "FAILED until they are restarted", this.store.directory(), failure);
+		this.awaited = false;
+		this.claim.abandon();
+	}
+
+	@Override
+	public @Nullable StoreException refusal() {
+		return this.store.refusal();
+	}
+
+}
