@@ -6,6 +6,8 @@ import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.Savepoint;
 import java.sql.Statement;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,13 @@ final class SavepointGuard {
 
 	private static final String NAME = "gobridge_guard";
 
+	private static final String ROLLBACKS = "Handler_rollback";
+
+	/** Besides that count, those of the statements with which a handler commits. */
+	private static final String COUNTS = "SHOW SESSION STATUS WHERE Variable_name IN ('" + ROLLBACKS
+			+ "', 'Com_commit', 'Com_begin', 'Com_create_table', 'Com_alter_table', 'Com_drop_table', "
+			+ "'Com_rename_table', 'Com_truncate', 'Com_create_index', 'Com_lock_tables')";
+
 	private static final int MYSQL_NO_SUCH_SAVEPOINT = 1305;
 
 	private static final int VALIDATION_SECONDS = 5;
@@ -42,8 +51,8 @@ final class SavepointGuard {
 
 	private final boolean marked;
 
-	/** The session's count at the start, if the handler may commit. */
-	private @Nullable String rollbacks;
+	/** The session's counts at the start, if the handler may commit. */
+	private Map<String, String> counts = Map.of();
 
 	private SavepointGuard(Connection connection, @Nullable Savepoint savepoint, boolean marked) {
 		this.connection = connection;
@@ -82,6 +91,7 @@ final class SavepointGuard {
 	 * Guards the transaction of one message, whose handler may commit it, as a stored
 	 * procedure does. A missing savepoint does not tell a commit from a rollback, and the
 	 * session's count of rollbacks includes those of single statements, so it takes both.
+	 * They prove nothing in a call that has also committed.
 	 * @return {@code null} unless the database is MariaDB or MySQL
 	 */
 	static @Nullable SavepointGuard setAgainstRollback(Connection connection) throws SQLException {
@@ -90,21 +100,26 @@ final class SavepointGuard {
 			return null;
 		}
 		SavepointGuard guard = new SavepointGuard(connection, connection.setSavepoint(), false);
-		guard.rollbacks = guard.countRollbacks();
+		guard.counts = guard.count();
 		return guard;
 	}
 
-	private @Nullable String countRollbacks() throws SQLException {
-		try (Statement statement = this.connection.createStatement();
-				ResultSet row = statement.executeQuery("SHOW SESSION STATUS LIKE 'Handler_rollback'")) {
-			return row.next() ? row.getString(2) : null;
+	private Map<String, String> count() throws SQLException {
+		Map<String, String> counts = new HashMap<>();
+		try (Statement statement = this.connection.createStatement(); ResultSet row = statement.executeQuery(COUNTS)) {
+			while (row.next()) {
+				counts.put(row.getString(1), row.getString(2));
+			}
 		}
+		return counts;
 	}
 
-	/** Fails if a rollback may have ended the transaction since the guard was set. */
+	/** Fails if a rollback has ended the transaction since the guard was set. */
 	void failIfRolledBack() throws SQLException {
-		// The count comes first, since drivers log a release that fails.
-		if (this.rollbacks != null && this.rollbacks.equals(countRollbacks())) {
+		// The counts come first, since drivers log a release that fails.
+		Map<String, String> changed = count();
+		changed.entrySet().removeAll(this.counts.entrySet());
+		if (!changed.keySet().equals(Set.of(ROLLBACKS))) {
 			return;
 		}
 		try {

@@ -11,6 +11,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.dao.DuplicateKeyException;
@@ -91,6 +93,19 @@ class LoneTransactionTests {
 		});
 
 		assertThat(rows()).containsExactly(1);
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "commit", "start transaction", "create table if not exists device (id int)" })
+	void aHandlerThatEndsTheTransactionItselfMayAlsoCatchAnError(String ending) throws Exception {
+		handle(() -> {
+			insert(1);
+			assertThatExceptionOfType(DuplicateKeyException.class).isThrownBy(() -> insert(1));
+			this.jdbc.execute(ending);
+			insert(2);
+		});
+
+		assertThat(rows()).containsExactly(1, 2);
 	}
 
 	@Test
