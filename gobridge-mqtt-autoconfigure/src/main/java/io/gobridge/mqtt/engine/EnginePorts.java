@@ -35,13 +35,6 @@ public record EnginePorts(DefaultMqttRouteRegistry registry, MessageConverter co
 		PublishObservations publishObservations, Consumer<MqttSessionEvent> events, @Nullable BrokerConnector connector,
 		SessionClock clock) {
 
-	/** For an engine without converters, customizers and observations. */
-	public EnginePorts(DefaultMqttRouteRegistry registry, ReplyConverter replyConverter,
-			Consumer<MqttSessionEvent> events, @Nullable BrokerConnector connector) {
-		this(registry, new StringMessageConverter(), replyConverter, List.of(), ReceiveObservations.NONE,
-				PublishObservations.NONE, events, connector, SessionClock.SYSTEM);
-	}
-
 	/** For an engine with a registry of its own, which makes no requests. */
 	static EnginePorts of(String session, Consumer<MqttSessionEvent> events, @Nullable BrokerConnector connector,
 			SessionClock clock) {

@@ -337,8 +337,9 @@ public final class SessionEngine implements AutoCloseable {
 				sessions.forEach((engine) -> engine.open(grant));
 				if (!grant.isOver()) {
 					sessions.forEach(SessionEngine::activateRoutes);
-					grant.activated();
+					// First, so that from now on a stop hands the grant over.
 					sessions.forEach((engine) -> engine.move(EngineState.OPENING, EngineState.ACTIVE));
+					grant.activated();
 					active = true;
 				}
 			}
@@ -461,7 +462,8 @@ public final class SessionEngine implements AutoCloseable {
 		if (opening && held != null) {
 			held.release();
 		}
-		this.takeover.withdraw();
+		// An earlier stop may have ended meanwhile, and a start followed it.
+		this.takeover.withdraw(() -> this.state.set(EngineState.STOPPING));
 	}
 
 	private void startRouter(Path inbox) {

@@ -151,9 +151,10 @@ public final class Takeover {
 		}
 	}
 
-	/** Returns once a takeover that is under way has ended. */
-	void withdraw() {
+	/** Lets a session leave, once a start or takeover that is under way has ended. */
+	void withdraw(Runnable leave) {
 		this.lock.run(() -> {
+			leave.run();
 			if (waiting().isEmpty()) {
 				this.turn.withdraw();
 			}

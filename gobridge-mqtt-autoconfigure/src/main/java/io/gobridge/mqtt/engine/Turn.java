@@ -28,7 +28,7 @@ interface Turn {
 		return true;
 	}
 
-	/** A session stops, and no other stands by. */
+	/** A session stops, and no other stands by. Frees a grant that was not taken. */
 	default void withdraw() {
 	}
 

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 import io.gobridge.mqtt.engine.DeadLetterStorage;
@@ -17,6 +18,7 @@ import io.gobridge.mqtt.engine.SessionStore;
 import io.gobridge.mqtt.engine.StoreSettings;
 import io.gobridge.mqtt.plan.Demand;
 import io.gobridge.mqtt.publish.MqttTemplate;
+import io.gobridge.mqtt.publish.PublishObservations;
 import io.gobridge.mqtt.publish.PublishSettings;
 import io.gobridge.mqtt.publish.ReplyTopic;
 import io.gobridge.mqtt.reconcile.ReconcileSettings;
@@ -26,11 +28,13 @@ import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.route.PayloadReader;
 import io.gobridge.mqtt.router.AckOrder;
+import io.gobridge.mqtt.router.ReceiveObservations;
 import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.lane.LaneThreads;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.ReconnectSettings;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionState;
@@ -42,6 +46,7 @@ import io.gobridge.mqtt.transport.socket.NetworkSettings;
 import org.awaitility.Awaitility;
 
 import org.springframework.core.convert.support.DefaultConversionService;
+import org.springframework.messaging.converter.StringMessageConverter;
 
 /**
  * One engine without Boot, as a test needs it.
@@ -79,10 +84,7 @@ public final class Engines implements AutoCloseable {
 						new StoreSettings(Path.of("unused"), LedgerStorage.EMBEDDED, List.of(), UnknownHistory.FAIL,
 								DeadLetterStorage.NONE, "unused", 1, null),
 						OutboxChoice.NONE, null, null, null),
-				NO_STORE, null,
-				new EnginePorts(this.registry,
-						new PayloadReader(DefaultConversionService.getSharedInstance(), List.of(), null)::read,
-						this.events::add, null));
+				NO_STORE, null, ports(this.registry, this.events::add));
 	}
 
 	/**
@@ -109,6 +111,12 @@ public final class Engines implements AutoCloseable {
 	public static Engines withGrace(String url, String clientId, Duration grace, List<String> declared,
 			MqttRouteDefinition... routes) {
 		return new Engines(settings(url, clientId).build(), grace, Long.MAX_VALUE, declared, routes);
+	}
+
+	static EnginePorts ports(DefaultMqttRouteRegistry registry, Consumer<MqttSessionEvent> events) {
+		return new EnginePorts(registry, new StringMessageConverter(),
+				new PayloadReader(DefaultConversionService.getSharedInstance(), List.of(), null)::read, List.of(),
+				ReceiveObservations.NONE, PublishObservations.NONE, events, null, SessionClock.SYSTEM);
 	}
 
 	private static Demand declared(String filter) {

@@ -13,7 +13,6 @@ import io.gobridge.mqtt.autoconfigure.stores.DatabaseStores;
 import io.gobridge.mqtt.autoconfigure.stores.SessionStores;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.engine.DeadLetterStorage;
-import io.gobridge.mqtt.engine.EnginePorts;
 import io.gobridge.mqtt.engine.EngineSettings;
 import io.gobridge.mqtt.engine.LedgerStorage;
 import io.gobridge.mqtt.engine.OutboxChoice;
@@ -29,7 +28,6 @@ import io.gobridge.mqtt.reconcile.UnknownHistory;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.OnFailure;
-import io.gobridge.mqtt.route.PayloadReader;
 import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.lane.LaneThreads;
@@ -46,8 +44,6 @@ import io.gobridge.mqtt.topic.TopicFilter;
 import io.gobridge.mqtt.transport.socket.NetworkSettings;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
-
-import org.springframework.core.convert.support.DefaultConversionService;
 
 /**
  * One version of an application, with one session and its store, without Boot. Closing it
@@ -93,9 +89,7 @@ public final class Installation implements AutoCloseable {
 				version.outbox, null, null, null);
 		SessionStore store = version.remembers ? this.stores.of(settings) : Engines.NO_STORE;
 		this.engine = new SessionEngine(settings, version.decorate(store), null,
-				new EnginePorts(this.registry,
-						new PayloadReader(DefaultConversionService.getSharedInstance(), List.of(), null)::read,
-						this.events::add, null));
+				Engines.ports(this.registry, this.events::add));
 	}
 
 	public static Version version(String url, String clientId, Path store) {

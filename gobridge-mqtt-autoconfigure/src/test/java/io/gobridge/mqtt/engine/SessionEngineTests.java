@@ -90,7 +90,7 @@ class SessionEngineTests implements Turn {
 		assertThat(both().map(SessionEngine::state)).containsOnly(EngineState.STANDING_BY);
 		grant();
 		awaitBoth(EngineState.ACTIVE);
-		assertThat(this.steps).containsExactly("import", "open", "open", "activated");
+		awaitSteps("import", "open", "open", "activated");
 	}
 
 	@Test
@@ -123,9 +123,8 @@ class SessionEngineTests implements Turn {
 		both().forEach(SessionEngine::start);
 		this.first.stop().join();
 		grant();
-		soon().until(() -> this.second.state() == EngineState.ACTIVE);
-		assertThat(this.first.state()).isEqualTo(EngineState.STOPPED);
-		assertThat(this.steps).containsExactly("import", "open", "activated");
+		awaitSteps("import", "open", "activated");
+		assertThat(both().map(SessionEngine::state)).containsExactly(EngineState.STOPPED, EngineState.ACTIVE);
 	}
 
 	@Test
@@ -209,6 +208,10 @@ class SessionEngineTests implements Turn {
 
 	private void awaitBoth(EngineState state) {
 		soon().until(() -> both().allMatch((engine) -> engine.state() == state));
+	}
+
+	private void awaitSteps(String... steps) {
+		soon().until(() -> this.steps, List.of(steps)::equals);
 	}
 
 	private static ConditionFactory soon() {
