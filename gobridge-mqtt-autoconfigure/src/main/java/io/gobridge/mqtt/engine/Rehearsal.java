@@ -61,7 +61,7 @@ final class Rehearsal {
 	private static EngineSettings settings(EngineSettings used, Path directory) {
 		SessionSettings session = SessionSettings.builder(NAME)
 			.clientId(NAME)
-			.addresses(used.session().addresses())
+			.addresses(used.session().addresses().get(0))
 			.build();
 		RouterSettings router = used.router();
 		RouterSettings.Inbox inbox = new RouterSettings.Inbox(true, INBOX_BYTES, false, router.inbox().minQos(),

@@ -6,6 +6,7 @@ import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 
 import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.broker.Ports;
 import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.transport.DialWarmUp;
@@ -20,6 +21,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 /** The warm-up hides its failures, so its steps run here on their own. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -45,6 +47,19 @@ class RehearsalTests {
 		assertThat(temporary).isEmptyDirectory();
 		assertThat(store).isEmptyDirectory();
 		assertThat(output).doesNotContain("warm-up");
+	}
+
+	@Test
+	void aClusterIsRehearsedToo(@TempDir Path store, @TempDir Path temporary) {
+		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+			.withPropertyValues("gobridge.mqtt.preset=resilient", "gobridge.mqtt.client-id=spare",
+					"gobridge.mqtt.url=mqtt://127.0.0.1:%d,mqtt://127.0.0.1:%d".formatted(Ports.free(), Ports.free()),
+					"gobridge.mqtt.cluster-id=plant", "gobridge.mqtt.store.path=" + store,
+					"gobridge.mqtt.auto-startup=false")
+			.run((context) -> {
+				EngineSettings settings = context.getBean(SessionEngines.class).get("default").settings();
+				assertThatNoException().isThrownBy(() -> Rehearsal.run(settings, temporary));
+			});
 	}
 
 }
