@@ -119,7 +119,9 @@ final class PublishingConnection {
 
 	private void failed(Disconnection reason, boolean hopeless) {
 		boolean first = hopeless && !isRefused();
-		this.refusal = hopeless ? reason.kind() : this.refusal;
+		if (hopeless) {
+			this.refusal = reason.kind();
+		}
 		if (first) {
 			// As a new problem, whose event has the readiness checked.
 			this.degradations.end(Degradation.Reason.PUBLISH_CONNECTION, "");
