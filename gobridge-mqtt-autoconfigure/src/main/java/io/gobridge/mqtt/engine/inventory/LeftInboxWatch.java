@@ -95,8 +95,11 @@ final class LeftInboxWatch {
 
 	/** Returns whether the database has to be watched further. */
 	boolean check(JdbcRecordStore database) {
-		this.replicas.forEach(this::checkDisk);
 		boolean home = !this.replicas.isEmpty() && this.inventory.isHomeOfReplicas(database);
+		if (home) {
+			// Once a round, since only that database is watched for good.
+			this.replicas.forEach(this::checkDisk);
+		}
 		try {
 			List<InboxCatalog.Entry> inboxes = this.inventory.unclaimedInboxes(database)
 				.stream()
