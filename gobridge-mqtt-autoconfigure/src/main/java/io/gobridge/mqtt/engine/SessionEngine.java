@@ -9,7 +9,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -330,18 +329,20 @@ public final class SessionEngine implements AutoCloseable {
 	 */
 	static List<SessionEngine> activate(List<SessionEngine> candidates, EngineState from, Grant grant) {
 		List<SessionEngine> sessions = candidates.stream().filter((engine) -> engine.accept(grant, from)).toList();
+		if (sessions.isEmpty()) {
+			grant.release();
+			return sessions;
+		}
 		boolean active = false;
 		try {
-			if (!sessions.isEmpty()) {
-				grant.prepare();
-				sessions.forEach((engine) -> engine.open(grant));
-				if (!grant.isOver()) {
-					sessions.forEach(SessionEngine::activateRoutes);
-					// First, so that from now on a stop hands the grant over.
-					sessions.forEach((engine) -> engine.move(EngineState.OPENING, EngineState.ACTIVE));
-					grant.activated();
-					active = true;
-				}
+			grant.prepare();
+			sessions.forEach((engine) -> engine.open(grant));
+			if (!grant.isOver()) {
+				sessions.forEach(SessionEngine::activateRoutes);
+				// First, so that from now on a stop hands the grant over.
+				sessions.forEach((engine) -> engine.move(EngineState.OPENING, EngineState.ACTIVE));
+				grant.activated();
+				active = true;
 			}
 		}
 		catch (IOException | RuntimeException ex) {
@@ -353,7 +354,9 @@ public final class SessionEngine implements AutoCloseable {
 		finally {
 			if (!active) {
 				grant.release();
-				sessions.forEach((engine) -> engine.undoOpening(from));
+				// All first, so that none stays opening if another cannot be closed.
+				sessions.forEach((engine) -> engine.giveBack(from));
+				sessions.forEach(SessionEngine::undoOpening);
 			}
 		}
 		return active ? sessions : List.of();
@@ -365,6 +368,11 @@ public final class SessionEngine implements AutoCloseable {
 		boolean accepted = move(from, EngineState.OPENING);
 		this.grant = accepted ? grant : null;
 		return accepted;
+	}
+
+	private void giveBack(EngineState origin) {
+		this.grant = null;
+		move(EngineState.OPENING, origin);
 	}
 
 	void connect(EngineState origin) {
@@ -417,7 +425,10 @@ public final class SessionEngine implements AutoCloseable {
 		this.assembly.pauses.open(router().inbox() != null && !settings().isReplicated());
 		// A paused route must not begin with its backlog.
 		while (settings().isReplicated() && !grant.isOver() && !arePausesRead(grant)) {
-			LockSupport.parkNanos(LeaseCandidate.LOOK_INTERVAL.toNanos());
+			grant.ended()
+				.copy()
+				.completeOnTimeout(null, LeaseCandidate.LOOK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
+				.join();
 		}
 	}
 
@@ -443,13 +454,11 @@ public final class SessionEngine implements AutoCloseable {
 		}
 	}
 
-	private void undoOpening(EngineState origin) {
+	private void undoOpening() {
 		router().lag().stop();
 		this.assembly.registry.detach(this.name);
 		await(router().closeInbox());
 		this.inboxLoss.stopped();
-		this.grant = null;
-		move(EngineState.OPENING, origin);
 	}
 
 	/**
