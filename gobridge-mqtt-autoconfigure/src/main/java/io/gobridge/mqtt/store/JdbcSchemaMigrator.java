@@ -30,7 +30,7 @@ public final class JdbcSchemaMigrator {
 
 	private static final Logger logger = LoggerFactory.getLogger(JdbcSchemaMigrator.class);
 
-	private static final int LATEST_VERSION = 6;
+	private static final int LATEST_VERSION = 7;
 
 	/** The oldest version that the stores work with. It has no version table. */
 	private static final int REQUIRED_VERSION = 2;

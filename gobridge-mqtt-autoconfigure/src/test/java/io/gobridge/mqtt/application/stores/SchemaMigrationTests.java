@@ -156,7 +156,7 @@ class SchemaMigrationTests {
 	void flywayAppliesMigrationsBesideThoseOfTheApplication(DatabaseKind kind) {
 		DataSource database = kind.createEmpty();
 		String ours = MIGRATIONS + kind.platform();
-		assertThat(flyway(database, "flyway/first", ours)).isEqualTo(7);
+		assertThat(flyway(database, "flyway/first", ours)).isEqualTo(8);
 		assertCurrent(kind, database);
 		assertThat(flyway(database, "flyway/first", "flyway/second", ours)).isEqualTo(1);
 		assertThat(new JdbcTemplate(database).queryForList("SELECT CELSIUS FROM READING")).isEmpty();
@@ -170,7 +170,7 @@ class SchemaMigrationTests {
 			DataSource database = kind.createEmpty();
 			flyway(database, "flyway/first");
 			new ResourceDatabasePopulator(kind.released(release + "/schema")).execute(database);
-			assertThat(flyway(database, "flyway/first", MIGRATIONS + kind.platform())).isEqualTo(6);
+			assertThat(flyway(database, "flyway/first", MIGRATIONS + kind.platform())).isEqualTo(7);
 			assertCurrent(kind, database);
 			Flyway previous = Flyway.configure()
 				.dataSource(database)
@@ -289,7 +289,7 @@ class SchemaMigrationTests {
 	void migrationsAreInANativeImage() {
 		RuntimeHints hints = new RuntimeHints();
 		new JdbcSchemaHints().registerHints(hints, null);
-		assertThat(RuntimeHintsPredicates.resource().forResource(migration("h2", 6).getPath())).accepts(hints);
+		assertThat(RuntimeHintsPredicates.resource().forResource(migration("h2", 7).getPath())).accepts(hints);
 	}
 
 	private static ClassPathResource migration(String platform, int version) {
@@ -343,7 +343,7 @@ class SchemaMigrationTests {
 	private static void assertCurrent(DatabaseKind kind, DataSource database) {
 		assertThat(describe(database)).isNotEmpty()
 			.containsExactlyElementsOf(CURRENT.computeIfAbsent(kind, (key) -> describe(key.create())));
-		assertThat(version(database)).isEqualTo(6);
+		assertThat(version(database)).isEqualTo(7);
 	}
 
 	private static Integer version(DataSource database) {
