@@ -10,6 +10,8 @@ import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.SessionMode;
 
+import org.springframework.util.unit.DataSize;
+
 /** Maps and checks the keys of a session's inbox, and those that need one. */
 final class InboxMapper {
 
@@ -31,6 +33,11 @@ final class InboxMapper {
 		if (replicas.isReplicated()) {
 			checkReplicated(properties, keys, mode);
 		}
+		DataSize failoverBuffer = properties.getInbox().getFailoverBuffer();
+		if (failoverBuffer != null && !replicas.isReplicated()) {
+			throw new InvalidSettingException("inbox.failover-buffer", "is set, but the inbox is not in a database",
+					"Set preset=replicated, or remove it.");
+		}
 		boolean exclusive = mode == SessionMode.EXCLUSIVE;
 		if (!keys.inbox()) {
 			refuseIf(properties.getInbox().getRouteWindow() != null, "inbox.route-window", "set", exclusive);
@@ -47,7 +54,8 @@ final class InboxMapper {
 				// A customizer may have changed the Receive Maximum, which it then
 				// follows.
 				(properties.getInbox().getRouteWindow() == null && replicas.routeWindow() == replicas.receiveMaximum())
-						? null : replicas.routeWindow());
+						? null : replicas.routeWindow(),
+				false, (failoverBuffer != null) ? failoverBuffer.toBytes() : null);
 	}
 
 	private static void checkReplicated(ConnectionProperties properties, PresetKeys keys, SessionMode mode) {

@@ -20,6 +20,9 @@ enum EngineState {
 	/** Handles messages, and connects. */
 	ACTIVE,
 
+	/** Its database has lost commits, so it opens its inbox again, still connected. */
+	RECOVERING,
+
 	/** Has lost its grant, and stops in order to stand by again. */
 	REVOKED,
 
@@ -33,7 +36,8 @@ enum EngineState {
 			case STOPPED -> Set.of(STANDING_BY, OPENING);
 			case STANDING_BY -> Set.of(OPENING, FAILED);
 			case OPENING -> Set.of(ACTIVE, STANDING_BY, STOPPED);
-			case ACTIVE -> Set.of(REVOKED);
+			case ACTIVE -> Set.of(RECOVERING, REVOKED);
+			case RECOVERING -> Set.of(ACTIVE);
 			case REVOKED -> Set.of(STANDING_BY);
 			case FAILED -> Set.of();
 			case STOPPING -> Set.of(STOPPED);

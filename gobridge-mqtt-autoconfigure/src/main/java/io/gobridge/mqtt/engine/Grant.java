@@ -11,7 +11,8 @@ interface Grant {
 	};
 
 	/**
-	 * Imports what has to be there before the stores open.
+	 * Imports what has to be there before the stores open, or before the inbox opens
+	 * again after an {@link #interrupted interruption}.
 	 * @throws IOException if that was interrupted, and a later grant may succeed
 	 */
 	default void prepare() throws IOException {
@@ -32,6 +33,15 @@ interface Grant {
 
 	default CompletableFuture<Void> ended() {
 		return new CompletableFuture<>();
+	}
+
+	/** Completes when it has ended, or the prepared inbox has lost commits. */
+	default CompletableFuture<Void> interrupted() {
+		return ended();
+	}
+
+	/** An attempt to open the inbox again has ended, with or without success. */
+	default void recovered() {
 	}
 
 	/** Ends it at once, and so every wait for its inbox. */

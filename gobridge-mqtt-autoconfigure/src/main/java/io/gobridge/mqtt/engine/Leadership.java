@@ -271,10 +271,13 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 			return CompletableFuture.completedFuture(false);
 		}
 		return this.assembly.router.closeInbox()
-			.copy()
+			.exceptionally((failure) -> null)
+			.thenCompose((none) -> held.whenWhole())
 			.completeOnTimeout(null, CLOSE_SECONDS, TimeUnit.SECONDS)
-			.handle((none, failure) -> held.lease)
-			.thenCompose(Lease::release);
+			.thenCompose((none) -> {
+				held.release();
+				return held.lease.release();
+			});
 	}
 
 	/** The session has stopped, even if that was abandoned before the handover. */
@@ -284,6 +287,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 		if (held != null) {
 			held.release();
 		}
+		this.assembly.router.endTenure();
 		reportUnreachedBroker(false);
 		degradations().end(Degradation.Reason.LEASE_LAPSED, "");
 	}
@@ -332,10 +336,24 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 				"Ask the leader, or try again after the takeover.", null);
 	}
 
-	/** One tenure, with its inbox in the database. */
+	/**
+	 * The time as the leader, with the inbox in the database. It takes one tenure, and
+	 * one more for each time that the database loses commits.
+	 */
 	private final class LeaseGrant implements Grant {
 
-		private final Lease lease;
+		private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+		private volatile Lease lease;
+
+		/** Completes when the lease has ended, and {@link #isOver} is decided. */
+		private volatile CompletableFuture<Void> interrupted;
+
+		/** Completes at the end of the next recovery. */
+		private volatile CompletableFuture<Void> recovery = new CompletableFuture<>();
+
+		/** The tenure in which the last recovery ended, or the first. */
+		private volatile Lease recoveredWith;
 
 		/** As it was before this replica took it. */
 		private final LeaseRow before = Objects.requireNonNull(Leadership.this.seen);
@@ -347,13 +365,56 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 
 		LeaseGrant(Lease lease) {
 			this.lease = lease;
-			lease.ended().thenRun(this::reportEnd);
+			this.recoveredWith = lease;
+			this.interrupted = watch(lease);
+			this.ended.thenRun(this::reportEnd);
+		}
+
+		private CompletableFuture<Void> watch(Lease tenure) {
+			// Before it leads, it has acknowledged nothing, and simply takes over again.
+			return tenure.ended().thenRun(() -> {
+				if (!tenure.wentBack() || !this.leading) {
+					this.ended.complete(null);
+				}
+			});
 		}
 
 		@Override
 		public void prepare() throws IOException {
+			if (this.leading) {
+				takeAgain();
+			}
 			this.volume = InboxVolume.open(this.lease);
-			Leadership.this.precondition.fulfil(this.before, this.volume);
+			if (!this.leading) {
+				Leadership.this.precondition.fulfil(this.before, this.volume);
+			}
+		}
+
+		private void takeAgain() {
+			Lease next = Leadership.this.candidate.takeAgain(Leadership.this::renewed, this::isOver);
+			if (next != null) {
+				this.lease = next;
+				this.interrupted = watch(next);
+			}
+			if (next == null || isOver()) {
+				release();
+			}
+		}
+
+		@Override
+		public void recovered() {
+			CompletableFuture<Void> done = this.recovery;
+			this.recovery = new CompletableFuture<>();
+			this.recoveredWith = this.lease;
+			done.complete(null);
+		}
+
+		/** Completes when no recovery is due or under way. */
+		CompletableFuture<Void> whenWhole() {
+			CompletableFuture<Void> next = this.recovery;
+			Lease current = this.lease;
+			return (isOver() || (current == this.recoveredWith && !current.wentBack()))
+					? CompletableFuture.completedFuture(null) : next.thenCompose((none) -> whenWhole());
 		}
 
 		@Override
@@ -381,16 +442,26 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 
 		@Override
 		public boolean isOver() {
-			return this.lease.isOver();
+			return this.ended.isDone();
 		}
 
 		@Override
 		public CompletableFuture<Void> ended() {
-			return this.lease.ended();
+			return this.ended;
+		}
+
+		@Override
+		public CompletableFuture<Void> interrupted() {
+			if (this.lease.isOver()) {
+				// The thread that has ended it may not have told everybody yet.
+				this.interrupted.join();
+			}
+			return this.interrupted;
 		}
 
 		@Override
 		public void release() {
+			this.ended.complete(null);
 			this.lease.release();
 		}
 

@@ -41,8 +41,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Starts and stops the components of one session, which {@link SessionAssembly} creates.
  * Lives as long as the context; can be restarted after a stop, as happens when a context
- * is paused. It alone holds the session's {@link EngineState}. Apart from those of a
- * stop, each move is made under the lock of its {@link Takeover}.
+ * is paused. It alone holds the session's {@link EngineState}. Apart from those of a stop
+ * and a recovery, each move is made under the lock of its {@link Takeover}.
  */
 public final class SessionEngine implements AutoCloseable {
 
@@ -390,6 +390,36 @@ public final class SessionEngine implements AutoCloseable {
 		move(EngineState.STANDING_BY, EngineState.FAILED);
 		session().takenOver(failure);
 		releaseDurableWrites();
+	}
+
+	/**
+	 * Opens the inbox again, whose database has lost commits. It does so during a stop
+	 * too, since only this process has the lost messages.
+	 */
+	void recover(Grant grant) {
+		boolean active = move(EngineState.ACTIVE, EngineState.RECOVERING);
+		try {
+			await(router().suspendInbox());
+			grant.prepare();
+			await(router().reopenInbox(grant.inbox(settings().stores().inbox(this.name)), this.assembly.inboxThread));
+			this.assembly.pauses.storeAgain();
+		}
+		catch (IOException | RuntimeException | Error ex) {
+			if (grant.interrupted().isDone()) {
+				logger.debug("Session '{}': the tenure has ended during the recovery", this.name, ex);
+			}
+			else {
+				logger.error("Session '{}': the inbox cannot be opened again, so this replica gives up its lease",
+						this.name, ex);
+				grant.release();
+			}
+		}
+		finally {
+			if (active) {
+				move(EngineState.RECOVERING, EngineState.ACTIVE);
+			}
+			grant.recovered();
+		}
 	}
 
 	/** Stops a session whose grant has ended, unless it is being stopped anyway. */

@@ -196,8 +196,20 @@ public final class Takeover {
 	private void takeOver(List<SessionEngine> engines, EngineState from, Grant grant) {
 		for (SessionEngine engine : SessionEngine.activate(engines, from, grant)) {
 			engine.connect(from);
-			grant.ended().thenRun(Threads.daemon(this.threadName, null, () -> returnToStandby(engine, grant))::start);
+			follow(engine, grant);
 		}
+	}
+
+	private void follow(SessionEngine engine, Grant grant) {
+		grant.interrupted().thenRun(Threads.daemon(this.threadName, null, () -> {
+			if (grant.isOver()) {
+				returnToStandby(engine, grant);
+			}
+			else {
+				engine.recover(grant);
+				follow(engine, grant);
+			}
+		})::start);
 	}
 
 	private void returnToStandby(SessionEngine engine, Grant ended) {

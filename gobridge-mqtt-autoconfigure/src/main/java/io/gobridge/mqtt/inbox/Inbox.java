@@ -162,7 +162,7 @@ public final class Inbox {
 		this.readErrors.waitWith(null);
 		this.journal = JournalReplay.apply(this.log, this.queues, settings.session()).resume();
 		this.scheduler = new InboxReadScheduler(this.log, this.queues, this.health, settings.session());
-		this.appender = new InboxAppender(this.log, this.queues, this.scheduler, this.linger);
+		this.appender = new InboxAppender(this.log, this.queues, this.scheduler, this.linger, settings.failover());
 		this.scanner = new BacklogScanner(this.log, this.queues, settings.session(), this::signal);
 		this.operator = new BacklogOperator(this.log, this.queues, this.scheduler, new OperatorHost());
 		this.qos0Mark = new Qos0Mark(directory.path());
@@ -186,9 +186,21 @@ public final class Inbox {
 	public static Inbox open(InboxSettings settings, Executor executor, SessionLoop loop, Degradations degradations,
 			Runnable changed) {
 		Inbox inbox = new Inbox(settings, executor, loop, degradations, changed);
+		inbox.storeLacking();
 		inbox.attempt(MAINTAINED, inbox::checkpoint);
 		inbox.setTimer();
 		return inbox;
+	}
+
+	/** Before any route begins, so that the first sort finds them like any backlog. */
+	private void storeLacking() {
+		if (this.appender.addLacking(this.uncommitted)) {
+			this.qos0Mark.set(true);
+		}
+		boolean stored = true;
+		while (stored && !this.appender.isEmpty()) {
+			stored = attempt(WRITTEN, this::writePending);
+		}
 	}
 
 	/** Whether a directory has segments, which after an orderly stop means a backlog. */
@@ -200,6 +212,11 @@ public final class Inbox {
 			// Unreadable is not empty.
 			return true;
 		}
+	}
+
+	/** Whether a directory is in the database of replicas. */
+	public static boolean isShared(Path directory) {
+		return SharedVolume.of(directory) != null;
 	}
 
 	/** Whether a directory has a backlog, or a loss to report. */

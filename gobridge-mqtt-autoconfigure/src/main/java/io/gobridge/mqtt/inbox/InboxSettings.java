@@ -5,6 +5,9 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
+import io.gobridge.mqtt.inbox.queue.FailoverBuffer;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Where an inbox is, and what it may use.
  *
@@ -14,9 +17,16 @@ import java.util.function.Consumer;
  * @param window how many messages a route may have unsettled
  * @param memory the bytes that all readers together may hold in memory
  * @param sleeper lets time pass while a start or an import waits for unreadable bytes
+ * @param failover keeps its last messages, if it is in a database
  */
 public record InboxSettings(String session, Path directory, long maxSize, int window, long memory,
-		Consumer<Duration> sleeper) {
+		Consumer<Duration> sleeper, @Nullable FailoverBuffer failover) {
+
+	/** Without a failover buffer. */
+	public InboxSettings(String session, Path directory, long maxSize, int window, long memory,
+			Consumer<Duration> sleeper) {
+		this(session, directory, maxSize, window, memory, sleeper, null);
+	}
 
 	/** Waits in real time. */
 	public InboxSettings(String session, Path directory, long maxSize, int window, long memory) {

@@ -117,6 +117,13 @@ public final class OperatorPauses implements RouteHold {
 		});
 	}
 
+	/** The database has lost its last commits, which may include pauses and resumes. */
+	public void storeAgain() {
+		if (this.stores.ledger != null) {
+			this.book.storeAgain(this.stores.ledger);
+		}
+	}
+
 	/** Whether it is known which routes are paused. Until then no handler may begin. */
 	public boolean areRestored() {
 		return this.hasInbox || this.terms.get() == this.loadedTerm;

@@ -55,6 +55,9 @@ final class PauseBook {
 
 	private CompletableFuture<Void> writing = CompletableFuture.completedFuture(null);
 
+	/** A store that may have lost changes. The next write compares it first. */
+	private volatile @Nullable PauseStore doubtful;
+
 	private boolean retryScheduled;
 
 	private boolean failing;
@@ -159,10 +162,11 @@ final class PauseBook {
 			this.writing = written;
 			return last;
 		});
-		earlier.whenComplete((none, ignored) -> write().whenComplete((done, failure) -> {
-			ended(failure);
-			Futures.complete(written, null, failure);
-		}));
+		earlier
+			.whenComplete((none, ignored) -> compare().thenCompose((same) -> write()).whenComplete((done, failure) -> {
+				ended(failure);
+				Futures.complete(written, null, failure);
+			}));
 		return written.copy();
 	}
 
@@ -174,6 +178,7 @@ final class PauseBook {
 	/** Gives up the changes that are not stored. The next read takes them back. */
 	void abandonChanges() {
 		this.lock.run(() -> {
+			this.doubtful = null;
 			this.toAdd.clear();
 			this.toRemove.clear();
 		});
@@ -181,6 +186,34 @@ final class PauseBook {
 
 	boolean hasChanges() {
 		return this.lock.get(() -> !this.toAdd.isEmpty() || !this.toRemove.isEmpty());
+	}
+
+	/** Makes a store that has lost its last changes equal to what is known here. */
+	void storeAgain(PauseStore store) {
+		this.doubtful = store;
+		flush();
+	}
+
+	private CompletableFuture<Void> compare() {
+		PauseStore store = this.doubtful;
+		if (store == null) {
+			return CompletableFuture.completedFuture(null);
+		}
+		return attempt(store::read).thenAccept((found) -> this.lock.run(() -> {
+			if (this.doubtful == null) {
+				return;
+			}
+			this.doubtful = null;
+			List<Entry> stored = found.stream().map((pause) -> new Entry(store, pause)).toList();
+			stored.stream()
+				.filter((entry) -> entry.pause.session().equals(this.session) && !this.byRoute.containsValue(entry))
+				.forEach(this.toRemove::add);
+			this.byRoute.values()
+				.stream()
+				.filter((entry) -> entry.pause.session().equals(this.session) && entry.store.equals(store)
+						&& !stored.contains(entry))
+				.forEach(this.toAdd::add);
+		}));
 	}
 
 	private CompletableFuture<Void> write() {

@@ -28,12 +28,11 @@ final class FrameTable implements AutoCloseable {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-	/** The lock makes a takeover wait for the commit, so the next leader sees the row. */
 	private static final String INSERT = "INSERT INTO GOBRIDGE_INBOX (INBOX_ID, FILE_ID, START_AT, CONTENT) "
-			+ "SELECT INBOX_ID, ?, ?, ? FROM " + LeaseTable.HELD + " FOR UPDATE";
+			+ "SELECT INBOX_ID, ?, ?, ? FROM GOBRIDGE_SESSION_LEASE WHERE ";
 
 	private static final String DELETE = "DELETE FROM GOBRIDGE_INBOX WHERE INBOX_ID = ? AND FILE_ID BETWEEN ? AND ? "
-			+ "AND EXISTS (SELECT 1 FROM " + LeaseTable.HELD + ")";
+			+ "AND EXISTS (SELECT 1 FROM GOBRIDGE_SESSION_LEASE WHERE ";
 
 	private static final String OF_FILE = " FROM GOBRIDGE_INBOX WHERE INBOX_ID = ? AND FILE_ID = ? ";
 
@@ -59,7 +58,7 @@ final class FrameTable implements AutoCloseable {
 
 	FrameTable(Lease lease) {
 		this.lease = lease;
-		this.inbox = lease.fence.inbox();
+		this.inbox = lease.fence().inbox();
 		this.connection = new DirectConnection(lease.source, TIMEOUT);
 	}
 
@@ -72,10 +71,12 @@ final class FrameTable implements AutoCloseable {
 
 	/** Stores one row, which is thus whole or absent. */
 	void insert(long file, long at, byte[] content) throws IOException {
-		require(!this.lease.isOnlooker());
-		require(persist(() -> {
+		fenced((fence) -> {
 			try {
-				return this.connection.update(INSERT, this.lease.fence.arguments(file, at, content)) == 1;
+				// The lock makes a takeover wait for the commit, so the next leader sees
+				// the row.
+				return this.connection.update(INSERT + fence.condition() + " FOR UPDATE",
+						fence.arguments(file, at, content)) == 1;
 			}
 			catch (SQLException ex) {
 				if (DirectConnection.isDuplicateKey(ex)) {
@@ -84,13 +85,16 @@ final class FrameTable implements AutoCloseable {
 				}
 				throw ex;
 			}
-		}));
+		});
+		this.lease.wrote(file, at);
 	}
 
 	/** Deletes the files with these numbers, and those between them. */
 	void delete(long first, long last) throws IOException {
 		if (!this.lease.isOnlooker()) {
-			persist(() -> this.connection.update(DELETE, this.lease.fence.arguments(this.inbox, first, last)));
+			Fence fence = this.lease.fence();
+			persist(() -> this.connection.update(DELETE + fence.conditionOfDeletion() + ")",
+					fence.arguments(this.inbox, first, last)));
 		}
 	}
 
@@ -100,8 +104,8 @@ final class FrameTable implements AutoCloseable {
 
 	private void changeLease(String assignment, Object... values) throws IOException {
 		// With useAffectedRows, MariaDB counts only a row that changes.
-		String statement = LeaseTable.change(assignment + ", BEAT = BEAT + 1");
-		require(persist(() -> this.connection.update(statement, this.lease.fence.arguments(values)) == 1));
+		this.lease.changed(fenced((fence) -> this.connection
+			.update(LeaseTable.change(assignment + ", BEAT = BEAT + 1", fence), fence.arguments(values)) == 1));
 	}
 
 	/** The row with the lowest negative file number, which is the newest listing. */
@@ -154,18 +158,27 @@ final class FrameTable implements AutoCloseable {
 		return new Row(start, bytes);
 	}
 
-	/** Rows that the next leader has deleted are no damage. */
+	/** Rows that the next leader has deleted, or a failover has lost, are no damage. */
 	private void requireLease() throws IOException {
-		require(this.lease.isOnlooker() || !persist(() -> this.connection.query("SELECT 1 FROM " + LeaseTable.HELD,
-				(row) -> true, this.lease.fence.arguments()))
-			.isEmpty());
+		if (!this.lease.isOnlooker()) {
+			fenced((fence) -> !this.connection
+				.query("SELECT 1 FROM GOBRIDGE_SESSION_LEASE WHERE " + fence.condition(), (row) -> true,
+						fence.arguments())
+				.isEmpty());
+		}
 	}
 
-	private void require(boolean held) throws IOException {
-		if (!held) {
+	/** Runs a statement that tells whether it has passed the fence, which is returned. */
+	private Fence fenced(DirectConnection.Reader<Fence, Boolean> statement) throws IOException {
+		if (this.lease.isOnlooker()) {
 			this.lease.release();
+		}
+		Fence fence = this.lease.fence();
+		if (!persist(() -> statement.read(fence))) {
+			this.lease.refused(fence, persist(() -> LeaseTable.read(this.connection, this.inbox)));
 			this.lease.checkTenure();
 		}
+		return fence;
 	}
 
 	private <T> T persist(Statements<T> statements) throws IOException {

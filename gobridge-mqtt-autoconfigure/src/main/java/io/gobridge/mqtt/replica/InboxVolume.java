@@ -118,8 +118,8 @@ public final class InboxVolume {
 		return this.lag;
 	}
 
-	@Nullable String obstacle() {
-		return this.lease.obstacle();
+	Lease lease() {
+		return this.lease;
 	}
 
 	/** Reads or changes the names. */

@@ -3,8 +3,10 @@ package io.gobridge.mqtt.replica;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
@@ -19,7 +21,8 @@ import org.slf4j.LoggerFactory;
 /**
  * One tenure of a replica as the leader. A thread renews it several times a second. While
  * that fails the lease <i>lapses</i>, which only pauses the tenure. It is over when
- * another replica has taken the lease, or this one gives it up. Safe for any thread.
+ * another replica has taken the lease, this one gives it up, or the database has lost
+ * some of its commits. Safe for any thread.
  */
 public final class Lease {
 
@@ -41,12 +44,12 @@ public final class Lease {
 
 	final ReplicaIdentity identity;
 
-	final Fence fence;
-
 	final SessionClock clock;
 
 	/** Why a statement of the inbox is being repeated. */
 	volatile @Nullable String obstacle;
+
+	private final AtomicReference<Fence> fence;
 
 	private final Consumer<@Nullable SQLException> renewals;
 
@@ -59,12 +62,18 @@ public final class Lease {
 	/** Just before the request for the last successful renewal. */
 	private volatile long askedAt;
 
+	/** Whether the lease's counter may be ahead of the fence, after a lost answer. */
+	private volatile boolean beatUncertain;
+
+	/** The lease as it was read after a statement had been refused. */
+	private volatile @Nullable LeaseRow refusedBy;
+
 	/** Nothing renews it: that is what {@link #begin} adds. */
 	Lease(DataSource source, ReplicaIdentity identity, Fence fence, SessionClock clock, long askedAt,
 			Consumer<@Nullable SQLException> renewals) {
 		this.source = source;
 		this.identity = identity;
-		this.fence = fence;
+		this.fence = new AtomicReference<>(fence);
 		this.clock = clock;
 		this.askedAt = askedAt;
 		this.renewals = renewals;
@@ -88,7 +97,52 @@ public final class Lease {
 	}
 
 	public long number() {
-		return this.fence.number();
+		return fence().number();
+	}
+
+	Fence fence() {
+		return Objects.requireNonNull(this.fence.get());
+	}
+
+	/** The database has confirmed a row of the inbox. */
+	void wrote(long file, long at) {
+		this.fence.updateAndGet((known) -> known.withRow(file, at));
+	}
+
+	/** The database has confirmed a change of the lease that was no renewal. */
+	void changed(Fence used) {
+		reached(used.beat() + 1);
+		this.beatUncertain = true;
+	}
+
+	private void reached(long beat) {
+		this.fence.updateAndGet((known) -> known.withBeat(beat));
+	}
+
+	/**
+	 * A statement has not passed its fence, which ends the tenure.
+	 * @param row the lease as it was read afterwards
+	 */
+	void refused(Fence used, LeaseRow row) {
+		// Unless a later row has been written since, which allowed deleting that one.
+		if (used.hasSameRow(fence())) {
+			if (this.refusedBy == null) {
+				this.refusedBy = row;
+			}
+			release();
+		}
+	}
+
+	/** Whether it is over because the database has lost commits, and is still ours. */
+	public boolean wentBack() {
+		LeaseRow row = this.refusedBy;
+		return row != null && fence().holder().equals(row.holder());
+	}
+
+	/** See {@link io.gobridge.mqtt.store.SharedVolume#survivingRenewals}. */
+	long survivingRenewals() {
+		LeaseRow row = this.refusedBy;
+		return (row != null) ? row.survivingRenewals(fence()) : Long.MAX_VALUE;
 	}
 
 	/** Whether it was renewed so recently that no other replica can have taken it. */
@@ -147,8 +201,11 @@ public final class Lease {
 				renew(table);
 				pause(BEAT);
 			}
-			table.release(this.fence);
-			this.succeeded.complete(awaitSuccessor(table));
+			Fence last = fence();
+			if (this.refusedBy == null && !table.release(last)) {
+				refused(last, table.read());
+			}
+			this.succeeded.complete(wentBack() || awaitSuccessor(table));
 		}
 		catch (SQLException ex) {
 			logger.debug("The lease could not be freed, so it runs out", ex);
@@ -159,18 +216,25 @@ public final class Lease {
 		}
 	}
 
-	private void renew(LeaseTable table) {
+	void renew(LeaseTable table) {
 		long now = this.clock.nanoTime();
 		try {
-			if (table.renew(this.fence)) {
-				this.askedAt = now;
-				this.renewals.accept(null);
+			Fence used = fence();
+			if (!table.renew(used)) {
+				refused(used, table.read());
+				return;
 			}
-			else {
-				release();
+			reached(used.beat() + 1);
+			this.askedAt = now;
+			this.renewals.accept(null);
+			if (this.beatUncertain) {
+				this.beatUncertain = false;
+				LeaseRow row = table.read();
+				reached((row.number() == used.number()) ? row.beat() : used.beat());
 			}
 		}
 		catch (SQLException ex) {
+			this.beatUncertain = true;
 			if (!isConfirmed() && !isOver()) {
 				this.renewals.accept(ex);
 			}

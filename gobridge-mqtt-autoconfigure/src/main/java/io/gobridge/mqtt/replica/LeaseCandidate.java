@@ -5,6 +5,8 @@ import java.net.UnknownHostException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import javax.sql.DataSource;
@@ -126,7 +128,8 @@ public final class LeaseCandidate implements AutoCloseable {
 			// Somebody may have deleted it, and its inbox must not see a number again.
 			this.highestNumber = Math.max(this.highestNumber, this.table.lastStoredTenure());
 		}
-		Fence fence = new Fence(this.identity.inbox(), this.highestNumber + 1, this.holder);
+		Fence fence = new Fence(this.identity.inbox(), this.highestNumber + 1, this.holder,
+				(row != null) ? row.firstBeatOfNext() : 0, 0, 0);
 		long askedAt = this.clock.nanoTime();
 		try {
 			if (row == null || !this.table.take(row, fence)) {
@@ -142,6 +145,33 @@ public final class LeaseCandidate implements AutoCloseable {
 		// A leader does not look, so its connection would only idle.
 		this.table.close();
 		return Lease.begin(this.source, this.identity, fence, this.clock, askedAt, renewals);
+	}
+
+	/**
+	 * Follows a tenure that {@link Lease#wentBack went back} with the next, whose files
+	 * then have numbers of their own.
+	 * @return {@code null} if another replica has the lease, or it was cancelled
+	 */
+	public @Nullable Lease takeAgain(Consumer<@Nullable SQLException> renewals, BooleanSupplier cancelled) {
+		while (!cancelled.getAsBoolean()) {
+			try {
+				LeaseRow row = look(() -> {
+				});
+				if (!this.holder.equals(row.holder())) {
+					break;
+				}
+				Lease won = take(renewals);
+				if (won != null) {
+					return won;
+				}
+			}
+			catch (SQLException ex) {
+				renewals.accept(ex);
+			}
+			LockSupport.parkNanos(this.clock.realTime(LOOK_INTERVAL).toNanos());
+		}
+		close();
+		return null;
 	}
 
 	/** Names a failure, without any text that may quote values or credentials. */

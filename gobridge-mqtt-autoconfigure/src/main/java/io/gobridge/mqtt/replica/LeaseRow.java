@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * A lease as the database has it. It holds no time, so no clocks are compared.
  *
  * @param number rises with each tenure; 0 if there has been none
- * @param beat rises with each renewal
+ * @param beat its lower half counts the renewals of the tenure, and its upper half has
+ * the count of the one before
  * @param holder the leader, or {@code null} if the lease is free
  * @param imported the value of {@code store.import-from} whose import is complete
  */
@@ -24,6 +25,31 @@ public record LeaseRow(long number, long beat, @Nullable String holder, @Nullabl
 	static LeaseRow of(ResultSet row) throws SQLException {
 		return new LeaseRow(row.getLong(1), row.getLong(2), JdbcText.readOptional(row, "HOLDER"),
 				JdbcText.readOptional(row, "IMPORTED"));
+	}
+
+	static long renewals(long beat) {
+		return beat & 0xFFFF_FFFFL;
+	}
+
+	/** The beat with which the next tenure begins. */
+	long firstBeatOfNext() {
+		return this.beat << Integer.SIZE;
+	}
+
+	/**
+	 * How many renewals of a tenure the database has, which has refused its statement.
+	 * @return {@link Long#MAX_VALUE} unless that shows that commits were lost
+	 */
+	long survivingRenewals(Fence refused) {
+		if (this.number <= refused.number()) {
+			boolean same = this.number == refused.number() && refused.holder().equals(this.holder);
+			return same ? renewals(this.beat)
+					: (this.number == refused.number() && this.holder == null) ? Long.MAX_VALUE : 0;
+		}
+		long before = this.beat >>> Integer.SIZE;
+		// A successor of an earlier release leaves the upper half as it is.
+		boolean known = this.number == refused.number() + 1 && before != refused.beat() >>> Integer.SIZE;
+		return (known && before < renewals(refused.beat())) ? before : Long.MAX_VALUE;
 	}
 
 }

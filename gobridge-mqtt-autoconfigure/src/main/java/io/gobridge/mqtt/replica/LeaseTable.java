@@ -10,9 +10,6 @@ import io.gobridge.mqtt.store.JdbcText;
 /** The statements on the lease of one client identifier. For one thread at a time. */
 final class LeaseTable implements AutoCloseable {
 
-	/** Selects the lease only for its holder. Takes {@link Fence#arguments}. */
-	static final String HELD = "GOBRIDGE_SESSION_LEASE WHERE INBOX_ID = ? AND LEASE_NUMBER = ? AND HOLDER = ?";
-
 	/** Names the other table too, so that a replica without access to it never leads. */
 	private static final String READ = "SELECT " + LeaseRow.COLUMNS + " FROM GOBRIDGE_SESSION_LEASE "
 			+ "WHERE INBOX_ID = ? AND NOT EXISTS (SELECT 1 FROM GOBRIDGE_INBOX WHERE 1 = 0)";
@@ -20,7 +17,7 @@ final class LeaseTable implements AutoCloseable {
 	private static final String CREATE = "INSERT INTO GOBRIDGE_SESSION_LEASE (INBOX_ID, LEASE_NUMBER, HOLDER, BEAT, "
 			+ "CLIENT_ID, APPLICATION_NAME) VALUES (?, ?, ?, 0, ?, ?)";
 
-	private static final String TAKE = "UPDATE GOBRIDGE_SESSION_LEASE SET LEASE_NUMBER = ?, HOLDER = ?, "
+	private static final String TAKE = "UPDATE GOBRIDGE_SESSION_LEASE SET LEASE_NUMBER = ?, BEAT = ?, HOLDER = ?, "
 			+ "APPLICATION_NAME = ? WHERE INBOX_ID = ? AND LEASE_NUMBER = ? AND BEAT = ?";
 
 	private final DirectConnection connection;
@@ -34,7 +31,11 @@ final class LeaseTable implements AutoCloseable {
 	}
 
 	LeaseRow read() throws SQLException {
-		List<LeaseRow> rows = this.connection.query(READ, LeaseRow::of, this.identity.inbox());
+		return read(this.connection, this.identity.inbox());
+	}
+
+	static LeaseRow read(DirectConnection connection, long inbox) throws SQLException {
+		List<LeaseRow> rows = connection.query(READ, LeaseRow::of, inbox);
 		return rows.isEmpty() ? LeaseRow.ABSENT : rows.get(0);
 	}
 
@@ -49,7 +50,7 @@ final class LeaseTable implements AutoCloseable {
 	/** Takes the lease, unless it has changed since it was read. */
 	boolean take(LeaseRow read, Fence next) throws SQLException {
 		if (!read.equals(LeaseRow.ABSENT)) {
-			return this.connection.update(TAKE, next.number(), text("HOLDER", next.holder()),
+			return this.connection.update(TAKE, next.number(), next.beat(), text("HOLDER", next.holder()),
 					text("APPLICATION_NAME", this.identity.application()), next.inbox(), read.number(),
 					read.beat()) == 1;
 		}
@@ -67,11 +68,11 @@ final class LeaseTable implements AutoCloseable {
 	}
 
 	boolean renew(Fence fence) throws SQLException {
-		return this.connection.update(change("BEAT = BEAT + 1"), fence.arguments()) == 1;
+		return this.connection.update(change("BEAT = BEAT + 1", fence), fence.arguments()) == 1;
 	}
 
-	void release(Fence fence) throws SQLException {
-		this.connection.update(change("HOLDER = NULL"), fence.arguments());
+	boolean release(Fence fence) throws SQLException {
+		return this.connection.update(change("HOLDER = NULL", fence), fence.arguments()) == 1;
 	}
 
 	static JdbcText text(String column, String value) {
@@ -79,8 +80,8 @@ final class LeaseTable implements AutoCloseable {
 	}
 
 	/** A statement that only the holder's {@link Fence#arguments} let take effect. */
-	static String change(String assignment) {
-		return "UPDATE " + HELD.replace(" WHERE ", " SET " + assignment + " WHERE ");
+	static String change(String assignment, Fence fence) {
+		return "UPDATE GOBRIDGE_SESSION_LEASE SET " + assignment + " WHERE " + fence.condition();
 	}
 
 	@Override

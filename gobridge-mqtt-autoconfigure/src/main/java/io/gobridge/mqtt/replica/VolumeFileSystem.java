@@ -58,7 +58,17 @@ final class VolumeFileSystem extends FileSystem implements SharedVolume {
 
 	@Override
 	public @Nullable String obstacle() {
-		return this.volume.obstacle();
+		return this.volume.lease().obstacle();
+	}
+
+	@Override
+	public long renewals() {
+		return LeaseRow.renewals(this.volume.lease().fence().beat());
+	}
+
+	@Override
+	public long survivingRenewals() {
+		return this.volume.lease().survivingRenewals();
 	}
 
 	@Override

@@ -65,6 +65,10 @@ public enum Loss implements TagValue {
 
 	LEASE_WENT_BACK("Times that the database has forgotten a lease, and perhaps acknowledged messages with it",
 			"Recover the messages from their source. A failover loses no commit if replication is synchronous.",
+			Runbook.LEASE_WENT_BACK),
+
+	FAILOVER("Acknowledged messages that the database has lost, and that the leader could not store again",
+			"Recover the messages from their source. Raise inbox.failover-buffer, or replicate synchronously.",
 			Runbook.LEASE_WENT_BACK);
 
 	private final String counted;

@@ -67,7 +67,12 @@ public final class Losses {
 	/** Counts losses that the caller logs. */
 	public void add(Loss kind, long count) {
 		Instant now = this.clock.now();
-		this.lock.run(() -> this.tallies.merge(kind, new Tally(kind, count, now, now), Tally::plus));
+		add(kind, count, now, now);
+	}
+
+	/** The same for messages whose own times are known. */
+	public void add(Loss kind, long count, Instant first, Instant last) {
+		this.lock.run(() -> this.tallies.merge(kind, new Tally(kind, count, first, last), Tally::plus));
 	}
 
 	/**

@@ -33,6 +33,15 @@ public interface SharedVolume {
 	/** Why an operation is being repeated, or {@code null}. */
 	@Nullable String obstacle();
 
+	/** How many renewals of its lease the database has confirmed. */
+	long renewals();
+
+	/**
+	 * How many of them it has kept, if the tenure has ended and commits were found to be
+	 * lost. Otherwise {@link Long#MAX_VALUE}.
+	 */
+	long survivingRenewals();
+
 	/** Stores what is not stored yet, unless the tenure is over. */
 	void flush();
 

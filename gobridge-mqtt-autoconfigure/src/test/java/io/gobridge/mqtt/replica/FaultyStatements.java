@@ -69,6 +69,11 @@ public final class FaultyStatements {
 		}
 	}
 
+	/** The statements that are still under way went to a server that is gone. */
+	void dropAll() {
+		this.underWay.clear();
+	}
+
 	private void deliver(int index) {
 		Change change = this.underWay.remove(index);
 		try (Connection connection = this.database.getConnection();

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.BiPredicate;
 
 import javax.sql.DataSource;
 
@@ -84,9 +85,20 @@ public final class StoredInbox {
 
 	/** Takes the lease, without telling the leader that has it. */
 	public Tenure takeOver() {
+		return take(null);
+	}
+
+	/** The leader continues with a new tenure, after a failover. */
+	public Tenure takeAgain() {
+		return take(this.current.lease.fence().holder());
+	}
+
+	private Tenure take(String holder) {
 		try (LeaseTable table = new LeaseTable(this.database, this.identity)) {
 			LeaseRow row = table.read();
-			Fence fence = new Fence(id(), row.number() + 1, "replica " + (row.number() + 1));
+			long number = Math.max(row.number(), (this.current != null) ? this.current.lease.number() : 0) + 1;
+			Fence fence = new Fence(id(), number, (holder != null) ? holder : "replica " + number,
+					row.firstBeatOfNext(), 0, 0);
 			assertThat(table.take(row, fence)).isTrue();
 			this.current = new Tenure(fence);
 			return this.current;
@@ -178,6 +190,26 @@ public final class StoredInbox {
 		/** Whether the leader knows that it leads no longer. */
 		public boolean isOver() {
 			return this.lease.isOver();
+		}
+
+		public boolean wentBack() {
+			return this.lease.wentBack();
+		}
+
+		/** Whether the database lacks a commit that the leader knows of. */
+		boolean isAheadOf(long number, long beat, BiPredicate<Long, Long> hasRow) {
+			Fence fence = this.lease.fence();
+			return fence.number() > number || fence.beat() > beat
+					|| (fence.file() != 0 && !hasRow.test(fence.file(), fence.at()));
+		}
+
+		/** Does what the thread of the lease does four times a second. */
+		public void renew() {
+			try (LeaseTable table = new LeaseTable(this.lease.source, StoredInbox.this.identity)) {
+				if (!isOver()) {
+					this.lease.renew(table);
+				}
+			}
 		}
 
 		/** The leader sends no further statement. */

@@ -41,6 +41,13 @@ public final class InboxProperties {
 	 */
 	private @Nullable Integer routeWindow;
 
+	/**
+	 * Heap in which the leader keeps the last acknowledged messages, to store them again
+	 * if a failover of the database loses them. If not set, all sessions share 16MB, or a
+	 * sixteenth of a smaller heap.
+	 */
+	private @Nullable DataSize failoverBuffer;
+
 	public boolean isEnabled() {
 		return this.enabled;
 	}
@@ -77,6 +84,14 @@ public final class InboxProperties {
 
 	public void setRouteWindow(@Nullable Integer routeWindow) {
 		this.routeWindow = routeWindow;
+	}
+
+	public @Nullable DataSize getFailoverBuffer() {
+		return this.failoverBuffer;
+	}
+
+	public void setFailoverBuffer(@Nullable DataSize failoverBuffer) {
+		this.failoverBuffer = failoverBuffer;
 	}
 
 	public @Nullable InboxStorage getStore() {

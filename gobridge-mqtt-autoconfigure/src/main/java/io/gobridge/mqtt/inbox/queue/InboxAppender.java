@@ -5,7 +5,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
@@ -13,6 +15,8 @@ import io.gobridge.mqtt.inbox.log.InboxLog;
 import io.gobridge.mqtt.inbox.log.InboxRecord;
 import io.gobridge.mqtt.inbox.log.InboxSpace;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.store.SharedVolume;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Commits the messages that have arrived since the last sync as one frame. Those that do
@@ -49,15 +53,41 @@ public final class InboxAppender {
 
 	private final Linger linger;
 
+	private final @Nullable FailoverBuffer failover;
+
 	private boolean full;
 
 	private boolean dropping;
 
-	public InboxAppender(InboxLog<InboxQueue> log, QueueTable queues, InboxReadScheduler scheduler, Linger linger) {
+	public InboxAppender(InboxLog<InboxQueue> log, QueueTable queues, InboxReadScheduler scheduler, Linger linger,
+			@Nullable FailoverBuffer failover) {
+		this.failover = failover;
 		this.log = log;
 		this.queues = queues;
 		this.scheduler = scheduler;
 		this.linger = linger;
+	}
+
+	/**
+	 * Adds what an earlier inbox of this leader has stored in vain, or not at all. Called
+	 * before the first checkpoint, so that the history learns their keys as it does those
+	 * of a frame.
+	 * @return whether there are QoS 0 messages among them
+	 */
+	public boolean addLacking(AtomicInteger uncommitted) {
+		if (this.failover == null) {
+			return false;
+		}
+		Map<QueueKey, QueueKey> restored = new IdentityHashMap<>();
+		for (FailoverBuffer.Unstored lacking : this.failover.opened(SharedVolume.of(this.log.path()),
+				this.log.nextSequence())) {
+			List<QueueKey> keys = lacking.keys()
+				.stream()
+				.map((key) -> restored.computeIfAbsent(key, (old) -> this.queues.history().restore(old.encode())))
+				.toList();
+			add(new PendingAppend(lacking.message(), lacking.identifiers(), keys, lacking.intake(), uncommitted));
+		}
+		return this.pending.stream().anyMatch((append) -> append.message.qos() == 0);
 	}
 
 	public void add(PendingAppend append) {
@@ -138,9 +168,9 @@ public final class InboxAppender {
 		}
 		List<InboxRecord<InboxQueue>> records = new ArrayList<>(batch.size());
 		List<MqttDelivery> messages = new ArrayList<>(batch.size());
+		List<byte[]> values = new ArrayList<>(batch.size());
 		long at;
 		try {
-			List<byte[]> values = new ArrayList<>(batch.size());
 			for (PendingAppend append : batch) {
 				byte[] value = MessageCodec.encode(append.message, append.identifiers);
 				values.add(value);
@@ -157,6 +187,10 @@ public final class InboxAppender {
 		}
 		this.full &= !isEmpty();
 		try {
+			for (int i = 0; this.failover != null && i < batch.size(); i++) {
+				this.failover.stored(records.get(i).sequence(), records.get(i).receivedAt(), batch.get(i).keys,
+						values.get(i));
+			}
 			// Backwards, so that the acknowledgements leave together.
 			for (int i = batch.size() - 1; i >= 0; i--) {
 				batch.get(i).number(records.get(i).sequence());
@@ -187,7 +221,7 @@ public final class InboxAppender {
 				continue;
 			}
 			long size = next.size();
-			boolean fits = next.keys.isEmpty() || bytes + size <= room;
+			boolean fits = next.keys.isEmpty() || next.isAcknowledged() || bytes + size <= room;
 			if (!fits && !(bytes == 0 && isTakenAlone(next))) {
 				this.full = true;
 				break;
@@ -255,7 +289,9 @@ public final class InboxAppender {
 
 	/** Refuses all that has another copy, which leaves the QoS 0 messages. */
 	public void keepOnlyQos0() {
-		refuseIf((append) -> !append.isQos0());
+		// A recovery takes all, in their order.
+		boolean recovering = this.failover != null && this.failover.isRecovering();
+		refuseIf((append) -> recovering || !append.isQos0());
 	}
 
 	public void close() {
@@ -272,7 +308,10 @@ public final class InboxAppender {
 
 	/** Ends a message that is in no line, because the inbox closes. */
 	public void refuse(PendingAppend append) {
-		append.intake.refused();
+		if (this.failover == null || !this.failover
+			.takes(new FailoverBuffer.Unstored(append.message, append.identifiers, append.keys, append.intake))) {
+			append.intake.refused();
+		}
 		append.done();
 	}
 
@@ -305,6 +344,11 @@ public final class InboxAppender {
 
 		public boolean isQos0() {
 			return this.intake instanceof Qos0Callback;
+		}
+
+		/** Whether it is stored again after a failover, and so cannot wait for room. */
+		private boolean isAcknowledged() {
+			return this.intake instanceof FailoverBuffer.Acknowledged;
 		}
 
 		/**

@@ -14,7 +14,7 @@ public interface IntakeCallback {
 
 	/**
 	 * Tells its sequence number before a reader can get it, or {@link #NOT_STORED} when
-	 * the inbox lets it go without one. Called once.
+	 * the inbox lets it go without one. Called once by each inbox that has it.
 	 */
 	default void numbered(long sequence) {
 	}

@@ -90,6 +90,11 @@ public final class DeadLetterWriter extends RetryingWriter {
 		this.onlyCopies = new OnlyCopyTracker();
 	}
 
+	/** Continues the life of the session with an inbox that was opened again. */
+	public synchronized void replace(Buffer buffer) {
+		this.buffer = buffer;
+	}
+
 	/** The tracker of the current life of the session. */
 	synchronized OnlyCopyTracker onlyCopies() {
 		return this.onlyCopies;

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.router.inbound;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 
 import io.gobridge.mqtt.RunsOn;
@@ -62,6 +63,13 @@ final class InboundMessageDispatcher {
 
 	private final NamingEvidence evidence;
 
+	/** What arrives while the inbox is opened again. */
+	private final PendingBuffer postponed;
+
+	private volatile boolean suspended;
+
+	private SubscriptionPlan plan = SubscriptionPlan.of(List.of());
+
 	private volatile @Nullable AcknowledgmentTracker connection;
 
 	private volatile Coverage coverage = Coverage.unknown();
@@ -83,6 +91,7 @@ final class InboundMessageDispatcher {
 		this.loop = context.loop();
 		this.routes = routes;
 		this.batches = batches;
+		this.postponed = new PendingBuffer(context.settings().memory().newAccount());
 		this.grace = new GraceWindow(context.settings().unmatchedGrace(), context.clock(), this.loop);
 		this.unmatched = new UnmatchedDeliveries(context, this.grace,
 				(deadLetters != null)
@@ -100,8 +109,36 @@ final class InboundMessageDispatcher {
 			this.looking = false;
 			this.table = RouteTable.empty();
 			this.quiesced = false;
+			this.suspended = false;
 			this.connection = null;
 		});
+	}
+
+	/** Until {@link #continueWith}, messages wait in memory, unacknowledged. */
+	void suspend() {
+		this.suspended = true;
+	}
+
+	boolean isSuspended() {
+		return this.suspended;
+	}
+
+	/** Gives the routes another inbox, and that the messages which have waited. */
+	void continueWith(InboxRouting inbox) {
+		this.lock.run(() -> {
+			this.routes.restart(inbox);
+			this.unmatched.waitIn(inbox);
+			swap(this.routes.table(this.table, this.plan));
+			sortInbox();
+			releasePostponed();
+			this.suspended = false;
+		});
+	}
+
+	/** Gives up what waits for another inbox; called after {@link #quiesce}. */
+	void releasePostponed() {
+		this.lock.run(() -> this.postponed.takeIf((entry) -> true)
+			.forEach((entry) -> route(entry.delivery, entry.receipt, entry.identifiers)));
 	}
 
 	/** The current connection, if there is one. */
@@ -118,6 +155,7 @@ final class InboundMessageDispatcher {
 	void routes(Collection<RouteRegistration> routes, SubscriptionPlan plan) {
 		this.lock.run(() -> {
 			boolean removed = this.routes.update(routes);
+			this.plan = plan;
 			swap(this.routes.table(this.table, plan));
 			if (removed && this.connection != null) {
 				// Another handler may be about to take over.
@@ -261,6 +299,22 @@ final class InboundMessageDispatcher {
 
 	/** Hands a delivery to its routes, or lets it wait for one. */
 	void dispatch(MqttDelivery delivery, @Nullable Receipt receipt, int[] identifiers) {
+		if (!this.suspended || !postpone(new PendingBuffer.Entry(delivery, receipt, identifiers))) {
+			route(delivery, receipt, identifiers);
+		}
+	}
+
+	private boolean postpone(PendingBuffer.Entry entry) {
+		return this.lock.get(() -> {
+			boolean waits = this.suspended && !this.quiesced;
+			if (waits && !this.postponed.add(entry)) {
+				this.statistics.shed(RouterStatistics.Shed.INBOX_QUEUE_FULL);
+			}
+			return waits;
+		});
+	}
+
+	private void route(MqttDelivery delivery, @Nullable Receipt receipt, int[] identifiers) {
 		boolean taken = this.replies.take(delivery);
 		if (this.quiesced && !taken) {
 			storeOrRefuse(delivery, identifiers);
@@ -514,6 +568,8 @@ final class InboundMessageDispatcher {
 				this.connection = null;
 			}
 			this.unmatched.purge();
+			this.postponed.takeIf(PendingBuffer.Entry::isStale)
+				.forEach((entry) -> Objects.requireNonNull(entry.receipt).purge());
 			this.evidence.purge();
 			this.routes.all().forEach(RouteDispatch::purge);
 		});

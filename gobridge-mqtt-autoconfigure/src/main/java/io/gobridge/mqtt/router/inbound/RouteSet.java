@@ -92,14 +92,30 @@ final class RouteSet {
 
 	/** Begins a new life, without routes. */
 	void start(@Nullable InboxRouting inbox) {
+		beginLife(inbox);
+		if (this.deadLetters != null) {
+			this.deadLetters.start((inbox != null && inbox.isEnabled()) ? inbox::keep : null);
+		}
+	}
+
+	/** Begins a new life with the same routes, once the handlers have been stopped. */
+	void restart(InboxRouting inbox) {
+		List<RouteRegistration> registrations = List.copyOf(this.dispatches.keySet());
+		// Those that were registered since the stop still have lanes.
+		all().forEach((dispatch) -> dispatch.route().stopLanes());
+		beginLife(inbox);
+		if (this.deadLetters != null) {
+			this.deadLetters.replace(inbox::keep);
+		}
+		update(registrations);
+	}
+
+	private void beginLife(@Nullable InboxRouting inbox) {
 		this.dispatches.clear();
 		this.paused.clear();
 		this.draining.clear();
 		this.traffic.start();
 		this.life = newLife(inbox);
-		if (this.deadLetters != null) {
-			this.deadLetters.start((inbox != null && inbox.isEnabled()) ? inbox::keep : null);
-		}
 	}
 
 	private Life newLife(@Nullable InboxRouting inbox) {

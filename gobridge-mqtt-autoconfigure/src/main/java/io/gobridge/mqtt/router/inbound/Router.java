@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -15,6 +16,7 @@ import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.deadletter.EmbeddedRetryStore;
 import io.gobridge.mqtt.inbox.Inbox;
+import io.gobridge.mqtt.inbox.queue.FailoverBuffer;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.plan.Coverage;
 import io.gobridge.mqtt.plan.WantedSubscription;
@@ -101,6 +103,14 @@ public final class Router implements InboundFlow, ContinuedIntake {
 
 	private final LongAdder discarded = new LongAdder();
 
+	private final Losses losses;
+
+	/** Only a leader has one. */
+	private volatile @Nullable FailoverBuffer failover;
+
+	/** How far the stop has come, which a recovery repeats for its new routes. */
+	private volatile Stop stop = Stop.NONE;
+
 	/** Of the newest connection, if the session keeps receiving. */
 	private volatile @Nullable IntakeGate gate;
 
@@ -131,6 +141,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	public Router(RouterSettings settings, LaneSettings lanes, SessionLoop loop, SessionClock clock, RouterPorts ports,
 			Losses losses) {
 		this.context = new RouterContext(settings, ports, new RouterStatistics(losses), loop, clock);
+		this.losses = losses;
 		FailureLog log = new FailureLog(settings.session(), settings.inbox().exclusive(),
 				new LogLimit(clock, loop::scheduleAtLatestOnClose));
 		DeadLetterStore store = ports.deadLetters();
@@ -147,7 +158,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		this.dispatcher = new InboundMessageDispatcher(this.context, this.routes, batches, deadLetters, log);
 		this.poisons = new PoisonMessages(settings.session(), deadLetters, clock, statistics(), log.limit());
 		this.inboxes = (directory, executor) -> new InboxRouting(this.context, directory, executor, deadLetters,
-				batches, log.limit(), this.discarded);
+				batches, log.limit(), this.discarded, this.failover);
 		this.scaleIn = new ScaleInDrain(loop, this::activity, ports.replies());
 		this.surplus = new Surplus(settings, loop, clock, ports.recovery());
 		this.watch = new HandlerWatch(this.context, this.dispatcher::running, this::connection, this.routes::inbox,
@@ -199,11 +210,63 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		if (isInboxEnabled()) {
 			this.watch.brokerQueue().storedIn(directory);
 		}
+		RouterSettings settings = this.context.settings();
+		this.failover = Inbox.isShared(directory)
+				? new FailoverBuffer(settings.session(), settings.failoverBuffer(), this.losses, this.context.clock())
+				: null;
+		this.stop = Stop.NONE;
 		this.intakeClosed = false;
 		this.dispatcher.start(needed ? this.inboxes.apply(directory, executor) : null);
 		this.watch.reset();
 		if (needed) {
 			this.watch.begin();
+		}
+	}
+
+	/**
+	 * Stops the handlers and closes the inbox, whose database has lost commits. The
+	 * connection stays, and its messages wait for {@link #reopenInbox}.
+	 * @return completes when the inbox is closed
+	 */
+	public synchronized CompletableFuture<Void> suspendInbox() {
+		this.dispatcher.suspend();
+		Objects.requireNonNull(this.failover).beginRecovery();
+		InboxRouting inbox = Objects.requireNonNull(this.routes.inbox());
+		CompletableFuture<Void> closed = inbox.close();
+		interruptHandlers();
+		return closed;
+	}
+
+	/**
+	 * Opens the inbox as the database has it, and stores what it lacks. The routes
+	 * continue from its progress, unless the session stops.
+	 * @throws io.gobridge.mqtt.store.StoreException if it cannot be read
+	 */
+	public CompletableFuture<Void> reopenInbox(Path directory, Executor executor) {
+		InboxRouting inbox = this.inboxes.apply(directory, executor);
+		synchronized (this) {
+			if (this.stop == Stop.ENDED || !this.dispatcher.isSuspended()) {
+				return inbox.close();
+			}
+			if (this.stop == Stop.BEGUN) {
+				inbox.quiesce();
+			}
+			this.dispatcher.continueWith(inbox);
+			if (this.stop == Stop.BEGUN) {
+				finishHandlers();
+			}
+			else if (this.retries != null && connection() != null) {
+				this.retries.begin();
+			}
+		}
+		return CompletableFuture.completedFuture(null);
+	}
+
+	/** The replica leads no longer, and reports what it could not store again. */
+	public void endTenure() {
+		FailoverBuffer buffer = this.failover;
+		if (buffer != null) {
+			buffer.close();
 		}
 	}
 
@@ -342,7 +405,8 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	}
 
 	@Override
-	public void finishHandlers() {
+	public synchronized void finishHandlers() {
+		this.stop = (this.stop == Stop.NONE) ? Stop.BEGUN : this.stop;
 		stopFeeding();
 		this.routes.life().beginStop();
 		this.dispatcher.running().forEach(RouteDispatch::finish);
@@ -418,8 +482,10 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	}
 
 	@Override
-	public void stop() {
+	public synchronized void stop() {
+		this.stop = Stop.ENDED;
 		this.dispatcher.quiesce();
+		this.dispatcher.releasePostponed();
 		stopFeeding();
 		interruptHandlers();
 		this.traffic.stop();
@@ -611,6 +677,12 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	public List<Degradation> problems() {
 		return this.dispatcher.hasBacklog() ? waiting(NAMED_TOPICS).stream().map(WaitingTopic::problem).toList()
 				: List.of();
+	}
+
+	private enum Stop {
+
+		NONE, BEGUN, ENDED
+
 	}
 
 }

@@ -29,6 +29,7 @@ import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.inbox.InboxSettings;
 import io.gobridge.mqtt.inbox.queue.BacklogOrder;
+import io.gobridge.mqtt.inbox.queue.FailoverBuffer;
 import io.gobridge.mqtt.inbox.queue.QueueBacklog;
 import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.inbox.queue.RecordSorter;
@@ -121,7 +122,8 @@ public final class InboxRouting {
 	 * @throws io.gobridge.mqtt.store.StoreException if it is in use or cannot be read
 	 */
 	public InboxRouting(RouterContext context, Path directory, Executor executor,
-			@Nullable DeadLetterWriter deadLetters, BatchTiming batches, LogLimit limit, LongAdder discarded) {
+			@Nullable DeadLetterWriter deadLetters, BatchTiming batches, LogLimit limit, LongAdder discarded,
+			@Nullable FailoverBuffer failover) {
 		RouterSettings settings = context.settings();
 		this.context = context;
 		this.deadLetters = deadLetters;
@@ -135,7 +137,7 @@ public final class InboxRouting {
 		this.inbox = Inbox.open(
 				new InboxSettings(settings.session(), directory, settings.inbox().maxSize(), settings.routeWindow(),
 						settings.memory().unacknowledgedLimit() / 2,
-						(time) -> LockSupport.parkNanos(context.clock().realTime(time).toNanos())),
+						(time) -> LockSupport.parkNanos(context.clock().realTime(time).toNanos()), failover),
 				executor, context.loop(), context.ports().degradations(), this::changed);
 		this.qos0 = new Qos0Intake(context, this.inbox);
 		this.control = new BacklogControl(context, this.inbox, this.feeds.values(), this::sortAgain, discarded);

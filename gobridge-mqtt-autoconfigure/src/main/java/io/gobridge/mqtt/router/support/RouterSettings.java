@@ -59,6 +59,12 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 		return Objects.requireNonNullElse(this.inbox.routeWindow(), this.receiveMaximum);
 	}
 
+	/** How many bytes of its last stored messages a leader keeps in memory. */
+	public long failoverBuffer() {
+		return Objects.requireNonNullElse(this.inbox.failoverBuffer(),
+				Math.min(this.memory.perSession(16L << 20), this.memory.bufferLimit()));
+	}
+
 	/**
 	 * The inbox.
 	 *
@@ -72,9 +78,11 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 	 * @param routeWindow the window of each route, or {@code null} for the Receive
 	 * Maximum
 	 * @param exclusive whether the session is exclusive, and so cannot have one
+	 * @param failoverBuffer in bytes, or {@code null} for the default
 	 */
 	public record Inbox(boolean enabled, long maxSize, boolean bypassed, int minQos, boolean isolateFailures,
-			boolean keepReceiving, boolean shared, @Nullable Integer routeWindow, boolean exclusive) {
+			boolean keepReceiving, boolean shared, @Nullable Integer routeWindow, boolean exclusive,
+			@Nullable Long failoverBuffer) {
 
 		private static final long LEAST_SIZE = 1L << 20;
 
@@ -97,18 +105,22 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 		/** For a session that is not exclusive. */
 		public Inbox(boolean enabled, long maxSize, boolean bypassed, int minQos, boolean isolateFailures,
 				boolean keepReceiving, boolean shared, @Nullable Integer routeWindow) {
-			this(enabled, maxSize, bypassed, minQos, isolateFailures, keepReceiving, shared, routeWindow, false);
+			this(enabled, maxSize, bypassed, minQos, isolateFailures, keepReceiving, shared, routeWindow, false, null);
 		}
 
 		/** No inbox. One that an earlier start has left is drained. */
 		public static Inbox off(long maxSize, boolean exclusive) {
-			return new Inbox(false, maxSize, false, 1, false, false, false, null, exclusive);
+			return new Inbox(false, maxSize, false, 1, false, false, false, null, exclusive, null);
 		}
 
 		public Inbox {
 			if (routeWindow != null && (routeWindow < 1 || routeWindow > MAX_WINDOW)) {
 				throw new InvalidSettingException("inbox.route-window", "is " + routeWindow,
 						"Set it to a number between 1 and " + MAX_WINDOW + ".");
+			}
+			if (failoverBuffer != null && failoverBuffer < 0) {
+				throw new InvalidSettingException("inbox.failover-buffer", "is negative",
+						"Set it to 0 or more, with a unit, for example 64MB.");
 			}
 			if (maxSize < LEAST_SIZE) {
 				throw new InvalidSettingException("inbox.max-size", "is " + maxSize + " bytes",

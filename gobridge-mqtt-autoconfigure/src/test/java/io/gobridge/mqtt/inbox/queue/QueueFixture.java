@@ -57,7 +57,7 @@ final class QueueFixture implements AutoCloseable {
 		InboxHealth health = new InboxHealth("test", maxSize, directory, this.degradations);
 		this.log = LogRecovery.open(directory, maxSize, this.queues, health);
 		this.scheduler = new InboxReadScheduler(this.log, this.queues, health, "test");
-		this.appender = new InboxAppender(this.log, this.queues, this.scheduler, this.linger);
+		this.appender = new InboxAppender(this.log, this.queues, this.scheduler, this.linger, null);
 	}
 
 	static QueueKey route(String id, String... filters) {

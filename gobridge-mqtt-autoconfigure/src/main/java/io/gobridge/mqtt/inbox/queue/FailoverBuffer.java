@@ -1,0 +1,210 @@
+package io.gobridge.mqtt.inbox.queue;
+
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.runtime.Loss;
+import io.gobridge.mqtt.runtime.Losses;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.store.SharedVolume;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The messages that a leader has stored last, in case its database loses them. It lasts
+ * as long as the replica leads, and gives an inbox that is opened again what that lacks.
+ * Thread-safe.
+ */
+public final class FailoverBuffer {
+
+	private static final Logger logger = LoggerFactory.getLogger(FailoverBuffer.class);
+
+	/** The heap that a message takes besides its value. */
+	private static final int OVERHEAD = 80;
+
+	/** About a second. */
+	private static final int RENEWALS_PER_MARK = 4;
+
+	private static final int MAX_MARKS = 1024;
+
+	private final String session;
+
+	private final long maxBytes;
+
+	private final Losses losses;
+
+	private final SessionClock clock;
+
+	private final Deque<Kept> kept = new ArrayDeque<>();
+
+	/** Outlast their messages, so that a report can say when those were stored. */
+	private final Deque<Mark> marks = new ArrayDeque<>();
+
+	/** What the closed inbox has not stored, in order. */
+	private final List<Unstored> unstored = new ArrayList<>();
+
+	private @Nullable SharedVolume volume;
+
+	private long bytes;
+
+	/** The sequence number behind the last stored message. */
+	private long end;
+
+	private boolean recovering;
+
+	private boolean closed;
+
+	public FailoverBuffer(String session, long maxBytes, Losses losses, SessionClock clock) {
+		this.session = session;
+		this.maxBytes = maxBytes;
+		this.losses = losses;
+		this.clock = clock;
+	}
+
+	synchronized void stored(long sequence, long receivedAt, List<QueueKey> keys, byte[] value) {
+		long renewals = (this.volume != null) ? this.volume.renewals() : 0;
+		if (this.marks.isEmpty() || renewals >= this.marks.getLast().renewals + RENEWALS_PER_MARK) {
+			this.marks.add(new Mark(sequence, renewals, this.clock.now()));
+			if (this.marks.size() > MAX_MARKS) {
+				this.marks.removeFirst();
+			}
+		}
+		this.end = sequence + 1;
+		this.kept.add(new Kept(sequence, receivedAt, keys, value));
+		this.bytes += OVERHEAD + value.length;
+		while (this.bytes > this.maxBytes) {
+			this.bytes -= OVERHEAD + this.kept.removeFirst().value.length;
+		}
+	}
+
+	/** The inbox is about to be closed and opened again. */
+	public synchronized void beginRecovery() {
+		this.recovering = true;
+	}
+
+	synchronized boolean isRecovering() {
+		return this.recovering;
+	}
+
+	/** Takes a message from an inbox that closes, if another may follow. */
+	synchronized boolean takes(Unstored message) {
+		return !this.closed && (this.recovering || message.intake instanceof Acknowledged)
+				&& this.unstored.add(message);
+	}
+
+	/**
+	 * An inbox has been read from the database.
+	 * @param next the first sequence number that it lacks
+	 * @return what it has to store before any new message
+	 */
+	synchronized List<Unstored> opened(@Nullable SharedVolume volume, long next) {
+		Deque<Unstored> lacking = new ArrayDeque<>(this.unstored);
+		long firstKept = this.end;
+		while (!this.kept.isEmpty() && this.kept.getLast().sequence >= next) {
+			Kept last = this.kept.removeLast();
+			this.bytes -= OVERHEAD + last.value.length;
+			firstKept = last.sequence;
+			MqttDelivery message = MessageCodec.decode(last.value, this.session, last.receivedAt, true);
+			lacking.addFirst(new Unstored(message,
+					message.subscriptionIdentifiers().stream().mapToInt(Integer::intValue).toArray(), last.keys,
+					new Acknowledged(this.losses)));
+		}
+		if (this.recovering) {
+			logger.warn(
+					"Session '{}': the database has lost its last commits, as in a failover. This replica stores {} "
+							+ "acknowledged messages again, and its routes continue from the progress that the "
+							+ "database has kept.{}",
+					this.session, lacking.stream().filter((message) -> message.intake instanceof Acknowledged).count(),
+					report(next, firstKept, "inbox.failover-buffer had no room for"));
+		}
+		// The renewals of the next tenure count from 0.
+		List<Mark> earlier = this.marks.stream().filter((mark) -> mark.sequence < next).toList();
+		this.marks.clear();
+		earlier.forEach((mark) -> this.marks.add(new Mark(mark.sequence, Long.MIN_VALUE, mark.time)));
+		this.unstored.clear();
+		this.recovering = false;
+		this.volume = volume;
+		this.end = next;
+		return List.copyOf(lacking);
+	}
+
+	/** The replica leads no longer, so nothing is stored again. May be called again. */
+	public synchronized void close() {
+		long surviving = (this.volume != null) ? this.volume.survivingRenewals() : Long.MAX_VALUE;
+		// A renewal may have been under way, so only the one after it follows a frame.
+		this.marks.stream()
+			.filter((mark) -> mark.renewals + RENEWALS_PER_MARK + 1 > surviving)
+			.findFirst()
+			.ifPresent((first) -> logger.warn(
+					"Session '{}': the database has lost commits, as in a failover, and this replica's tenure has "
+							+ "ended before it could store them again.{}",
+					this.session, report(first.sequence, this.end, "It may lack up to")));
+		this.unstored.forEach((message) -> message.intake.refused());
+		this.unstored.clear();
+		this.kept.clear();
+		this.marks.clear();
+		this.bytes = 0;
+		this.closed = true;
+	}
+
+	/** Counts a range of sequence numbers as lost, and describes it. */
+	private String report(long from, long to, String cause) {
+		if (from >= to) {
+			return "";
+		}
+		Instant first = storedAt(from);
+		Instant last = storedAt(to - 1);
+		this.losses.add(Loss.FAILOVER, to - from, first, last);
+		return " " + cause + " " + (to - from) + " acknowledged messages, stored from about " + first + " to " + last
+				+ ". " + Loss.FAILOVER.remedy();
+	}
+
+	private Instant storedAt(long sequence) {
+		Instant time = this.marks.isEmpty() ? this.clock.now() : this.marks.getFirst().time;
+		for (Mark mark : this.marks) {
+			time = (mark.sequence <= sequence) ? mark.time : time;
+		}
+		return time;
+	}
+
+	private record Kept(long sequence, long receivedAt, List<QueueKey> keys, byte[] value) {
+	}
+
+	/** The first message that was stored after some renewals of the lease. */
+	private record Mark(long sequence, long renewals, Instant time) {
+	}
+
+	/** A message for the next inbox, with the keys of an earlier one. */
+	record Unstored(MqttDelivery message, int[] identifiers, List<QueueKey> keys, IntakeCallback intake) {
+	}
+
+	/** The intake of a message that its source no longer has. */
+	record Acknowledged(Losses losses) implements IntakeCallback {
+
+		@Override
+		public boolean isStale() {
+			return false;
+		}
+
+		@Override
+		public boolean claim() {
+			return true;
+		}
+
+		@Override
+		public void stored() {
+		}
+
+		@Override
+		public void refused() {
+			this.losses.addAndLog(Loss.FAILOVER, null);
+		}
+
+	}
+
+}
