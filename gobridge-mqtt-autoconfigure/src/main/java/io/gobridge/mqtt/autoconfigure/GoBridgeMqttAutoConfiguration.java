@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
@@ -51,6 +52,7 @@ import io.gobridge.mqtt.router.ReceiveObservations;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.topic.TopicFilter;
+import io.gobridge.mqtt.transaction.ReadOnlyConnections;
 import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
 import io.gobridge.mqtt.transport.PahoHints;
 
@@ -172,6 +174,14 @@ public final class GoBridgeMqttAutoConfiguration {
 				new ApplicationStores(beanFactory, "mqttSessionStores", mqttSessionNames.names()));
 	}
 
+	/** Those that exist: one that is still lazy has no connections. */
+	private static List<DataSource> dataSources(ConfigurableListableBeanFactory beanFactory) {
+		return Stream.of(beanFactory.getBeanNamesForType(DataSource.class, false, false))
+			.filter(beanFactory::containsSingleton)
+			.map((name) -> beanFactory.getBean(name, DataSource.class))
+			.toList();
+	}
+
 	@Bean(SessionBeans.ENGINES)
 	SessionEngines mqttSessionEngines(MqttSessionNames mqttSessionNames, MqttProperties properties,
 			ConfigurableListableBeanFactory beanFactory, Environment environment,
@@ -190,6 +200,7 @@ public final class GoBridgeMqttAutoConfiguration {
 				mqttPayloadConverters.format());
 		Map<String, SessionEngine> engines = new LinkedHashMap<>();
 		Set<String> automatic = new LinkedHashSet<>();
+		ReadOnlyConnections readOnly = new ReadOnlyConnections(() -> dataSources(beanFactory), SessionClock.SYSTEM);
 		for (EngineSettings each : settings) {
 			String name = each.session().name();
 			SessionStore store = mqttSessionStores.of(each).decorate(name, outboxDecorator.getIfAvailable());
@@ -200,7 +211,7 @@ public final class GoBridgeMqttAutoConfiguration {
 			EnginePorts ports = new EnginePorts(mqttRouteRegistry, mqttPayloadConverters.outbound(), replies::read,
 					options, receiveObservations.getIfAvailable(() -> ReceiveObservations.NONE),
 					publishObservations.getIfAvailable(() -> PublishObservations.NONE), events::publishEvent,
-					connector.getIfAvailable(), SessionClock.SYSTEM);
+					connector.getIfAvailable(), SessionClock.SYSTEM, readOnly);
 			SessionEngine engine = new SessionEngine(each, store, SessionElections.of(each, elections.getIfAvailable()),
 					ports);
 			if (!autoStartup) {

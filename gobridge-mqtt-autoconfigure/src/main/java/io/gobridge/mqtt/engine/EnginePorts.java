@@ -29,11 +29,22 @@ import org.springframework.messaging.converter.StringMessageConverter;
  * @param connector replaces the network connector, or {@code null}
  * @param clock times the windows of the router and the reconciler. The session and its
  * connections keep the system clock
+ * @param failures is told of each failed call of a handler
  */
 public record EnginePorts(DefaultMqttRouteRegistry registry, MessageConverter converter, ReplyConverter replyConverter,
 		List<MqttConnectionOptionsCustomizer> customizers, ReceiveObservations receiveObservations,
 		PublishObservations publishObservations, Consumer<MqttSessionEvent> events, @Nullable BrokerConnector connector,
-		SessionClock clock) {
+		SessionClock clock, Consumer<Throwable> failures) {
+
+	/** For an engine whose handlers use no pool. */
+	public EnginePorts(DefaultMqttRouteRegistry registry, MessageConverter converter, ReplyConverter replyConverter,
+			List<MqttConnectionOptionsCustomizer> customizers, ReceiveObservations receiveObservations,
+			PublishObservations publishObservations, Consumer<MqttSessionEvent> events,
+			@Nullable BrokerConnector connector, SessionClock clock) {
+		this(registry, converter, replyConverter, customizers, receiveObservations, publishObservations, events,
+				connector, clock, (failure) -> {
+				});
+	}
 
 	/** For an engine with a registry of its own, which makes no requests. */
 	static EnginePorts of(String session, Consumer<MqttSessionEvent> events, @Nullable BrokerConnector connector,

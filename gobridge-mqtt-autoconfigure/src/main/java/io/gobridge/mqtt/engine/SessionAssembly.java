@@ -29,7 +29,6 @@ import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.InvalidRouteException;
 import io.gobridge.mqtt.route.RouteLimit;
 import io.gobridge.mqtt.route.RouteRegistration;
-import io.gobridge.mqtt.router.ReceiveObservations;
 import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.router.support.ErrorReplies;
 import io.gobridge.mqtt.router.support.RouterPorts;
@@ -164,7 +163,7 @@ final class SessionAssembly {
 				: this.sessionTemplate;
 
 		this.deadLetters = store.deadLetters().create(this.sessionTemplate);
-		this.router = createRouter(ports.receiveObservations(), ports.clock(), losses);
+		this.router = createRouter(ports, losses);
 		this.router.watch().brokerQueue().enable();
 		this.history = createHistory(election != null || leadership != null);
 		ReconcilerAdapter adapter = new ReconcilerAdapter(this.handle, this.router, this.replies,
@@ -221,15 +220,15 @@ final class SessionAssembly {
 				this.callers);
 	}
 
-	private Router createRouter(ReceiveObservations observations, SessionClock clock, Losses losses) {
+	private Router createRouter(EnginePorts application, Losses losses) {
 		ErrorReplies errorReplies = this.settings.errorReplies()
 				? new TemplateErrorReplies(this.sessionTemplate, this.settings.lanes().executor()) : ErrorReplies.NONE;
 		RouterPorts ports = new RouterPorts(this.recovery,
-				(topic, identifiers) -> this.reconciler.orphans().orphaned(topic, identifiers), observations,
-				this.deadLetters, this.store.reserve(), this::deadLettered, this.handle.degradations(), this.callers,
-				this.replies, errorReplies, this.store.retries(),
-				() -> this.handle.isOurs() && this.pauses.areRestored());
-		return new Router(this.settings.router(), this.settings.lanes(), this.loop, clock, ports, losses);
+				(topic, identifiers) -> this.reconciler.orphans().orphaned(topic, identifiers),
+				application.receiveObservations(), this.deadLetters, this.store.reserve(), this::deadLettered,
+				this.handle.degradations(), this.callers, this.replies, errorReplies, this.store.retries(),
+				() -> this.handle.isOurs() && this.pauses.areRestored(), application.failures());
+		return new Router(this.settings.router(), this.settings.lanes(), this.loop, application.clock(), ports, losses);
 	}
 
 	private @Nullable RecordedHistory createHistory(boolean exclusive) {

@@ -1,12 +1,15 @@
 package io.gobridge.mqtt.store;
 
 import java.sql.SQLException;
+import java.util.List;
 import java.util.regex.Pattern;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.StoreException.Kind;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
+import io.gobridge.mqtt.transaction.ReadOnlyConnections;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.BeanWrapper;
@@ -14,6 +17,7 @@ import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.core.NestedRuntimeException;
 import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.jdbc.BadSqlGrammarException;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Explains a failure of the database. Databases put the values that they reject into
@@ -24,9 +28,6 @@ public final class JdbcFailures {
 	/** String data, right truncation. */
 	private static final String DATA_TRUNCATED = "22001";
 
-	/** Read-only SQL transaction; also reported by a replica. */
-	private static final String READ_ONLY = "25006";
-
 	/** Reported with the general state HY000. */
 	private static final int MYSQL_CHECK_VIOLATED = 3819;
 
@@ -34,10 +35,13 @@ public final class JdbcFailures {
 
 	private final DataSource dataSource;
 
+	private final ReadOnlyConnections readOnly;
+
 	private volatile @Nullable String url;
 
 	JdbcFailures(DataSource dataSource) {
 		this.dataSource = dataSource;
+		this.readOnly = new ReadOnlyConnections(() -> List.of(dataSource), SessionClock.SYSTEM);
 	}
 
 	void connected(@Nullable String url) {
@@ -65,9 +69,14 @@ public final class JdbcFailures {
 			return failure(Kind.REFUSED, "refused the data" + state,
 					"Compare the tables with the script for this database in io/gobridge/mqtt/store/jdbc.", null);
 		}
-		if (sql != null && isReadOnly(sql)) {
+		if (DatabaseFailures.isReadOnly(ex)) {
+			if (!TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+				this.readOnly.accept(ex);
+			}
 			return failure(Kind.UNAVAILABLE, "takes no changes in a read-only transaction" + state,
-					"Remove readOnly = true from the transaction, or connect to a database that is not a replica.", ex);
+					"Remove readOnly = true from the transaction, or connect to a database that is not a replica. "
+							+ ReadOnlyConnections.REMEDY,
+					ex);
 		}
 		JdbcRefusal refusal = (sql != null) ? JdbcRefusal.of(sql) : null;
 		return failure(Kind.UNAVAILABLE,
@@ -82,12 +91,6 @@ public final class JdbcFailures {
 	 */
 	private static boolean isTooLarge(Throwable ex, @Nullable SQLException sql) {
 		return (sql != null && DATA_TRUNCATED.equals(sql.getSQLState())) || DatabaseFailures.isPacketTooLarge(ex);
-	}
-
-	/** MySQL's driver refuses the statement itself, as an illegal argument. */
-	private static boolean isReadOnly(SQLException sql) {
-		return READ_ONLY.equals(sql.getSQLState())
-				|| ("S1009".equals(sql.getSQLState()) && String.valueOf(sql.getMessage()).contains("read-only"));
 	}
 
 	StoreException rejected(RuntimeException ex) {

@@ -71,12 +71,21 @@ public final class DatabaseFailures {
 	 * @return whether the same work can succeed once the database is repaired
 	 */
 	public static boolean isOutage(Throwable failure) {
-		return isUnavailable(failure, true) || causes(failure).stream().anyMatch(DatabaseFailures::refusesWrites);
+		return isUnavailable(failure, true) || isReadOnly(failure)
+				|| causes(failure).stream().map(OutageTable::signOf).anyMatch(Sign.NO_WRITES::equals);
 	}
 
-	private static boolean refusesWrites(Throwable failure) {
-		Sign sign = OutageTable.signOf(failure);
-		return sign == Sign.NO_WRITES || (sign == Sign.READ_ONLY && !ReadOnlyWatch.isExplained(failure));
+	/**
+	 * Whether a write was refused because its server or connection is read-only. A
+	 * handler's own read-only transaction does not count.
+	 * @param failure any exception
+	 * @return whether another connection may take the same write
+	 */
+	public static boolean isReadOnly(Throwable failure) {
+		return causes(failure).stream().anyMatch((cause) -> {
+			Sign sign = OutageTable.signOf(cause);
+			return sign == Sign.READ_ONLY_SERVER || (sign == Sign.READ_ONLY && !ReadOnlyWatch.isExplained(cause));
+		});
 	}
 
 	private static boolean isUnavailable(Throwable failure, boolean withSubclasses) {

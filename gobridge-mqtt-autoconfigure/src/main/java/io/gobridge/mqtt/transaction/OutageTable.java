@@ -48,8 +48,11 @@ public final class OutageTable {
 					state("HY000").and(code(4031, 4150, 4151))
 						.and(message("disconnected by the server|User is blocked|account is locked"))),
 			// Disk full, table full, read-only. Other options have the code 1290 too.
-			row(Sign.NO_WRITES, state("HY000").and(code(1021, 1114, 1836, 1874, 3989))),
-			row(Sign.NO_WRITES, state("HY000").and(code(1290)).and(message("read-only"))),
+			row(Sign.NO_WRITES, state("HY000").and(code(1021, 1114))),
+			row(Sign.READ_ONLY_SERVER, state("HY000").and(code(1836, 1874, 3989))),
+			row(Sign.READ_ONLY_SERVER, state("HY000").and(code(1290)).and(message("read-only"))),
+			// Connector/J refuses the statement itself, as an illegal argument.
+			row(Sign.READ_ONLY, state("S1009").and(message("read-only"))),
 			// SQL Server: SQLServerError.TransientError of mssql-jdbc.
 			row(Sign.NO_DATABASE,
 					sqlServer(64, 233, 4060, 4221, 10053, 10054, 10928, 10929, 40020, 40143, 40166, 40197, 40501, 40540,
@@ -59,7 +62,7 @@ public final class OutageTable {
 			// Suspect, failover of an availability group, shutdown, login refused; no
 			// space, read-only, log full, quota reached.
 			row(Sign.NO_DATABASE, sqlServer(926, 976, 978, 982, 983, 988, 6005, 18456, 18486, 18488)),
-			row(Sign.NO_WRITES, sqlServer(1101, 1105, 3906, 9002, 40544)),
+			row(Sign.NO_WRITES, sqlServer(1101, 1105, 9002, 40544)), row(Sign.READ_ONLY_SERVER, sqlServer(3906)),
 			// Oracle: errorMap.xml of ojdbc gives these states to limits of sessions,
 			// unreadable files and errors of the network.
 			row(Sign.NO_DATABASE,
@@ -68,10 +71,11 @@ public final class OutageTable {
 			// listener; archiver stuck, tablespace full, read-only.
 			row(Sign.NO_DATABASE,
 					state(".*").and(message("^ORA-(00018|00020|01017|0103[34]|01089|01090|1251[469]|12520|12528):"))),
-			row(Sign.NO_WRITES, state(".*").and(message("^ORA-(00257|0165[34]|01688|01691|16000):"))),
+			row(Sign.NO_WRITES, state(".*").and(message("^ORA-(00257|0165[34]|01688|01691):"))),
+			row(Sign.READ_ONLY_SERVER, state(".*").and(message("^ORA-16000:"))),
 			// H2 (ErrorCode): opened by another process, connection broken, database
 			// closed, shutdown, exclusive mode; read-only.
-			row(Sign.NO_DATABASE, state("90020|90067|90098|90121|90135")), row(Sign.NO_WRITES, state("90097")),
+			row(Sign.NO_DATABASE, state("90020|90067|90098|90121|90135")), row(Sign.READ_ONLY_SERVER, state("90097")),
 			// Pools. Hikari gives its timeout the state of the last attempt to connect.
 			row(Sign.NO_DATABASE,
 					state(".*").and(message("Connection is not available, request timed out"
@@ -234,8 +238,11 @@ public final class OutageTable {
 		/** Spring blames the resource. Counts unless an SQL state says otherwise. */
 		RESOURCE_FAILURE,
 
-		/** The database is full or read-only. */
+		/** The database is full. */
 		NO_WRITES,
+
+		/** The database is read-only. */
+		READ_ONLY_SERVER,
 
 		/** The same, unless the application has asked for a read-only transaction. */
 		READ_ONLY,

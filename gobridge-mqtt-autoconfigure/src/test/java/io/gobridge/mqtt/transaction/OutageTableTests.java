@@ -28,6 +28,8 @@ class OutageTableTests {
 	@ParameterizedTest
 	@CsvSource(textBlock = """
 			25006, 0, cannot execute INSERT in a read-only transaction, true
+			S1009, 0, Connection is read-only. Queries leading to data modification are not allowed, true
+			S1009, 0, Parameter index out of range, false
 			28P01, 0, password authentication failed, true
 			3D000, 0, 'pool - Connection is not available, request timed out after 30000ms', true
 			3D000, 0, database does not exist, false

@@ -290,9 +290,21 @@ public final class CallRunner {
 		return running.returned(stage);
 	}
 
-	private static void report(List<RoutedDelivery> deliveries, Outcome outcome, @Nullable CompletionStage<?> stage,
+	private void report(List<RoutedDelivery> deliveries, Outcome outcome, @Nullable CompletionStage<?> stage,
 			@Nullable Throwable failure) {
-		RoutedDelivery.abortOnError(deliveries, () -> outcome.ended(stage, failure));
+		RoutedDelivery.abortOnError(deliveries, () -> {
+			outcome.ended(stage, failure);
+			tell(failure);
+			if (stage != null) {
+				stage.whenComplete((result, later) -> tell(later));
+			}
+		});
+	}
+
+	private void tell(@Nullable Throwable failure) {
+		if (failure != null) {
+			this.context.ports().failures().accept(failure);
+		}
 	}
 
 	/** Fails if an operator has withdrawn one of the messages just now. */

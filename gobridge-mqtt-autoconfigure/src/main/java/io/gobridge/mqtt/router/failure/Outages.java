@@ -30,6 +30,7 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
+import io.gobridge.mqtt.transaction.ReadOnlyConnections;
 
 /**
  * Whether one route waits for a dependency that is unavailable, and for how long. The
@@ -168,7 +169,8 @@ public final class Outages {
 		String reason = "route '" + this.route.id() + "' waits for a dependency that " + state
 				+ OutageFailures.describeWithoutText(failure);
 		String remedy = "Restore the dependency; the route resumes by itself. Its messages wait "
-				+ (inInbox ? "in the inbox. " : "at the broker, up to its queue limit. ") + Runbook.OUTAGE;
+				+ (inInbox ? "in the inbox. " : "at the broker, up to its queue limit. ")
+				+ (DatabaseFailures.isReadOnly(failure) ? ReadOnlyConnections.REMEDY + " " : "") + Runbook.OUTAGE;
 		String text = OutageFailures.text(failure);
 		return () -> this.degradations.begin(Degradation.Reason.OUTAGE, this.route.id(), reason, remedy, text);
 	}

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.router.support;
 
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.router.ReceiveObservations;
@@ -26,10 +27,22 @@ import org.jspecify.annotations.Nullable;
  * @param retryLater keeps what is to be handled again later, or {@code null} if that is
  * not possible
  * @param ours whether this instance may use the session
+ * @param failures is told of each failed call of a handler
  */
 public record RouterPorts(RecoveryRequests recovery, OrphanListener orphans, ReceiveObservations observations,
 		@Nullable DeadLetterStore deadLetters, @Nullable DeadLetterStore reserveDeadLetters,
 		DeadLetterListener deadLetterListener, Degradations degradations, Executor callers, ReplyIntake replies,
-		ErrorReplies errorReplies, @Nullable RetryLater retryLater, BooleanSupplier ours) {
+		ErrorReplies errorReplies, @Nullable RetryLater retryLater, BooleanSupplier ours,
+		Consumer<Throwable> failures) {
+
+	/** For a router whose failures nobody watches. */
+	public RouterPorts(RecoveryRequests recovery, OrphanListener orphans, ReceiveObservations observations,
+			@Nullable DeadLetterStore deadLetters, @Nullable DeadLetterStore reserveDeadLetters,
+			DeadLetterListener deadLetterListener, Degradations degradations, Executor callers, ReplyIntake replies,
+			ErrorReplies errorReplies, @Nullable RetryLater retryLater, BooleanSupplier ours) {
+		this(recovery, orphans, observations, deadLetters, reserveDeadLetters, deadLetterListener, degradations,
+				callers, replies, errorReplies, retryLater, ours, (failure) -> {
+				});
+	}
 
 }
