@@ -27,7 +27,7 @@ public final class TcpTap implements AutoCloseable {
 
 	private final Gate toClient = new Gate();
 
-	private final int target;
+	private volatile int target;
 
 	private volatile Predicate<Direction> dropped = (direction) -> false;
 
@@ -110,6 +110,14 @@ public final class TcpTap implements AutoCloseable {
 		List<TappedConnection> ending = List.copyOf(this.connections);
 		ending.forEach(TappedConnection::endBehindRecord);
 		await("the broker's close").until(() -> ending.stream().noneMatch(TappedConnection::isOpen));
+	}
+
+	/**
+	 * Leads new connections elsewhere, as a changed DNS record does. Open ones stay.
+	 * @param port the port on loopback
+	 */
+	public void redirect(int port) {
+		this.target = port;
 	}
 
 	/**

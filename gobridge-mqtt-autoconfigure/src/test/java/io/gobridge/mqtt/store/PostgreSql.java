@@ -83,6 +83,26 @@ public final class PostgreSql implements AutoCloseable {
 		return server;
 	}
 
+	/**
+	 * Starts a private server as an asynchronous streaming standby.
+	 * @param primaryPort the port of a private server, or of a relay to it
+	 * @return the standby, which is read-only
+	 */
+	public static PostgreSql startStandby(int primaryPort) {
+		PostgreSql standby = new PostgreSql(createDirectory(), Ports.free(), FIRST_DATABASE);
+		runAsOwner("pg_basebackup", "-D", standby.data(), "-h", "127.0.0.1", "-p", String.valueOf(primaryPort), "-U",
+				"app", "--write-recovery-conf", "--checkpoint=fast", "--no-sync");
+		standby.startAgain();
+		return standby;
+	}
+
+	/**
+	 * Makes a standby the primary, with what it has received.
+	 */
+	public void promote() {
+		runAsOwner("pg_ctl", "-D", data(), "-w", "-t", "60", "promote");
+	}
+
 	private static synchronized Path template() {
 		if (template == null) {
 			Path directory = createDirectory();

@@ -91,6 +91,16 @@ final class Devices implements AutoCloseable {
 		send(COUNT - 1, MachineApplication.FATAL);
 	}
 
+	/** Publishes a mark of some bytes. */
+	synchronized void sendLarge(int size) {
+		send("marks", 1, "x".repeat(size));
+	}
+
+	/** Publishes what no route can read. */
+	synchronized void sendUnreadable() {
+		send("readings/0", 1, "unreadable");
+	}
+
 	private void send(int device, int number) {
 		send("readings/" + device, (device < this.qos0Devices) ? 0 : 1,
 				"{\"device\":%d,\"number\":%d}".formatted(device, number));
@@ -112,7 +122,7 @@ final class Devices implements AutoCloseable {
 	/** Lets the readings of some time go out at full size, and by default none. */
 	void continueFor(Duration time) {
 		long target = this.next + time.toSeconds() * RATE;
-		await("the readings of " + time).until(() -> !EventSize.FULL || this.next >= target);
+		await("the readings of " + time).until(() -> !EventSize.FULL || !this.publishing || this.next >= target);
 	}
 
 	/** Ends the steady load, and fails unless the broker has accepted all of it. */

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.application.replicas;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ final class Machine implements AutoCloseable {
 	private final ChildProcess process;
 
 	/** Starts it, with its log beside the directory. */
-	Machine(Path directory, String member, List<String> arguments) {
+	Machine(Path directory, String member, String classPath, List<String> arguments) {
 		this.member = member;
 		this.directory = directory;
 		try {
@@ -35,8 +36,7 @@ final class Machine implements AutoCloseable {
 				"--gobridge.mqtt.store.path=" + directory, "--member=" + member));
 		all.addAll(arguments);
 		this.process = ChildProcess.start(List.of(),
-				List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-cp",
-						System.getProperty("java.class.path")),
+				List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-cp", classPath),
 				ProcessBuilder.Redirect.to(Path.of(directory + ".log").toFile()), MachineApplication.class,
 				all.toArray(String[]::new));
 	}
@@ -63,6 +63,37 @@ final class Machine implements AutoCloseable {
 
 	Machine awaitMark(String mark) {
 		return awaitAnswer("mark", mark);
+	}
+
+	/** Uses a connection of the pool, as a request to the application would. */
+	void query() {
+		awaitAnswer("query", "true");
+	}
+
+	/** Returns once the pause is stored. */
+	void pause(String route) {
+		ask("pause " + route);
+	}
+
+	void resume(String route) {
+		ask("resume " + route);
+	}
+
+	boolean hasPaused(String route) {
+		return ask("state " + route).equals("PAUSED");
+	}
+
+	long losses(String kind) {
+		return Long.parseLong(ask("losses " + kind));
+	}
+
+	List<String> log() {
+		try {
+			return Files.readAllLines(Path.of(toString()), StandardCharsets.ISO_8859_1);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
 	}
 
 	private Machine awaitAnswer(String question, String part) {

@@ -8,9 +8,13 @@ import java.nio.charset.StandardCharsets;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.actuate.MqttSessionParts;
 import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
+import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.route.MqttRoute;
+import io.gobridge.mqtt.route.RouteRegistration;
+import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.MqttSession;
 
@@ -24,6 +28,7 @@ import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.Environment;
+import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
@@ -54,11 +59,32 @@ class MachineApplication {
 				case "readiness" -> availability.getReadinessState();
 				case "problems" -> session.snapshot().degradations().stream().map(Degradation::reason).toList();
 				case "mark" -> routes.mark;
-				default -> throw new IllegalArgumentException(question);
+				case "query" -> routes.query();
+				default -> operate(context.getBean(SessionEngines.class).parts().get(0), question.split(" "));
 			});
 		}
 		// The test has ended without stopping it.
 		Runtime.getRuntime().halt(1);
+	}
+
+	/** Takes a verb and what it applies to. */
+	private static Object operate(MqttSessionParts parts, String[] words) {
+		return switch (words[0]) {
+			case "pause" -> parts.pauses().pausePersistently(route(parts, words[1])).join();
+			case "resume" -> parts.pauses().resume(words[1]).join();
+			case "state" -> route(parts, words[1]).state();
+			case "losses" -> parts.losses()
+				.all()
+				.stream()
+				.filter((tally) -> tally.kind().name().equals(words[1]))
+				.mapToLong(Losses.Tally::count)
+				.sum();
+			default -> throw new IllegalArgumentException(words[0]);
+		};
+	}
+
+	private static RouteRegistration route(MqttSessionParts parts, String id) {
+		return parts.registry().find(id);
 	}
 
 	record Reading(int device, int number) {
@@ -94,6 +120,16 @@ class MachineApplication {
 		@MqttRoute(id = "marks", topic = "marks")
 		void mark(String mark) {
 			this.mark = mark;
+		}
+
+		private boolean query() {
+			try {
+				this.jdbc.execute("select 1");
+				return true;
+			}
+			catch (DataAccessException ex) {
+				return false;
+			}
 		}
 
 		private void insert(String table, Reading reading) {

@@ -7,10 +7,10 @@ record ReadingTable(JdbcTemplate jdbc, String name) {
 
 	private static final String OUT_OF_ORDER = """
 			select count(*) from (
-				select number, lag(number) over (partition by member, device order by position) as before
+				select number, lag(number) over (partition by member, device order by position) as previous
 				from (select member, device, number, min(position) as position from %s
 					where number >= ? and number < ? group by member, device, number) as first_copies) as pairs
-			where number < before""";
+			where number < previous""";
 
 	private static final String LONGEST_PAUSE = """
 			select coalesce(extract(epoch from max(pause)), 0) from (
@@ -23,6 +23,12 @@ record ReadingTable(JdbcTemplate jdbc, String name) {
 		return new ReadingTable(jdbc, name);
 	}
 
+	/** It has no times, and so no {@link #longestPause}. */
+	static ReadingTable createOnMariaDb(JdbcTemplate jdbc, String name) {
+		jdbc.execute("create table " + name + " (position serial, member text, device int, number int, key (number))");
+		return new ReadingTable(jdbc, name);
+	}
+
 	/** How many different readings from a number on it has. */
 	int readings(int from) {
 		return count("distinct number", from, Integer.MAX_VALUE);
@@ -30,7 +36,7 @@ record ReadingTable(JdbcTemplate jdbc, String name) {
 
 	/** How many pairs of member and device have a reading from a number on. */
 	int sources(int from) {
-		return count("distinct (member, device)", from, Integer.MAX_VALUE);
+		return count("distinct concat(member, ' ', device)", from, Integer.MAX_VALUE);
 	}
 
 	int missing(int from, int to) {

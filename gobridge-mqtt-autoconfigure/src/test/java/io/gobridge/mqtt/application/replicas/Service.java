@@ -6,6 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.broker.TestBroker;
@@ -27,29 +29,48 @@ final class Service implements AutoCloseable {
 
 	final TestBroker broker;
 
-	/** The application's. */
-	final PostgreSql database = PostgreSql.start();
+	/** The application's, or {@code null} with a {@link ReplicatedDatabase}. */
+	final PostgreSql database;
 
-	final ReadingTable plain = ReadingTable.create(new JdbcTemplate(this.database.dataSource()), "plain");
+	final ReadingTable plain;
 
-	final ReadingTable deduplicated = ReadingTable.create(this.plain.jdbc(), "deduplicated");
+	final ReadingTable deduplicated;
 
 	final Path logs;
 
 	private final List<Machine> machines = new ArrayList<>();
 
-	/** Of inbox, lease and dead letters. */
-	private PostgreSql store = this.database;
+	/** Of inbox, lease and dead letters, if that is not the application's. */
+	private PostgreSql store;
 
-	private int databasePort = port(this.database);
+	private String url;
 
-	private String parameters = "";
+	/** That of the machines that start from now on. */
+	String classPath = System.getProperty("java.class.path");
 
 	/** The number of the first reading of the next event. */
 	int nextReading;
 
 	Service(String name, TestBroker broker) {
+		this(name, broker, PostgreSql.start());
+	}
+
+	private Service(String name, TestBroker broker, PostgreSql database) {
+		this(name, broker, database, (table) -> ReadingTable.create(new JdbcTemplate(database.dataSource()), table));
+		connectDirectly();
+	}
+
+	/** The caller closes the database. */
+	Service(String name, TestBroker broker, ReplicatedDatabase database) {
+		this(name, broker, null, database::createTable);
+		this.url = database.url();
+	}
+
+	private Service(String name, TestBroker broker, PostgreSql database, Function<String, ReadingTable> tables) {
 		this.broker = broker;
+		this.database = database;
+		this.plain = tables.apply("plain");
+		this.deduplicated = tables.apply("deduplicated");
 		try {
 			this.logs = Files.createTempDirectory(Files.createDirectories(Path.of("target", "replicas")), name + "-")
 				.toAbsolutePath();
@@ -70,8 +91,7 @@ final class Service implements AutoCloseable {
 
 	/** Lets the machines that start from now on reach the database through a proxy. */
 	void connectThrough(int port, String urlParameters) {
-		this.databasePort = port;
-		this.parameters = urlParameters;
+		this.url = url(port) + urlParameters;
 	}
 
 	void connectDirectly() {
@@ -79,23 +99,25 @@ final class Service implements AutoCloseable {
 	}
 
 	/** Starts a machine, and does not wait for it. */
-	Machine start(String member) {
-		List<String> arguments = new ArrayList<>(List.of("--spring.application.name=meters",
-				"--spring.datasource.url=" + url(this.databasePort) + this.parameters,
-				"--spring.datasource.username=app", "--gobridge.mqtt.url=" + this.broker.url(),
-				"--gobridge.mqtt.jdbc.initialize-schema=always"));
+	Machine start(String member, String... further) {
+		List<String> arguments = new ArrayList<>(
+				List.of("--spring.application.name=meters", "--spring.datasource.url=" + this.url,
+						"--gobridge.mqtt.url=" + this.broker.url(), "--gobridge.mqtt.jdbc.initialize-schema=always"));
 		arguments.addAll(member.equals(ONLY) ? List.of("--group=")
 				: List.of("--group=meters", "--gobridge.mqtt.client-id=" + member));
-		if (this.store != this.database) {
+		arguments.add("--spring.datasource.username=" + (this.url.startsWith("jdbc:postgresql") ? "app" : "root"));
+		arguments.addAll(List.of(further));
+		if (this.store != null) {
 			arguments.addAll(
 					List.of("--gobridge.mqtt.jdbc.url=" + url(port(this.store)), "--gobridge.mqtt.jdbc.username=app"));
 		}
-		Machine machine = new Machine(this.logs.resolve("machine-" + this.machines.size()), member, arguments);
+		Machine machine = new Machine(this.logs.resolve("machine-" + this.machines.size()), member, this.classPath,
+				arguments);
 		this.machines.add(machine);
 		return machine;
 	}
 
-	private static String url(int port) {
+	static String url(int port) {
 		return "jdbc:postgresql://127.0.0.1:" + port + "/postgres";
 	}
 
@@ -164,23 +186,23 @@ final class Service implements AutoCloseable {
 
 	/** The sum of the lease numbers, which each takeover raises. */
 	int tenures() {
-		return new JdbcTemplate(this.store.dataSource())
-			.queryForObject("select sum(lease_number) from gobridge_session_lease", Integer.class);
+		return storeJdbc().queryForObject("select sum(lease_number) from GOBRIDGE_SESSION_LEASE", Integer.class);
 	}
 
 	/** The route and the error code of each. */
 	List<String> deadLetters() {
-		return new JdbcTemplate(this.store.dataSource()).queryForList(
-				"select concat(route, ' ', error_code) from gobridge_dead_letter order by failed_at", String.class);
+		return storeJdbc().queryForList(
+				"select concat(route, ' ', error_code) from GOBRIDGE_DEAD_LETTER order by failed_at", String.class);
+	}
+
+	private JdbcTemplate storeJdbc() {
+		return (this.store != null) ? new JdbcTemplate(this.store.dataSource()) : this.plain.jdbc();
 	}
 
 	@Override
 	public void close() {
 		this.machines.forEach(Machine::close);
-		this.database.close();
-		if (this.store != this.database) {
-			this.store.close();
-		}
+		Stream.of(this.database, this.store).filter(Objects::nonNull).forEach(PostgreSql::close);
 		this.broker.close();
 	}
 

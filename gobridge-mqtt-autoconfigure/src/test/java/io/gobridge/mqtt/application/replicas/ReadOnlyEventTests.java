@@ -1,0 +1,44 @@
+package io.gobridge.mqtt.application.replicas;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.store.EnabledIfPostgreSql;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import static io.gobridge.mqtt.application.replicas.Service.ONLY;
+
+/**
+ * For a while, the database's address leads to a standby, in either {@link EventSize}.
+ * The connections that a pool has opened then stay there.
+ */
+@EnabledIfMosquitto
+@EnabledIfPostgreSql
+@Timeout(value = 1, unit = TimeUnit.HOURS)
+@Tag("slow")
+class ReadOnlyEventTests {
+
+	@Test
+	void newConnectionsAreReadOnlyForAWhileAndStaySo() {
+		try (StreamingPostgreSql database = new StreamingPostgreSql();
+				Service service = new Service("read-only", MosquittoBroker.run(), database)) {
+			Machine leader = service.scaleTo(1, ONLY);
+			int standby = Service.port(database.catchUp());
+			try (Event event = Event.begin("read-only connections", service)) {
+				database.link.redirect(standby);
+				database.link.cutAll();
+				int later = event.devices.next();
+				leader.awaitLapse();
+				leader.query();
+				event.devices.continueFor(Duration.ofSeconds(10));
+				database.link.redirect(database.primaryPort());
+				event.assertNothingLostOrDoubledFrom(later);
+			}
+		}
+	}
+
+}

@@ -1,0 +1,105 @@
+package io.gobridge.mqtt.application.replicas;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import io.gobridge.mqtt.broker.TcpTap;
+import io.gobridge.mqtt.store.PostgreSql;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+
+import static io.gobridge.mqtt.application.replicas.EventSize.await;
+
+/** PostgreSQL with a streaming standby, whose replication a relay can hold back. */
+final class StreamingPostgreSql extends ReplicatedDatabase {
+
+	private final List<PostgreSql> servers = new ArrayList<>();
+
+	private final DelegatingDataSource current;
+
+	private PostgreSql primary;
+
+	private PostgreSql standby;
+
+	private TcpTap relay;
+
+	StreamingPostgreSql() {
+		this(PostgreSql.start());
+	}
+
+	private StreamingPostgreSql(PostgreSql primary) {
+		super(Service.port(primary));
+		this.primary = primary;
+		this.servers.add(primary);
+		this.current = new DelegatingDataSource(primary.dataSource());
+	}
+
+	@Override
+	String url() {
+		return Service.url(this.link.port());
+	}
+
+	@Override
+	ReadingTable createTable(String name) {
+		return ReadingTable.create(new JdbcTemplate(this.current), name);
+	}
+
+	int primaryPort() {
+		return Service.port(this.primary);
+	}
+
+	/** Returns the standby once it has what has been committed so far. */
+	PostgreSql catchUp() {
+		if (this.standby == null) {
+			this.relay = TcpTap.to(Service.port(this.primary));
+			this.standby = PostgreSql.startStandby(this.relay.port());
+			this.servers.add(this.standby);
+		}
+		this.relay.resume();
+		String position = new JdbcTemplate(this.current).queryForObject("select pg_current_wal_lsn()", String.class);
+		JdbcTemplate jdbc = new JdbcTemplate(this.standby.dataSource());
+		await("the standby")
+			.until(() -> jdbc.queryForObject("select pg_last_wal_replay_lsn() >= ?::pg_lsn", Boolean.class, position));
+		return this.standby;
+	}
+
+	@Override
+	void lag() {
+		catchUp();
+		holdReplication();
+	}
+
+	void holdReplication() {
+		this.relay.stall();
+	}
+
+	@Override
+	void promote() {
+		this.primary.close();
+		promoteBesidePrimary();
+	}
+
+	/** The connections of the applications still lead to the old primary. */
+	void promoteBesidePrimary() {
+		// Closing alone would forward what was held back.
+		this.relay.refuse();
+		this.relay.cutAll();
+		this.relay.close();
+		this.standby.promote();
+		this.primary = this.standby;
+		this.standby = null;
+		this.current.setTargetDataSource(this.primary.dataSource());
+		this.link.redirect(Service.port(this.primary));
+	}
+
+	@Override
+	public void close() {
+		super.close();
+		if (this.relay != null) {
+			this.relay.close();
+		}
+		this.servers.forEach(PostgreSql::close);
+	}
+
+}
