@@ -201,6 +201,14 @@ final class HandlingRules {
 		excuse(this.leftToJournal);
 	}
 
+	/** The routes continue from the progress of any earlier moment. */
+	void wentBack() {
+		excuse(new ArrayList<>(this.called));
+		this.begunInProcess.clear();
+		this.newestInProcess.clear();
+		this.left.clear();
+	}
+
 	void crashed() {
 		excuse(this.inProgress);
 		this.dependOnJournal.addAll(this.recent);

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
 
+import io.gobridge.mqtt.replica.LaggingStandby;
 import io.gobridge.mqtt.replica.StoredInbox;
 import io.gobridge.mqtt.replica.StoredInbox.Tenure;
 import io.gobridge.mqtt.store.DatabaseKind;
@@ -23,6 +24,11 @@ final class InboxDatabase implements AutoCloseable {
 	/** Of the running process, or of the last. */
 	private Tenure tenure;
 
+	private Runnable stop;
+
+	/** Whether the leader renews its lease now and then. */
+	boolean renews;
+
 	InboxDatabase(DatabaseKind kind, long seed, Runnable atStatement) {
 		this.rows = new StoredInbox(kind);
 		this.random = new Random(seed);
@@ -35,9 +41,34 @@ final class InboxDatabase implements AutoCloseable {
 	 * @param stop stops its handlers, as the engine does when the tenure is over
 	 */
 	Path lead(Runnable stop) {
-		this.tenure = this.rows.takeOver();
-		this.tenure.stopWith(stop);
-		return this.tenure.directory();
+		this.stop = stop;
+		return begin(this.rows.takeOver());
+	}
+
+	Path leadAgain() {
+		return begin(this.rows.takeAgain());
+	}
+
+	private Path begin(Tenure next) {
+		this.tenure = next;
+		next.stopWith(this.stop);
+		return next.directory();
+	}
+
+	LaggingStandby standby() {
+		return new LaggingStandby(this.rows);
+	}
+
+	boolean isAheadOf(LaggingStandby standby) {
+		return standby.isBehind(this.tenure);
+	}
+
+	boolean wentBack() {
+		return this.tenure.wentBack();
+	}
+
+	void renew() {
+		this.tenure.renew();
 	}
 
 	void takeLease() {
@@ -54,6 +85,12 @@ final class InboxDatabase implements AutoCloseable {
 	/** Gives the thread of the volume a turn, now and then. */
 	void mayWriteBack() {
 		int choice = this.random.nextInt(40);
+		if (this.tenure.isOver()) {
+			return;
+		}
+		if (choice == 4 && this.renews) {
+			renew();
+		}
 		if (choice < 4) {
 			this.tenure.writeBack();
 		}

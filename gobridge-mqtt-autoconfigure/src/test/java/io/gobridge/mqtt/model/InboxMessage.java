@@ -47,6 +47,9 @@ final class InboxMessage {
 
 	boolean sent;
 
+	/** Whether it was sent while the inbox was being opened again. */
+	boolean postponed;
+
 	/** The handlers for which an operator has skipped or discarded its only copy. */
 	final Set<DeployedHandler> skippedFor = new HashSet<>();
 

@@ -35,6 +35,8 @@ import io.gobridge.mqtt.router.support.ReplyIntake;
 import io.gobridge.mqtt.router.support.RouterPorts;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.router.support.RouterStatistics;
+import io.gobridge.mqtt.runtime.Loss;
+import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.BareConnection;
 import io.gobridge.mqtt.session.ConnAck;
@@ -69,6 +71,8 @@ final class InboxProcess {
 
 	private final boolean preset;
 
+	private final Losses losses = Losses.unobserved();
+
 	private final Deque<Runnable> disk = new ArrayDeque<>();
 
 	private @Nullable DefaultMqttRouteRegistry registry;
@@ -84,7 +88,7 @@ final class InboxProcess {
 		this.degradations = new Degradations("model", clock);
 		RouterSettings.Retry retry = new RouterSettings.Retry(setup.maxRetries(), Duration.ofMillis(500), 2.0, GRACE,
 				List.of(HandlerFaults.NotRetryableException.class), List.of());
-		RouterSettings.Inbox inbox = this.preset ? new RouterSettings.Inbox(true, 1 << 20, false, 0, true, true)
+		RouterSettings.Inbox inbox = this.preset ? new RouterSettings.Inbox(true, 1 << 20, false, 0, true, true, false, null, false, 64L << 20)
 				: new RouterSettings.Inbox(true, 1 << 20, false);
 		RouterSettings settings = new RouterSettings("model", true, WINDOW, Long.MAX_VALUE, AckOrder.RECEIVED,
 				OnFailure.DEAD_LETTER, GRACE, retry, Integer.MAX_VALUE, GRACE, false, false, setup.newMemory(), inbox,
@@ -95,7 +99,7 @@ final class InboxProcess {
 		}, this.degradations, Runnable::run, ReplyIntake.NONE, ErrorReplies.NONE, null, () -> true);
 		Executor executor = this.preset ? this.threads : this.lanes::add;
 		this.router = new Router(settings, new LaneSettings(executor, WINDOW, 4, 1), this.loop,
-				new SleeplessClock(clock, this.threads), ports);
+				new SleeplessClock(clock, this.threads), ports, this.losses);
 	}
 
 	/**
@@ -232,10 +236,22 @@ final class InboxProcess {
 		}
 		this.router.stop();
 		this.threads.end();
+		finishFileWork();
+		this.loop.close();
+	}
+
+	void finishFileWork() {
 		while (!this.disk.isEmpty()) {
 			runNext(this.disk);
 		}
-		this.loop.close();
+	}
+
+	void reopen(Path directory) {
+		this.router.reopenInbox(directory, this.disk::add);
+	}
+
+	long lostInFailovers() {
+		return this.losses.count(Loss.FAILOVER);
 	}
 
 	List<String> reported(Degradation.Reason reason) {

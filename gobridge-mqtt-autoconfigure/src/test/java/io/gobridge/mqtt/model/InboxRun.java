@@ -11,6 +11,7 @@ import java.util.Deque;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -75,6 +76,8 @@ final class InboxRun implements HandlerCalls.Host {
 	/** Has the inbox if it is there, and the volume then stays empty. */
 	private final @Nullable InboxDatabase database;
 
+	private final @Nullable Failovers failovers;
+
 	private final FailingLetterStore letters = new FailingLetterStore(this::keep, this.eventsOfStep::add);
 
 	private final List<InboxMessage> messages = new ArrayList<>();
@@ -125,8 +128,8 @@ final class InboxRun implements HandlerCalls.Host {
 
 	private boolean damageReported;
 
-	private InboxRun(@Nullable DatabaseKind kind, long seed, boolean preset, boolean skips, InboxFiles files,
-			Violations violations, Map<InboxEvent, Long> counters) throws IOException {
+	private InboxRun(@Nullable DatabaseKind kind, long seed, boolean preset, boolean skips, boolean failsOver,
+			InboxFiles files, Violations violations, Map<InboxEvent, Long> counters) throws IOException {
 		this.random = new Random(seed * 0x9E3779B97F4A7C15L);
 		this.violations = violations;
 		this.counters = counters;
@@ -134,8 +137,12 @@ final class InboxRun implements HandlerCalls.Host {
 		this.rules = new HandlingRules(violations, this::count);
 		this.volume = new InboxVolume(files.directory(), this.random, violations,
 				() -> reachMoment(InboxEvent.KILL_AT_DISK_OPERATION));
-		this.database = (kind != null)
-				? new InboxDatabase(kind, seed, () -> reachMoment(InboxEvent.KILL_AT_DISK_OPERATION)) : null;
+		this.database = (kind != null) ? new InboxDatabase(kind, seed, this::reachStatement) : null;
+		this.failovers = failsOver
+				? new Failovers(this.database, seed, this.messages, violations, this::count, this::wentBack) : null;
+		if (failsOver) {
+			this.database.renews = seed % 2 == 0;
+		}
 		// Other runs seldom reach the maximum size before the end of their volume.
 		boolean bulky = seed % 20 == 0;
 		if (bulky) {
@@ -145,9 +152,10 @@ final class InboxRun implements HandlerCalls.Host {
 		this.largestPayload = bulky ? 60_000 : Deployment.pick(List.of(400, 4000, 12_000, 20_000), this.random);
 		this.faults.percent = Deployment.pick(List.of(0, 5, 30), this.random);
 		this.setup = preset ? InboxSetup.withPreset(this.random, this.largestPayload <= 400) : InboxSetup.PLAIN;
-		// A skip ends retries early, and its call runs beside later ones.
-		this.isolation = new IsolationRules(skips ? new Violations(false) : violations, this::count, this.clock,
-				this.setup.maxRetries(), () -> this.volume.faults.failedReads() > 0);
+		// A skip ends retries early, and its call runs beside later ones. So does a
+		// recovery.
+		this.isolation = new IsolationRules((skips || failsOver) ? new Violations(false) : violations, this::count,
+				this.clock, this.setup.maxRetries(), () -> this.volume.faults.failedReads() > 0);
 		this.calls = new HandlerCalls(this, violations, this.rules, preset ? this.isolation : null, this.faults);
 		this.requests = new BacklogRequests(this, this.deployment, this.rules, violations, this::messageOf);
 		violations.trace(this.setup);
@@ -165,7 +173,8 @@ final class InboxRun implements HandlerCalls.Host {
 		Violations violations = new Violations(tracing);
 		try (InboxFiles files = new InboxFiles()) {
 			boolean skips = script.stream().anyMatch((step) -> step.action().isOfOperator());
-			InboxRun run = new InboxRun(kind, seed, preset, skips, files, violations, counters);
+			boolean failsOver = script.stream().anyMatch((step) -> step.action() == InboxStep.Action.FAIL_OVER);
+			InboxRun run = new InboxRun(kind, seed, preset, skips, failsOver, files, violations, counters);
 			try {
 				run.play(script);
 			}
@@ -282,6 +291,8 @@ final class InboxRun implements HandlerCalls.Host {
 	private void takeInProcess(InboxStep.Action action) {
 		switch (action) {
 			case PUBLISH -> publish();
+			case STALL_STANDBY -> Optional.ofNullable(this.failovers).ifPresent(Failovers::stallSoon);
+			case FAIL_OVER -> this.failovers.failOverSoon();
 			case WORK -> runTasks(Integer.MAX_VALUE);
 			case RUN_SOME_TASKS -> runTasks(1 + this.random.nextInt(6));
 			case COMPLETE_CALLS -> this.calls.complete(1 + this.random.nextInt(12));
@@ -478,6 +489,7 @@ final class InboxRun implements HandlerCalls.Host {
 				this.process.receive(message.send(), 0);
 			}
 			else {
+				message.postponed = this.failovers != null && this.failovers.suspend();
 				this.inFlight.put(message.number + 1, message);
 				this.process.receive(message.send(), message.number + 1);
 			}
@@ -568,7 +580,8 @@ final class InboxRun implements HandlerCalls.Host {
 			if (this.database != null) {
 				this.database.mayWriteBack();
 			}
-			if (!this.process.runTask(this.random)) {
+			recover(false);
+			if (!this.process.runTask(this.random) && !recover(true)) {
 				idle();
 				return;
 			}
@@ -578,12 +591,41 @@ final class InboxRun implements HandlerCalls.Host {
 		}
 	}
 
+	private boolean recover(boolean idle) {
+		return this.failovers != null && !this.killed && this.failovers.advance(idle);
+	}
+
+	private boolean isUnrecovered() {
+		return this.failovers != null && this.failovers.isUnrecovered();
+	}
+
+	private void wentBack() {
+		this.rules.wentBack();
+		this.calls.processEnded();
+		// A frame may have been stored although its answer was lost.
+		this.inFlight.values().stream().filter((message) -> !message.postponed).forEach((message) -> message.resends++);
+	}
+
+	private void reachStatement() {
+		if (this.failovers != null && !this.killed) {
+			this.failovers.reachStatement();
+		}
+		reachMoment(InboxEvent.KILL_AT_DISK_OPERATION);
+	}
+
+	/** A handler waits, and the tenure is over. */
+	private void tenureEnded(Router router) {
+		if (this.failovers == null || this.killed || !this.failovers.suspend()) {
+			router.stop();
+		}
+	}
+
 	private void idle() {
 		if (!this.calls.isBusy()) {
 			this.rules.idle();
 		}
 		boolean writes = this.healthyTicks >= 0 && this.volume.failedWrites() == this.failedWrites;
-		if (this.preset && writes && this.process.reported(Reason.INBOX_BLOCKED).isEmpty()) {
+		if (this.preset && writes && !isUnrecovered() && this.process.reported(Reason.INBOX_BLOCKED).isEmpty()) {
 			confirmQos0(this.process);
 		}
 	}
@@ -626,7 +668,7 @@ final class InboxRun implements HandlerCalls.Host {
 	}
 
 	private void kill(InboxEvent moment) {
-		if (this.process != null) {
+		if (this.process != null && !isUnrecovered()) {
 			this.violations.trace(moment, ": ", this.volume);
 			this.killed = true;
 			this.eventsOfStep.add(moment);
@@ -651,10 +693,17 @@ final class InboxRun implements HandlerCalls.Host {
 			this.process.close();
 			this.process = null;
 		}
+		leads(null);
 		this.killed = false;
 		this.calls.processEnded();
 		this.inFlight.descendingMap().values().forEach(this.queued::addFirst);
 		this.inFlight.clear();
+	}
+
+	private void leads(@Nullable InboxProcess leader) {
+		if (this.failovers != null) {
+			this.failovers.leads(leader);
+		}
 	}
 
 	/** Returns whether a process runs. */
@@ -672,10 +721,12 @@ final class InboxRun implements HandlerCalls.Host {
 		long failedReads = this.volume.faults.failedReads();
 		long failedOperations = this.volume.failedOperations();
 		try {
-			Path directory = (this.database != null) ? this.database.lead(this.process.router::stop)
+			Router router = this.process.router;
+			Path directory = (this.database != null) ? this.database.lead(() -> tenureEnded(router))
 					: this.volume.directory;
 			this.process.start(directory, this.deployment, this.calls, this::messageOf, this::acknowledged);
 			this.connected = true;
+			leads(this.process);
 		}
 		catch (StoreException | UncheckedIOException ex) {
 			this.violations.trace("refused: ", ex.getMessage());
@@ -693,7 +744,7 @@ final class InboxRun implements HandlerCalls.Host {
 	}
 
 	private void deploy() {
-		if (this.process != null && this.random.nextInt(4) == 0) {
+		if (this.process != null && this.random.nextInt(4) == 0 && !isUnrecovered()) {
 			kill(InboxEvent.KILL_BETWEEN_STEPS);
 		}
 		else if (this.process != null) {
@@ -720,6 +771,9 @@ final class InboxRun implements HandlerCalls.Host {
 		}
 		InboxProcess stopped = this.process;
 		stopped.close();
+		if (this.failovers != null && !this.killed) {
+			this.failovers.finishStop();
+		}
 		this.process = null;
 		if (this.killed) {
 			return;
@@ -776,6 +830,7 @@ final class InboxRun implements HandlerCalls.Host {
 	private void drain() {
 		this.momentsUntilKill = -1;
 		this.faults.end();
+		Optional.ofNullable(this.failovers).ifPresent(Failovers::end);
 		heal(false);
 		// Bad ranges stay, unless they leave nothing of a file that the inbox needs.
 		if (start()) {

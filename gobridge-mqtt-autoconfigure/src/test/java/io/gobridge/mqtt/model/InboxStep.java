@@ -59,6 +59,15 @@ record InboxStep(Action action, int seed) {
 			.toList();
 	}
 
+	/** The same script with a database that loses its last commits now and then. */
+	static List<InboxStep> withFailovers(List<InboxStep> script) {
+		return onDatabase(script).stream().flatMap((step) -> switch (Math.floorMod(step.seed >> 8, 12)) {
+			case 0 -> Stream.of(new InboxStep(Action.STALL_STANDBY, step.seed), step);
+			case 1, 2 -> Stream.of(new InboxStep(Action.FAIL_OVER, step.seed), step);
+			default -> Stream.of(step);
+		}).toList();
+	}
+
 	enum Action {
 
 		PUBLISH(14), WORK(8), RUN_SOME_TASKS(8), COMPLETE_CALLS(4), PASS_TIME(8), PAUSE_OR_RESUME(3), HEAL(4),
@@ -72,7 +81,7 @@ record InboxStep(Action action, int seed) {
 		REGISTER_AGAIN(2),
 
 		// Only where they are inserted.
-		SKIP(0), DISCARD(0), MOVE(0), FAIL_STATEMENTS(0);
+		SKIP(0), DISCARD(0), MOVE(0), FAIL_STATEMENTS(0), STALL_STANDBY(0), FAIL_OVER(0);
 
 		private static final Set<Action> OF_DISK = EnumSet.range(FILL_VOLUME, BREAK_VOLUME);
 
@@ -83,7 +92,7 @@ record InboxStep(Action action, int seed) {
 		}
 
 		boolean isOfOperator() {
-			return this.weight == 0 && this != FAIL_STATEMENTS;
+			return this == SKIP || this == DISCARD || this == MOVE;
 		}
 
 	}

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
 import static java.util.function.UnaryOperator.identity;
@@ -92,6 +93,18 @@ class RandomInboxTests {
 		Set<InboxEvent> faults = EnumSet.range(InboxEvent.FAILED_COMMIT, InboxEvent.LATE_COMMIT);
 		search(kind, true, InboxStep::onDatabase, runs, faults);
 		search(kind, false, (script) -> InboxStep.onDatabase(InboxStep.withOrders(script)), runs, Set.of());
+	}
+
+	@Test
+	void norDoesADatabaseThatLosesItsLastCommits() {
+		search(DatabaseKind.H2, true, InboxStep::withFailovers, 40,
+				EnumSet.range(InboxEvent.FAILOVER, InboxEvent.HANDLER_COMMIT_LOST));
+	}
+
+	@ParameterizedTest
+	@EnumSource(names = { "POSTGRESQL", "MARIADB" })
+	void norDoesAServerThatLosesThem(DatabaseKind kind) {
+		search(kind, true, InboxStep::withFailovers, 4, Set.of(InboxEvent.FAILOVER));
 	}
 
 	private static void search(boolean preset, UnaryOperator<List<InboxStep>> operator, int defaultRuns,

@@ -47,6 +47,8 @@ public final class InboxLog<O extends RecordOwner> {
 
 	long nextSequence = 1;
 
+	long recoveredEnd;
+
 	private @Nullable Segment<O> active;
 
 	/** Ends with a frame whose write has failed, and which may be whole. */
@@ -77,6 +79,14 @@ public final class InboxLog<O extends RecordOwner> {
 
 	public long nextSequence() {
 		return this.nextSequence;
+	}
+
+	/**
+	 * The sequence number behind the last record that it was opened with, finished or not.
+	 * The next record may skip some.
+	 */
+	public long recoveredEnd() {
+		return this.recoveredEnd;
 	}
 
 	/** No later record gets this sequence number, or a lower one. */

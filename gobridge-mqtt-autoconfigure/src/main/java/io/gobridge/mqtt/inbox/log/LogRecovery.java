@@ -82,6 +82,7 @@ public final class LogRecovery<O extends RecordOwner> {
 					"the progress of the routes is lost, so finished messages may be handled again");
 		}
 		this.checkpointEnd = this.log.nextSequence;
+		this.log.recoveredEnd = this.checkpointEnd;
 		Set<Long> all = new TreeSet<>(files);
 		all.addAll(listed.keySet());
 		long last = 0;
@@ -97,6 +98,7 @@ public final class LogRecovery<O extends RecordOwner> {
 			if (segment != null) {
 				this.log.add(segment);
 				last = segment.last;
+				this.log.recoveredEnd = Math.max(this.log.recoveredEnd, last + 1);
 			}
 			else if (known != null && !known.shares.isEmpty() && !files.contains(first)) {
 				this.log.health.missing(known.path, known.unfinishedCount() + " unhandled messages were in it");

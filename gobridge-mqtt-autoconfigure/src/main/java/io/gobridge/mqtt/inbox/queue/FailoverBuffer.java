@@ -55,6 +55,9 @@ public final class FailoverBuffer {
 	/** The sequence number behind the last stored message. */
 	private long end;
 
+	/** The sequence number behind the last message that it no longer has. */
+	private long evictedEnd = Long.MAX_VALUE;
+
 	private boolean recovering;
 
 	private boolean closed;
@@ -78,7 +81,9 @@ public final class FailoverBuffer {
 		this.kept.add(new Kept(sequence, receivedAt, keys, value));
 		this.bytes += OVERHEAD + value.length;
 		while (this.bytes > this.maxBytes) {
-			this.bytes -= OVERHEAD + this.kept.removeFirst().value.length;
+			Kept oldest = this.kept.removeFirst();
+			this.bytes -= OVERHEAD + oldest.value.length;
+			this.evictedEnd = oldest.sequence + 1;
 		}
 	}
 
@@ -104,11 +109,9 @@ public final class FailoverBuffer {
 	 */
 	synchronized List<Unstored> opened(@Nullable SharedVolume volume, long next) {
 		Deque<Unstored> lacking = new ArrayDeque<>(this.unstored);
-		long firstKept = this.end;
 		while (!this.kept.isEmpty() && this.kept.getLast().sequence >= next) {
 			Kept last = this.kept.removeLast();
 			this.bytes -= OVERHEAD + last.value.length;
-			firstKept = last.sequence;
 			MqttDelivery message = MessageCodec.decode(last.value, this.session, last.receivedAt, true);
 			lacking.addFirst(new Unstored(message,
 					message.subscriptionIdentifiers().stream().mapToInt(Integer::intValue).toArray(), last.keys,
@@ -120,7 +123,7 @@ public final class FailoverBuffer {
 							+ "acknowledged messages again, and its routes continue from the progress that the "
 							+ "database has kept.{}",
 					this.session, lacking.stream().filter((message) -> message.intake instanceof Acknowledged).count(),
-					report(next, firstKept, "inbox.failover-buffer had no room for"));
+					report(next, this.evictedEnd, "inbox.failover-buffer had no room for"));
 		}
 		// The renewals of the next tenure count from 0.
 		List<Mark> earlier = this.marks.stream().filter((mark) -> mark.sequence < next).toList();
@@ -130,6 +133,7 @@ public final class FailoverBuffer {
 		this.recovering = false;
 		this.volume = volume;
 		this.end = next;
+		this.evictedEnd = Math.min(this.evictedEnd, next);
 		return List.copyOf(lacking);
 	}
 

@@ -151,6 +151,7 @@ class ConfigurationMetadataTests {
 		table.put("inbox.min-qos", "1");
 		table.put("inbox.store", "embedded");
 		table.put("inbox.route-window", NONE);
+		table.put("inbox.failover-buffer", NONE);
 		table.put("route.transaction-idle-timeout", "0s");
 		table.put("publish.own-connection", "false");
 		table.put("jdbc.url", NONE);
