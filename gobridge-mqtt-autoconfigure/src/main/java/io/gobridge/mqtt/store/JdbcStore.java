@@ -4,8 +4,10 @@ import java.sql.Connection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 import javax.sql.DataSource;
 
@@ -37,7 +39,13 @@ public final class JdbcStore {
 
 	private static final int ATTEMPTS = 8;
 
+	private static final int STATEMENT_SECONDS = 5;
+
 	private final JdbcTransactions transactions;
+
+	private final JdbcTemplate single;
+
+	private final BooleanSupplier selfCommitting;
 
 	private final Executor executor;
 
@@ -51,6 +59,18 @@ public final class JdbcStore {
 	 * @param executor runs what is submitted; its threads wait for the database
 	 */
 	public JdbcStore(DataSource dataSource, Executor executor) {
+		this(dataSource, executor, () -> false);
+	}
+
+	/**
+	 * Creates a store on connections of our own.
+	 * @param selfCommitting whether a statement on them commits by itself, at the
+	 * isolation of the stores
+	 */
+	public JdbcStore(DataSource dataSource, Executor executor, BooleanSupplier selfCommitting) {
+		this.selfCommitting = selfCommitting;
+		this.single = new JdbcTemplate(dataSource, true);
+		this.single.setQueryTimeout(STATEMENT_SECONDS);
 		this.transactions = new JdbcTransactions(dataSource);
 		this.executor = executor;
 		this.failures = new JdbcFailures(dataSource);
@@ -64,11 +84,30 @@ public final class JdbcStore {
 	 * with a {@link StoreException}
 	 */
 	public <T extends @Nullable Object> CompletableFuture<T> submit(Function<JdbcTemplate, T> operation) {
+		return onExecutor(() -> call(operation));
+	}
+
+	/**
+	 * Like {@link #submit}, for one statement or only reads, which may need no
+	 * transaction.
+	 */
+	public <T extends @Nullable Object> CompletableFuture<T> submitStatements(Function<JdbcTemplate, T> statement) {
+		return onExecutor(() -> {
+			try {
+				return this.selfCommitting.getAsBoolean() ? statement.apply(this.single) : call(statement);
+			}
+			catch (DataAccessException ex) {
+				throw this.failures.of(ex);
+			}
+		});
+	}
+
+	private <T extends @Nullable Object> CompletableFuture<T> onExecutor(Supplier<T> operation) {
 		CompletableFuture<T> result = new CompletableFuture<>();
 		try {
 			this.executor.execute(() -> {
 				try {
-					result.complete(call(operation));
+					result.complete(operation.get());
 				}
 				catch (RuntimeException | Error ex) {
 					result.completeExceptionally(ex);
@@ -100,7 +139,7 @@ public final class JdbcStore {
 	public <T extends @Nullable Object> T join(Function<JdbcTemplate, T> operation) {
 		if (this.transactions.current() == null) {
 			// A publish only inserts, so it holds no lock that others wait for.
-			return callWithRetries(operation);
+			return callWithRetries(null, operation);
 		}
 		try {
 			return operation.apply(this.transactions.template());
@@ -126,16 +165,14 @@ public final class JdbcStore {
 	 * @throws StoreException if the database failed
 	 */
 	public <T extends @Nullable Object> T call(Function<JdbcTemplate, T> operation) {
-		return callWithRetries((template) -> {
-			IdleTransactionTimeout.apply(template);
-			return operation.apply(template);
-		});
+		return callWithRetries(IdleTransactionTimeout.OF_STORES, operation);
 	}
 
-	private <T extends @Nullable Object> T callWithRetries(Function<JdbcTemplate, T> operation) {
+	private <T extends @Nullable Object> T callWithRetries(@Nullable IdleTransactionTimeout timeout,
+			Function<JdbcTemplate, T> operation) {
 		for (int attempt = 1;; attempt++) {
 			try {
-				return this.transactions.executeSeparately((template) -> {
+				return this.transactions.executeSeparately(timeout, (template) -> {
 					learnLocation(template);
 					return operation.apply(template);
 				});

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.store;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.function.Function;
 
 import javax.sql.DataSource;
@@ -15,11 +16,13 @@ import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionException;
+import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -29,6 +32,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 public final class JdbcTransactions {
 
 	private static final int TIMEOUT_SECONDS = 30;
+
+	private static final String READ_COMMITTED = "SET TRANSACTION ISOLATION LEVEL READ COMMITTED";
 
 	private final DataSource dataSource;
 
@@ -50,7 +55,6 @@ public final class JdbcTransactions {
 		this.manager = new Manager(this.dataSource);
 		this.template = new JdbcTemplate(this.dataSource, true);
 		this.separate = newTransaction(this.manager);
-		this.separate.setIsolationLevel(TransactionDefinition.ISOLATION_READ_COMMITTED);
 	}
 
 	private static TransactionTemplate newTransaction(JdbcTransactionManager manager) {
@@ -91,13 +95,19 @@ public final class JdbcTransactions {
 	}
 
 	/** Runs an operation in a new transaction, leaving that of the caller untouched. */
-	<T extends @Nullable Object> T executeSeparately(Function<JdbcTemplate, T> operation) {
+	<T extends @Nullable Object> T executeSeparately(@Nullable IdleTransactionTimeout timeout,
+			Function<JdbcTemplate, T> operation) {
 		ApplicationTransaction owner = owner();
 		if (owner != null && owner.hasEndedCleanly()) {
 			// The thread still holds its connection. If all waited for a second one, the
 			// pool would deadlock.
 			try {
-				return withConnection((connection) -> executeOn(connection, operation));
+				return withConnection((connection) -> executeOn(connection, (template) -> {
+					if (timeout != null) {
+						timeout.applyTo(template);
+					}
+					return operation.apply(template);
+				}));
 			}
 			catch (SQLException | DataAccessException | TransactionException ex) {
 				// It may be broken or lead to a replica: continue with another one.
@@ -109,13 +119,40 @@ public final class JdbcTransactions {
 		Object hidden = (holder != null && !holder.isSynchronizedWithTransaction())
 				? TransactionSynchronizationManager.unbindResource(this.dataSource) : null;
 		try {
-			return this.separate.execute((status) -> operation.apply(this.template));
+			return this.separate.execute((status) -> {
+				prepare((JdbcTransactionObjectSupport) ((DefaultTransactionStatus) status).getTransaction(), timeout);
+				return operation.apply(this.template);
+			});
 		}
 		finally {
 			if (hidden != null) {
 				TransactionSynchronizationManager.bindResource(this.dataSource, hidden);
 			}
 		}
+	}
+
+	/** Sets the isolation and the timeout, before the first statement. */
+	private void prepare(JdbcTransactionObjectSupport transaction, @Nullable IdleTransactionTimeout timeout) {
+		this.template.execute((ConnectionCallback<Boolean>) (proxy) -> {
+			Connection connection = transaction.getConnectionHolder().getConnection();
+			if ("PostgreSQL".equals(connection.getMetaData().getDatabaseProductName())) {
+				// The driver would set it for the session, which PgBouncer hands to
+				// others.
+				try (Statement statement = connection.createStatement()) {
+					statement.execute(READ_COMMITTED + ((timeout != null) ? "; " + timeout.postgreSqlStatement() : ""));
+				}
+				return true;
+			}
+			int isolation = connection.getTransactionIsolation();
+			if (isolation != Connection.TRANSACTION_READ_COMMITTED) {
+				transaction.setPreviousIsolationLevel(isolation);
+				connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+			}
+			if (timeout != null) {
+				timeout.applyTo(connection);
+			}
+			return true;
+		});
 	}
 
 	private static <T extends @Nullable Object> T executeOn(Connection connection, Function<JdbcTemplate, T> operation)
