@@ -6,7 +6,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.JdbcText;
 import io.gobridge.mqtt.store.PacketLimit;
@@ -57,14 +59,29 @@ public final class JdbcRetryStore implements RetryStore {
 
 	private final JdbcText owner;
 
+	private final RetryWatch watch;
+
+	/** Counts what was added here. */
+	private final AtomicLong added = new AtomicLong();
+
+	/** That count when the store was last found empty. */
+	private volatile long emptyAt = -1;
+
 	/**
 	 * Creates a store.
 	 * @param store the database
 	 * @param owner who owns the messages: the same for all instances that may handle them
 	 */
 	public JdbcRetryStore(JdbcStore store, String owner) {
+		this(store, new RetryWatch(() -> store, SessionClock.SYSTEM::nanoTime), owner);
+	}
+
+	/** Creates one of several stores in a database. */
+	public JdbcRetryStore(JdbcStore store, RetryWatch watch, String owner) {
 		this.store = store;
+		this.watch = watch;
 		this.owner = JdbcText.of("GOBRIDGE_RETRY", "OWNER", owner);
+		watch.add(this.owner);
 	}
 
 	@Override
@@ -78,7 +95,9 @@ public final class JdbcRetryStore implements RetryStore {
 						JdbcText.of("GOBRIDGE_RETRY", "TOPIC", message.metadata().topic()), due.toEpochMilli(),
 						content);
 			}
-		}).exceptionallyCompose((thrown) -> CompletableFuture.failedFuture(whole(thrown)));
+		})
+			.whenComplete((none, thrown) -> this.added.incrementAndGet())
+			.exceptionallyCompose((thrown) -> CompletableFuture.failedFuture(whole(thrown)));
 	}
 
 	/** A message that will be handled again is never cut to fit. */
@@ -91,6 +110,19 @@ public final class JdbcRetryStore implements RetryStore {
 
 	@Override
 	public CompletableFuture<Taken> take(Instant now, Instant until, Instant latest, int limit) {
+		long added = this.added.get();
+		CompletableFuture<Boolean> needed = (added == this.emptyAt) ? this.watch.hasMessages(this.owner)
+				: CompletableFuture.completedFuture(true);
+		return needed
+			.thenCompose((any) -> any ? takeAndCount(now, until, latest, limit)
+					: CompletableFuture.completedFuture(new Taken(List.of(), 0, null)))
+			.thenApply((taken) -> {
+				this.emptyAt = (taken.records() == 0) ? added : -1;
+				return taken;
+			});
+	}
+
+	private CompletableFuture<Taken> takeAndCount(Instant now, Instant until, Instant latest, int limit) {
 		return this.store.submit((template) -> {
 			JdbcClient client = JdbcClient.create(template);
 			List<StoredRetry> taken = new ArrayList<>();

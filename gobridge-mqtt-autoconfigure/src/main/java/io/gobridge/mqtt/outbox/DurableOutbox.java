@@ -41,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DurableOutbox implements OutboundFlow, DurablePublishing, OutboxStatistics {
 
+	static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
+
 	private static final int ASKED = 500;
 
 	/** A write with its futures and its caller, without message and context. */
@@ -266,13 +268,16 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 		if (this.stopped) {
 			return;
 		}
-		this.timer = this.loop.schedule(this::look, OutboxSender.POLL.multipliedBy(2));
+		this.timer = this.loop.schedule(this::look, LOOK_INTERVAL);
 		if (this.looking) {
 			return;
 		}
 		this.looking = true;
-		this.outbox.size().whenComplete((size, thrown) -> {
+		this.outbox.recentSize().whenComplete((size, thrown) -> {
 			if (size != null) {
+				if (this.outbox.isShared() && size.records() > 0 && this.size.records() == 0) {
+					this.sender.wake();
+				}
 				this.size = size;
 			}
 			this.loop.execute(() -> this.looking = false);

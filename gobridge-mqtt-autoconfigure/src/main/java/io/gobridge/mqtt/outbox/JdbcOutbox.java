@@ -19,6 +19,7 @@ import io.gobridge.mqtt.store.JdbcLease;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.JdbcText;
 import io.gobridge.mqtt.store.PacketLimit;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.ResultSetExtractor;
@@ -36,7 +37,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
  */
 public final class JdbcOutbox implements Outbox {
 
-	private static final int WAITING = 0;
+	static final int WAITING = 0;
 
 	/** Given up, and kept for a while for the instance that published it. */
 	private static final int FAILED = 1;
@@ -84,6 +85,18 @@ public final class JdbcOutbox implements Outbox {
 	/** The last count, plus what was stored here since. */
 	private final AtomicLong records = new AtomicLong();
 
+	private final AtomicLong releases = new AtomicLong();
+
+	private final OutboxWatch watch;
+
+	private volatile Size counted = Size.EMPTY;
+
+	/** When the oldest of the kept failures happened. */
+	private volatile @Nullable Instant oldestFailure;
+
+	/** Whether the last read has found something, or the last count has failed. */
+	private volatile boolean busy = true;
+
 	/**
 	 * Creates an outbox.
 	 * @param store the database
@@ -94,7 +107,14 @@ public final class JdbcOutbox implements Outbox {
 	 * @param clock the time
 	 */
 	public JdbcOutbox(JdbcStore store, String name, int maxRecords, String keys, SessionClock clock) {
+		this(store, new OutboxWatch(() -> store, clock), name, maxRecords, keys, clock);
+	}
+
+	/** Creates one of several outboxes in a database. */
+	public JdbcOutbox(JdbcStore store, OutboxWatch watch, String name, int maxRecords, String keys,
+			SessionClock clock) {
 		this.store = store;
+		this.watch = watch;
 		this.transactions = new OutboxTransactions(store.transactions(), true);
 		this.name = text("OUTBOX", name);
 		this.maxRecords = maxRecords;
@@ -105,6 +125,10 @@ public final class JdbcOutbox implements Outbox {
 
 	private static JdbcText text(String column, String value) {
 		return JdbcText.of("GOBRIDGE_OUTBOX", column, value);
+	}
+
+	JdbcText name() {
+		return this.name;
 	}
 
 	@Override
@@ -164,7 +188,21 @@ public final class JdbcOutbox implements Outbox {
 	}
 
 	@Override
+	public CompletableFuture<Boolean> renew() {
+		Instant failure = this.oldestFailure;
+		if (failure != null && failure.plusMillis(KEPT_MILLIS).isBefore(this.clock.now())) {
+			return hold();
+		}
+		long before = this.releases.get();
+		// A stop may have released it meanwhile, and it must then stay free.
+		return this.watch.renew(this.lease)
+			.thenCompose((renewed) -> (renewed || this.releases.get() != before)
+					? CompletableFuture.completedFuture(renewed) : hold());
+	}
+
+	@Override
 	public CompletableFuture<Void> release() {
+		this.releases.incrementAndGet();
 		return this.store.update(this.lease::release);
 	}
 
@@ -176,6 +214,7 @@ public final class JdbcOutbox implements Outbox {
 				.param(this.name)
 				.param(except.size() + limit)
 				.query((ResultSetExtractor<List<Long>>) (rows) -> page(rows, except, limit));
+			this.busy = !wanted.isEmpty();
 			List<Entry> entries = new ArrayList<>(wanted.size());
 			for (int from = 0; from < wanted.size(); from += PART) {
 				entries.addAll(JdbcClient.create(template)
@@ -269,6 +308,27 @@ public final class JdbcOutbox implements Outbox {
 				this.records.set(size.records());
 				return size;
 			});
+	}
+
+	@Override
+	public CompletableFuture<Size> recentSize() {
+		return this.watch.count(this).whenComplete((told, failure) -> {
+			if (failure != null) {
+				// The failure of a read is reported.
+				this.busy = true;
+			}
+		}).thenApply((told) -> this.counted);
+	}
+
+	void counted(Size waiting, Size failed) {
+		this.records.set(waiting.records());
+		this.counted = waiting;
+		this.oldestFailure = failed.oldest();
+	}
+
+	@Override
+	public boolean isWorthReading() {
+		return this.busy || this.counted.records() > 0;
 	}
 
 	private static Size size(ResultSet row) throws SQLException {

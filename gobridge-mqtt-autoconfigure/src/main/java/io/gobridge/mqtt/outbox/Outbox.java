@@ -75,6 +75,15 @@ public interface Outbox {
 	CompletableFuture<Boolean> hold();
 
 	/**
+	 * The same for the instance that holds it, which can wait some seconds for the
+	 * answer.
+	 * @return whether this instance holds it
+	 */
+	default CompletableFuture<Boolean> renew() {
+		return hold();
+	}
+
+	/**
 	 * Lets other instances hold it at once. Does nothing if it is not held.
 	 * @return completes when it is released
 	 */
@@ -122,6 +131,22 @@ public interface Outbox {
 	 * @return how much there is
 	 */
 	CompletableFuture<Size> size();
+
+	/**
+	 * The same for a caller that asks every second, and takes a count that is as old.
+	 * @return how much there was
+	 */
+	default CompletableFuture<Size> recentSize() {
+		return size();
+	}
+
+	/**
+	 * Whether a {@link #read} may find what other instances have stored.
+	 * @return {@code false} if that can wait for the next {@link #recentSize()}
+	 */
+	default boolean isWorthReading() {
+		return isShared();
+	}
 
 	/**
 	 * A message and its position.

@@ -1,7 +1,9 @@
 package io.gobridge.mqtt.outbox;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.runtime.Futures;
@@ -102,7 +104,7 @@ final class OutboxHold {
 
 	void begin() {
 		if (current() == null && this.pausedUntil - this.clock.nanoTime() <= 0 && this.ready.getAsBoolean()) {
-			ask();
+			ask(this.outbox::hold);
 		}
 	}
 
@@ -113,17 +115,17 @@ final class OutboxHold {
 	void renew() {
 		Tenure current = current();
 		if (current != null && current.isRenewalDue()) {
-			ask();
+			ask(this.outbox::renew);
 		}
 	}
 
-	private void ask() {
+	private void ask(Supplier<CompletableFuture<Boolean>> request) {
 		if (this.asking) {
 			return;
 		}
 		this.asking = true;
 		long asked = this.clock.nanoTime();
-		this.outbox.hold().whenComplete((ours, thrown) -> this.loop.execute(() -> {
+		request.get().whenComplete((ours, thrown) -> this.loop.execute(() -> {
 			this.asking = false;
 			if (thrown != null) {
 				failed(thrown);

@@ -244,7 +244,7 @@ final class OutboxSender {
 			this.window *= 2;
 			this.degradations.end(Degradation.Reason.PUBLISH_STALLED, REFUSED);
 		}
-		this.more |= this.outbox.isShared();
+		this.more |= this.outbox.isWorthReading();
 		if (this.connected) {
 			this.hold.renew();
 		}

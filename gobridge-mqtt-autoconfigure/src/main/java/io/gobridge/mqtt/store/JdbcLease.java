@@ -1,9 +1,11 @@
 package io.gobridge.mqtt.store;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.runtime.Tenure;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +66,17 @@ public final class JdbcLease {
 			return false;
 		}
 		return template.update(RENEW, this.holder, this.name, row.renewal()) == 1;
+	}
+
+	/**
+	 * Renews leases with one statement.
+	 * @return whether all of them were held
+	 */
+	public static boolean renew(JdbcTemplate template, List<JdbcLease> leases) {
+		String held = String.join(" OR ", Collections.nCopies(leases.size(), "(OUTBOX = ? AND HOLDER = ?)"));
+		Object[] arguments = leases.stream().flatMap((lease) -> Stream.of(lease.name, lease.holder)).toArray();
+		return template.update("UPDATE GOBRIDGE_OUTBOX_LEASE SET RENEWAL = RENEWAL + 1 WHERE " + held,
+				arguments) == leases.size();
 	}
 
 	/** Whether it has gone without renewal for long enough. */
