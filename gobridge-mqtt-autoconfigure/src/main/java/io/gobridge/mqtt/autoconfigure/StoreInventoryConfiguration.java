@@ -48,26 +48,31 @@ final class StoreInventoryConfiguration {
 		// Creating these assigns the stores of the sessions, in use and retired.
 		beanFactory.getBean(SessionBeans.ENGINES);
 		retirements.getIfAvailable();
+		DatabaseStores stores = beanFactory.getBeanProvider(DatabaseStores.class).getIfAvailable();
+		DataSource shared = (stores != null) ? stores.replicaConnections() : null;
 		// A native image may not find the class by its name.
-		boolean jdbc = beanFactory.getBeanProvider(DatabaseStores.class).getIfAvailable() != null || ClassUtils
-			.isPresent("org.springframework.jdbc.core.simple.JdbcClient", beanFactory.getBeanClassLoader());
+		boolean jdbc = stores != null || ClassUtils.isPresent("org.springframework.jdbc.core.simple.JdbcClient",
+				beanFactory.getBeanClassLoader());
 		DataSource dataSource = jdbc ? beanFactory.getBeanProvider(DataSource.class).getIfUnique() : null;
 		StoreDatabase database = jdbc ? beanFactory.getBeanProvider(StoreDatabase.class).getIfAvailable() : null;
 		if (database == null || !database.isSeparate()) {
 			return new StoreInventory(applicationName(environment), mqttSessionStores.assignments(),
-					records(dataSource, "database"), null);
+					records(dataSource, shared, "database"), null);
 		}
 		return new StoreInventory(applicationName(environment), mqttSessionStores.assignments(),
-				records(database.dataSource(), "database of jdbc.url"), records(dataSource, "application's database"));
+				records(database.dataSource(), shared, "database of jdbc.url"),
+				records(dataSource, null, "application's database"));
 	}
 
-	private static @Nullable JdbcRecordStore records(@Nullable DataSource dataSource, String name) {
+	private static @Nullable JdbcRecordStore records(@Nullable DataSource dataSource, @Nullable DataSource shared,
+			String name) {
 		if (dataSource == null) {
 			return null;
 		}
 		DataSource unpooled = UnpooledDataSource.of(dataSource, () -> {
 		});
-		return new JdbcRecordStore(dataSource, Objects.requireNonNullElse(unpooled, dataSource), name);
+		return new JdbcRecordStore(dataSource, Objects.requireNonNullElse(shared, dataSource),
+				Objects.requireNonNullElse(unpooled, dataSource), name);
 	}
 
 	@Bean

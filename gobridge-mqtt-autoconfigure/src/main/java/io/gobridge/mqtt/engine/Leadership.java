@@ -122,7 +122,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 					return;
 				}
 				this.looked.complete(null);
-				LockSupport.parkNanos(LeaseCandidate.LOOK_INTERVAL.toNanos());
+				LockSupport.parkNanos(standby.lookInterval().toNanos());
 				// It would end every later pause at once.
 				Thread.interrupted();
 			}

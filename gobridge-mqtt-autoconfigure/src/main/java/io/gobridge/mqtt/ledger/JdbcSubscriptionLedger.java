@@ -117,7 +117,7 @@ public final class JdbcSubscriptionLedger implements SubscriptionLedger {
 
 	@Override
 	public CompletableFuture<Optional<LedgerHistory>> read(LedgerIdentity identity) {
-		return this.store.submit((template) -> {
+		return this.store.submitStatements((template) -> {
 			JdbcClient client = JdbcClient.create(template);
 			// This comes first: a history in use stays, so the filters can be read
 			// afterwards.

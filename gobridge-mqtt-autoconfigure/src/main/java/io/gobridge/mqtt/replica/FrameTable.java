@@ -5,7 +5,10 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,6 +41,11 @@ final class FrameTable implements AutoCloseable {
 
 	private static final String SIZE = "SELECT START_AT + OCTET_LENGTH(CONTENT)" + OF_FILE
 			+ "ORDER BY START_AT DESC LIMIT 1";
+
+	/** Enough for a preamble, and for most checkpoints. */
+	private static final String HEAD = "(SELECT FILE_ID, START_AT + OCTET_LENGTH(CONTENT), "
+			+ "(SELECT SUBSTRING(CONTENT, 1, 2048)" + OF_FILE + "AND START_AT = 0)" + OF_FILE
+			+ "ORDER BY START_AT DESC LIMIT 1)";
 
 	private static final String ROW_AT = "SELECT START_AT" + OF_FILE
 			+ "AND START_AT <= ? ORDER BY START_AT DESC LIMIT 1";
@@ -137,13 +145,21 @@ final class FrameTable implements AutoCloseable {
 		return ends.get(0);
 	}
 
+	/** Reads the size and the first bytes of those files that have rows. */
+	List<Head> heads(List<Long> files) throws IOException {
+		String query = String.join(" UNION ALL ", Collections.nCopies(files.size(), HEAD));
+		Object[] arguments = files.stream().flatMap((file) -> Stream.of(this.inbox, file, this.inbox, file)).toArray();
+		return persist(() -> this.connection.query(query, (row) -> new Head(row.getLong(1), row.getLong(2),
+				Objects.requireNonNullElse(row.getBytes(3), new byte[0])), arguments));
+	}
+
 	/**
 	 * Reads the whole rows that cover a range. Missing ones read as zeros, which the
 	 * checksums of the inbox find like any other damage.
 	 */
 	Row read(long file, long from, long to) throws IOException {
-		List<Long> first = persist(
-				() -> this.connection.query(ROW_AT, (row) -> row.getLong(1), this.inbox, file, from));
+		List<Long> first = (from == 0) ? List.of()
+				: persist(() -> this.connection.query(ROW_AT, (row) -> row.getLong(1), this.inbox, file, from));
 		long start = first.isEmpty() ? from : first.get(0);
 		List<Row> rows = persist(() -> this.connection.query(READ, Row::of, this.inbox, file, start, to));
 		byte[] bytes = new byte[Math.toIntExact(rows.stream().mapToLong(Row::end).reduce(to, Math::max) - start)];
@@ -175,7 +191,7 @@ final class FrameTable implements AutoCloseable {
 		}
 		Fence fence = this.lease.fence();
 		if (!persist(() -> statement.read(fence))) {
-			this.lease.refused(fence, persist(() -> LeaseTable.read(this.connection, this.inbox)));
+			this.lease.refused(fence, persist(() -> new LeaseTable(this.connection, this.lease.identity).read()));
 			this.lease.checkTenure();
 		}
 		return fence;
@@ -185,6 +201,7 @@ final class FrameTable implements AutoCloseable {
 		while (true) {
 			this.lease.checkTenure();
 			try {
+				this.lease.renewIfSkipped(this.connection);
 				T result = statements.run();
 				this.lease.obstacle = null;
 				return result;
@@ -228,6 +245,10 @@ final class FrameTable implements AutoCloseable {
 			return this.key + this.content.length;
 		}
 
+	}
+
+	/** How large a file is, and how it begins. */
+	record Head(long file, long size, byte[] bytes) {
 	}
 
 	private interface Statements<T> {

@@ -54,6 +54,9 @@ public final class InboxVolume {
 
 	private final Path directory;
 
+	/** Until the first write. Used with the lock of the statements. */
+	private volatile @Nullable OpeningReads opening;
+
 	private InboxVolume(Lease lease, FrameTable table) throws IOException {
 		String location = "'" + LogText.escaped(lease.identity.clientId()) + "' in the database";
 		this.lease = lease;
@@ -62,6 +65,10 @@ public final class InboxVolume {
 		// Read again, since a first leader may have begun in between.
 		boolean lost = stored == null && table.hadListing() && table.newestListing() == null;
 		this.listing = new FileListing(stored, lease.number(), location);
+		OpeningReads reads = new OpeningReads(table, this.listing.files().stream().map((file) -> file.number).toList(),
+				SharedConnections.of(lease.source).sessions());
+		this.listing.files().forEach((file) -> file.size = reads.size(file.number));
+		this.opening = reads;
 		if (lost) {
 			logger.error("The inbox {} has lost the listing of its files, so its messages cannot be read. {}", location,
 					Runbook.INBOX_DAMAGED);
@@ -142,7 +149,8 @@ public final class InboxVolume {
 		this.storing.lock();
 		try {
 			sync(file);
-			return this.table.read(file.number, from, to);
+			OpeningReads reads = this.opening;
+			return (reads != null) ? reads.read(file.number, from, to) : this.table.read(file.number, from, to);
 		}
 		finally {
 			this.storing.unlock();
@@ -154,10 +162,12 @@ public final class InboxVolume {
 		checkTenure();
 		long size = size(file);
 		if (at == size) {
+			this.opening = null;
 			this.lock.run(() -> file.append(bytes));
 			return;
 		}
 		byte[] content = head(file, Math.max(size, at + bytes.length));
+		this.opening = null;
 		System.arraycopy(bytes, 0, content, (int) at, bytes.length);
 		this.lock.run(() -> this.listing.replace(file, content));
 	}

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.replica;
 
 import java.io.IOException;
 import java.sql.SQLException;
+import java.sql.SQLTransientException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -13,16 +14,15 @@ import java.util.function.Consumer;
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.runtime.SessionClock;
-import io.gobridge.mqtt.runtime.Threads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One tenure of a replica as the leader. A thread renews it several times a second. While
- * that fails the lease <i>lapses</i>, which only pauses the tenure. It is over when
- * another replica has taken the lease, this one gives it up, or the database has lost
- * some of its commits. Safe for any thread.
+ * One tenure of a replica as the leader. Its {@link LeaseGroup} renews it several times a
+ * second. While that fails the lease <i>lapses</i>, which only pauses the tenure. It is
+ * over when another replica has taken the lease, this one gives it up, or the database
+ * has lost some of its commits. Safe for any thread.
  */
 public final class Lease {
 
@@ -39,6 +39,8 @@ public final class Lease {
 
 	/** A standby has taken a free lease by then, if there is one. */
 	private static final int LOOKS_FOR_SUCCESSOR = 10;
+
+	private static final String LOCK_NOT_AVAILABLE = "55P03";
 
 	final DataSource source;
 
@@ -68,7 +70,14 @@ public final class Lease {
 	/** The lease as it was read after a statement had been refused. */
 	private volatile @Nullable LeaseRow refusedBy;
 
-	/** Nothing renews it: that is what {@link #begin} adds. */
+	private volatile boolean skipped;
+
+	/** For the thread of the renewals, like the time at which that read was asked for. */
+	private long beatRead = Long.MAX_VALUE;
+
+	private long beatReadAt;
+
+	/** Nothing renews it: that is what {@link LeaseGroup#keep} adds. */
 	Lease(DataSource source, ReplicaIdentity identity, Fence fence, SessionClock clock, long askedAt,
 			Consumer<@Nullable SQLException> renewals) {
 		this.source = source;
@@ -77,13 +86,6 @@ public final class Lease {
 		this.clock = clock;
 		this.askedAt = askedAt;
 		this.renewals = renewals;
-	}
-
-	static Lease begin(DataSource source, ReplicaIdentity identity, Fence fence, SessionClock clock, long askedAt,
-			Consumer<@Nullable SQLException> renewals) {
-		Lease lease = new Lease(source, identity, fence, clock, askedAt, renewals);
-		Threads.daemon("gobridge-mqtt-lease", null, lease::keep).start();
-		return lease;
 	}
 
 	/** For reading an inbox without its lease. The first attempt to write ends it. */
@@ -195,12 +197,9 @@ public final class Lease {
 		}
 	}
 
-	private void keep() {
+	/** Called once the tenure is over. Blocks. */
+	void free() {
 		try (LeaseTable table = new LeaseTable(this.source, this.identity)) {
-			while (!isOver()) {
-				renew(table);
-				pause(BEAT);
-			}
 			Fence last = fence();
 			if (this.refusedBy == null && !table.release(last)) {
 				refused(last, table.read());
@@ -212,32 +211,111 @@ public final class Lease {
 		}
 		finally {
 			// The others may well reach the database.
-			release().complete(true);
+			this.succeeded.complete(true);
 		}
 	}
 
+	/** Renews it alone, and waits for its row. */
 	void renew(LeaseTable table) {
 		long now = this.clock.nanoTime();
 		try {
 			Fence used = fence();
 			if (!table.renew(used)) {
-				refused(used, table.read());
+				renewalRefused(used, table.read());
 				return;
 			}
-			reached(used.beat() + 1);
-			this.askedAt = now;
-			this.renewals.accept(null);
-			if (this.beatUncertain) {
-				this.beatUncertain = false;
+			renewed(used, now);
+			if (takeUncertainty()) {
 				LeaseRow row = table.read();
 				reached((row.number() == used.number()) ? row.beat() : used.beat());
 			}
 		}
 		catch (SQLException ex) {
-			this.beatUncertain = true;
-			if (!isConfirmed() && !isOver()) {
-				this.renewals.accept(ex);
+			notRenewed(ex);
+		}
+	}
+
+	/**
+	 * Renews it between two statements of its inbox, if the last {@link JointRenewal} has
+	 * skipped it: under load, those keep its row locked nearly all the time.
+	 */
+	void renewIfSkipped(DirectConnection connection) throws SQLException {
+		if (this.skipped) {
+			this.skipped = false;
+			long now = this.clock.nanoTime();
+			Fence used = fence();
+			try {
+				// The next statement finds out why it was refused.
+				if (new LeaseTable(connection, this.identity).renew(used)) {
+					reached(used.beat() + 1);
+					confirm(now);
+				}
 			}
+			finally {
+				this.beatUncertain = true;
+			}
+		}
+	}
+
+	private synchronized void confirm(long askedAt) {
+		if (askedAt - this.askedAt > 0) {
+			this.askedAt = askedAt;
+		}
+	}
+
+	void renewed(Fence used, long askedAt) {
+		this.skipped = false;
+		reached(used.beat() + 1);
+		confirm(askedAt);
+		report(null);
+	}
+
+	/** Once the tenure is over, the cause may be that it has freed the lease. */
+	void renewalRefused(Fence used, LeaseRow row) {
+		if (!isOver()) {
+			refused(used, row);
+		}
+	}
+
+	void notRenewed(SQLException failure) {
+		this.beatUncertain = true;
+		if (!isConfirmed()) {
+			report(failure);
+		}
+	}
+
+	/** Returns whether the lease's counter has to be read, which the caller then does. */
+	boolean takeUncertainty() {
+		boolean uncertain = this.beatUncertain;
+		if (uncertain) {
+			this.beatUncertain = false;
+		}
+		return uncertain;
+	}
+
+	/**
+	 * The lease was read after a {@link JointRenewal}, and is still ours. A higher
+	 * counter than at the last such read proves a renewal since that one was asked for.
+	 */
+	void saw(long beat, long askedAt, boolean skipped) {
+		if (beat > this.beatRead) {
+			confirm(this.beatReadAt);
+		}
+		this.beatRead = beat;
+		this.beatReadAt = askedAt;
+		this.skipped = skipped;
+		reached(beat);
+		if (isConfirmed()) {
+			report(null);
+		}
+		else if (skipped) {
+			report(new SQLTransientException("The row of the lease is locked", LOCK_NOT_AVAILABLE));
+		}
+	}
+
+	private void report(@Nullable SQLException lapse) {
+		if (!isOver()) {
+			this.renewals.accept(lapse);
 		}
 	}
 

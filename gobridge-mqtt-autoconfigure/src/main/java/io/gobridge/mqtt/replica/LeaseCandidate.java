@@ -28,7 +28,7 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	private static final int MAX_HOST_NAME = 150;
 
-	private final DataSource source;
+	private final LeaseGroup group;
 
 	private final ReplicaIdentity identity;
 
@@ -50,14 +50,18 @@ public final class LeaseCandidate implements AutoCloseable {
 	private boolean withLedger;
 
 	/**
-	 * Opens no connection yet.
+	 * Creates one that shares nothing with others. Opens no connection yet.
 	 * @param source makes connections that no pool limits
 	 */
 	public LeaseCandidate(DataSource source, ReplicaIdentity identity, SessionClock clock) {
-		this.source = source;
+		this(new LeaseGroup(SharedConnections.of(source), clock), identity);
+	}
+
+	LeaseCandidate(LeaseGroup group, ReplicaIdentity identity) {
+		this.group = group;
 		this.identity = identity;
-		this.clock = clock;
-		this.table = new LeaseTable(source, identity);
+		this.clock = group.clock;
+		this.table = new LeaseTable(group.connections, identity);
 	}
 
 	private static String hostName() {
@@ -81,18 +85,33 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	/** Fails unless the database takes the writes of a leader. Changes nothing. */
 	public void tryWrites() throws SQLException {
-		TrialWrites.run(this.source, this.withLedger);
+		this.table.retain();
+		try {
+			TrialWrites.run(this.group.connections, this.withLedger);
+		}
+		catch (SQLException ex) {
+			// The remedy may apply only to new connections.
+			this.group.connections.distrust();
+			throw ex;
+		}
+	}
+
+	/** How long to wait before the next look. */
+	public Duration lookInterval() {
+		return this.group.lookInterval();
 	}
 
 	/**
-	 * Reads the lease.
+	 * Reads the lease. Fails until this replica has the connections that a leader needs.
 	 * @param wentBack run if the database has forgotten a tenure that this replica saw
 	 */
 	public LeaseRow look(Runnable wentBack) throws SQLException {
 		this.free = null;
 		LeaseRow row;
 		try {
-			row = this.table.read();
+			this.table.retain();
+			row = this.group.look(this.table);
+			this.group.connections.hold();
 		}
 		catch (SQLException ex) {
 			this.watch.failed();
@@ -142,9 +161,10 @@ public final class LeaseCandidate implements AutoCloseable {
 			throw ex;
 		}
 		remember(fence.number());
-		// A leader does not look, so its connection would only idle.
-		this.table.close();
-		return Lease.begin(this.source, this.identity, fence, this.clock, askedAt, renewals);
+		Lease lease = new Lease(this.group.connections, this.identity, fence, this.clock, askedAt, renewals);
+		this.group.keep(lease);
+		close();
+		return lease;
 	}
 
 	/**
@@ -179,10 +199,11 @@ public final class LeaseCandidate implements AutoCloseable {
 		return DirectConnection.describe(failure) + JdbcRefusal.quote(failure);
 	}
 
-	/** The next look connects again. */
+	/** Stops looking, until the next look. */
 	@Override
 	public void close() {
 		this.watch.failed();
+		this.group.stopLooking(this.table);
 		this.table.close();
 	}
 

@@ -1,18 +1,22 @@
 package io.gobridge.mqtt.replica;
 
 import java.sql.SQLException;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.replica.SharedConnections.Use;
 import io.gobridge.mqtt.store.JdbcText;
 
 /** The statements on the lease of one client identifier. For one thread at a time. */
 final class LeaseTable implements AutoCloseable {
 
 	/** Names the other table too, so that a replica without access to it never leads. */
-	private static final String READ = "SELECT " + LeaseRow.COLUMNS + " FROM GOBRIDGE_SESSION_LEASE "
-			+ "WHERE INBOX_ID = ? AND NOT EXISTS (SELECT 1 FROM GOBRIDGE_INBOX WHERE 1 = 0)";
+	private static final String READ = "SELECT " + LeaseRow.COLUMNS + ", INBOX_ID FROM GOBRIDGE_SESSION_LEASE "
+			+ "WHERE NOT EXISTS (SELECT 1 FROM GOBRIDGE_INBOX WHERE 1 = 0) AND ";
 
 	private static final String CREATE = "INSERT INTO GOBRIDGE_SESSION_LEASE (INBOX_ID, LEASE_NUMBER, HOLDER, BEAT, "
 			+ "CLIENT_ID, APPLICATION_NAME) VALUES (?, ?, ?, 0, ?, ?)";
@@ -26,17 +30,39 @@ final class LeaseTable implements AutoCloseable {
 
 	LeaseTable(DataSource source, ReplicaIdentity identity) {
 		// An answer that takes longer than the lease lasts proves nothing.
-		this.connection = new DirectConnection(source, Lease.DURATION);
+		this(new DirectConnection(source, Lease.DURATION, Use.LEASE), identity);
+	}
+
+	LeaseTable(DirectConnection connection, ReplicaIdentity identity) {
+		this.connection = connection;
 		this.identity = identity;
 	}
 
-	LeaseRow read() throws SQLException {
-		return read(this.connection, this.identity.inbox());
+	long inbox() {
+		return this.identity.inbox();
 	}
 
-	static LeaseRow read(DirectConnection connection, long inbox) throws SQLException {
-		List<LeaseRow> rows = connection.query(READ, LeaseRow::of, inbox);
-		return rows.isEmpty() ? LeaseRow.ABSENT : rows.get(0);
+	/** Keeps the connections open until it is closed, as a statement does. */
+	void retain() {
+		this.connection.retain();
+	}
+
+	LeaseRow read() throws SQLException {
+		return read(List.of(inbox())).getOrDefault(inbox(), LeaseRow.ABSENT);
+	}
+
+	/** Reads those of these leases that exist. */
+	Map<Long, LeaseRow> read(List<Long> inboxes) throws SQLException {
+		return this.connection
+			.query(READ + among(inboxes.size()), (row) -> Map.entry(row.getLong("INBOX_ID"), LeaseRow.of(row)),
+					inboxes.toArray())
+			.stream()
+			.collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+	}
+
+	/** Selects leases by as many arguments. */
+	static String among(int count) {
+		return "INBOX_ID IN (" + String.join(", ", Collections.nCopies(count, "?")) + ")";
 	}
 
 	/** The number of the last tenure that has left rows in the inbox, or 0. */

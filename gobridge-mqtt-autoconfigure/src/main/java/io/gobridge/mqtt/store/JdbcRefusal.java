@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.store;
 
 import java.sql.SQLException;
+import java.util.Set;
 
 import org.jspecify.annotations.Nullable;
 
@@ -12,10 +13,17 @@ public enum JdbcRefusal {
 	/** It does not accept the user or the password. */
 	LOGIN("Check the user name and the password."),
 
+	/** It takes no further connection, or none of this user. */
+	FULL("Raise the database's max_connections or the user's limit, or make the pools smaller."),
+
 	/** InnoDB cannot log a write under READ COMMITTED as a statement. */
 	BINARY_LOG("Set the server's binlog_format to MIXED or ROW, which applies to new connections.");
 
 	private static final int MYSQL_BINLOG_NEEDS_ROWS = 1665;
+
+	private static final String POSTGRESQL_FULL = "53300";
+
+	private static final Set<Integer> MYSQL_FULL = Set.of(1040, 1203, 1226);
 
 	private final String remedy;
 
@@ -30,6 +38,9 @@ public enum JdbcRefusal {
 		if (state.startsWith("28")
 				|| (state.equals("08004") && String.valueOf(failure.getMessage()).contains("password"))) {
 			return LOGIN;
+		}
+		if (state.equals(POSTGRESQL_FULL) || MYSQL_FULL.contains(failure.getErrorCode())) {
+			return FULL;
 		}
 		return (state.equals("HY000") && failure.getErrorCode() == MYSQL_BINLOG_NEEDS_ROWS) ? BINARY_LOG : null;
 	}

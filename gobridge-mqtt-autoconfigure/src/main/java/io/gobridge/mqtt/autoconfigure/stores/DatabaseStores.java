@@ -2,6 +2,8 @@ package io.gobridge.mqtt.autoconfigure.stores;
 
 import java.util.function.Supplier;
 
+import javax.sql.DataSource;
+
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.deadletter.RetryStore;
 import io.gobridge.mqtt.engine.OutboxChoice;
@@ -9,6 +11,7 @@ import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.outbox.Outbox;
 import io.gobridge.mqtt.replica.LeaseCandidate;
 import io.gobridge.mqtt.retire.Claim;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The stores in a database. Separate from its implementation, so that nothing else needs
@@ -29,6 +32,9 @@ public interface DatabaseStores {
 	 * @param keys the prefix of the session's property keys
 	 */
 	LeaseCandidate lease(String clientId, String keys);
+
+	/** The connections that the replicated sessions share, if there is such a session. */
+	@Nullable DataSource replicaConnections();
 
 	DeadLetterStore deadLetters();
 

@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.autoconfigure.stores;
 
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
@@ -9,14 +10,18 @@ import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.deadletter.JdbcDeadLetterStore;
 import io.gobridge.mqtt.deadletter.JdbcRetryStore;
 import io.gobridge.mqtt.deadletter.RetryStore;
+import io.gobridge.mqtt.deadletter.RetryWatch;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.engine.OutboxChoice;
 import io.gobridge.mqtt.ledger.JdbcSubscriptionLedger;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.outbox.JdbcOutbox;
 import io.gobridge.mqtt.outbox.Outbox;
+import io.gobridge.mqtt.outbox.OutboxWatch;
 import io.gobridge.mqtt.replica.LeaseCandidate;
+import io.gobridge.mqtt.replica.LeaseGroup;
 import io.gobridge.mqtt.replica.ReplicaIdentity;
+import io.gobridge.mqtt.replica.SharedConnections;
 import io.gobridge.mqtt.retire.Claim;
 import io.gobridge.mqtt.retire.JdbcClaim;
 import io.gobridge.mqtt.runtime.SessionClock;
@@ -54,6 +59,13 @@ public final class JdbcStores implements DatabaseStores, AutoCloseable {
 
 	private final DeadLetterStore deadLetters;
 
+	private final RetryWatch retryWatch;
+
+	private final OutboxWatch outboxWatch;
+
+	/** Set when the first replicated session asks. */
+	private volatile @Nullable Replica replica;
+
 	/**
 	 * Creates the stores of one database.
 	 * @param dataSource the database
@@ -82,6 +94,9 @@ public final class JdbcStores implements DatabaseStores, AutoCloseable {
 				: new JdbcStore(ofApplication, after(firstThere, this.outboxThreads));
 		this.ledger = new JdbcSubscriptionLedger(this.store);
 		this.deadLetters = new JdbcDeadLetterStore(this.store, SessionClock.SYSTEM::nanoTime, application, true);
+		JdbcStore ofOutboxes = Objects.requireNonNullElse(this.applicationStore, this.store);
+		this.retryWatch = new RetryWatch(() -> forPolls(this.store), SessionClock.SYSTEM::nanoTime);
+		this.outboxWatch = new OutboxWatch(() -> forPolls(ofOutboxes), SessionClock.SYSTEM);
 	}
 
 	private static Executor after(Runnable first, Executor threads) {
@@ -98,12 +113,35 @@ public final class JdbcStores implements DatabaseStores, AutoCloseable {
 
 	@Override
 	public SubscriptionLedger replicaLedger(String keys) {
-		return new JdbcSubscriptionLedger(new JdbcStore(unpooled(keys), this.replicaThreads));
+		return new JdbcSubscriptionLedger(replica(keys).store());
 	}
 
 	@Override
 	public LeaseCandidate lease(String clientId, String keys) {
-		return new LeaseCandidate(unpooled(keys), new ReplicaIdentity(clientId, this.application), SessionClock.SYSTEM);
+		return replica(keys).leases().join(new ReplicaIdentity(clientId, this.application));
+	}
+
+	@Override
+	public @Nullable DataSource replicaConnections() {
+		Replica shared = this.replica;
+		return (shared != null) ? shared.connections() : null;
+	}
+
+	private synchronized Replica replica(String keys) {
+		Replica shared = this.replica;
+		if (shared == null) {
+			SharedConnections connections = new SharedConnections(unpooled(keys));
+			shared = new Replica(connections, new LeaseGroup(connections, SessionClock.SYSTEM),
+					new JdbcStore(connections, this.replicaThreads, connections::isReadCommitted));
+			this.replica = shared;
+		}
+		return shared;
+	}
+
+	/** A replica polls over the connections that it holds anyway. */
+	private JdbcStore forPolls(JdbcStore pooled) {
+		Replica shared = this.replica;
+		return (pooled == this.store && shared != null && shared.connections().isHeld()) ? shared.store() : pooled;
 	}
 
 	private DataSource unpooled(String keys) {
@@ -124,7 +162,7 @@ public final class JdbcStores implements DatabaseStores, AutoCloseable {
 
 	@Override
 	public RetryStore retries(String owner) {
-		return new JdbcRetryStore(this.store, owner);
+		return new JdbcRetryStore(this.store, this.retryWatch, owner);
 	}
 
 	@Override
@@ -134,7 +172,8 @@ public final class JdbcStores implements DatabaseStores, AutoCloseable {
 					"is 'jdbc', but the application has no DataSource, whose transactions an outbox takes part in",
 					"Configure spring.datasource.url; if there are several DataSources, mark one as @Primary.");
 		}
-		return new JdbcOutbox(this.applicationStore, choice.name(), choice.maxRecords(), keys, SessionClock.SYSTEM);
+		return new JdbcOutbox(this.applicationStore, this.outboxWatch, choice.name(), choice.maxRecords(), keys,
+				SessionClock.SYSTEM);
 	}
 
 	@Override
@@ -153,6 +192,14 @@ public final class JdbcStores implements DatabaseStores, AutoCloseable {
 		this.threads.close();
 		this.outboxThreads.close();
 		this.replicaThreads.close();
+		Replica shared = this.replica;
+		if (shared != null) {
+			shared.connections().close();
+		}
+	}
+
+	/** What the replicated sessions share outside the pool. */
+	private record Replica(SharedConnections connections, LeaseGroup leases, JdbcStore store) {
 	}
 
 }

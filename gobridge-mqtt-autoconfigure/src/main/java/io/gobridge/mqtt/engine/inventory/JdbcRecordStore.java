@@ -56,17 +56,18 @@ public final class JdbcRecordStore implements RecordStore {
 	private volatile boolean hasLeases;
 
 	public JdbcRecordStore(DataSource dataSource) {
-		this(dataSource, dataSource, "database");
+		this(dataSource, dataSource, dataSource, "database");
 	}
 
 	/**
 	 * Opens no connection.
+	 * @param polled the same database, for the looks at its leases
 	 * @param unpooled the same database past its pool
 	 * @param name names it in messages
 	 */
-	public JdbcRecordStore(DataSource dataSource, DataSource unpooled, String name) {
+	public JdbcRecordStore(DataSource dataSource, DataSource polled, DataSource unpooled, String name) {
 		this.dataSource = dataSource;
-		this.inboxes = new InboxCatalog(dataSource, unpooled);
+		this.inboxes = new InboxCatalog(polled, unpooled);
 		this.name = name;
 		this.store = new JdbcStore(dataSource, Runnable::run);
 	}

@@ -1,0 +1,122 @@
+package io.gobridge.mqtt.application.replicas;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
+
+import com.zaxxer.hikari.HikariConfig;
+import com.zaxxer.hikari.HikariDataSource;
+import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.session.SessionState;
+
+import org.springframework.boot.Banner;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
+
+import static io.gobridge.mqtt.application.replicas.EventSize.await;
+
+/**
+ * A replica in this JVM with a stock pool, whose connections to the database pass a
+ * relay.
+ */
+final class TappedReplica implements AutoCloseable {
+
+	final PostgreSqlTap pool;
+
+	final PostgreSqlTap outsidePool;
+
+	final ConfigurableApplicationContext context;
+
+	/**
+	 * Starts it.
+	 * @param handled gets the readings of the default session
+	 * @param keys below {@code gobridge.mqtt}
+	 */
+	TappedReplica(String broker, int databasePort, String urlParameters, Path directory, int sessions,
+			List<String> handled, String... keys) {
+		this.pool = new PostgreSqlTap(databasePort);
+		this.outsidePool = new PostgreSqlTap(databasePort);
+		HikariConfig settings = new HikariConfig();
+		settings.setJdbcUrl(this.pool.url("postgres") + urlParameters);
+
+		List<String> arguments = new ArrayList<>();
+		for (int session = 0; session < sessions; session++) {
+			String prefix = "--gobridge.mqtt." + ((session == 0) ? "" : "sessions.s" + session + ".");
+			Stream
+				.concat(Stream.of("preset=replicated", "url=" + broker, "client-id=fleet-" + session,
+						"store.path=" + directory, "jdbc.initialize-schema=always",
+						"subscriptions[0].filter=unused/" + session), Stream.of(keys))
+				.forEach((key) -> arguments.add(prefix + key));
+		}
+		this.context = new SpringApplicationBuilder(Replica.Application.class).web(WebApplicationType.NONE)
+			.bannerMode(Banner.Mode.OFF)
+			.registerShutdownHook(false)
+			.initializers((GenericApplicationContext beans) -> {
+				beans.registerBean(DataSource.class,
+						() -> new Pool(settings, this.outsidePool.url("postgres") + urlParameters));
+				beans.registerBean(Replica.Readings.class, () -> new Replica.Readings(handled));
+			})
+			.properties("spring.application.name=fleet", "gobridge.mqtt.keep-jvm-alive=never")
+			.run(arguments.toArray(String[]::new));
+	}
+
+	List<SessionEngine> sessions() {
+		return List.copyOf(this.context.getBean(SessionEngines.class).all());
+	}
+
+	long count(SessionState state) {
+		return sessions().stream().filter((engine) -> engine.session().state() == state).count();
+	}
+
+	TappedReplica awaitLeading(int sessions) {
+		await(sessions + " active sessions").until(() -> count(SessionState.ACTIVE) == sessions);
+		return this;
+	}
+
+	TappedReplica awaitReady() {
+		await("readiness").until(() -> !this.context.getBean(SessionEngines.class).isUnproven()
+				&& this.context.getBean(ApplicationAvailability.class)
+					.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC);
+		return this;
+	}
+
+	/** To the database and the other replicas, this is a kill. */
+	void vanish() throws IOException {
+		this.outsidePool.close();
+		this.pool.close();
+	}
+
+	@Override
+	public void close() throws IOException {
+		this.context.close();
+		vanish();
+	}
+
+	/** Shows another URL than it uses, so that copies of it pass the other relay. */
+	private static final class Pool extends HikariDataSource {
+
+		/** Not set yet while the constructor starts the pool. */
+		private final String shown;
+
+		Pool(HikariConfig settings, String shown) {
+			super(settings);
+			this.shown = shown;
+		}
+
+		@Override
+		public String getJdbcUrl() {
+			return (this.shown != null) ? this.shown : super.getJdbcUrl();
+		}
+
+	}
+
+}
