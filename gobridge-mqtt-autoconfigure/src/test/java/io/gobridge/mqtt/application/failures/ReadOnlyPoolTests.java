@@ -3,7 +3,6 @@ package io.gobridge.mqtt.application.failures;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +22,7 @@ import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.JdbcStore;
+import io.gobridge.mqtt.store.MariaDb;
 import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
 import io.gobridge.mqtt.transaction.ReadOnlyConnections;
@@ -59,8 +59,6 @@ class ReadOnlyPoolTests {
 
 	private final HikariDataSource pool = new HikariDataSource();
 
-	private volatile boolean readOnly = true;
-
 	private JdbcTemplate direct;
 
 	@AfterEach
@@ -86,7 +84,7 @@ class ReadOnlyPoolTests {
 					device.publish("readings", 1, "second");
 					List<Degradation> problems = await().until(() -> session.snapshot().degradations(),
 							(all) -> !all.isEmpty());
-					this.readOnly = false;
+					takeWrites();
 					await().untilAsserted(() -> assertThat(rows()).containsExactly("first", "second"));
 					assertThat(problems).singleElement().satisfies((outage) -> {
 						assertThat(outage.reason()).isEqualTo(Degradation.Reason.OUTAGE);
@@ -102,7 +100,7 @@ class ReadOnlyPoolTests {
 		JdbcStore store = new JdbcStore(pool(kind), Runnable::run);
 		Runnable write = () -> store.call((jdbc) -> jdbc.update("insert into reading values ('stored')"));
 		StoreException refusal = assertThatExceptionOfType(StoreException.class).isThrownBy(write::run).actual();
-		this.readOnly = false;
+		takeWrites();
 		await().ignoreExceptionsInstanceOf(StoreException.class).untilAsserted(write::run);
 		assertThat(rows()).containsExactly("stored");
 		assertThat(refusal).hasMessageContaining("with another pool");
@@ -140,9 +138,10 @@ class ReadOnlyPoolTests {
 	@ParameterizedTest
 	@EnumSource(names = { "POSTGRESQL", "MARIADB" })
 	void aHandlersOwnReadOnlyTransactionIsNoReason(DatabaseKind kind) {
-		this.readOnly = false;
 		JdbcTransactionManager manager = new JdbcTransactionManager(pool(kind));
-		manager.setEnforceReadOnly(true);
+		takeWrites();
+		// MySQL's driver enforces it itself, and would refuse the statement for that.
+		manager.setEnforceReadOnly(!MariaDb.isMySql());
 		TransactionTracker.track(manager);
 		TransactionTemplate transaction = new TransactionTemplate(manager);
 		transaction.setReadOnly(true);
@@ -156,6 +155,11 @@ class ReadOnlyPoolTests {
 		assertThat(DatabaseFailures.isOutage(failure)).isFalse();
 	}
 
+	/** Applies to the connections that are opened from now on. */
+	private void takeWrites() {
+		this.direct.update("update access set refuses = 'off'");
+	}
+
 	private List<String> rows() {
 		return this.direct.queryForList("select content from reading order by content", String.class);
 	}
@@ -164,22 +168,14 @@ class ReadOnlyPoolTests {
 		DataSource database = kind.createEmpty();
 		this.direct = new JdbcTemplate(database);
 		this.direct.execute("create table reading (content varchar(20))");
-		String characteristics = (kind == DatabaseKind.POSTGRESQL) ? "characteristics as" : "";
+		this.direct.execute("create table access (refuses varchar(3))");
+		this.direct.execute("insert into access values ('on')");
+		String variable = MariaDb.isMySql() ? "transaction_read_only" : "tx_read_only";
+		this.pool.setConnectionInitSql((kind == DatabaseKind.POSTGRESQL)
+				? "select set_config('default_transaction_read_only', refuses, false) from access"
+				: "set session " + variable + " = (select refuses from access)");
 		this.pool.setMaximumPoolSize(2);
-		this.pool.setDataSource(new DelegatingDataSource(database) {
-
-			@Override
-			public Connection getConnection() throws SQLException {
-				Connection connection = super.getConnection();
-				if (ReadOnlyPoolTests.this.readOnly) {
-					try (Statement statement = connection.createStatement()) {
-						statement.execute("set session " + characteristics + " transaction read only");
-					}
-				}
-				return connection;
-			}
-
-		});
+		this.pool.setDataSource(database);
 		return this.pool;
 	}
 
