@@ -23,6 +23,7 @@ import io.gobridge.mqtt.inbox.log.Segment;
 import io.gobridge.mqtt.inbox.log.SegmentRewriter;
 import io.gobridge.mqtt.inbox.queue.BacklogOperator;
 import io.gobridge.mqtt.inbox.queue.BacklogScanner;
+import io.gobridge.mqtt.inbox.queue.FailoverBuffer;
 import io.gobridge.mqtt.inbox.queue.InboxAppender;
 import io.gobridge.mqtt.inbox.queue.InboxEntry;
 import io.gobridge.mqtt.inbox.queue.InboxQueue;
@@ -156,13 +157,16 @@ public final class Inbox {
 		this.settings = settings;
 		this.readErrors = directory.readErrors();
 		this.readErrors.waitWith(settings.sleeper());
-		this.health = new InboxHealth(settings.session(), settings.maxSize(), directory, degradations);
+		this.health = new InboxHealth(settings.session(), settings.maxSize(), directory, degradations,
+				settings.damage());
 		this.log = LogRecovery.open(directory, settings.maxSize(), this.queues, this.health);
 		// From here on, no read holds up intake: it is retried between other work.
 		this.readErrors.waitWith(null);
-		this.journal = JournalReplay.apply(this.log, this.queues, settings.session()).resume();
+		FailoverBuffer failover = settings.failover();
+		this.journal = JournalReplay.apply(this.log, this.queues, settings.session())
+			.resume(failover == null || !failover.isRecovering());
 		this.scheduler = new InboxReadScheduler(this.log, this.queues, this.health, settings.session());
-		this.appender = new InboxAppender(this.log, this.queues, this.scheduler, this.linger, settings.failover());
+		this.appender = new InboxAppender(this.log, this.queues, this.scheduler, this.linger, failover);
 		this.scanner = new BacklogScanner(this.log, this.queues, settings.session(), this::signal);
 		this.operator = new BacklogOperator(this.log, this.queues, this.scheduler, new OperatorHost());
 		this.qos0Mark = new Qos0Mark(directory.path());

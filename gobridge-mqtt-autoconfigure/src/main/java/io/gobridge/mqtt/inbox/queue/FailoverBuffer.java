@@ -92,7 +92,7 @@ public final class FailoverBuffer {
 		this.recovering = true;
 	}
 
-	synchronized boolean isRecovering() {
+	public synchronized boolean isRecovering() {
 		return this.recovering;
 	}
 

@@ -143,8 +143,15 @@ public final class JournalReplay {
 		}
 	}
 
-	/** Logs the messages that were in a handler, and continues the journal. */
-	public ProgressJournal resume() {
+	/**
+	 * Logs the messages that were in a handler, and continues the journal.
+	 * @param mayHaveCrashed {@code false} if this process wrote it, and a failover has
+	 * lost its end
+	 */
+	public ProgressJournal resume(boolean mayHaveCrashed) {
+		if (!mayHaveCrashed) {
+			this.running.clear();
+		}
 		this.running.forEach((subject, event) -> this.suspects.merge(subject,
 				(event == JournalEvent.CALLED_ALONE) ? 1 : 0, Integer::sum));
 		this.suspects.keySet().removeIf((subject) -> {

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.application.replicas;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 
 import io.gobridge.mqtt.broker.MosquittoBroker;
 
@@ -33,7 +34,7 @@ final class Failover implements AutoCloseable {
 
 	private final int first;
 
-	private final long earlierWarnings;
+	private final int earlierLines;
 
 	private final long earlierLosses;
 
@@ -59,7 +60,7 @@ final class Failover implements AutoCloseable {
 		this.earlierLetters = service.deadLetters().size();
 		this.event = Event.begin(name, service);
 		this.devices = this.event.devices;
-		this.earlierWarnings = warnings();
+		this.earlierLines = this.leader.log().size();
 		this.earlierLosses = this.leader.losses(LOSS);
 		this.brokerConnections = brokerConnections();
 	}
@@ -166,11 +167,16 @@ final class Failover implements AutoCloseable {
 	}
 
 	void assertWarnings(int count) {
-		assertThat(warnings() - this.earlierWarnings).as("warnings in %s", this.leader).isEqualTo(count);
+		assertThat(warnings(WARNING)).as("warnings in %s", this.leader).isEqualTo(count);
+		assertThat(warnings("ended without a stop")).as("reports of a crash in %s", this.leader).isZero();
 	}
 
-	private long warnings() {
-		return this.leader.log().stream().filter((line) -> line.contains("WARN") && line.contains(WARNING)).count();
+	private long warnings(String text) {
+		return this.leader.log()
+			.stream()
+			.skip(this.earlierLines)
+			.filter((line) -> line.contains("WARN") && line.contains(text))
+			.count();
 	}
 
 	void assertNothingLost(String... deadLetters) {
@@ -207,7 +213,8 @@ final class Failover implements AutoCloseable {
 			}
 			softly.assertThat(plain.doubled(this.later, end)).as("later, doubled in plain").isZero();
 			softly.assertThat(deduplicated.doubled(this.first, end)).as("doubled in deduplicated").isZero();
-			softly.assertThat(letters).as("dead letters").containsExactlyInAnyOrder(deadLetters);
+			// A lost letter is stored again, and its message fails again too.
+			softly.assertThat(Set.copyOf(letters)).as("dead letters").containsExactlyInAnyOrder(deadLetters);
 			if (!softly.errorsCollected().isEmpty()) {
 				softly.fail("%s. Logs in %s", result, this.service.logs);
 			}
