@@ -2,6 +2,7 @@ package io.gobridge.mqtt.inbox;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
@@ -18,14 +19,16 @@ import org.jspecify.annotations.Nullable;
  * @param memory the bytes that all readers together may hold in memory
  * @param sleeper lets time pass while a start or an import waits for unreadable bytes
  * @param failover keeps its last messages, if it is in a database
+ * @param damage is told the names of all files that damage has left behind
  */
 public record InboxSettings(String session, Path directory, long maxSize, int window, long memory,
-		Consumer<Duration> sleeper, @Nullable FailoverBuffer failover) {
+		Consumer<Duration> sleeper, @Nullable FailoverBuffer failover, Consumer<List<String>> damage) {
 
-	/** Without a failover buffer. */
+	/** For an inbox that reports no losses. */
 	public InboxSettings(String session, Path directory, long maxSize, int window, long memory,
 			Consumer<Duration> sleeper) {
-		this(session, directory, maxSize, window, memory, sleeper, null);
+		this(session, directory, maxSize, window, memory, sleeper, null, (evidence) -> {
+		});
 	}
 
 	/** Waits in real time. */

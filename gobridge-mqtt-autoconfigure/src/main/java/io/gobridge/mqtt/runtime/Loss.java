@@ -45,6 +45,10 @@ public enum Loss implements TagValue {
 	INBOX_EXPIRED("Messages that have expired in the inbox", "Let their route catch up, or raise their expiry.",
 			Runbook.INBOX_FULL),
 
+	INBOX_DAMAGED("Files of the inbox that were found damaged or missing, perhaps with acknowledged messages",
+			"The log names them. Recover the messages from their source, and check the disk or the database.",
+			Runbook.INBOX_DAMAGED),
+
 	POISON("Oversized or malformed messages, of which only a part may be kept",
 			"Correct the publisher, or raise the limit that the log names.", Runbook.POISON),
 

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -46,6 +47,8 @@ public final class InboxHealth {
 
 	private final Degradations degradations;
 
+	private final Consumer<List<String>> damage;
+
 	private final Set<String> failures = new HashSet<>();
 
 	private boolean mayBeDamaged = true;
@@ -61,6 +64,17 @@ public final class InboxHealth {
 	private @Nullable Throwable lastLogged;
 
 	public InboxHealth(String session, long maxSize, StoreDirectory directory, Degradations degradations) {
+		this(session, maxSize, directory, degradations, (evidence) -> {
+		});
+	}
+
+	/**
+	 * Creates it for an inbox that a session uses.
+	 * @param damage is told the names of all files that damage has left behind
+	 */
+	public InboxHealth(String session, long maxSize, StoreDirectory directory, Degradations degradations,
+			Consumer<List<String>> damage) {
+		this.damage = damage;
 		this.session = session;
 		this.maxSize = maxSize;
 		this.limit = maxSize;
@@ -133,10 +147,9 @@ public final class InboxHealth {
 		if (!this.mayBeDamaged) {
 			return;
 		}
-		List<String> names = listEvidence().stream()
-			.limit(5)
-			.map((file) -> String.valueOf(file.getFileName()))
-			.toList();
+		List<String> all = listEvidence().stream().map((file) -> String.valueOf(file.getFileName())).toList();
+		this.damage.accept(all);
+		List<String> names = all.stream().limit(5).toList();
 		this.mayBeDamaged = !names.isEmpty();
 		report(this.mayBeDamaged, Reason.INBOX_DAMAGED,
 				() -> "the inbox " + this.directory.path()

@@ -137,7 +137,8 @@ public final class InboxRouting {
 		this.inbox = Inbox.open(
 				new InboxSettings(settings.session(), directory, settings.inbox().maxSize(), settings.routeWindow(),
 						settings.memory().unacknowledgedLimit() / 2,
-						(time) -> LockSupport.parkNanos(context.clock().realTime(time).toNanos()), failover),
+						(time) -> LockSupport.parkNanos(context.clock().realTime(time).toNanos()), failover,
+						context.statistics()::damaged),
 				executor, context.loop(), context.ports().degradations(), this::changed);
 		this.qos0 = new Qos0Intake(context, this.inbox);
 		this.control = new BacklogControl(context, this.inbox, this.feeds.values(), this::sortAgain, discarded);

@@ -1,7 +1,10 @@
 package io.gobridge.mqtt.router.support;
 
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 
 import io.gobridge.mqtt.message.SettlementResult;
@@ -36,6 +39,8 @@ public final class RouterStatistics {
 
 	private final Losses losses;
 
+	private final AtomicReference<List<String>> damage = new AtomicReference<>(List.of());
+
 	/** Creates counters that pass on whatever means a loss. */
 	public RouterStatistics(Losses losses) {
 		this.losses = losses;
@@ -44,6 +49,15 @@ public final class RouterStatistics {
 	/** Counts a loss that has no counter here, and that the caller logs. */
 	public void lost(Loss kind) {
 		this.losses.add(kind);
+	}
+
+	/**
+	 * Counts the damage that is new, although each inbox that is opened reports it all.
+	 * @param evidence the names of the files that it has left behind
+	 */
+	public void damaged(List<String> evidence) {
+		List<String> known = Objects.requireNonNull(this.damage.getAndSet(evidence));
+		evidence.stream().filter((name) -> !known.contains(name)).forEach((name) -> lost(Loss.INBOX_DAMAGED));
 	}
 
 	private static LongAdder[] adders(int count) {

@@ -14,6 +14,7 @@ import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
+import io.gobridge.mqtt.runtime.Loss;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.SessionState;
@@ -151,6 +152,7 @@ class LostInboxTests {
 
 	private void assertDamaged(SessionEngine engine) {
 		assertThat(reasons(engine)).contains(Reason.INBOX_DAMAGED);
+		assertThat(engine.parts().losses().count(Loss.INBOX_DAMAGED)).isOne();
 		await().until(() -> engine.session().state() == SessionState.DEGRADED);
 	}
 

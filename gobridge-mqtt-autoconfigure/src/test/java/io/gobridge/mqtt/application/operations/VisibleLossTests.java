@@ -1,7 +1,10 @@
 package io.gobridge.mqtt.application.operations;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.Stream;
 import java.time.Instant;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
@@ -140,6 +143,22 @@ class VisibleLossTests {
 				.toSeconds() >= 2);
 			application.resume("readings");
 			await().until(() -> application.loss("INBOX_EXPIRED").path("count").asInt() == 1);
+		}
+	}
+
+	@Test
+	void aMissingFileOfTheInboxIsShown() throws IOException {
+		try (OperatedApplication application = start("gobridge.mqtt.preset=resilient");
+				TestClient client = TestClient.connect(this.broker.port())) {
+			application.pause("readings", null);
+			client.publish("readings/1", 1, "lost");
+			await().until(() -> application.session().at("/inbox/routes/0/backlog").asInt(0) == 1);
+			try (Stream<Path> files = Files.list(this.store.resolve("inbox/default"))) {
+				Files.delete(files.filter((file) -> file.toString().endsWith(".inbox")).findFirst().orElseThrow());
+			}
+			await().until(() -> application.loss("INBOX_DAMAGED").path("count").asInt(0) == 1);
+			assertThat(application.lossCounter("inbox-damaged")).isOne();
+			assertThat(application.loss("INBOX_DAMAGED").path("remedy").asString()).contains("#inbox-damaged");
 		}
 	}
 
