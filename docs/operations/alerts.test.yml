@@ -338,6 +338,11 @@ tests:
       - series: gobridge_mqtt_session_degradations{job="wrong-password", instance="new", session="default", reason="publish-connection"}
         values: _x25 1x15
 
+      - series: gobridge_mqtt_session_degradations{job="second-site", instance="south", session="default", reason="other-broker"}
+        values: 1x40
+      - series: gobridge_mqtt_session_degradations{job="rolling-move", instance="new", session="default", reason="other-broker"}
+        values: _x20 1x5 0x14
+
       - series: gobridge_mqtt_session_degradations{job="broker-away", instance="a", session="default", reason="publish-connection"}
         values: 1x40
       - series: gobridge_mqtt_session_state{job="broker-away", instance="a", session="default", state="reconnecting"}
@@ -353,6 +358,7 @@ tests:
           - { labels: '{job="failover", instance="a", alertname="MqttLeaseWentBack"}', value: 1 }
           - { labels: '{job="failover", instance="b", alertname="MqttLeaseWentBack"}', value: 1 }
           - { labels: '{job="wrong-password", instance="new", alertname="MqttPublishConnectionDown"}', value: 1 }
+          - { labels: '{job="second-site", instance="south", alertname="MqttOtherBroker"}', value: 1 }
           - { labels: '{job="broker-away", instance="a", alertname="MqttBrokerAway"}', value: 1 }
 
   # One cause raises one alert, and a second one only for a loss that the first does not predict.

@@ -486,6 +486,16 @@ groups:
           summary: "The connection for publishing of session {{ $labels.session }} of {{ $labels.instance }} is refused or down"
           runbook_url: docs/operations/runbooks.md#publish-connection
 
+      # A rolling move to a new broker looks the same, but ends sooner.
+      - alert: MqttOtherBroker
+        expr: gobridge_mqtt_session_degradations{reason="other-broker"} > 0
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} stands by for session {{ $labels.session }}, but its leader uses another broker"
+          runbook_url: docs/operations/runbooks.md#other-broker
+
       - alert: MqttMigrationRequired
         expr: gobridge_mqtt_session_state{state="migration-required"} == 1
         labels:

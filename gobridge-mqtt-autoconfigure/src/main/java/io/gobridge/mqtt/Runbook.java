@@ -98,6 +98,9 @@ public enum Runbook {
 	/** The connection for publishing is refused or down. */
 	PUBLISH_CONNECTION,
 
+	/** Replicas that share a lease or an outbox use different brokers. */
+	OTHER_BROKER,
+
 	/** No instance of a service is left. Only an alert can tell. */
 	SERVICE_GONE;
 

@@ -2,6 +2,8 @@ package io.gobridge.mqtt.engine;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.plan.Demand;
 import io.gobridge.mqtt.publish.PublishSettings;
@@ -11,9 +13,11 @@ import io.gobridge.mqtt.reconcile.ReconcileSettings;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.store.BrokerName;
 import io.gobridge.mqtt.transport.socket.NetworkSettings;
 import org.jspecify.annotations.Nullable;
 
@@ -100,6 +104,16 @@ public record EngineSettings(SessionSettings session, NetworkSettings network, R
 						reconcile.qosRecheckInterval(), emptying != null, broker),
 				publish, replyTopic, false, this.lanes, List.of(), false, stores, OutboxChoice.NONE, null,
 				(emptying != null) ? null : this.needOfMqtt5, null);
+	}
+
+	/** Names the broker, however its addresses are spelled. */
+	public BrokerName broker() {
+		return new BrokerName(this.session.addresses()
+			.stream()
+			.map(BrokerAddress::parse)
+			.map((address) -> address.uri().toLowerCase(Locale.ROOT) + address.target().replaceFirst("\\?.*", ""))
+			.sorted()
+			.collect(Collectors.joining(",")), this.stores.clusterId());
 	}
 
 	/** Whether replicas share the session, with their inbox and lease in a database. */

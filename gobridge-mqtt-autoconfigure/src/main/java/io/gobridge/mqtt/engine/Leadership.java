@@ -10,6 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.actuate.ReplicaStatus;
+import io.gobridge.mqtt.replica.BrokerRow;
 import io.gobridge.mqtt.replica.InboxVolume;
 import io.gobridge.mqtt.replica.Lease;
 import io.gobridge.mqtt.replica.LeaseCandidate;
@@ -19,8 +20,7 @@ import io.gobridge.mqtt.runtime.Loss;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.SessionLease;
-import io.gobridge.mqtt.session.SessionSettings;
-import io.gobridge.mqtt.session.SessionSnapshot;
+import io.gobridge.mqtt.store.BrokerSchema;
 import io.gobridge.mqtt.store.JdbcRefusal;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
@@ -38,23 +38,19 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	/** How long the last checkpoint may take. Without it, the journal counts. */
 	private static final long CLOSE_SECONDS = 3;
 
-	private static final String SYNTAX_OR_ACCESS = "42";
-
-	private static final String H2_ACCESS = "90096";
-
 	private static final String REACH_IT = "Check that the database can be reached and written to; no restart is needed.";
 
 	private static final String DUPLICATE_PREPARED_STATEMENT = "42P05";
 
 	private static final String OPENING = "opening";
 
-	private static final String STANDBY = "standby";
-
 	private final SessionAssembly assembly;
 
 	private final String name;
 
 	private final LeaseCandidate candidate;
+
+	private final StandbyBroker broker;
 
 	/** From the start until the stop, through all tenures. */
 	private volatile boolean wanted;
@@ -74,6 +70,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 		this.assembly = assembly;
 		this.name = name;
 		this.candidate = candidate;
+		this.broker = new StandbyBroker(assembly, candidate);
 	}
 
 	/** Called before the start. */
@@ -94,6 +91,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 		this.looked.completeOnTimeout(null, Lease.DURATION.toMillis(), TimeUnit.MILLISECONDS).join();
 		if (this.seen == null && !reports(Degradation.Reason.LEASE_LAPSED, "")) {
 			unreachable("no answer", REACH_IT);
+			this.broker.lookFailed();
 		}
 		return this.seen != null && !isHeld();
 	}
@@ -108,16 +106,13 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 		return this.assembly.handle.degradations();
 	}
 
-	private boolean isRefused() {
-		return this.assembly.publishing != null && this.assembly.publishing.isRefused();
-	}
-
 	@Override
 	public void await() {
 		try (LeaseCandidate standby = this.candidate) {
 			while (this.wanted) {
 				Lease won = attempt(standby);
 				if (won != null) {
+					this.broker.stopLooking();
 					keep(won);
 					return;
 				}
@@ -126,6 +121,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 				// It would end every later pause at once.
 				Thread.interrupted();
 			}
+			this.broker.stopLooking();
 		}
 	}
 
@@ -134,7 +130,9 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 			won.release();
 			return;
 		}
-		this.grant = new LeaseGrant(won);
+		LeaseGrant held = new LeaseGrant(won, this.broker.tookLease());
+		this.grant = held;
+		held.record.update(won.number());
 		this.looked.complete(null);
 	}
 
@@ -144,9 +142,6 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	}
 
 	private @Nullable Lease attempt(LeaseCandidate standby) {
-		// Its address may be wrong, so it must replace no replica that works.
-		boolean unreached = this.assembly.publishing != null && this.assembly.publishing.isUnanswered();
-		reportUnreachedBroker(unreached);
 		try {
 			if (this.seen == null) {
 				standby.tryWrites();
@@ -158,7 +153,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 				logger.info("Session '{}' stands by: {} leads. This replica takes over when that one stops or vanishes",
 						this.name, LogText.escaped(row.holder()));
 			}
-			boolean fit = this.precondition.allows(row) && !unreached && !isRefused();
+			boolean fit = this.broker.look(standby.isFree() ? null : row.holder(), this.precondition.allows(row));
 			Lease won = fit ? standby.take(this::renewed) : null;
 			degradations().end(Degradation.Reason.LEASE_LAPSED, "");
 			return won;
@@ -166,20 +161,22 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 		catch (SQLException ex) {
 			logger.debug("Session '{}': the lease cannot be read", this.name, ex);
 			unreachable(LeaseCandidate.describe(ex), remedy(ex));
+			this.broker.lookFailed();
 			return null;
 		}
 	}
 
-	/** The problem's events have the readiness checked. */
-	private void reportUnreachedBroker(boolean unreached) {
-		if (!unreached) {
-			degradations().end(Degradation.Reason.PUBLISH_CONNECTION, STANDBY);
-			return;
+	/** The start has stopped waiting for the broker. */
+	void reportUnreachedBroker() {
+		this.broker.reportUnreached();
+	}
+
+	/** No address of the broker has accepted the session. */
+	void roundFailed() {
+		LeaseGrant held = this.grant;
+		if (held != null) {
+			held.record.sessionFailed();
 		}
-		degradations().begin(Degradation.Reason.PUBLISH_CONNECTION, STANDBY,
-				"this replica has never reached the broker, so it is not ready, and does not lead",
-				"Check " + SessionSettings.prefix(this.name) + "url and the network, or wait for the broker. "
-						+ Runbook.PUBLISH_CONNECTION);
 	}
 
 	private void unreachable(String failure, String remedy) {
@@ -201,7 +198,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 		if (DUPLICATE_PREPARED_STATEMENT.equals(sqlState)) {
 			return "Behind PgBouncer, add prepareThreshold=0 to the JDBC URL.";
 		}
-		if (sqlState == null || !(sqlState.startsWith(SYNTAX_OR_ACCESS) || sqlState.equals(H2_ACCESS))) {
+		if (!BrokerSchema.isMissingOrForbidden(failure)) {
 			return REACH_IT;
 		}
 		return "If the tables GOBRIDGE_SESSION_LEASE and GOBRIDGE_INBOX are missing, set "
@@ -213,7 +210,11 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 		if (failure == null) {
 			degradations().end(Degradation.Reason.LEASE_LAPSED, "");
 			reportBlockedTakeover();
-			yieldIfRefused();
+			LeaseGrant held = this.grant;
+			if (held != null) {
+				held.record.update(held.lease.number());
+				yieldIfRefused(held);
+			}
 			return;
 		}
 		degradations().begin(Degradation.Reason.LEASE_LAPSED, "",
@@ -240,10 +241,9 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	}
 
 	/** Another replica may have credentials that work. */
-	private void yieldIfRefused() {
-		LeaseGrant held = this.grant;
-		SessionSnapshot session = this.assembly.session.snapshot();
-		if (held != null && held.leading && isRefused() && session.connAck() == null && session.lastError() != null) {
+	private void yieldIfRefused(LeaseGrant held) {
+		PublishingConnection second = this.assembly.publishing;
+		if (held.leading && second != null && second.isRefused() && second.order.isPausing()) {
 			logger.warn("Session '{}': the broker refuses this replica, so it gives up its lease", this.name);
 			held.release();
 		}
@@ -288,7 +288,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 			held.release();
 		}
 		this.assembly.router.endTenure();
-		reportUnreachedBroker(false);
+		this.broker.stopLooking();
 		degradations().end(Degradation.Reason.LEASE_LAPSED, "");
 	}
 
@@ -309,8 +309,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	 * take the lease, or has it and cannot open the inbox.
 	 */
 	boolean isUnproven() {
-		return this.wanted && (this.seen == null || this.precondition.isOutOfReach()
-				|| reports(Degradation.Reason.PUBLISH_CONNECTION, STANDBY)
+		return this.wanted && (this.seen == null || this.precondition.isOutOfReach() || this.broker.isUnproven()
 				|| reports(Degradation.Reason.INBOX_BLOCKED, OPENING));
 	}
 
@@ -344,6 +343,8 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 
 		private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
+		private final LeaderBroker record;
+
 		private volatile Lease lease;
 
 		/** Completes when the lease has ended, and {@link #isOver} is decided. */
@@ -363,7 +364,9 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 		/** Whether its stores are open, so that the stop hands it over. */
 		private volatile boolean leading;
 
-		LeaseGrant(Lease lease) {
+		LeaseGrant(Lease lease, @Nullable BrokerRow earlier) {
+			this.record = new LeaderBroker(Leadership.this.assembly, Leadership.this.candidate.brokers(),
+					Leadership.this.candidate.holder(), earlier);
 			this.lease = lease;
 			this.recoveredWith = lease;
 			this.interrupted = watch(lease);

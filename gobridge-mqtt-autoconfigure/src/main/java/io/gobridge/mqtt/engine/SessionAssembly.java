@@ -124,11 +124,11 @@ final class SessionAssembly {
 	SessionAssembly(EngineSettings settings, SessionStore store, @Nullable Election election, EnginePorts ports,
 			@Nullable Losses shared) {
 		String name = settings.session().name();
+		this.settings = settings;
 		Leadership leadership = (store.lease() != null) ? new Leadership(this, name, store.lease()) : null;
 		this.leadership = leadership;
 		this.turn = (leadership != null) ? leadership : Turn.ALWAYS;
 		PacketIdentifiers identifiers = new PacketIdentifiers();
-		this.settings = settings;
 		this.store = store;
 		this.registry = ports.registry();
 		this.registry.configure(name, settings.declared(), settings.noLocal());
@@ -157,8 +157,7 @@ final class SessionAssembly {
 		BrokerConnector dialler = Objects.requireNonNullElse(ports.connector(), this.connector);
 		DurablePublishing durable = (this.outbox != null) ? this.outbox : DurablePublishing.none(name, losses);
 		this.sessionTemplate = template(this, ports, durable);
-		this.publishing = settings.ownConnection()
-				? new PublishingConnection(settings, ports, dialler, this.handle.degradations(), losses) : null;
+		this.publishing = settings.ownConnection() ? new PublishingConnection(this, ports, dialler, losses) : null;
 		this.template = (this.publishing != null) ? template(this.publishing.assembly(), ports, durable)
 				: this.sessionTemplate;
 
@@ -171,9 +170,11 @@ final class SessionAssembly {
 		this.reconciler = new FilterReconciler(new ReconcilePorts(settings.reconcile(), this.loop, ports.clock(),
 				this.router::coverage, this.history, adapter, adapter));
 
-		this.session = new ManagedSession(this.handle, settings.session(), dialler, identifiers, this.router,
+		this.session = new ManagedSession(this.handle, settings.session(),
+				(this.publishing != null) ? this.publishing.order : dialler, identifiers, this.router,
 				this.replies.requests(), (this.history != null) ? this.history : SessionHistory.NONE,
 				this.messages.sendingAfter(this.reconciler), CLOCK, this.loop, ports.events(), this.callers);
+		this.session.onFailedRound((reason, hopeless) -> roundFailed());
 		limitRoutes(name);
 		reportTo(losses);
 		this.parts = new MqttSessionParts(this.session, this.router, this.reconciler,
@@ -189,6 +190,15 @@ final class SessionAssembly {
 	private static MqttTemplate template(SessionAssembly sender, EnginePorts ports, DurablePublishing durable) {
 		return new MqttTemplate(sender.messages, sender.replies.requests(), ports.converter(),
 				ports.publishObservations(), durable);
+	}
+
+	private void roundFailed() {
+		if (this.publishing != null) {
+			this.publishing.order.pausing(true);
+		}
+		if (this.leadership != null) {
+			this.leadership.roundFailed();
+		}
 	}
 
 	private List<Degradation> publishingProblems() {

@@ -275,6 +275,12 @@ public final class SessionEngine implements AutoCloseable {
 	 * each other; nothing is dialled then
 	 */
 	public void start() {
+		begin();
+		awaitBroker();
+	}
+
+	/** Starts it, without waiting for the broker's answer. */
+	void begin() {
 		if (state() == EngineState.STOPPING) {
 			// Only its handlers may have been stopped.
 			stop().join();
@@ -296,6 +302,16 @@ public final class SessionEngine implements AutoCloseable {
 			releaseDurableWrites();
 			await(stopPublishing());
 			throw ex;
+		}
+	}
+
+	/** Waits for what readiness depends on, or for a stop. */
+	void awaitBroker() {
+		if (this.assembly.publishing != null) {
+			this.assembly.publishing.awaitAnswer();
+		}
+		if (this.assembly.leadership != null) {
+			this.assembly.leadership.reportUnreachedBroker();
 		}
 	}
 
@@ -497,6 +513,9 @@ public final class SessionEngine implements AutoCloseable {
 	 */
 	private void beginStop() {
 		boolean opening = this.state.getAndSet(EngineState.STOPPING) == EngineState.OPENING;
+		if (this.assembly.publishing != null) {
+			this.assembly.publishing.expectNoAnswer();
+		}
 		Grant held = this.grant;
 		if (opening && held != null) {
 			held.release();

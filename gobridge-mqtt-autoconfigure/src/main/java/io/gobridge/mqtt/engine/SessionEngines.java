@@ -114,16 +114,17 @@ public final class SessionEngines implements AutoCloseable {
 	}
 
 	/**
-	 * Starts the sessions, and stops them again if one fails. Waits for a broker only if
-	 * its session has to fail fast.
+	 * Starts the sessions, and stops them again if one fails. Only then waits for the
+	 * brokers of those that publish over a second connection, or have to fail fast.
 	 */
 	public void start() {
 		List<SessionEngine> started = new ArrayList<>();
 		try {
 			for (SessionEngine engine : toStart()) {
-				engine.start();
+				engine.begin();
 				started.add(engine);
 			}
+			started.forEach(SessionEngine::awaitBroker);
 			started.forEach((engine) -> awaitFirstConnection(engine.session()));
 		}
 		catch (RuntimeException ex) {

@@ -89,6 +89,8 @@ public final class JdbcOutbox implements Outbox {
 
 	private final OutboxWatch watch;
 
+	private volatile @Nullable OutboxBroker broker;
+
 	private volatile Size counted = Size.EMPTY;
 
 	/** When the oldest of the kept failures happened. */
@@ -121,6 +123,11 @@ public final class JdbcOutbox implements Outbox {
 		this.keys = keys;
 		this.clock = clock;
 		this.lease = new JdbcLease(name, clock::nanoTime);
+	}
+
+	/** Has each tenure begin by recording its broker. Called before the first use. */
+	public void sendsTo(OutboxBroker broker) {
+		this.broker = broker;
 	}
 
 	private static JdbcText text(String column, String value) {
@@ -178,6 +185,12 @@ public final class JdbcOutbox implements Outbox {
 
 	@Override
 	public CompletableFuture<Boolean> hold() {
+		OutboxBroker broker = this.broker;
+		return take().thenCompose((held) -> (held && broker != null)
+				? broker.record(this.store).thenApply((none) -> true) : CompletableFuture.completedFuture(held));
+	}
+
+	private CompletableFuture<Boolean> take() {
 		return this.store.submit((template) -> {
 			if (!this.lease.hold(template)) {
 				return false;

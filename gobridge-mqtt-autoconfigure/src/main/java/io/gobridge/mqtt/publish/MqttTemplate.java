@@ -141,7 +141,7 @@ public final class MqttTemplate implements MqttOperations {
 	public <T> CompletableFuture<T> request(String topic, @Nullable Object payload,
 			ParameterizedTypeReference<T> responseType, PublishOptions options) {
 		Objects.requireNonNull(topic, "topic");
-		RequestFlow flow = this.requests;
+		RequestFlow flow = (this.requests != null) ? this.requests.inUse() : null;
 		if (flow == null) {
 			return MqttOperations.super.request(topic, payload, responseType, options);
 		}

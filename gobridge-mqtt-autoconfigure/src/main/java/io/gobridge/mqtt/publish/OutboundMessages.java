@@ -97,6 +97,9 @@ public final class OutboundMessages implements OutboundFlow {
 
 	private volatile Losses losses = Losses.unobserved();
 
+	/** Sends for it, while its own connection stays closed. */
+	private volatile @Nullable OutboundMessages instead;
+
 	private Life life = Life.OPEN;
 
 	/** When the current connection began. */
@@ -222,6 +225,10 @@ public final class OutboundMessages implements OutboundFlow {
 	CompletableFuture<PublishResult> send(OutboundPublish publish, @Nullable Duration timeout,
 			@Nullable PublishWatch watch, @Nullable PendingRequest<?> request,
 			@Nullable Predicate<MqttPublishException> waitsOffline) {
+		OutboundMessages instead = this.instead;
+		if (instead != null && request == null) {
+			return instead.send(publish, timeout, watch, null, waitsOffline);
+		}
 		PendingPublish pending = new PendingPublish(publish, this.clock.nanoTime(), this.settings.nanos(timeout), watch,
 				request);
 		pending.waitsOffline = waitsOffline;
@@ -230,6 +237,7 @@ public final class OutboundMessages implements OutboundFlow {
 		this.lock.lock();
 		try {
 			refusal = accept(pending);
+			moveWaiting();
 			room = pending.room;
 			this.line.drain();
 		}
@@ -244,6 +252,44 @@ public final class OutboundMessages implements OutboundFlow {
 			awaitRoom(pending, room);
 		}
 		return pending.future;
+	}
+
+	/** Has another connection send the publishes that wait, and later ones. */
+	void divertTo(@Nullable OutboundMessages instead) {
+		locked(() -> {
+			this.instead = instead;
+			moveWaiting();
+		});
+	}
+
+	private void moveWaiting() {
+		OutboundMessages instead = this.instead;
+		if (instead == null) {
+			return;
+		}
+		for (PendingPublish pending = this.queue.peek(); pending != null; pending = this.queue.peek()) {
+			this.queue.remove();
+			// Its packet identifier or reply topic means nothing there.
+			if (pending.packetId != 0 || pending.request != null || !instead.adopt(pending)) {
+				this.inFlight.giveBack(pending);
+				this.results.fail(pending, Kind.STOPPED, "the connection for publishing stays closed");
+			}
+		}
+	}
+
+	private boolean adopt(PendingPublish pending) {
+		this.lock.lock();
+		try {
+			if (this.life == Life.OPEN) {
+				this.queue.add(pending);
+				this.timeouts.cover(pending.unsentUntil());
+				this.line.drain();
+			}
+			return this.life == Life.OPEN;
+		}
+		finally {
+			unlock();
+		}
 	}
 
 	/**
@@ -334,7 +380,8 @@ public final class OutboundMessages implements OutboundFlow {
 	 * wait for themselves. A thread on which Reactor forbids blocking serves many others.
 	 */
 	public boolean mayWait() {
-		return !this.loop.inLoop() && !WireThreads.isCurrent()
+		OutboundMessages instead = this.instead;
+		return (instead == null || instead.mayWait()) && !this.loop.inLoop() && !WireThreads.isCurrent()
 				&& !(REACTOR_PRESENT && Schedulers.isInNonBlockingThread());
 	}
 

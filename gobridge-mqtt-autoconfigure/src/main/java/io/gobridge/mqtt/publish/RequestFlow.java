@@ -89,6 +89,8 @@ public final class RequestFlow implements OutboundFlow {
 
 	private @Nullable BlockedRequestDetector blockedRequests;
 
+	private volatile @Nullable RequestFlow instead;
+
 	/**
 	 * Creates a flow without requests.
 	 * @param messages sends the messages of the session
@@ -120,6 +122,24 @@ public final class RequestFlow implements OutboundFlow {
 	 */
 	public void detectBlockedRequests(BooleanSupplier backlog) {
 		this.blockedRequests = new BlockedRequestDetector(this.messages.session(), this.open, this.loop, backlog);
+	}
+
+	/**
+	 * Leaves publishes and later requests to another connection.
+	 * @param instead {@code null} to use its own again
+	 */
+	public void divertTo(@Nullable RequestFlow instead) {
+		this.instead = instead;
+		this.messages.divertTo((instead != null) ? instead.messages : null);
+		if (instead != null) {
+			this.open.statistics().include(instead.open.statistics());
+		}
+	}
+
+	/** The flow that takes the next request. */
+	RequestFlow inUse() {
+		RequestFlow other = this.instead;
+		return (other != null) ? other : this;
 	}
 
 	OpenRequests requests() {

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.publish;
 
 import java.util.Map;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntSupplier;
@@ -17,6 +18,9 @@ public final class RequestStatistics {
 
 	private final IntSupplier open;
 
+	/** Those of a connection that has made requests in place of this one. */
+	private volatile List<RequestStatistics> included = List.of();
+
 	RequestStatistics(IntSupplier open) {
 		this.open = open;
 		for (RequestOutcome outcome : RequestOutcome.values()) {
@@ -25,6 +29,10 @@ public final class RequestStatistics {
 		for (Reply reply : Reply.values()) {
 			this.replies.put(reply, new LongAdder());
 		}
+	}
+
+	void include(RequestStatistics other) {
+		this.included = List.of(other);
 	}
 
 	void ended(RequestOutcome outcome) {
@@ -41,7 +49,8 @@ public final class RequestStatistics {
 	 * @return the number since the start
 	 */
 	public long count(RequestOutcome outcome) {
-		return Objects.requireNonNull(this.requests.get(outcome)).sum();
+		return Objects.requireNonNull(this.requests.get(outcome)).sum()
+				+ this.included.stream().mapToLong((other) -> other.count(outcome)).sum();
 	}
 
 	/**
@@ -50,7 +59,8 @@ public final class RequestStatistics {
 	 * @return the number since the start
 	 */
 	public long count(Reply reply) {
-		return Objects.requireNonNull(this.replies.get(reply)).sum();
+		return Objects.requireNonNull(this.replies.get(reply)).sum()
+				+ this.included.stream().mapToLong((other) -> other.count(reply)).sum();
 	}
 
 	/**
@@ -58,7 +68,7 @@ public final class RequestStatistics {
 	 * @return the number of open requests
 	 */
 	public int open() {
-		return this.open.getAsInt();
+		return this.open.getAsInt() + this.included.stream().mapToInt(RequestStatistics::open).sum();
 	}
 
 	/**

@@ -36,6 +36,8 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	private final LeaseTable table;
 
+	private final BrokerTable brokers;
+
 	private final LeaseWatch watch = new LeaseWatch();
 
 	private final String holder = hostName() + " (" + UUID.randomUUID().toString().substring(0, 8) + ")";
@@ -62,6 +64,7 @@ public final class LeaseCandidate implements AutoCloseable {
 		this.identity = identity;
 		this.clock = group.clock;
 		this.table = new LeaseTable(group.connections, identity);
+		this.brokers = new BrokerTable(group.connections, identity, group.brokerSchema());
 	}
 
 	private static String hostName() {
@@ -76,6 +79,11 @@ public final class LeaseCandidate implements AutoCloseable {
 	/** What the lease says while this replica has it. */
 	public String holder() {
 		return this.holder;
+	}
+
+	/** Where the leaders record their broker. */
+	public BrokerTable brokers() {
+		return this.brokers;
 	}
 
 	/** Says that the ledger is in the same database. Called before any other method. */
@@ -127,6 +135,11 @@ public final class LeaseCandidate implements AutoCloseable {
 			this.free = row;
 		}
 		return row;
+	}
+
+	/** Whether the last look allows taking the lease. */
+	public boolean isFree() {
+		return this.free != null;
 	}
 
 	private void remember(long number) {

@@ -11,6 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import io.gobridge.mqtt.replica.SharedConnections.Use;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.store.BrokerSchema;
 import io.gobridge.mqtt.store.JointPoll;
 
 /**
@@ -26,6 +27,8 @@ public final class LeaseGroup {
 
 	final SessionClock clock;
 
+	private final BrokerSchema brokerSchema = new BrokerSchema();
+
 	private final JointPoll<LeaseTable, Map<Long, LeaseRow>> looks;
 
 	private final List<Lease> held = new CopyOnWriteArrayList<>();
@@ -38,6 +41,10 @@ public final class LeaseGroup {
 		this.connections = connections;
 		this.clock = clock;
 		this.looks = new JointPoll<>(clock::nanoTime);
+	}
+
+	public BrokerSchema brokerSchema() {
+		return this.brokerSchema;
 	}
 
 	/** Adds a session. Opens no connection yet. */

@@ -2,16 +2,14 @@ package io.gobridge.mqtt.retire;
 
 import java.util.concurrent.CompletableFuture;
 
-import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.session.BrokerConnection;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.ConnectionListener;
 import io.gobridge.mqtt.session.Disconnection;
+import io.gobridge.mqtt.session.ForwardingListener;
 import io.gobridge.mqtt.session.PacketIdentifiers;
-import io.gobridge.mqtt.session.PoisonMessage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Tells when one of its connections ends that this side has not closed, however short it
@@ -38,50 +36,18 @@ final class WatchedConnector implements BrokerConnector {
 		return this.connector.connect(request, identifiers, new Watched(listener));
 	}
 
-	private final class Watched implements ConnectionListener {
-
-		private final ConnectionListener listener;
+	private final class Watched extends ForwardingListener {
 
 		private volatile boolean connected;
 
 		Watched(ConnectionListener listener) {
-			this.listener = listener;
-		}
-
-		@Override
-		public boolean mayConnect() {
-			return this.listener.mayConnect();
+			super(listener);
 		}
 
 		@Override
 		public void connected(ConnAck ack) {
 			this.connected = true;
-			this.listener.connected(ack);
-		}
-
-		@Override
-		public void publish(MqttDelivery delivery, int packetId, int[] subscriptionIdentifiers) {
-			this.listener.publish(delivery, packetId, subscriptionIdentifiers);
-		}
-
-		@Override
-		public void poison(PoisonMessage message) {
-			this.listener.poison(message);
-		}
-
-		@Override
-		public void released(int packetId) {
-			this.listener.released(packetId);
-		}
-
-		@Override
-		public void answered(PublishAnswer kind, int packetId, int reasonCode, @Nullable String reasonString) {
-			this.listener.answered(kind, packetId, reasonCode, reasonString);
-		}
-
-		@Override
-		public void writable() {
-			this.listener.writable();
+			super.connected(ack);
 		}
 
 		@Override
@@ -89,7 +55,7 @@ final class WatchedConnector implements BrokerConnector {
 			if (reason.kind() != Disconnection.Kind.CLOSED) {
 				WatchedConnector.this.lost.complete(new LostException(reason, this.connected));
 			}
-			this.listener.closed(reason);
+			super.closed(reason);
 		}
 
 	}

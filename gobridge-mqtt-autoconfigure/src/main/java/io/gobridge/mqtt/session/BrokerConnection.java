@@ -91,6 +91,11 @@ public interface BrokerConnection {
 		return CompletableFuture.completedFuture(null);
 	}
 
+	/** Whether it has ended. It says so before the listener or any future hears of it. */
+	default boolean isOver() {
+		return false;
+	}
+
 	/**
 	 * Ends the connection: what is queued is written, then a DISCONNECT, then the socket
 	 * is closed. Returns at once; the connection is closed within the bound whatever the

@@ -104,7 +104,10 @@ public record Degradation(Reason reason, String subject, String problem, String 
 		PUBLISH_CONNECTION,
 
 		/** No replica leads until the import of {@code store.import-from} is complete. */
-		IMPORT_PENDING;
+		IMPORT_PENDING,
+
+		/** A standby is set up for another broker than its leader uses. */
+		OTHER_BROKER;
 
 		/**
 		 * The value of the {@code reason} tag of the meter.

@@ -376,6 +376,11 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 		return sent ? answered : CompletableFuture.completedFuture(null);
 	}
 
+	@Override
+	public boolean isOver() {
+		return this.end.isCut();
+	}
+
 	void pingAnswered() {
 		this.keepAlive.pingAnswered();
 		CompletableFuture<Void> oldest = this.pings.poll();

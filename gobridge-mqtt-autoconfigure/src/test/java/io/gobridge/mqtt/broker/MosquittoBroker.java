@@ -135,6 +135,12 @@ public final class MosquittoBroker implements TestBroker {
 		signal(running, "HUP", "Reloading config");
 	}
 
+	/** Replaces the further lines of each listener, from the next start on. */
+	public void changeListeners(String... lines) {
+		this.settings.listenerLines.clear();
+		this.settings.listenerConfig(lines);
+	}
+
 	/**
 	 * Has a persistent broker write its database, so that {@link #kill()} loses nothing
 	 * older.

@@ -17,6 +17,7 @@ import io.gobridge.mqtt.ledger.JdbcSubscriptionLedger;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.outbox.JdbcOutbox;
 import io.gobridge.mqtt.outbox.Outbox;
+import io.gobridge.mqtt.outbox.OutboxBroker;
 import io.gobridge.mqtt.outbox.OutboxWatch;
 import io.gobridge.mqtt.replica.LeaseCandidate;
 import io.gobridge.mqtt.replica.LeaseGroup;
@@ -25,6 +26,8 @@ import io.gobridge.mqtt.replica.SharedConnections;
 import io.gobridge.mqtt.retire.Claim;
 import io.gobridge.mqtt.retire.JdbcClaim;
 import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.store.BrokerName;
+import io.gobridge.mqtt.store.BrokerSchema;
 import io.gobridge.mqtt.store.JdbcLease;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.StoreThreads;
@@ -48,6 +51,9 @@ public final class JdbcStores implements DatabaseStores, AutoCloseable {
 
 	/** The application's database, for outboxes. */
 	private final @Nullable JdbcStore applicationStore;
+
+	/** Of that database, if it is another. */
+	private final BrokerSchema applicationSchema = new BrokerSchema();
 
 	private final DataSource dataSource;
 
@@ -166,14 +172,20 @@ public final class JdbcStores implements DatabaseStores, AutoCloseable {
 	}
 
 	@Override
-	public Outbox outbox(OutboxChoice choice, String keys) {
+	public Outbox outbox(OutboxChoice choice, String keys, @Nullable BrokerName broker) {
 		if (this.applicationStore == null) {
 			throw new MqttConfigurationException(keys + "publish.outbox.store",
 					"is 'jdbc', but the application has no DataSource, whose transactions an outbox takes part in",
 					"Configure spring.datasource.url; if there are several DataSources, mark one as @Primary.");
 		}
-		return new JdbcOutbox(this.applicationStore, this.outboxWatch, choice.name(), choice.maxRecords(), keys,
-				SessionClock.SYSTEM);
+		JdbcOutbox outbox = new JdbcOutbox(this.applicationStore, this.outboxWatch, choice.name(), choice.maxRecords(),
+				keys, SessionClock.SYSTEM);
+		if (broker != null) {
+			BrokerSchema schema = (this.applicationStore == this.store) ? replica(keys).leases().brokerSchema()
+					: this.applicationSchema;
+			outbox.sendsTo(new OutboxBroker(schema, choice.name(), broker, keys));
+		}
+		return outbox;
 	}
 
 	@Override

@@ -346,7 +346,8 @@ public final class SessionStores implements AutoCloseable {
 					yield new EmbeddedOutbox(this.directory.store(), choice.name(), choice.maxRecords(), this.prefix,
 							this.directory.outbox(choice.name()));
 				}
-				case JDBC -> database(this.session, "publish.outbox.store").outbox(choice, this.prefix);
+				case JDBC -> database(this.session, "publish.outbox.store").outbox(choice, this.prefix,
+						this.settings.isReplicated() ? this.settings.broker() : null);
 			};
 		}
 

@@ -176,8 +176,8 @@ final class ConnectionCycle implements Attempt.Handlers {
 
 	private CompletableFuture<Void> readHistory() {
 		try {
-			// A copy, since the history may always return the same future.
-			return this.history.load().copy();
+			// A new future, since the history may always return the same one.
+			return this.history.load().thenCombine(this.handle.permissionToDial(), (read, permitted) -> null);
 		}
 		catch (RuntimeException | Error ex) {
 			return CompletableFuture.failedFuture(ex);

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.session.lifecycle;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
@@ -36,6 +37,8 @@ public final class SessionHandle {
 	private volatile ProtocolVersion protocol = ProtocolVersion.MQTT_5;
 
 	private volatile Supplier<@Nullable String> needOfMqtt5 = () -> null;
+
+	private volatile Supplier<CompletableFuture<Void>> permission = () -> CompletableFuture.completedFuture(null);
 
 	/**
 	 * Creates the handle of a session that is yet to be created.
@@ -128,6 +131,18 @@ public final class SessionHandle {
 
 	@Nullable String needOfMqtt5() {
 		return this.needOfMqtt5.get();
+	}
+
+	/**
+	 * Makes each attempt wait, before its timeout begins.
+	 * @param permission called by the session's thread
+	 */
+	public void dialAfter(Supplier<CompletableFuture<Void>> permission) {
+		this.permission = permission;
+	}
+
+	CompletableFuture<Void> permissionToDial() {
+		return this.permission.get();
 	}
 
 	/**

@@ -141,6 +141,10 @@ final class SessionLog {
 	}
 
 	void attemptFailed(String broker, Disconnection reason, @Nullable String remedy, Duration delay, long nanoTime) {
+		if (reason.kind() == Disconnection.Kind.CLOSED) {
+			logger.debug("Session '{}' has given up an attempt at {}: {}", this.name, broker, reason.message());
+			return;
+		}
 		boolean due = this.failures.computeIfAbsent(broker, (first) -> new LogLimit.Thinning()).isDue(nanoTime);
 		boolean newCause = this.causes.add(List.of(broker, reason.kind(), reason.reasonCode()));
 		if (!due && !newCause) {

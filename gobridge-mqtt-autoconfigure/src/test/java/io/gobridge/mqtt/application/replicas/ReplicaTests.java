@@ -280,7 +280,7 @@ class ReplicaTests {
 	}
 
 	@Test
-	void aReplicaThatTheBrokerRefusesIsNotReadyAndLeavesTheLeaseAlone() {
+	void aReplicaThatTheBrokerRefusesIsNotReadyAndGivesUpTheLease() {
 		this.database = DatabaseKind.H2.create();
 		this.broker = open(MosquittoBroker.builder().user("fleet", "right").start());
 		Replica refused = replica("username=fleet", "password=wrong");
@@ -288,16 +288,16 @@ class ReplicaTests {
 		assertThat(refused.health().getDetails().get("reasons").toString()).contains("publish.own-connection=false");
 		Replica accepted = replica("username=fleet", "password=right").awaitLeading();
 		assertThat(accepted.isReady()).isTrue();
-		assertThat(leaseNumber()).isOne();
+		assertThat(refused.awaitStandby().isReady()).isFalse();
 	}
 
 	@Test
 	void aStandbyIsReadyOnceItHasReachedTheBroker() {
 		begin(DatabaseKind.H2);
-		replica().awaitLeading();
+		replica("cluster-id=one").awaitLeading();
 		TcpTap tap = open(TcpTap.to(this.broker.port()));
 		tap.refuse();
-		Replica standby = replica("url=" + tap.url());
+		Replica standby = replica("cluster-id=one", "url=" + tap.url());
 		await().until(() -> !standby.isReady());
 		await().untilAsserted(() -> assertThat(standby.health().getDetails().get("reasons").toString())
 			.contains("not ready", "gobridge.mqtt.url"));

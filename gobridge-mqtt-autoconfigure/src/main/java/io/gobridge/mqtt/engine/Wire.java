@@ -1,0 +1,147 @@
+package io.gobridge.mqtt.engine;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.session.BrokerConnection;
+import io.gobridge.mqtt.session.BrokerConnector;
+import io.gobridge.mqtt.session.ConnAck;
+import io.gobridge.mqtt.session.ConnectRequest;
+import io.gobridge.mqtt.session.ConnectionListener;
+import io.gobridge.mqtt.session.Disconnection;
+import io.gobridge.mqtt.session.ForwardingListener;
+import io.gobridge.mqtt.session.PacketIdentifiers;
+import io.gobridge.mqtt.session.PoisonMessage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One watched connection, for a thread that waits for its steps. The transport bounds
+ * each wait. Thread-safe.
+ */
+final class Wire extends ForwardingListener {
+
+	/** Acknowledges nothing, so whatever the broker sends stays in the session. */
+	static final ConnectionListener DEAF = new ConnectionListener() {
+
+		@Override
+		public void connected(ConnAck ack) {
+		}
+
+		@Override
+		public void publish(MqttDelivery delivery, int packetId, int[] subscriptionIdentifiers) {
+		}
+
+		@Override
+		public void poison(PoisonMessage message) {
+		}
+
+		@Override
+		public void released(int packetId) {
+		}
+
+		@Override
+		public void answered(PublishAnswer kind, int packetId, int reasonCode, @Nullable String reasonString) {
+		}
+
+		@Override
+		public void writable() {
+		}
+
+		@Override
+		public void closed(Disconnection reason) {
+		}
+
+	};
+
+	/** Completes with {@code null} if it ends without being accepted. */
+	final CompletableFuture<@Nullable ConnAck> answer = new CompletableFuture<>();
+
+	final CompletableFuture<Disconnection> end = new CompletableFuture<>();
+
+	private final CompletableFuture<BrokerConnection> connection = new CompletableFuture<>();
+
+	private final BooleanSupplier wanted;
+
+	private volatile boolean introduced;
+
+	private Wire(ConnectionListener listener, BooleanSupplier wanted) {
+		super(listener);
+		this.wanted = wanted;
+	}
+
+	/**
+	 * Dials, and does not wait.
+	 * @param wanted asked just before CONNECT is sent
+	 */
+	static Wire dial(BrokerConnector connector, ConnectRequest request, PacketIdentifiers identifiers,
+			ConnectionListener listener, BooleanSupplier wanted) {
+		Wire wire = new Wire(listener, wanted);
+		wire.connection.complete(connector.connect(request, identifiers, wire));
+		return wire;
+	}
+
+	BrokerConnection connection() {
+		return this.connection.join();
+	}
+
+	boolean isUp() {
+		return this.answer.getNow(null) != null && !this.end.isDone() && !connection().isOver();
+	}
+
+	/** Whether CONNECT may have been sent. */
+	boolean isIntroduced() {
+		return this.introduced;
+	}
+
+	/** Waits for the answer to a PINGREQ, which is bounded here without a keep alive. */
+	boolean answers(Duration bound) {
+		return connection().ping()
+			.thenApply((none) -> isUp())
+			.completeOnTimeout(false, bound.toMillis(), TimeUnit.MILLISECONDS)
+			.join();
+	}
+
+	/** Whether it has ended, and not because this side has closed or given it up. */
+	boolean wasEndedByBroker() {
+		if (!this.end.isDone() && !connection().isOver()) {
+			return false;
+		}
+		Disconnection.Kind kind = this.end.join().kind();
+		return kind == Disconnection.Kind.LOST || kind == Disconnection.Kind.SERVER_DISCONNECT;
+	}
+
+	/** Disconnects, and waits until the broker has read that. */
+	void leave(int reasonCode) {
+		connection().close(Duration.ofSeconds(1), reasonCode);
+		this.end.join();
+	}
+
+	@Override
+	public boolean mayConnect() {
+		// First, so that whoever withdraws the wish finds it set.
+		this.introduced = true;
+		if (!this.wanted.getAsBoolean()) {
+			// It would otherwise wait for an answer until its timeout.
+			this.connection.thenAccept((unwanted) -> unwanted.close(Duration.ZERO, 0));
+			return false;
+		}
+		return super.mayConnect();
+	}
+
+	@Override
+	public void connected(ConnAck ack) {
+		this.answer.complete(ack);
+		super.connected(ack);
+	}
+
+	@Override
+	public void closed(Disconnection reason) {
+		this.end.complete(reason);
+		this.answer.complete(null);
+		super.closed(reason);
+	}
+
+}

@@ -1,0 +1,31 @@
+package io.gobridge.mqtt.store;
+
+import java.sql.ResultSet;
+import java.sql.SQLException;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The broker that a lease or an outbox is used with.
+ *
+ * @param addresses in one spelling and order, without credentials or a query
+ * @param clusterId the value of {@code cluster-id}
+ */
+public record BrokerName(String addresses, @Nullable String clusterId) {
+
+	/** Reads the columns {@code ADDRESSES} and {@code CLUSTER_ID}. */
+	public static BrokerName of(ResultSet row) throws SQLException {
+		return new BrokerName(JdbcText.read(row, "ADDRESSES"), JdbcText.readOptional(row, "CLUSTER_ID"));
+	}
+
+	/** Whether both have the same sessions, as far as the settings tell. */
+	public boolean isSameBroker(BrokerName other) {
+		return (this.clusterId != null) ? this.clusterId.equals(other.clusterId) : equals(other);
+	}
+
+	@Override
+	public String toString() {
+		return (this.clusterId != null) ? this.addresses + " (cluster-id " + this.clusterId + ")" : this.addresses;
+	}
+
+}

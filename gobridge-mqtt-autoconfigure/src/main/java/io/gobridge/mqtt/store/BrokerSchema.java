@@ -1,0 +1,67 @@
+package io.gobridge.mqtt.store;
+
+import java.sql.SQLException;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Whether one database has the tables that name brokers. Replicas work without them, so
+ * their absence is logged once, and lasts until the next start. Thread-safe.
+ */
+public final class BrokerSchema {
+
+	/** Asked first, because drivers and servers log a query that fails. */
+	public static final String VERSION = "SELECT MAX(VERSION) FROM GOBRIDGE_SCHEMA_VERSION";
+
+	private static final Logger logger = LoggerFactory.getLogger(BrokerSchema.class);
+
+	private static final int FIRST_VERSION = 7;
+
+	private final AtomicBoolean missing = new AtomicBoolean();
+
+	private volatile boolean known;
+
+	/** Whether the {@link #VERSION} has been read. */
+	public boolean isKnown() {
+		return this.known || isMissing();
+	}
+
+	public boolean isMissing() {
+		return this.missing.get();
+	}
+
+	public void found(int version) {
+		if (version < FIRST_VERSION) {
+			lacks("the database has version " + version);
+		}
+		this.known = true;
+	}
+
+	/** Returns whether a failure means that the tables are missing or forbidden. */
+	public boolean explains(SQLException failure) {
+		boolean denied = isMissingOrForbidden(failure);
+		if (denied) {
+			lacks("its tables cannot be used (SQLState " + failure.getSQLState() + ")");
+		}
+		return denied;
+	}
+
+	/** Whether it is about a table that does not exist, or that the user may not use. */
+	public static boolean isMissingOrForbidden(SQLException failure) {
+		String state = failure.getSQLState();
+		// 42P05 is a prepared statement behind PgBouncer, and 90096 a privilege in H2.
+		return state != null && ((state.startsWith("42") && !state.equals("42P05")) || state.equals("90096"));
+	}
+
+	private void lacks(String why) {
+		if (this.missing.compareAndSet(false, true)) {
+			logger.warn("Replicas record their broker from schema version 7 on, but {}. So a replica of another broker "
+					+ "is not reported, and each new one must reach its broker and probe it. Run the scripts in "
+					+ "io/gobridge/mqtt/store/jdbc/migration, grant access to GOBRIDGE_SESSION_BROKER and "
+					+ "GOBRIDGE_OUTBOX_BROKER, and restart", why);
+		}
+	}
+
+}

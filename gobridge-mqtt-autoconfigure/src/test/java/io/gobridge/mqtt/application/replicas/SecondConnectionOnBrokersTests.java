@@ -1,0 +1,43 @@
+package io.gobridge.mqtt.application.replicas;
+
+import java.nio.file.Path;
+
+import io.gobridge.mqtt.broker.BrokerKind;
+import io.gobridge.mqtt.broker.BrokerMatrix;
+import io.gobridge.mqtt.broker.TestBroker;
+import io.gobridge.mqtt.store.DatabaseKind;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+/** A broker that tells client identifiers apart is not taken for one that does not. */
+@BrokerMatrix(value = BrokerKind.MOSQUITTO, full = { BrokerKind.HIVEMQ, BrokerKind.ARTEMIS })
+@Tag("slow")
+class SecondConnectionOnBrokersTests {
+
+	private final BrokerKind kind;
+
+	SecondConnectionOnBrokersTests(BrokerKind kind) {
+		assumeTrue(kind.available(), kind::skipReason);
+		this.kind = kind;
+	}
+
+	@Test
+	void theLeaderAndBothKindsOfStandbyPublish(@TempDir Path directory) {
+		String protocol = "session.protocol=" + ((this.kind.protocolVersion() == 5) ? "5" : "3.1.1");
+		try (TestBroker broker = this.kind.start(); Site site = new Site(DatabaseKind.H2.create(), directory)) {
+			Replica leader = site.replica(broker.url(), protocol).awaitLeading();
+			site.awaitRecord("SECOND_CONNECTION", "COEXISTS");
+			// The last does not trust the leader's verdict, and so keeps its probe.
+			for (Replica replica : new Replica[] { leader, site.replica(broker.url(), protocol),
+					site.replica(broker.url(), protocol, "cluster-id=other") }) {
+				replica.template().publish("commands", new byte[1]).join();
+			}
+			assertThat(leader.session.snapshot().epoch()).isOne();
+		}
+	}
+
+}
