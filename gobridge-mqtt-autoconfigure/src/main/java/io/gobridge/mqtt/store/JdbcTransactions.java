@@ -139,14 +139,15 @@ public final class JdbcTransactions {
 				// The driver would set it for the session, which PgBouncer hands to
 				// others.
 				try (Statement statement = connection.createStatement()) {
-					statement.execute(READ_COMMITTED + ((timeout != null) ? "; " + timeout.postgreSqlStatement() : ""));
+					statement.execute(READ_COMMITTED);
 				}
-				return true;
 			}
-			int isolation = connection.getTransactionIsolation();
-			if (isolation != Connection.TRANSACTION_READ_COMMITTED) {
-				transaction.setPreviousIsolationLevel(isolation);
-				connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+			else {
+				int isolation = connection.getTransactionIsolation();
+				if (isolation != Connection.TRANSACTION_READ_COMMITTED) {
+					transaction.setPreviousIsolationLevel(isolation);
+					connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+				}
 			}
 			if (timeout != null) {
 				timeout.applyTo(connection);
