@@ -165,6 +165,7 @@ class FailoverEventTests {
 			failover.lag(SHORT_LAG);
 			failover.promote();
 			failover.leader.freeze();
+			failover.devices.send(100);
 			try {
 				database.reconnect();
 				service.awaitSuccessor(failover.leader);
@@ -185,6 +186,7 @@ class FailoverEventTests {
 		try (Failover failover = new Failover("leader stopped as the database returns", service, database, 2)) {
 			failover.lag(SHORT_LAG);
 			failover.promote();
+			failover.devices.send(100);
 			database.reconnect();
 			service.stop(List.of(failover.leader));
 			failover.assertNothingLost();
@@ -199,6 +201,7 @@ class FailoverEventTests {
 			failover.lag(SHORT_LAG);
 			failover.promote();
 			failover.leader.close();
+			failover.devices.send(100);
 			database.reconnect();
 			service.scaleTo(1, ONLY);
 			assertThat(failover.assertOnlyTheLostSecondsAreMissing()).isPositive();
