@@ -419,6 +419,7 @@ public final class SessionEngine implements AutoCloseable {
 			grant.prepare();
 			await(router().reopenInbox(grant.inbox(settings().stores().inbox(this.name)), this.assembly.inboxThread));
 			this.assembly.pauses.storeAgain();
+			reconciler().recordAgain();
 		}
 		catch (IOException | RuntimeException | Error ex) {
 			if (grant.interrupted().isDone()) {

@@ -102,6 +102,14 @@ public final class FilterReconciler implements Reconciler {
 		this.upkeep.applicationReady();
 	}
 
+	/** Records the filters again, after the database has lost commits. Any thread. */
+	public void recordAgain() {
+		RecordedHistory history = this.ports.history();
+		if (history != null) {
+			this.ports.loop().execute(() -> this.upkeep.recordAgain(history));
+		}
+	}
+
 	/**
 	 * Whether the application has said that all its routes are registered. Any thread.
 	 */

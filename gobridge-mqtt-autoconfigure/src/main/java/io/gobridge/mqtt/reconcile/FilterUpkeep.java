@@ -17,6 +17,7 @@ import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.Remedies;
+import io.gobridge.mqtt.runtime.RetriedWrite;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.MigrationRequired;
 import io.gobridge.mqtt.session.ReasonCodes;
@@ -196,6 +197,21 @@ final class FilterUpkeep {
 		}
 		return write(recording, history.remember(recording.stream().map(ManagedFilter::entry).toList()),
 				"filters cannot be recorded in the ledger, so they are not subscribed yet");
+	}
+
+	/** The ledger may have lost its last writes. A lost removal is repeated by a start. */
+	void recordAgain(RecordedHistory history) {
+		new RetriedWrite<>(() -> {
+			CompletableFuture<Void> written = this.writing.thenCompose((done) -> !history.isRecorded()
+					? CompletableFuture.completedFuture(null)
+					: history.remember(this.book.all()
+						.stream()
+						.filter((filter) -> filter.ledger() == LedgerState.RECORDED && filter.wanted() != null)
+						.map(ManagedFilter::entry)
+						.toList()));
+			this.writing = written.exceptionally((failure) -> null);
+			return written;
+		}, (failure, first) -> true, (again) -> this.ports.loop().schedule(again, ManagedFilter.LOOK_AGAIN)).start();
 	}
 
 	/**

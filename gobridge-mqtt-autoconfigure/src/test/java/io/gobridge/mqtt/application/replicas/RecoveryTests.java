@@ -1,0 +1,82 @@
+package io.gobridge.mqtt.application.replicas;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import javax.sql.DataSource;
+
+import io.gobridge.mqtt.actuate.MqttSessionParts;
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.store.DatabaseKind;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** What a leader stores again besides messages, when its database has lost commits. */
+@EnabledIfMosquitto
+@Tag("slow")
+class RecoveryTests {
+
+	private final DataSource database = DatabaseKind.H2.create();
+
+	private final JdbcTemplate sql = new JdbcTemplate(this.database);
+
+	private final List<String> handled = new CopyOnWriteArrayList<>();
+
+	@AutoClose
+	private final MosquittoBroker broker = MosquittoBroker.run();
+
+	@TempDir
+	Path directory;
+
+	private Replica leader() {
+		return new Replica(this.broker.url(), new DatabaseLink(this.database), this.directory, this.handled)
+			.awaitLeading();
+	}
+
+	private List<String> ledger() {
+		return this.sql.queryForList("SELECT FILTER FROM GOBRIDGE_LEDGER_FILTER ORDER BY FILTER", String.class);
+	}
+
+	private void loseRenewals() {
+		this.sql.update("UPDATE GOBRIDGE_SESSION_LEASE SET BEAT = -1");
+	}
+
+	@Test
+	void theLedgerGetsALostFilterAndALostPauseAgain() {
+		try (Replica leader = leader()) {
+			MqttSessionParts parts = leader.context.getBean(SessionEngines.class).parts().get(0);
+			parts.pauses().pausePersistently(parts.registry().find("readings")).join();
+			List<String> recorded = ledger();
+			this.sql.update("DELETE FROM GOBRIDGE_LEDGER_FILTER WHERE FILTER <> 'readings/+'");
+			assertThat(ledger()).hasSizeLessThan(recorded.size() - 1);
+			loseRenewals();
+			await().untilAsserted(() -> assertThat(ledger()).isEqualTo(recorded));
+		}
+	}
+
+	@Test
+	void aLostResumeIsStoredAgain() {
+		try (Replica leader = leader()) {
+			MqttSessionParts parts = leader.context.getBean(SessionEngines.class).parts().get(0);
+			List<String> running = ledger();
+			parts.pauses().pausePersistently(parts.registry().find("readings")).join();
+			this.sql.execute("CREATE TABLE PAUSED AS SELECT * FROM GOBRIDGE_LEDGER_FILTER");
+			parts.pauses().resume("readings").join();
+			this.sql.update("MERGE INTO GOBRIDGE_LEDGER_FILTER SELECT * FROM PAUSED");
+			assertThat(ledger()).hasSizeGreaterThan(running.size());
+			loseRenewals();
+			await().untilAsserted(() -> assertThat(ledger()).isEqualTo(running));
+		}
+	}
+
+}
