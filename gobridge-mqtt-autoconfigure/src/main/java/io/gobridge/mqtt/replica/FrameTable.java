@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
@@ -39,12 +41,12 @@ final class FrameTable implements AutoCloseable {
 
 	private static final String OF_FILE = " FROM GOBRIDGE_INBOX WHERE INBOX_ID = ? AND FILE_ID = ? ";
 
-	private static final String SIZE = "SELECT START_AT + OCTET_LENGTH(CONTENT)" + OF_FILE
+	private static final String SIZE = "SELECT START_AT + OCTET_LENGTH(CONTENT) AS END_AT" + OF_FILE
 			+ "ORDER BY START_AT DESC LIMIT 1";
 
 	/** Enough for a preamble, and for most checkpoints. */
-	private static final String HEAD = "(SELECT FILE_ID, START_AT + OCTET_LENGTH(CONTENT), "
-			+ "(SELECT SUBSTRING(CONTENT, 1, 2048)" + OF_FILE + "AND START_AT = 0)" + OF_FILE
+	private static final String HEAD = "(SELECT FILE_ID, START_AT + OCTET_LENGTH(CONTENT) AS END_AT, "
+			+ "(SELECT SUBSTRING(CONTENT, 1, 2048)" + OF_FILE + "AND START_AT = 0) AS HEAD" + OF_FILE
 			+ "ORDER BY START_AT DESC LIMIT 1)";
 
 	private static final String ROW_AT = "SELECT START_AT" + OF_FILE
@@ -55,7 +57,7 @@ final class FrameTable implements AutoCloseable {
 	private static final String FIRST = "SELECT FILE_ID, CONTENT FROM GOBRIDGE_INBOX WHERE INBOX_ID = ? AND FILE_ID < 0 "
 			+ "ORDER BY FILE_ID LIMIT 1";
 
-	private static final String HAD_LISTING = "SELECT 1 FROM GOBRIDGE_SESSION_LEASE WHERE INBOX_ID = ? "
+	private static final String HAD_LISTING = "SELECT 1 AS ONE FROM GOBRIDGE_SESSION_LEASE WHERE INBOX_ID = ? "
 			+ "AND (HAS_INBOX OR EXISTS (SELECT 1 FROM GOBRIDGE_INBOX WHERE INBOX_ID = ?))";
 
 	private final Lease lease;
@@ -118,12 +120,7 @@ final class FrameTable implements AutoCloseable {
 
 	/** The row with the lowest negative file number, which is the newest listing. */
 	@Nullable Row newestListing() throws IOException {
-		List<Row> rows = persist(() -> this.connection.query(FIRST, Row::of, this.inbox));
-		if (rows.isEmpty()) {
-			requireLease();
-			return null;
-		}
-		return rows.get(0);
+		return query(FIRST, Row::of, this.inbox).stream().findFirst().orElse(null);
 	}
 
 	/** Notes in the lease that a listing is stored, so that an emptied table shows. */
@@ -133,24 +130,19 @@ final class FrameTable implements AutoCloseable {
 
 	/** Whether a listing was stored once, as the lease or any remaining row shows. */
 	boolean hadListing() throws IOException {
-		return !persist(() -> this.connection.query(HAD_LISTING, (row) -> true, this.inbox, this.inbox)).isEmpty();
+		return !query(HAD_LISTING, (row) -> true, this.inbox, this.inbox).isEmpty();
 	}
 
 	long size(long file) throws IOException {
-		List<Long> ends = persist(() -> this.connection.query(SIZE, (row) -> row.getLong(1), this.inbox, file));
-		if (ends.isEmpty()) {
-			requireLease();
-			return 0;
-		}
-		return ends.get(0);
+		return query(SIZE, (row) -> row.getLong(1), this.inbox, file).stream().findFirst().orElse(0L);
 	}
 
 	/** Reads the size and the first bytes of those files that have rows. */
 	List<Head> heads(List<Long> files) throws IOException {
 		String query = String.join(" UNION ALL ", Collections.nCopies(files.size(), HEAD));
 		Object[] arguments = files.stream().flatMap((file) -> Stream.of(this.inbox, file, this.inbox, file)).toArray();
-		return persist(() -> this.connection.query(query, (row) -> new Head(row.getLong(1), row.getLong(2),
-				Objects.requireNonNullElse(row.getBytes(3), new byte[0])), arguments));
+		return query(query, (row) -> new Head(row.getLong(1), row.getLong(2),
+				Objects.requireNonNullElse(row.getBytes(3), new byte[0])), arguments);
 	}
 
 	/**
@@ -158,30 +150,33 @@ final class FrameTable implements AutoCloseable {
 	 * checksums of the inbox find like any other damage.
 	 */
 	Row read(long file, long from, long to) throws IOException {
-		List<Long> first = (from == 0) ? List.of()
-				: persist(() -> this.connection.query(ROW_AT, (row) -> row.getLong(1), this.inbox, file, from));
+		List<Long> first = (from == 0) ? List.of() : query(ROW_AT, (row) -> row.getLong(1), this.inbox, file, from);
 		long start = first.isEmpty() ? from : first.get(0);
-		List<Row> rows = persist(() -> this.connection.query(READ, Row::of, this.inbox, file, start, to));
+		List<Row> rows = query(READ, Row::of, this.inbox, file, start, to);
 		byte[] bytes = new byte[Math.toIntExact(rows.stream().mapToLong(Row::end).reduce(to, Math::max) - start)];
-		int found = 0;
 		for (Row row : rows) {
 			System.arraycopy(row.content(), 0, bytes, (int) (row.key() - start), row.content().length);
-			found += row.content().length;
-		}
-		if (found < bytes.length) {
-			requireLease();
 		}
 		return new Row(start, bytes);
 	}
 
-	/** Rows that the next leader has deleted, or a failover has lost, are no damage. */
-	private void requireLease() throws IOException {
-		if (!this.lease.isOnlooker()) {
-			fenced((fence) -> !this.connection
-				.query("SELECT 1 FROM GOBRIDGE_SESSION_LEASE WHERE " + fence.condition(), (row) -> true,
-						fence.arguments())
-				.isEmpty());
+	/**
+	 * Reads behind the fence, in one statement. Rows that the next leader has deleted, or
+	 * that a standby of the database lacks, would otherwise look like damage.
+	 */
+	private <T> List<T> query(String sql, DirectConnection.Reader<ResultSet, T> reader, Object... arguments)
+			throws IOException {
+		if (this.lease.isOnlooker()) {
+			return persist(() -> this.connection.query(sql, reader, arguments));
 		}
+		List<Optional<T>> rows = new ArrayList<>();
+		// Without a result, the lease's row is joined with nulls.
+		fenced((fence) -> rows.addAll(this.connection.query(
+				"SELECT ASKED.* FROM GOBRIDGE_SESSION_LEASE LEFT JOIN (" + sql + ") ASKED ON 1 = 1 WHERE "
+						+ fence.condition(),
+				(row) -> (row.getObject(1) != null) ? Optional.of(reader.read(row)) : Optional.<T>empty(),
+				fence.arguments(arguments))));
+		return rows.stream().flatMap(Optional::stream).toList();
 	}
 
 	/** Runs a statement that tells whether it has passed the fence, which is returned. */

@@ -1,8 +1,13 @@
 package io.gobridge.mqtt.replica;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
 
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.SharedVolume;
@@ -12,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 /** A leader's statements on a database that has lost its last commits. */
@@ -95,6 +101,31 @@ class FenceTests {
 		lose(() -> write("lost"));
 		assertThatIOException().isThrownBy(() -> Files.readString(this.directory.resolve("lost")));
 		assertThat(this.leader.wentBack()).isTrue();
+	}
+
+	/** For a while after a failover, a connection may lead to either server. */
+	@Test
+	void aStandbyThatLagsAnswersNoRead() throws IOException {
+		LaggingStandby lagging = new LaggingStandby(this.inbox);
+		write("new");
+		answerOnceFrom(lagging);
+		assertThatIOException().isThrownBy(() -> Files.readString(this.directory.resolve("new")));
+	}
+
+	@Test
+	void norDoesItGiveANewLeaderAnOldListing() throws IOException {
+		LaggingStandby lagging = new LaggingStandby(this.inbox);
+		write("new");
+		StoredInbox.Tenure next = this.inbox.takeOver();
+		answerOnceFrom(lagging);
+		assertThatExceptionOfType(UncheckedIOException.class).isThrownBy(next::directory);
+		assertThat(this.inbox.takeOver().directory().resolve("new")).hasContent("new");
+	}
+
+	private void answerOnceFrom(LaggingStandby standby) {
+		Deque<LaggingStandby> servers = new ArrayDeque<>(List.of(standby, new LaggingStandby(this.inbox)));
+		this.inbox.statements
+			.atEachStatement(() -> Optional.ofNullable(servers.poll()).ifPresent(LaggingStandby::promote));
 	}
 
 	@Test
