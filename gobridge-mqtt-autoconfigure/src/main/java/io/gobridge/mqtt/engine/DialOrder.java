@@ -10,7 +10,10 @@ import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.ConnectionListener;
+import io.gobridge.mqtt.session.Disconnection;
+import io.gobridge.mqtt.session.ForwardingListener;
 import io.gobridge.mqtt.session.PacketIdentifiers;
+import io.gobridge.mqtt.session.ReasonCodes;
 import io.gobridge.mqtt.session.SessionState;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +61,14 @@ final class DialOrder implements BrokerConnector {
 	@Override
 	public BrokerConnection connect(ConnectRequest request, PacketIdentifiers identifiers,
 			ConnectionListener listener) {
-		Wire wire = Wire.dial(this.connector, request, identifiers, listener, () -> true);
+		Wire wire = Wire.dial(this.connector, request, identifiers, new ForwardingListener(listener) {
+
+			@Override
+			public void closed(Disconnection reason) {
+				super.closed(explained(reason));
+			}
+
+		}, () -> true);
 		this.own = wire;
 		wire.answer.thenAccept((ack) -> {
 			if (ack != null) {
@@ -66,6 +76,16 @@ final class DialOrder implements BrokerConnector {
 			}
 		});
 		return wire.connection();
+	}
+
+	/** No other client is to blame for a takeover by the probe. */
+	private Disconnection explained(Disconnection reason) {
+		ProbedAttempt attempt = this.second;
+		boolean probed = attempt != null && attempt.mayHaveEnded(this.own)
+				&& reason.kind() == Disconnection.Kind.SERVER_DISCONNECT
+				&& reason.reasonCode() == ReasonCodes.SESSION_TAKEN_OVER;
+		return probed ? new Disconnection(Disconnection.Kind.CLOSED, -1, "a probe has taken the session over", null)
+				: reason;
 	}
 
 	/** Says whether the session waits for its next round. */

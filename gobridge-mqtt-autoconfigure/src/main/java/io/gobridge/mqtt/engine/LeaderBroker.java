@@ -2,6 +2,7 @@ package io.gobridge.mqtt.engine;
 
 import java.sql.SQLException;
 import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.gobridge.mqtt.replica.BrokerRow;
@@ -69,19 +70,27 @@ final class LeaderBroker {
 		if (this.table.isMissing() || wanted.equals(this.stored) || !this.writing.compareAndSet(false, true)) {
 			return;
 		}
-		this.assembly.callers.execute(() -> {
-			try {
-				this.table.write(row);
-				this.stored = wanted;
-			}
-			catch (SQLException ex) {
-				this.stored = List.of();
-				logger.debug("The broker of the lease is recorded after the next renewal", ex);
-			}
-			finally {
-				this.writing.set(false);
-			}
-		});
+		try {
+			this.assembly.callers.execute(() -> write(row, wanted));
+		}
+		catch (RejectedExecutionException ex) {
+			// The thread that asks renews the leases of other sessions too.
+			logger.debug("The session was closed before its broker was recorded", ex);
+		}
+	}
+
+	private void write(BrokerRow row, List<Object> wanted) {
+		try {
+			this.table.write(row);
+			this.stored = wanted;
+		}
+		catch (SQLException ex) {
+			this.stored = List.of();
+			logger.debug("The broker of the lease is recorded after the next renewal", ex);
+		}
+		finally {
+			this.writing.set(false);
+		}
 	}
 
 	private BrokerRow row() {

@@ -50,6 +50,9 @@ final class ProbedAttempt implements BrokerConnection {
 
 	private final CompletableFuture<Wire> wire = new CompletableFuture<>();
 
+	/** The session's connection, from the probe's start until it has proved harmless. */
+	private volatile @Nullable Wire exposed;
+
 	/**
 	 * Dials nothing yet.
 	 * @param session the settings of the session that it publishes for
@@ -92,9 +95,11 @@ final class ProbedAttempt implements BrokerConnection {
 		}
 		BooleanSupplier wanted = () -> !this.withdrawn.isDone() && (own == null || own.isUp())
 				&& this.findings.allows(way);
+		this.exposed = own;
 		Probe probe = new Probe(this.connector, this.session, this.request, wanted);
 		this.withdrawn.thenRun(probe::withdraw);
 		if (probe.wire.answer.join() == null) {
+			this.exposed = null;
 			if (own != null && isRefusal(probe.wire.end.join())) {
 				this.findings.found(Verdict.REFUSED);
 			}
@@ -105,6 +110,7 @@ final class ProbedAttempt implements BrokerConnection {
 			this.findings.found(Verdict.SAME_CLIENT);
 			return CompletableFuture.completedFuture(GIVEN_UP);
 		}
+		this.exposed = null;
 		if (way == Way.BESIDE_PROBE) {
 			return dialBeside(probe, identifiers, listener, wanted);
 		}
@@ -178,6 +184,10 @@ final class ProbedAttempt implements BrokerConnection {
 				true;
 			default -> false;
 		};
+	}
+
+	boolean mayHaveEnded(@Nullable Wire own) {
+		return own != null && own == this.exposed;
 	}
 
 	/** Sends no further CONNECT, except to end the probe's session. */

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
@@ -47,6 +48,8 @@ class SecondConnectionTests {
 	private static final String KEY = "publish.own-connection=false";
 
 	private static final int NOT_AUTHORIZED = 0x87;
+
+	private static final int SESSION_TAKEN_OVER = 0x8E;
 
 	private static final int QUOTA_EXCEEDED = 0x97;
 
@@ -357,15 +360,25 @@ class SecondConnectionTests {
 	@Test
 	void aBrokerThatEndsTheSessionsConnectionForAnotherIsNotAskedTwice(CapturedOutput output) {
 		ScriptedBroker server = this.site.open(ScriptedBroker.run());
+		List<String> identifiers = new CopyOnWriteArrayList<>();
 		Responder evicting = (packet) -> {
-			if (packet.type() == PacketType.CONNECT) {
-				List<ScriptedConnection> all = server.connections();
-				all.subList(0, all.size() - 1).forEach(ScriptedConnection::close);
+			if (packet.type() != PacketType.CONNECT) {
+				return Optional.empty();
 			}
-			return Optional.empty();
+			String identifier = packet.connect().clientId();
+			boolean resumed = !identifiers.isEmpty() && identifiers.get(identifiers.size() - 1).equals(identifier);
+			if (!resumed && identifiers.contains("fleet") && !identifier.equals("fleet")) {
+				List<ScriptedConnection> all = server.connections();
+				all.get(all.size() - 2).send(Packets.disconnect(SESSION_TAKEN_OVER).build());
+			}
+			identifiers.add(identifier);
+			return resumed ? Optional.of(Packets.connack().sessionPresent().build()) : Optional.empty();
 		};
 		server.respondWith(evicting.or(Responder.standard()).or(Responder.acknowledging()));
 		assertReplicasWorkWithOneConnection(server, output);
+		assertThat(identifiers).as("a probe before the lease, and one beside the session")
+			.filteredOn((identifier) -> !identifier.equals("fleet"))
+			.hasSize(2);
 	}
 
 	private static Optional<byte[]> refusal(int code) {
@@ -386,7 +399,7 @@ class SecondConnectionTests {
 		closed.join();
 		session(server).send(Packets.publish("readings/1").qos(1, 2).payload("second").build());
 		this.site.awaitReadings(2);
-		assertThat(output).contains(KEY);
+		assertThat(output).contains(KEY).doesNotContain("another client");
 		assertThat(
 				server.connections().stream().flatMap((connection) -> connection.packets(PacketType.CONNECT).stream()))
 			.map(ReceivedPacket::connect)
