@@ -22,11 +22,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Processes of the last release beside those of this build, in either {@link EventSize}.
- * {@code -Dtest.release} names the jar or the classes of that release's engine.
+ * The jar of its engine must be in {@code target/releases}, named as the release.
  */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
-@EnabledIfSystemProperty(named = "test.release", matches = ".+", disabledReason = "-Dtest.release is not set")
+@EnabledIfSystemProperty(named = "test.release", matches = "c43941ba")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 @Tag("slow")
 class RollingUpdateTests {
@@ -81,7 +81,7 @@ class RollingUpdateTests {
 
 	/** This one, with the release in the place of the engine. */
 	private static String classPathOfRelease() {
-		Path release = Path.of(System.getProperty("test.release")).toAbsolutePath();
+		Path release = Path.of("target", "releases", System.getProperty("test.release") + ".jar").toAbsolutePath();
 		assertThat(release).exists();
 		List<String> entries = List.of(BUILD.split(File.pathSeparator));
 		List<String> others = entries.stream().filter((entry) -> !Files.exists(Path.of(entry, ENGINE))).toList();
