@@ -418,8 +418,9 @@ public final class SessionEngine implements AutoCloseable {
 			await(router().suspendInbox());
 			grant.prepare();
 			await(router().reopenInbox(grant.inbox(settings().stores().inbox(this.name)), this.assembly.inboxThread));
-			this.assembly.pauses.storeAgain();
 			reconciler().recordAgain();
+			// A stop must not hand over without them.
+			CompletableFuture.anyOf(this.assembly.pauses.storeAgain(), grant.interrupted()).join();
 		}
 		catch (IOException | RuntimeException | Error ex) {
 			if (grant.interrupted().isDone()) {

@@ -117,11 +117,13 @@ public final class OperatorPauses implements RouteHold {
 		});
 	}
 
-	/** The database has lost its last commits, which may include pauses and resumes. */
-	public void storeAgain() {
-		if (this.stores.ledger != null) {
-			this.book.storeAgain(this.stores.ledger);
-		}
+	/**
+	 * The database has lost its last commits, which may include pauses and resumes.
+	 * @return completes with the first attempt; if that fails, the write is repeated
+	 */
+	public CompletableFuture<Void> storeAgain() {
+		return (this.stores.ledger != null) ? this.book.storeAgain(this.stores.ledger).exceptionally((failure) -> null)
+				: CompletableFuture.completedFuture(null);
 	}
 
 	/** Whether it is known which routes are paused. Until then no handler may begin. */

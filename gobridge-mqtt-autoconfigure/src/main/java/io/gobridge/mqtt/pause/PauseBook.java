@@ -189,9 +189,9 @@ final class PauseBook {
 	}
 
 	/** Makes a store that has lost its last changes equal to what is known here. */
-	void storeAgain(PauseStore store) {
+	CompletableFuture<Void> storeAgain(PauseStore store) {
 		this.doubtful = store;
-		flush();
+		return flush();
 	}
 
 	private CompletableFuture<Void> compare() {

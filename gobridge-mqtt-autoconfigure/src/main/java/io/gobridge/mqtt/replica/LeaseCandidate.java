@@ -116,10 +116,17 @@ public final class LeaseCandidate implements AutoCloseable {
 	public LeaseRow look(Runnable wentBack) throws SQLException {
 		this.free = null;
 		LeaseRow row;
+		boolean over;
 		try {
 			this.table.retain();
 			row = this.group.look(this.table);
 			this.group.connections.hold();
+			over = this.watch.saw(row, this.clock.nanoTime());
+			if (this.watch.isNewlyOverdue()) {
+				// Before a promotion no leader can renew, and after it one has to
+				// recover.
+				this.table.tryWrite();
+			}
 		}
 		catch (SQLException ex) {
 			this.watch.failed();
@@ -131,7 +138,7 @@ public final class LeaseCandidate implements AutoCloseable {
 		remember(row.number());
 		// Its own name there is a request whose answer was lost, or a tenure that has
 		// ended.
-		if (this.watch.saw(row, this.clock.nanoTime()) || this.holder.equals(row.holder())) {
+		if (over || this.holder.equals(row.holder())) {
 			this.free = row;
 		}
 		return row;

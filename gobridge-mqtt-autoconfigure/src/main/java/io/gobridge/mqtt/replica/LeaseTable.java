@@ -93,6 +93,11 @@ final class LeaseTable implements AutoCloseable {
 		}
 	}
 
+	/** Fails if the database only reads. */
+	void tryWrite() throws SQLException {
+		this.connection.update(TrialWrites.LEASE);
+	}
+
 	boolean renew(Fence fence) throws SQLException {
 		return this.connection.update(change("BEAT = BEAT + 1", fence), fence.arguments()) == 1;
 	}

@@ -12,7 +12,11 @@ final class LeaseWatch {
 	/** A longer time between two looks may hide an outage, so the rest does not count. */
 	private static final long LONGEST_STEP = Lease.DURATION.dividedBy(6).toNanos();
 
+	private static final long OVERDUE = Lease.DURATION.dividedBy(3).toNanos();
+
 	private @Nullable LeaseRow last;
+
+	private boolean newlyOverdue;
 
 	private long lookedAt;
 
@@ -24,10 +28,17 @@ final class LeaseWatch {
 	 * @return whether the lease is free or has run out
 	 */
 	boolean saw(LeaseRow row, long now) {
+		long before = this.unchangedFor;
 		this.unchangedFor = row.equals(this.last) ? this.unchangedFor + Math.min(now - this.lookedAt, LONGEST_STEP) : 0;
+		this.newlyOverdue = row.holder() != null && before < OVERDUE && this.unchangedFor >= OVERDUE;
 		this.last = row;
 		this.lookedAt = now;
 		return row.holder() == null || this.unchangedFor >= Lease.DURATION.toNanos();
+	}
+
+	/** Whether the last look was the first to miss several renewals. */
+	boolean isNewlyOverdue() {
+		return this.newlyOverdue;
 	}
 
 	void failed() {

@@ -126,9 +126,10 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 
 	/**
 	 * Opens all that its sessions need, and keeps them usable until it is closed.
+	 * @throws SQLException also if too few are left to renew a lease and use its inbox
 	 */
 	void hold() throws SQLException {
-		if (this.held || this.lock.get(() -> this.sessions == 0)) {
+		if (this.lock.get(() -> this.sessions == 0 || (this.held && this.open > 1))) {
 			return;
 		}
 		fill();

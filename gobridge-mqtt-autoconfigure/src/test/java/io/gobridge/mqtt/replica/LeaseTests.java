@@ -37,6 +37,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 /** Time stands still for the candidates, so no lease runs out by itself. */
@@ -126,6 +127,29 @@ class LeaseTests {
 		assertThatExceptionOfType(SQLException.class).isThrownBy(() -> take(standby));
 
 		assertThat(lead(standby)).isNull();
+		awake.release(Integer.MAX_VALUE / 2);
+	}
+
+	/** As before a promotion. The leader may have messages that only it can store. */
+	@Test
+	void timeInWhichTheDatabaseOnlyReadsIsNotHeldAgainstTheLeader() throws SQLException {
+		Semaphore awake = new Semaphore(0);
+		leadUntilSecondStatementHasTakenEffect(awake);
+		AtomicBoolean readOnly = new AtomicBoolean(true);
+		LeaseCandidate standby = candidate(this.faults.source((rows) -> {
+			if (readOnly.get()) {
+				throw new IllegalStateException("The database is read-only");
+			}
+		}));
+		for (int step = 0; step < 6; step++) {
+			catchThrowable(() -> look(standby));
+			this.clock.advance(Duration.ofMillis(500));
+		}
+		readOnly.set(false);
+		for (int step = 0; step < 4; step++) {
+			assertThat(lead(standby)).isNull();
+			this.clock.advance(Duration.ofMillis(500));
+		}
 		awake.release(Integer.MAX_VALUE / 2);
 	}
 

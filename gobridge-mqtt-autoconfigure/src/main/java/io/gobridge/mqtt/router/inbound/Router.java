@@ -440,6 +440,10 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	@Override
 	public boolean areHandlersIdle() {
 		InboxRouting inbox = this.routes.inbox();
+		if (this.dispatcher.isSuspended() && this.stop != Stop.ENDED) {
+			// A stop waits as for handlers, since only this process has the messages.
+			return false;
+		}
 		// The lanes first: a retry begins its next step before its lane is idle.
 		return this.dispatcher.running().stream().allMatch(RouteDispatch::isIdle)
 				&& (inbox == null || inbox.isSettled()) && areRetriesStored();

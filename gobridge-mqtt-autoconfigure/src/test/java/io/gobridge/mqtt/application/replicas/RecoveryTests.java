@@ -1,7 +1,9 @@
 package io.gobridge.mqtt.application.replicas;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import javax.sql.DataSource;
@@ -9,7 +11,10 @@ import javax.sql.DataSource;
 import io.gobridge.mqtt.actuate.MqttSessionParts;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.runtime.Loss;
+import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.store.DatabaseKind;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -21,7 +26,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What a leader stores again besides messages, when its database has lost commits. */
+/** What a leader stores again, when its database has lost commits. */
 @EnabledIfMosquitto
 @Tag("slow")
 class RecoveryTests {
@@ -61,6 +66,36 @@ class RecoveryTests {
 			assertThat(ledger()).hasSizeLessThan(recorded.size() - 1);
 			loseRenewals();
 			await().untilAsserted(() -> assertThat(ledger()).isEqualTo(recorded));
+		}
+	}
+
+	@Test
+	void aStopGivesARecoveryItsDrainTimeout() throws Exception {
+		Replica leader = leader();
+		MqttSessionParts parts = leader.context.getBean(SessionEngines.class).parts().get(0);
+		parts.pauses().pauseTemporarily(parts.registry().find("readings"), false);
+		this.sql.execute("CREATE TABLE REPLICATED AS SELECT * FROM GOBRIDGE_INBOX");
+		try (TestClient device = TestClient.connect(this.broker.port())) {
+			device.publish("readings/1", 1, "acknowledged");
+		}
+		await().until(() -> parts.router().backlog() == 1);
+		leader.link.cut(true);
+		await().until(() -> leader.problems().contains(Degradation.Reason.LEASE_LAPSED));
+		this.sql.execute("DELETE FROM GOBRIDGE_INBOX; INSERT INTO GOBRIDGE_INBOX SELECT * FROM REPLICATED");
+		this.sql.execute("ALTER TABLE GOBRIDGE_INBOX ADD CONSTRAINT FULL_DISK CHECK (FILE_ID < 2 * 4294967296)");
+		leader.link.cut(false);
+		await()
+			.until(() -> this.sql.queryForObject("SELECT LEASE_NUMBER FROM GOBRIDGE_SESSION_LEASE", Long.class) == 2);
+
+		CompletableFuture<Void> stop = CompletableFuture.runAsync(leader::close);
+		// Longer than the last checkpoint may take.
+		await().during(Duration.ofSeconds(4)).until(() -> !stop.isDone());
+		this.sql.execute("ALTER TABLE GOBRIDGE_INBOX DROP CONSTRAINT FULL_DISK");
+		stop.get();
+
+		assertThat(parts.losses().count(Loss.FAILOVER)).isZero();
+		try (Replica next = leader()) {
+			await().until(() -> next.readings.calls.get() > 0 && this.handled.contains("acknowledged"));
 		}
 	}
 
