@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Predicate;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.runtime.Loss;
@@ -100,6 +101,15 @@ public final class FailoverBuffer {
 	synchronized boolean takes(Unstored message) {
 		return !this.closed && (this.recovering || message.intake instanceof Acknowledged)
 				&& this.unstored.add(message);
+	}
+
+	/** The broker has taken those back, so storing them would double them. */
+	public synchronized void leaveUnacknowledged() {
+		Predicate<Unstored> hasCopy = (
+				message) -> !(message.intake instanceof Acknowledged || message.intake instanceof Qos0Callback);
+		List<Unstored> left = this.unstored.stream().filter(hasCopy).toList();
+		this.unstored.removeIf(hasCopy);
+		left.forEach((message) -> message.intake.refused());
 	}
 
 	/**

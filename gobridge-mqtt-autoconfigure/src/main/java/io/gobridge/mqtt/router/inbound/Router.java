@@ -243,6 +243,9 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	 * @throws io.gobridge.mqtt.store.StoreException if it cannot be read
 	 */
 	public CompletableFuture<Void> reopenInbox(Path directory, Executor executor) {
+		if (this.stop == Stop.ENDED) {
+			Objects.requireNonNull(this.failover).leaveUnacknowledged();
+		}
 		InboxRouting inbox = this.inboxes.apply(directory, executor);
 		synchronized (this) {
 			if (this.stop == Stop.ENDED || !this.dispatcher.isSuspended()) {
@@ -468,6 +471,10 @@ public final class Router implements InboundFlow, ContinuedIntake {
 
 	@Override
 	public boolean isIntakeIdle() {
+		if (this.dispatcher.isSuspended()) {
+			// A recovery is about to store and acknowledge what waits.
+			return false;
+		}
 		InboxRouting inbox = this.routes.inbox();
 		IntakeGate gate = this.gate;
 		if (inbox == null || inbox.isStalled()) {
