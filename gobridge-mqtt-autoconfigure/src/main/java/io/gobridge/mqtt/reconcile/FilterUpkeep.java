@@ -199,16 +199,18 @@ final class FilterUpkeep {
 				"filters cannot be recorded in the ledger, so they are not subscribed yet");
 	}
 
-	/** The ledger may have lost its last writes. A lost removal is repeated by a start. */
+	/**
+	 * The ledger may have lost its last writes. A lost removal is repeated by a start.
+	 */
 	void recordAgain(RecordedHistory history) {
 		new RetriedWrite<>(() -> {
-			CompletableFuture<Void> written = this.writing.thenCompose((done) -> !history.isRecorded()
-					? CompletableFuture.completedFuture(null)
-					: history.remember(this.book.all()
-						.stream()
-						.filter((filter) -> filter.ledger() == LedgerState.RECORDED && filter.wanted() != null)
-						.map(ManagedFilter::entry)
-						.toList()));
+			CompletableFuture<Void> written = this.writing
+				.thenCompose((done) -> !history.isRecorded() ? CompletableFuture.completedFuture(null)
+						: history.remember(this.book.all()
+							.stream()
+							.filter((filter) -> filter.ledger() == LedgerState.RECORDED && filter.wanted() != null)
+							.map(ManagedFilter::entry)
+							.toList()));
 			this.writing = written.exceptionally((failure) -> null);
 			return written;
 		}, (failure, first) -> true, (again) -> this.ports.loop().schedule(again, ManagedFilter.LOOK_AGAIN)).start();

@@ -88,7 +88,8 @@ final class InboxProcess {
 		this.degradations = new Degradations("model", clock);
 		RouterSettings.Retry retry = new RouterSettings.Retry(setup.maxRetries(), Duration.ofMillis(500), 2.0, GRACE,
 				List.of(HandlerFaults.NotRetryableException.class), List.of());
-		RouterSettings.Inbox inbox = this.preset ? new RouterSettings.Inbox(true, 1 << 20, false, 0, true, true, false, null, false, 64L << 20)
+		RouterSettings.Inbox inbox = this.preset
+				? new RouterSettings.Inbox(true, 1 << 20, false, 0, true, true, false, null, false, 64L << 20)
 				: new RouterSettings.Inbox(true, 1 << 20, false);
 		RouterSettings settings = new RouterSettings("model", true, WINDOW, Long.MAX_VALUE, AckOrder.RECEIVED,
 				OnFailure.DEAD_LETTER, GRACE, retry, Integer.MAX_VALUE, GRACE, false, false, setup.newMemory(), inbox,

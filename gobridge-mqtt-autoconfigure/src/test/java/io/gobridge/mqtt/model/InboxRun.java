@@ -434,9 +434,18 @@ final class InboxRun implements HandlerCalls.Host {
 			.filter((handler) -> !handler.paused && !handler.redelivers)
 			.flatMap((handler) -> this.messages.stream()
 				.filter((message) -> isAwaitedBy(handler, message) && this.faults.lastingFailure(message) == null
-						&& !this.isolation.isBehindLastingFailure(handler, message, this.faults))
+						&& !this.isolation.isBehindLastingFailure(handler, message, this.faults)
+						&& !mayFollowRepeatedFailure(handler, message))
 				.map((message) -> message + " for " + handler))
 			.toList();
+	}
+
+	/** After a failover, a message can fail again although its dead letter was stored. */
+	private boolean mayFollowRepeatedFailure(DeployedHandler handler, InboxMessage message) {
+		return this.failovers != null && this.messages.subList(0, message.number)
+			.stream()
+			.anyMatch((earlier) -> handler.subscribes(earlier.topic) && earlier.servedDirectly.contains(handler)
+					&& this.faults.lastingFailure(earlier) != null);
 	}
 
 	private boolean isAwaitedBy(DeployedHandler handler, InboxMessage message) {

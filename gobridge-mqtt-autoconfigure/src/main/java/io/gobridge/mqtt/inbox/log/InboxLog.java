@@ -82,8 +82,8 @@ public final class InboxLog<O extends RecordOwner> {
 	}
 
 	/**
-	 * The sequence number behind the last record that it was opened with, finished or not.
-	 * The next record may skip some.
+	 * The sequence number behind the last record that it was opened with, finished or
+	 * not. The next record may skip some.
 	 */
 	public long recoveredEnd() {
 		return this.recoveredEnd;
