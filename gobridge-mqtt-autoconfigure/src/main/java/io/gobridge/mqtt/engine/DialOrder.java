@@ -3,11 +3,9 @@ package io.gobridge.mqtt.engine;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 import io.gobridge.mqtt.session.BrokerConnection;
 import io.gobridge.mqtt.session.BrokerConnector;
-import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.ConnectionListener;
 import io.gobridge.mqtt.session.Disconnection;
@@ -28,7 +26,7 @@ final class DialOrder implements BrokerConnector {
 
 	private final BrokerConnector connector;
 
-	private final Consumer<ConnAck> connected;
+	private final Runnable connected;
 
 	private volatile @Nullable Wire own;
 
@@ -41,7 +39,7 @@ final class DialOrder implements BrokerConnector {
 	 * Creates it.
 	 * @param connected told of each connection of the session, on the wire's thread
 	 */
-	DialOrder(BrokerConnector connector, Consumer<ConnAck> connected) {
+	DialOrder(BrokerConnector connector, Runnable connected) {
 		this.connector = connector;
 		this.connected = connected;
 	}
@@ -72,7 +70,7 @@ final class DialOrder implements BrokerConnector {
 		this.own = wire;
 		wire.answer.thenAccept((ack) -> {
 			if (ack != null) {
-				this.connected.accept(ack);
+				this.connected.run();
 			}
 		});
 		return wire.connection();

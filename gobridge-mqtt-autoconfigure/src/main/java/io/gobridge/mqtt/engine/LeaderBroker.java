@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.engine;
 
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -9,6 +10,7 @@ import io.gobridge.mqtt.replica.BrokerRow;
 import io.gobridge.mqtt.replica.BrokerRow.Connection;
 import io.gobridge.mqtt.replica.BrokerRow.Verdict;
 import io.gobridge.mqtt.replica.BrokerTable;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.SessionSnapshot;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.BrokerName;
@@ -34,6 +36,11 @@ final class LeaderBroker {
 
 	private final AtomicBoolean writing = new AtomicBoolean();
 
+	private final long trialEnd;
+
+	/** That of the session's last connection before this tenure. */
+	private final long epoch;
+
 	private volatile boolean reached;
 
 	private volatile boolean failed;
@@ -44,8 +51,12 @@ final class LeaderBroker {
 	/**
 	 * Writes nothing yet.
 	 * @param earlier the row of the last leader, if that had the same broker
+	 * @param trial how long the session has for its first connection
 	 */
-	LeaderBroker(SessionAssembly assembly, BrokerTable table, String holder, @Nullable BrokerRow earlier) {
+	LeaderBroker(SessionAssembly assembly, BrokerTable table, String holder, @Nullable BrokerRow earlier,
+			Duration trial) {
+		this.trialEnd = SessionClock.SYSTEM.nanoTime() + trial.toNanos();
+		this.epoch = assembly.session.snapshot().epoch();
 		this.assembly = assembly;
 		this.table = table;
 		this.broker = assembly.settings.broker();
@@ -58,6 +69,12 @@ final class LeaderBroker {
 	/** A round of the session's attempts has failed. */
 	void sessionFailed() {
 		this.failed = true;
+	}
+
+	/** Whether the session has not connected in this tenure, and has had its time. */
+	boolean hasFailedTrial() {
+		return SessionClock.SYSTEM.nanoTime() - this.trialEnd >= 0
+				&& this.assembly.session.snapshot().epoch() == this.epoch;
 	}
 
 	/**

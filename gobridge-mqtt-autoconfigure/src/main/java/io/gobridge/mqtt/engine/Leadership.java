@@ -112,7 +112,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 			while (this.wanted) {
 				Lease won = attempt(standby);
 				if (won != null) {
-					this.broker.stopLooking();
+					this.broker.stopLooking(this.wanted);
 					keep(won);
 					return;
 				}
@@ -121,7 +121,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 				// It would end every later pause at once.
 				Thread.interrupted();
 			}
-			this.broker.stopLooking();
+			this.broker.stopLooking(this.wanted);
 		}
 	}
 
@@ -210,10 +210,11 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 		if (failure == null) {
 			degradations().end(Degradation.Reason.LEASE_LAPSED, "");
 			reportBlockedTakeover();
+			this.broker.reportUnreached();
 			LeaseGrant held = this.grant;
 			if (held != null) {
 				held.record.update(held.lease.number());
-				yieldIfRefused(held);
+				yieldIfUnfit(held);
 			}
 			return;
 		}
@@ -240,11 +241,14 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 						+ "GOBRIDGE_INBOX. " + Runbook.LEASE_LAPSED);
 	}
 
-	/** Another replica may have credentials that work. */
-	private void yieldIfRefused(LeaseGrant held) {
+	/** Another replica may have credentials, or a way to the broker, that work. */
+	private void yieldIfUnfit(LeaseGrant held) {
 		PublishingConnection second = this.assembly.publishing;
-		if (held.leading && second != null && second.isRefused() && second.order.isPausing()) {
-			logger.warn("Session '{}': the broker refuses this replica, so it gives up its lease", this.name);
+		if (held.leading && second != null && second.order.isPausing()
+				&& (second.isRefused() || held.record.hasFailedTrial())) {
+			logger.warn("Session '{}': {}, so it gives up its lease", this.name, second.isRefused()
+					? "the broker refuses this replica" : "this replica has not reached the broker as the leader");
+			this.broker.rest();
 			held.release();
 		}
 	}
@@ -288,7 +292,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 			held.release();
 		}
 		this.assembly.router.endTenure();
-		this.broker.stopLooking();
+		this.broker.stopLooking(this.wanted);
 		degradations().end(Degradation.Reason.LEASE_LAPSED, "");
 	}
 
@@ -366,7 +370,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 
 		LeaseGrant(Lease lease, @Nullable BrokerRow earlier) {
 			this.record = new LeaderBroker(Leadership.this.assembly, Leadership.this.candidate.brokers(),
-					Leadership.this.candidate.holder(), earlier);
+					Leadership.this.candidate.holder(), earlier, Leadership.this.broker.nextTrial());
 			this.lease = lease;
 			this.recoveredWith = lease;
 			this.interrupted = watch(lease);

@@ -1,15 +1,19 @@
 package io.gobridge.mqtt.engine;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.session.BrokerConnection;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.ConnectRequest;
+import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.PacketIdentifiers;
 import io.gobridge.mqtt.session.ProtocolVersion;
+import io.gobridge.mqtt.session.ReasonCodes;
 import io.gobridge.mqtt.session.SessionSettings;
 
 /**
@@ -18,6 +22,8 @@ import io.gobridge.mqtt.session.SessionSettings;
  * and then the probe has neither discarded nor shortened that session. For one thread.
  */
 final class Probe {
+
+	private static final Duration SILENCE = Duration.ofMillis(500);
 
 	final Wire wire;
 
@@ -56,6 +62,29 @@ final class Probe {
 	boolean hasFoundSession() {
 		ConnAck ack = this.wire.answer.join();
 		return ack != null && ack.sessionPresent() && !this.request.cleanStart();
+	}
+
+	/** Whether the broker has turned a connection away, perhaps for its identifier. */
+	boolean isRefusal(Wire unanswered) {
+		Disconnection end = unanswered.end.join();
+		return switch (end.kind()) {
+			case REFUSED -> switch (end.reasonCode()) {
+				case ReasonCodes.CLIENT_IDENTIFIER_NOT_VALID, ReasonCodes.BAD_USER_NAME_OR_PASSWORD,
+						ReasonCodes.NOT_AUTHORIZED, ReasonCodes.BANNED, ReasonCodes.QUOTA_EXCEEDED ->
+					true;
+				default -> false;
+			};
+			case UNREACHABLE -> unanswered.isIntroduced() && end.cause() instanceof IOException && awaitsConnect();
+			default -> false;
+		};
+	}
+
+	/** A load balancer without a broker hangs up too, but also on a silent connection. */
+	private boolean awaitsConnect() {
+		return Wire.dial(this.connector, this.request, new PacketIdentifiers(), Wire.DEAF, () -> {
+			LockSupport.parkNanos(SILENCE.toNanos());
+			return false;
+		}).end.join().kind() == Disconnection.Kind.CLOSED;
 	}
 
 	/** Closes it, unless the broker may be creating a session that is yet to be ended. */

@@ -35,6 +35,9 @@ final class ProbedAttempt implements BrokerConnection {
 	private static final Disconnection GIVEN_UP = new Disconnection(Disconnection.Kind.CLOSED, -1,
 			"The session's own connection comes first", null);
 
+	/** For the session's PINGRESP, where its reader need not be waited for. */
+	private static final Duration GLANCE = Duration.ofMillis(250);
+
 	/** Completes when the probe has left the broker. */
 	final CompletableFuture<Void> probed = new CompletableFuture<>();
 
@@ -89,8 +92,7 @@ final class ProbedAttempt implements BrokerConnection {
 
 	private CompletableFuture<Disconnection> run(Way way, @Nullable Wire own, PacketIdentifiers identifiers,
 			ConnectionListener listener) {
-		// One that was dead already must not count as ended by the probe.
-		if (way == Way.WAIT || (own != null && !answers(own))) {
+		if (way == Way.WAIT) {
 			return CompletableFuture.completedFuture(GIVEN_UP);
 		}
 		BooleanSupplier wanted = () -> !this.withdrawn.isDone() && (own == null || own.isUp())
@@ -100,14 +102,20 @@ final class ProbedAttempt implements BrokerConnection {
 		this.withdrawn.thenRun(probe::withdraw);
 		if (probe.wire.answer.join() == null) {
 			this.exposed = null;
-			if (own != null && isRefusal(probe.wire.end.join())) {
-				this.findings.found(Verdict.REFUSED);
-			}
+			this.findings.unanswered(probe.isRefusal(probe.wire), own != null && own.isUp());
 			return probe.wire.end;
 		}
-		if (probe.hasFoundSession() || (own != null && hasEnded(probe.wire, own) && this.findings.leads())) {
-			probe.wire.leave(0);
+		if (probe.hasFoundSession()) {
+			probe.leave();
 			this.findings.found(Verdict.SAME_CLIENT);
+			return CompletableFuture.completedFuture(GIVEN_UP);
+		}
+		if (own != null && !(this.findings.coexisted() ? own.answers(GLANCE) || own.isUp() : answers(own))) {
+			// Another leader may have ended it.
+			if (this.findings.leads()) {
+				judge(own, probe.wire);
+			}
+			probe.leave();
 			return CompletableFuture.completedFuture(GIVEN_UP);
 		}
 		this.exposed = null;
@@ -137,13 +145,13 @@ final class ProbedAttempt implements BrokerConnection {
 		Wire second = dial(identifiers, listener, () -> wanted.getAsBoolean() && probe.wire.isUp());
 		Verdict verdict = Verdict.PENDING;
 		if (second.answer.join() == null) {
-			verdict = isRefusal(second.end.join()) ? Verdict.REFUSED : verdict;
+			verdict = probe.isRefusal(second) ? Verdict.REFUSED : verdict;
 		}
 		else if (answers(probe.wire)) {
 			verdict = Verdict.COEXISTS;
 		}
 		else {
-			verdict = hasEnded(second, probe.wire) ? Verdict.SAME_CLIENT : verdict;
+			judge(probe.wire, second);
 			second.leave(0);
 		}
 		probe.leave();
@@ -171,19 +179,13 @@ final class ProbedAttempt implements BrokerConnection {
 		return wire.answers(this.request.connectTimeout());
 	}
 
-	/** Whether the broker has ended one connection, and has kept the newer one. */
-	private boolean hasEnded(Wire newer, Wire older) {
-		return !answers(older) && older.wasEndedByBroker() && answers(newer);
-	}
-
-	/** Whether the broker may mean the identifier, or the number of sessions. */
-	static boolean isRefusal(Disconnection reason) {
-		return reason.kind() == Disconnection.Kind.REFUSED && switch (reason.reasonCode()) {
-			case ReasonCodes.CLIENT_IDENTIFIER_NOT_VALID, ReasonCodes.BAD_USER_NAME_OR_PASSWORD,
-					ReasonCodes.NOT_AUTHORIZED, ReasonCodes.BANNED, ReasonCodes.QUOTA_EXCEEDED ->
-				true;
-			default -> false;
-		};
+	/** Reports it if the broker has ended one connection, and has kept the newer one. */
+	private void judge(Wire older, Wire newer) {
+		Disconnection end = older.reason();
+		if (end != null && (end.kind() == Disconnection.Kind.LOST || end.kind() == Disconnection.Kind.SERVER_DISCONNECT)
+				&& answers(newer)) {
+			this.findings.evicted(end.reasonCode() == ReasonCodes.SESSION_TAKEN_OVER);
+		}
 	}
 
 	boolean mayHaveEnded(@Nullable Wire own) {
@@ -282,6 +284,21 @@ final class ProbedAttempt implements BrokerConnection {
 		 * @param last whether the attempt ends with that
 		 */
 		void reached(boolean last);
+
+		/** Whether the latest verdict is that both connections coexist. */
+		boolean coexisted();
+
+		/**
+		 * The broker has not accepted the probe.
+		 * @param refused whether that may be for its identifier
+		 */
+		void unanswered(boolean refused, boolean besideSession);
+
+		/**
+		 * One connection has ended as the next began.
+		 * @param admitted whether the broker has called that a takeover
+		 */
+		void evicted(boolean admitted);
 
 		void found(Verdict verdict);
 

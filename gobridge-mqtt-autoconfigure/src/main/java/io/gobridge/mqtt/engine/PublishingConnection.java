@@ -14,6 +14,7 @@ import io.gobridge.mqtt.replica.BrokerRow.Verdict;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.router.ReceiveObservations;
 import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.session.BrokerConnection;
@@ -78,11 +79,13 @@ final class PublishingConnection implements ProbedAttempt.Findings {
 
 	private volatile Verdict verdict = Verdict.PENDING;
 
-	/** Whether this process has not found the verdict itself. */
-	private volatile boolean adopted;
+	/** Whether the last attempt has met an eviction that may have been chance. */
+	private volatile boolean suspected;
 
-	/** Whether a verdict that closes it is being checked. */
+	/** Whether a verdict that closes it is due to be checked. */
 	private volatile boolean doubted;
+
+	private final Backoff whileRefused = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(5));
 
 	private boolean warned;
 
@@ -163,6 +166,7 @@ final class PublishingConnection implements ProbedAttempt.Findings {
 	void roleChanged() {
 		this.advice = null;
 		this.worthTrying = false;
+		this.doubted = true;
 		this.order.pausing(false);
 	}
 
@@ -214,7 +218,7 @@ final class PublishingConnection implements ProbedAttempt.Findings {
 
 	private Way way() {
 		Wire own = this.order.own();
-		if (this.verdict.closes() && !(this.doubted && own != null)) {
+		if (staysClosed()) {
 			return Way.WAIT;
 		}
 		// A probe may end the leader's connection, which is not dialled again meanwhile.
@@ -227,6 +231,19 @@ final class PublishingConnection implements ProbedAttempt.Findings {
 		}
 		Way advised = this.advice;
 		return (advised != null) ? advised : mayProbe ? Way.BESIDE_PROBE : Way.WAIT;
+	}
+
+	/** A refusal costs nothing, and a new session has nothing that a probe disturbs. */
+	private boolean staysClosed() {
+		Wire own = this.order.own();
+		ConnAck ack = (own != null) ? own.answer.join() : null;
+		boolean harmless = this.verdict == Verdict.REFUSED || (ack != null && !ack.sessionPresent());
+		return this.verdict.closes() && !(this.doubted && harmless);
+	}
+
+	@Override
+	public boolean coexisted() {
+		return this.verdict == Verdict.COEXISTS;
 	}
 
 	@Override
@@ -254,7 +271,7 @@ final class PublishingConnection implements ProbedAttempt.Findings {
 		if (way() != Way.WAIT) {
 			awaited.complete(null);
 		}
-		else if (!this.verdict.closes() || this.doubted) {
+		else if (!staysClosed()) {
 			this.assembly.loop.schedule(() -> check(awaited), CHECK);
 		}
 	}
@@ -280,12 +297,28 @@ final class PublishingConnection implements ProbedAttempt.Findings {
 		return attempt;
 	}
 
-	private void sessionConnected(ConnAck ack) {
+	private void sessionConnected() {
 		this.everAccepted = true;
-		// A refusal costs nothing, and a new session has nothing that a probe disturbs.
-		this.doubted = this.adopted && this.verdict.closes()
-				&& (this.doubted || this.verdict == Verdict.REFUSED || !ack.sessionPresent());
 		hurry();
+	}
+
+	@Override
+	public void unanswered(boolean refused, boolean besideSession) {
+		this.worthTrying = refused;
+		if (refused && besideSession) {
+			found(Verdict.REFUSED);
+		}
+	}
+
+	/** A restart of a broker or a proxy also ends connections, but not each time. */
+	@Override
+	public void evicted(boolean admitted) {
+		if (admitted || this.suspected) {
+			found(Verdict.SAME_CLIENT);
+		}
+		else {
+			this.suspected = true;
+		}
 	}
 
 	@Override
@@ -304,12 +337,20 @@ final class PublishingConnection implements ProbedAttempt.Findings {
 		}
 		this.everAccepted = true;
 		this.everCoexisted |= found == Verdict.COEXISTS;
-		// Without the session, the refusal may have been for the probe's sake.
-		this.adopted = found == Verdict.REFUSED && this.order.own() == null;
-		this.doubted = false;
+		this.suspected = false;
 		decide(found);
 		if (found == Verdict.SAME_CLIENT) {
 			this.owner.loop.execute(this::reconnectSession);
+		}
+		else if (found == Verdict.REFUSED) {
+			this.assembly.loop.execute(() -> this.assembly.loop.schedule(this::doubtRefusal, this.whileRefused.next()));
+		}
+	}
+
+	private void doubtRefusal() {
+		if (this.verdict == Verdict.REFUSED) {
+			this.doubted = true;
+			hurry();
 		}
 	}
 
@@ -323,7 +364,6 @@ final class PublishingConnection implements ProbedAttempt.Findings {
 	/** Takes the verdict that a leader has stored for the same broker. */
 	void adopt(Verdict stored) {
 		boolean opens = this.verdict.closes() && !stored.closes();
-		this.adopted = true;
 		decide(stored);
 		if (opens) {
 			hurry();
@@ -331,6 +371,7 @@ final class PublishingConnection implements ProbedAttempt.Findings {
 	}
 
 	private synchronized void decide(Verdict decided) {
+		this.doubted = false;
 		this.verdict = decided;
 		this.assembly.replies.requests().divertTo(decided.closes() ? this.owner.replies.requests() : null);
 		if (!decided.closes()) {
@@ -356,7 +397,6 @@ final class PublishingConnection implements ProbedAttempt.Findings {
 			return;
 		}
 		boolean first = hopeless && !isRefused();
-		this.worthTrying = ProbedAttempt.isRefusal(reason);
 		if (hopeless) {
 			this.refusal = reason.kind();
 		}
@@ -392,11 +432,12 @@ final class PublishingConnection implements ProbedAttempt.Findings {
 					refusalRemedy());
 		}
 		else {
-			this.degradations.begin(Degradation.Reason.PUBLISH_CONNECTION, "",
-					"the connection for publishing is down, so publishes wait: " + why,
-					(this.worthTrying
-							? "If the broker allows only one session for each user, set " + this.key + "=false. "
-							: "It connects again by itself. ") + Runbook.PUBLISH_CONNECTION);
+			this.degradations
+				.begin(Degradation.Reason.PUBLISH_CONNECTION, "",
+						"the connection for publishing is down, so publishes wait: " + why,
+						(this.worthTrying ? "If the broker allows each user only one session or identifier, set "
+								+ this.key + "=false. " : "It connects again by itself. ")
+								+ Runbook.PUBLISH_CONNECTION);
 		}
 	}
 

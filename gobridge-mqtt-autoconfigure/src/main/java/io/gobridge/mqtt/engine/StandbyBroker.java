@@ -52,8 +52,14 @@ final class StandbyBroker {
 
 	private final Backoff whileAwaited = new Backoff(LeaseCandidate.LOOK_INTERVAL, MOMENT);
 
-	/** For a leader that has written no row, and probably never will. */
-	private final Backoff whileUnnamed = new Backoff(LeaseCandidate.LOOK_INTERVAL, Duration.ofMinutes(1));
+	/** For a leader that has written no row, or a verdict that closes the connection. */
+	private final Backoff whileUnlikely = new Backoff(LeaseCandidate.LOOK_INTERVAL, Duration.ofMinutes(1));
+
+	/** How long its next tenure may last without a connection. */
+	private final Backoff trial = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(1));
+
+	/** Until then, it leaves a free lease to the others. */
+	private volatile long restsUntil = CLOCK.nanoTime();
 
 	private @Nullable BrokerRow row;
 
@@ -72,7 +78,7 @@ final class StandbyBroker {
 
 	private List<Object> adopted = List.of();
 
-	/** Whether it stands by, and has to reach the broker before it is ready. */
+	/** Whether it has to reach the broker before it is ready. */
 	private volatile boolean mustReach;
 
 	StandbyBroker(SessionAssembly assembly, LeaseCandidate candidate) {
@@ -109,7 +115,13 @@ final class StandbyBroker {
 		boolean disconnected = leaders != null && leaders.connection() == Connection.DISCONNECTED;
 		this.mustReach = !used || (leader != null && !disconnected);
 		boolean proven = second.verdict().closes() || (second.wasAccepted() && !second.isRefused());
-		boolean hopeful = second.isSessionWorthTrying() || (used && !second.isRefused());
+		// Where a leader had both connections, or may have had, a refusal means the
+		// login.
+		boolean mayTry = !this.sawLeader || (known != null && known.verdict() != Verdict.COEXISTS);
+		boolean hopeful = (mayTry && second.isSessionWorthTrying()) || (used && !second.isRefused());
+		if (leaders != null && leaders.connection() == Connection.CONNECTED) {
+			this.trial.reset();
+		}
 		second.advise((leader != null) ? besideLeader(leaders)
 				: !mayLead ? Way.BESIDE_PROBE : (proven || hopeful || !isFirstToProbe()) ? Way.WAIT : Way.PROBE_ONLY);
 		reportUnreached();
@@ -117,7 +129,8 @@ final class StandbyBroker {
 			second.expectNoAnswer();
 		}
 		// Its settings may be wrong, so it leaves the lease to a standby that works.
-		return mayLead && (proven || (hopeful && (!this.sawLeader || hasLasted(MOMENT))));
+		return mayLead && CLOCK.nanoTime() - this.restsUntil >= 0
+				&& (proven || (hopeful && (!this.sawLeader || hasLasted(MOMENT))));
 	}
 
 	/** Reads the row when the leader has changed, or while an answer is awaited. */
@@ -130,7 +143,7 @@ final class StandbyBroker {
 			this.leaderSince = now;
 			this.sawLeader = true;
 			this.whileAwaited.reset();
-			this.whileUnnamed.reset();
+			this.whileUnlikely.reset();
 		}
 		if (!this.current) {
 			this.leaderSince = now;
@@ -142,12 +155,15 @@ final class StandbyBroker {
 			this.row = this.table.isMissing() ? null : this.table.read();
 			this.current = true;
 			this.readAt = now;
-			this.pause = ((leaders() != null) ? this.whileAwaited : this.whileUnnamed).next().toNanos();
+			BrokerRow leaders = leaders();
+			boolean unlikely = leaders == null || leaders.verdict().closes()
+					|| (second != null && second.verdict().closes());
+			this.pause = (unlikely ? this.whileUnlikely : this.whileAwaited).next().toNanos();
 		}
 	}
 
 	private boolean isAwaiting(@Nullable PublishingConnection second) {
-		return second != null && !second.isConnected() && !second.verdict().closes();
+		return second != null && !second.isConnected();
 	}
 
 	private boolean hasLasted(Duration time) {
@@ -166,7 +182,8 @@ final class StandbyBroker {
 		}
 		BrokerRow first = this.row;
 		return first == null || first.reached() || first.holder().equals(this.holder)
-				|| !first.broker().equals(this.broker) || hasLasted(Lease.DURATION);
+				|| first.connection() == Connection.DISCONNECTED || !first.broker().equals(this.broker)
+				|| hasLasted(Lease.DURATION);
 	}
 
 	/** The row, if the present leader has written it. */
@@ -195,7 +212,8 @@ final class StandbyBroker {
 		if (!this.broker.isSameBroker(leaders.broker())) {
 			return Way.BESIDE_PROBE;
 		}
-		if (leaders.verdict() == Verdict.PENDING || leaders.connection() == Connection.DIALLING) {
+		if (leaders.verdict() == Verdict.PENDING || leaders.verdict().closes()
+				|| leaders.connection() == Connection.DIALLING) {
 			return Way.WAIT;
 		}
 		return (leaders.connection() == Connection.CONNECTED) ? Way.BESIDE_SESSION : Way.BESIDE_PROBE;
@@ -232,10 +250,23 @@ final class StandbyBroker {
 		return null;
 	}
 
-	/** Ends its reports, and has the next look read the row again. Any thread. */
-	void stopLooking() {
+	/** How long the tenure that begins may last without a connection. */
+	Duration nextTrial() {
+		return this.trial.next();
+	}
+
+	/** This replica gives its lease up, so that another tries. Any thread. */
+	void rest() {
+		this.restsUntil = CLOCK.nanoTime() + Lease.DURATION.toNanos();
+	}
+
+	/**
+	 * Ends its reports, and has the next look read the row again. Any thread.
+	 * @param running whether only its role changes, which proves nothing
+	 */
+	void stopLooking(boolean running) {
 		this.current = false;
-		this.mustReach = false;
+		this.mustReach &= running;
 		reportOtherBroker(null);
 		reportUnreached();
 		if (this.assembly.publishing != null) {

@@ -104,13 +104,9 @@ final class Wire extends ForwardingListener {
 			.join();
 	}
 
-	/** Whether it has ended, and not because this side has closed or given it up. */
-	boolean wasEndedByBroker() {
-		if (!this.end.isDone() && !connection().isOver()) {
-			return false;
-		}
-		Disconnection.Kind kind = this.end.join().kind();
-		return kind == Disconnection.Kind.LOST || kind == Disconnection.Kind.SERVER_DISCONNECT;
+	/** Why it has ended, or {@code null} if it has not. */
+	@Nullable Disconnection reason() {
+		return (this.end.isDone() || connection().isOver()) ? this.end.join() : null;
 	}
 
 	/** Disconnects, and waits until the broker has read that. */
