@@ -214,9 +214,8 @@ class BrokerVerdictTests {
 	void aLeaderThatWasNeverAcceptedIsNotReady() {
 		hangUpOn((connect) -> true);
 		Replica replica = replica();
-		await().until(() -> connections(BrokerVerdictTests::isSession).size() > 1);
-		replica.awaitUnready();
-		await().during(Duration.ofSeconds(1)).until(() -> !replica.isReady());
+		await().during(Duration.ofSeconds(1))
+			.until(() -> replica.session.state() == SessionState.CONNECTING && !replica.isReady());
 	}
 
 	@Test
