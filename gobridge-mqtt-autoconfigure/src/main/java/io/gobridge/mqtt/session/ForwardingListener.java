@@ -8,6 +8,7 @@ public abstract class ForwardingListener implements ConnectionListener {
 
 	private final ConnectionListener listener;
 
+	/** Forwards to this listener. */
 	protected ForwardingListener(ConnectionListener listener) {
 		this.listener = listener;
 	}

@@ -28,10 +28,12 @@ public final class BrokerSchema {
 		return this.known || isMissing();
 	}
 
+	/** Whether the tables were found to be missing or forbidden. */
 	public boolean isMissing() {
 		return this.missing.get();
 	}
 
+	/** Takes the result of the query for the {@link #VERSION}. */
 	public void found(int version) {
 		if (version < FIRST_VERSION) {
 			lacks("the database has version " + version);

@@ -33,6 +33,7 @@ public final class JointPoll<M, A> {
 
 	private long answeredAt;
 
+	/** Creates it without members, on a monotonic clock. */
 	public JointPoll(LongSupplier nanoTime) {
 		this.nanoTime = nanoTime;
 	}
