@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.engine;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -10,7 +9,6 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.actuate.ReplicaStatus;
-import io.gobridge.mqtt.replica.BrokerRow;
 import io.gobridge.mqtt.replica.InboxVolume;
 import io.gobridge.mqtt.replica.Lease;
 import io.gobridge.mqtt.replica.LeaseCandidate;
@@ -130,10 +128,33 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 			won.release();
 			return;
 		}
-		LeaseGrant held = new LeaseGrant(won, this.broker.tookLease());
+		LeaderBroker record = new LeaderBroker(this.assembly, this.candidate.brokers(), this.candidate.holder(),
+				this.broker.tookLease(), this.broker.nextTrial());
+		LeaseGrant held = new LeaseGrant(won, Objects.requireNonNull(this.seen), this.precondition, record,
+				(cancelled) -> this.candidate.takeAgain(this::renewed, cancelled));
+		held.activation.thenRun(() -> reportLead(held));
+		held.ended().thenRun(() -> reportEnd(held));
 		this.grant = held;
 		held.record.update(won.number());
 		this.looked.complete(null);
+	}
+
+	private void reportLead(LeaseGrant held) {
+		degradations().end(Degradation.Reason.INBOX_BLOCKED, OPENING);
+		String former = held.before.holder();
+		logger.info("Session '{}': this replica leads, with lease number {}, as {}{}", this.name, held.lease().number(),
+				this.candidate.holder(),
+				(former != null)
+						? ". The lease of " + LogText.escaped(former) + " had run out, so its last work may be repeated"
+						: "");
+	}
+
+	private void reportEnd(LeaseGrant held) {
+		degradations().end(Degradation.Reason.INBOX_BLOCKED, OPENING);
+		if (held.isLeading() && this.wanted) {
+			logger.warn("Session '{}': this replica has lost its lease, and stands by. The next leader handles "
+					+ "what this one has stored and not finished", this.name);
+		}
 	}
 
 	@Override
@@ -213,7 +234,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 			this.broker.reportUnreached();
 			LeaseGrant held = this.grant;
 			if (held != null) {
-				held.record.update(held.lease.number());
+				held.record.update(held.lease().number());
 				yieldIfUnfit(held);
 			}
 			return;
@@ -230,7 +251,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	/** An inbox reports its own stalls only once it is open. */
 	private void reportBlockedTakeover() {
 		LeaseGrant held = this.grant;
-		String obstacle = (held != null && !held.leading) ? held.lease.obstacle() : null;
+		String obstacle = (held != null && !held.isLeading()) ? held.lease().obstacle() : null;
 		if (obstacle == null) {
 			degradations().end(Degradation.Reason.INBOX_BLOCKED, OPENING);
 			return;
@@ -244,7 +265,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	/** Another replica may have credentials, or a way to the broker, that work. */
 	private void yieldIfUnfit(LeaseGrant held) {
 		PublishingConnection second = this.assembly.publishing;
-		if (held.leading && second != null && second.order.isPausing()
+		if (held.isLeading() && second != null && second.order.isPausing()
 				&& (second.isRefused() || held.record.hasFailedTrial())) {
 			logger.warn("Session '{}': {}, so it gives up its lease", this.name, second.isRefused()
 					? "the broker refuses this replica" : "this replica has not reached the broker as the leader");
@@ -257,7 +278,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	public synchronized void withdraw() {
 		this.wanted = false;
 		LeaseGrant held = this.grant;
-		if (held != null && !held.leading) {
+		if (held != null && !held.isLeading()) {
 			held.release();
 		}
 	}
@@ -271,7 +292,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	@Override
 	public CompletableFuture<Boolean> handOver() {
 		LeaseGrant held = this.grant;
-		if (held == null || !held.leading) {
+		if (held == null || !held.isLeading()) {
 			return CompletableFuture.completedFuture(false);
 		}
 		return this.assembly.router.closeInbox()
@@ -280,7 +301,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 			.completeOnTimeout(null, CLOSE_SECONDS, TimeUnit.SECONDS)
 			.thenCompose((none) -> {
 				held.release();
-				return held.lease.release();
+				return held.lease().release();
 			});
 	}
 
@@ -305,7 +326,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	@Override
 	public boolean isConfirmed() {
 		LeaseGrant held = this.grant;
-		return held != null && held.leading && held.lease.isConfirmed();
+		return held != null && held.isLeading() && held.lease().isConfirmed();
 	}
 
 	/**
@@ -329,7 +350,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	@Override
 	public @Nullable StoreException refusal() {
 		LeaseGrant held = this.grant;
-		if (!this.wanted || (held != null && held.leading && !held.isOver())) {
+		if (!this.wanted || (held != null && held.isLeading() && !held.isOver())) {
 			return null;
 		}
 		String leader = isHeld() ? null : leader();
@@ -337,141 +358,6 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 				((leader != null) ? "is in use by the leader " + leader : "has no leader yet")
 						+ ", and this replica stands by",
 				"Ask the leader, or try again after the takeover.", null);
-	}
-
-	/**
-	 * The time as the leader, with the inbox in the database. It takes one tenure, and
-	 * one more for each time that the database loses commits.
-	 */
-	private final class LeaseGrant implements Grant {
-
-		private final CompletableFuture<Void> ended = new CompletableFuture<>();
-
-		private final LeaderBroker record;
-
-		private volatile Lease lease;
-
-		/** Completes when the lease has ended, and {@link #isOver} is decided. */
-		private volatile CompletableFuture<Void> interrupted;
-
-		/** Completes at the end of the next recovery. */
-		private volatile CompletableFuture<Void> recovery = new CompletableFuture<>();
-
-		/** The tenure in which the last recovery ended, or the first. */
-		private volatile Lease recoveredWith;
-
-		/** As it was before this replica took it. */
-		private final LeaseRow before = Objects.requireNonNull(Leadership.this.seen);
-
-		private @Nullable InboxVolume volume;
-
-		/** Whether its stores are open, so that the stop hands it over. */
-		private volatile boolean leading;
-
-		LeaseGrant(Lease lease, @Nullable BrokerRow earlier) {
-			this.record = new LeaderBroker(Leadership.this.assembly, Leadership.this.candidate.brokers(),
-					Leadership.this.candidate.holder(), earlier, Leadership.this.broker.nextTrial());
-			this.lease = lease;
-			this.recoveredWith = lease;
-			this.interrupted = watch(lease);
-			this.ended.thenRun(this::reportEnd);
-		}
-
-		private CompletableFuture<Void> watch(Lease tenure) {
-			// Before it leads, it has acknowledged nothing, and simply takes over again.
-			return tenure.ended().thenRun(() -> {
-				if (!tenure.wentBack() || !this.leading) {
-					this.ended.complete(null);
-				}
-			});
-		}
-
-		@Override
-		public void prepare() throws IOException {
-			if (this.leading) {
-				takeAgain();
-			}
-			this.volume = InboxVolume.open(this.lease);
-			if (!this.leading) {
-				Leadership.this.precondition.fulfil(this.before, this.volume);
-			}
-		}
-
-		private void takeAgain() {
-			Lease next = Leadership.this.candidate.takeAgain(Leadership.this::renewed, this::isOver);
-			if (next != null) {
-				this.lease = next;
-				this.interrupted = watch(next);
-			}
-			if (next == null || isOver()) {
-				release();
-			}
-		}
-
-		@Override
-		public void recovered() {
-			CompletableFuture<Void> done = this.recovery;
-			this.recovery = new CompletableFuture<>();
-			this.recoveredWith = this.lease;
-			done.complete(null);
-		}
-
-		/** Completes when no recovery is due or under way. */
-		CompletableFuture<Void> whenWhole() {
-			CompletableFuture<Void> next = this.recovery;
-			Lease current = this.lease;
-			return (isOver() || (current == this.recoveredWith && !current.wentBack()))
-					? CompletableFuture.completedFuture(null) : next.thenCompose((none) -> whenWhole());
-		}
-
-		@Override
-		public Path inbox(Path local) {
-			return Objects.requireNonNull(this.volume).directory();
-		}
-
-		@Override
-		public void activated() {
-			this.leading = true;
-			degradations().end(Degradation.Reason.INBOX_BLOCKED, OPENING);
-			String former = this.before.holder();
-			logger.info("Session '{}': this replica leads, with lease number {}, as {}{}", Leadership.this.name,
-					this.lease.number(), Leadership.this.candidate.holder(), (former != null) ? ". The lease of "
-							+ LogText.escaped(former) + " had run out, so its last work may be repeated" : "");
-		}
-
-		private void reportEnd() {
-			degradations().end(Degradation.Reason.INBOX_BLOCKED, OPENING);
-			if (this.leading && Leadership.this.wanted) {
-				logger.warn("Session '{}': this replica has lost its lease, and stands by. The next leader handles "
-						+ "what this one has stored and not finished", Leadership.this.name);
-			}
-		}
-
-		@Override
-		public boolean isOver() {
-			return this.ended.isDone();
-		}
-
-		@Override
-		public CompletableFuture<Void> ended() {
-			return this.ended;
-		}
-
-		@Override
-		public CompletableFuture<Void> interrupted() {
-			if (this.lease.isOver()) {
-				// The thread that has ended it may not have told everybody yet.
-				this.interrupted.join();
-			}
-			return this.interrupted;
-		}
-
-		@Override
-		public void release() {
-			this.ended.complete(null);
-			this.lease.release();
-		}
-
 	}
 
 	/** Something that must have happened before any replica leads. */
