@@ -385,7 +385,7 @@ final class PublishingConnection implements ProbedAttempt.Findings {
 							+ "identifier with a random suffix as a further client. {}",
 					this.owner.settings.session().name(),
 					(decided == Verdict.SAME_CLIENT)
-							? "takes the connection for publishing for the session's own client"
+							? "treats the session and the connection for publishing as one client"
 							: "refuses a connection for publishing beside that of the session",
 					this.key, Runbook.PUBLISH_CONNECTION);
 		}
