@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.JdbcText;
@@ -102,7 +103,7 @@ public final class JdbcRetryStore implements RetryStore {
 
 	/** A message that will be handled again is never cut to fit. */
 	private static Throwable whole(Throwable thrown) {
-		return (thrown instanceof StoreException failure && failure.getKind() == Kind.TOO_LARGE)
+		return (Futures.unwrap(thrown) instanceof StoreException failure && failure.getKind() == Kind.TOO_LARGE)
 				? new StoreException(Kind.REFUSED, failure.getLocation(), "does not take the message whole",
 						failure.getRemedy(), null)
 				: thrown;

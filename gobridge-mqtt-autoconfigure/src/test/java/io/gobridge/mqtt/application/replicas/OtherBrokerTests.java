@@ -186,7 +186,7 @@ class OtherBrokerTests {
 		Replica replica = this.site.replica(this.first.url(), OUTBOX, "publish.outbox.name=commands",
 				"cluster-id=north");
 		replica.template().publishDurably("commands", "first").published().join();
-		assertThat(output).contains("for the session's own client", "was last sent to tcp://c.example.org:1883");
+		assertThat(output).contains("as one client", "was last sent to tcp://c.example.org:1883");
 	}
 
 }
