@@ -203,7 +203,8 @@ final class HandlingRules {
 
 	/** The routes continue from the progress of any earlier moment. */
 	void wentBack() {
-		excuse(new ArrayList<>(this.called));
+		// Once for each copy that the inbox may have.
+		this.called.forEach((work) -> this.repeats.merge(work, 1 + work.message.resends, Integer::sum));
 		this.begunInProcess.clear();
 		this.newestInProcess.clear();
 		this.left.clear();

@@ -101,6 +101,19 @@ class RandomInboxTests {
 				EnumSet.range(InboxEvent.FAILOVER, InboxEvent.HANDLER_COMMIT_LOST));
 	}
 
+	@ParameterizedTest(name = "{1}")
+	@CsvSource(textBlock = """
+			498, a route that is removed during a recovery gets the messages that came before
+			5876, and its backlog goes to no route that ran beside it
+			""")
+	void faultThatWasFoundInARecoveryStaysFixed(long seed, String rule) {
+		Violations violations = InboxRun.play(DatabaseKind.H2, seed, true, script(seed, true, InboxStep::withFailovers),
+				new EnumMap<>(InboxEvent.class), false);
+		if (!violations.isEmpty()) {
+			report(DatabaseKind.H2, seed, true, InboxStep::withFailovers, rule + ": " + violations.first());
+		}
+	}
+
 	@ParameterizedTest
 	@EnumSource(names = { "POSTGRESQL", "MARIADB" })
 	void norDoesAServerThatLosesThem(DatabaseKind kind) {

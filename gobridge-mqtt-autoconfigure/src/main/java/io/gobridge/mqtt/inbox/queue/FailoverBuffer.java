@@ -51,6 +51,8 @@ public final class FailoverBuffer {
 
 	private @Nullable SharedVolume volume;
 
+	private @Nullable RouteHistory history;
+
 	private long bytes;
 
 	/** The sequence number behind the last stored message. */
@@ -117,7 +119,11 @@ public final class FailoverBuffer {
 	 * @param next the first sequence number that it lacks
 	 * @return what it has to store before any new message
 	 */
-	synchronized List<Unstored> opened(@Nullable SharedVolume volume, long next) {
+	synchronized List<Unstored> opened(@Nullable SharedVolume volume, RouteHistory history, long next) {
+		if (this.history != null) {
+			history.restore(this.history);
+		}
+		this.history = history;
 		Deque<Unstored> lacking = new ArrayDeque<>(this.unstored);
 		while (!this.kept.isEmpty() && this.kept.getLast().sequence >= next) {
 			Kept last = this.kept.removeLast();

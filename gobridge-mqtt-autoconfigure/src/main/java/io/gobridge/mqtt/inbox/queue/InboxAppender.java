@@ -80,7 +80,7 @@ public final class InboxAppender {
 		}
 		Map<QueueKey, QueueKey> restored = new IdentityHashMap<>();
 		for (FailoverBuffer.Unstored lacking : this.failover.opened(SharedVolume.of(this.log.path()),
-				this.log.recoveredEnd())) {
+				this.queues.history(), this.log.recoveredEnd())) {
 			List<QueueKey> keys = lacking.keys()
 				.stream()
 				.map((key) -> restored.computeIfAbsent(key, (old) -> this.queues.history().restore(old.encode())))

@@ -143,6 +143,22 @@ public final class RouteHistory {
 	}
 
 	/**
+	 * Adds the registrations that this inbox knew before its database lost commits. A
+	 * route that was removed meanwhile would otherwise seem renamed.
+	 */
+	synchronized void restore(RouteHistory before) {
+		synchronized (before) {
+			before.lastTicks.forEach((registration, last) -> {
+				if (registration.takenFrom.isEmpty()) {
+					put(registration, last);
+				}
+			});
+			this.tick = Math.max(this.tick, before.tick);
+			this.storedTick = this.tick;
+		}
+	}
+
+	/**
 	 * Appends the history of another inbox.
 	 * @return translates the keys of that inbox
 	 */

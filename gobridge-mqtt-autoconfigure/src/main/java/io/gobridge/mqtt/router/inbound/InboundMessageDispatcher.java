@@ -2,8 +2,10 @@ package io.gobridge.mqtt.router.inbound;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 
 import io.gobridge.mqtt.RunsOn;
@@ -67,6 +69,9 @@ final class InboundMessageDispatcher {
 	private final PendingBuffer postponed;
 
 	private volatile boolean suspended;
+
+	/** The last routes and plan that it was given. */
+	private Set<RouteRegistration> wanted = Set.of();
 
 	private SubscriptionPlan plan = SubscriptionPlan.of(List.of());
 
@@ -132,6 +137,7 @@ final class InboundMessageDispatcher {
 			sortInbox();
 			releasePostponed();
 			this.suspended = false;
+			routes(this.wanted, this.plan);
 		});
 	}
 
@@ -154,8 +160,12 @@ final class InboundMessageDispatcher {
 	 */
 	void routes(Collection<RouteRegistration> routes, SubscriptionPlan plan) {
 		this.lock.run(() -> {
-			boolean removed = this.routes.update(routes);
+			this.wanted = new LinkedHashSet<>(routes);
 			this.plan = plan;
+			// A route is owed the postponed messages, so it leaves only after them.
+			Set<RouteRegistration> next = new LinkedHashSet<>(this.suspended ? this.routes.registrations() : List.of());
+			next.addAll(routes);
+			boolean removed = this.routes.update(next);
 			swap(this.routes.table(this.table, plan));
 			if (removed && this.connection != null) {
 				// Another handler may be about to take over.
@@ -187,7 +197,7 @@ final class InboundMessageDispatcher {
 
 	/** Whether a route has left the table and has nothing left to handle. */
 	boolean isDrained(RouteRegistration route) {
-		return this.lock.get(() -> this.routes.isDrained(route));
+		return this.lock.get(() -> !this.suspended && this.routes.isDrained(route));
 	}
 
 	/** All routes, including those that are only draining. */

@@ -100,7 +100,11 @@ final class RouteSet {
 
 	/** Begins a new life with the same routes, once the handlers have been stopped. */
 	void restart(InboxRouting inbox) {
-		List<RouteRegistration> registrations = List.copyOf(this.dispatches.keySet());
+		List<RouteRegistration> registrations = registrations();
+		// The state of one that is being removed no longer says so.
+		List<RouteRegistration> paused = this.paused.stream()
+			.map((dispatch) -> dispatch.route().registration())
+			.toList();
 		// Those that were registered since the stop still have lanes.
 		all().forEach((dispatch) -> dispatch.route().stopLanes());
 		beginLife(inbox);
@@ -108,6 +112,11 @@ final class RouteSet {
 			this.deadLetters.replace(inbox::keep);
 		}
 		update(registrations);
+		paused.forEach(this::pause);
+	}
+
+	List<RouteRegistration> registrations() {
+		return List.copyOf(this.dispatches.keySet());
 	}
 
 	private void beginLife(@Nullable InboxRouting inbox) {
