@@ -73,10 +73,13 @@ final class Failover implements AutoCloseable {
 
 	/** The inbox deletes a large file that is finished, and so begins another. */
 	void beginInboxFile() {
-		this.devices.sendLarge(LARGE);
-		this.leader.awaitMark(this.devices.mark());
-		await("the deletion of the file").until(() -> this.service.plain.jdbc()
-			.queryForObject("select coalesce(sum(length(content)), 0) from GOBRIDGE_INBOX", Long.class) < LARGE);
+		// Holds the devices back: under steady traffic, the file may never be finished.
+		synchronized (this.devices) {
+			this.devices.sendLarge(LARGE);
+			this.leader.awaitMark(this.devices.mark());
+			await("the deletion of the file").until(() -> this.service.plain.jdbc()
+				.queryForObject("select coalesce(sum(length(content)), 0) from GOBRIDGE_INBOX", Long.class) < LARGE);
+		}
 		handleMore();
 	}
 

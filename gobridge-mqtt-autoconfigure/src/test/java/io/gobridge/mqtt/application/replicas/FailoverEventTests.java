@@ -58,7 +58,6 @@ class FailoverEventTests {
 
 	@Test
 	@Order(1)
-	@Tag("promise")
 	void aLaggingStandbyIsPromotedAndTheLeaderIsDeployedLater() {
 		for (Duration lag : EventSize.FULL ? List.of(SHORT_LAG, LONG_LAG) : List.of(SHORT_LAG)) {
 			try (Failover failover = new Failover("lagging standby", service, database, 2)) {

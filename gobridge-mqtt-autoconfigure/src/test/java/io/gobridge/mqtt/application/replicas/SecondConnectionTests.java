@@ -42,7 +42,6 @@ import static org.awaitility.Awaitility.await;
 @EnabledIfMosquitto
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
-@Tag("promise")
 class SecondConnectionTests {
 
 	private static final String KEY = "publish.own-connection=false";
@@ -130,6 +129,7 @@ class SecondConnectionTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "5", "3.1.1" })
+	@Tag("promise")
 	void queuedAndLiveMessagesSurviveOneReplicaAndThenTwo(String version, CapturedOutput output) {
 		startBroker(true);
 		String protocol = "session.protocol=" + version;
