@@ -78,7 +78,7 @@ final class Failover implements AutoCloseable {
 			this.devices.sendLarge(LARGE);
 			this.leader.awaitMark(this.devices.mark());
 			await("the deletion of the file").until(() -> this.service.plain.jdbc()
-				.queryForObject("select coalesce(sum(length(content)), 0) from GOBRIDGE_INBOX", Long.class) < LARGE);
+				.queryForObject("select coalesce(max(length(content)), 0) from GOBRIDGE_INBOX", Long.class) < LARGE);
 		}
 		handleMore();
 	}
