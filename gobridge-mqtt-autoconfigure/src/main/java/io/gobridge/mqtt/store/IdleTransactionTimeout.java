@@ -31,7 +31,7 @@ public final class IdleTransactionTimeout {
 	/** PostgreSQL takes no more. */
 	private static final Duration LONGEST = Duration.ofMillis(Integer.MAX_VALUE);
 
-	static final IdleTransactionTimeout OF_STORES = new IdleTransactionTimeout(Duration.ofSeconds(5),
+	private static final IdleTransactionTimeout OF_STORES = new IdleTransactionTimeout(Duration.ofSeconds(5),
 			"@gobridge_wait_timeout");
 
 	private final long millis;
@@ -53,11 +53,11 @@ public final class IdleTransactionTimeout {
 		return new IdleTransactionTimeout(timeout, "@gobridge_handler_wait_timeout");
 	}
 
-	/** Applies it until the template's transaction ends. */
-	void applyTo(JdbcTemplate template) {
+	/** Applies that of the stores until the current transaction ends. */
+	static void apply(JdbcTemplate template) {
 		template.execute((ConnectionCallback<Boolean>) (connection) -> {
 			// Without the template's proxy, which refuses statements after a timeout.
-			applyTo(((ConnectionProxy) connection).getTargetConnection());
+			OF_STORES.applyTo(((ConnectionProxy) connection).getTargetConnection());
 			return true;
 		});
 	}

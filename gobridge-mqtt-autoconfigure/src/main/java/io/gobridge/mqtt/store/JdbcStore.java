@@ -139,7 +139,7 @@ public final class JdbcStore {
 	public <T extends @Nullable Object> T join(Function<JdbcTemplate, T> operation) {
 		if (this.transactions.current() == null) {
 			// A publish only inserts, so it holds no lock that others wait for.
-			return callWithRetries(null, operation);
+			return callWithRetries(operation);
 		}
 		try {
 			return operation.apply(this.transactions.template());
@@ -165,14 +165,16 @@ public final class JdbcStore {
 	 * @throws StoreException if the database failed
 	 */
 	public <T extends @Nullable Object> T call(Function<JdbcTemplate, T> operation) {
-		return callWithRetries(IdleTransactionTimeout.OF_STORES, operation);
+		return callWithRetries((template) -> {
+			IdleTransactionTimeout.apply(template);
+			return operation.apply(template);
+		});
 	}
 
-	private <T extends @Nullable Object> T callWithRetries(@Nullable IdleTransactionTimeout timeout,
-			Function<JdbcTemplate, T> operation) {
+	private <T extends @Nullable Object> T callWithRetries(Function<JdbcTemplate, T> operation) {
 		for (int attempt = 1;; attempt++) {
 			try {
-				return this.transactions.executeSeparately(timeout, (template) -> {
+				return this.transactions.executeSeparately((template) -> {
 					learnLocation(template);
 					return operation.apply(template);
 				});

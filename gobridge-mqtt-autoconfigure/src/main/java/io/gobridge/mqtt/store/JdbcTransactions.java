@@ -95,19 +95,13 @@ public final class JdbcTransactions {
 	}
 
 	/** Runs an operation in a new transaction, leaving that of the caller untouched. */
-	<T extends @Nullable Object> T executeSeparately(@Nullable IdleTransactionTimeout timeout,
-			Function<JdbcTemplate, T> operation) {
+	<T extends @Nullable Object> T executeSeparately(Function<JdbcTemplate, T> operation) {
 		ApplicationTransaction owner = owner();
 		if (owner != null && owner.hasEndedCleanly()) {
 			// The thread still holds its connection. If all waited for a second one, the
 			// pool would deadlock.
 			try {
-				return withConnection((connection) -> executeOn(connection, (template) -> {
-					if (timeout != null) {
-						timeout.applyTo(template);
-					}
-					return operation.apply(template);
-				}));
+				return withConnection((connection) -> executeOn(connection, operation));
 			}
 			catch (SQLException | DataAccessException | TransactionException ex) {
 				// It may be broken or lead to a replica: continue with another one.
@@ -120,7 +114,7 @@ public final class JdbcTransactions {
 				? TransactionSynchronizationManager.unbindResource(this.dataSource) : null;
 		try {
 			return this.separate.execute((status) -> {
-				prepare((JdbcTransactionObjectSupport) ((DefaultTransactionStatus) status).getTransaction(), timeout);
+				isolate((JdbcTransactionObjectSupport) ((DefaultTransactionStatus) status).getTransaction());
 				return operation.apply(this.template);
 			});
 		}
@@ -131,8 +125,8 @@ public final class JdbcTransactions {
 		}
 	}
 
-	/** Sets the isolation and the timeout, before the first statement. */
-	private void prepare(JdbcTransactionObjectSupport transaction, @Nullable IdleTransactionTimeout timeout) {
+	/** Sets the isolation, before the first statement. */
+	private void isolate(JdbcTransactionObjectSupport transaction) {
 		this.template.execute((ConnectionCallback<Boolean>) (proxy) -> {
 			Connection connection = transaction.getConnectionHolder().getConnection();
 			if ("PostgreSQL".equals(connection.getMetaData().getDatabaseProductName())) {
@@ -148,9 +142,6 @@ public final class JdbcTransactions {
 					transaction.setPreviousIsolationLevel(isolation);
 					connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
 				}
-			}
-			if (timeout != null) {
-				timeout.applyTo(connection);
 			}
 			return true;
 		});
