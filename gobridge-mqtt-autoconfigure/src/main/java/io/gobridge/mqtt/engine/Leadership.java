@@ -87,17 +87,11 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	@Override
 	public boolean isTakenByAnother() {
 		this.looked.completeOnTimeout(null, Lease.DURATION.toMillis(), TimeUnit.MILLISECONDS).join();
-		if (this.seen == null && !reports(Degradation.Reason.LEASE_LAPSED, "")) {
+		if (this.seen == null && !degradations().has(Degradation.Reason.LEASE_LAPSED, "")) {
 			unreachable("no answer", REACH_IT);
 			this.broker.lookFailed();
 		}
 		return this.seen != null && !isHeld();
-	}
-
-	private boolean reports(Degradation.Reason reason, String subject) {
-		return degradations().current()
-			.stream()
-			.anyMatch((one) -> one.reason() == reason && one.subject().equals(subject));
 	}
 
 	private Degradations degradations() {
@@ -335,7 +329,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	 */
 	boolean isUnproven() {
 		return this.wanted && (this.seen == null || this.precondition.isOutOfReach() || this.broker.isUnproven()
-				|| reports(Degradation.Reason.INBOX_BLOCKED, OPENING));
+				|| degradations().has(Degradation.Reason.INBOX_BLOCKED, OPENING));
 	}
 
 	@Override

@@ -11,6 +11,7 @@ import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.Disconnection;
+import io.gobridge.mqtt.session.ForwardingListener;
 import io.gobridge.mqtt.session.PacketIdentifiers;
 import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.session.ReasonCodes;
@@ -40,7 +41,7 @@ final class Probe {
 		this.connector = connector;
 		this.request = variant(second, identifier(session, suffix()), !session.mode().isDurable(),
 				session.expirySeconds());
-		this.wire = Wire.dial(connector, this.request, new PacketIdentifiers(), Wire.DEAF, wanted);
+		this.wire = Wire.dial(connector, this.request, new PacketIdentifiers(), ForwardingListener.DEAF, wanted);
 	}
 
 	static String suffix() {
@@ -81,7 +82,7 @@ final class Probe {
 
 	/** A load balancer without a broker hangs up too, but also on a silent connection. */
 	private boolean awaitsConnect() {
-		return Wire.dial(this.connector, this.request, new PacketIdentifiers(), Wire.DEAF, () -> {
+		return Wire.dial(this.connector, this.request, new PacketIdentifiers(), ForwardingListener.DEAF, () -> {
 			LockSupport.parkNanos(SILENCE.toNanos());
 			return false;
 		}).end.join().kind() == Disconnection.Kind.CLOSED;
@@ -103,7 +104,7 @@ final class Probe {
 		if (this.request.protocol() == ProtocolVersion.MQTT_3_1_1) {
 			// Only a clean start ends it. While the probe is up, it is nobody else's.
 			Wire clean = Wire.dial(this.connector, variant(this.request, this.request.clientId(), true, 0),
-					new PacketIdentifiers(), Wire.DEAF, this.wire::isUp);
+					new PacketIdentifiers(), ForwardingListener.DEAF, this.wire::isUp);
 			clean.answer.join();
 			clean.leave(0);
 		}

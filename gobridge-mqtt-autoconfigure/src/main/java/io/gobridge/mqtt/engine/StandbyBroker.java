@@ -276,9 +276,7 @@ final class StandbyBroker {
 
 	/** Whether it has yet to show that it reaches the broker, and must. Any thread. */
 	boolean isUnproven() {
-		return degradations().current()
-			.stream()
-			.anyMatch((one) -> one.reason() == Degradation.Reason.PUBLISH_CONNECTION && one.subject().equals(STANDBY));
+		return degradations().has(Degradation.Reason.PUBLISH_CONNECTION, STANDBY);
 	}
 
 	/** The problem's events have the readiness checked. Any thread. */

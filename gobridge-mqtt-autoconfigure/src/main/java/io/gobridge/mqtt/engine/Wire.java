@@ -5,7 +5,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.session.BrokerConnection;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.ConnAck;
@@ -14,7 +13,6 @@ import io.gobridge.mqtt.session.ConnectionListener;
 import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.ForwardingListener;
 import io.gobridge.mqtt.session.PacketIdentifiers;
-import io.gobridge.mqtt.session.PoisonMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,39 +20,6 @@ import org.jspecify.annotations.Nullable;
  * each wait. Thread-safe.
  */
 final class Wire extends ForwardingListener {
-
-	/** Acknowledges nothing, so whatever the broker sends stays in the session. */
-	static final ConnectionListener DEAF = new ConnectionListener() {
-
-		@Override
-		public void connected(ConnAck ack) {
-		}
-
-		@Override
-		public void publish(MqttDelivery delivery, int packetId, int[] subscriptionIdentifiers) {
-		}
-
-		@Override
-		public void poison(PoisonMessage message) {
-		}
-
-		@Override
-		public void released(int packetId) {
-		}
-
-		@Override
-		public void answered(PublishAnswer kind, int packetId, int reasonCode, @Nullable String reasonString) {
-		}
-
-		@Override
-		public void writable() {
-		}
-
-		@Override
-		public void closed(Disconnection reason) {
-		}
-
-	};
 
 	/** Completes with {@code null} if it ends without being accepted. */
 	final CompletableFuture<@Nullable ConnAck> answer = new CompletableFuture<>();

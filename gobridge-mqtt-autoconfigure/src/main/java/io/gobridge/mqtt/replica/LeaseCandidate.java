@@ -163,15 +163,18 @@ public final class LeaseCandidate implements AutoCloseable {
 	public @Nullable Lease take(Consumer<@Nullable SQLException> renewals) throws SQLException {
 		LeaseRow row = this.free;
 		this.free = null;
+		if (row == null) {
+			return null;
+		}
 		if (LeaseRow.ABSENT.equals(row)) {
 			// Somebody may have deleted it, and its inbox must not see a number again.
 			this.highestNumber = Math.max(this.highestNumber, this.table.lastStoredTenure());
 		}
-		Fence fence = new Fence(this.identity.inbox(), this.highestNumber + 1, this.holder,
-				(row != null) ? row.firstBeatOfNext() : 0, 0, 0);
+		Fence fence = new Fence(this.identity.inbox(), this.highestNumber + 1, this.holder, row.firstBeatOfNext(), 0,
+				0);
 		long askedAt = this.clock.nanoTime();
 		try {
-			if (row == null || !this.table.take(row, fence)) {
+			if (!this.table.take(row, fence)) {
 				return null;
 			}
 		}

@@ -41,10 +41,12 @@ public record LeaseRow(long number, long beat, @Nullable String holder, @Nullabl
 	 * @return {@link Long#MAX_VALUE} unless that shows that commits were lost
 	 */
 	long survivingRenewals(Fence refused) {
+		if (this.number == refused.number() && refused.holder().equals(this.holder)) {
+			return renewals(this.beat);
+		}
 		if (this.number <= refused.number()) {
-			boolean same = this.number == refused.number() && refused.holder().equals(this.holder);
-			return same ? renewals(this.beat)
-					: (this.number == refused.number() && this.holder == null) ? Long.MAX_VALUE : 0;
+			// Unless the leader has freed it, the whole tenure was lost.
+			return (this.number == refused.number() && this.holder == null) ? Long.MAX_VALUE : 0;
 		}
 		long before = this.beat >>> Integer.SIZE;
 		// A successor of an earlier release leaves the upper half as it is.

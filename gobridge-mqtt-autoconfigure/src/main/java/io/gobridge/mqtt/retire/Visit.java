@@ -11,8 +11,8 @@ import io.gobridge.mqtt.session.BrokerConnection;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.ConnectRequest;
-import io.gobridge.mqtt.session.ConnectionListener;
 import io.gobridge.mqtt.session.Disconnection;
+import io.gobridge.mqtt.session.ForwardingListener;
 import io.gobridge.mqtt.session.PacketIdentifiers;
 import io.gobridge.mqtt.session.PoisonMessage;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * whatever the broker sends stays in the session. Its methods wait, and are called by one
  * thread.
  */
-final class Visit implements ConnectionListener, AutoCloseable {
+final class Visit extends ForwardingListener implements AutoCloseable {
 
 	/** How long the end of the connection may take. */
 	private static final Duration BOUND = Duration.ofSeconds(2);
@@ -36,6 +36,7 @@ final class Visit implements ConnectionListener, AutoCloseable {
 	private volatile boolean delivered;
 
 	private Visit(BrokerConnector connector, ConnectRequest request) {
+		super(DEAF);
 		this.connection = connector.connect(request, new PacketIdentifiers(), this);
 	}
 
@@ -147,18 +148,6 @@ final class Visit implements ConnectionListener, AutoCloseable {
 	@Override
 	public void poison(PoisonMessage message) {
 		this.delivered = true;
-	}
-
-	@Override
-	public void released(int packetId) {
-	}
-
-	@Override
-	public void answered(PublishAnswer kind, int packetId, int reasonCode, @Nullable String reasonString) {
-	}
-
-	@Override
-	public void writable() {
 	}
 
 	@Override

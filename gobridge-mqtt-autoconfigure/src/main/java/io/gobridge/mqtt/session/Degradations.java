@@ -207,6 +207,11 @@ public final class Degradations {
 		return this.causeTexts.get(List.of(degradation.reason(), degradation.subject()));
 	}
 
+	/** Whether this problem has begun, and has not ended. */
+	public boolean has(Degradation.Reason reason, String subject) {
+		return find(reason, subject) != null;
+	}
+
 	private @Nullable Degradation find(Degradation.Reason reason, String subject) {
 		for (Degradation known : this.current) {
 			if (known.reason() == reason && known.subject().equals(subject)) {

@@ -6,6 +6,39 @@ import org.jspecify.annotations.Nullable;
 /** Passes everything on, for a subclass that watches a part of it. */
 public abstract class ForwardingListener implements ConnectionListener {
 
+	/** Acknowledges nothing, so whatever the broker sends stays in the session. */
+	public static final ConnectionListener DEAF = new ConnectionListener() {
+
+		@Override
+		public void connected(ConnAck ack) {
+		}
+
+		@Override
+		public void publish(MqttDelivery delivery, int packetId, int[] subscriptionIdentifiers) {
+		}
+
+		@Override
+		public void poison(PoisonMessage message) {
+		}
+
+		@Override
+		public void released(int packetId) {
+		}
+
+		@Override
+		public void answered(PublishAnswer kind, int packetId, int reasonCode, @Nullable String reasonString) {
+		}
+
+		@Override
+		public void writable() {
+		}
+
+		@Override
+		public void closed(Disconnection reason) {
+		}
+
+	};
+
 	private final ConnectionListener listener;
 
 	/** Forwards to this listener. */

@@ -69,7 +69,7 @@ public final class InboxAppender {
 	}
 
 	/**
-	 * Adds what an earlier inbox of this leader has stored in vain, or not at all. Called
+	 * Adds the messages of this leader's earlier inbox that the database lacks. Called
 	 * before the first checkpoint, so that the history learns their keys as it does those
 	 * of a frame.
 	 * @return whether there are QoS 0 messages among them

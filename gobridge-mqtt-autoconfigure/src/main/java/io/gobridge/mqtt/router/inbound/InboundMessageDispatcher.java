@@ -141,7 +141,7 @@ final class InboundMessageDispatcher {
 		});
 	}
 
-	/** Gives up what waits for another inbox; called after {@link #quiesce}. */
+	/** Routes the postponed messages. After {@link #quiesce}, that refuses them. */
 	void releasePostponed() {
 		this.lock.run(() -> this.postponed.takeIf((entry) -> true)
 			.forEach((entry) -> route(entry.delivery, entry.receipt, entry.identifiers)));

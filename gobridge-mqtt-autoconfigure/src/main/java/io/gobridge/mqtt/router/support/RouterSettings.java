@@ -99,13 +99,7 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 		/** On a disk, with the window of the session. */
 		public Inbox(boolean enabled, long maxSize, boolean bypassed, int minQos, boolean isolateFailures,
 				boolean keepReceiving) {
-			this(enabled, maxSize, bypassed, minQos, isolateFailures, keepReceiving, false, null);
-		}
-
-		/** For a session that is not exclusive. */
-		public Inbox(boolean enabled, long maxSize, boolean bypassed, int minQos, boolean isolateFailures,
-				boolean keepReceiving, boolean shared, @Nullable Integer routeWindow) {
-			this(enabled, maxSize, bypassed, minQos, isolateFailures, keepReceiving, shared, routeWindow, false, null);
+			this(enabled, maxSize, bypassed, minQos, isolateFailures, keepReceiving, false, null, false, null);
 		}
 
 		/** No inbox. One that an earlier start has left is drained. */
