@@ -15,6 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
+import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
@@ -145,6 +147,41 @@ class SecurityRecipeTests {
 				});
 	}
 
+	@Test
+	void aTokenFromOneInstanceIsAcceptedByAnother(@TempDir Path otherStore) throws Exception {
+		assumeTrue(new ProcessBuilder("sh", "-c", "command -v curl").start().waitFor() == 0, "curl is not installed");
+		withDeadLetter(withRecipe(), (context, first, letter) -> {
+			try (ConfigurableApplicationContext other = withRecipe().run("--gobridge.mqtt.client-id=other",
+					"--gobridge.mqtt.url=" + context.getEnvironment().getProperty("gobridge.mqtt.url"),
+					"--gobridge.mqtt.store.path=" + otherStore)) {
+				Actuator second = operator(other);
+				String curl = "curl -s -b cookies -c cookies -u operator:secret localhost:8080/actuator/";
+				JsonNode csrf = JsonMapper.shared().readTree(shell(curl + "mqttconsole/context", first)).path("csrf");
+				String post = " -X POST -H '%s: %s'".formatted(csrf.path("header").asString(),
+						csrf.path("token").asString());
+				// Each request is a new login, and none may replace the token.
+				for (Actuator instance : List.of(second, first, second)) {
+					assertThat(shell(curl + "mqtt", instance)).contains("doors");
+					assertThat(shell(curl + PAUSE + post, instance)).contains("PAUSED");
+					assertThat(shell(curl + PAUSE + " -X POST", instance)).contains("403");
+					assertThat(shell(curl + PAUSE.replace("pause", "resume") + post, instance)).contains("RUNNING");
+				}
+				assertThat(shell(curl.replace("-b cookies", "") + PAUSE + post, second)).contains("403");
+			}
+		});
+	}
+
+	@Test
+	void prometheusScrapesWithoutALogin() throws Exception {
+		withDeadLetter(withRecipe().sources(Scrape.class).properties("management.endpoints.web.exposure.include=*"),
+				(context, operator, letter) -> {
+					String path = Recipe.block("observability.md", "text", "scrape_configs")
+						.replaceAll("(?s).*metrics_path: /actuator/(\\S+).*", "$1");
+					assertThat(operator.as(null).status("GET", path)).isEqualTo(200);
+					assertThat(operator.as(null).status("GET", "env")).isEqualTo(401);
+				});
+	}
+
 	private String shell(String command, Actuator actuator) throws IOException {
 		ProcessBuilder shell = new ProcessBuilder("sh", "-c",
 				command.replace("localhost:8080", "127.0.0.1:" + actuator.port()))
@@ -192,13 +229,16 @@ class SecurityRecipeTests {
 			MqttDeadLetters letters = context.getBean(MqttDeadLetters.class);
 			await().until(() -> letters.count() == 1);
 			String letter = "mqttdeadletters/" + letters.list(DeadLetterFilter.ALL, null, 1).get(0).id();
-			Actuator operator = new Actuator(
-					context.getEnvironment().getRequiredProperty("local.server.port", Integer.class),
-					"operator:secret");
+			Actuator operator = operator(context);
 			assertThat(operator.send("GET", letter, null).body())
 				.contains(AuthenticationCredentialsNotFoundException.class.getName());
 			check.run(context, operator, letter);
 		}
+	}
+
+	private static Actuator operator(ApplicationContext context) {
+		return new Actuator(context.getEnvironment().getRequiredProperty("local.server.port", Integer.class),
+				"operator:secret");
 	}
 
 	private static void assertUnchanged(ApplicationContext context) {
@@ -227,6 +267,20 @@ class SecurityRecipeTests {
 					User.withUsername("operator").password("{noop}secret").roles("OPERATOR").build(),
 					User.withUsername("viewer").password("{noop}secret").roles("VIEWER").build(),
 					User.withUsername("customer").password("{noop}secret").roles("CUSTOMER").build());
+		}
+
+	}
+
+	/**
+	 * Has the id of Boot's endpoint, whose registry on the class path would replace that
+	 * of every other test.
+	 */
+	@WebEndpoint(id = "prometheus")
+	static class Scrape {
+
+		@ReadOperation
+		String scrape() {
+			return "";
 		}
 
 	}

@@ -26,6 +26,7 @@ import org.springframework.security.core.userdetails.User;
 import org.springframework.security.core.userdetails.UserDetailsService;
 import org.springframework.security.provisioning.InMemoryUserDetailsManager;
 import org.springframework.security.web.SecurityFilterChain;
+import org.springframework.security.web.csrf.CookieCsrfTokenRepository;
 
 /**
  * Stores meter readings, behind a form login with CSRF protection. Every user may read,
@@ -71,16 +72,18 @@ class DrillApplication {
 		return new DrillSensors();
 	}
 
+	/** A form login lives in one instance's HTTP session, so replicas use HTTP Basic. */
 	@Bean
-	SecurityFilterChain security(HttpSecurity http) {
-		return http
-			.authorizeHttpRequests((requests) -> requests.requestMatchers("/error", "/favicon.ico")
-				.permitAll()
-				.requestMatchers(HttpMethod.GET)
-				.authenticated()
-				.anyRequest()
-				.hasRole("OPERATOR"))
-			.formLogin(Customizer.withDefaults())
+	SecurityFilterChain security(HttpSecurity http, @Value("${drill.basic:false}") boolean basic) {
+		return (basic ? http.httpBasic(Customizer.withDefaults()) : http.formLogin(Customizer.withDefaults()))
+			.authorizeHttpRequests(
+					(requests) -> requests.requestMatchers("/error", "/favicon.ico", "/actuator/prometheus")
+						.permitAll()
+						.requestMatchers(HttpMethod.GET)
+						.authenticated()
+						.anyRequest()
+						.hasRole("OPERATOR"))
+			.csrf((csrf) -> csrf.csrfTokenRepository(new CookieCsrfTokenRepository()))
 			.build();
 	}
 
