@@ -26,4 +26,13 @@ class RunbooksPageTests {
 			.containsExactlyInAnyOrderElementsOf(Arrays.stream(Runbook.values()).map(Runbook::toString).toList());
 	}
 
+	/** A standby's empty list would pass for an all-clear. */
+	@Test
+	void aReadOfASessionAsksTheLeaderOrEachInstance() throws IOException {
+		assertThat(Files.readAllLines(Path.of("../docs/operations/runbooks.md")))
+			.filteredOn((line) -> line.contains("/actuator/mqtt/") && line.contains("| jq"))
+			.isNotEmpty()
+			.allSatisfy((line) -> assertThat(line).containsAnyOf("?view=leader'", "'{web-1,web-2}:"));
+	}
+
 }
