@@ -15,6 +15,7 @@ import io.gobridge.mqtt.deadletter.DeadLetterQuery;
 import io.gobridge.mqtt.deadletter.DeadLetterRun;
 import io.gobridge.mqtt.deadletter.FailedRedrive;
 import io.gobridge.mqtt.deadletter.RedriveResult;
+import io.gobridge.mqtt.deadletter.StandbyException;
 import io.gobridge.mqtt.runtime.ValueFreeText;
 import org.jspecify.annotations.Nullable;
 
@@ -121,7 +122,7 @@ final class DeadLetterDescriber {
 		if (result.message() != null) {
 			described.put("message", result.message());
 		}
-		if (failure != null) {
+		if (failure != null && !(failure instanceof StandbyException)) {
 			described.put("exceptionClass", failure.getClass().getName());
 			described.put("exceptionMessage",
 					exceptionMessage(failure.getMessage(), shown || ValueFreeText.isMarked(failure)));

@@ -60,6 +60,10 @@ public final class DeadLetterLevel {
 		return this.store instanceof TopicDeadLetterStore;
 	}
 
+	boolean hasStoreOf(@Nullable DeadLetterLevel other) {
+		return other != null && other.store == this.store;
+	}
+
 	long stored() {
 		return current().stored;
 	}

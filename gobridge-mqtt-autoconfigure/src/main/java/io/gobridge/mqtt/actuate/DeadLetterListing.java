@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.actuate;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +76,10 @@ record DeadLetterListing(MqttDeadLetters deadLetters, DeadLetterDescriber descri
 		summary.put("matching", matching);
 		return withState(security, summary, query.equals(DeadLetterQuery.ALL) ? matching : this.deadLetters.count(),
 				run);
+	}
+
+	WebEndpointResponse<Object> progress(SecurityContext security) {
+		return new WebEndpointResponse<>(Collections.singletonMap("run", run(this.access.isShown(security))));
 	}
 
 	WebEndpointResponse<Object> topics(DeadLetterQuery query, int limit) {

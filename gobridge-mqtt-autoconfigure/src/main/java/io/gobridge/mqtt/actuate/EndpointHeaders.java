@@ -3,8 +3,12 @@ package io.gobridge.mqtt.actuate;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.Enumeration;
+import java.util.List;
 import java.util.Map;
+
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.core.io.InputStreamResource;
@@ -23,6 +27,8 @@ final class EndpointHeaders {
 
 	private static final MimeType LINES = new MimeType("application", "x-ndjson");
 
+	private static final String VALUES = "GoBridge-Values";
+
 	private EndpointHeaders() {
 	}
 
@@ -33,8 +39,17 @@ final class EndpointHeaders {
 	 * @param shown whether the values are shown
 	 */
 	static WebEndpointResponse<Object> export(Enumeration<? extends InputStream> lines, boolean shown) {
-		InputStream stream = new ExportStream(lines);
-		Map<String, String> headers = Map.of("GoBridge-Values", shown ? "shown" : "masked");
+		return export(new ExportStream(lines, () -> {
+		}), shown);
+	}
+
+	/** Streams the export of another replica, and closes it at the end. */
+	static WebEndpointResponse<Object> relay(InputStream lines, boolean shown) {
+		return export(new ExportStream(Collections.enumeration(List.of(lines)), lines), shown);
+	}
+
+	private static WebEndpointResponse<Object> export(ExportStream stream, boolean shown) {
+		Map<String, String> headers = Map.of(VALUES, shown ? "shown" : "masked");
 		return new WebEndpointResponse<>(new Body(stream, new InputStreamResource(stream), LINES, headers), LINES);
 	}
 
@@ -48,6 +63,8 @@ final class EndpointHeaders {
 	 */
 	static final class Body extends InputStreamResource {
 
+		final InputStream stream;
+
 		/** What the adapters send. Bytes can be sent again from Spring Boot's cache. */
 		private final Object content;
 
@@ -57,6 +74,7 @@ final class EndpointHeaders {
 
 		private Body(InputStream stream, Object content, MimeType type, Map<String, String> headers) {
 			super(stream);
+			this.stream = stream;
 			this.content = content;
 			this.type = type;
 			this.headers = headers;
@@ -66,6 +84,11 @@ final class EndpointHeaders {
 		@Override
 		public long contentLength() {
 			return -1;
+		}
+
+		/** Returns {@code null} unless it is an export. */
+		@Nullable String values() {
+			return this.headers.get(VALUES);
 		}
 
 		ResponseEntity<Object> toEntity(int status) {

@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.actuate;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Enumeration;
@@ -14,11 +15,15 @@ final class ExportStream extends InputStream {
 
 	private final Enumeration<? extends InputStream> lines;
 
+	private final Closeable source;
+
 	private InputStream line = InputStream.nullInputStream();
 
 	private volatile boolean closed;
 
-	ExportStream(Enumeration<? extends InputStream> lines) {
+	/** Creates a stream that closes the source with itself, which must not block. */
+	ExportStream(Enumeration<? extends InputStream> lines, Closeable source) {
+		this.source = source;
 		this.lines = lines;
 	}
 
@@ -35,33 +40,27 @@ final class ExportStream extends InputStream {
 			return 0;
 		}
 		while (!this.closed) {
-			int read = this.line.read(buffer, offset, length);
-			if (read > 0) {
-				return read;
+			try {
+				int read = this.line.read(buffer, offset, length);
+				if (read > 0) {
+					return read;
+				}
+				if (!this.lines.hasMoreElements()) {
+					return -1;
+				}
+				this.line = this.lines.nextElement();
 			}
-			if (!fetchLine()) {
-				return -1;
+			catch (IOException | RuntimeException ex) {
+				throw new IncompleteExportException(ex);
 			}
 		}
 		throw new IOException("The export is closed");
 	}
 
-	private boolean fetchLine() {
-		try {
-			if (!this.lines.hasMoreElements()) {
-				return false;
-			}
-			this.line = this.lines.nextElement();
-			return true;
-		}
-		catch (RuntimeException ex) {
-			throw new IncompleteExportException(ex);
-		}
-	}
-
 	@Override
-	public void close() {
+	public void close() throws IOException {
 		this.closed = true;
+		this.source.close();
 	}
 
 	/**
@@ -73,7 +72,7 @@ final class ExportStream extends InputStream {
 
 		private static final long serialVersionUID = 1L;
 
-		private IncompleteExportException(RuntimeException cause) {
+		private IncompleteExportException(Exception cause) {
 			super("The export is incomplete; request it again", cause);
 		}
 

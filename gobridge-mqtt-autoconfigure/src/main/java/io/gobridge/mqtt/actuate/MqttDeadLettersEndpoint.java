@@ -28,7 +28,9 @@ import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 @WebEndpoint(id = "mqttdeadletters")
 public final class MqttDeadLettersEndpoint {
 
-	private static final int REDRIVEN_A_SECOND = 100;
+	static final int REDRIVEN_A_SECOND = 100;
+
+	static final String RUN = "run";
 
 	private static final int DELETED_A_SECOND = 10_000;
 
@@ -177,11 +179,11 @@ public final class MqttDeadLettersEndpoint {
 	}
 
 	/**
-	 * Shows one dead letter, the summary, or the topics. They share an operation because
-	 * Actuator has no fixed path segments.
+	 * Shows one dead letter, the summary, the topics, or the latest run. They share an
+	 * operation because Actuator has no fixed path segments.
 	 * @param security the caller
-	 * @param id the identifier of a dead letter, or {@code summary} or {@code topics}, to
-	 * which the filters apply
+	 * @param id the identifier of a dead letter, {@code run}, or {@code summary} or
+	 * {@code topics}, to which the filters apply
 	 * @param session only those of this session
 	 * @param route only those of this route
 	 * @param code only those with this code
@@ -201,6 +203,9 @@ public final class MqttDeadLettersEndpoint {
 			@Nullable String route, @Nullable DeadLetterCode code, @Nullable String topicFilter,
 			@Nullable OffsetDateTime from, @Nullable OffsetDateTime until, @Nullable String exceptionClass,
 			@Nullable String without, @Nullable Integer limit) {
+		if (RUN.equals(id)) {
+			return this.listing.progress(security);
+		}
 		if (!isOverview(id)) {
 			return show(security, id);
 		}
@@ -213,6 +218,15 @@ public final class MqttDeadLettersEndpoint {
 			return Responses.badRequest("Field 'limit' is not for the summary, which has all groups; leave it out");
 		}
 		return guarded(() -> this.listing.summary(security, request.query()));
+	}
+
+	/** Whether the answer for the last segment of a path, if any, has the latest run. */
+	static boolean showsRun(@Nullable String id) {
+		return id == null || SUMMARY.equals(id) || RUN.equals(id);
+	}
+
+	ValueAccess access() {
+		return this.access;
 	}
 
 	/** Whether the last segment of a path stands for many dead letters. */

@@ -130,6 +130,10 @@ public final class MqttEndpoint {
 		return (parts != null) ? describe(parts, security) : null;
 	}
 
+	ValueAccess access() {
+		return this.access;
+	}
+
 	private SessionDescription describe(MqttSessionParts parts, SecurityContext security) {
 		boolean shown = this.access.isShown(security);
 		return this.describer.describe(parts, (text) -> this.messages.value("exceptionMessage", text, shown));
@@ -160,8 +164,8 @@ public final class MqttEndpoint {
 	@ReadOperation
 	public @Nullable Object inspect(@Selector String session, @Selector String action, @Nullable String topic) {
 		MqttSessionParts parts = this.sessions.get(session);
-		return (parts != null && "match".equals(action)) ? new MatchOperation(parts).run(topic)
-				: progress(session, action);
+		return (parts != null && "match".equals(action))
+				? Responses.onLeader(parts, () -> new MatchOperation(parts).run(topic)) : progress(session, action);
 	}
 
 	/**
@@ -287,7 +291,7 @@ public final class MqttEndpoint {
 					Boolean.TRUE.equals(discardMessages));
 		}
 		return switch (action) {
-			case "reconcile" -> reconcile(parts);
+			case "reconcile" -> Responses.onLeader(parts, () -> reconcile(parts));
 			case "drain" -> new DrainOperation(parts).begin(confirm);
 			case "resume" -> new DrainOperation(parts).cancel();
 			default -> Responses.notFound();
@@ -408,8 +412,9 @@ public final class MqttEndpoint {
 			return Responses.badRequest(misplaced);
 		}
 		return withRouteId(id, route, (routeId) -> switch (action) {
-			case "pause" -> new PauseOperation(parts, routeId).pause(Boolean.TRUE.equals(persist));
-			case "resume" -> new PauseOperation(parts, routeId).resume();
+			case "pause" ->
+				Responses.onLeader(parts, () -> new PauseOperation(parts, routeId).pause(Boolean.TRUE.equals(persist)));
+			case "resume" -> Responses.onLeader(parts, new PauseOperation(parts, routeId)::resume);
 			case "dead-letter" -> new DeadLetterBacklogOperation(parts, routeId).run(parts.hasRoute(routeId));
 			case "skip" -> new SkipOperation(parts, routeId).run(message, parts.hasRoute(routeId));
 			case "discard" -> BacklogTarget.with(parts, routeId,

@@ -59,6 +59,11 @@ public record MqttSessionParts(ManagedSession session, Router router, FilterReco
 		return this.replica != null || this.session.settings().mode() == SessionMode.EXCLUSIVE;
 	}
 
+	/** Whether replicas share the session, and this one does not lead it. */
+	boolean isLedElsewhere() {
+		return this.replica != null && !this.replica.leads();
+	}
+
 	String name() {
 		return this.session.name();
 	}

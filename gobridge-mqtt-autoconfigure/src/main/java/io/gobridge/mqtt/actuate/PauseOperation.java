@@ -11,6 +11,7 @@ import java.util.concurrent.TimeoutException;
 import io.gobridge.mqtt.pause.OperatorPauses;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.session.SessionMode;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,13 +79,12 @@ record PauseOperation(MqttSessionParts parts, String id) {
 	}
 
 	private boolean isFollower() {
-		return this.parts.hasLeader() && !this.parts.session().snapshot().isLeader();
+		return this.parts.session().settings().mode() == SessionMode.EXCLUSIVE
+				&& !this.parts.session().snapshot().isLeader();
 	}
 
 	private WebEndpointResponse<Object> askTheLeader() {
-		return Responses
-			.conflict(((this.parts.replica() != null) ? "Replicas share the session" : "The session is exclusive")
-					+ ", and this instance does not lead it: ask the leader");
+		return Responses.conflict("The session is exclusive, and this instance does not lead it: ask the leader");
 	}
 
 	private WebEndpointResponse<Object> describe() {

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.deadletter.RedriveResult;
+import io.gobridge.mqtt.deadletter.StandbyException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.SanitizableData;
@@ -73,6 +74,9 @@ record RedriveOperation(MqttDeadLetters deadLetters, DeadLetterDescriber describ
 					Map.of("id", id, "redrive", "RUNNING", "message", "The handler has not ended within "
 							+ this.patience.toSeconds() + " s; the dead letter is deleted if it ends well"),
 					Responses.ACCEPTED);
+		}
+		if (result.failure() instanceof StandbyException standby && standby.isReplica()) {
+			return Referral.to(standby.session());
 		}
 		Map<String, @Nullable Object> described = this.describer.redriven(result, shown);
 		return switch (result.outcome()) {

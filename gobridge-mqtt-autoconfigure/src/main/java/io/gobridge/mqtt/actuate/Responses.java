@@ -42,9 +42,18 @@ final class Responses {
 		return message(WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE, message);
 	}
 
-	/** Runs an operation that needs the store directory, which a standby lacks. */
+	/** Runs an operation that, among replicas, only the leader can run. */
+	static WebEndpointResponse<Object> onLeader(MqttSessionParts parts,
+			Supplier<WebEndpointResponse<Object>> operation) {
+		return parts.isLedElsewhere() ? Referral.to(parts.name()) : operation.get();
+	}
+
+	/** The same, if it also needs the store directory, which any other standby lacks. */
 	static WebEndpointResponse<Object> withStore(MqttSessionParts parts,
 			Supplier<WebEndpointResponse<Object>> operation) {
+		if (parts.isLedElsewhere()) {
+			return Referral.to(parts.name());
+		}
 		StoreException refusal = parts.storeRefusal().get();
 		if (refusal != null) {
 			return unavailable(refusal.getMessage());

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.actuate.endpoint.EndpointId;
 import org.springframework.boot.actuate.endpoint.OperationType;
+import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.invoke.OperationInvoker;
 import org.springframework.boot.actuate.endpoint.invoke.OperationInvokerAdvisor;
 import org.springframework.boot.actuate.endpoint.invoke.OperationParameters;
@@ -31,7 +32,12 @@ public final class ServletEndpointAdapter implements OperationInvokerAdvisor {
 	@Override
 	public OperationInvoker apply(EndpointId id, OperationType type, OperationParameters parameters,
 			OperationInvoker invoker) {
-		return id.toLowerCaseString().startsWith("mqtt") ? (context) -> adapt(invoker.invoke(context)) : invoker;
+		if (!id.toLowerCaseString().startsWith("mqtt")) {
+			return invoker;
+		}
+		// The standby that has asked sends the headers.
+		return (context) -> (context.resolveArgument(SecurityContext.class) instanceof LeaderRequest.Remote)
+				? invoker.invoke(context) : adapt(invoker.invoke(context));
 	}
 
 	private @Nullable Object adapt(@Nullable Object result) {

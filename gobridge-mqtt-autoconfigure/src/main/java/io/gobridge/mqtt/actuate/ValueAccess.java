@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.actuate;
 
+import java.security.Principal;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -38,7 +39,19 @@ final class ValueAccess {
 	}
 
 	boolean isShown(SecurityContext security) {
-		return this.show.isShown(security, this.roles);
+		return this.show.isShown(security, this.roles) && standbysMasking(security) == null;
+	}
+
+	private static @Nullable String standbysMasking(SecurityContext security) {
+		return (security instanceof LeaderRequest.Remote remote) ? remote.request().caller().masking() : null;
+	}
+
+	/** What a leader needs to apply both this rule and its own. */
+	LeaderRequest.Caller caller(SecurityContext security) {
+		Principal principal = security.getPrincipal();
+		return new LeaderRequest.Caller((principal != null) ? String.valueOf(principal.getName()) : null,
+				this.roles.stream().filter((role) -> Show.WHEN_AUTHORIZED.isShown(security, Set.of(role))).toList(),
+				isShown(security) ? null : remedy(security));
 	}
 
 	/** The {@code values} object of a response. */
@@ -52,6 +65,10 @@ final class ValueAccess {
 
 	/** What a caller who sees no values is missing. */
 	String remedy(SecurityContext security) {
+		String ofStandby = standbysMasking(security);
+		if (ofStandby != null) {
+			return ofStandby;
+		}
 		if (this.show == Show.NEVER) {
 			return "Set " + this.prefix + "show-values to always, or to when-authorized with " + this.prefix + "roles";
 		}

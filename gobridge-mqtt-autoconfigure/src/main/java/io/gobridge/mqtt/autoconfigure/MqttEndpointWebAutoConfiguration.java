@@ -2,6 +2,7 @@ package io.gobridge.mqtt.autoconfigure;
 
 import io.gobridge.mqtt.actuate.EndpointBodyReader;
 import io.gobridge.mqtt.actuate.ExposedEndpoints;
+import io.gobridge.mqtt.actuate.LeaderForwarding;
 import io.gobridge.mqtt.actuate.OperationLog;
 import io.gobridge.mqtt.actuate.ReactiveEndpointAdapter;
 import io.gobridge.mqtt.actuate.ServletBodyAdvice;
@@ -10,6 +11,7 @@ import io.gobridge.mqtt.actuate.ServletOriginGuard;
 import io.gobridge.mqtt.engine.SessionEngines;
 
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -36,6 +38,20 @@ public final class MqttEndpointWebAutoConfiguration {
 	@Bean
 	OperationLog mqttOperationLog() {
 		return new OperationLog();
+	}
+
+	/**
+	 * Without Jackson, which the starter brings, a standby refuses what needs the leader.
+	 */
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(name = "tools.jackson.databind.json.JsonMapper")
+	static class ForwardingConfiguration {
+
+		@Bean
+		LeaderForwarding mqttLeaderForwarding(ObjectProvider<SessionEngines> engines, BeanFactory beans) {
+			return new LeaderForwarding(() -> engines.getObject().parts(), beans);
+		}
+
 	}
 
 	/**

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.deadletter;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.deadletter.DeadLetterRun.Action;
 import io.gobridge.mqtt.deadletter.DeadLetterRun.State;
@@ -41,6 +44,8 @@ final class BulkRun implements Runnable {
 	/** How long the store has to note the redrives that were abandoned. */
 	private static final int NOTING_SECONDS = 2;
 
+	private static final String TAKEN_OVER = "Another instance has taken over";
+
 	private final DeadLetterCatalog catalog;
 
 	private final Function<DeadLetterCatalog.Found, CompletableFuture<RedriveResult>> redriver;
@@ -55,7 +60,12 @@ final class BulkRun implements Runnable {
 
 	private final DeadLetterQuery query;
 
-	private final long total;
+	private volatile long total;
+
+	/** Set before it runs, like the next. */
+	private Predicate<DeadLetterMetadata> share = (metadata) -> true;
+
+	private boolean holdsStores = true;
 
 	private final int perSecond;
 
@@ -105,6 +115,26 @@ final class BulkRun implements Runnable {
 		this.tenure = new Tenure(nanoTime, Tenure.STORE_LEASE, this.nextAt);
 	}
 
+	/**
+	 * Passes over the dead letters of other instances. Called before it runs.
+	 * @return {@code false} if those are all that it had selected
+	 */
+	boolean restrictTo(Predicate<DeadLetterMetadata> share, boolean holdsStores) {
+		this.share = share;
+		this.holdsStores = holdsStores;
+		long selected = this.total;
+		this.total = pages().flatMap(List::stream).filter(share).count();
+		return this.total > 0 || selected == 0;
+	}
+
+	/** Each is read when the one before has had its turn. */
+	private Stream<List<DeadLetterMetadata>> pages() {
+		DeadLetterQuery meant = upToNow();
+		return Stream.iterate(this.catalog.list(meant, null, PAGE), (page) -> !page.isEmpty(),
+				(page) -> (page.size() == PAGE && !isOver()) ? this.catalog.list(meant, page.get(PAGE - 1).id(), PAGE)
+						: List.of());
+	}
+
 	@Override
 	public void run() {
 		try {
@@ -135,24 +165,17 @@ final class BulkRun implements Runnable {
 	}
 
 	private void goThrough() throws InterruptedException {
-		DeadLetterQuery meant = upToNow();
 		int part = (this.action == Action.DELETE) ? Math.max(1, Math.min(this.perSecond / 10, PAGE)) : 1;
-		@Nullable String after = null;
-		List<DeadLetterMetadata> page;
-		do {
-			page = this.catalog.list(meant, after, PAGE);
+		Iterator<List<DeadLetterMetadata>> pages = pages().iterator();
+		while (pages.hasNext() && isStillOurs()) {
+			List<String> page = pages.next().stream().filter(this.share).map(DeadLetterMetadata::id).toList();
 			for (int from = 0; from < page.size() && !isOver(); from += part) {
-				List<String> ids = page.subList(from, Math.min(from + part, page.size()))
-					.stream()
-					.map(DeadLetterMetadata::id)
-					.toList();
+				List<String> ids = page.subList(from, Math.min(from + part, page.size()));
 				if (isNext(ids.size())) {
 					act(ids);
 				}
-				after = ids.get(ids.size() - 1);
 			}
 		}
-		while (page.size() == PAGE && !isOver());
 	}
 
 	/**
@@ -190,6 +213,10 @@ final class BulkRun implements Runnable {
 		switch (result.outcome()) {
 			case HANDLED -> this.succeeded.incrementAndGet();
 			case FAILED -> {
+				if (result.failure() instanceof StandbyException) {
+					fail(TAKEN_OVER);
+					break;
+				}
 				this.lastFailure = result;
 				this.failed.incrementAndGet();
 			}
@@ -230,10 +257,10 @@ final class BulkRun implements Runnable {
 	 * @return whether the run may continue
 	 */
 	private boolean isStillOurs() {
-		if (!isOver() && this.tenure.isRenewalDue()) {
+		if (this.holdsStores && !isOver() && this.tenure.isRenewalDue()) {
 			this.tenure.extend(this.nanoTime.getAsLong());
 			if (!this.catalog.hold()) {
-				fail("Another instance has taken over");
+				fail(TAKEN_OVER);
 			}
 		}
 		return !isOver();

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.deadletter;
 
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -8,7 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
+import io.gobridge.mqtt.deadletter.Redrive.Role;
 import io.gobridge.mqtt.deadletter.RedriveResult.Outcome;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.LogText;
@@ -60,6 +63,11 @@ final class DeadLetterRedriver {
 	CompletableFuture<RedriveResult> redrive(DeadLetterCatalog.Found found, @Nullable String targetRoute,
 			@Nullable Correction correction) {
 		String id = found.deadLetter().id();
+		StandbyException standby = standby(found.deadLetter().metadata(), targetRoute);
+		if (standby != null) {
+			return CompletableFuture
+				.completedFuture(new RedriveResult(id, Outcome.FAILED, standby.getMessage(), standby));
+		}
 		if (!this.running.add(id)) {
 			return refused(id, "It is being redriven").thenApply(Attempt::result);
 		}
@@ -81,6 +89,44 @@ final class DeadLetterRedriver {
 			this.running.remove(id);
 			throw ex;
 		}
+	}
+
+	/** Why only another instance can redrive a dead letter, or {@code null}. */
+	private @Nullable StandbyException standby(DeadLetterMetadata metadata, @Nullable String targetRoute) {
+		String session = sessionFor(metadata, targetRoute);
+		Redrive redrive = this.redrives.get(session);
+		if (redrive == null || (metadata.direction() == DeadLetterDirection.OUT && redrive.hasOwnConnection())) {
+			return null;
+		}
+		Role role = redrive.role();
+		return (role == Role.STANDBY || role == Role.FOLLOWER) ? new StandbyException(session, role == Role.FOLLOWER)
+				: null;
+	}
+
+	private String sessionFor(DeadLetterMetadata metadata, @Nullable String targetRoute) {
+		String own = configuredSession(metadata.session());
+		return (targetRoute != null) ? this.routes.apply(metadata.topic()).getOrDefault(targetRoute, own) : own;
+	}
+
+	boolean hasRole(Role role) {
+		return this.redrives.values().stream().anyMatch((redrive) -> redrive.role() == role);
+	}
+
+	/**
+	 * Selects the dead letters that a run on this instance takes. The leaders of other
+	 * sessions take theirs.
+	 * @param holdsStores whether no other instance takes those of the remaining sessions
+	 */
+	Predicate<DeadLetterMetadata> share(@Nullable String targetRoute, boolean holdsStores) {
+		// As they are now: a run that loses a session has to fail, not to complete.
+		Map<String, Role> roles = new HashMap<>();
+		this.redrives.forEach((session, redrive) -> roles.put(session, redrive.role()));
+		return (metadata) -> switch (roles.getOrDefault(sessionFor(metadata, targetRoute), Role.ACTIVE)) {
+			case LEADER -> true;
+			case FOLLOWER -> false;
+			case ACTIVE -> holdsStores;
+			case STANDBY -> holdsStores && standby(metadata, targetRoute) == null;
+		};
 	}
 
 	boolean isRunning(String id) {

@@ -34,6 +34,22 @@ public interface Redrive {
 	}
 
 	/**
+	 * Returns what this instance is to the session now.
+	 * @return {@code ACTIVE} by default
+	 */
+	default Role role() {
+		return Role.ACTIVE;
+	}
+
+	/**
+	 * Returns whether this instance can publish for the session even as a standby.
+	 * @return {@code false} by default
+	 */
+	default boolean hasOwnConnection() {
+		return false;
+	}
+
+	/**
 	 * Returns the same redrive with a limit for corrected payloads.
 	 * @param maxPayloadSize the limit in bytes
 	 * @return a redrive that delegates to this one
@@ -57,7 +73,34 @@ public interface Redrive {
 				return maxPayloadSize;
 			}
 
+			@Override
+			public Role role() {
+				return delegate.role();
+			}
+
+			@Override
+			public boolean hasOwnConnection() {
+				return delegate.hasOwnConnection();
+			}
+
 		};
+	}
+
+	/** What an instance is to a session. */
+	enum Role {
+
+		/** It does not stand by, and no replicas share the session. */
+		ACTIVE,
+
+		/** It waits for a store directory, or for the lock of an exclusive session. */
+		STANDBY,
+
+		/** It is the replica that leads. */
+		LEADER,
+
+		/** It is any other replica. */
+		FOLLOWER
+
 	}
 
 }

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * @param id the identifier of the dead letter
  * @param outcome what became of it
  * @param message why it was not handled or deleted, in our own words
- * @param failure what the handler threw or rejected the message with, or {@code null} if
- * it did neither
+ * @param failure what the handler threw or rejected the message with, or a standby's
+ * refusal; otherwise {@code null}
  */
 public record RedriveResult(String id, Outcome outcome, @Nullable String message, @Nullable Throwable failure) {
 

@@ -14,6 +14,7 @@ import java.util.function.Predicate;
 
 import io.gobridge.mqtt.deadletter.DeadLetterRun.Action;
 import io.gobridge.mqtt.deadletter.DeadLetterRun.State;
+import io.gobridge.mqtt.deadletter.Redrive.Role;
 import io.gobridge.mqtt.deadletter.RedriveResult.Outcome;
 import io.gobridge.mqtt.message.MqttDelivery;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,9 @@ import org.springframework.context.SmartLifecycle;
  * before the sessions do, so that handled dead letters can still be deleted.
  */
 public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle {
+
+	/** Why a second run is refused. */
+	public static final String RUN_UNDER_WAY = "There is a run already: wait for its end or stop it";
 
 	private static final Logger logger = LoggerFactory.getLogger(StoredDeadLetters.class);
 
@@ -161,6 +165,9 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 	}
 
 	private static void log(DeadLetter deadLetter, RedriveResult result, boolean corrected) {
+		if (result.failure() instanceof StandbyException) {
+			return;
+		}
 		String redriven = deadLetter + " was redriven" + (corrected ? " with a corrected payload" : "");
 		switch (result.outcome()) {
 			case HANDLED -> logger.info("{} and handled", redriven);
@@ -209,14 +216,9 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 		this.lock.lock();
 		try {
 			if (isRunning()) {
-				throw new IllegalStateException("There is a run already: wait for its end or stop it");
+				throw new IllegalStateException(RUN_UNDER_WAY);
 			}
-			if (!this.catalog.hold()) {
-				this.catalog.release();
-				throw new IllegalStateException("The store is held for a run: another instance has one, or a process "
-						+ "ended during one, perhaps this application before its restart. Ask again in 15 s. "
-						+ "If that is refused too, the run is alive: wait for its end, or stop it there");
-			}
+			admit(run, action == Action.REDRIVE, targetRoute);
 			this.run = run;
 			logger.info("{} the selected dead letters, {} in all. The console and the endpoint mqttdeadletters "
 					+ "show the progress, and can stop it", verb(action), run.progress().total());
@@ -225,6 +227,31 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 		}
 		finally {
 			this.lock.unlock();
+		}
+	}
+
+	/** Holds the stores for a run, and leaves out what only another instance can do. */
+	private void admit(BulkRun run, boolean redrives, @Nullable String targetRoute) {
+		boolean divided = redrives && (this.redriver.hasRole(Role.FOLLOWER) || this.redriver.hasRole(Role.STANDBY));
+		boolean holds = this.catalog.hold();
+		boolean admitted = false;
+		try {
+			// The leader of another session may hold them for its part of the same run.
+			if (!holds && !(divided && this.redriver.hasRole(Role.LEADER))) {
+				throw new IllegalStateException("The store is held for a run: another instance has one, or a process "
+						+ "ended during one, perhaps this application before its restart. Ask again in 15 s. "
+						+ "If that is refused too, the run is alive: wait for its end, or stop it there");
+			}
+			if (divided && !run.restrictTo(this.redriver.share(targetRoute, holds), holds)) {
+				throw new IllegalStateException("This instance stands by for the sessions of these dead letters. "
+						+ "Redrive them on the instance that is active");
+			}
+			admitted = true;
+		}
+		finally {
+			if (!admitted) {
+				this.catalog.release();
+			}
 		}
 	}
 

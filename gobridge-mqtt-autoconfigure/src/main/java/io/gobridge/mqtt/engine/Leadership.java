@@ -1,11 +1,13 @@
 package io.gobridge.mqtt.engine;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.sql.SQLException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.actuate.ReplicaStatus;
@@ -21,6 +23,7 @@ import io.gobridge.mqtt.session.SessionLease;
 import io.gobridge.mqtt.store.BrokerSchema;
 import io.gobridge.mqtt.store.JdbcRefusal;
 import io.gobridge.mqtt.store.StoreException;
+import io.gobridge.mqtt.store.UnansweredRequestException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -342,9 +345,34 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	}
 
 	@Override
-	public @Nullable StoreException refusal() {
+	public String name() {
+		return this.candidate.holder();
+	}
+
+	@Override
+	public boolean leads() {
 		LeaseGrant held = this.grant;
-		if (!this.wanted || (held != null && held.isLeading() && !held.isOver())) {
+		return held != null && held.isLeading() && !held.isOver();
+	}
+
+	@Override
+	public InputStream askLeader(boolean write, byte[] request) throws UnansweredRequestException {
+		if (degradations().has(Degradation.Reason.LEASE_LAPSED, "")) {
+			String leader = leader();
+			throw new UnansweredRequestException("this replica cannot use the database"
+					+ ((leader != null) ? ", and last saw the leader " + LogText.escaped(leader) : ""), false);
+		}
+		return this.candidate.askLeader(write, request);
+	}
+
+	@Override
+	public void answerWith(Function<byte[], InputStream> operations) {
+		this.candidate.answerWith(operations);
+	}
+
+	@Override
+	public @Nullable StoreException refusal() {
+		if (!this.wanted || leads()) {
 			return null;
 		}
 		String leader = isHeld() ? null : leader();

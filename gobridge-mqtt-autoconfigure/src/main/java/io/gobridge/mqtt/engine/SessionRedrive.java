@@ -8,6 +8,7 @@ import io.gobridge.mqtt.deadletter.Redrive;
 import io.gobridge.mqtt.deadletter.RedriveException;
 import io.gobridge.mqtt.router.dispatch.RedriveSource;
 import io.gobridge.mqtt.router.inbox.AbandonedCalls;
+import io.gobridge.mqtt.session.SessionState;
 
 /** Gives dead letters to their routes again, or publishes them again. */
 record SessionRedrive(SessionAssembly session) implements Redrive {
@@ -25,6 +26,20 @@ record SessionRedrive(SessionAssembly session) implements Redrive {
 		}
 		return this.session.router.redrive(deadLetter.id(), deadLetter.delivery(), deadLetter.metadata().route())
 			.exceptionallyCompose((failure) -> CompletableFuture.failedFuture(RedriveSource.explain(failure)));
+	}
+
+	@Override
+	public Role role() {
+		Leadership leadership = this.session.leadership;
+		if (leadership != null) {
+			return leadership.leads() ? Role.LEADER : Role.FOLLOWER;
+		}
+		return (this.session.session.state() == SessionState.STANDBY) ? Role.STANDBY : Role.ACTIVE;
+	}
+
+	@Override
+	public boolean hasOwnConnection() {
+		return this.session.publishing != null && this.session.publishing.isConnected();
 	}
 
 	@Override

@@ -353,7 +353,7 @@ public final class OperatorPauses implements RouteHold {
 		this.book.abandonChanges();
 		if (!routes.isEmpty()) {
 			logger.warn("Session '{}': the pause or resume of the routes {} was not stored before this replica lost "
-					+ "its lease. Send it to the new leader", this.session, named(routes));
+					+ "its lease. Send it again", this.session, named(routes));
 			this.losses.add(Loss.PAUSE_ENDED, routes.size());
 		}
 	}

@@ -51,6 +51,9 @@ public final class Lease {
 	/** Why a statement of the inbox is being repeated. */
 	volatile @Nullable String obstacle;
 
+	/** Answers standbys, unless this replica has no endpoints. */
+	volatile @Nullable RequestDesk desk;
+
 	private final AtomicReference<Fence> fence;
 
 	private final Consumer<@Nullable SQLException> renewals;
@@ -215,28 +218,8 @@ public final class Lease {
 		}
 	}
 
-	/** Renews it alone, and waits for its row. */
-	void renew(LeaseTable table) {
-		long now = this.clock.nanoTime();
-		try {
-			Fence used = fence();
-			if (!table.renew(used)) {
-				renewalRefused(used, table.read());
-				return;
-			}
-			renewed(used, now);
-			if (takeUncertainty()) {
-				LeaseRow row = table.read();
-				reached((row.number() == used.number()) ? row.beat() : used.beat());
-			}
-		}
-		catch (SQLException ex) {
-			notRenewed(ex);
-		}
-	}
-
 	/**
-	 * Renews it between two statements of its inbox, if the last {@link JointRenewal} has
+	 * Renews it between two statements of its inbox, if the last {@link Renewal} has
 	 * skipped it: under load, those keep its row locked nearly all the time.
 	 */
 	void renewIfSkipped(DirectConnection connection) throws SQLException {
@@ -294,8 +277,8 @@ public final class Lease {
 	}
 
 	/**
-	 * The lease was read after a {@link JointRenewal}, and is still ours. A higher
-	 * counter than at the last such read proves a renewal since that one was asked for.
+	 * The lease was read after a {@link Renewal}, and is still ours. A higher counter
+	 * than at the last such read proves a renewal since that one was asked for.
 	 */
 	void saw(long beat, long askedAt, boolean skipped) {
 		if (beat > this.beatRead) {

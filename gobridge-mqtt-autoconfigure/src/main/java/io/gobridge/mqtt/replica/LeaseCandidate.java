@@ -1,21 +1,20 @@
 package io.gobridge.mqtt.replica;
 
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import java.io.InputStream;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.JdbcRefusal;
+import io.gobridge.mqtt.store.UnansweredRequestException;
 import org.jspecify.annotations.Nullable;
-
-import org.springframework.util.StringUtils;
 
 /**
  * Looks at a lease for one replica, and takes it when it is free. For one thread at a
@@ -25,8 +24,6 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	/** Adds to the time without a leader. */
 	public static final Duration LOOK_INTERVAL = Duration.ofMillis(100);
-
-	private static final int MAX_HOST_NAME = 150;
 
 	private final LeaseGroup group;
 
@@ -40,7 +37,9 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	private final LeaseWatch watch = new LeaseWatch();
 
-	private final String holder = hostName() + " (" + UUID.randomUUID().toString().substring(0, 8) + ")";
+	private final String holder;
+
+	private volatile @Nullable Function<byte[], InputStream> operations;
 
 	/** The last look, if it allows taking the lease. */
 	private @Nullable LeaseRow free;
@@ -62,18 +61,10 @@ public final class LeaseCandidate implements AutoCloseable {
 	LeaseCandidate(LeaseGroup group, ReplicaIdentity identity) {
 		this.group = group;
 		this.identity = identity;
+		this.holder = group.holder;
 		this.clock = group.clock;
 		this.table = new LeaseTable(group.connections, identity);
 		this.brokers = new BrokerTable(group.connections, identity, group.brokerSchema());
-	}
-
-	private static String hostName() {
-		try {
-			return StringUtils.truncate(InetAddress.getLocalHost().getHostName(), MAX_HOST_NAME);
-		}
-		catch (UnknownHostException ex) {
-			return "an unnamed host";
-		}
 	}
 
 	/** What the lease says while this replica has it. */
@@ -84,6 +75,44 @@ public final class LeaseCandidate implements AutoCloseable {
 	/** Where the leaders record their broker. */
 	public BrokerTable brokers() {
 		return this.brokers;
+	}
+
+	/** Sets what runs the requests of standbys, in the tenures that begin from now on. */
+	public void answerWith(Function<byte[], InputStream> operations) {
+		this.operations = operations;
+	}
+
+	/**
+	 * Lets the leader run a request, at most once. Blocks. Any thread.
+	 * @param write whether it may change something
+	 * @return the answer, which has to be closed
+	 * @throws IllegalArgumentException if the request is too large
+	 */
+	public InputStream askLeader(boolean write, byte[] request) throws UnansweredRequestException {
+		LeaseRow row;
+		BrokerRow record;
+		try (LeaseTable lease = new LeaseTable(new DirectConnection(this.group.connections, Lease.DURATION),
+				this.identity)) {
+			row = lease.read();
+			record = this.brokers.read();
+		}
+		catch (SQLException ex) {
+			throw new UnansweredRequestException("the database has failed: " + describe(ex), false);
+		}
+		String leader = row.holder();
+		if (leader == null || leader.equals(this.holder)) {
+			throw new UnansweredRequestException("there is no leader yet", false);
+		}
+		if (record == null || !leader.equals(record.holder())) {
+			throw new UnansweredRequestException("the leader " + LogText.escaped(leader)
+					+ " takes only direct requests, since " + (this.brokers.isMissing() ? RequestTable.MISSING
+							: "it runs an earlier version or is still taking over"),
+					false);
+		}
+		ForwardedRequest forwarded = new ForwardedRequest(new RequestTable(this.group.connections, this.identity), row,
+				this.clock);
+		forwarded.send(write, request);
+		return forwarded;
 	}
 
 	/** Says that the ledger is in the same database. Called before any other method. */
@@ -185,6 +214,8 @@ public final class LeaseCandidate implements AutoCloseable {
 		}
 		remember(fence.number());
 		Lease lease = new Lease(this.group.connections, this.identity, fence, this.clock, askedAt, renewals);
+		Function<byte[], InputStream> answers = this.operations;
+		lease.desk = (answers != null) ? new RequestDesk(lease, this.group.brokerSchema(), answers) : null;
 		this.group.keep(lease);
 		close();
 		return lease;

@@ -1,9 +1,12 @@
 package io.gobridge.mqtt.replica;
 
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -14,6 +17,8 @@ import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.store.BrokerSchema;
 import io.gobridge.mqtt.store.JointPoll;
 
+import org.springframework.util.StringUtils;
+
 /**
  * The leases of one replica's sessions in a database. One statement looks at all that it
  * wants, and one renews all that it has. Thread-safe.
@@ -23,9 +28,14 @@ public final class LeaseGroup {
 	/** Between the looks of a replica that also renews, which so costs no more. */
 	private static final Duration LEADERS_LOOK_INTERVAL = Duration.ofMillis(300);
 
+	private static final int MAX_HOST_NAME = 150;
+
 	final SharedConnections connections;
 
 	final SessionClock clock;
+
+	/** What the leases say while this replica has them. */
+	final String holder = hostName() + " (" + UUID.randomUUID().toString().substring(0, 8) + ")";
 
 	private final BrokerSchema brokerSchema = new BrokerSchema();
 
@@ -41,6 +51,15 @@ public final class LeaseGroup {
 		this.connections = connections;
 		this.clock = clock;
 		this.looks = new JointPoll<>(clock::nanoTime);
+	}
+
+	private static String hostName() {
+		try {
+			return StringUtils.truncate(InetAddress.getLocalHost().getHostName(), MAX_HOST_NAME);
+		}
+		catch (UnknownHostException ex) {
+			return "an unnamed host";
+		}
 	}
 
 	public BrokerSchema brokerSchema() {
@@ -104,12 +123,7 @@ public final class LeaseGroup {
 		DirectConnection connection = new DirectConnection(this.connections, Lease.DURATION, Use.RENEWAL);
 		try {
 			for (List<Lease> leases = due(connection); !leases.isEmpty(); leases = due(connection)) {
-				if (this.connections.sessions() == 1) {
-					leases.forEach((lease) -> lease.renew(new LeaseTable(connection, lease.identity)));
-				}
-				else {
-					JointRenewal.run(connection, leases, this.clock);
-				}
+				Renewal.run(connection, leases, this.connections.sessions() > 1);
 				leases.get(0).pause(Lease.BEAT);
 			}
 		}

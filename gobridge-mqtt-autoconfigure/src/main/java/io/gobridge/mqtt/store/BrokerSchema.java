@@ -60,9 +60,10 @@ public final class BrokerSchema {
 	private void lacks(String why) {
 		if (this.missing.compareAndSet(false, true)) {
 			logger.warn("Replicas record their broker from schema version 7 on, but {}. So a replica of another broker "
-					+ "is not reported, and each new one must reach its broker and probe it. Run the scripts in "
-					+ "io/gobridge/mqtt/store/jdbc/migration, grant access to GOBRIDGE_SESSION_BROKER and "
-					+ "GOBRIDGE_OUTBOX_BROKER, and restart", why);
+					+ "is not reported, each new one must reach its broker and probe it, and only the leader answers "
+					+ "operators. Run the scripts in io/gobridge/mqtt/store/jdbc/migration, grant access to "
+					+ "GOBRIDGE_SESSION_BROKER, GOBRIDGE_OUTBOX_BROKER and GOBRIDGE_OPERATOR_REQUEST, and restart",
+					why);
 		}
 	}
 

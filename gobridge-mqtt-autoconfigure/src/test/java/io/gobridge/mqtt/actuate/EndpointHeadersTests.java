@@ -66,7 +66,8 @@ class EndpointHeadersTests {
 	@Test
 	void anEmptyLineDoesNotEndAnExport() throws IOException {
 		List<InputStream> lines = List.of(InputStream.nullInputStream(), new ByteArrayInputStream(new byte[] { -1 }));
-		assertThat(new ExportStream(Collections.enumeration(lines)).read()).isEqualTo(255);
+		assertThat(new ExportStream(Collections.enumeration(lines), InputStream.nullInputStream()).read())
+			.isEqualTo(255);
 	}
 
 	@Tag("slow")

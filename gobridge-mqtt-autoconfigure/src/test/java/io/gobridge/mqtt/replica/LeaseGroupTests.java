@@ -130,7 +130,7 @@ class LeaseGroupTests {
 		this.clock.advance(Lease.DURATION);
 		try (Connection frame = lock(busy);
 				DirectConnection renewals = new DirectConnection(this.database, Lease.DURATION)) {
-			JointRenewal.run(renewals, List.of(busy), this.clock);
+			Renewal.run(renewals, List.of(busy), true);
 			frame.rollback();
 		}
 		assertThat(busy.isConfirmed()).isFalse();

@@ -205,9 +205,10 @@ public final class StoredInbox {
 
 		/** Does what the thread of the lease does four times a second. */
 		public void renew() {
-			try (LeaseTable table = new LeaseTable(this.lease.source, StoredInbox.this.identity)) {
+			try (DirectConnection connection = new DirectConnection(this.lease.source, Lease.DURATION,
+					SharedConnections.Use.LEASE)) {
 				if (!isOver()) {
-					this.lease.renew(table);
+					Renewal.run(connection, List.of(this.lease), false);
 				}
 			}
 		}

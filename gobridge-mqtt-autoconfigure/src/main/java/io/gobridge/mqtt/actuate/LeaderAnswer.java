@@ -1,0 +1,131 @@
+package io.gobridge.mqtt.actuate;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+import io.gobridge.mqtt.store.UnansweredRequestException;
+
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.util.MimeTypeUtils;
+
+/**
+ * The answer to a {@link LeaderRequest}. It is stored as one line of JSON with the
+ * {@code status} and, for an export, its {@code values}; then follows the body.
+ *
+ * @param json the body, or empty
+ * @param export the body instead, which has yet to be read
+ */
+record LeaderAnswer(int status, String json, @Nullable WebEndpointResponse<Object> export) {
+
+	static final String OUTCOME = "outcome";
+
+	static final String NOT_RUN = "NOT_RUN";
+
+	static final String UNKNOWN = "UNKNOWN";
+
+	/** In seconds: as long as a dead leader's lease lasts. */
+	private static final String RETRY_AFTER = "3";
+
+	private static final JsonMapper JSON = JsonMapper.shared();
+
+	static LeaderAnswer of(int status, JsonNode body) {
+		return new LeaderAnswer(status, body.toString(), null);
+	}
+
+	/** What an operation has returned here, written as the application would write it. */
+	static LeaderAnswer of(@Nullable Object result, JsonMapper mapper) {
+		int status = (result != null) ? WebEndpointResponse.STATUS_OK : WebEndpointResponse.STATUS_NOT_FOUND;
+		Object body = result;
+		if (result instanceof WebEndpointResponse<?> response) {
+			status = response.getStatus();
+			body = response.getBody();
+		}
+		return new LeaderAnswer(status, (body != null) ? mapper.writeValueAsString(body) : "", null);
+	}
+
+	/** A 503 that says whether the request may have had an effect. */
+	static LeaderAnswer unavailable(String message, boolean mayHaveRun) {
+		return of(WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE,
+				JSON.createObjectNode().put("message", message).put(OUTCOME, mayHaveRun ? UNKNOWN : NOT_RUN));
+	}
+
+	/** Turns what an operation has returned into the stored form. */
+	static InputStream write(@Nullable Object result, JsonMapper mapper) {
+		ObjectNode head = JSON.createObjectNode();
+		InputStream body;
+		if (result instanceof WebEndpointResponse<?> response
+				&& response.getBody() instanceof EndpointHeaders.Body raw) {
+			head.put("status", response.getStatus()).put("values", raw.values());
+			body = raw.stream;
+		}
+		else {
+			LeaderAnswer answer = of(result, mapper);
+			head.put("status", answer.status());
+			body = stream(answer.json());
+		}
+		return new SequenceInputStream(stream(head + "\n"), body);
+	}
+
+	private static InputStream stream(String text) {
+		return new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
+	}
+
+	/** Reads the stored form, and closes it unless it is an export. */
+	static LeaderAnswer read(InputStream stored) throws UnansweredRequestException {
+		try {
+			ByteArrayOutputStream line = new ByteArrayOutputStream();
+			for (int next = stored.read(); next >= 0 && next != '\n'; next = stored.read()) {
+				line.write(next);
+			}
+			JsonNode head = JSON.readTree(line.toByteArray());
+			int status = head.path("status").asInt();
+			if (head.hasNonNull("values")) {
+				return new LeaderAnswer(status, "",
+						EndpointHeaders.relay(stored, "shown".equals(head.path("values").asString())));
+			}
+			try (stored) {
+				return new LeaderAnswer(status, new String(stored.readAllBytes(), StandardCharsets.UTF_8), null);
+			}
+		}
+		catch (UnansweredRequestException ex) {
+			throw ex;
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+	JsonNode body() {
+		return JSON.readTree(this.json);
+	}
+
+	String message() {
+		return body().path("message").asString("The leader has answered with status " + this.status);
+	}
+
+	boolean isUnavailable() {
+		return this.status == WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE;
+	}
+
+	/** The leader's own text, so that no converter of this replica changes it. */
+	WebEndpointResponse<Object> toResponse() {
+		if (this.export != null) {
+			return this.export;
+		}
+		return this.json.isEmpty() ? new WebEndpointResponse<>(this.status)
+				: EndpointHeaders.respond(this.status, MimeTypeUtils.APPLICATION_JSON,
+						isUnavailable() ? Map.of("Retry-After", RETRY_AFTER) : Map.of(), this.json);
+	}
+
+}

@@ -1,0 +1,28 @@
+package io.gobridge.mqtt.deadletter;
+
+/** Internal. A redrive was not begun, because this instance stands by for its session. */
+public final class StandbyException extends RuntimeException {
+
+	private static final long serialVersionUID = 1L;
+
+	private final String session;
+
+	private final boolean replica;
+
+	StandbyException(String session, boolean replica) {
+		super("This instance stands by for session '" + session + "'. Redrive it on the instance that is active", null,
+				false, false);
+		this.session = session;
+		this.replica = replica;
+	}
+
+	public String session() {
+		return this.session;
+	}
+
+	/** Whether replicas share the session, so that its leader can be asked. */
+	public boolean isReplica() {
+		return this.replica;
+	}
+
+}

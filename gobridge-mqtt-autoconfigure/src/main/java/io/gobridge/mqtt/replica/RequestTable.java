@@ -1,0 +1,131 @@
+package io.gobridge.mqtt.replica;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+
+import javax.sql.DataSource;
+
+import org.jspecify.annotations.Nullable;
+
+import io.gobridge.mqtt.runtime.Backoff;
+
+/**
+ * The statements on the requests that standbys pass to the leader of one client
+ * identifier. A request is one row, whose content the two replace in turn: the
+ * {@link ForwardedRequest} makes the even steps, and the {@link RequestDesk} the odd
+ * ones.
+ * <ol start="0">
+ * <li>The request.
+ * <li>A random token, with which the leader claims it.
+ * <li>The same token, with which the standby lets it run.
+ * <li>A part of the answer, after a byte that is 1 if another follows. The next step asks
+ * for that.
+ * </ol>
+ * Neither promise rests on the database, which may lose commits. The standby knows
+ * whether it has sent step 2, and the leader runs a request only for a token that it has
+ * in memory. Thread-safe.
+ */
+final class RequestTable {
+
+	static final int CLAIMED = 1;
+
+	static final int CONFIRMED = 2;
+
+	static final int MAX_REQUEST_BYTES = 4 << 20;
+
+	static final int PART_BYTES = 512 << 10;
+
+	/** The longest that a step may take. The leader then deletes the row. */
+	static final Duration LONGEST_STEP = Duration.ofSeconds(60);
+
+	/** Of reads, and again of writes. Inserts at the same moment can each add one. */
+	static final int MAX_ROWS = 32;
+
+	static final String MISSING = "the tables of R__gobridge_007.sql are missing or forbidden";
+
+	private static final String TABLE = "GOBRIDGE_OPERATOR_REQUEST";
+
+	private static final String ROW = " WHERE INBOX_ID = ? AND REQUEST_ID = ?";
+
+	private static final String INSERT = "INSERT INTO " + TABLE
+			+ " (INBOX_ID, REQUEST_ID, LEASE_NUMBER, IS_WRITE, STEP, CONTENT) SELECT ?, ?, ?, ?, 0, ? FROM "
+			+ "(SELECT COUNT(*) AS TAKEN FROM " + TABLE + " WHERE INBOX_ID = ? AND IS_WRITE = ?) ALIKE WHERE TAKEN < "
+			+ MAX_ROWS;
+
+	private static final String READ = "SELECT STEP, CASE WHEN STEP = ? THEN CONTENT END, (SELECT L.LEASE_NUMBER "
+			+ "FROM GOBRIDGE_SESSION_LEASE L WHERE L.INBOX_ID = ? AND L.HOLDER IS NOT NULL) FROM " + TABLE + ROW;
+
+	private final DataSource source;
+
+	private final long inbox;
+
+	RequestTable(DataSource source, ReplicaIdentity identity) {
+		this.source = source;
+		this.inbox = identity.inbox();
+	}
+
+	/** A condition that holds while the lease with this key has no request. */
+	static String none(String inbox) {
+		return "NOT EXISTS (SELECT 1 FROM " + TABLE + " ASKED WHERE ASKED.INBOX_ID = " + inbox + ")";
+	}
+
+	/** The pauses between two looks at a row that has not changed. */
+	static Backoff pauses() {
+		return new Backoff(Duration.ofMillis(4), Duration.ofMillis(32));
+	}
+
+	/** Returns {@code false} if there is no room. */
+	boolean insert(long id, long leaseNumber, boolean write, byte[] request) throws SQLException {
+		return update(INSERT, this.inbox, id, leaseNumber, write, request, this.inbox, write);
+	}
+
+	/** Makes a step, if the row is at the one before. */
+	boolean advance(long id, int step, byte[] content) throws SQLException {
+		return update("UPDATE " + TABLE + " SET STEP = ?, CONTENT = ?" + ROW + " AND STEP = ?", step, content,
+				this.inbox, id, step - 1);
+	}
+
+	void delete(long id) throws SQLException {
+		update("DELETE FROM " + TABLE + ROW, this.inbox, id);
+	}
+
+	List<Listed> list() throws SQLException {
+		try (DirectConnection connection = connection()) {
+			return connection.query("SELECT REQUEST_ID, LEASE_NUMBER, STEP FROM " + TABLE + " WHERE INBOX_ID = ?",
+					(row) -> new Listed(row.getLong(1), row.getLong(2), row.getInt(3)), this.inbox);
+		}
+	}
+
+	/**
+	 * Reads a row, or returns {@code null}.
+	 * @param step the only one whose content is read
+	 */
+	@Nullable Found read(long id, int step) throws SQLException {
+		try (DirectConnection connection = connection()) {
+			List<Found> rows = connection.query(READ,
+					(row) -> new Found(row.getInt(1), row.getBytes(2), row.getLong(3)), step, this.inbox, this.inbox,
+					id);
+			return rows.isEmpty() ? null : rows.get(0);
+		}
+	}
+
+	private boolean update(String sql, Object... arguments) throws SQLException {
+		try (DirectConnection connection = connection()) {
+			return connection.update(sql, arguments) == 1;
+		}
+	}
+
+	private DirectConnection connection() {
+		return new DirectConnection(this.source, Lease.DURATION);
+	}
+
+	/** A request, and the only tenure in which it may run. */
+	record Listed(long id, long leaseNumber, int step) {
+	}
+
+	/** A request, and the number of the lease now, which is 0 if that is free. */
+	record Found(int step, byte @Nullable [] content, long currentLease) {
+	}
+
+}

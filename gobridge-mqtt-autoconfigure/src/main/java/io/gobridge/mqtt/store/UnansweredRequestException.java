@@ -1,0 +1,25 @@
+package io.gobridge.mqtt.store;
+
+import java.io.IOException;
+
+/** Internal. A replica has no answer from its leader. The message is for the operator. */
+public final class UnansweredRequestException extends IOException {
+
+	private static final long serialVersionUID = 1L;
+
+	private final boolean mayHaveRun;
+
+	/**
+	 * Creates it.
+	 * @param mayHaveRun {@code false} if the request has not run and never will
+	 */
+	public UnansweredRequestException(String message, boolean mayHaveRun) {
+		super(message);
+		this.mayHaveRun = mayHaveRun;
+	}
+
+	public boolean mayHaveRun() {
+		return this.mayHaveRun;
+	}
+
+}

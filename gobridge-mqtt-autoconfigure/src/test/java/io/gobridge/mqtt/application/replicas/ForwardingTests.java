@@ -1,0 +1,351 @@
+package io.gobridge.mqtt.application.replicas;
+
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
+
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.deadletter.DeadLetterFilter;
+import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.deadletter.RedriveResult;
+import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.route.MqttRouteDefinition;
+import io.gobridge.mqtt.route.MqttRouteRegistry;
+import io.gobridge.mqtt.session.SessionState;
+import io.gobridge.mqtt.store.DatabaseKind;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+import static io.gobridge.mqtt.application.replicas.Operator.LETTERS;
+import static io.gobridge.mqtt.application.replicas.Operator.ROUTE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.awaitility.Awaitility.await;
+
+/** An operator's requests reach a standby. */
+@EnabledIfMosquitto
+@Tag("slow")
+@Timeout(180)
+@ExtendWith(OutputCaptureExtension.class)
+class ForwardingTests {
+
+	private static final String MARKUP = "<b>\\\u00e4\u2028\ud83d\ude00</b>";
+
+	private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+
+	private final MosquittoBroker broker = open(MosquittoBroker.run());
+
+	private final TestClient device = open(TestClient.connect(this.broker.port()));
+
+	private DataSource database = DatabaseKind.H2.create();
+
+	private OperatedReplica leader;
+
+	private OperatedReplica standby;
+
+	@TempDir
+	Path directory;
+
+	@AfterEach
+	void close() throws Exception {
+		for (AutoCloseable resource : this.opened) {
+			resource.close();
+		}
+	}
+
+	private <T extends AutoCloseable> T open(T resource) {
+		this.opened.push(resource);
+		return resource;
+	}
+
+	private OperatedReplica start(SessionState state, String... properties) {
+		return open(new OperatedReplica(this.broker.url(), this.database,
+				this.directory.resolve(UUID.randomUUID().toString()), properties))
+			.awaitState("default", state);
+	}
+
+	private Operator startBoth(String... properties) {
+		this.leader = start(SessionState.ACTIVE, properties);
+		this.standby = start(SessionState.STANDBY, properties);
+		return this.standby.operator;
+	}
+
+	private static String routeState(Operator operator) {
+		return operator.get("mqtt/default").json().at("/routes/0/state").asString();
+	}
+
+	private void send(String topic, String... payloads) {
+		Stream.of(payloads).forEach((payload) -> this.device.publish(topic, 1, payload));
+	}
+
+	private void awaitBacklog(int count) {
+		await().until(() -> this.leader.operator.get(ROUTE + "backlog").json().path("backlog").asInt(0) == count);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "H2,servlet", "POSTGRESQL,reactive", "MARIADB,servlet" })
+	void aStandbyAnswersAsTheLeaderDoes(DatabaseKind kind, String stack, CapturedOutput log) {
+		this.database = kind.create();
+		Operator through = startBoth("spring.main.web-application-type=" + stack);
+
+		assertThat(through.post(ROUTE + "pause", null).expect(200).path("state").asString()).isEqualTo("PAUSED");
+		assertThat(routeState(this.leader.operator)).isEqualTo("PAUSED");
+		assertThat(routeState(through)).isEqualTo("RUNNING");
+		assertThat(log.getAll().lines()).as("the lines of standby and leader")
+			.filteredOn((line) -> line
+				.endsWith("User 'operator' sent POST 'mqtt/default/routes/readings/pause': status 200"))
+			.hasSize(2);
+		send("readings/<i>\u00e4", MARKUP, "second", "third");
+		awaitBacklog(3);
+		for (String path : List.of(ROUTE + "backlog?limit=2", ROUTE + "backlog?format=lines&values=required",
+				ROUTE + "recent", ROUTE + "topics?topic=readings/%2B", ROUTE + "backlog?limit=0",
+				"mqtt/default/routes/gone/recent", "mqtt/default/routes/gone/backlog", "mqtt/default/drain",
+				"mqtt/default/match?topic=readings/1", "mqtt/default/match?topic=Readings/1")) {
+			for (String user : List.of("operator", "viewer")) {
+				Operator.Answer direct = new Operator(this.leader.operator.port(), user).get(path);
+				Operator.Answer forwarded = new Operator(through.port(), user).get(path);
+				assertThat(forwarded.status() + forwarded.text()).as(path).isEqualTo(direct.status() + direct.text());
+				assertThat(forwarded.response().headers().allValues("GoBridge-Values"))
+					.isEqualTo(direct.response().headers().allValues("GoBridge-Values"));
+			}
+		}
+		JsonNode first = through.get(ROUTE + "backlog").json().at("/messages/0");
+		assertThat(first.path("payload").asString()).isEqualTo(MARKUP);
+		assertThat(this.standby.viewer.get(ROUTE + "backlog?format=lines").text()).doesNotContain("second");
+
+		String letter = through.post(ROUTE + "skip", "{'message': " + first.path("id").asString() + "}")
+			.expect(200)
+			.path("deadLetter")
+			.asString();
+		String token = through.post(ROUTE + "discard", "{}").expect(400).path("confirm").asString();
+		through.post(ROUTE + "discard", "{'confirm': '" + token + "'}").expect(202);
+		awaitBacklog(0);
+		through.post(ROUTE + "resume", null).expect(200);
+		through.post("mqtt/default/reconcile", null).expect(202);
+		through.post(LETTERS + "/" + letter + "/redrive", "{'payload': 'corrected \u00e4'}").expect(200);
+
+		assertThat(this.leader.routes.handled).containsExactly("corrected \u00e4");
+		assertThat(this.standby.routes.handled).isEmpty();
+		await().until(() -> new JdbcTemplate(this.database)
+			.queryForObject("SELECT COUNT(*) FROM GOBRIDGE_OPERATOR_REQUEST", Integer.class) == 0);
+	}
+
+	@Test
+	void theLeadersViewFollowsAChangeOfLeader() {
+		Operator through = startBoth();
+		through.post(ROUTE + "pause", null).expect(200);
+		through.post(ROUTE + "resume", null).expect(200);
+		send("readings/1", "first");
+		await().until(() -> through.awaitLeader().at("/routes/0/handled").asInt() == 1);
+
+		JsonNode all = through.get("mqtt?view=leader").expect(200);
+		JsonNode direct = this.leader.operator.get("mqtt?view=leader").expect(200);
+		assertThat(all.at("/sessions/default").propertyNames())
+			.containsExactlyElementsOf(through.get("mqtt/default").json().propertyNames());
+		assertThat(all.at("/sessions/default/leaderName")).isEqualTo(direct.path("answeredBy"))
+			.isNotEqualTo(all.path("answeredBy"));
+		assertThat(through.get("mqtt").json().at("/sessions/default/state").asString()).isEqualTo("STANDBY");
+		assertThat(through.get("mqtt/other?view=leader").status()).isEqualTo(404);
+
+		SessionEngine.await(this.leader.session("default").stop());
+		// A replica whose session is stopped still passes requests on.
+		assertThat(this.leader.operator.awaitLeader().path("leaderName")).isEqualTo(all.path("answeredBy"));
+		send("readings/1", "second");
+		await().until(() -> this.standby.routes.handled.contains("second"));
+	}
+
+	@Test
+	void withoutTheDatabaseNothingChangesAndTheViewIsTheInstancesOwn() {
+		Operator through = startBoth();
+		String leaderName = through.awaitLeader().path("leaderName").asString();
+		this.leader.link.cut(true);
+		assertThat(through.post(ROUTE + "pause", null).unavailable("NOT_RUN")).contains(leaderName);
+
+		// Whichever of them leads by now.
+		this.standby.link.cut(true);
+		for (OperatedReplica replica : List.of(this.leader, this.standby)) {
+			await().untilAsserted(() -> {
+				JsonNode session = replica.operator.get("mqtt?view=leader").expect(503).at("/sessions/default");
+				assertThat(session.path("leaderProblem").asString()).startsWith("Session 'default'");
+				assertThat(session.path("degraded").findValuesAsString("reason")).contains("LEASE_LAPSED");
+			});
+		}
+		this.leader.link.cut(false);
+		this.standby.link.cut(false);
+		through.awaitLeader();
+		assertThat(List.of(routeState(through), routeState(this.leader.operator))).containsOnly("RUNNING");
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void withoutTheTableAStandbyNamesTheScriptAndStillDeletes(boolean droppedLater) {
+		if (!droppedLater) {
+			this.database = DatabaseKind.H2.createAsOf("c43941ba");
+		}
+		Operator through = startBoth("gobridge.mqtt.jdbc.initialize-schema=never");
+		if (droppedLater) {
+			through.awaitLeader();
+			new JdbcTemplate(this.database).execute("DROP TABLE GOBRIDGE_OPERATOR_REQUEST");
+		}
+		send("readings/1", "bad");
+		String id = through.awaitDeadLetters(1).at("/0/id").asString();
+
+		assertThat(through.post(ROUTE + "pause", null).unavailable("NOT_RUN")).contains("R__gobridge_007.sql");
+		through.post(LETTERS + "/" + id + "/redrive", null).unavailable("NOT_RUN");
+		through.post(LETTERS, "{'action': 'redrive'}").unavailable("NOT_RUN");
+		assertThat(through.get(LETTERS + "/" + id).json().hasNonNull("lastRedrive")).isFalse();
+		assertThat(through.get(LETTERS + "/summary").expect(200).has("runProblem")).isTrue();
+		through.post(LETTERS, "{'action': 'delete'}").expect(202);
+		through.awaitDeadLetters(0);
+		assertThat(List.of(routeState(through), routeState(this.leader.operator))).containsOnly("RUNNING");
+		assertThat(new JdbcTemplate(this.database).queryForObject("SELECT LEASE_NUMBER FROM GOBRIDGE_SESSION_LEASE",
+				Integer.class))
+			.isOne();
+	}
+
+	@Test
+	void theStricterOfBothReplicasDecides() {
+		this.leader = start(SessionState.ACTIVE, "management.endpoint.mqtt.access=read-only",
+				"management.endpoint.mqttdeadletters.show-values=never");
+		this.standby = start(SessionState.STANDBY, "management.endpoint.mqtt.show-values=never");
+		Operator through = this.standby.operator;
+		send("readings/1", "bad s3cret");
+		String redrive = LETTERS + "/" + through.awaitDeadLetters(1).at("/0/id").asString() + "/redrive";
+
+		assertThat(through.post(ROUTE + "pause", null).expect(403).toString())
+			.contains("management.endpoint.mqtt.access");
+		assertThat(this.leader.operator.get(ROUTE + "recent").text()).contains("s3cret");
+		assertThat(through.get(ROUTE + "recent").expect(200).toString()).doesNotContain("s3cret")
+			.contains("management.endpoint.mqtt.show-values");
+		assertThat(through.post(redrive, "{}").expect(409).toString()).doesNotContain("s3cret");
+		through.post(redrive, "{'payload': 'good'}").expect(403);
+		assertThat(routeState(this.leader.operator)).isEqualTo("RUNNING");
+		assertThat(this.leader.routes.handled).isEmpty();
+	}
+
+	@Test
+	void noSecretIsStored() {
+		Operator through = startBoth();
+		send("readings/1", "bad");
+		String redrive = LETTERS + "/" + through.awaitDeadLetters(1).at("/0/id").asString() + "/redrive";
+		JdbcTemplate sql = new JdbcTemplate(this.database);
+		sql.execute("ALTER TABLE GOBRIDGE_OPERATOR_REQUEST ADD CHECK (POSITION(STRINGTOUTF8('s3cret'), CONTENT) = 0 "
+				+ "AND POSITION(STRINGTOUTF8('" + Operator.PASSWORD + "'), CONTENT) = 0)");
+		send("readings/1", "s3cret");
+		await().until(() -> this.leader.routes.handled.contains("s3cret"));
+
+		through.get(ROUTE + "recent").unavailable("NOT_RUN");
+		through.awaitLeader();
+		this.standby.viewer.get(ROUTE + "recent").expect(200);
+		this.standby.viewer.post(redrive, "{'payload': 's3cret'}").expect(403);
+		through.post(ROUTE + "resume?access_token=s3cret", null).expect(200);
+		through.post("mqtt/default/purge", "{'confirm': 'old', 'broker': 'tcp://user:s3cret@127.0.0.1'}").expect(400);
+	}
+
+	@Test
+	void aRouteThatOnlyTheLeaderHasIsOperated() {
+		Operator through = startBoth();
+		this.leader.bean(MqttRouteRegistry.class)
+			.register(MqttRouteDefinition.builder("tenant/1").topic("readings/#").handler((delivery) -> {
+			}).build())
+			.join();
+		send("readings/1", "bad");
+		String id = through.awaitDeadLetters(1).at("/0/id").asString();
+
+		through.post("mqtt/default/routes/-/pause", "{'route': 'tenant/1'}").expect(200);
+		through.post("mqtt/default/routes/-/resume", "{'route': 'tenant/1'}").expect(200);
+		through.post(LETTERS + "/" + id + "/redrive", "{'targetRoute': 'tenant/1'}").expect(200);
+	}
+
+	@Test
+	void aRunIsShownAndStoppedOnEveryReplica() {
+		Operator through = startBoth();
+		send("readings/1", Stream.generate(() -> "bad").limit(200).toArray(String[]::new));
+		through.awaitDeadLetters(200);
+		this.leader.routes.fixed = true;
+		through.post(LETTERS, "{'action': 'stop'}").expect(404);
+		through.post(LETTERS, "{'action': 'redrive', 'rate': 0}").expect(400);
+
+		JsonNode begun = through.post(LETTERS, "{'action': 'redrive', 'rate': 1}").expect(202);
+		assertThat(begun.path("total").asInt()).isEqualTo(200);
+		for (String path : List.of(LETTERS, LETTERS + "/summary", LETTERS + "/run")) {
+			for (Operator operator : List.of(through, this.leader.operator)) {
+				assertThat(operator.get(path).json().at("/run/startedAt")).isEqualTo(begun.path("startedAt"));
+			}
+		}
+		through.post(LETTERS, "{'action': 'delete'}").expect(409);
+		through.post(LETTERS, "{'action': 'stop'}").expect(202);
+		await().until(() -> through.get(LETTERS + "/run").json().at("/run/state").asString().equals("STOPPED"));
+	}
+
+	@Test
+	void aRunIsDividedBetweenTheLeadersOfTwoSessions() {
+		String[] second = Stream.of("preset=replicated", "url=" + this.broker.url(), "client-id=second")
+			.map((key) -> "gobridge.mqtt.sessions.second." + key)
+			.toArray(String[]::new);
+		startBoth(second);
+		SessionEngine.await(this.leader.session("second").stop());
+		this.standby.awaitState("second", SessionState.ACTIVE);
+		this.leader.session("second").start();
+		Operator third = start(SessionState.STANDBY, second).operator;
+		send("readings/1", "bad 1", "bad 2", "bad 3");
+		send("alarms/1", "bad 4", "bad 5");
+		third.awaitDeadLetters(5);
+		JsonNode view = third.get("mqtt?view=leader").expect(200).path("sessions");
+		assertThat(view.at("/default/leaderName")).isNotEqualTo(view.at("/second/leaderName"));
+
+		for (Operator operator : List.of(this.leader.operator, third)) {
+			boolean fixed = operator == third;
+			this.leader.routes.fixed = fixed;
+			this.standby.routes.fixed = fixed;
+			JsonNode begun = operator.post(LETTERS, "{'action': 'redrive', 'rate': 50}").expect(202);
+			assertThat(List.of(begun.path("total").asInt(), begun.path("rate").asInt())).containsExactly(5, 50);
+			for (Operator other : List.of(this.leader.operator, this.standby.operator, third)) {
+				JsonNode run = await().until(() -> other.get(LETTERS + "/run").expect(200).path("run"),
+						(latest) -> latest.path("state").asString().equals("COMPLETED"));
+				assertThat(run.path(fixed ? "succeeded" : "failed").asInt()).isEqualTo(5);
+			}
+		}
+		assertThat(this.leader.routes.handled).containsExactly("bad 1", "bad 2", "bad 3");
+		assertThat(this.standby.routes.handled).containsExactly("bad 4", "bad 5");
+	}
+
+	@Test
+	void aStandbyThatCannotForwardRefusesARedriveAndLeavesTheRecordAlone() {
+		String[] exclusive = { "gobridge.mqtt.preset=", "gobridge.mqtt.session.mode=exclusive",
+				"gobridge.mqtt.client-id=fleet", "gobridge.mqtt.ledger.store=jdbc",
+				"gobridge.mqtt.dead-letter.store=jdbc" };
+		startBoth(exclusive);
+		Operator through = this.standby.operator;
+		send("readings/1", "bad");
+		String id = through.awaitDeadLetters(1).at("/0/id").asString();
+		MqttDeadLetters letters = this.standby.bean(MqttDeadLetters.class);
+
+		assertThat(through.post(LETTERS + "/" + id + "/redrive", null).expect(409).toString()).contains("stands by");
+		assertThat(through.post(LETTERS, "{'action': 'redrive'}").expect(409).toString()).contains("stands by");
+		assertThat(letters.redrive(id).join().outcome()).isEqualTo(RedriveResult.Outcome.FAILED);
+		assertThatIllegalStateException().isThrownBy(() -> letters.redriveAll(DeadLetterFilter.ALL, 1));
+		assertThat(letters.lastRedrives(List.of(id))).isEmpty();
+		this.leader.operator.post(LETTERS, "{'action': 'redrive'}").expect(202);
+	}
+
+}

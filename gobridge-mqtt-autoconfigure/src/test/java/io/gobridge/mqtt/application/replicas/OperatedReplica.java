@@ -1,0 +1,203 @@
+package io.gobridge.mqtt.application.replicas;
+
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
+
+import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.route.MqttRoute;
+import io.gobridge.mqtt.session.SessionState;
+
+import org.springframework.boot.Banner;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.tomcat.autoconfigure.actuate.web.server.TomcatReactiveManagementContextAutoConfiguration;
+import org.springframework.boot.tomcat.autoconfigure.reactive.TomcatReactiveWebServerAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.security.config.Customizer;
+import org.springframework.security.config.annotation.web.builders.HttpSecurity;
+import org.springframework.security.config.annotation.web.configurers.CsrfConfigurer;
+import org.springframework.security.config.web.server.ServerHttpSecurity;
+import org.springframework.security.core.userdetails.MapReactiveUserDetailsService;
+import org.springframework.security.core.userdetails.User;
+import org.springframework.security.core.userdetails.UserDetails;
+import org.springframework.security.provisioning.InMemoryUserDetailsManager;
+import org.springframework.security.web.SecurityFilterChain;
+import org.springframework.security.web.server.SecurityWebFilterChain;
+
+import static org.awaitility.Awaitility.await;
+
+/** A replica with both endpoints behind a login. Only an operator sees values. */
+final class OperatedReplica implements AutoCloseable {
+
+	final DatabaseLink link;
+
+	final Routes routes;
+
+	final Operator operator;
+
+	final Operator viewer;
+
+	private final ConfigurableApplicationContext context;
+
+	/** Starts it in this JVM. */
+	OperatedReplica(String broker, DataSource database, Path directory, String... properties) {
+		this.link = new DatabaseLink(database);
+		this.context = application()
+			.initializers((GenericApplicationContext beans) -> beans.registerBean(DataSource.class, () -> this.link))
+			.properties("gobridge.mqtt.url=" + broker, "gobridge.mqtt.store.path=" + directory)
+			.registerShutdownHook(false)
+			.run(Stream.of(properties).map((property) -> "--" + property).toArray(String[]::new));
+		this.routes = this.context.getBean(Routes.class);
+		this.operator = new Operator(port(this.context), "operator");
+		this.viewer = new Operator(port(this.context), "viewer");
+	}
+
+	/** Runs it as a process, which prints its port. */
+	public static void main(String... arguments) throws Exception {
+		PrintStream answers = System.out;
+		System.setOut(System.err);
+		answers.println(port(application().run(arguments)));
+		// Until the test has ended.
+		System.in.read();
+		Runtime.getRuntime().halt(1);
+	}
+
+	private static int port(ConfigurableApplicationContext context) {
+		return context.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
+	}
+
+	private static SpringApplicationBuilder application() {
+		return new SpringApplicationBuilder(Application.class, Routes.class, ServletLogin.class, ReactiveLogin.class)
+			.bannerMode(Banner.Mode.OFF)
+			.properties("gobridge.mqtt.preset=replicated", "spring.application.name=fleet", "server.port=0",
+					"server.address=127.0.0.1", "server.shutdown=immediate", "gobridge.mqtt.keep-jvm-alive=never",
+					"gobridge.mqtt.route.retry.max-retries=0", "recipe.modules=security",
+					"management.endpoints.web.exposure.include=mqtt,mqttdeadletters",
+					"management.endpoint.mqtt.show-values=when-authorized", "management.endpoint.mqtt.roles=OPERATOR",
+					"management.endpoint.mqttdeadletters.show-values=when-authorized",
+					"management.endpoint.mqttdeadletters.roles=OPERATOR");
+	}
+
+	SessionEngine session(String name) {
+		return this.context.getBean(SessionEngines.class).get(name);
+	}
+
+	<T> T bean(Class<T> type) {
+		return this.context.getBean(type);
+	}
+
+	OperatedReplica awaitState(String session, SessionState state) {
+		await(session + " to be " + state).until(() -> session(session).session().state() == state);
+		return this;
+	}
+
+	@Override
+	public void close() {
+		this.routes.hang.complete(null);
+		this.context.close();
+	}
+
+	private static UserDetails[] users() {
+		return Stream.of("operator", "viewer")
+			.map((name) -> User.withUsername(name)
+				.password("{noop}" + Operator.PASSWORD)
+				.roles(name.toUpperCase(Locale.ROOT))
+				.build())
+			.toArray(UserDetails[]::new);
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@EnableAutoConfiguration(exclude = { TomcatReactiveWebServerAutoConfiguration.class,
+			TomcatReactiveManagementContextAutoConfiguration.class })
+	static class Application {
+
+		@Bean
+		@ConditionalOnProperty("gobridge.mqtt.sessions.second.url")
+		SecondRoute secondRoute(Routes routes) {
+			return new SecondRoute(routes);
+		}
+
+	}
+
+	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
+	static class ServletLogin {
+
+		@Bean
+		SecurityFilterChain chain(HttpSecurity http) {
+			return http.authorizeHttpRequests((requests) -> requests.anyRequest().authenticated())
+				.httpBasic(Customizer.withDefaults())
+				.csrf(CsrfConfigurer::disable)
+				.build();
+		}
+
+		@Bean
+		InMemoryUserDetailsManager accounts() {
+			return new InMemoryUserDetailsManager(users());
+		}
+
+	}
+
+	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
+	static class ReactiveLogin {
+
+		@Bean
+		SecurityWebFilterChain chain(ServerHttpSecurity http) {
+			return http.authorizeExchange((exchanges) -> exchanges.anyExchange().authenticated())
+				.httpBasic(Customizer.withDefaults())
+				.csrf(ServerHttpSecurity.CsrfSpec::disable)
+				.build();
+		}
+
+		@Bean
+		MapReactiveUserDetailsService accounts() {
+			return new MapReactiveUserDetailsService(users());
+		}
+
+	}
+
+	/** A reading that begins with "bad" fails until it is fixed, and "hang" hangs. */
+	static class Routes {
+
+		final List<String> handled = new CopyOnWriteArrayList<>();
+
+		final CompletableFuture<Void> hang = new CompletableFuture<>();
+
+		volatile boolean fixed;
+
+		@MqttRoute(id = "readings", topic = "readings/+")
+		void store(String reading) {
+			if (reading.startsWith("hang")) {
+				System.err.println("The handler has " + reading);
+				this.hang.join();
+			}
+			if (reading.startsWith("bad") && !this.fixed) {
+				throw new IllegalArgumentException(reading);
+			}
+			this.handled.add(reading);
+		}
+
+	}
+
+	record SecondRoute(Routes routes) {
+
+		@MqttRoute(id = "alarms", topic = "alarms/+", session = "second")
+		void store(String alarm) {
+			this.routes.store(alarm);
+		}
+
+	}
+
+}
