@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.TopicVariable;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.context.annotation.Profile;
 import org.springframework.http.HttpStatus;
@@ -64,20 +65,23 @@ class FleetController {
 		return ResponseEntity.status(HttpStatus.CONFLICT).build();
 	}
 
-	private List<Replica> replicas() {
+	List<Replica> replicas() {
 		return this.processes.all()
 			.entrySet()
 			.stream()
-			.map((entry) -> new Replica(entry.getKey(), entry.getValue().pid(),
-					state(entry.getKey(), entry.getValue())))
+			.map((entry) -> replica(entry.getKey(), entry.getValue()))
 			.toList();
 	}
 
-	private State state(String name, Process process) {
+	private Replica replica(String name, Process process) {
+		Heard last = this.heard.get(name);
+		return new Replica(name, process.pid(), (last != null) ? last.beat().port() : 0, state(process, last));
+	}
+
+	private static State state(Process process, @Nullable Heard last) {
 		if (!process.isAlive()) {
 			return State.KILLED;
 		}
-		Heard last = this.heard.get(name);
 		if (last == null || last.beat().pid() != process.pid()) {
 			return State.STARTS;
 		}
@@ -107,9 +111,10 @@ class FleetController {
 	 *
 	 * @param name its name, which its replacement has too
 	 * @param pid its process
+	 * @param port that of its web server, while it leads or stands by
 	 * @param state what it does
 	 */
-	record Replica(String name, long pid, State state) {
+	record Replica(String name, long pid, int port, State state) {
 
 	}
 

@@ -8,10 +8,7 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Profile;
 import org.springframework.stereotype.Component;
 
-/**
- * What each replica handles: all messages of one topic while it leads, and its share of
- * the messages of another.
- */
+/** What each replica handles while it leads. */
 @Component
 @Profile("replica")
 class FleetRoutes {
@@ -34,9 +31,25 @@ class FleetRoutes {
 		this.messages.insert(REPLICATED, this.replica, numbers);
 	}
 
-	@MqttRoute(id = "shared", topic = SHARED, session = "shared", group = "fleet", batchSize = "100")
-	void shared(List<Long> numbers) {
-		this.messages.insert(SHARED, this.replica, numbers);
+	/** What each process handles of a shared subscription. */
+	@Component
+	@Profile("member")
+	static class Member {
+
+		private final Messages messages;
+
+		private final String replica;
+
+		Member(Messages messages, @Value("${fleet.replica}") String replica) {
+			this.messages = messages;
+			this.replica = replica;
+		}
+
+		@MqttRoute(id = "shared", topic = SHARED, group = "fleet", batchSize = "100")
+		void shared(List<Long> numbers) {
+			this.messages.insert(SHARED, this.replica, numbers);
+		}
+
 	}
 
 }

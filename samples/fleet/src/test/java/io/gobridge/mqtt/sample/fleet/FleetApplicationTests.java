@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.sample.fleet;
 
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 
@@ -8,7 +9,9 @@ import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatus;
+import org.springframework.http.RequestEntity;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.ActiveProfiles;
 
@@ -19,7 +22,7 @@ import static org.awaitility.Awaitility.await;
 @SpringBootTest(properties = { "fleet.replicas=0", "fleet.replica=alone", "spring.main.web-application-type=servlet",
 		"gobridge.mqtt.session.mode=persistent", "gobridge.mqtt.url=mqtt://127.0.0.1" })
 @EmbeddedMqttBroker
-@ActiveProfiles({ "plant", "replica" })
+@ActiveProfiles({ "plant", "replica", "member" })
 @DirtiesContext
 class FleetApplicationTests {
 
@@ -33,6 +36,12 @@ class FleetApplicationTests {
 	@Test
 	void withoutALeaderNothingIsKilled(@Autowired FleetController controller) {
 		assertThat(controller.killLeader().getStatusCode()).isEqualTo(HttpStatus.CONFLICT);
+	}
+
+	@Test
+	void withoutAReplicaTheConsoleIsUnavailable(@Autowired Balancer balancer) {
+		RequestEntity<byte[]> request = new RequestEntity<>(HttpMethod.GET, URI.create("/actuator/mqttconsole"));
+		assertThat(balancer.forward(request, HttpMethod.GET).getStatusCode()).isEqualTo(HttpStatus.SERVICE_UNAVAILABLE);
 	}
 
 	@Test
