@@ -34,7 +34,10 @@ record LeaderAnswer(int status, String json, @Nullable WebEndpointResponse<Objec
 
 	static final String UNKNOWN = "UNKNOWN";
 
-	/** In seconds: as long as a dead leader's lease lasts. */
+	/**
+	 * In seconds: as long as a dead leader's lease lasts. Only with {@link #NOT_RUN},
+	 * since some clients repeat such a request by themselves.
+	 */
 	private static final String RETRY_AFTER = "3";
 
 	private static final JsonMapper JSON = JsonMapper.shared();
@@ -114,8 +117,9 @@ record LeaderAnswer(int status, String json, @Nullable WebEndpointResponse<Objec
 		return body().path("message").asString("The leader has answered with status " + this.status);
 	}
 
-	boolean isUnavailable() {
-		return this.status == WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE;
+	boolean has(String outcome) {
+		return this.status == WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE
+				&& outcome.equals(body().path(OUTCOME).asString());
 	}
 
 	/** The leader's own text, so that no converter of this replica changes it. */
@@ -125,7 +129,7 @@ record LeaderAnswer(int status, String json, @Nullable WebEndpointResponse<Objec
 		}
 		return this.json.isEmpty() ? new WebEndpointResponse<>(this.status)
 				: EndpointHeaders.respond(this.status, MimeTypeUtils.APPLICATION_JSON,
-						isUnavailable() ? Map.of("Retry-After", RETRY_AFTER) : Map.of(), this.json);
+						has(NOT_RUN) ? Map.of("Retry-After", RETRY_AFTER) : Map.of(), this.json);
 	}
 
 }

@@ -110,10 +110,9 @@ public final class LeaderForwarding implements OperationInvokerAdvisor, SmartIni
 		LeaderRequest forwardable = (security instanceof LeaderRequest.Remote) ? null : request;
 		boolean read = request.type() == OperationType.READ;
 		if (!MQTT.equals(request.endpoint()) && !read && request.selectors() == 0) {
-			return (forwardable == null) ? this.runs.get().acted(request, invoker.invoke(context)).toResponse()
-					: this.runs.get()
-						.act(request, (part) -> (part.type() == OperationType.READ) ? run(part) : invoker
-							.invoke(new InvocationContext(security, new LinkedHashMap<>(part.arguments()))));
+			return this.runs.get()
+				.act(request, forwardable == null, (part) -> (part.type() == OperationType.READ) ? run(part)
+						: invoker.invoke(new InvocationContext(security, new LinkedHashMap<>(part.arguments()))));
 		}
 		Object result = invoker.invoke(context);
 		if (forwardable != null && result instanceof WebEndpointResponse<?> response

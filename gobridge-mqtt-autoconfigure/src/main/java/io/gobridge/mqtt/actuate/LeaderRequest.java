@@ -20,10 +20,10 @@ import org.springframework.util.StringUtils;
  * @param selectors how many segments the path has after the endpoint's
  * @param hasBody whether it is the variant of a write that takes fields
  * @param arguments only the operation's own: a request may also have an access token
- * @param run the same for all parts of a divided bulk run
+ * @param partOf the divided bulk run that it starts a part of
  */
 record LeaderRequest(int format, String endpoint, OperationType type, int selectors, boolean hasBody,
-		Map<String, String> arguments, Caller caller, @Nullable String run) {
+		Map<String, String> arguments, Caller caller, RunParts.@Nullable Whole partOf) {
 
 	static final int FORMAT = 1;
 
@@ -40,9 +40,9 @@ record LeaderRequest(int format, String endpoint, OperationType type, int select
 	}
 
 	/** One part of a divided bulk run. */
-	LeaderRequest part(String run, int rate) {
+	LeaderRequest part(RunParts.Whole run, long rate) {
 		Map<String, String> fields = new LinkedHashMap<>(this.arguments);
-		fields.put("rate", Integer.toString(rate));
+		fields.put("rate", Long.toString(rate));
 		return new LeaderRequest(this.format, this.endpoint, this.type, this.selectors, this.hasBody, fields,
 				this.caller, run);
 	}

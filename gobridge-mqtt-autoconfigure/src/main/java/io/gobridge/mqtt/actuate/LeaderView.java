@@ -100,7 +100,8 @@ final class LeaderView {
 		List<MqttSessionParts> replicated = this.leaders.replicated();
 		view.put("answeredBy", Leaders.replica(replicated.get(0)).name());
 		return (this.problem != null)
-				? LeaderAnswer.of(WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE, view.put("message", this.problem))
+				? LeaderAnswer.of(WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE,
+						view.put("message", this.problem).put(LeaderAnswer.OUTCOME, LeaderAnswer.NOT_RUN))
 				: LeaderAnswer.of(WebEndpointResponse.STATUS_OK, view);
 	}
 

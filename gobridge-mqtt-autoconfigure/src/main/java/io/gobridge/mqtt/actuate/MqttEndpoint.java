@@ -286,6 +286,11 @@ public final class MqttEndpoint {
 		if (parts == null) {
 			return Responses.notFound();
 		}
+		// No listed address has credentials, and they must not be stored for the leader.
+		if (parts.isLedElsewhere() && broker != null
+				&& broker.replace("//…@", "").replace("?…", "").matches("(?s).*[@?].*")) {
+			return Responses.badRequest("Nothing was done. Give 'broker' as 'retired' lists it, without credentials");
+		}
 		if ("purge".equals(action) && this.retirements != null) {
 			return new PurgeOperation(parts, this.retirements).run(confirm, broker,
 					Boolean.TRUE.equals(discardMessages));

@@ -23,13 +23,14 @@ import org.springframework.boot.actuate.endpoint.invoke.OperationInvokerAdvisor;
 import org.springframework.boot.actuate.endpoint.invoke.OperationParameter;
 import org.springframework.boot.actuate.endpoint.invoke.OperationParameters;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.core.Ordered;
 
 /**
  * Logs who has asked for each write operation of the endpoints, what it selected, and how
  * many messages that were. An operation cannot do that itself: one that asks for its
  * caller refuses requests without a body.
  */
-public final class OperationLog implements OperationInvokerAdvisor {
+public final class OperationLog implements OperationInvokerAdvisor, Ordered {
 
 	private static final Logger logger = LoggerFactory.getLogger(OperationLog.class);
 
@@ -41,6 +42,12 @@ public final class OperationLog implements OperationInvokerAdvisor {
 
 	/** Where the responses have their count; a discard has a backlog too. */
 	private static final List<String> COUNTS = List.of("count", "total", "backlog");
+
+	/** Around {@link LeaderForwarding}, and before an adapter changes the response. */
+	@Override
+	public int getOrder() {
+		return Ordered.HIGHEST_PRECEDENCE + 1;
+	}
 
 	@Override
 	public OperationInvoker apply(EndpointId id, OperationType type, OperationParameters parameters,

@@ -28,10 +28,6 @@ record PurgeOperation(MqttSessionParts parts, Retirements retirements) {
 	private static final Logger logger = LoggerFactory.getLogger(PurgeOperation.class);
 
 	WebEndpointResponse<Object> run(@Nullable String confirm, @Nullable String broker, boolean discard) {
-		// No listed address has credentials, and they must not be stored for the leader.
-		if (this.parts.isLedElsewhere() && broker != null && !broker.equals(BrokerAddress.shown(broker))) {
-			return Responses.badRequest("Nothing was done. Give 'broker' as 'retired' lists it, without credentials");
-		}
 		return Responses.withStore(this.parts, () -> perform(confirm, broker, discard));
 	}
 

@@ -1,15 +1,16 @@
 package io.gobridge.mqtt.actuate;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Function;
 
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 import io.gobridge.mqtt.deadletter.StoredDeadLetters;
@@ -24,16 +25,17 @@ final class ReplicatedRuns {
 
 	private static final String RUN = MqttDeadLettersEndpoint.RUN;
 
-	private final Leaders leaders;
+	private static final String DELETE = "delete";
 
-	private final RunParts parts;
+	private static final String STOP = "stop";
+
+	private final Leaders leaders;
 
 	/** The last part of a divided run that began here. */
 	private volatile @Nullable JsonNode ownPart;
 
 	ReplicatedRuns(Leaders leaders) {
 		this.leaders = leaders;
-		this.parts = new RunParts(leaders.mapper());
 	}
 
 	/**
@@ -47,134 +49,158 @@ final class ReplicatedRuns {
 			return result;
 		}
 		Map<Object, @Nullable Object> body = new LinkedHashMap<>(own);
-		List<JsonNode> runs = new ArrayList<>(List.of(marked(here(own.get(RUN)).body())));
-		for (MqttSessionParts other : this.leaders.others()) {
-			LeaderAnswer answer = (request != null) ? askForRun(other, request) : null;
-			if (answer != null && answer.status() != WebEndpointResponse.STATUS_OK) {
-				if (required) {
+		JsonNode run = marked(here(own.get(RUN)).body());
+		if (request != null) {
+			List<JsonNode> runs = new ArrayList<>(List.of(run));
+			for (LeaderAnswer answer : askForRuns(request)) {
+				if (answer.status() == WebEndpointResponse.STATUS_OK) {
+					runs.add(answer.body().path(RUN));
+				}
+				else if (required) {
 					return answer.toResponse();
 				}
-				body.put("runProblem", answer.message());
+				else {
+					body.put("runProblem", answer.message());
+				}
 			}
-			else if (answer != null) {
-				runs.add(answer.body().path(RUN));
-			}
+			run = RunParts.join(runs);
 		}
-		JsonNode run = this.parts.join(runs);
-		body.put(RUN, (run != null) ? this.leaders.mapper().treeToValue(run, Object.class) : null);
+		body.put(RUN, run.isObject() ? plain(run) : null);
 		return new WebEndpointResponse<>(body);
 	}
 
-	private LeaderAnswer askForRun(MqttSessionParts other, LeaderRequest request) {
-		return this.leaders.ask(other, request.read(1, Map.of("id", RUN)));
+	private List<LeaderAnswer> askForRuns(LeaderRequest request) {
+		return this.leaders.others().stream().map((other) -> this.leaders.ask(other, progress(request))).toList();
+	}
+
+	private static LeaderRequest progress(LeaderRequest request) {
+		return request.read(1, Map.of("id", RUN));
 	}
 
 	private LeaderAnswer here(@Nullable Object result) {
 		return LeaderAnswer.of(result, this.leaders.mapper());
 	}
 
-	/** Adds its id to this replica's run, if that is a part. */
-	private JsonNode marked(JsonNode run) {
-		JsonNode part = this.ownPart;
-		return (part != null && run instanceof ObjectNode own && part.path("startedAt").equals(run.path("startedAt")))
-				? own.set(RunParts.ID, part.path(RunParts.ID)) : run;
+	private Object plain(JsonNode run) {
+		return this.leaders.mapper().treeToValue(run, Object.class);
 	}
 
-	/** Takes the response with which this replica has started or stopped its run. */
-	LeaderAnswer acted(LeaderRequest request, @Nullable Object result) {
-		LeaderAnswer answer = here(result);
+	/** Says so if this replica's run is a part. */
+	private JsonNode marked(JsonNode run) {
+		JsonNode part = this.ownPart;
+		return (part != null && run instanceof ObjectNode own && RunParts.isSame(part, run))
+				? own.set(RunParts.PART_OF, part.path(RunParts.PART_OF)) : run;
+	}
+
+	/**
+	 * Starts or stops a run.
+	 * @param forwarded whether a standby has asked, for this replica alone
+	 * @param here runs a request on this replica
+	 */
+	@Nullable Object act(LeaderRequest request, boolean forwarded, Function<LeaderRequest, @Nullable Object> here) {
+		String action = request.arguments().getOrDefault("action", "");
+		Function<LeaderRequest, LeaderAnswer> own = (part) -> actHere(part, here);
+		boolean alone = forwarded || this.leaders.others().isEmpty()
+				|| !List.of("redrive", DELETE, STOP).contains(action);
+		LeaderAnswer answer = alone ? own.apply(request) : actOnLeaders(request, action, own);
+		// As a map, in which the log finds the count.
+		return (answer.json().isEmpty() || answer.has(LeaderAnswer.NOT_RUN)) ? answer.toResponse()
+				: new WebEndpointResponse<>(plain(answer.body()), answer.status());
+	}
+
+	private LeaderAnswer actHere(LeaderRequest request, Function<LeaderRequest, @Nullable Object> here) {
+		JsonNode whole = JsonMapper.shared().valueToTree(request.partOf());
+		JsonNode last = this.ownPart;
+		// During a takeover, one replica may be asked as the leader of two sessions.
+		if (last != null && last.path(RunParts.PART_OF).equals(whole)) {
+			return here(Responses.conflict("A leader has changed. Start the run again when this part has ended"));
+		}
+		LeaderAnswer answer = here(here.apply(request));
 		if (answer.status() != Responses.ACCEPTED) {
 			return answer;
 		}
-		if (request.run() != null) {
-			this.ownPart = ((ObjectNode) answer.body()).put(RunParts.ID, request.run());
+		if (request.partOf() != null) {
+			this.ownPart = ((ObjectNode) answer.body()).set(RunParts.PART_OF, whole);
 		}
 		return LeaderAnswer.of(answer.status(), marked(answer.body()));
 	}
 
-	/**
-	 * Starts or stops the run of the service.
-	 * @param here runs a request on this replica
-	 */
-	@Nullable Object act(LeaderRequest request, Function<LeaderRequest, @Nullable Object> here) {
-		String action = request.arguments().getOrDefault("action", "");
-		List<MqttSessionParts> others = this.leaders.others();
-		if (others.isEmpty() || !List.of("redrive", "delete", "stop").contains(action)) {
-			return here.apply(request);
-		}
-		Function<LeaderRequest, LeaderAnswer> own = (part) -> acted(part, here.apply(part));
+	private LeaderAnswer actOnLeaders(LeaderRequest request, String action, Function<LeaderRequest, LeaderAnswer> own) {
 		List<Function<LeaderRequest, LeaderAnswer>> runners = new ArrayList<>();
-		if ("stop".equals(action) || hasOwnShare()) {
+		if (STOP.equals(action) || !this.leaders.replicated().stream().allMatch(MqttSessionParts::isLedElsewhere)) {
 			runners.add(own);
 		}
-		others.forEach((other) -> runners.add(leaderOf(other)));
-		if ("stop".equals(action)) {
-			return onAll(runners, request).toResponse();
+		this.leaders.others().forEach((other) -> runners.add(leaderOf(other)));
+		if (STOP.equals(action)) {
+			return onAll(runners, request);
 		}
-		if (runners.size() > 1 && isRunning(request, here)) {
-			return Responses.conflict(StoredDeadLetters.RUN_UNDER_WAY);
+		List<LeaderAnswer> runs = new ArrayList<>((runners.size() > 1) ? askForRuns(request) : List.of());
+		runs.add(own.apply(progress(request)));
+		if (runs.stream().anyMatch((answer) -> RunParts.isRunning(answer.body().path(RUN)))) {
+			return here(Responses.conflict(StoredDeadLetters.RUN_UNDER_WAY));
+		}
+		MqttSessionParts named = this.leaders.find(request.arguments().get("session"));
+		MqttSessionParts local = (named == null) ? onlyHere() : null;
+		Function<LeaderRequest, LeaderAnswer> one = (named == null && local == null) ? runners.get(0)
+				: (named != null && named.isLedElsewhere()) ? leaderOf(named) : own;
+		if (DELETE.equals(action)) {
+			LeaderAnswer answer = one.apply(request);
+			// A standby can delete too, but only it can then show and stop the run.
+			return answer.has(LeaderAnswer.NOT_RUN) ? own.apply(request) : answer;
+		}
+		if (local != null) {
+			return here(Responses.conflict("Only this instance can redrive its dead letters of session '" + local.name()
+					+ "', and only another replica some others. Give the 'session'"));
 		}
 		// A target may be in any session.
-		MqttSessionParts named = request.arguments().containsKey("targetRoute") ? null
-				: this.leaders.find(request.arguments().get("session"));
-		Function<LeaderRequest, LeaderAnswer> first = (named == null) ? runners.get(0)
-				: named.isLedElsewhere() ? leaderOf(named) : own;
-		if ("delete".equals(action)) {
-			LeaderAnswer answer = first.apply(request);
-			// A standby can delete too, but only it can then show and stop the run.
-			boolean notRun = LeaderAnswer.NOT_RUN.equals(answer.body().path(LeaderAnswer.OUTCOME).asString());
-			return (notRun ? own.apply(request) : answer).toResponse();
+		if (named != null && (named.replica() == null || !request.arguments().containsKey("targetRoute"))) {
+			return one.apply(request);
 		}
-		return ((named != null || runners.size() == 1) ? first.apply(request) : divide(runners, request)).toResponse();
+		return runs.stream()
+			.filter((answer) -> answer.status() != WebEndpointResponse.STATUS_OK)
+			.findFirst()
+			.orElseGet(() -> divide(runners, request));
 	}
 
 	private Function<LeaderRequest, LeaderAnswer> leaderOf(MqttSessionParts session) {
 		return (request) -> this.leaders.ask(session, request);
 	}
 
-	/** Whether there may be dead letters that no other replica can redrive. */
-	private boolean hasOwnShare() {
+	/**
+	 * A session whose dead letters the leaders cannot see or redrive, if there is one.
+	 */
+	private @Nullable MqttSessionParts onlyHere() {
 		List<MqttSessionParts> replicated = this.leaders.replicated();
-		return this.leaders.sessions().stream().anyMatch((parts) -> {
+		return this.leaders.sessions().stream().filter((parts) -> {
 			DeadLetterLevel store = parts.deadLetters();
-			return parts.hasLeader() ? parts.session().snapshot().isLeader() : store != null && !store.isTopic()
-					&& replicated.stream().noneMatch((other) -> store.hasStoreOf(other.deadLetters()));
-		});
-	}
-
-	private boolean isRunning(LeaderRequest request, Function<LeaderRequest, @Nullable Object> here) {
-		return this.leaders.others()
-			.stream()
-			.anyMatch((other) -> RunParts.isRunning(askForRun(other, request).body().get(RUN)))
-				|| RunParts.isRunning(here(here.apply(request.read(1, Map.of("id", RUN)))).body().get(RUN));
+			return parts.replica() == null && store != null && !store.isTopic() && (parts.hasLeader()
+					|| replicated.stream().noneMatch((other) -> store.hasStoreOf(other.deadLetters())));
+		}).findFirst().orElse(null);
 	}
 
 	private LeaderAnswer divide(List<Function<LeaderRequest, LeaderAnswer>> runners, LeaderRequest request) {
-		String rate = Objects.requireNonNullElse(request.arguments().get("rate"),
-				Integer.toString(MqttDeadLettersEndpoint.REDRIVEN_A_SECOND));
+		String rate = request.arguments().getOrDefault("rate", "" + MqttDeadLettersEndpoint.REDRIVEN_A_SECOND).strip();
 		// The operation words the refusal of an invalid rate.
-		return rate.strip().matches("[1-9]\\d{0,8}")
-				? onAll(runners,
-						request.part(UUID.randomUUID().toString(),
-								Math.max(1, Integer.parseInt(rate.strip()) / runners.size())))
-				: runners.get(0).apply(request);
+		if (runners.size() == 1 || !rate.matches("\\+?0*[1-9]\\d{0,9}")) {
+			return runners.get(0).apply(request);
+		}
+		return onAll(runners, request.part(new RunParts.Whole(UUID.randomUUID().toString(), runners.size()),
+				Math.max(1, Long.parseLong(rate) / runners.size())));
 	}
 
-	/** A replica that has no run to stop, or no dead letter of its own, is no failure. */
+	/** A replica that has no run to stop is no failure. */
 	private LeaderAnswer onAll(List<Function<LeaderRequest, LeaderAnswer>> runners, LeaderRequest request) {
 		List<LeaderAnswer> answers = runners.stream().map((runner) -> runner.apply(request)).toList();
-		JsonNode run = this.parts.join(
+		JsonNode run = RunParts.join(
 				answers.stream().filter((one) -> one.status() == Responses.ACCEPTED).map(LeaderAnswer::body).toList());
-		LeaderAnswer failure = answers.stream()
-			.filter((one) -> !List.of(Responses.ACCEPTED, Responses.CONFLICT, WebEndpointResponse.STATUS_NOT_FOUND)
-				.contains(one.status()))
-			.findFirst()
-			.orElse(null);
-		if (run == null) {
-			return Objects.requireNonNullElse(failure, answers.get(0));
-		}
-		return (failure == null) ? LeaderAnswer.of(Responses.ACCEPTED, run) : LeaderAnswer
-			.unavailable("Some replicas have accepted the request, but not all. " + failure.message(), true);
+		return answers.stream()
+			.filter((one) -> one.status() != Responses.ACCEPTED && one.status() != WebEndpointResponse.STATUS_NOT_FOUND)
+			.max(Comparator.comparing((one) -> one.has(LeaderAnswer.UNKNOWN)))
+			.map((failure) -> run.isObject()
+					? LeaderAnswer
+						.unavailable("Some replicas have accepted the request, but not all. " + failure.message(), true)
+					: failure)
+			.orElseGet(() -> run.isObject() ? LeaderAnswer.of(Responses.ACCEPTED, run) : answers.get(0));
 	}
 
 }

@@ -1,44 +1,57 @@
 package io.gobridge.mqtt.actuate;
 
-import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/**
- * Makes one description of the latest bulk runs of several replicas.
- *
- * @param mapper has written their times
- */
-record RunParts(JsonMapper mapper) {
+/** Makes one description of the latest bulk runs of several replicas. */
+final class RunParts {
 
-	/** The field that the parts of a divided run have in common. */
-	static final String ID = "id";
+	/** The field in which a part names its {@link Whole}. */
+	static final String PART_OF = "partOf";
 
 	private static final String STATE = "state";
+
+	private static final String STARTED_AT = "startedAt";
 
 	/** The first that any part has is that of the whole. */
 	private static final List<String> STATES = List.of("RUNNING", "FAILED", "STOPPED", "COMPLETED");
 
-	static boolean isRunning(@Nullable JsonNode run) {
-		return run != null && STATES.get(0).equals(run.path(STATE).asString());
+	private RunParts() {
 	}
 
-	/** Returns the run that is under way or else the newest, or {@code null}. */
-	@Nullable JsonNode join(List<JsonNode> runs) {
+	static boolean isRunning(JsonNode run) {
+		return STATES.get(0).equals(run.path(STATE).asString());
+	}
+
+	/** Whether two descriptions are of one run on one replica. */
+	static boolean isSame(JsonNode one, JsonNode other) {
+		return one.path(STARTED_AT).equals(other.path(STARTED_AT));
+	}
+
+	/**
+	 * Returns the run that is under way or else the newest; no object if there is none.
+	 */
+	static JsonNode join(List<JsonNode> runs) {
 		JsonNode latest = runs.stream()
 			.filter(JsonNode::isObject)
-			.max(Comparator.<JsonNode, Boolean>comparing(RunParts::isRunning).thenComparing(by("startedAt")))
-			.orElse(null);
-		if (latest == null || !latest.has(ID)) {
+			.max(Comparator.comparing(RunParts::isRunning).thenComparing(by(STARTED_AT)))
+			.orElse(MissingNode.getInstance());
+		if (!latest.has(PART_OF)) {
 			return latest;
 		}
-		List<JsonNode> parts = runs.stream().filter((run) -> run.path(ID).equals(latest.path(ID))).toList();
-		ObjectNode whole = (ObjectNode) latest.deepCopy();
+		List<JsonNode> parts = new ArrayList<>();
+		for (JsonNode run : runs) {
+			if (run.path(PART_OF).equals(latest.path(PART_OF))
+					&& parts.stream().noneMatch((part) -> isSame(part, run))) {
+				parts.add(run);
+			}
+		}
+		ObjectNode whole = ((ObjectNode) latest.deepCopy()).without(PART_OF);
 		for (String count : List.of("rate", "total", "succeeded", "failed")) {
 			whole.put(count, parts.stream().mapToLong((part) -> part.path(count).asLong(0)).sum());
 		}
@@ -46,19 +59,28 @@ record RunParts(JsonMapper mapper) {
 			take(whole, text, parts, Comparator.comparing((part) -> !part.hasNonNull(text)));
 		}
 		take(whole, STATE, parts, Comparator.comparing((part) -> STATES.indexOf(part.path(STATE).asString())));
-		take(whole, "startedAt", parts, by("startedAt"));
+		take(whole, STARTED_AT, parts, by(STARTED_AT));
 		if (!isRunning(whole)) {
 			take(whole, "endedAt", parts, by("endedAt").reversed());
+		}
+		if (parts.size() < latest.path(PART_OF).path("parts").asInt()) {
+			whole.put(STATE, isRunning(whole) ? STATES.get(0) : "STOPPED")
+				.put("message", "The part of one leader is missing here, and may not have been completed");
 		}
 		return whole;
 	}
 
-	private Comparator<JsonNode> by(String time) {
-		return Comparator.comparing((run) -> this.mapper.treeToValue(run.path(time), Instant.class));
+	/** As text, since the application's mapper may be unable to read its own times. */
+	private static Comparator<JsonNode> by(String time) {
+		return Comparator.comparing((run) -> run.path(time).toString());
 	}
 
 	private static void take(ObjectNode whole, String field, List<JsonNode> parts, Comparator<JsonNode> order) {
 		parts.stream().min(order).ifPresent((first) -> whole.set(field, first.get(field)));
+	}
+
+	/** A run that several leaders divide between them. */
+	record Whole(String id, int parts) {
 	}
 
 }

@@ -3,7 +3,9 @@ package io.gobridge.mqtt.deadletter;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -49,7 +51,7 @@ final class DeadLetterRedriver {
 	DeadLetterRedriver(Map<String, Redrive> redrives, Function<String, Map<String, String>> routes, Executor threads,
 			InstantSource clock) {
 		this.routes = routes;
-		this.redrives = Map.copyOf(redrives);
+		this.redrives = new TreeMap<>(redrives);
 		this.threads = threads;
 		this.clock = clock;
 	}
@@ -110,6 +112,26 @@ final class DeadLetterRedriver {
 
 	boolean hasRole(Role role) {
 		return this.redrives.values().stream().anyMatch((redrive) -> redrive.role() == role);
+	}
+
+	/**
+	 * Whether this replica's run needs no hold on the stores, since its leases keep
+	 * others away. The leader of the first session takes what belongs to no leader.
+	 * @param selected the only session of the run, if it names one
+	 */
+	boolean takesOnlyOwnSessions(@Nullable String selected) {
+		Redrive only = (selected != null) ? this.redrives.get(configuredSession(selected)) : null;
+		return hasRole(Role.LEADER) && (only == null || isReplica(only.role()))
+				&& this.redrives.values()
+					.stream()
+					.map(Redrive::role)
+					.filter(DeadLetterRedriver::isReplica)
+					.findFirst()
+					.equals(Optional.of(Role.FOLLOWER));
+	}
+
+	private static boolean isReplica(Role role) {
+		return role == Role.LEADER || role == Role.FOLLOWER;
 	}
 
 	/**

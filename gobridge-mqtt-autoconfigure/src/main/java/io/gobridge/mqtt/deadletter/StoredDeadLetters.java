@@ -218,7 +218,7 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 			if (isRunning()) {
 				throw new IllegalStateException(RUN_UNDER_WAY);
 			}
-			admit(run, action == Action.REDRIVE, targetRoute);
+			admit(run, action == Action.REDRIVE, query.filter().session(), targetRoute);
 			this.run = run;
 			logger.info("{} the selected dead letters, {} in all. The console and the endpoint mqttdeadletters "
 					+ "show the progress, and can stop it", verb(action), run.progress().total());
@@ -231,18 +231,19 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 	}
 
 	/** Holds the stores for a run, and leaves out what only another instance can do. */
-	private void admit(BulkRun run, boolean redrives, @Nullable String targetRoute) {
+	private void admit(BulkRun run, boolean redrives, @Nullable String session, @Nullable String targetRoute) {
 		boolean divided = redrives && (this.redriver.hasRole(Role.FOLLOWER) || this.redriver.hasRole(Role.STANDBY));
-		boolean holds = this.catalog.hold();
+		boolean holds = !divided || !this.redriver.takesOnlyOwnSessions(session);
 		boolean admitted = false;
 		try {
-			// The leader of another session may hold them for its part of the same run.
-			if (!holds && !(divided && this.redriver.hasRole(Role.LEADER))) {
+			if (holds && !this.catalog.hold()) {
 				throw new IllegalStateException("The store is held for a run: another instance has one, or a process "
 						+ "ended during one, perhaps this application before its restart. Ask again in 15 s. "
 						+ "If that is refused too, the run is alive: wait for its end, or stop it there");
 			}
-			if (divided && !run.restrictTo(this.redriver.share(targetRoute, holds), holds)) {
+			// The share of one of several leaders may well be empty.
+			if (divided && !run.restrictTo(this.redriver.share(targetRoute, holds), holds)
+					&& !this.redriver.hasRole(Role.LEADER)) {
 				throw new IllegalStateException("This instance stands by for the sessions of these dead letters. "
 						+ "Redrive them on the instance that is active");
 			}

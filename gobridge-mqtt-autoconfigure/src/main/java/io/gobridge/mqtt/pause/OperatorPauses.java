@@ -340,17 +340,22 @@ public final class OperatorPauses implements RouteHold {
 	}
 
 	/**
-	 * Another replica leads, and has not seen the unstored decisions. In a later tenure
-	 * they would override its newer ones.
+	 * Another replica leads, and has neither the unstored decisions nor the temporary
+	 * pauses. In a later tenure they would override its newer ones.
 	 */
 	public void abandonUnstored() {
 		List<String> routes = Stream
-			.concat(this.book.all()
-				.stream()
-				.filter((pause) -> pause.persistent() && !this.book.isStored(pause))
-				.map(Pause::route), this.book.unstoredResumes().stream())
+			.concat(this.book.all().stream().filter((pause) -> !this.book.isStored(pause)).map(Pause::route),
+					this.book.unstoredResumes().stream())
 			.toList();
 		this.book.abandonChanges();
+		// The next leader reports the end of those that are stored.
+		this.registry.atomically(() -> List.copyOf(this.temporary.keySet()).forEach((id) -> {
+			this.temporary.remove(id);
+			if (exists(id)) {
+				this.registry.resume(id);
+			}
+		}));
 		if (!routes.isEmpty()) {
 			logger.warn("Session '{}': the pause or resume of the routes {} was not stored before this replica lost "
 					+ "its lease. Send it again", this.session, named(routes));

@@ -73,8 +73,10 @@ final class Renewal {
 			for (int i = 0; all && i < leases.size(); i++) {
 				leases.get(i).renewed(renewal.fences.get(i), askedAt);
 			}
-			if (!leases.stream().filter(Lease::takeUncertainty).toList().isEmpty() || !all) {
-				renewal.explain(leases, all, clock.nanoTime());
+			if ((!leases.stream().filter(Lease::takeUncertainty).toList().isEmpty() || !all)
+					&& renewal.explain(leases, all, clock.nanoTime())) {
+				// That desk no longer sleeps, so a request costs no renewal.
+				run(connection, leases, skipsLocked);
 			}
 			desks.forEach(RequestDesk::wakeIfUnsure);
 		}
@@ -103,7 +105,8 @@ final class Renewal {
 				+ " FORCE INDEX (PRIMARY) ON INBOX_ID = UNLOCKED SET BEAT = BEAT + 1";
 	}
 
-	private void explain(List<Lease> leases, boolean all, long askedAt) throws SQLException {
+	/** Returns whether a lease was passed over for a request. */
+	private boolean explain(List<Lease> leases, boolean all, long askedAt) throws SQLException {
 		String quiet = this.watchesRequests ? RequestTable.none("L.INBOX_ID") : "1 = 1";
 		String query = "SELECT " + LeaseRow.COLUMNS + ", INBOX_ID, CASE WHEN " + this.passing + " THEN 1 ELSE 0 END "
 				+ "AS PASSES, CASE WHEN " + quiet + " THEN 0 ELSE 1 END AS IS_ASKED FROM " + TABLE + " L WHERE "
@@ -117,20 +120,22 @@ final class Renewal {
 							this.fences.stream().map(Fence::inbox))
 						.toArray())
 			.forEach((entry) -> rows.put(entry.getKey(), entry.getValue()));
+		boolean passedOver = false;
 		for (int i = 0; i < leases.size(); i++) {
+			Lease lease = leases.get(i);
 			Fence used = this.fences.get(i);
 			Found found = rows.getOrDefault(used.inbox(), new Found(LeaseRow.ABSENT, false, false));
-			RequestDesk desk = leases.get(i).desk;
-			if (found.asked() && desk != null) {
-				desk.alert();
-			}
-			if (found.passes()) {
-				leases.get(i).saw(found.row().beat(), askedAt, !all && found.row().beat() == used.beat());
+			RequestDesk desk = lease.desk;
+			if (!found.passes()) {
+				lease.renewalRefused(used, found.row());
 			}
 			else {
-				leases.get(i).renewalRefused(used, found.row());
+				boolean asked = found.asked() && desk != null && desk.alert();
+				passedOver |= asked && !all;
+				lease.saw(found.row().beat(), askedAt, !all && !asked && found.row().beat() == used.beat());
 			}
 		}
+		return passedOver;
 	}
 
 	private record Found(LeaseRow row, boolean passes, boolean asked) {

@@ -61,9 +61,12 @@ final class RequestDesk {
 		return this.state.get() == State.ASLEEP;
 	}
 
-	/** A renewal has met a request, or has failed, which the table may have caused. */
-	void alert() {
-		this.state.compareAndSet(State.ASLEEP, State.UNSURE);
+	/**
+	 * A renewal has met a request, or has failed, which the table may have caused.
+	 * @return whether it was asleep
+	 */
+	boolean alert() {
+		return this.state.compareAndSet(State.ASLEEP, State.UNSURE);
 	}
 
 	/** The database has answered a renewal. */

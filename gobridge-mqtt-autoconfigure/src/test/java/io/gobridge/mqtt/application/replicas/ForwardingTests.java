@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.application.replicas;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -33,7 +34,9 @@ import tools.jackson.databind.JsonNode;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 import static io.gobridge.mqtt.application.replicas.Operator.LETTERS;
 import static io.gobridge.mqtt.application.replicas.Operator.ROUTE;
@@ -223,6 +226,41 @@ class ForwardingTests {
 	}
 
 	@Test
+	void aTemporaryPauseEndsWithTheTenureOfALeaderThatLivesOn() {
+		Operator through = startBoth();
+		through.post(ROUTE + "pause", null).expect(200);
+		this.leader.link.cut(true);
+		this.standby.awaitState("default", SessionState.ACTIVE);
+		this.leader.link.cut(false);
+		this.leader.awaitState("default", SessionState.STANDBY);
+		this.standby.close();
+
+		send("readings/1", "first");
+		await().until(() -> this.leader.routes.handled.contains("first"));
+	}
+
+	@Test
+	void aStoredRequestOfFormat1IsAnswered() throws Exception {
+		this.leader = start(SessionState.ACTIVE);
+		JdbcTemplate sql = new JdbcTemplate(this.database);
+		sql.update(
+				"INSERT INTO GOBRIDGE_OPERATOR_REQUEST (INBOX_ID, REQUEST_ID, LEASE_NUMBER, IS_WRITE, STEP, CONTENT) "
+						+ "SELECT INBOX_ID, 1, LEASE_NUMBER, TRUE, 0, ? FROM GOBRIDGE_SESSION_LEASE",
+				fixture("request.json"));
+		await().until(() -> sql.update("UPDATE GOBRIDGE_OPERATOR_REQUEST SET STEP = 2 WHERE STEP = 1") == 1);
+
+		byte[] part = await()
+			.until(() -> sql.queryForList("SELECT CONTENT FROM GOBRIDGE_OPERATOR_REQUEST WHERE STEP = 3", byte[].class),
+					(parts) -> !parts.isEmpty())
+			.get(0);
+		assertThat(part).isEqualTo(fixture("answer.bin"));
+	}
+
+	private static byte[] fixture(String name) throws IOException {
+		return new ClassPathResource("released-data/schema-7/" + name).getContentAsByteArray();
+	}
+
+	@Test
 	void theStricterOfBothReplicasDecides() {
 		this.leader = start(SessionState.ACTIVE, "management.endpoint.mqtt.access=read-only",
 				"management.endpoint.mqttdeadletters.show-values=never");
@@ -258,7 +296,11 @@ class ForwardingTests {
 		this.standby.viewer.get(ROUTE + "recent").expect(200);
 		this.standby.viewer.post(redrive, "{'payload': 's3cret'}").expect(403);
 		through.post(ROUTE + "resume?access_token=s3cret", null).expect(200);
-		through.post("mqtt/default/purge", "{'confirm': 'old', 'broker': 'tcp://user:s3cret@127.0.0.1'}").expect(400);
+		for (String address : List.of("tcp://user:s3cret@127.0.0.1", "user:s3cret@127.0.0.1",
+				"ws://127.0.0.1?s3cret")) {
+			through.post("mqtt/default/purge", "{'confirm': 'old', 'broker': '" + address + "'}").expect(400);
+			through.post("mqtt/default/reconcile", "{'broker': '" + address + "'}").expect(400);
+		}
 	}
 
 	@Test
@@ -277,7 +319,7 @@ class ForwardingTests {
 	}
 
 	@Test
-	void aRunIsShownAndStoppedOnEveryReplica() {
+	void aRunIsShownAndStoppedOnEveryReplica(CapturedOutput log) {
 		Operator through = startBoth();
 		send("readings/1", Stream.generate(() -> "bad").limit(200).toArray(String[]::new));
 		through.awaitDeadLetters(200);
@@ -287,6 +329,7 @@ class ForwardingTests {
 
 		JsonNode begun = through.post(LETTERS, "{'action': 'redrive', 'rate': 1}").expect(202);
 		assertThat(begun.path("total").asInt()).isEqualTo(200);
+		assertThat(log.getAll().lines()).filteredOn((line) -> line.endsWith("status 202, count 200")).hasSize(2);
 		for (String path : List.of(LETTERS, LETTERS + "/summary", LETTERS + "/run")) {
 			for (Operator operator : List.of(through, this.leader.operator)) {
 				assertThat(operator.get(path).json().at("/run/startedAt")).isEqualTo(begun.path("startedAt"));
@@ -327,13 +370,20 @@ class ForwardingTests {
 		}
 		assertThat(this.leader.routes.handled).containsExactly("bad 1", "bad 2", "bad 3");
 		assertThat(this.standby.routes.handled).containsExactly("bad 4", "bad 5");
+
+		// Without one of the leaders, the run is not known to be complete.
+		this.standby.link.cut(true);
+		await().untilAsserted(() -> assertThat(third.get(LETTERS + "/run").expect(200).at("/run/state").asString())
+			.isEqualTo("STOPPED"));
 	}
 
 	@Test
 	void aStandbyThatCannotForwardRefusesARedriveAndLeavesTheRecordAlone() {
-		String[] exclusive = { "gobridge.mqtt.preset=", "gobridge.mqtt.session.mode=exclusive",
-				"gobridge.mqtt.client-id=fleet", "gobridge.mqtt.ledger.store=jdbc",
-				"gobridge.mqtt.dead-letter.store=jdbc" };
+		String[] exclusive = { "gobridge.mqtt.preset=resilient", "gobridge.mqtt.inbox.enabled=false",
+				"gobridge.mqtt.session.mode=exclusive", "gobridge.mqtt.client-id=fleet",
+				"gobridge.mqtt.ledger.store=jdbc", "gobridge.mqtt.dead-letter.store=jdbc" };
+		new ResourceDatabasePopulator(new ClassPathResource("org/springframework/integration/jdbc/schema-h2.sql"))
+			.execute(this.database);
 		startBoth(exclusive);
 		Operator through = this.standby.operator;
 		send("readings/1", "bad");

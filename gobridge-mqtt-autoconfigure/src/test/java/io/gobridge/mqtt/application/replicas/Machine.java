@@ -127,9 +127,13 @@ final class Machine implements AutoCloseable {
 	}
 
 	private void signal(String name) {
+		signal(name, this.process.pid());
+	}
+
+	static void signal(String name, long pid) {
 		try {
-			Process kill = new ProcessBuilder("/bin/sh", "-c", "kill -" + name + " " + this.process.pid()).start();
-			assertThat(kill.onExit().join().exitValue()).as("SIG%s to %s", name, this).isZero();
+			Process kill = new ProcessBuilder("/bin/sh", "-c", "kill -" + name + " " + pid).start();
+			assertThat(kill.onExit().join().exitValue()).as("SIG%s to %s", name, pid).isZero();
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);

@@ -26,6 +26,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.integration.jdbc.lock.DefaultLockRepository;
+import org.springframework.integration.jdbc.lock.JdbcLockRegistry;
 import org.springframework.security.config.Customizer;
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
 import org.springframework.security.config.annotation.web.configurers.CsrfConfigurer;
@@ -80,7 +82,8 @@ final class OperatedReplica implements AutoCloseable {
 	}
 
 	private static SpringApplicationBuilder application() {
-		return new SpringApplicationBuilder(Application.class, Routes.class, ServletLogin.class, ReactiveLogin.class)
+		return new SpringApplicationBuilder(Application.class, Routes.class, Election.class, ServletLogin.class,
+				ReactiveLogin.class)
 			.bannerMode(Banner.Mode.OFF)
 			.properties("gobridge.mqtt.preset=replicated", "spring.application.name=fleet", "server.port=0",
 					"server.address=127.0.0.1", "server.shutdown=immediate", "gobridge.mqtt.keep-jvm-alive=never",
@@ -128,6 +131,21 @@ final class OperatedReplica implements AutoCloseable {
 		@ConditionalOnProperty("gobridge.mqtt.sessions.second.url")
 		SecondRoute secondRoute(Routes routes) {
 			return new SecondRoute(routes);
+		}
+
+	}
+
+	@ConditionalOnProperty(name = "gobridge.mqtt.session.mode", havingValue = "exclusive")
+	static class Election {
+
+		@Bean
+		DefaultLockRepository lockRepository(DataSource database) {
+			return new DefaultLockRepository(database);
+		}
+
+		@Bean
+		JdbcLockRegistry locks(DefaultLockRepository repository) {
+			return new JdbcLockRegistry(repository);
 		}
 
 	}

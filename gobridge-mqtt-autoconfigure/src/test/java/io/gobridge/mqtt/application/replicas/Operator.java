@@ -102,7 +102,8 @@ record Operator(int port, String user) {
 		/** Expects a 503 with this outcome, and returns its message. */
 		String unavailable(String outcome) {
 			assertThat(expect(503).path("outcome").asString()).as(text()).isEqualTo(outcome);
-			assertThat(this.response.headers().firstValue("Retry-After")).contains("3");
+			assertThat(this.response.headers().firstValue("Retry-After").isPresent())
+				.isEqualTo(outcome.equals("NOT_RUN"));
 			return json().path("message").asString();
 		}
 

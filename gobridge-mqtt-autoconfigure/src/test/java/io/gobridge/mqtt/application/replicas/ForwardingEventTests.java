@@ -1,0 +1,243 @@
+package io.gobridge.mqtt.application.replicas;
+
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.store.ChildProcess;
+import io.gobridge.mqtt.store.EnabledIfPostgreSql;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+
+import static io.gobridge.mqtt.application.replicas.Operator.LETTERS;
+import static io.gobridge.mqtt.application.replicas.Operator.ROUTE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Requests through a standby, with real processes and a real failover. */
+@EnabledIfMosquitto
+@EnabledIfPostgreSql
+@Tag("slow")
+@Timeout(400)
+class ForwardingEventTests {
+
+	private static final String PAUSED = "is paused by an operator";
+
+	private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+
+	private final MosquittoBroker broker = open(MosquittoBroker.run());
+
+	private final TestClient device = open(TestClient.connect(this.broker.port()));
+
+	private final StreamingPostgreSql database = open(new StreamingPostgreSql());
+
+	private final JdbcTemplate sql = this.database.createTable("unused").jdbc();
+
+	@TempDir
+	Path directory;
+
+	@AfterEach
+	void close() throws Exception {
+		for (AutoCloseable resource : this.opened) {
+			resource.close();
+		}
+	}
+
+	private <T extends AutoCloseable> T open(T resource) {
+		this.opened.push(resource);
+		return resource;
+	}
+
+	private Instance start(String url) {
+		Path log = this.directory.resolve("replica-" + this.opened.size() + ".log");
+		ChildProcess process = ChildProcess.start(List.of(),
+				List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError", "-cp",
+						System.getProperty("java.class.path")),
+				ProcessBuilder.Redirect.to(log.toFile()), OperatedReplica.class,
+				"--gobridge.mqtt.url=" + this.broker.url(), "--gobridge.mqtt.jdbc.initialize-schema=always",
+				"--spring.datasource.url=" + url, "--spring.datasource.username=app");
+		this.opened.push(process::kill);
+		Instance instance = new Instance(process, log, new Operator(Integer.parseInt(process.line()), "operator"));
+		instance.operator.awaitLeader();
+		return instance;
+	}
+
+	private Instance start() {
+		return start(this.database.url());
+	}
+
+	private void awaitRequests(int count) {
+		await(count + " requests").until(() -> this.sql.queryForObject("SELECT COUNT(*) FROM GOBRIDGE_OPERATOR_REQUEST",
+				Integer.class) == count);
+	}
+
+	@Test
+	void aLeaderIsFrozenBeforeARequestAndKilledDuringAnother() throws Exception {
+		Instance first = start();
+		Instance second = start();
+		first.signal("STOP");
+		second.operator.post(ROUTE + "pause", null).unavailable("NOT_RUN");
+		second.operator.awaitLeader();
+		first.signal("CONT");
+		first.operator.awaitLeader();
+
+		this.device.publish("readings/1", 1, "bad");
+		String id = first.operator.awaitDeadLetters(1).at("/0/id").asString();
+		CompletableFuture<Operator.Answer> redrive = first.operator.postLater(LETTERS + "/" + id + "/redrive",
+				"{'payload': 'hang'}");
+		await().until(() -> second.count("The handler has hang") == 1);
+		second.process.kill();
+		assertThat(redrive.join().unavailable("UNKNOWN")).contains("may have run");
+
+		assertThat(first.operator.awaitLeader().at("/routes/0/state").asString()).isEqualTo("RUNNING");
+		awaitRequests(0);
+		assertThat(first.count("The handler has hang")).isZero();
+		assertThat(first.count(PAUSED) + second.count(PAUSED)).isZero();
+	}
+
+	@Test
+	void aFailoverRevivesARequestThatWasRefused() throws Exception {
+		Instance leader = start();
+		Instance standby = start();
+		this.database.catchUp();
+		leader.signal("STOP");
+		// The standby takes over after three seconds, unless the lease's row is locked.
+		try (Connection lock = this.sql.getDataSource().getConnection()) {
+			lock.setAutoCommit(false);
+			lock.createStatement().execute("SELECT 1 FROM GOBRIDGE_SESSION_LEASE FOR UPDATE");
+			// Keeps the request until the standby of the database has it.
+			this.sql.execute("CREATE RULE KEEP AS ON DELETE TO GOBRIDGE_OPERATOR_REQUEST DO INSTEAD NOTHING");
+			standby.operator.post(ROUTE + "pause", null).unavailable("NOT_RUN");
+			awaitRequests(1);
+			standby.signal("STOP");
+			this.sql.execute("DROP RULE KEEP ON GOBRIDGE_OPERATOR_REQUEST");
+			this.database.lag();
+			this.sql.update("DELETE FROM GOBRIDGE_OPERATOR_REQUEST");
+			this.database.disconnect();
+			this.database.promote();
+		}
+		this.database.reconnect();
+		leader.signal("CONT");
+
+		await("the claim of the same tenure")
+			.until(() -> this.sql.queryForList("SELECT STEP FROM GOBRIDGE_OPERATOR_REQUEST", Integer.class)
+				.equals(List.of(1)));
+		standby.signal("CONT");
+		assertThat(standby.operator.awaitLeader().at("/routes/0/state").asString()).isEqualTo("RUNNING");
+		assertThat(leader.count(PAUSED) + standby.count(PAUSED)).isZero();
+	}
+
+	@Test
+	void aFailoverTakesARequestBackThatHasRun() throws Exception {
+		Instance leader = start();
+		Instance standby = start();
+		this.device.publish("readings/1", 1, "bad");
+		String id = standby.operator.awaitDeadLetters(1).at("/0/id").asString();
+		this.database.catchUp();
+		// Keeps the leader from claiming it until the standby of the database has it.
+		this.sql.execute("CREATE TABLE GATE AS SELECT FALSE AS IS_OPEN");
+		this.sql.execute("CREATE RULE HOLD AS ON UPDATE TO GOBRIDGE_OPERATOR_REQUEST "
+				+ "WHERE NOT (SELECT IS_OPEN FROM GATE) DO INSTEAD NOTHING");
+		CompletableFuture<Operator.Answer> redrive = standby.operator.postLater(LETTERS + "/" + id + "/redrive",
+				"{'payload': 'hang'}");
+		awaitRequests(1);
+		this.database.lag();
+		this.sql.update("UPDATE GATE SET IS_OPEN = TRUE");
+		await().until(() -> leader.count("The handler has hang") == 1);
+
+		this.database.disconnect();
+		this.database.promote();
+		this.sql.update("UPDATE GATE SET IS_OPEN = TRUE");
+		assertThat(this.sql.queryForList("SELECT STEP FROM GOBRIDGE_OPERATOR_REQUEST", Integer.class))
+			.containsExactly(0);
+		redrive.join().unavailable("UNKNOWN");
+		this.database.reconnect();
+		standby.operator.awaitLeader();
+		standby.operator.post(ROUTE + "resume", null).expect(200);
+		assertThat(leader.count("The handler has hang") + standby.count("The handler has hang")).isOne();
+	}
+
+	@Test
+	void withoutRequestsOnlyTheRenewalsNameTheirTable() throws Exception {
+		PostgreSqlTap tap = open(new PostgreSqlTap(this.database.primaryPort()));
+		start(tap.url("postgres"));
+		start(tap.url("postgres")).operator.post(ROUTE + "resume", null).expect(200);
+
+		await().untilAsserted(() -> {
+			tap.recordWhile(() -> true);
+			await().until(() -> tap.statements().stream().filter((sql) -> sql.contains("BEAT + 1")).count() >= 12);
+			assertThat(tap.statements())
+				.filteredOn(
+						(sql) -> sql.contains("OPERATOR_REQUEST") || sql.contains("BEAT + 1") || sql.contains("PASSES"))
+				.allMatch((sql) -> sql.contains("BEAT + 1") && sql.contains("OPERATOR_REQUEST"));
+		});
+	}
+
+	@Test
+	void aHundredThousandMessagesAreExportedThroughAStandby() {
+		Instance leader = start();
+		Operator through = start().operator;
+		through.post(ROUTE + "pause", null).expect(200);
+		// More than either heap, and in bursts that the broker queues.
+		String padding = " ".repeat(1400);
+		for (int sent = 500; sent <= 100_000; sent += 500) {
+			IntStream.range(sent - 500, sent)
+				.mapToObj((number) -> this.device.publishAsync("readings/1", 1,
+						(number + padding).getBytes(StandardCharsets.UTF_8), (properties) -> {
+						}))
+				.toList()
+				.forEach(CompletableFuture::join);
+			int stored = sent - 500;
+			await().until(() -> leader.operator.awaitLeader().at("/inbox/routes/0/backlog").asInt(0) >= stored);
+		}
+		await().until(() -> through.awaitLeader().at("/inbox/routes/0/backlog").asInt() == 100_000);
+
+		HttpResponse<Stream<String>> export = through.send("GET", ROUTE + "backlog?format=lines&values=required", null,
+				BodyHandlers.ofLines());
+		AtomicInteger next = new AtomicInteger();
+		export.body()
+			.forEach((line) -> assertThat(JsonMapper.shared().readTree(line).path("payload").asString())
+				.isEqualTo(next.getAndIncrement() + padding));
+		assertThat(next).hasValue(100_000);
+
+		// A download that is abandoned frees its row.
+		through.send("GET", ROUTE + "backlog?format=lines", null, BodyHandlers.ofLines()).body().close();
+		awaitRequests(0);
+	}
+
+	private record Instance(ChildProcess process, Path log, Operator operator) {
+
+		long count(String text) throws IOException {
+			return Files.readAllLines(this.log, StandardCharsets.ISO_8859_1)
+				.stream()
+				.filter((line) -> line.contains(text))
+				.count();
+		}
+
+		void signal(String name) {
+			Machine.signal(name, this.process.pid());
+		}
+
+	}
+
+}
