@@ -18,6 +18,7 @@
 		<hivemq-mqtt-client.version>1.4.2</hivemq-mqtt-client.version>
 		<hdrhistogram.version>2.2.2</hdrhistogram.version>
 		<exec-maven-plugin.version>3.5.0</exec-maven-plugin.version>
+		<maven-dependency-plugin.version>3.8.1</maven-dependency-plugin.version>
 		<!-- Options of the side-by-side run, to be overridden with -D on the command line; see README.md. -->
 		<bench.direction>in</bench.direction>
 		<bench.contenders>all</bench.contenders>
@@ -45,6 +46,7 @@
 		<bench.backlog.route>batch</bench.backlog.route>
 		<bench.takeover.messages>500000</bench.takeover.messages>
 		<bench.growth.seconds>1800</bench.growth.seconds>
+		<bench.requests>20</bench.requests>
 		<bench.app.args />
 		<bench.keep>false</bench.keep>
 		<startup.runs>9</startup.runs>
@@ -89,6 +91,17 @@
 		<dependency>
 			<groupId>org.postgresql</groupId>
 			<artifactId>postgresql</artifactId>
+			<scope>provided</scope>
+		</dependency>
+		<dependency>
+			<!-- Like the next, only for the applications that have endpoints; see web-classpath below. -->
+			<groupId>org.springframework.boot</groupId>
+			<artifactId>spring-boot-starter-webmvc</artifactId>
+			<scope>provided</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework.boot</groupId>
+			<artifactId>spring-boot-starter-actuator</artifactId>
 			<scope>provided</scope>
 		</dependency>
 		<dependency>
@@ -171,6 +184,24 @@
 			<build>
 				<plugins>
 					<plugin>
+						<groupId>org.apache.maven.plugins</groupId>
+						<artifactId>maven-dependency-plugin</artifactId>
+						<version>${maven-dependency-plugin.version}</version>
+						<executions>
+							<execution>
+								<id>web-classpath</id>
+								<phase>compile</phase>
+								<goals>
+									<goal>build-classpath</goal>
+								</goals>
+								<configuration>
+									<includeScope>provided</includeScope>
+									<outputFile>${project.build.outputDirectory}/web-classpath.txt</outputFile>
+								</configuration>
+							</execution>
+						</executions>
+					</plugin>
+					<plugin>
 						<groupId>org.codehaus.mojo</groupId>
 						<artifactId>exec-maven-plugin</artifactId>
 						<executions>
@@ -181,7 +212,7 @@
 									<goal>exec</goal>
 								</goals>
 								<configuration>
-									<commandlineArgs>${bench.jvm.args} -Dbench.parts=${bench.parts} -Dbench.contenders=${bench.contenders} -Dbench.runs=${bench.runs} -Dbench.seconds=${bench.seconds} -Dbench.warmup=${bench.warmup} -Dbench.receive-maximum=${bench.receive-maximum} -Dbench.scale=${bench.scale} -Dbench.kills=${bench.kills} -Dbench.deployments=${bench.deployments} -Dbench.patience=${bench.patience} -Dbench.rows.receive-maximum=${bench.rows.receive-maximum} -Dbench.stored-keys=${bench.stored-keys} -Dbench.messages=${bench.messages} -Dbench.backlog.seconds=${bench.backlog.seconds} -Dbench.backlog.route=${bench.backlog.route} -Dbench.takeover.messages=${bench.takeover.messages} -Dbench.growth.seconds=${bench.growth.seconds} &quot;-Dbench.app.args=${bench.app.args}&quot; -Dbench.keep=${bench.keep} &quot;-Dbench.baseline=${bench.baseline}&quot; -cp %classpath io.gobridge.mqtt.benchmarks.EndToEnd</commandlineArgs>
+									<commandlineArgs>${bench.jvm.args} -Dbench.parts=${bench.parts} -Dbench.contenders=${bench.contenders} -Dbench.runs=${bench.runs} -Dbench.seconds=${bench.seconds} -Dbench.warmup=${bench.warmup} -Dbench.receive-maximum=${bench.receive-maximum} -Dbench.scale=${bench.scale} -Dbench.kills=${bench.kills} -Dbench.deployments=${bench.deployments} -Dbench.patience=${bench.patience} -Dbench.rows.receive-maximum=${bench.rows.receive-maximum} -Dbench.stored-keys=${bench.stored-keys} -Dbench.messages=${bench.messages} -Dbench.backlog.seconds=${bench.backlog.seconds} -Dbench.backlog.route=${bench.backlog.route} -Dbench.takeover.messages=${bench.takeover.messages} -Dbench.growth.seconds=${bench.growth.seconds} -Dbench.requests=${bench.requests} &quot;-Dbench.app.args=${bench.app.args}&quot; -Dbench.keep=${bench.keep} &quot;-Dbench.baseline=${bench.baseline}&quot; -cp %classpath io.gobridge.mqtt.benchmarks.EndToEnd</commandlineArgs>
 								</configuration>
 							</execution>
 						</executions>

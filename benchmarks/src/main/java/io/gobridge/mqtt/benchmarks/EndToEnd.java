@@ -45,6 +45,9 @@ final class EndToEnd {
 			new RolloutComparison(testbed).run();
 			new BrokenDeviceComparison(testbed).run();
 			new ReplicaComparison(testbed).run();
+			if (options.parts().contains(Part.CONSOLES)) {
+				new OperatorComparison(testbed).run();
+			}
 			new RateComparison(testbed).run();
 			if (options.parts().contains(Part.KEYS)) {
 				new KeyComparison(testbed).run();

@@ -1,6 +1,9 @@
 package io.gobridge.mqtt.benchmarks;
 
+import java.io.File;
+import java.io.IOException;
 import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -10,6 +13,8 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.core.io.Resource;
 import org.springframework.util.StringUtils;
 
 /**
@@ -28,13 +33,15 @@ import org.springframework.util.StringUtils;
  * @param backlogIngest the route that gets the backlog
  * @param takeoverBacklog how many messages wait when a replica takes over
  * @param growth how long the tables of a replica are watched
+ * @param requests how often each request through a standby is timed
  * @param applicationArguments further arguments of the applications' JVMs
  * @param keep whether logs and stores are kept after a successful run
  * @param baseline the jar of another build to compare rows with, or empty
  */
 record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders, double scale, int kills,
 		int deployments, Duration patience, int routeWindow, int storedKeys, Duration backlog, Ingest backlogIngest,
-		int takeoverBacklog, Duration growth, List<String> applicationArguments, boolean keep, String baseline) {
+		int takeoverBacklog, Duration growth, int requests, List<String> applicationArguments, boolean keep,
+		String baseline) {
 
 	static EndToEndOptions from(Properties properties) {
 		Options common = Options.from(properties);
@@ -52,13 +59,19 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 				reader.number("stored-keys", 10_000_000), reader.seconds("backlog.seconds", 600),
 				Ingest.valueOf(reader.text("backlog.route", "batch").toUpperCase(Locale.ROOT)),
 				reader.number("takeover.messages", 500_000), reader.seconds("growth.seconds", 1800),
+				reader.number("requests", 20),
 				List.of(StringUtils.tokenizeToStringArray(reader.text("app.args", ""), " ")),
 				Boolean.parseBoolean(reader.text("keep", "false")), reader.text("baseline", ""));
 	}
 
-	String classPath(Setup setup) {
-		return setup.isBaseline() ? BaselineComparison.classPathWith(this.baseline)
+	String classPath(Setup setup) throws IOException {
+		String classPath = setup.isBaseline() ? BaselineComparison.classPathWith(this.baseline)
 				: System.getProperty("java.class.path");
+		// Maven lists these jars apart, since their presence alone adds meters and
+		// start-up time. Tests have them anyway.
+		Resource web = new ClassPathResource("web-classpath.txt");
+		return (setup.hasEndpoints() && web.exists())
+				? classPath + File.pathSeparator + web.getContentAsString(StandardCharsets.UTF_8) : classPath;
 	}
 
 	boolean includes(String contender) {
@@ -79,9 +92,9 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 	enum Part {
 
 		OUTAGE("events"), BURST("events"), PAUSE("events"), KILLS("events"), QOS0("events"), DEPLOYMENT("events"),
-		METERS("events"), LEADER("events"), TAKEOVER("replicas"), GROWTH("replicas"), GAP("gaps"), SHARED_GAP("gaps"),
-		FLEET_CONSTRAINT("fleet"), FLEET_EXCEPTION("fleet"), ROW("rates"), BATCH("rates"), INTAKE("rates"),
-		KEYS("keys"), BACKLOG("backlog");
+		METERS("events"), LEADER("events"), TAKEOVER("replicas"), GROWTH("replicas"), CONSOLES("replicas"), GAP("gaps"),
+		SHARED_GAP("gaps"), FLEET_CONSTRAINT("fleet"), FLEET_EXCEPTION("fleet"), ROW("rates"), BATCH("rates"),
+		INTAKE("rates"), KEYS("keys"), BACKLOG("backlog");
 
 		private final String group;
 

@@ -91,6 +91,9 @@ final class ReadingsApplication {
 			case "backlog" -> {
 				return context.getBean(SessionEngines.class).get("default").router().backlog();
 			}
+			case "port" -> {
+				return context.getEnvironment().getRequiredProperty("local.server.port", Long.class);
+			}
 			case "heap" -> {
 				System.gc();
 				return ManagementFactory.getMemoryPoolMXBeans()

@@ -59,6 +59,8 @@ record Setup(String name, String client, List<String> properties, boolean raised
 
 	static final Setup REPLICATED_TX = REPLICATED.variant("tx", TRANSACTION_SIZE);
 
+	private static final String WEB = "spring.main.web-application-type=servlet";
+
 	static final Setup DIGESTS = storingKeys("digest");
 
 	static final Setup SORTED = storingKeys("sorted");
@@ -114,6 +116,16 @@ record Setup(String name, String client, List<String> properties, boolean raised
 	Setup withRouteWindow(int window) {
 		return this.properties.contains(REPLICAS) ? with("gobridge.mqtt.inbox.route-window=" + window)
 				: withReceiveMaximum(window);
+	}
+
+	/** Adds a web server on a free port, with both endpoints. */
+	Setup withEndpoints() {
+		return with(WEB, "server.address=127.0.0.1", "server.port=0",
+				"management.endpoints.web.exposure.include=mqtt,mqttdeadletters");
+	}
+
+	boolean hasEndpoints() {
+		return this.properties.contains(WEB);
 	}
 
 	Setup withRaisedQueue() {

@@ -47,6 +47,14 @@ class EndToEndTests {
 	}
 
 	@Test
+	void consolesAndRequestsThroughAStandbyAreMeasured() throws Exception {
+		assertThat(run("parts=consoles", "runs=1", "seconds=0", "warmup=0", "requests=1")).contains(
+				"| Consoles and single rows | `ten consoles` | `no console` |",
+				"| Consoles and batches | `no console, again` | `no console` |", "?view=leader` | idle |",
+				"/resume` | single rows, at full speed |");
+	}
+
+	@Test
 	void anUnknownPartIsRefusedWithTheKnownOnes() {
 		assertThatIllegalArgumentException().isThrownBy(() -> options("parts=storm"))
 			.withMessageContainingAll("storm", "bench.parts", "outage");

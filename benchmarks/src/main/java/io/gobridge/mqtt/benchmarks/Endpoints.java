@@ -1,0 +1,39 @@
+package io.gobridge.mqtt.benchmarks;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+
+/**
+ * The Actuator endpoints of one application. Safe for any thread.
+ *
+ * @param port that of its web server
+ */
+record Endpoints(long port) {
+
+	static final String LEADER_VIEW = "GET /actuator/mqtt?view=leader";
+
+	static final String SUMMARY = "GET /actuator/mqttdeadletters/summary";
+
+	private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+	/** Takes a method and a path, and returns the body. Fails unless that has a 200. */
+	String send(String request) throws IOException, InterruptedException {
+		String[] line = request.split(" ");
+		HttpResponse<String> response = HTTP
+			.send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + this.port + line[1]))
+				.method(line[0], BodyPublishers.noBody())
+				.header("Content-Type", "application/json")
+				.timeout(Track.TIMEOUT)
+				.build(), BodyHandlers.ofString());
+		if (response.statusCode() != 200) {
+			throw new IOException(request + " was answered " + response.statusCode() + ": " + response.body());
+		}
+		return response.body();
+	}
+
+}

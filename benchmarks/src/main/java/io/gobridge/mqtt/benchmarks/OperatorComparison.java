@@ -1,0 +1,154 @@
+package io.gobridge.mqtt.benchmarks;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import org.springframework.util.Assert;
+
+import io.gobridge.mqtt.benchmarks.RateRounds.Target;
+
+/**
+ * Measures what it costs to operate replicas through a standby: the rows that open
+ * consoles take from the leader, and the extra time of a request.
+ */
+final class OperatorComparison {
+
+	/**
+	 * After a standby's request, the leader looks out for the next for less than this.
+	 */
+	static final long UNTIL_ASLEEP_MILLIS = 600;
+
+	/** The period of the lease's renewals, one of which wakes the leader. */
+	private static final long RENEWAL_MILLIS = 250;
+
+	private static final String RESUME = "POST /actuator/mqtt/default/routes/row/resume";
+
+	private static final String QUIET = "no console";
+
+	private static final String WATCHED = "ten consoles";
+
+	private static final String QUIET_AGAIN = "no console, again";
+
+	private final Testbed testbed;
+
+	private final Options options;
+
+	OperatorComparison(Testbed testbed) {
+		this.testbed = testbed;
+		this.options = testbed.options().common();
+	}
+
+	void run() throws Exception {
+		Setup setup = Setup.REPLICATED.withEndpoints()
+			.withRouteWindow(this.testbed.options().routeWindow())
+			.withRaisedQueue();
+		this.testbed.deploy(List.of(setup), List.of("-Xms512m", "-Xmx512m"), (all) -> {
+			Deployment deployment = all.get(0);
+			ApplicationProcess leader = deployment.startSuccessor();
+			try {
+				measure(deployment, new Endpoints(leader.ask("port")),
+						new Endpoints(deployment.application().ask("port")));
+			}
+			finally {
+				leader.kill();
+			}
+		});
+	}
+
+	private void measure(Deployment deployment, Endpoints leader, Endpoints standby) throws Exception {
+		Await.until("the standby to see its leader", () -> isStandby(standby));
+		warmUp(deployment, leader, standby);
+		compareRates(deployment, standby);
+		this.testbed.print("%n**Extra time of a request through the standby**, %d pairs each%n%n"
+				+ "| Request | Load | At the leader, median | Extra, median | 90th percentile | Maximum |%n"
+				+ "|---|---|---|---|---|---|", this.testbed.options().requests());
+		timeRequests("idle", leader, standby);
+		StoringTrack rows = new StoringTrack(deployment, Ingest.ROW);
+		RateRounds.warmUp(rows, this.options.warmup().dividedBy(4));
+		AtomicBoolean timed = new AtomicBoolean();
+		FutureTask<Boolean> load = new FutureTask<>(() -> {
+			while (!timed.get()) {
+				rows.transfer(rows.messagesIn(this.options.runTime()));
+			}
+			return true;
+		});
+		new Thread(load, "load").start();
+		try {
+			timeRequests("single rows, at full speed", leader, standby);
+		}
+		finally {
+			timed.set(true);
+			load.get();
+		}
+		Assert.state(isStandby(standby), "The standby has taken over, so the figures are void. Use an idle machine");
+	}
+
+	private static boolean isStandby(Endpoints replica) throws Exception {
+		JsonNode session = JsonMapper.shared().readTree(replica.send("GET /actuator/mqtt/default"));
+		return session.path("state").asString().equals("STANDBY") && session.hasNonNull("leaderName");
+	}
+
+	private void warmUp(Deployment deployment, Endpoints leader, Endpoints standby) throws Exception {
+		this.testbed.note("Warming up the leader and the standby");
+		long end = System.nanoTime() + this.options.warmup().toNanos();
+		do {
+			for (String request : List.of(Endpoints.LEADER_VIEW, Endpoints.SUMMARY, RESUME)) {
+				leader.send(request);
+				standby.send(request);
+			}
+		}
+		while (System.nanoTime() < end);
+		for (Ingest ingest : Ingest.values()) {
+			RateRounds.warmUp(new StoringTrack(deployment, ingest), this.options.warmup().multipliedBy(2));
+		}
+	}
+
+	/** The two quiet tracks differ by chance alone, which is the benchmark's spread. */
+	private void compareRates(Deployment deployment, Endpoints standby) throws InterruptedException {
+		RateRounds rounds = new RateRounds(this.testbed);
+		List<Target> targets = new ArrayList<>();
+		for (Ingest ingest : Ingest.values()) {
+			String title = (ingest == Ingest.ROW) ? "Consoles and single rows" : "Consoles and batches";
+			StoringTrack rows = new StoringTrack(deployment, ingest);
+			rounds.compare(title, "Rows",
+					List.of(new ConsoleTrack(QUIET, rows, standby, 0), new ConsoleTrack(WATCHED, rows, standby, 10),
+							new ConsoleTrack(QUIET_AGAIN, rows, standby, 0)),
+					(track) -> track.messagesIn(this.options.runTime()));
+			targets.add(new Target(title, WATCHED, QUIET, Target.NONE));
+			targets.add(new Target(title, QUIET_AGAIN, QUIET, Target.NONE));
+		}
+		rounds.printTargets(targets);
+	}
+
+	private void timeRequests(String load, Endpoints leader, Endpoints standby) throws Exception {
+		for (String request : List.of(Endpoints.LEADER_VIEW, RESUME)) {
+			double[] direct = new double[this.testbed.options().requests()];
+			double[] extra = new double[direct.length];
+			for (int pair = 0; pair < direct.length; pair++) {
+				// A request that finds the leader still awake would be faster.
+				Thread.sleep(UNTIL_ASLEEP_MILLIS + ThreadLocalRandom.current().nextLong(RENEWAL_MILLIS));
+				direct[pair] = millis(leader, request);
+				extra[pair] = millis(standby, request) - direct[pair];
+			}
+			Arrays.sort(extra);
+			Spread spread = Spread.of(extra);
+			this.testbed.print("| `%s` | %s | %,.0f ms | %,.0f ms | %,.0f ms | %,.0f ms |", request, load,
+					Spread.of(direct).median(), spread.median(), extra[(int) Math.ceil(extra.length * 0.9) - 1],
+					spread.max());
+		}
+	}
+
+	private static double millis(Endpoints replica, String request) throws Exception {
+		long start = System.nanoTime();
+		replica.send(request);
+		return (System.nanoTime() - start) / 1e6;
+	}
+
+}
