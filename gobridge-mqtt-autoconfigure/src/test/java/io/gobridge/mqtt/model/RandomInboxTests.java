@@ -105,6 +105,7 @@ class RandomInboxTests {
 	@CsvSource(textBlock = """
 			498, a route that is removed during a recovery gets the messages that came before
 			5876, and its backlog goes to no route that ran beside it
+			6729, nor after a second failover, when the history has forgotten it
 			""")
 	void faultThatWasFoundInARecoveryStaysFixed(long seed, String rule) {
 		Violations violations = InboxRun.play(DatabaseKind.H2, seed, true, script(seed, true, InboxStep::withFailovers),

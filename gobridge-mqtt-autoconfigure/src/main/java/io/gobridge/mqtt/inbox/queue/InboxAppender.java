@@ -83,7 +83,7 @@ public final class InboxAppender {
 				this.queues.history(), this.log.recoveredEnd())) {
 			List<QueueKey> keys = lacking.keys()
 				.stream()
-				.map((key) -> restored.computeIfAbsent(key, (old) -> this.queues.history().restore(old.encode())))
+				.map((key) -> restored.computeIfAbsent(key, this.queues.history()::restoreLost))
 				.toList();
 			add(new PendingAppend(lacking.message(), lacking.identifiers(), keys, lacking.intake(), uncommitted));
 		}

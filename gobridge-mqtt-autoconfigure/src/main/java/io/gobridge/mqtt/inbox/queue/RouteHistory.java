@@ -143,6 +143,20 @@ public final class RouteHistory {
 	}
 
 	/**
+	 * Restores the key of a message that the database has lost. No stored backlog has
+	 * kept its period, so that may be forgotten, and then counts as lasting until now: a
+	 * route that may have run beside it must not seem its heir.
+	 */
+	synchronized QueueKey restoreLost(QueueKey lost) {
+		QueueKey key = restore(lost.encode());
+		if (key.kind() == QueueKey.Kind.ROUTE && periodsOf(Set.of(key.route())).stream()
+			.noneMatch((period) -> period.overlaps(key.registeredAt(), key.registeredAt()))) {
+			put(Registration.of(key), this.tick);
+		}
+		return key;
+	}
+
+	/**
 	 * Adds the registrations that this inbox knew before its database lost commits. A
 	 * route that was removed meanwhile would otherwise seem renamed.
 	 */
