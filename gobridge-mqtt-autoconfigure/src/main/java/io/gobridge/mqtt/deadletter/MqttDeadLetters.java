@@ -173,13 +173,13 @@ public interface MqttDeadLetters {
 
 	/**
 	 * Starts redriving many. Up to 16 are handled at a time; those of one topic keep
-	 * their order.
+	 * their order. It passes over the sessions for which this instance stands by.
 	 * @param filter selects the dead letters
 	 * @param perSecond how many a second at most
 	 * @return completes when the run is over, however it ended
 	 * @throws IllegalArgumentException if the topic filter or the rate is invalid
 	 * @throws IllegalStateException if a run is under way already, here or in another
-	 * instance
+	 * instance, or if this one only stands by for the selected dead letters
 	 */
 	CompletableFuture<DeadLetterRun> redriveAll(DeadLetterFilter filter, int perSecond);
 
