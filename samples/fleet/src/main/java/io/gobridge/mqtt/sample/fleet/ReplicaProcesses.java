@@ -101,7 +101,8 @@ class ReplicaProcesses implements SmartLifecycle {
 						"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
 		command.addAll(classPath.contains(File.pathSeparator)
 				? List.of("-cp", classPath, FleetApplication.class.getName()) : List.of("-jar", classPath));
-		command.addAll(List.of("--spring.profiles.active=replica", "--fleet.replica=" + name,
+		// As an argument, the port wins over the SERVER_PORT that a replica inherits.
+		command.addAll(List.of("--spring.profiles.active=replica", "--server.port=0", "--fleet.replica=" + name,
 				"--fleet.plant-pid=" + ProcessHandle.current().pid()));
 		return command;
 	}
