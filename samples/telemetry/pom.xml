@@ -96,6 +96,12 @@
 			<scope>test</scope>
 		</dependency>
 		<dependency>
+			<!-- For the replicas of the console's tests. -->
+			<groupId>org.postgresql</groupId>
+			<artifactId>postgresql</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
 			<!-- Reads the manifests of the documentation. -->
 			<groupId>io.fabric8</groupId>
 			<artifactId>kubernetes-model-apps</artifactId>

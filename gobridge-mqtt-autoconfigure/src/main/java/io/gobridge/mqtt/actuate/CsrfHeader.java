@@ -2,6 +2,7 @@ package io.gobridge.mqtt.actuate;
 
 import java.lang.reflect.Field;
 import java.util.Base64;
+import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,11 +16,16 @@ import org.springframework.util.ReflectionUtils;
  *
  * @param name the name of the header
  * @param token its value
+ * @param sent what became of the token that the request had in this header
  */
-record CsrfHeader(String name, String token) {
+record CsrfHeader(String name, String token, Sent sent) {
 
 	/** Both of Spring Security's filters have this field, and no getter. */
 	static final String HANDLER_FIELD = "requestHandler";
+
+	CsrfHeader(String name, String token) {
+		this(name, token, Sent.UNKNOWN);
+	}
 
 	static <T> @Nullable T handlerOf(Object filter, Class<T> type) {
 		Field field = ReflectionUtils.findField(filter.getClass(), HANDLER_FIELD, type);
@@ -47,9 +53,42 @@ record CsrfHeader(String name, String token) {
 		return (bytes.length % 2 == 0 && fitsHeader) ? new CsrfHeader(this.name, raw.toString()) : this;
 	}
 
+	/**
+	 * Adds what became of an earlier token, by which the console tells a refused token
+	 * from a missing role.
+	 * @param earlier the request's value of this header
+	 * @param cookies the values of the request's cookies
+	 */
+	CsrfHeader after(@Nullable String earlier, Stream<String> cookies) {
+		if (earlier == null) {
+			return this;
+		}
+		String raw = new CsrfHeader(this.name, earlier).unmasked().token();
+		if (raw.equals(unmasked().token())) {
+			return new CsrfHeader(this.name, this.token, Sent.CURRENT);
+		}
+		return cookies.anyMatch(raw::equals) ? new CsrfHeader(this.name, this.token, Sent.REPLACED) : this;
+	}
+
 	@Override
 	public String toString() {
 		return this.name;
+	}
+
+	/**
+	 * What became of a token.
+	 */
+	enum Sent {
+
+		/** It is still valid. */
+		CURRENT,
+
+		/** It was valid, but a stateless chain replaces it in every request. */
+		REPLACED,
+
+		/** There was none, or this instance does not know it. */
+		UNKNOWN
+
 	}
 
 	/**

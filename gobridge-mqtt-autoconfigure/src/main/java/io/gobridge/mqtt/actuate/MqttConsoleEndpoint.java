@@ -105,7 +105,8 @@ public final class MqttConsoleEndpoint {
 	private WebEndpointResponse<Object> context(@Nullable CsrfHeader csrf) {
 		Map<String, @Nullable Object> context = new LinkedHashMap<>();
 		ExposedEndpoints.OPERATED.forEach((id) -> context.put(id, describe(id)));
-		context.put("csrf", (csrf != null) ? Map.of("header", csrf.name(), "token", csrf.token()) : null);
+		context.put("csrf", (csrf != null)
+				? Map.of("header", csrf.name(), "token", csrf.token(), "sent", csrf.sent().name()) : null);
 		return EndpointHeaders.respond(WebEndpointResponse.STATUS_OK, MimeTypeUtils.APPLICATION_JSON, HEADERS,
 				JsonWriter.standard().writeToString(context));
 	}

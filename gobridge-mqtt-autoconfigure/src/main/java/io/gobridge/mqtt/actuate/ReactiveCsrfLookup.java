@@ -1,9 +1,13 @@
 package io.gobridge.mqtt.actuate;
 
+import java.util.List;
+
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.http.HttpCookie;
+import org.springframework.http.server.reactive.ServerHttpRequest;
 import org.springframework.security.web.server.SecurityWebFilterChain;
 import org.springframework.security.web.server.csrf.CsrfToken;
 import org.springframework.security.web.server.csrf.CsrfWebFilter;
@@ -22,7 +26,10 @@ final class ReactiveCsrfLookup {
 	static Mono<CsrfHeader> find(ServerWebExchange exchange, BeanFactory beans) {
 		// Subscribing also stores a new token in the session or cookie.
 		Mono<CsrfToken> published = exchange.getAttributeOrDefault(CsrfToken.class.getName(), Mono.empty());
-		return published.flatMap((token) -> accepted(token, exchange, beans));
+		ServerHttpRequest request = exchange.getRequest();
+		return published.flatMap((token) -> accepted(token, exchange, beans))
+			.map((header) -> header.after(request.getHeaders().getFirst(header.name()),
+					request.getCookies().values().stream().flatMap(List::stream).map(HttpCookie::getValue)));
 	}
 
 	private static Mono<CsrfHeader> accepted(CsrfToken token, ServerWebExchange exchange, BeanFactory beans) {

@@ -1,5 +1,8 @@
 package io.gobridge.mqtt.actuate;
 
+import java.util.stream.Stream;
+
+import jakarta.servlet.http.Cookie;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +26,11 @@ final class ServletCsrfLookup {
 		if (!(request.getAttribute(CsrfToken.class.getName()) instanceof CsrfToken token)) {
 			return null;
 		}
+		return accepted(token, request, beans).after(request.getHeader(token.getHeaderName()),
+				Stream.ofNullable(request.getCookies()).flatMap(Stream::of).map(Cookie::getValue));
+	}
+
+	private static CsrfHeader accepted(CsrfToken token, HttpServletRequest request, BeanFactory beans) {
 		// Reading the token also stores a new one in the session or cookie.
 		CsrfHeader published = new CsrfHeader(token.getHeaderName(), token.getToken());
 		CsrfTokenRequestHandler handler = handler(request, beans);

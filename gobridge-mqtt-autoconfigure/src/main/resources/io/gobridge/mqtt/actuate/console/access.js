@@ -2,7 +2,7 @@
  * What the user may do on each endpoint.
  */
 
-import { getContext, send } from "./http.js";
+import { TokenError, getContext, send } from "./http.js";
 
 /** Write requests that change nothing: the endpoint answers 400 or 404, and Spring Security 403. */
 const PROBES = {
@@ -11,24 +11,27 @@ const PROBES = {
 };
 
 /**
- * For each endpoint: path, writable and remedy from the context, whether writes are refused, and the values of
- * its last answer.
+ * For each endpoint: path, writable and remedy from the context, whether writes are refused for the "role" or the
+ * "token", and the values of its last answer.
  */
 export const access = { mqtt: {}, mqttdeadletters: {} };
 
 let loading = null;
 
-async function isRefused(endpoint, path) {
+async function refusalOf(endpoint, path) {
 	try {
 		await PROBES[endpoint](path);
-		return false;
+		return null;
 	}
 	catch (failure) {
-		if (failure.status === 0) {
+		if (failure.isUnanswered) {
 			throw failure;
 		}
+		if (failure instanceof TokenError) {
+			return "token";
+		}
 		// Where anybody may read, a write is answered with the login.
-		return [401, 403, 405].includes(failure.status);
+		return [401, 403, 405].includes(failure.status) ? "role" : null;
 	}
 }
 
@@ -36,7 +39,7 @@ async function load() {
 	const context = await getContext();
 	for (const endpoint of Object.keys(access)) {
 		const { path, writable, remedy } = context[endpoint];
-		const refused = Boolean(path) && writable && await isRefused(endpoint, path);
+		const refused = (path && writable) ? await refusalOf(endpoint, path) : null;
 		Object.assign(access[endpoint], { path, writable, remedy, refused });
 	}
 }

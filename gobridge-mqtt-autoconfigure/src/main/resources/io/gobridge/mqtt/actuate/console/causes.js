@@ -55,10 +55,10 @@ const table = new PagedTable($("causes"), {
 	update
 });
 
-export function showCauses({ groups, run }) {
+export function showCauses(groups, hasRun) {
 	const withSessions = new Set(groups.map(({ session }) => session)).size > 1;
 	isEmpty = groups.length === 0;
-	isRunning = run?.state === "RUNNING";
+	isRunning = hasRun;
 	table.show(groups.map((group) => ({
 		...group,
 		key: JSON.stringify([group.session, group.route, group.code, group.exceptionClass]),

@@ -4,8 +4,9 @@
 
 import { access, loadAccess } from "./access.js";
 import { explainMissingCauses, showCauses, showCausesUnavailable } from "./causes.js";
-import { reportFailure, reportSuccess } from "./connection.js";
+import { reportFailure, reportIfOverdue, reportService, reportSuccess } from "./connection.js";
 import { get } from "./http.js";
+import { askLeaders } from "./leaders.js";
 import { showLimits } from "./limits.js";
 import { routesOf } from "./model.js";
 import { poll } from "./poller.js";
@@ -22,26 +23,38 @@ const SUMMARY_INTERVAL = 5_000;
 
 const PROGRESS_INTERVAL = 500;
 
+/** After a failure that the next replica may not have. */
+const AT_ONCE = { exactly: 200 };
+
 async function updateSessions() {
-	const answer = await get(access.mqtt.path);
-	const sessions = Object.entries(answer.sessions).map(([name, session]) => ({ name, ...session }));
+	const answer = await askLeaders(access.mqtt.path);
+	const { sessions } = answer;
 	const routes = routesOf(sessions);
 	access.mqtt.values = answer.values;
+	reportService(answer);
 	showVerdict(sessions);
-	showRouteTotals(routes);
+	showRouteTotals(routes, sessions);
 	showSessions(sessions, answer.retired);
 	showRoutes(routes, sessions.length > 1);
 	showSubscriptions(sessions);
 	explainMissingCauses();
-	return showOperations(sessions) ? PROGRESS_INTERVAL : SESSIONS_INTERVAL;
+	const isBusy = showOperations(sessions);
+	if (sessions.some(({ isRepeated }) => isRepeated)) {
+		return sessions.some(({ isInDoubt }) => isInDoubt) ? AT_ONCE : { exactly: SESSIONS_INTERVAL };
+	}
+	return isBusy ? PROGRESS_INTERVAL : SESSIONS_INTERVAL;
 }
 
 async function updateDeadLetters() {
 	const summary = await get(`${access.mqttdeadletters.path}/summary`);
 	access.mqttdeadletters.values = summary.values;
 	showDeadLetterTotal(summary);
-	showCauses(summary);
-	return showRun(summary.run) ? PROGRESS_INTERVAL : SUMMARY_INTERVAL;
+	const isRunning = showRun(summary);
+	showCauses(summary.groups, isRunning);
+	if (summary.runProblem) {
+		return { exactly: isRunning ? PROGRESS_INTERVAL : SUMMARY_INTERVAL };
+	}
+	return isRunning ? PROGRESS_INTERVAL : SUMMARY_INTERVAL;
 }
 
 function hideSessions() {
@@ -58,6 +71,7 @@ function hideDeadLetters() {
 
 function watch(endpoint, update, hide) {
 	poll(async () => {
+		const overdue = reportIfOverdue(endpoint);
 		let interval = SESSIONS_INTERVAL;
 		try {
 			await loadAccess();
@@ -70,8 +84,9 @@ function watch(endpoint, update, hide) {
 			reportSuccess(endpoint);
 		}
 		catch (failure) {
-			reportFailure(endpoint, failure);
+			interval = reportFailure(endpoint, failure) ? AT_ONCE : interval;
 		}
+		clearTimeout(overdue);
 		showLimits();
 		return interval;
 	});

@@ -6,7 +6,7 @@ import { button, element, setNotice } from "./dom.js";
 import { failureText } from "./format.js";
 import { RequestError } from "./http.js";
 import { refresh } from "./poller.js";
-import { announce, placeToast } from "./toast.js";
+import { announce, keepDoubt, placeToast } from "./toast.js";
 
 export class Dialog {
 
@@ -79,6 +79,7 @@ export class Dialog {
 				throw failure;
 			}
 			this.showError(failureText({ ...failure.answer, message: failure.message }));
+			keepDoubt(failure);
 			refresh();
 		}
 	}

@@ -18,7 +18,8 @@ async function countSelection(path, selection) {
 	}
 	catch (failure) {
 		if (failure.answer?.count === undefined) {
-			throw failure;
+			// A count changes nothing.
+			throw Object.assign(failure, { mayHaveRun: false });
 		}
 		return failure.answer;
 	}

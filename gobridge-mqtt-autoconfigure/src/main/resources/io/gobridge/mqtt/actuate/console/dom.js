@@ -42,7 +42,7 @@ export function setText(target, text) {
 
 export function setNotice(target, text) {
 	target.hidden = !text;
-	setText(target, text ?? "");
+	setText(target, text || "");
 }
 
 export function setTone(target, tone) {

@@ -9,7 +9,16 @@ const PAGE = location.origin + location.pathname;
 
 const CONTEXT = new URL("context", import.meta.url).pathname;
 
+/** The statuses of a proxy whose server is gone or silent. */
+const GATEWAY = [502, 503, 504];
+
+export const TOKEN_REMEDY = "Replicas behind one address cannot keep it in their HTTP sessions: use CookieCsrfTokenRepository "
+	+ "(CookieServerCsrfTokenRepository on WebFlux), and let its cookie pass any proxy. docs/security.md#spring-security";
+
 let csrf = null;
+
+/** The request for the context that is under way, or null. */
+let renewal = null;
 
 /** How far the server's clock is ahead, to the second. */
 let clockOffset = 0;
@@ -21,6 +30,25 @@ export class RequestError extends Error {
 		super(message);
 		this.status = status;
 		this.answer = answer;
+	}
+
+	/** Whether the application has not answered, although a proxy may have. */
+	get isUnanswered() {
+		return this.status === 0 || (GATEWAY.includes(this.status) && !this.answer.message);
+	}
+
+	/** Whether another replica, or the next attempt, may do better. */
+	get isTransient() {
+		return this.status === 0 || this.status >= 500;
+	}
+
+}
+
+/** A write that was refused for its CSRF token, whatever the user's role. */
+export class TokenError extends RequestError {
+
+	constructor() {
+		super(403, `Nothing was changed, because the application refuses the page's CSRF token. ${TOKEN_REMEDY}`);
 	}
 
 }
@@ -62,7 +90,7 @@ function explain(status, answer) {
 		return answer.message;
 	}
 	return { 403: "The application's security rules refuse this request (403)", 404: "It no longer exists (404)" }[status]
-		?? `The application answered with status ${status}`;
+		?? (GATEWAY.includes(status) ? `The application is not available (${status})` : `The application answered with status ${status}`);
 }
 
 async function request(url, options) {
@@ -90,35 +118,90 @@ async function request(url, options) {
 	return answer;
 }
 
-export function get(path, parameters) {
-	return request(urlOf(path, parameters), { signal: AbortSignal.timeout(READ_TIMEOUT) });
+function read(url, headers) {
+	return request(url, { headers, signal: AbortSignal.timeout(READ_TIMEOUT) });
 }
 
-export async function getContext() {
-	const context = await get(CONTEXT);
-	csrf = context.csrf;
-	return context;
+function tokenHeader() {
+	return csrf ? { [csrf.header]: csrf.token } : {};
 }
 
-function write(method, path, fields) {
+/** Any answer may set the token's cookie, so no request starts while the context is asked for. */
+async function awaitRenewal() {
+	while (renewal) {
+		await renewal.catch(() => {});
+	}
+}
+
+export async function get(path, parameters) {
+	await awaitRenewal();
+	return read(urlOf(path, parameters));
+}
+
+/** Also takes the new token. Its csrf.sent tells what became of the earlier one. */
+export function getContext() {
+	renewal ??= read(urlOf(CONTEXT), tokenHeader())
+		.then((context) => {
+			csrf = context.csrf;
+			return context;
+		})
+		.finally(() => renewal = null);
+	return renewal;
+}
+
+async function write(method, path, fields) {
 	// The endpoints take parameters only from a request with a JSON body.
 	const body = fields ?? (path.includes("?") ? {} : undefined);
-	return request(urlOf(path), {
-		method,
-		headers: { ...body && { "Content-Type": "application/json" }, ...csrf && { [csrf.header]: csrf.token } },
-		body: body && JSON.stringify(body)
-	});
+	await awaitRenewal();
+	try {
+		return await request(urlOf(path), {
+			method,
+			headers: { ...body && { "Content-Type": "application/json" }, ...tokenHeader() },
+			body: body && JSON.stringify(body)
+		});
+	}
+	catch (failure) {
+		if (failure.isUnanswered) {
+			failure.message += ". The request may have run. Check that before you repeat it";
+		}
+		const mayHaveRun = failure.isUnanswered || failure.answer.outcome === "UNKNOWN";
+		throw Object.assign(failure, { mayHaveRun, request: `${method} ${path}${fields?.action ? ` (${fields.action})` : ""}` });
+	}
 }
 
-/** Sends a write request. A 403 has changed nothing and may mean an expired token, so it is repeated with a new one. */
+/** Spring Security refuses a token with 401 if its error page needs a login. */
+function isRefusal({ status }) {
+	return status === 401 || status === 403;
+}
+
+/**
+ * A wrong token and a missing role get the same answer, so this asks whether the application keeps its tokens. It asks
+ * twice, since a load balancer may send one request back to the replica that made the token. An application that
+ * replaces the token in every request does know it.
+ */
+async function losesTokens() {
+	const first = (await getContext()).csrf?.sent;
+	const second = (await getContext()).csrf?.sent;
+	return second === "UNKNOWN" || (first === "UNKNOWN" && second === "CURRENT");
+}
+
+/**
+ * Sends a write request. Only a refusal is repeated, once and with a new token: it has changed nothing. Any other
+ * failure tells whether the request mayHaveRun.
+ */
 export async function send(method, path, body) {
 	try {
 		return await write(method, path, body);
 	}
 	catch (failure) {
-		if (failure.status !== 403 || !(await getContext()).csrf) {
+		if (!isRefusal(failure) || !(await getContext()).csrf) {
 			throw failure;
 		}
-		return write(method, path, body);
+	}
+	try {
+		return await write(method, path, body);
+	}
+	catch (failure) {
+		throw (isRefusal(failure) && await losesTokens()) ? new TokenError() : failure;
 	}
 }

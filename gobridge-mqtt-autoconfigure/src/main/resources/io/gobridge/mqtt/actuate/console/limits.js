@@ -3,9 +3,9 @@
  */
 
 import { access } from "./access.js";
-import { $, element, keep, setText } from "./dom.js";
+import { $, element, keep, setNotice, setText } from "./dom.js";
 import { some } from "./format.js";
-import { urlOf } from "./http.js";
+import { TOKEN_REMEDY, urlOf } from "./http.js";
 import { sessionsWhere } from "./model.js";
 
 const FEATURES = {
@@ -17,7 +17,7 @@ const STORE_REMEDY = "Set gobridge.mqtt.dead-letter.store to embedded or jdbc (a
 
 const STORAGE_LIMITS = [{
 	feature: "Backlogs",
-	applies: ({ inbox, state }) => !inbox && !["STANDBY", "STOPPED"].includes(state),
+	applies: ({ inbox, state }) => !inbox && !["STANDBY", "STOPPED", "UNKNOWN"].includes(state),
 	explain: (names) => `Messages of session ${names} wait at the broker. Set gobridge.mqtt.inbox.enabled=true; an exclusive session needs preset=replicated instead.`
 }, {
 	feature: "Dead letters, skip",
@@ -42,7 +42,8 @@ function limitsOf(endpoint) {
 	}
 	return [
 		!writable && [features.writes, remedy],
-		refused && [features.writes, "The application's security rules refuse your write requests. Sign in with the "
+		refused === "token" && [features.writes, "The application refuses the page's CSRF token; see the top of the page."],
+		refused === "role" && [features.writes, "The application's security rules refuse your write requests. Sign in with the "
 			+ `role that they require for POST ${new URL(urlOf(path)).pathname}.`],
 		values?.shown === false && [features.values, values.remedy]
 	].filter(Boolean);
@@ -57,6 +58,8 @@ function storageLimits() {
 
 export function showLimits() {
 	const limits = [...Object.keys(FEATURES).flatMap(limitsOf), ...storageLimits()];
+	setNotice($("token"), Object.values(access).some(({ refused }) => refused === "token")
+		&& `The application refuses this page's CSRF token, so changes are not offered. ${TOKEN_REMEDY}`);
 	$("limits").hidden = $("limits-link").hidden = limits.length === 0;
 	keep($("limit-list"), limits, ([feature]) => feature,
 		([feature]) => element("div", "", element("dt", "", feature), element("dd")),

@@ -5,6 +5,7 @@
 import { exportLink, input } from "./dialog.js";
 import { button, element, keep, setNotice, setText, setTone, setVisible } from "./dom.js";
 import { count, sentence, shorten } from "./format.js";
+import { Freshness } from "./freshness.js";
 import { RequestError, exportUrl } from "./http.js";
 import { poll } from "./poller.js";
 import { createTable } from "./table.js";
@@ -31,6 +32,8 @@ export class Listing {
 	#isSettled = false;
 
 	#isFrozen = false;
+
+	#freshness = new Freshness();
 
 	#table;
 
@@ -124,7 +127,10 @@ export class Listing {
 			if (!(failure instanceof RequestError)) {
 				throw failure;
 			}
-			this.#showNotice(`This list is not current. ${sentence(failure.message)}`, "bad");
+			this.#freshness.fail(failure.isTransient);
+			if (this.#freshness.isStale) {
+				this.#showNotice(`This list is not current. ${sentence(failure.message)}`, "bad");
+			}
 		}
 	}
 
@@ -147,6 +153,7 @@ export class Listing {
 		this.topicFilter = topicFilter;
 		this.#nextPage = page.next && { after: page.next, offset: offset + page.items.length };
 		this.#isSettled = true;
+		this.#freshness.succeed();
 		this.#show(page, offset);
 	}
 

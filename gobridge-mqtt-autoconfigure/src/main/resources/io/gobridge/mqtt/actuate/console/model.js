@@ -17,6 +17,9 @@ let knownSessions = [];
 
 /** The label and tone of a route, and its urgency: the lowest comes first. */
 function statusOf(route) {
+	if (route.state === "UNKNOWN") {
+		return { label: "Unknown", tone: "calm", urgency: 7 };
+	}
 	if (route.stranded) {
 		return { label: "Stranded", tone: "bad", urgency: 0 };
 	}
@@ -57,7 +60,7 @@ function routesOfSession(session) {
 		routes.set(entry.id, { id: entry.id, topics: [], ...routes.get(entry.id), ...backlogOf(entry) });
 	}
 	// Without an inbox, only the oldest unacknowledged message has a known age.
-	const oldest = session.settlement.oldest;
+	const oldest = session.isStale ? null : session.settlement.oldest;
 	for (const id of oldest?.routes ?? []) {
 		if (routes.has(id)) {
 			routes.get(id).lag ??= secondsSince(oldest.since);
@@ -69,6 +72,9 @@ function routesOfSession(session) {
 	return [...routes.values()].map((route) => Object.assign(route, {
 		session: session.name,
 		standby: session.state === "STANDBY",
+		leaderName: session.leaderName,
+		isRepeated: session.isRepeated,
+		isStale: session.isStale,
 		problem: reasons.get(route.id),
 		key: JSON.stringify([session.name, route.id])
 	}));

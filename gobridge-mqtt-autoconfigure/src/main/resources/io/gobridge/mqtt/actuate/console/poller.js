@@ -23,7 +23,7 @@ async function run(poller) {
 	let wait = LONGEST_WAIT;
 	try {
 		const interval = await poller.task();
-		wait = Math.min(LONGEST_WAIT, Math.max(interval, IDLE_FACTOR * (performance.now() - started)));
+		wait = interval.exactly ?? Math.min(LONGEST_WAIT, Math.max(interval, IDLE_FACTOR * (performance.now() - started)));
 	}
 	finally {
 		poller.running = false;
@@ -31,7 +31,10 @@ async function run(poller) {
 	}
 }
 
-/** The task returns the milliseconds until its next run. Returns a function that ends the repetition. */
+/**
+ * The task returns the milliseconds until its next run, or { exactly } that many if its time was no work for the server.
+ * Returns a function that ends the repetition.
+ */
 export function poll(task) {
 	const poller = { task };
 	pollers.add(poller);

@@ -4,8 +4,9 @@
 
 import { access, mayWrite } from "./access.js";
 import { $, button, element, keep, setNotice, setText, setTone, setVisible } from "./dom.js";
-import { ago, count, failureText, secondsSince, sentence, shorten, simpleName, words } from "./format.js";
-import { send } from "./http.js";
+import { ago, count, failureText, secondsSince, sentence, shorten, simpleName, time, words } from "./format.js";
+import { Freshness } from "./freshness.js";
+import { send, serverTime } from "./http.js";
 import { attempt } from "./toast.js";
 
 /** For how many seconds a bar stays after its end. */
@@ -15,8 +16,13 @@ const MOST_OPERATIONS = 5;
 
 const TITLES = { REDRIVE: "Redrive", DELETE: "Delete", DISCARD: "Discard", MOVE: "Move", DEAD_LETTER: "Make dead letters" };
 
+/** The last run that was reported, or null. */
+let lastRun = null;
+
+const runFreshness = new Freshness();
+
 function hasFailed({ state, failed }) {
-	return state === "FAILED" || failed > 0;
+	return state === "FAILED" || state === "INTERRUPTED" || failed > 0;
 }
 
 function isRecent(task) {
@@ -40,6 +46,7 @@ function update(item, task) {
 	setText(figures, [
 		`${count(task.succeeded)} of ${count(task.total)} done`,
 		task.failed > 0 && `${count(task.failed)} failed`,
+		task.asOf && `as of ${time(task.asOf)}`,
 		task.endedAt && `${task.state.toLowerCase()} ${ago(task.endedAt)}`
 	].filter(Boolean).join(", "));
 	setVisible(stop, Boolean(task.stoppable));
@@ -62,18 +69,39 @@ function describeRun(run) {
 	};
 }
 
-/** Returns whether it is running. */
-export function showRun(run) {
-	return show($("run"), (run && isRecent(run)) ? [describeRun(run)] : []);
+/** A run is in the memory of a process, so the next one does not know it, or knows only an earlier run. */
+function follow(run) {
+	const isForgotten = ["RUNNING", "INTERRUPTED"].includes(lastRun?.state)
+		&& (!run || (run.endedAt && Date.parse(run.endedAt) < Date.parse(lastRun.startedAt)));
+	if (!isForgotten) {
+		return run;
+	}
+	return { ...lastRun, state: "INTERRUPTED", endedAt: lastRun.endedAt ?? new Date(serverTime()).toISOString(),
+		message: "The process that ran it has ended or no longer leads. It may have got further than shown; start a new run for the rest" };
+}
+
+/** Returns whether it is running. With a runProblem, the answer lacks the run or a part of it. */
+export function showRun({ run, runProblem }) {
+	if (runProblem) {
+		lastRun ??= run;
+		runFreshness.fail();
+	}
+	else {
+		lastRun = follow(run);
+		runFreshness.succeed();
+	}
+	const doubt = runFreshness.isStale && lastRun?.state === "RUNNING" && { asOf: runFreshness.updatedAt, message: runProblem };
+	return show($("run"), (lastRun && isRecent(lastRun)) ? [describeRun({ ...lastRun, ...doubt })] : []);
 }
 
 /** Returns whether one is running. */
 export function showOperations(sessions) {
-	const operations = sessions.flatMap(({ name, inbox }) => (inbox?.operations ?? []).map((operation) => ({
+	const operations = sessions.flatMap(({ name, inbox, isStale, updatedAt }) => (inbox?.operations ?? []).map((operation) => ({
 		...operation,
 		subject: `backlog of ${(sessions.length > 1) ? `${name} / ` : ""}${operation.route}`,
 		succeeded: operation.done,
 		failed: 0,
+		asOf: isStale && !operation.endedAt && updatedAt,
 		detail: sentence(operation.message)
 	})));
 	return show($("operations"), operations.filter(isRecent)

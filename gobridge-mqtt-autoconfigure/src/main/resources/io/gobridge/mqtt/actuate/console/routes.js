@@ -73,8 +73,8 @@ function detailOf({ heldKeyCount, heldKeys, catchUp, lag, pause, sharingSuspende
 }
 
 function updateActions([open, move, discard, pause], route) {
-	const writable = mayWrite("mqtt");
-	setVisible(open, route.backlog != null || hasTraffic(route));
+	const writable = mayWrite("mqtt") && !route.isStale;
+	setVisible(open, !route.isStale && (route.backlog != null || hasTraffic(route)));
 	setVisible(move, writable && route.stranded && route.candidates.length > 0);
 	setVisible(discard, writable && route.stranded);
 	// A pause on a standby would not stop the instance that handles the messages.
@@ -87,6 +87,7 @@ function updateActions([open, move, discard, pause], route) {
 
 function update(row, route) {
 	const [name, state, perSecond, backlog, lag, failed, received, trend, actions] = row.cells;
+	row.classList.toggle("stale", route.isStale);
 	setText(name.children[0], showsSessions ? `${route.session} / ${route.id}` : route.id);
 	setText(name.children[1], route.state ? some(route.topics) : "no such route");
 	setNotice(name.children[2], detailOf(route));
@@ -96,7 +97,7 @@ function update(row, route) {
 	setText(lag, duration(route.lag));
 	[backlog, lag].forEach((cell) => setTone(cell, (route.lag >= NOTABLE_LAG) ? "warn" : null));
 	setText(failed, count(route.failed));
-	setText(received, route.lastReceivedAt ? ago(route.lastReceivedAt) : NONE);
+	setText(received, route.lastReceivedAt ? (route.isStale ? time : ago)(route.lastReceivedAt) : NONE);
 	received.title = route.lastReceivedAt ? `Last message at ${time(route.lastReceivedAt)}` : "";
 	drawPlot(trend.firstChild, route.samples);
 	updateActions(actions.children, route);

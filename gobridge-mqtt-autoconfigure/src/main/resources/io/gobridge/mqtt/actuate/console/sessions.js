@@ -9,6 +9,7 @@ import { showProblems } from "./problems.js";
 
 /** The tone of each state, most urgent first. */
 const TONES = {
+	LEADER_UNREACHABLE: "bad",
 	FAILED: "bad",
 	MIGRATION_REQUIRED: "bad",
 	RECONNECTING: "bad",
@@ -34,8 +35,12 @@ const CONNECTION_REMEDIES = {
 	FAILED: "The session does not try again. Remove the cause, and restart the application."
 };
 
-/** The problems that keep a replica from taking a free lease. */
-const OBSTACLES = ["LEASE_LAPSED", "PUBLISH_CONNECTION", "IMPORT_PENDING"];
+const STANDBY = {
+	reason: "STANDBY",
+	tone: "calm",
+	problem: "Another instance has this session. This one stands by, and knows nothing of the other's backlogs",
+	remedy: "This one takes over when the other ends. Open the other's console to act on its messages."
+};
 
 let described = [];
 
@@ -49,7 +54,10 @@ const toggle = $("sessions").appendChild(button("", () => {
 toggle.hidden = true;
 
 /** As in health, any problem degrades a session that otherwise works. */
-export function stateOf({ state, degraded }) {
+export function stateOf({ state, degraded, isStale }) {
+	if (isStale) {
+		return "LEADER_UNREACHABLE";
+	}
 	return (["ACTIVE", "STANDBY"].includes(state) && degraded.length > 0) ? "DEGRADED" : state;
 }
 
@@ -62,25 +70,12 @@ export function byUrgency(first, second) {
 		|| second.losses.some(isRecent) - first.losses.some(isRecent);
 }
 
-/** Only a replica knows who leads. If it does not, there may be no leader, and its problems say why. */
-function standbyProblem({ leaderName, degraded }) {
-	if (leaderName) {
-		return { problem: `The leader is ${leaderName}. This replica stands by`,
-			remedy: "A standby takes over when the leader ends. Open the leader's console to see its backlogs, or to pause a route." };
-	}
-	if (degraded.some(({ reason }) => OBSTACLES.includes(reason))) {
-		return { problem: "This instance stands by, and knows of no leader" };
-	}
-	return { problem: "Another instance has this session. This one stands by, and knows nothing of the other's backlogs",
-		remedy: "This one takes over when the other ends. Open the other's console to act on its messages." };
-}
-
-function stateProblem({ state, leaderName, degraded, connection, reconcile: { migration } }) {
+function stateProblem({ state, connection, reconcile: { migration } }) {
 	if (migration) {
 		return { reason: state, problem: migration.reason, tone: "bad", remedy: migration.waysOut.map(sentence).join("\n") };
 	}
 	if (state === "STANDBY") {
-		return { reason: state, tone: "calm", ...standbyProblem({ leaderName, degraded }) };
+		return STANDBY;
 	}
 	return CONNECTION_REMEDIES[state] && connection.lastError && { reason: "NOT_CONNECTED", problem: connection.lastError,
 		remedy: CONNECTION_REMEDIES[state], since: connection.lastErrors[0]?.since, tone: "bad" };
@@ -116,8 +111,41 @@ function lossProblem(loss) {
 	return { reason: kind, problem, remedy, when, tone: isRecent(loss) ? "bad" : "calm" };
 }
 
-function factsOf({ state, broker, clientId, connection, inbox, outbox, settlement }) {
+function changeProblem({ leaderChange: change }) {
+	return change && { reason: "LEADER_CHANGED", tone: "calm", when: `at ${time(change.at)}`,
+		problem: `The leader is now ${change.to}, after ${change.from}. Counts, recent messages and topics are its own` };
+}
+
+/** What the replicas say that cannot ask the leader. Each problem names its replica. */
+function reportedProblems({ reports, isStale }) {
+	const named = (replica, entry) => ({ ...entry, skip: null, subject: [replica, entry.subject].filter(Boolean).join(" "),
+		problem: `Replica ${replica}: ${entry.problem}` });
 	return [
+		...reports.map(({ replica, problem, at }) => named(replica,
+			isStale ? { reason: "LEADER_UNREACHABLE", tone: "bad", problem } : { reason: "REPLICA_CUT_OFF", when: `at ${time(at)}`, problem })),
+		...reports.flatMap(({ replica, degraded }) => degraded.map((entry) => named(replica, entry)))
+	];
+}
+
+function problemsOf(session) {
+	const own = [stateProblem(session), ...session.degraded, !session.isStale && waitingProblem(session),
+		...[...session.losses].sort(byNewest).map(lossProblem), changeProblem(session)].filter(Boolean);
+	const reported = reportedProblems(session);
+	if (!session.isStale) {
+		return [...own, ...reported];
+	}
+	// The leader's problems may have ended since.
+	const asOf = `as of ${time(session.updatedAt)}`;
+	return [...reported, ...own.filter(({ reason }) => !reported.some((entry) => entry.reason === reason))
+		.map((entry) => ({ ...entry, tone: "calm", since: null, skip: null, when: entry.when ?? asOf }))];
+}
+
+function factsOf({ state, leaderName, isStale, broker, clientId, connection, inbox, outbox, settlement }) {
+	if (state === "UNKNOWN") {
+		return [["Broker", broker], ["Client", clientId]];
+	}
+	return [
+		leaderName && [isStale ? "Last leader" : "Leader", leaderName],
 		["Broker", broker],
 		["Client", clientId],
 		connection.protocol && ["MQTT", connection.protocol],
@@ -136,8 +164,8 @@ function describeSession(session) {
 		state: words(stateOf(session)),
 		tone: toneOf(session),
 		facts: factsOf(session),
-		problems: [stateProblem(session), ...session.degraded, waitingProblem(session),
-			...[...session.losses].sort(byNewest).map(lossProblem)].filter(Boolean)
+		isStale: session.isStale,
+		problems: problemsOf(session)
 	};
 }
 
@@ -160,6 +188,7 @@ function createSession({ name }) {
 function updateSession(item, session) {
 	const [, state, facts] = item.firstChild.children;
 	setPill(state, session.state, session.tone);
+	facts.classList.toggle("stale", Boolean(session.isStale));
 	keep(facts, session.facts, ([name]) => name, ([name]) => element("div", "", element("dt", "", name), element("dd")),
 		(fact, [, value]) => setText(fact.lastChild, value));
 	showProblems(item.lastChild, session.name, session.problems);

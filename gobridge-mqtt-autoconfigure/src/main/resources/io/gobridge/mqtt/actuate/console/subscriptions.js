@@ -13,6 +13,9 @@ const TONES = { REFUSED: "bad", WANTED: "warn", BEST_EFFORT: "warn", REMOVING: "
 
 const STATES = Object.keys(TONES);
 
+/** Why a session in this state lists none. */
+const EMPTY_TEXTS = { STANDBY: "A standby subscribes when it takes over.", UNKNOWN: "Unknown until the leader answers." };
+
 function detailOf({ state, reasonCode, reason, remaining }) {
 	if (state === "REFUSED") {
 		return [`Reason code 0x${reasonCode.toString(16).toUpperCase()}`, reason].filter(Boolean).join(": ");
@@ -22,6 +25,7 @@ function detailOf({ state, reasonCode, reason, remaining }) {
 
 function update(row, subscription) {
 	const [name, state, qos, granted, routes] = row.cells;
+	row.classList.toggle("stale", subscription.isStale);
 	setText(name.firstChild, subscription.name);
 	setNotice(name.lastChild, detailOf(subscription));
 	setPill(state.firstChild, words(subscription.state), TONES[subscription.state]);
@@ -40,16 +44,17 @@ const table = new PagedTable($("subscriptions"), {
 });
 
 export function showSubscriptions(sessions) {
-	const subscriptions = sessions.flatMap(({ name, reconcile }) => [
+	const subscriptions = sessions.flatMap(({ name, reconcile, isStale }) => [
 		...reconcile.subscriptions,
 		...reconcile.removing.map((removal) => ({ ...removal, state: "REMOVING", routes: [] }))
 	].map((subscription) => ({
 		...subscription,
+		isStale,
 		key: JSON.stringify([name, subscription.filter, subscription.state === "REMOVING"]),
 		name: (sessions.length > 1) ? `${name}: ${subscription.filter}` : subscription.filter
 	})));
 	table.show(subscriptions.sort((first, second) => STATES.indexOf(first.state) - STATES.indexOf(second.state)),
-		sessions.some(({ state }) => state === "STANDBY") ? "A standby subscribes when it takes over." : "No subscriptions.");
+		sessions.map(({ state }) => EMPTY_TEXTS[state]).find(Boolean) ?? "No subscriptions.");
 }
 
 export function showSubscriptionsUnavailable(text) {

@@ -2,8 +2,9 @@
  * Tells the result of an action, at the foot of the screen.
  */
 
-import { $, setPill } from "./dom.js";
-import { sentence } from "./format.js";
+import { $, setPill, setText } from "./dom.js";
+import { sentence, time } from "./format.js";
+import { serverTime } from "./http.js";
 import { refresh } from "./poller.js";
 
 const SHOWN_FOR = { ok: 5_000, bad: 15_000 };
@@ -23,6 +24,14 @@ export function announce(text, tone = "ok") {
 	timer = setTimeout(setPill, SHOWN_FOR[tone], toast, "");
 }
 
+/** Keeps the text of a request that may have run on the page, until it is dismissed. */
+export function keepDoubt({ mayHaveRun, request, message }) {
+	if (mayHaveRun) {
+		setText($("doubt-text"), `Outcome unknown at ${time(serverTime())}: ${request}. ${sentence(message)}`);
+		$("doubt").hidden = false;
+	}
+}
+
 /** Runs an action that has no dialog. */
 export async function attempt(action, success) {
 	try {
@@ -31,6 +40,9 @@ export async function attempt(action, success) {
 	}
 	catch (failure) {
 		announce(sentence(failure.message), "bad");
+		keepDoubt(failure);
 	}
 	refresh();
 }
+
+$("dismiss").addEventListener("click", () => $("doubt").hidden = true);

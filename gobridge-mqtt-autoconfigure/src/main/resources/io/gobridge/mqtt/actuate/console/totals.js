@@ -3,7 +3,7 @@
  */
 
 import { $, setPill, setText, setTone } from "./dom.js";
-import { NONE, count, duration, plural, rate, words } from "./format.js";
+import { NONE, count, duration, plural, rate, time, words } from "./format.js";
 import { NOTABLE_LAG } from "./model.js";
 import { byUrgency, recentLosses, stateOf, toneOf } from "./sessions.js";
 
@@ -45,14 +45,37 @@ function sum(routes, figure) {
 	return routes.reduce((total, route) => (route[figure] != null) ? total + route[figure] : total, null);
 }
 
-export function showRouteTotals(routes) {
+/** Counters are those of one process. */
+function describeHandled(routes, sessions) {
+	if (sessions.some(({ leaderChange }) => leaderChange)) {
+		return "the leader changed";
+	}
+	return `${count(sum(routes, "handled") ?? 0)} ${sessions.some(({ leaderName }) => leaderName) ? "by this leader" : "since the start"}`;
+}
+
+export function showRouteTotals(routes, sessions) {
+	if (sessions.some(({ updatedAt }) => !updatedAt)) {
+		["rate", "backlog", "lag"].forEach((name) => setTotal(name, NONE, "unknown"));
+		return;
+	}
 	const backlog = sum(routes, "backlog");
 	const waiting = routes.filter((route) => route.backlog > 0).length;
 	const slowest = routes.reduce((found, route) => (route.lag > (found?.lag ?? 0)) ? route : found, null);
 	const isBehind = slowest?.lag >= NOTABLE_LAG;
 	const tone = isBehind ? "warn" : null;
 	const whereabouts = (waiting > 0) ? `in ${plural(waiting, "route")}` : "nothing waits";
-	setTotal("rate", rate(sum(routes, "rate")), `${count(sum(routes, "handled") ?? 0)} since the start`);
+	const stale = sessions.find(({ isStale }) => isStale);
+	if (stale) {
+		const asOf = `as of ${time(stale.updatedAt)}`;
+		setTotal("rate", NONE, "unknown");
+		setTotal("backlog", count(backlog), asOf);
+		setTotal("lag", duration(slowest?.lag ?? 0), asOf);
+		return;
+	}
+	// Without the routes of a session that has no rate yet, the sum would be too low.
+	const rated = new Set(routes.filter((route) => route.rate != null).map(({ session }) => session));
+	const isComplete = routes.every(({ state, session }) => !state || rated.has(session));
+	setTotal("rate", rate(isComplete ? sum(routes, "rate") : null), describeHandled(routes, sessions));
 	const standsBy = routes.some(({ standby }) => standby);
 	if (standsBy && !backlog && routes.every(({ standby }) => standby)) {
 		["backlog", "lag"].forEach((name) => setTotal(name, NONE, "unknown on a standby"));

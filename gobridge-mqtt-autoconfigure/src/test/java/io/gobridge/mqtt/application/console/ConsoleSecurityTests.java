@@ -70,9 +70,11 @@ class ConsoleSecurityTests {
 				URI page = WebStack.url(context, "/manage/ops/mqttconsole");
 				for (String chain : List.of("session", "cookie", "spa", "plain")) {
 					writesWithTheToken(new PageClient(page, CHAIN, chain, "Authorization", OPERATOR), chain);
+					knowsOnlyItsOwnToken(page, chain, "CURRENT");
 				}
 				if (stack == WebStack.MVC) {
 					writesWithAFreshToken(new PageClient(page, CHAIN, "stateless", "Authorization", OPERATOR));
+					knowsOnlyItsOwnToken(page, "stateless", "REPLACED");
 				}
 				PageClient unprotected = new PageClient(page, CHAIN, "off", "Authorization", OPERATOR);
 				JsonNode described = unprotected.context();
@@ -107,6 +109,14 @@ class ConsoleSecurityTests {
 		boolean masked = List.of("session", "cookie").contains(chain);
 		assertThat(again.equals(csrf)).as("%s repeats its token", chain).isNotEqualTo(masked);
 		assertThat(client.post(PAUSE)).as(chain).isIn(401, 403);
+	}
+
+	/** Another client's token stands for one from the session of another replica. */
+	private static void knowsOnlyItsOwnToken(URI page, String chain, String fate) throws Exception {
+		PageClient client = new PageClient(page, CHAIN, chain, "Authorization", OPERATOR);
+		JsonNode foreign = new PageClient(page, CHAIN, chain, "Authorization", OPERATOR).context().path("csrf");
+		assertThat(client.fateOf(client.context().path("csrf"))).as(chain).isEqualTo(fate);
+		assertThat(client.fateOf(foreign)).as(chain).isEqualTo("UNKNOWN");
 	}
 
 	/** Without a session every request is a login, which replaces the token. */

@@ -72,6 +72,13 @@ final class PageClient {
 		return JsonMapper.shared().readTree(context.body());
 	}
 
+	/** What the context says about the token of an earlier one. */
+	String fateOf(JsonNode csrf) throws IOException, InterruptedException {
+		HttpResponse<String> context = send(request(this.page.getPath() + "/context")
+			.header(csrf.path("header").asString(), csrf.path("token").asString()));
+		return JsonMapper.shared().readTree(context.body()).at("/csrf/sent").asString();
+	}
+
 	HttpResponse<String> get(String url, String accept) throws IOException, InterruptedException {
 		return send(request(url).header("Accept", accept));
 	}

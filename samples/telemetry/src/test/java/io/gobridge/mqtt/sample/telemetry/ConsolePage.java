@@ -123,6 +123,15 @@ final class ConsolePage {
 		await().untilAsserted(() -> assertThat(rows(scope)).anySatisfy((row) -> assertThat(row).contains(parts)));
 	}
 
+	/** The leader that the only session names, or an empty text. */
+	String leader() {
+		return texts(".facts > div").stream()
+			.filter((fact) -> fact.startsWith("Leader "))
+			.map((fact) -> fact.substring("Leader ".length()))
+			.findFirst()
+			.orElse("");
+	}
+
 	List<String> rows(String scope) {
 		return texts(scope + " tbody tr");
 	}

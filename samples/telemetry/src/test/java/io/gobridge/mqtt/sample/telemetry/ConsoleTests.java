@@ -443,15 +443,17 @@ class ConsoleTests {
 		await().until(() -> deadLetters() == 1);
 		start(replica);
 		open("operator");
-		this.page.awaitText("#sessions", "Standby", "The leader is " + InetAddress.getLocalHost().getHostName());
+		this.page.awaitText("#sessions", "Active", "Leader " + InetAddress.getLocalHost().getHostName());
+		String leader = this.page.leader();
+		assertThat(this.page.text("#replica")).startsWith("Answered by ").doesNotContain(leader);
 		this.page.awaitRow("#causes", "Conversion failed", "readings 1");
-		assertThat(this.page.texts("#sessions .problem")).hasSize(1);
-		assertThat(this.page.texts(":is(#routes td button, #causes-notice, #limits)")).isEmpty();
+		assertThat(this.page.texts(":is(#sessions .problem, #causes-notice, #limits)")).isEmpty();
 		assertThat(this.page.text("body")).doesNotContain("directory", "exclusive");
 
 		this.applications.remove(0).close();
-		this.page.awaitText("#sessions", "Active", "Inbox");
-		assertThat(this.page.texts("#sessions .problem")).isEmpty();
+		this.page.awaitText("#sessions", "Active", "Inbox", "Leader changed", "after " + leader);
+		assertThat(this.page.texts("#sessions .problem")).hasSize(1);
+		assertThat(this.page.text("#replica")).isEqualTo("Answered by " + this.page.leader());
 		this.page.pressInRow("#routes", "readings", "Pause");
 		this.page.awaitRow("#routes", "readings", "Paused");
 		assertThat(this.page.text("body")).doesNotContain("directory", "exclusive");
@@ -461,7 +463,7 @@ class ConsoleTests {
 	void aReplicaThatCannotReadTheLeaseClaimsNoLeader() {
 		start("gobridge.mqtt.preset=replicated", "gobridge.mqtt.jdbc.initialize-schema=never");
 		open("operator");
-		this.page.awaitText("#sessions", "Degraded", "knows of no leader", "Lease lapsed");
+		this.page.awaitText("#sessions", "Leader unreachable", "Lease lapsed");
 		assertThat(this.page.text("#sessions")).doesNotContain("Another instance");
 	}
 

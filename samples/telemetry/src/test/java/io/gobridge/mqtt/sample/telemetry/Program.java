@@ -19,7 +19,9 @@ final class Program {
 
 	static @Nullable Path find(String name) {
 		String path = Objects.requireNonNullElse(System.getenv("PATH"), "");
-		return Stream.concat(Arrays.stream(path.split(File.pathSeparator)), Stream.of("/usr/bin", "/usr/lib/chromium"))
+		return Stream
+			.concat(Arrays.stream(path.split(File.pathSeparator)),
+					Stream.of("/usr/bin", "/usr/sbin", "/usr/lib/chromium"))
 			.map((folder) -> Path.of(folder, name))
 			.filter(Files::isExecutable)
 			.findFirst()
