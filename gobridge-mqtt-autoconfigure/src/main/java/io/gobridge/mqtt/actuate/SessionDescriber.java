@@ -55,6 +55,7 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock) {
 		SessionSnapshot snapshot = parts.session().snapshot();
 		return new SessionDescription(snapshot.state().name(), parts.hasLeader() ? snapshot.isLeader() : null,
 				(parts.replica() != null) ? parts.replica().leader() : null,
+				(parts.replica() != null) ? parts.replica().name() : null,
 				parts.degradations().stream().map((problem) -> describe(problem, parts, masking)).toList(),
 				snapshot.mode().name().toLowerCase(Locale.ROOT), snapshot.clientId(), snapshot.broker(),
 				connection(snapshot, parts.session().settings()), reconcile(parts, snapshot), routing(parts),

@@ -14,9 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 @JsonInclude(JsonInclude.Include.ALWAYS)
 record SessionDescription(String state, @Nullable Boolean leader, @Nullable String leaderName,
-		List<DegradedDescription> degraded, String mode, String clientId, String broker, Connection connection,
-		Reconcile reconcile, Routing router, Settlement settlement, List<RouteDescription> routes,
-		@Nullable Outbox outbox, @Nullable Inbox inbox, String deadLetterStore, List<LossDescription> losses) {
+		@Nullable String replicaName, List<DegradedDescription> degraded, String mode, String clientId, String broker,
+		Connection connection, Reconcile reconcile, Routing router, Settlement settlement,
+		List<RouteDescription> routes, @Nullable Outbox outbox, @Nullable Inbox inbox, String deadLetterStore,
+		List<LossDescription> losses) {
 
 	/** The losses of one kind since the process started. */
 	record LossDescription(String kind, long count, Instant first, Instant last, String problem, String remedy) {

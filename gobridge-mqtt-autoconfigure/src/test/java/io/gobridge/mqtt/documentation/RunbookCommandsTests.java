@@ -52,7 +52,7 @@ class RunbookCommandsTests {
 
 	private static final String PAGE = "operations/runbooks.md";
 
-	private static final String EACH = "{web-1,web-2}:8080";
+	private static final String EACH = "unique_by(.replicaName)";
 
 	/** Those that have not run yet. */
 	private final List<String> commands = new ArrayList<>(Snippet.of("shell", "bash")
@@ -215,9 +215,10 @@ class RunbookCommandsTests {
 		this.commands.removeAll(perInstance);
 		StringBuilder all = new StringBuilder();
 		for (String command : perInstance) {
-			String output = run(command.replace(EACH, "{%s,%s,%s}".formatted(address(0), address(1), address(2))), "");
-			assertThat(output)
-				.isEqualTo(run(command, address(0)) + run(command, address(1)) + run(command, address(2)));
+			String output = run(command, this.balancer.address());
+			for (int i = 0; i < 3; i++) {
+				assertThat(output).contains(run(command, address(i)));
+			}
 			assertThat(output.lines().filter((line) -> line.matches("[\\[{].*"))).as(output).hasSize(3);
 			all.append(output);
 		}
@@ -265,9 +266,7 @@ class RunbookCommandsTests {
 	/** Returns what it prints, without times and durations. */
 	private String run(String command, String address) throws IOException {
 		// The lines about the broker's host and the directory ask no replica.
-		String script = command.replaceAll("(?m)^(nc|df) .*", "")
-			.replace("localhost:8080", address)
-			.replace(EACH, address);
+		String script = command.replaceAll("(?m)^(nc|df) .*", "").replace("localhost:8080", address);
 		assertThat(script).as("stays on this machine").doesNotContain("example.org");
 		ProcessBuilder shell = new ProcessBuilder("bash", "-c", script);
 		shell.environment().put("no_proxy", "127.0.0.1");

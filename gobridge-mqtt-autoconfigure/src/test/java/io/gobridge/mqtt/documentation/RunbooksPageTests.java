@@ -28,11 +28,11 @@ class RunbooksPageTests {
 
 	/** A standby's empty list would pass for an all-clear. */
 	@Test
-	void aReadOfASessionAsksTheLeaderOrEachInstance() throws IOException {
+	void aSingleReadOfASessionAsksTheLeader() throws IOException {
 		assertThat(Files.readAllLines(Path.of("../docs/operations/runbooks.md")))
 			.filteredOn((line) -> line.contains("/actuator/mqtt/") && line.contains("| jq"))
 			.isNotEmpty()
-			.allSatisfy((line) -> assertThat(line).containsAnyOf("?view=leader'", "'{web-1,web-2}:"));
+			.allSatisfy((line) -> assertThat(line).contains("?view=leader'"));
 	}
 
 }
