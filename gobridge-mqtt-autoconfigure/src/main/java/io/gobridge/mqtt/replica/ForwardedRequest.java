@@ -60,21 +60,26 @@ final class ForwardedRequest extends InputStream {
 					+ " bytes at most. Send the request directly to " + this.leader);
 		}
 		try {
+			this.step = RequestTable.firstStep(write);
 			if (!this.table.insert(this.id, this.leaseNumber, write, request)) {
 				throw unanswered(RequestTable.MAX_ROWS + " such requests already wait for " + this.leader);
 			}
-			fetchPart(awaitLeader(Lease.DURATION));
+			byte[] reply = awaitLeader(Lease.DURATION);
+			take(write ? exchange(reply) : reply);
 		}
 		catch (SQLException ex) {
 			throw unanswered(ex);
 		}
 	}
 
-	private void fetchPart(byte[] content) throws SQLException, UnansweredRequestException {
+	private byte[] exchange(byte[] content) throws SQLException, UnansweredRequestException {
 		// First, since a statement that fails may still have taken effect.
 		this.step += 2;
 		this.table.advance(this.id, this.step, content);
-		byte[] answer = awaitLeader(RequestTable.LONGEST_STEP);
+		return awaitLeader(RequestTable.LONGEST_STEP);
+	}
+
+	private void take(byte[] answer) {
 		this.more = answer[0] == 1;
 		this.part = new ByteArrayInputStream(answer, 1, answer.length - 1);
 		if (!this.more) {
@@ -133,7 +138,7 @@ final class ForwardedRequest extends InputStream {
 	private InputStream currentPart() throws IOException {
 		try {
 			while (this.part.available() == 0 && this.more) {
-				fetchPart(new byte[0]);
+				take(exchange(new byte[0]));
 			}
 			return this.part;
 		}

@@ -39,6 +39,9 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	private final String holder;
 
+	/** The last leader that was found to take requests. */
+	private volatile @Nullable String answering;
+
 	private volatile @Nullable Function<byte[], InputStream> operations;
 
 	/** The last look, if it allows taking the lease. */
@@ -90,29 +93,35 @@ public final class LeaseCandidate implements AutoCloseable {
 	 */
 	public InputStream askLeader(boolean write, byte[] request) throws UnansweredRequestException {
 		LeaseRow row;
-		BrokerRow record;
 		try (LeaseTable lease = new LeaseTable(new DirectConnection(this.group.connections, Lease.DURATION),
 				this.identity)) {
 			row = lease.read();
-			record = this.brokers.read();
+			checkAnswers(row.holder());
 		}
 		catch (SQLException ex) {
 			throw new UnansweredRequestException("the database has failed: " + describe(ex), false);
-		}
-		String leader = row.holder();
-		if (leader == null || leader.equals(this.holder)) {
-			throw new UnansweredRequestException("there is no leader yet", false);
-		}
-		if (record == null || !leader.equals(record.holder())) {
-			throw new UnansweredRequestException("the leader " + LogText.escaped(leader)
-					+ " takes only direct requests, since " + (this.brokers.isMissing() ? RequestTable.MISSING
-							: "it runs an earlier version or is still taking over"),
-					false);
 		}
 		ForwardedRequest forwarded = new ForwardedRequest(new RequestTable(this.group.connections, this.identity), row,
 				this.clock);
 		forwarded.send(write, request);
 		return forwarded;
+	}
+
+	/** A leader that records its broker also knows the table of requests. */
+	private void checkAnswers(@Nullable String leader) throws SQLException, UnansweredRequestException {
+		if (leader == null || leader.equals(this.holder)) {
+			throw new UnansweredRequestException("there is no leader yet", false);
+		}
+		if (!leader.equals(this.answering)) {
+			BrokerRow record = this.brokers.read();
+			if (record == null || !leader.equals(record.holder())) {
+				throw new UnansweredRequestException("the leader " + LogText.escaped(leader)
+						+ " takes only direct requests, since " + (this.brokers.isMissing() ? RequestTable.MISSING
+								: "it runs an earlier version or is still taking over"),
+						false);
+			}
+			this.answering = leader;
+		}
 	}
 
 	/** Says that the ledger is in the same database. Called before any other method. */

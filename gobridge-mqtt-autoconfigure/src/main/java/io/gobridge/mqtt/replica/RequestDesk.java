@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -17,13 +18,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.store.BrokerSchema;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The leader's side of the {@link RequestTable}, for one tenure. It sleeps while the
@@ -35,6 +35,11 @@ final class RequestDesk {
 	static final String THREADS = "gobridge-mqtt-requests";
 
 	private static final Logger logger = LoggerFactory.getLogger(RequestDesk.class);
+
+	/** An empty part, for a standby that would otherwise take the leader for gone. */
+	private static final byte[] AT_WORK = { 1 };
+
+	private static final long AT_WORK_NANOS = Lease.DURATION.dividedBy(3).toNanos();
 
 	private final Lease lease;
 
@@ -121,7 +126,7 @@ final class RequestDesk {
 		this.exchanges.keySet().retainAll(ids);
 		boolean advanced = false;
 		for (RequestTable.Listed row : rows) {
-			advanced |= this.exchanges.computeIfAbsent(row.id(), Exchange::new).serve(row);
+			advanced |= this.exchanges.computeIfAbsent(row.id(), (id) -> new Exchange(row.write())).serve(row);
 		}
 		return advanced;
 	}
@@ -144,74 +149,85 @@ final class RequestDesk {
 	/** What this leader remembers of one row. */
 	private final class Exchange {
 
-		private final long id;
-
 		private final byte[] token = UUID.randomUUID().toString().getBytes(StandardCharsets.US_ASCII);
 
 		/** The standby's last step that was acted on. It only rises. */
-		private int step = -2;
+		private int step;
 
 		private long steppedAt = RequestDesk.this.lease.clock.nanoTime();
 
 		private byte[] request = {};
 
-		/** The content of the step after that. */
-		private CompletableFuture<byte[]> reply = new CompletableFuture<>();
+		/** The content of the step after that, once it is decided. */
+		private byte @Nullable [] reply;
+
+		/** The next part of the answer, while it is read or has not become a reply. */
+		private @Nullable CompletableFuture<byte[]> part;
 
 		private volatile @Nullable InputStream answer;
 
-		Exchange(long id) {
-			this.id = id;
+		private volatile boolean failed;
+
+		Exchange(boolean write) {
+			this.step = RequestTable.firstStep(write) - 2;
 		}
 
 		boolean serve(RequestTable.Listed row) throws SQLException {
 			Lease lease = RequestDesk.this.lease;
-			RequestTable table = RequestDesk.this.table;
-			if (lease.clock.nanoTime() - this.steppedAt > RequestTable.LONGEST_STEP.toNanos()
-					|| this.reply.isCompletedExceptionally()) {
-				table.delete(this.id);
+			if (this.failed || lease.clock.nanoTime() - this.steppedAt > RequestTable.LONGEST_STEP.toNanos()) {
+				RequestDesk.this.table.delete(row.id());
 				return false;
 			}
-			if (row.step() == this.step + 2 && row.leaseNumber() == lease.number()) {
-				RequestTable.Found found = table.read(this.id, row.step());
-				byte[] content = (found != null) ? found.content() : null;
-				if (content != null && lease.isConfirmed()
-						&& (row.step() != RequestTable.CONFIRMED || Arrays.equals(content, this.token))) {
-					accept(row.step(), content);
-				}
+			if (row.step() == this.step + 2 && row.leaseNumber() == lease.number() && lease.isConfirmed()
+					&& (!row.write() || row.step() != RequestTable.CONFIRMED
+							|| Arrays.equals(row.content(), this.token))) {
+				accept(row);
 			}
-			if (row.step() != this.step || !this.reply.isDone() || this.reply.isCompletedExceptionally()) {
-				return false;
-			}
+			byte[] content = (row.step() == this.step) ? reply() : null;
 			try {
-				return table.advance(this.id, this.step + 1, this.reply.join());
+				return content != null && RequestDesk.this.table.advance(row.id(), this.step + 1, content);
 			}
 			catch (SQLException ex) {
-				// The database may refuse just this one, which must not hold up the
-				// others.
-				this.reply = CompletableFuture.failedFuture(ex);
+				// The database may refuse just this one, which must not hold up others.
+				this.failed = true;
 				logger.warn("The answer to a standby could not be stored: {}", DirectConnection.describe(ex));
 				throw ex;
 			}
 		}
 
-		private void accept(int step, byte[] content) {
-			this.step = step;
+		private void accept(RequestTable.Listed row) {
+			this.step = row.step();
 			this.steppedAt = RequestDesk.this.lease.clock.nanoTime();
-			if (step < RequestTable.CONFIRMED) {
-				this.request = content;
-				this.reply = CompletableFuture.completedFuture(this.token);
-				return;
+			if (this.step == RequestTable.firstStep(row.write())) {
+				this.request = Objects.requireNonNull(row.content());
 			}
-			Thread desk = Thread.currentThread();
-			this.reply = CompletableFuture.supplyAsync(this::nextPart,
-					(task) -> Threads.daemon(THREADS, null, task).start());
-			this.reply.whenComplete((part, failure) -> {
-				if (failure != null) {
-					logger.warn("A request that a standby has passed on could not be answered", failure);
+			this.reply = (this.step < RequestTable.CONFIRMED) ? this.token : null;
+			if (this.reply == null && this.part == null) {
+				Thread desk = Thread.currentThread();
+				this.part = CompletableFuture.supplyAsync(this::nextPart,
+						(task) -> Threads.daemon(THREADS, null, task).start());
+				this.part.whenComplete((bytes, failure) -> {
+					if (failure != null) {
+						this.failed = true;
+						logger.warn("A request that a standby has passed on could not be answered", failure);
+					}
+					LockSupport.unpark(desk);
+				});
+			}
+		}
+
+		private byte @Nullable [] reply() {
+			CompletableFuture<byte[]> next = this.part;
+			if (this.reply == null && next != null) {
+				if (next.isDone() && !next.isCompletedExceptionally()) {
+					this.reply = next.join();
+					this.part = null;
 				}
-				LockSupport.unpark(desk);
-			});
+				else if (RequestDesk.this.lease.clock.nanoTime() - this.steppedAt >= AT_WORK_NANOS) {
+					this.reply = AT_WORK;
+				}
+			}
+			return this.reply;
 		}
 
 		private byte[] nextPart() {

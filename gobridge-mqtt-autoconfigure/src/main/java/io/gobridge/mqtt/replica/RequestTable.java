@@ -18,9 +18,10 @@ import io.gobridge.mqtt.runtime.Backoff;
  * <ol start="0">
  * <li>The request.
  * <li>A random token, with which the leader claims it.
- * <li>The same token, with which the standby lets it run.
+ * <li>The same token, with which the standby lets it run. A read needs no claim, and
+ * begins here with the request.
  * <li>A part of the answer, after a byte that is 1 if another follows. The next step asks
- * for that.
+ * for that. An empty part says that the leader is still at work.
  * </ol>
  * Neither promise rests on the database, which may lose commits. The standby knows
  * whether it has sent step 2, and the leader runs a request only for a token that it has
@@ -49,12 +50,15 @@ final class RequestTable {
 	private static final String ROW = " WHERE INBOX_ID = ? AND REQUEST_ID = ?";
 
 	private static final String INSERT = "INSERT INTO " + TABLE
-			+ " (INBOX_ID, REQUEST_ID, LEASE_NUMBER, IS_WRITE, STEP, CONTENT) SELECT ?, ?, ?, ?, 0, ? FROM "
+			+ " (INBOX_ID, REQUEST_ID, LEASE_NUMBER, IS_WRITE, STEP, CONTENT) SELECT ?, ?, ?, ?, ?, ? FROM "
 			+ "(SELECT COUNT(*) AS TAKEN FROM " + TABLE + " WHERE INBOX_ID = ? AND IS_WRITE = ?) ALIKE WHERE TAKEN < "
 			+ MAX_ROWS;
 
 	private static final String READ = "SELECT STEP, CASE WHEN STEP = ? THEN CONTENT END, (SELECT L.LEASE_NUMBER "
 			+ "FROM GOBRIDGE_SESSION_LEASE L WHERE L.INBOX_ID = ? AND L.HOLDER IS NOT NULL) FROM " + TABLE + ROW;
+
+	private static final String LIST = "SELECT REQUEST_ID, LEASE_NUMBER, IS_WRITE, STEP, "
+			+ "CASE WHEN STEP IN (0, 2) THEN CONTENT END FROM " + TABLE + " WHERE INBOX_ID = ?";
 
 	private final DataSource source;
 
@@ -72,12 +76,16 @@ final class RequestTable {
 
 	/** The pauses between two looks at a row that has not changed. */
 	static Backoff pauses() {
-		return new Backoff(Duration.ofMillis(4), Duration.ofMillis(32));
+		return new Backoff(Duration.ofMillis(16), Duration.ofMillis(48));
 	}
 
 	/** Returns {@code false} if there is no room. */
 	boolean insert(long id, long leaseNumber, boolean write, byte[] request) throws SQLException {
-		return update(INSERT, this.inbox, id, leaseNumber, write, request, this.inbox, write);
+		return update(INSERT, this.inbox, id, leaseNumber, write, firstStep(write), request, this.inbox, write);
+	}
+
+	static int firstStep(boolean write) {
+		return write ? 0 : CONFIRMED;
 	}
 
 	/** Makes a step, if the row is at the one before. */
@@ -92,8 +100,8 @@ final class RequestTable {
 
 	List<Listed> list() throws SQLException {
 		try (DirectConnection connection = connection()) {
-			return connection.query("SELECT REQUEST_ID, LEASE_NUMBER, STEP FROM " + TABLE + " WHERE INBOX_ID = ?",
-					(row) -> new Listed(row.getLong(1), row.getLong(2), row.getInt(3)), this.inbox);
+			return connection.query(LIST, (row) -> new Listed(row.getLong(1), row.getLong(2), row.getBoolean(3),
+					row.getInt(4), row.getBytes(5)), this.inbox);
 		}
 	}
 
@@ -120,8 +128,8 @@ final class RequestTable {
 		return new DirectConnection(this.source, Lease.DURATION);
 	}
 
-	/** A request, and the only tenure in which it may run. */
-	record Listed(long id, long leaseNumber, int step) {
+	/** A request, the only tenure in which it may run, and the content of step 0 or 2. */
+	record Listed(long id, long leaseNumber, boolean write, int step, byte @Nullable [] content) {
 	}
 
 	/** A request, and the number of the lease now, which is 0 if that is free. */

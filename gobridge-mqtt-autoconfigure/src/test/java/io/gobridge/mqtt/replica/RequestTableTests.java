@@ -66,6 +66,8 @@ class RequestTableTests {
 
 	private Lease lease;
 
+	private volatile CompletableFuture<Void> work = CompletableFuture.completedFuture(null);
+
 	private volatile byte[] answer = { 1 };
 
 	RequestTableTests(DatabaseKind kind) {
@@ -87,6 +89,7 @@ class RequestTableTests {
 		if (answers) {
 			candidate.answerWith((request) -> {
 				this.ran.add(new String(request, StandardCharsets.UTF_8));
+				this.work.join();
 				return new ByteArrayInputStream(this.answer);
 			});
 		}
@@ -138,6 +141,29 @@ class RequestTableTests {
 		assertThat(this.ran).hasSize(3);
 		await().until(() -> this.table.list().isEmpty());
 		assertThat(this.lease.isOver()).isFalse();
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void aLeaderSaysThatItIsStillAtWork(boolean write) throws Exception {
+		lead(true);
+		this.work = new CompletableFuture<>();
+		ForwardedRequest request = request();
+		CompletableFuture<byte[]> whole = inBackground(() -> {
+			request.send(write, PAUSE);
+			return request.readAllBytes();
+		});
+		for (int step = 2; step <= 6; step += 2) {
+			int awaited = step;
+			await().until(() -> !this.ran.isEmpty() && this.table.list().get(0).step() >= awaited);
+			await().until(() -> {
+				this.clock.advance(Lease.BEAT);
+				return this.table.list().get(0).step() > awaited;
+			});
+		}
+		this.work.complete(null);
+		assertThat(whole.join()).isEqualTo(this.answer);
+		assertThat(this.ran).containsExactly("pause");
 	}
 
 	@Test
