@@ -2,17 +2,21 @@ package io.gobridge.mqtt.benchmarks;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import io.gobridge.mqtt.benchmarks.RateRounds.Target;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.util.Assert;
-
-import io.gobridge.mqtt.benchmarks.RateRounds.Target;
 
 /**
  * Measures what it costs to operate replicas through a standby: the rows that open
@@ -27,6 +31,11 @@ final class OperatorComparison {
 
 	/** The period of the lease's renewals, one of which wakes the leader. */
 	private static final long RENEWAL_MILLIS = 250;
+
+	private static final int WARMING_CALLERS = 12;
+
+	/** A console has usually been open for long, but polls too seldom to warm up soon. */
+	private static final int WARMING_FACTOR = 12;
 
 	private static final String RESUME = "POST /actuator/mqtt/default/routes/row/resume";
 
@@ -97,14 +106,28 @@ final class OperatorComparison {
 
 	private void warmUp(Deployment deployment, Endpoints leader, Endpoints standby) throws Exception {
 		this.testbed.note("Warming up the leader and the standby");
-		long end = System.nanoTime() + this.options.warmup().toNanos();
-		do {
-			for (String request : List.of(Endpoints.LEADER_VIEW, Endpoints.SUMMARY, RESUME)) {
-				leader.send(request);
-				standby.send(request);
+		long end = System.nanoTime() + this.options.warmup().multipliedBy(WARMING_FACTOR).toNanos();
+		Callable<Boolean> caller = () -> {
+			do {
+				for (String request : List.of(Endpoints.LEADER_VIEW, Endpoints.SUMMARY)) {
+					leader.send(request);
+					standby.send(request);
+				}
+			}
+			while (System.nanoTime() < end);
+			return true;
+		};
+		// One caller mostly waits, and would leave the compilers' work to the rounds.
+		ExecutorService callers = Executors.newFixedThreadPool(WARMING_CALLERS);
+		try {
+			for (Future<Boolean> warmed : callers.invokeAll(Collections.nCopies(WARMING_CALLERS, caller))) {
+				warmed.get();
 			}
 		}
-		while (System.nanoTime() < end);
+		finally {
+			callers.shutdown();
+		}
+		standby.send(RESUME);
 		for (Ingest ingest : Ingest.values()) {
 			RateRounds.warmUp(new StoringTrack(deployment, ingest), this.options.warmup().multipliedBy(2));
 		}
