@@ -119,7 +119,7 @@ record BacklogTarget(MqttSessionParts parts, String route, BacklogControl contro
 				catch (TimeoutException ex) {
 					if (progress.getAsLong() == before && answer.cancel(false)) {
 						throw new UnansweredException("The inbox has not answered within " + PATIENCE.toSeconds()
-								+ " s. Check its volume, and the session's health", ex);
+								+ " s. Check its volume or database, and the session's health", ex);
 					}
 				}
 			}

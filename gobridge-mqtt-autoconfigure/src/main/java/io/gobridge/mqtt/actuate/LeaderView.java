@@ -76,7 +76,10 @@ final class LeaderView {
 
 	/** Returns the whole answer of the leader, if its description was taken. */
 	private @Nullable JsonNode replace(MqttSessionParts parts, ObjectNode session) {
-		String why = "Session '" + parts.name() + "': its leader has changed or cannot renew its lease. Try again";
+		String why = "Session '" + parts.name() + "': "
+				+ (parts.isLedElsewhere() ? "its leader has changed or cannot renew its lease"
+						: "this replica leads, but cannot renew its lease in the database")
+				+ ". Try again";
 		if (Leaders.replica(parts).isConfirmed()) {
 			return null;
 		}
