@@ -59,7 +59,7 @@ class ForwardingTests {
 
 	private final TestClient device = open(TestClient.connect(this.broker.port()));
 
-	private DataSource database = DatabaseKind.H2.create();
+	private DataSource database;
 
 	private OperatedReplica leader;
 
@@ -81,6 +81,9 @@ class ForwardingTests {
 	}
 
 	private OperatedReplica start(SessionState state, String... properties) {
+		if (this.database == null) {
+			this.database = DatabaseKind.H2.create();
+		}
 		return open(new OperatedReplica(this.broker.url(), this.database,
 				this.directory.resolve(UUID.randomUUID().toString()), properties))
 			.awaitState("default", state);
@@ -382,6 +385,7 @@ class ForwardingTests {
 		String[] exclusive = { "gobridge.mqtt.preset=resilient", "gobridge.mqtt.inbox.enabled=false",
 				"gobridge.mqtt.session.mode=exclusive", "gobridge.mqtt.client-id=fleet",
 				"gobridge.mqtt.ledger.store=jdbc", "gobridge.mqtt.dead-letter.store=jdbc" };
+		this.database = DatabaseKind.H2.create();
 		new ResourceDatabasePopulator(new ClassPathResource("org/springframework/integration/jdbc/schema-h2.sql"))
 			.execute(this.database);
 		startBoth(exclusive);

@@ -55,7 +55,9 @@ class OtherBrokerTests {
 
 	@AfterEach
 	void close() {
-		this.site.close();
+		if (this.site != null) {
+			this.site.close();
+		}
 	}
 
 	private static String address(MosquittoBroker broker) {
