@@ -3,6 +3,8 @@ package io.gobridge.mqtt.store;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 import javax.sql.DataSource;
@@ -23,6 +25,7 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionCallback;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -113,7 +116,7 @@ public final class JdbcTransactions {
 		Object hidden = (holder != null && !holder.isSynchronizedWithTransaction())
 				? TransactionSynchronizationManager.unbindResource(this.dataSource) : null;
 		try {
-			return this.separate.execute((status) -> {
+			return execute(this.separate, (status) -> {
 				isolate((JdbcTransactionObjectSupport) ((DefaultTransactionStatus) status).getTransaction());
 				return operation.apply(this.template);
 			});
@@ -122,6 +125,26 @@ public final class JdbcTransactions {
 			if (hidden != null) {
 				TransactionSynchronizationManager.bindResource(this.dataSource, hidden);
 			}
+		}
+	}
+
+	/** Throws what the operation threw, since a failed rollback looks like an outage. */
+	private static <T extends @Nullable Object> T execute(TransactionTemplate transaction,
+			TransactionCallback<T> operation) {
+		AtomicReference<@Nullable RuntimeException> thrown = new AtomicReference<>();
+		try {
+			return transaction.execute((status) -> {
+				try {
+					return operation.doInTransaction(status);
+				}
+				catch (RuntimeException ex) {
+					thrown.set(ex);
+					throw ex;
+				}
+			});
+		}
+		catch (RuntimeException ex) {
+			throw Objects.requireNonNullElse(thrown.get(), ex);
 		}
 	}
 
@@ -158,8 +181,8 @@ public final class JdbcTransactions {
 		}
 		try {
 			DataSource single = new SingleConnectionDataSource(connection, true);
-			return newTransaction(new JdbcTransactionManager(single))
-				.execute((status) -> operation.apply(new JdbcTemplate(single, true)));
+			return execute(newTransaction(new JdbcTransactionManager(single)),
+					(status) -> operation.apply(new JdbcTemplate(single, true)));
 		}
 		finally {
 			if (readOnly) {
