@@ -16,6 +16,7 @@ public final class StandbyException extends RuntimeException {
 		this.replica = replica;
 	}
 
+	/** The session whose route or connection the redrive needs. */
 	public String session() {
 		return this.session;
 	}

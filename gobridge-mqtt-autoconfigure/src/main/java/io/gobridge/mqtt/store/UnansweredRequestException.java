@@ -18,6 +18,7 @@ public final class UnansweredRequestException extends IOException {
 		this.mayHaveRun = mayHaveRun;
 	}
 
+	/** Whether the request has run or still may, for all that the standby knows. */
 	public boolean mayHaveRun() {
 		return this.mayHaveRun;
 	}
