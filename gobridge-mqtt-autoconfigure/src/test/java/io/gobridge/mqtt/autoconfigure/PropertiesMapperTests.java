@@ -161,8 +161,8 @@ class PropertiesMapperTests {
 		ReconnectSettings settings = map("default", null, "client-id=c", "url=mqtt://broker", "reconnect." + key)
 			.session()
 			.reconnect();
-		assertThat(settings.maxDelay()).isEqualTo(inOutage);
-		assertThat(settings.maxDelayAfterRefusal()).isEqualTo(afterRefusal);
+		assertThat(settings.maxDelayInOutage()).isEqualTo(inOutage);
+		assertThat(settings.maxDelay()).isEqualTo(afterRefusal);
 	}
 
 	@Test

@@ -141,4 +141,16 @@ class SessionSettingsTests {
 			.withMessage("reconnect.multiplier is 0.9, but delays cannot shrink. Set it to 1 or more.");
 	}
 
+	@Test
+	void defaultReconnectSettingsReadAsReleased() {
+		ReconnectSettings released = new ReconnectSettings(Duration.ofSeconds(1), Duration.ofMinutes(2), 2);
+		assertThat(ReconnectSettings.DEFAULT.maxDelay()).isEqualTo(Duration.ofMinutes(2));
+		assertThat(ReconnectSettings.DEFAULT).isEqualTo(released)
+			.hasSameHashCodeAs(released)
+			.hasToString("ReconnectSettings[initialDelay=PT1S, maxDelay=PT2M, multiplier=2.0]")
+			.isNotEqualTo(new ReconnectSettings(Duration.ofSeconds(2), Duration.ofMinutes(2), 2))
+			.isNotEqualTo(new ReconnectSettings(Duration.ofSeconds(1), Duration.ofSeconds(5), 2))
+			.isNotEqualTo(new ReconnectSettings(Duration.ofSeconds(1), Duration.ofMinutes(2), 3));
+	}
+
 }

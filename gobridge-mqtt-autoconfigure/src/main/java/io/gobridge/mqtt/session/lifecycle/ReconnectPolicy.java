@@ -154,8 +154,8 @@ final class ReconnectPolicy {
 	Duration nextDelay() {
 		double multiplier = this.settings.multiplier();
 		Duration delay = Backoff.delay(this.settings.initialDelay(), multiplier, this.rounds++,
-				this.settings.maxDelay());
-		Duration longest = this.settings.maxDelayAfterRefusal();
+				this.settings.maxDelayInOutage());
+		Duration longest = this.settings.maxDelay();
 		if (this.cutInRound) {
 			delay = longer(delay, Backoff.delay(this.settings.initialDelay(), multiplier, this.cuts++, longest));
 			this.cutInRound = false;
