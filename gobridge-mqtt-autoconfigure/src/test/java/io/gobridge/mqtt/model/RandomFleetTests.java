@@ -71,9 +71,12 @@ class RandomFleetTests {
 			9331, nor does it count as the tested one
 			""")
 	void faultThatWasFoundStaysFixed(long seed, String rule) {
-		Scenario scenario = Scenario.withRuns(seed);
-		Violations violations = scenario.play(scenario.script, new EnumMap<>(FleetEvent.class), false);
-		assertThat(violations.isEmpty() ? null : violations.first()).as(rule).isNull();
+		assertThat(Scenario.withRuns(seed).firstViolation()).as(rule).isNull();
+	}
+
+	@Test
+	void aQueueThatGrowsDuringATestMayTakeTheRestOfItsBudget() {
+		assertThat(Scenario.withOutage(8680).firstViolation()).isNull();
 	}
 
 	@Test
@@ -126,6 +129,11 @@ class RandomFleetTests {
 
 		Violations play(List<FleetStep> steps, Map<FleetEvent, Long> counters, boolean tracing) {
 			return FleetRun.play(this.seed, this.setup, steps, counters, tracing);
+		}
+
+		@Nullable String firstViolation() {
+			Violations violations = play(this.script, new EnumMap<>(FleetEvent.class), false);
+			return violations.isEmpty() ? null : violations.first();
 		}
 
 		List<String> trace(List<FleetStep> steps) {

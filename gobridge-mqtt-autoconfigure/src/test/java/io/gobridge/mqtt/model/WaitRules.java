@@ -49,6 +49,13 @@ final class WaitRules {
 
 	private boolean suspended;
 
+	/** What the running test has spent on runs with nothing behind them. */
+	private int spent;
+
+	private long testBegan;
+
+	private int testedKey;
+
 	WaitRules(FleetSetup setup, SteppedClock clock, Violations violations, Consumer<FleetEvent> events) {
 		this.setup = setup;
 		this.clock = clock;
@@ -121,15 +128,24 @@ final class WaitRules {
 			this.events.accept(FleetEvent.WAITED_FOR_TEST);
 		}
 		check(message);
+		this.spent = 0;
 		this.waiting.get(message.key).remove(message);
 	}
 
 	void givenUp(FleetMessage message) {
 		List<FleetMessage> ofKey = this.waiting.get(message.key);
-		if (message.kind == Kind.BAD && firstGood(ofKey) < 0 && isBeyondTheBudget()) {
-			this.events.accept(FleetEvent.BEYOND_THE_BUDGET);
-			this.violations.trace("   no test can be sure to reach a good message");
-			countAnew();
+		if (isAnIntervalAgo(this.testBegan)) {
+			this.spent = 0;
+		}
+		if (message.kind == Kind.BAD && firstGood(ofKey) < 0) {
+			if (isBeyondTheBudget()) {
+				this.events.accept(FleetEvent.BEYOND_THE_BUDGET);
+				this.violations.trace("   no test can be sure to reach a good message");
+				countAnew();
+			}
+			else {
+				spend(message);
+			}
 		}
 		ofKey.remove(message);
 	}
@@ -138,13 +154,12 @@ final class WaitRules {
 	 * The route sees only how many messages wait on each key. A test begins with the
 	 * longest queues, and leaves the last message of each. So it may spend its budget on
 	 * runs with nothing behind them, unless a shorter queue could not be mistaken for
-	 * them.
+	 * them. Such a queue may also have grown since the test began.
 	 */
 	private boolean isBeyondTheBudget() {
-		List<List<FleetMessage>> curable = this.waiting.stream().filter((ofKey) -> firstGood(ofKey) > 0).toList();
-		int longest = curable.stream().mapToInt(List::size).max().orElse(0);
-		int needed = curable.stream()
-			.filter((ofKey) -> ofKey.size() == longest)
+		int longest = longestCurable();
+		int needed = this.waiting.stream()
+			.filter((ofKey) -> ofKey.size() == longest && firstGood(ofKey) > 0)
 			.mapToInt((ofKey) -> countBad(ofKey.subList(0, firstGood(ofKey))))
 			.max()
 			.orElse(0);
@@ -152,7 +167,28 @@ final class WaitRules {
 			.filter((ofKey) -> ofKey.size() >= Math.max(longest, 1) && firstGood(ofKey) < 0)
 			.mapToInt((ofKey) -> countBad(ofKey.subList(0, ofKey.size() - 1)))
 			.sum();
-		return needed > 0 && wasted + needed > RUN;
+		return needed > 0 && this.spent + wasted + needed > RUN;
+	}
+
+	/** Counts a message only if a test was due, and was right to choose its key. */
+	private void spend(FleetMessage message) {
+		int size = this.waiting.get(message.key).size();
+		boolean due = this.spent > 0
+				|| this.waiting.stream().flatMap(List::stream).anyMatch((other) -> isAnIntervalAgo(other.since));
+		boolean chosen = (this.spent > 0 && message.key == this.testedKey) || size >= longestCurable();
+		if (due && chosen && size > 1) {
+			this.testBegan = (this.spent == 0) ? this.clock.nanoTime() : this.testBegan;
+			this.testedKey = message.key;
+			this.spent++;
+		}
+	}
+
+	private boolean isAnIntervalAgo(long time) {
+		return this.clock.nanoTime() - time >= this.setup.interval().toNanos();
+	}
+
+	private int longestCurable() {
+		return this.waiting.stream().filter((ofKey) -> firstGood(ofKey) > 0).mapToInt(List::size).max().orElse(0);
 	}
 
 	private static int firstGood(List<FleetMessage> ofKey) {
@@ -177,6 +213,7 @@ final class WaitRules {
 
 	private void countAnew() {
 		checkAll();
+		this.spent = 0;
 		for (List<FleetMessage> ofKey : this.waiting) {
 			for (int i = 0; i < ofKey.size(); i++) {
 				countFromNow(ofKey, i);
