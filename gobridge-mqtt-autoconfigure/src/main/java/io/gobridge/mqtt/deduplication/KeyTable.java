@@ -16,6 +16,7 @@ import javax.sql.DataSource;
 
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.JdbcTransactions;
+import io.gobridge.mqtt.transaction.AbortedTransactions;
 import io.gobridge.mqtt.transaction.ApplicationTransaction;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
 
@@ -24,6 +25,7 @@ import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.RowCallbackHandler;
+import org.springframework.jdbc.core.StatementCallback;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.TransactionException;
 
@@ -206,7 +208,11 @@ final class KeyTable {
 		try {
 			if (!KeyClaims.isPending(claim)) {
 				// Reading the table would make serializable transactions conflict.
-				this.jdbc.execute("SELECT 1");
+				// The template's statement also checks the transaction's timeout.
+				this.jdbc.execute((StatementCallback<Boolean>) (statement) -> {
+					AbortedTransactions.probe(statement);
+					return true;
+				});
 			}
 			else if (parts(keys).mapToInt((part) -> replaceClaim(part, claim)).sum() != keys.size()) {
 				throw rolledBack(new SQLTransactionRollbackException("The claim on a key is gone"));

@@ -1,9 +1,16 @@
 package io.gobridge.mqtt.transaction;
 
+import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.aot.hint.ExecutableMode;
+import org.springframework.aot.hint.RuntimeHints;
+import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.util.ClassUtils;
 
@@ -16,7 +23,23 @@ public final class AbortedTransactions {
 	private static final boolean JDBC_PRESENT = ClassUtils
 		.isPresent("org.springframework.jdbc.datasource.ConnectionHolder", AbortedTransactions.class.getClassLoader());
 
+	/** Internal to the driver, whose API does not have the state. */
+	private static final String DRIVER_CONNECTION = "org.postgresql.core.BaseConnection";
+
+	private static final String GET_STATE = "getTransactionState";
+
+	private static final @Nullable Method STATE = findState();
+
 	private AbortedTransactions() {
+	}
+
+	private static @Nullable Method findState() {
+		try {
+			return Class.forName(DRIVER_CONNECTION).getMethod(GET_STATE);
+		}
+		catch (ReflectiveOperationException | LinkageError ex) {
+			return null;
+		}
 	}
 
 	/**
@@ -27,8 +50,32 @@ public final class AbortedTransactions {
 	public static void failIfAborted(Connection connection) throws SQLException {
 		if (isPostgreSql(connection)) {
 			try (Statement statement = connection.createStatement()) {
-				statement.execute("SELECT 1");
+				probe(statement);
 			}
+		}
+	}
+
+	/**
+	 * Probes the transaction of a statement, with a request only if the driver does not
+	 * know it to be intact. A connection that has ended unnoticed fails the commit.
+	 * @param statement an unused statement for PostgreSQL
+	 * @throws SQLException if the transaction is aborted
+	 */
+	public static void probe(Statement statement) throws SQLException {
+		if (!isKnownIntact(statement.getConnection())) {
+			statement.execute("SELECT 1");
+		}
+	}
+
+	/** PostgreSQL ends each answer with the state of the transaction. */
+	private static boolean isKnownIntact(Connection connection) {
+		try {
+			return STATE != null && connection.isWrapperFor(STATE.getDeclaringClass())
+					&& "OPEN".equals(String.valueOf(STATE.invoke(connection.unwrap(STATE.getDeclaringClass()))));
+		}
+		catch (SQLException | ReflectiveOperationException | RuntimeException ex) {
+			// Some pools and proxies do not support unwrapping.
+			return false;
 		}
 	}
 
@@ -52,6 +99,18 @@ public final class AbortedTransactions {
 		catch (SQLException ex) {
 			return true;
 		}
+	}
+
+	/** What a native image needs. */
+	static final class Hints implements RuntimeHintsRegistrar {
+
+		@Override
+		public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
+			hints.reflection()
+				.registerTypeIfPresent(classLoader, DRIVER_CONNECTION,
+						(hint) -> hint.withMethod(GET_STATE, List.of(), ExecutableMode.INVOKE));
+		}
+
 	}
 
 }

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -65,6 +66,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** From the broker to the row, on each database and transaction manager. */
 @ParameterizedClass(name = "{0}, jpa={1}")
@@ -268,6 +270,22 @@ class DeduplicationTests {
 				// transaction.
 				jdbc.execute("rollback");
 				jdbc.update("insert into reading values (99)");
+			}
+		};
+		send("single/a", "k=1");
+		awaitCounts("single", 1, 0, 0);
+		assertThat(rows()).containsExactly(1);
+		assertThat(ReadingRoutes.CALLS).hasSize(2);
+	}
+
+	@Test
+	void aConnectionThatEndsAfterTheLastStatementCostsNoMessage() {
+		assumeTrue(this.kind == DatabaseKind.POSTGRESQL, "Elsewhere a statement precedes the commit");
+		ReadingRoutes.script = (values, acknowledgment) -> {
+			if (this.first.getAndSet(false)) {
+				int backend = jdbc.queryForObject("select pg_backend_pid()", Integer.class);
+				CompletableFuture.runAsync(() -> jdbc.execute("select pg_terminate_backend(" + backend + ", 20000)"))
+					.join();
 			}
 		};
 		send("single/a", "k=1");
