@@ -35,7 +35,8 @@ record GiveUpOperation(BacklogTarget target) {
 		Map<String, @Nullable Object> body = this.target.describe();
 		body.put("cause", SessionDescriber.describe(outage.cause()));
 		body.put("drops", drops);
-		if ((confirm != null) ? !parse(confirm).matches(outage.cause()) : drops) {
+		// Not compared as text, since the JVM may have begun to omit the stack.
+		if ((confirm != null) ? !FailureCause.parse(confirm).matches(outage.cause()) : drops) {
 			body.put("message",
 					"Nothing was done. " + ((confirm != null) ? "The route waits for another cause. " : "") + "This "
 							+ (drops ? "drops for good" : "gives up") + " each waiting message that fails with " + cause
@@ -48,12 +49,6 @@ record GiveUpOperation(BacklogTarget target) {
 		}
 		body.put("giveUp", "REQUESTED");
 		return new WebEndpointResponse<>(body, Responses.ACCEPTED);
-	}
-
-	/** Not compared as text, since the JVM may have begun to omit the stack. */
-	private static FailureCause parse(String cause) {
-		String[] parts = cause.split(" at ", 2);
-		return new FailureCause(parts[0], (parts.length > 1) ? parts[1] : null);
 	}
 
 	private WebEndpointResponse<Object> noInferredOutage() {

@@ -207,14 +207,7 @@ public final class OutageTable {
 
 	private static Predicate<Throwable> type(String prefix, String... names) {
 		List<String> qualified = Arrays.stream(names).map(prefix::concat).toList();
-		return (failure) -> {
-			for (Class<?> type = failure.getClass(); type != null; type = type.getSuperclass()) {
-				if (qualified.contains(type.getName())) {
-					return true;
-				}
-			}
-			return false;
-		};
+		return (failure) -> types(failure).map(Class::getName).anyMatch(qualified::contains);
 	}
 
 	/** Matches exceptions of JDBC and R2DBC. A missing state is the empty one. */

@@ -2,9 +2,12 @@ package io.gobridge.mqtt.router.failure;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.router.settlement.ParkedMessages;
 import io.gobridge.mqtt.router.support.BlamedCause;
@@ -22,11 +25,13 @@ final class Blame {
 	private static final Duration MEMORY = Duration.ofHours(1);
 
 	/** How many messages in a row are given up on a mere suspicion. */
-	final int runLimit;
+	private final int runLimit;
 
 	private final long interval;
 
 	private final SessionClock clock;
+
+	private final FailureRuns runs = new FailureRuns();
 
 	private final Map<FailureCause, BlamedCause> blamed = new HashMap<>();
 
@@ -34,16 +39,16 @@ final class Blame {
 	private final Map<FailureCause, Instant> requests = new HashMap<>();
 
 	/** The messages of the key that a test has chosen, until one waits or succeeds. */
-	@Nullable ParkedMessages tested;
+	private @Nullable ParkedMessages tested;
 
 	/** How many of those that waited then have not been given up. */
-	long left;
+	private long left;
 
 	/** How many more messages the latest test may give up. */
-	int budget;
+	private int budget;
 
 	/** Whether it continues the longest run, as every second one does. */
-	boolean continues = true;
+	private boolean continues = true;
 
 	private long lastTest;
 
@@ -54,8 +59,17 @@ final class Blame {
 		this.lastTest = clock.nanoTime() - this.interval;
 	}
 
-	/** Judges a failure of a key that has given up so many messages in a row. */
-	Verdict judge(String key, FailureCause cause, Instant arrival, int run) {
+	/**
+	 * Notes a failure, and judges it by the run of messages that its key has given up.
+	 */
+	Verdict judge(String key, FailureHistory message, Instant arrival, boolean ownFault) {
+		boolean shortRun = this.runs.of(key).length() < this.runLimit;
+		// In a longer run, the pauses are all that slows an outage of a single topic.
+		this.runs.failed(key, message, arrival, this.clock.now(), ownFault || shortRun);
+		FailureCause cause = message.cause;
+		if (cause == null) {
+			return Verdict.NONE;
+		}
 		List<BlamedCause> known = blamedCauses().stream().filter((one) -> one.cause().matches(cause)).toList();
 		known.forEach(
 				(one) -> this.blamed.put(one.cause(), new BlamedCause(one.cause(), one.since(), this.clock.now())));
@@ -70,7 +84,7 @@ final class Blame {
 		if (tests(key) && this.budget > 0 && this.left > 1) {
 			return Verdict.TESTED;
 		}
-		return (!known.isEmpty() && run < this.runLimit) ? Verdict.BLAMED : Verdict.NONE;
+		return (!known.isEmpty() && shortRun) ? Verdict.BLAMED : Verdict.NONE;
 	}
 
 	boolean tests(String key) {
@@ -78,30 +92,56 @@ final class Blame {
 	}
 
 	/**
-	 * Returns whether a key is to be tested now.
+	 * A message waits for an inferred outage. In a backlog, all keys at times run into
+	 * their next bad message together, so a cause that was cured there is tested at once.
 	 * @param failing for how many nanoseconds the oldest waiting message has failed
-	 * @param early whether there is a reason not to wait for the interval
+	 * @return the gate to open for a test, if it is time for one
 	 */
-	boolean isDue(long failing, boolean early) {
+	Optional<KeyGate> test(FailureHistory message, long failing, Stream<KeyGate> closed) {
+		boolean early = message.ahead != null && message.ahead.hasCured(message.cause);
 		boolean ripe = (early || failing >= this.interval) && (this.tested == null || this.tested.waiting() == 0);
 		if (ripe && this.clock.nanoTime() - this.lastTest >= this.interval) {
 			this.lastTest = this.clock.nanoTime();
 			this.budget = this.runLimit;
 			this.continues = !this.continues;
 		}
-		return ripe && this.budget > 0;
+		if (!ripe || this.budget <= 0) {
+			return Optional.empty();
+		}
+		// Long runs need several tests, but a device that is all bad must not get each.
+		int order = this.continues ? -1 : 1;
+		Optional<KeyGate> chosen = closed.filter((gate) -> gate.messages.waiting() > 1)
+			.min(Comparator
+				.comparingInt((KeyGate gate) -> order * this.runs.of(gate.owner()).tested().size() / this.runLimit)
+				.thenComparingLong((gate) -> -gate.messages.waiting()));
+		this.tested = chosen.map((gate) -> gate.messages).orElse(null);
+		this.left = chosen.map((gate) -> gate.messages.waiting()).orElse(0L);
+		return chosen;
 	}
 
-	/** A key waits, or has succeeded and so shown that the messages had these causes. */
-	void ended(String key, List<FailureCause> causes) {
-		if (tests(key)) {
-			this.tested = null;
+	void givenUp(String key, FailureHistory message, boolean ownFault) {
+		this.runs.givenUp(key, message, this.clock.now(), ownFault || message.verdict == Verdict.GIVEN_UP);
+		this.budget -= (message.verdict == Verdict.TESTED) ? 1 : 0;
+		this.left -= tests(key) ? 1 : 0;
+	}
+
+	/** A key waits or has recovered, so a test of it is over. */
+	void endTest(String key) {
+		this.tested = tests(key) ? null : this.tested;
+	}
+
+	/** A message of a key has succeeded. Returns the causes that this has blamed. */
+	List<FailureCause> succeeded(String key, FailureHistory message, Instant arrival) {
+		List<FailureCause> cured = this.runs.succeeded(key, message, arrival);
+		if (message.attempts > 0 || !cured.isEmpty()) {
+			endTest(key);
 		}
-		for (FailureCause cause : causes) {
+		for (FailureCause cause : cured) {
 			this.blamed.put(cause, new BlamedCause(cause, this.clock.now(), this.clock.now()));
 			// Messages of another cause may have waited just as long.
 			this.lastTest = this.clock.nanoTime() - this.interval;
 		}
+		return cured;
 	}
 
 	void giveUp(FailureCause cause) {

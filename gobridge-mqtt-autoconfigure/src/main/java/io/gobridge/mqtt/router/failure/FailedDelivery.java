@@ -182,12 +182,9 @@ final class FailedDelivery {
 		if (!this.held) {
 			this.scheduler.ended(this.delivery);
 		}
-		if (outcome != Outcome.WAITS) {
-			finish();
+		if (outcome == Outcome.WAITS) {
+			return;
 		}
-	}
-
-	private void finish() {
 		try {
 			if (this.wait != null) {
 				this.scheduler.endWait(this.wait);

@@ -61,9 +61,8 @@ public final class FailureDecisions {
 			return review.apply(excused ? decision : bySettings(failure, counted));
 		}
 		if (decision == MqttFailureDecision.RETRY && counted > this.retry.maxRetries()) {
-			MqttFailureDecision end = end();
-			this.log.retriesUsedUp(this.route, this.retry.maxRetries(), end);
-			return end;
+			this.log.retriesUsedUp(this.route, this.retry.maxRetries(), end());
+			return end();
 		}
 		return decision;
 	}

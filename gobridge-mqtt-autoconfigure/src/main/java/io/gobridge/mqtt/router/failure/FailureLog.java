@@ -11,6 +11,7 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.lane.Route;
+import io.gobridge.mqtt.router.support.FailureCause;
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.Remedies;
@@ -164,6 +165,14 @@ public final class FailureLog {
 					+ "fault, so retries and on-failure apply to a few of key {}. If their exception means an outage, "
 					+ "add it to {}route.outage-exceptions", this.session, route.id(), TopicNames.printable(key),
 					SessionSettings.prefix(this.session)));
+	}
+
+	/** Logs that a test has shown a cause to be the fault of the messages. */
+	void causeBlamed(Route route, FailureCause cause) {
+		this.limit.logFirst(List.of(route.id(), "blamed", cause), () -> logger.warn(
+				"Session '{}', route '{}': a test has blamed {} on the messages, so retries and on-failure apply "
+						+ "to them. If it means an outage, add it to {}route.outage-exceptions",
+				this.session, route.id(), cause, SessionSettings.prefix(this.session)));
 	}
 
 	/**

@@ -77,12 +77,10 @@ public final class FailurePolicy implements FailureHandling {
 
 	@Override
 	public void failed(RoutedDelivery delivery, Throwable failure) {
-		if (delivery.isWithdrawn()) {
-			return;
+		if (!delivery.isWithdrawn()) {
+			new FailedDelivery(this, delivery, nextPlace(), failure, () -> {
+			}).begin(true);
 		}
-		FailedDelivery failed = new FailedDelivery(this, delivery, nextPlace(), failure, () -> {
-		});
-		failed.begin(true);
 	}
 
 	@Override

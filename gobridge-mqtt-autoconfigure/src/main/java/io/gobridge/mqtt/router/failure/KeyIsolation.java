@@ -2,10 +2,7 @@ package io.gobridge.mqtt.router.failure;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
-import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.router.failure.Blame.Verdict;
@@ -26,9 +23,7 @@ final class KeyIsolation {
 
 	private final Blame blame;
 
-	private final FailureRuns runs = new FailureRuns();
-
-	final SlowBranchTracker branches = new SlowBranchTracker();
+	private final SlowBranchTracker branches = new SlowBranchTracker();
 
 	KeyIsolation(SessionClock clock, FailureEvidence evidence, Blame blame) {
 		this.clock = clock;
@@ -45,15 +40,13 @@ final class KeyIsolation {
 		message.outageFailures = waits ? message.outageFailures + 1 : 0;
 		if (waits) {
 			this.evidence.beginWait(key, message);
-			this.blame.ended(key, List.of());
+			this.blame.endTest(key);
 			return MqttFailureDecision.DEFAULT;
 		}
 		this.evidence.endWait(key);
 		MqttFailureDecision decision = retryOrEnd(key, message, failure);
 		if (decision != MqttFailureDecision.RETRY) {
-			this.runs.givenUp(key, message, this.clock.now(), failure.ownFault || message.verdict == Verdict.GIVEN_UP);
-			this.blame.budget -= (message.verdict == Verdict.TESTED) ? 1 : 0;
-			this.blame.left -= this.blame.tests(key) ? 1 : 0;
+			this.blame.givenUp(key, message, failure.ownFault);
 		}
 		return decision;
 	}
@@ -61,13 +54,8 @@ final class KeyIsolation {
 	private boolean waitsOutOutage(String key, FailureHistory message, Failure failure) {
 		boolean recognized = failure.proposed == MqttFailureDecision.DEFAULT;
 		boolean first = message.firstFailure == 0;
-		int run = this.runs.of(key).length();
-		// In a longer run, the pauses are all that slows an outage of a single topic.
-		this.runs.failed(key, message, failure.arrival, this.clock.now(),
-				failure.ownFault || run < this.blame.runLimit);
 		message.cause = failure.cause;
-		message.verdict = (failure.cause != null) ? this.blame.judge(key, failure.cause, failure.arrival, run)
-				: Verdict.NONE;
+		message.verdict = this.blame.judge(key, message, failure.arrival, failure.ownFault);
 		if (recognized ? message.outageFailures == 0 : first && failure.slow && message.verdict == Verdict.NONE) {
 			this.branches.failed(key, failure.callLength);
 		}
@@ -109,36 +97,16 @@ final class KeyIsolation {
 		return failure.proposed;
 	}
 
-	/** A message of a key has succeeded. Returns whether that has blamed a cause. */
-	boolean succeeded(String key, FailureHistory message, Instant arrival) {
+	/** A message of a key has succeeded. See {@link SlowBranchTracker#succeeded}. */
+	boolean succeeded(String key, BooleanSupplier calm) {
 		this.evidence.succeeded(key);
-		List<FailureCause> cured = this.runs.succeeded(key, message, arrival);
-		if (message.attempts > 0 || !cured.isEmpty()) {
-			this.blame.ended(key, cured);
-		}
-		return !cured.isEmpty();
+		return this.branches.succeeded(key, calm);
 	}
 
-	/**
-	 * A message waits for an inferred outage. In a backlog, all keys at times run into
-	 * their next bad message together, so a cause that was cured there is tested at once.
-	 * @return the gate to open for a test, if it is time for one
-	 */
-	Optional<KeyGate> test(FailureHistory message, Stream<KeyGate> closed) {
-		boolean early = message.ahead != null && message.ahead.hasCured(message.cause);
-		if (!this.blame.isDue(this.evidence.outageLength(), early)) {
-			return Optional.empty();
-		}
-		// Long runs need several tests, but a device that is all bad must not get each.
-		int order = this.blame.continues ? -1 : 1;
-		Optional<KeyGate> tested = closed.filter((gate) -> gate.messages.waiting() > 1)
-			.min(Comparator
-				.comparingInt(
-						(KeyGate gate) -> order * this.runs.of(gate.owner()).tested().size() / this.blame.runLimit)
-				.thenComparingLong((gate) -> -gate.messages.waiting()));
-		this.blame.tested = tested.map((gate) -> gate.messages).orElse(null);
-		this.blame.left = tested.map((gate) -> gate.messages.waiting()).orElse(0L);
-		return tested;
+	/** An operator gives up the waiting messages of a cause. */
+	void giveUp(FailureCause cause) {
+		this.blame.giveUp(cause);
+		this.branches.clear();
 	}
 
 	/** Whether so many keys fail that a message has to wait for its first attempt. */

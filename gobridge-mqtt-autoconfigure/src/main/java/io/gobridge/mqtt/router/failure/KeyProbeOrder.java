@@ -67,7 +67,7 @@ final class KeyProbeOrder {
 
 	private @Nullable Long lastSuccess;
 
-	private boolean longestFirst;
+	private boolean longestFirst = true;
 
 	/** Whether the last probe was that of an untried key. */
 	private boolean untriedProbes;
@@ -216,9 +216,8 @@ final class KeyProbeOrder {
 		if (this.untriedProbes) {
 			return nextInTurn(untried);
 		}
-		boolean longest = this.longestFirst;
-		this.longestFirst = !longest;
-		return longest ? failed.get(0) : nextInTurn(failed);
+		this.longestFirst = !this.longestFirst;
+		return this.longestFirst ? failed.get(0) : nextInTurn(failed);
 	}
 
 	/** Within a branch, the newest of the keys that have failed least. */
@@ -232,17 +231,15 @@ final class KeyProbeOrder {
 	Stream<KeyGate> due() {
 		long now = this.nanoTime.getAsLong();
 		boolean serving = this.lastSuccess != null && now - this.lastSuccess < MEMORY.toNanos();
-		if ((this.probe != null) ? now - this.probeBegun < MEMORY.toNanos() : now - this.probeEnded < pause(serving)) {
+		long pause = serving ? pauseWhileServing() : SPACING.toNanos();
+		if ((this.probe != null) ? now - this.probeBegun < MEMORY.toNanos() : now - this.probeEnded < pause) {
 			return Stream.empty();
 		}
 		return this.waiting.stream().filter((gate) -> isDue(gate, now, serving) && !gate.postponed.getAsBoolean());
 	}
 
 	/** A probe takes a lane from the keys that are served, perhaps for a long timeout. */
-	private long pause(boolean serving) {
-		if (!serving) {
-			return SPACING.toNanos();
-		}
+	private long pauseWhileServing() {
 		long pause = Math.min(PAUSE_FACTOR * this.probeLength, Outages.LONGEST_DELAY.toNanos());
 		return Math.max(SPACING.toNanos(), Math.max(pause, Math.min(this.probeLength, MEMORY.toNanos())));
 	}

@@ -2,7 +2,7 @@ package io.gobridge.mqtt.router.failure;
 
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
 
@@ -72,20 +72,18 @@ final class LaneGate implements ProbeScheduler.Waiter {
 	}
 
 	/** Missing only if another thread has resumed the gate just now. */
-	private @Nullable FailedDelivery oldest() {
-		return this.lock.get(this.entries::peek);
+	private Optional<FailedDelivery> oldest() {
+		return this.lock.get(() -> Optional.ofNullable(this.entries.peek()));
 	}
 
 	@Override
 	public boolean mustEnd() {
-		FailedDelivery oldest = oldest();
-		return oldest != null && oldest.mustEnd();
+		return oldest().filter(FailedDelivery::mustEnd).isPresent();
 	}
 
 	@Override
 	public boolean mayProbe() {
-		FailedDelivery oldest = oldest();
-		return oldest != null && oldest.mayProbe();
+		return oldest().filter(FailedDelivery::mayProbe).isPresent();
 	}
 
 	void awaitTurn(FailedDelivery entry) {
@@ -98,7 +96,7 @@ final class LaneGate implements ProbeScheduler.Waiter {
 	public void resume(ProbeScheduler.Turn turn) {
 		this.turn = turn;
 		this.scheduler.route.endWait();
-		this.lane.runBeside(() -> resume(Objects.requireNonNull(oldest())));
+		this.lane.runBeside(() -> resume(oldest().orElseThrow()));
 	}
 
 	private void resume(FailedDelivery entry) {

@@ -22,7 +22,7 @@ final class LaneRests {
 	private final long[] restEnds;
 
 	/** The keys whose last call has failed slowly. */
-	final KeyLog slowKeys = new KeyLog();
+	private final KeyLog slowKeys = new KeyLog();
 
 	private long failures;
 
@@ -53,6 +53,14 @@ final class LaneRests {
 			long owed = Math.max(0, this.restEnds[lane] - this.callsBegun[lane]) + length;
 			this.restEnds[lane] = this.nanoTime.getAsLong() + Math.min(owed, LONGEST_REST);
 		}
+	}
+
+	void succeeded(String key) {
+		this.slowKeys.remove(key);
+	}
+
+	boolean isSlow(String key) {
+		return this.slowKeys.contains(key);
 	}
 
 	/** Short rests add up first, since each makes the keys read their messages anew. */

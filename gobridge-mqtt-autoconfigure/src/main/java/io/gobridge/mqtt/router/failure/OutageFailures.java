@@ -3,7 +3,6 @@ package io.gobridge.mqtt.router.failure;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.publish.OfflineFailures;
@@ -32,7 +31,8 @@ final class OutageFailures {
 
 	boolean contains(Throwable failure) {
 		// A configured class such as IOException would also match a bad payload.
-		return isInTable(reasonOf(failure)) || isHttpRefusal(reasonOf(failure))
+		return isInTable(reasonOf(failure))
+				|| (this.http && DatabaseFailures.causes(reasonOf(failure)).stream().anyMatch(HttpRefusals::contains))
 				|| DatabaseFailures.causes(failure)
 					.stream()
 					.anyMatch((cause) -> OfflineFailures.contains(cause) || isConfigured(cause));
@@ -48,18 +48,10 @@ final class OutageFailures {
 	}
 
 	private static boolean isInTable(Throwable failure) {
-		return DatabaseFailures.isOutage(failure) || isOutage(
-				DatabaseFailures.causes(failure).stream().map(OutageTable::signOf).collect(Collectors.toSet()));
-	}
-
-	private static boolean isOutage(Set<Sign> signs) {
+		List<Sign> signs = DatabaseFailures.causes(failure).stream().map(OutageTable::signOf).toList();
 		boolean refuses = signs.contains(Sign.NO_SERVICE) && !signs.contains(Sign.BAD_REQUEST);
 		boolean unreachable = signs.contains(Sign.UNREACHABLE) && !signs.contains(Sign.UNKNOWN_HOST);
-		return refuses || unreachable;
-	}
-
-	private boolean isHttpRefusal(Throwable failure) {
-		return this.http && DatabaseFailures.causes(failure).stream().anyMatch(HttpRefusals::contains);
+		return refuses || unreachable || DatabaseFailures.isOutage(failure);
 	}
 
 	private boolean isConfigured(Throwable failure) {

@@ -11,6 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.deadletter.CauseChain;
 import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.router.dispatch.KeyWaits;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
@@ -130,7 +131,7 @@ public final class RouteScheduler implements KeyWaits {
 		}
 		String key = key(delivery);
 		return FailureHistory.of(delivery).attempts > 0 || this.lock
-			.get(() -> this.evidence.isBroken(key) || this.rules.needsTurn(key) || this.rests.slowKeys.contains(key));
+			.get(() -> this.evidence.isBroken(key) || this.rules.needsTurn(key) || this.rests.isSlow(key));
 	}
 
 	/** Its key has to rest, or so many keys fail that it has to wait for a turn. */
@@ -147,7 +148,7 @@ public final class RouteScheduler implements KeyWaits {
 				return false;
 			}
 			Duration rest = this.rests.left(laneIndex(delivery));
-			if (!rest.isZero() && this.rests.slowKeys.contains(key)) {
+			if (!rest.isZero() && this.rests.isSlow(key)) {
 				return openAfter(close(delivery, Cause.THROTTLED, history, null), rest);
 			}
 			return history.attempts == 0 && this.rules.needsTurn(key)
@@ -234,11 +235,11 @@ public final class RouteScheduler implements KeyWaits {
 		if (!isolates(delivery)) {
 			return false;
 		}
-		InferredOutage inferred = history.inferred ? InferredOutage.of(failure) : null;
+		FailureCause inferred = history.inferred ? history.cause : null;
 		Cause cause = (inferred != null) ? Cause.INFERRED_OUTAGE : Cause.OUTAGE;
 		String exception = OutageFailures.describeWithoutText(failure);
 		BooleanSupplier postponed = wait.postponement(failure);
-		Runnable report = this.outages.prepareReport(failure, true, (inferred != null) ? inferred.cause() : null);
+		Runnable report = this.outages.prepareReport(failure, true, inferred);
 		return change(() -> {
 			KeyGate gate = close(delivery, cause, history, exception);
 			if (gate == null) {
@@ -256,8 +257,8 @@ public final class RouteScheduler implements KeyWaits {
 			else if (this.evidence.hasOutage()) {
 				// In a backlog with bad messages, many a majority ends before its first
 				// probe.
-				show(new Shown(inferred, report), history.outageFailures > 1);
-				this.rules.test(history, inferredGates()).ifPresent((tested) -> {
+				show(new Shown(inferred, failure, report), history.outageFailures > 1);
+				this.blame.test(history, this.evidence.outageLength(), inferredGates()).ifPresent((tested) -> {
 					this.log.outageTested(this.route, tested.owner());
 					open(tested);
 				});
@@ -272,10 +273,9 @@ public final class RouteScheduler implements KeyWaits {
 
 	/** Reports the cause for which most keys wait. */
 	private void show(Shown latest, boolean reports) {
-		FailureCause cause = latest.outage.cause();
-		FailureCause known = (this.shown != null) ? this.shown.outage.cause() : null;
-		if (known == null
-				|| (known.matches(cause) ? known.line() == null : keysWaitingFor(cause) > keysWaitingFor(known))) {
+		FailureCause known = (this.shown != null) ? this.shown.cause : null;
+		if (known == null || (known.matches(latest.cause) ? known.line() == null
+				: keysWaitingFor(latest.cause) > keysWaitingFor(known))) {
 			this.shown = latest;
 		}
 		if (reports) {
@@ -309,12 +309,11 @@ public final class RouteScheduler implements KeyWaits {
 		update(() -> {
 			boolean inOutage = this.keysInOutage > 0;
 			boolean delayed = this.evidence.delays();
-			boolean blames = this.rules.succeeded(key, history, delivery.delivery().receivedAt());
-			this.rests.slowKeys.remove(key);
-			if (!inOutage && !this.rules.branches.isEmpty() && !this.rests.isResting(laneIndex(delivery))) {
-				this.rules.branches.clear();
-			}
-			boolean inSlowBranch = this.rules.branches.succeeded(key);
+			List<FailureCause> blamed = this.blame.succeeded(key, history, delivery.delivery().receivedAt());
+			blamed.forEach((cause) -> this.log.causeBlamed(this.route, cause));
+			this.rests.succeeded(key);
+			boolean inSlowBranch = this.rules.succeeded(key,
+					() -> !inOutage && !this.rests.isResting(laneIndex(delivery)));
 			KeyGate gate = removeOpened(key);
 			if (inOutage) {
 				this.order.served(delivery.group(), key);
@@ -323,13 +322,15 @@ public final class RouteScheduler implements KeyWaits {
 				}
 				this.order.succeeded(inSlowBranch || (gate != null && gate.cause == Cause.OUTAGE)).forEach(this::open);
 			}
-			endInferredOutage(blames || history.outageFailures > 0);
+			endInferredOutage(!blamed.isEmpty() || history.outageFailures > 0);
 		});
 	}
 
 	@Override
 	public @Nullable InferredOutage inferredOutage() {
-		return this.lock.<@Nullable InferredOutage>get(() -> (this.shown != null) ? this.shown.outage : null);
+		Shown now = this.lock.<@Nullable Shown>get(() -> this.shown);
+		// Outside the lock, since the application may override the exception's methods.
+		return (now != null) ? new InferredOutage(now.cause, CauseChain.of(now.failure)) : null;
 	}
 
 	@Override
@@ -340,11 +341,10 @@ public final class RouteScheduler implements KeyWaits {
 	@Override
 	public boolean giveUp(FailureCause cause) {
 		return change(() -> {
-			if (this.shown == null || !this.shown.outage.cause().matches(cause)) {
+			if (this.shown == null || !this.shown.cause.matches(cause)) {
 				return false;
 			}
-			this.blame.giveUp(cause);
-			this.rules.branches.clear();
+			this.rules.giveUp(cause);
 			endInferredOutage(true);
 			return true;
 		});
@@ -506,7 +506,7 @@ public final class RouteScheduler implements KeyWaits {
 		gate.since = (last != null) ? last.since : this.clock.now();
 		gate.begun = this.clock.nanoTime();
 		// Keys that have shown no outcome yet are tried first.
-		gate.outageFailures += (cause == Cause.UNTRIED && this.rests.slowKeys.contains(gate.owner())) ? 1 : 0;
+		gate.outageFailures += (cause == Cause.UNTRIED && this.rests.isSlow(gate.owner())) ? 1 : 0;
 		gate.callLength = (exception != null) ? this.rests.callLength(laneIndex(delivery)) : 0;
 		if (gate.isForOutage()) {
 			if (this.keysInOutage++ == 0) {
@@ -574,7 +574,7 @@ public final class RouteScheduler implements KeyWaits {
 		return this.route.laneIndex(delivery.delivery().topic());
 	}
 
-	private record Shown(InferredOutage outage, Runnable report) {
+	private record Shown(FailureCause cause, Throwable failure, Runnable report) {
 
 	}
 

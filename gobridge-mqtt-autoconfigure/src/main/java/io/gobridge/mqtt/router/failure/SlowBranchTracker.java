@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /**
  * The branches of the topic tree in which calls fail slowly, as with a pool's timeout.
@@ -39,12 +40,17 @@ final class SlowBranchTracker {
 		}
 	}
 
-	/** Returns whether keys have waited for this. */
-	boolean succeeded(String key) {
-		boolean delayed = delays(key);
-		if (!this.branches.isEmpty()) {
-			prefixes(key).forEach(this.branches::remove);
+	/**
+	 * Returns whether keys have waited for this.
+	 * @param calm whether no failure holds up the route, so that no branch is slow
+	 */
+	boolean succeeded(String key, BooleanSupplier calm) {
+		if (this.branches.isEmpty() || calm.getAsBoolean()) {
+			clear();
+			return false;
 		}
+		boolean delayed = delays(key);
+		prefixes(key).forEach(this.branches::remove);
 		return delayed;
 	}
 
@@ -52,10 +58,6 @@ final class SlowBranchTracker {
 		return !this.branches.isEmpty() && prefixes(key).stream()
 			.map(this.branches::get)
 			.anyMatch((branch) -> branch != null && branch.forks && branch.spent.compareTo(BUDGET) >= 0);
-	}
-
-	boolean isEmpty() {
-		return this.branches.isEmpty();
 	}
 
 	void clear() {

@@ -24,6 +24,12 @@ public record FailureCause(String exceptionClass, @Nullable String line) {
 				&& (this.line == null || other.line == null || this.line.equals(other.line));
 	}
 
+	/** The inverse of {@link #toString()}. */
+	public static FailureCause parse(String text) {
+		String[] parts = text.split(" at ", 2);
+		return new FailureCause(parts[0], (parts.length > 1) ? parts[1] : null);
+	}
+
 	@Override
 	public String toString() {
 		return (this.line != null) ? this.exceptionClass + " at " + this.line : this.exceptionClass;

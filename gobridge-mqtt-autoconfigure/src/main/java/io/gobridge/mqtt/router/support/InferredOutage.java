@@ -2,7 +2,6 @@ package io.gobridge.mqtt.router.support;
 
 import java.util.List;
 
-import io.gobridge.mqtt.deadletter.CauseChain;
 import io.gobridge.mqtt.deadletter.DeadLetterCause;
 
 /**
@@ -12,9 +11,5 @@ import io.gobridge.mqtt.deadletter.DeadLetterCause;
  * @param causes one such exception with its causes, whose messages may quote values
  */
 public record InferredOutage(FailureCause cause, List<DeadLetterCause> causes) {
-
-	public static InferredOutage of(Throwable failure) {
-		return new InferredOutage(FailureCause.of(failure), CauseChain.of(failure));
-	}
 
 }

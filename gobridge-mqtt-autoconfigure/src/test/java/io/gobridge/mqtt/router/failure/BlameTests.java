@@ -11,9 +11,13 @@ import io.gobridge.mqtt.router.support.FailureCause;
 import io.gobridge.mqtt.session.Degradation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,6 +46,22 @@ class BlameTests extends IsolatingRouterFixture {
 		assertThat(failures().inferredOutage()).isNull();
 		assertThat(failures().blamedCauses()).singleElement()
 			.satisfies((blamed) -> assertThat(blamed.cause().exceptionClass()).endsWith("NullPointerException"));
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void aBlamedCauseIsLoggedOnceWithoutItsText(CapturedOutput output) {
+		deploy(readings(Style.PLAIN));
+		failOn((reading) -> reading.number() < 3);
+		sendRounds(10, 4);
+		pass(INTERVAL.minusSeconds(1));
+		assertThat(output).doesNotContain("has blamed");
+		pass(INTERVAL);
+		assertThat(output.getAll().lines()).filteredOn((line) -> line.contains("has blamed"))
+			.singleElement()
+			.asString()
+			.contains("WARN", failures().blamedCauses().get(0).cause().toString(), "route.outage-exceptions")
+			.doesNotContain("secret");
 	}
 
 	@Test

@@ -18,9 +18,9 @@ class SlowBranchTrackerTests {
 		assertThat(this.branches.delays("tenants/a/2/power")).isFalse();
 		this.branches.failed("tenants/a/2/power", TIMEOUT);
 		assertThat(this.branches.delays("tenants/b/1/power")).isFalse();
-		assertThat(this.branches.succeeded("tenants/b/1/power")).isFalse();
+		assertThat(this.branches.succeeded("tenants/b/1/power", () -> false)).isFalse();
 		assertThat(this.branches.delays("tenants/a/3/power")).isTrue();
-		assertThat(this.branches.succeeded("tenants/a/3/power")).isTrue();
+		assertThat(this.branches.succeeded("tenants/a/3/power", () -> false)).isTrue();
 		assertThat(this.branches.delays("tenants/a/4/power")).isFalse();
 	}
 
