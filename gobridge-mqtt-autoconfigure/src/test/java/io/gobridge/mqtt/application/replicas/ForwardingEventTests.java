@@ -7,8 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -20,7 +18,6 @@ import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.store.ChildProcess;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,11 +36,9 @@ import static org.awaitility.Awaitility.await;
 @EnabledIfPostgreSql
 @Tag("slow")
 @Timeout(400)
-class ForwardingEventTests {
+class ForwardingEventTests extends ResourceFixture {
 
 	private static final String PAUSED = "is paused by an operator";
-
-	private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
 	private final MosquittoBroker broker = open(MosquittoBroker.run());
 
@@ -56,27 +51,15 @@ class ForwardingEventTests {
 	@TempDir
 	Path directory;
 
-	@AfterEach
-	void close() throws Exception {
-		for (AutoCloseable resource : this.opened) {
-			resource.close();
-		}
-	}
-
-	private <T extends AutoCloseable> T open(T resource) {
-		this.opened.push(resource);
-		return resource;
-	}
-
 	private Instance start(String url) {
-		Path log = this.directory.resolve("replica-" + this.opened.size() + ".log");
+		Path log = this.directory.resolve("replica-" + openedCount() + ".log");
 		ChildProcess process = ChildProcess.start(List.of(),
 				List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError", "-cp",
 						System.getProperty("java.class.path")),
 				ProcessBuilder.Redirect.to(log.toFile()), OperatedReplica.class,
 				"--gobridge.mqtt.url=" + this.broker.url(), "--gobridge.mqtt.jdbc.initialize-schema=always",
 				"--spring.datasource.url=" + url, "--spring.datasource.username=app");
-		this.opened.push(process::kill);
+		open(process::kill);
 		Instance instance = new Instance(process, log, new Operator(Integer.parseInt(process.line()), "operator"));
 		instance.operator.awaitLeader();
 		return instance;

@@ -2,8 +2,6 @@ package io.gobridge.mqtt.application.replicas;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -21,7 +19,6 @@ import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.DatabaseKind;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,11 +46,9 @@ import static org.awaitility.Awaitility.await;
 @Tag("slow")
 @Timeout(180)
 @ExtendWith(OutputCaptureExtension.class)
-class ForwardingTests {
+class ForwardingTests extends ResourceFixture {
 
 	private static final String MARKUP = "<b>\\\u00e4\u2028\ud83d\ude00</b>";
-
-	private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
 	private final MosquittoBroker broker = open(MosquittoBroker.run());
 
@@ -67,18 +62,6 @@ class ForwardingTests {
 
 	@TempDir
 	Path directory;
-
-	@AfterEach
-	void close() throws Exception {
-		for (AutoCloseable resource : this.opened) {
-			resource.close();
-		}
-	}
-
-	private <T extends AutoCloseable> T open(T resource) {
-		this.opened.push(resource);
-		return resource;
-	}
 
 	private OperatedReplica start(SessionState state, String... properties) {
 		if (this.database == null) {

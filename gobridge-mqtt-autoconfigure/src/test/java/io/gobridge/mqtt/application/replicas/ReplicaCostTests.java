@@ -5,10 +5,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -24,7 +22,6 @@ import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import io.gobridge.mqtt.store.PostgreSql;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,7 +40,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
 @Tag("slow")
-class ReplicaCostTests {
+class ReplicaCostTests extends ResourceFixture {
 
 	private static final String OUTBOX = "publish.outbox.store=jdbc";
 
@@ -51,8 +48,6 @@ class ReplicaCostTests {
 
 	/** Longer than the interval of any poll. */
 	private static final Duration WINDOW = Duration.ofSeconds(11);
-
-	private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
 	private final List<String> handled = Collections.synchronizedList(new ArrayList<>());
 
@@ -79,21 +74,9 @@ class ReplicaCostTests {
 	ReplicaCostTests() throws SQLException {
 	}
 
-	@AfterEach
-	void close() throws Exception {
-		for (AutoCloseable resource : this.opened) {
-			resource.close();
-		}
-	}
-
-	private <T extends AutoCloseable> T open(T resource) {
-		this.opened.push(resource);
-		return resource;
-	}
-
 	private TappedReplica replica(int sessions, String... keys) {
 		return open(new TappedReplica(this.dials.url(), this.databasePort, this.urlParameters,
-				this.directory.resolve("replica-" + this.opened.size()), sessions, this.handled, keys));
+				this.directory.resolve("replica-" + openedCount()), sessions, this.handled, keys));
 	}
 
 	private void sendAndAwait(int count) {

@@ -6,10 +6,8 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -32,7 +30,6 @@ import io.gobridge.mqtt.inbox.log.LogRecovery;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.StoreDirectory;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,7 +52,7 @@ import static org.awaitility.Awaitility.await;
 @EnabledIfMosquitto
 @Tag("slow")
 @ExtendWith(OutputCaptureExtension.class)
-class ReplicaImportTests {
+class ReplicaImportTests extends ResourceFixture {
 
 	private static final String RESILIENT = "preset=resilient";
 
@@ -64,8 +61,6 @@ class ReplicaImportTests {
 	private static final String NO_RETRIES = "route.retry.max-retries=0";
 
 	private final List<String> handled = Collections.synchronizedList(new ArrayList<>());
-
-	private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
 	@TempDir
 	Path old;
@@ -86,18 +81,6 @@ class ReplicaImportTests {
 		this.database = DatabaseKind.H2.create();
 		this.broker = open(MosquittoBroker.run());
 		this.device = open(TestClient.connect(this.broker.port()));
-	}
-
-	@AfterEach
-	void close() throws Exception {
-		for (AutoCloseable resource : this.opened) {
-			resource.close();
-		}
-	}
-
-	private <T extends AutoCloseable> T open(T resource) {
-		this.opened.push(resource);
-		return resource;
 	}
 
 	private Replica start(Path directory, String... keys) {

@@ -3,10 +3,8 @@ package io.gobridge.mqtt.application.replicas;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -27,7 +25,6 @@ import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.gobridge.mqtt.store.DatabaseKind;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,14 +41,12 @@ import static org.awaitility.Awaitility.await;
 @EnabledIfMosquitto
 @Tag("slow")
 @Tag("promise")
-class ReplicaTests {
+class ReplicaTests extends ResourceFixture {
 
 	/** More than the queue of a client that is not connected. */
 	private static final int BEYOND_QUEUE = 1500;
 
 	private final List<String> handled = Collections.synchronizedList(new ArrayList<>());
-
-	private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
 	@TempDir
 	Path directories;
@@ -64,18 +59,6 @@ class ReplicaTests {
 
 	private int sent;
 
-	@AfterEach
-	void close() throws Exception {
-		for (AutoCloseable resource : this.opened) {
-			resource.close();
-		}
-	}
-
-	private <T extends AutoCloseable> T open(T resource) {
-		this.opened.push(resource);
-		return resource;
-	}
-
 	private void begin(DatabaseKind kind) {
 		this.database = kind.create();
 		this.broker = open(MosquittoBroker.run());
@@ -87,7 +70,7 @@ class ReplicaTests {
 	}
 
 	private Replica replica(DatabaseLink link, String... keys) {
-		return open(new Replica(this.broker.url(), link, this.directories.resolve("replica-" + this.opened.size()),
+		return open(new Replica(this.broker.url(), link, this.directories.resolve("replica-" + openedCount()),
 				this.handled, keys));
 	}
 
