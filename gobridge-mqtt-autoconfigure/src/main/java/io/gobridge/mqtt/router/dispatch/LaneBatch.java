@@ -156,8 +156,12 @@ final class LaneBatch extends LaneCollector {
 	@Override
 	void reached() {
 		Worker.then(this.calls::flushProgress);
-		if (this.lock.get(() -> this.due || this.finishing) || cannotGrow()) {
+		if (this.lock.get(() -> this.due || this.finishing) || (this.lane.size() == 0 && cannotGrow())) {
 			handOver();
+		}
+		else if (size() > 0 && cannotGrow()) {
+			// The window may have been filled by messages that are still in the lane.
+			ask();
 		}
 	}
 
