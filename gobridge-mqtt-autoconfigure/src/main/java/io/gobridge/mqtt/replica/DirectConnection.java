@@ -88,6 +88,11 @@ final class DirectConnection implements AutoCloseable {
 		}));
 	}
 
+	/** Sends no request. */
+	boolean isPostgreSql() throws SQLException {
+		return run(OwnConnection::isPostgreSql);
+	}
+
 	private static <T> T execute(OwnConnection own, String sql, @Nullable Object[] arguments,
 			Reader<PreparedStatement, T> execution) throws SQLException {
 		try (PreparedStatement statement = own.jdbc.prepareStatement(sql)) {

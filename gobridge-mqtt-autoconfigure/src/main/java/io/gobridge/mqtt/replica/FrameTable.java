@@ -29,12 +29,21 @@ final class FrameTable implements AutoCloseable {
 	/** Well below the packet limit of a MariaDB with default settings. */
 	private static final int ROW_BYTES = 256 << 10;
 
+	/** More than a usual frame, so that it takes one round trip to PostgreSQL. */
+	private static final int STATEMENT_BYTES = 8 * ROW_BYTES;
+
 	private static final Logger logger = LoggerFactory.getLogger(FrameTable.class);
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-	private static final String INSERT = "INSERT INTO GOBRIDGE_INBOX (INBOX_ID, FILE_ID, START_AT, CONTENT) "
-			+ "SELECT INBOX_ID, ?, ?, ? FROM GOBRIDGE_SESSION_LEASE WHERE ";
+	private static final String INTO = "INSERT INTO GOBRIDGE_INBOX (INBOX_ID, FILE_ID, START_AT, CONTENT) ";
+
+	private static final String INSERT = INTO + "SELECT INBOX_ID, ?, ?, ? FROM GOBRIDGE_SESSION_LEASE WHERE ";
+
+	/** Only for PostgreSQL. The rows stay small, since a read fetches whole ones. */
+	private static final String INSERT_ROWS = INTO + "SELECT INBOX_ID, ?, ? + N, SUBSTRING(WHOLE FROM N + 1 FOR "
+			+ ROW_BYTES + ") FROM GOBRIDGE_SESSION_LEASE, CAST(? AS BYTEA) AS WHOLE, "
+			+ "GENERATE_SERIES(0, OCTET_LENGTH(WHOLE) - 1, " + ROW_BYTES + ") AS N WHERE ";
 
 	private static final String DELETE = "DELETE FROM GOBRIDGE_INBOX WHERE INBOX_ID = ? AND FILE_ID BETWEEN ? AND ? "
 			+ "AND EXISTS (SELECT 1 FROM GOBRIDGE_SESSION_LEASE WHERE ";
@@ -73,20 +82,26 @@ final class FrameTable implements AutoCloseable {
 	}
 
 	void append(long file, long at, byte[] bytes) throws IOException {
-		for (int from = 0; from < bytes.length; from += ROW_BYTES) {
-			insert(file, at + from, (bytes.length <= ROW_BYTES) ? bytes
-					: Arrays.copyOfRange(bytes, from, Math.min(bytes.length, from + ROW_BYTES)));
+		int most = (bytes.length > ROW_BYTES && persist(this.connection::isPostgreSql)) ? STATEMENT_BYTES : ROW_BYTES;
+		for (int from = 0; from < bytes.length; from += most) {
+			byte[] part = (bytes.length <= most) ? bytes
+					: Arrays.copyOfRange(bytes, from, Math.min(bytes.length, from + most));
+			insert((part.length > ROW_BYTES) ? INSERT_ROWS : INSERT, file, at + from, part);
 		}
 	}
 
 	/** Stores one row, which is thus whole or absent. */
 	void insert(long file, long at, byte[] content) throws IOException {
+		insert(INSERT, file, at, content);
+	}
+
+	private void insert(String statement, long file, long at, byte[] content) throws IOException {
 		fenced((fence) -> {
 			try {
 				// The lock makes a takeover wait for the commit, so the next leader sees
 				// the row.
-				return this.connection.update(INSERT + fence.condition() + " FOR UPDATE",
-						fence.arguments(file, at, content)) == 1;
+				return this.connection.update(statement + fence.condition() + " FOR UPDATE",
+						fence.arguments(file, at, content)) > 0;
 			}
 			catch (SQLException ex) {
 				if (DirectConnection.isDuplicateKey(ex)) {

@@ -49,13 +49,17 @@ final class OwnConnection {
 	boolean isolate() throws SQLException {
 		if (this.isolated == null) {
 			boolean isolated = this.jdbc.getTransactionIsolation() == Connection.TRANSACTION_READ_COMMITTED;
-			if (!isolated && !"PostgreSQL".equals(this.jdbc.getMetaData().getDatabaseProductName())) {
+			if (!isolated && !isPostgreSql()) {
 				this.jdbc.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
 				isolated = true;
 			}
 			this.isolated = isolated;
 		}
 		return this.isolated;
+	}
+
+	boolean isPostgreSql() throws SQLException {
+		return "PostgreSQL".equals(this.jdbc.getMetaData().getDatabaseProductName());
 	}
 
 	boolean isIsolated() {

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -14,7 +15,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.store.DatabaseKind;
+import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -26,10 +29,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
-/** What the statements of an inbox lock, with a connection for each party. */
+/** What the statements of an inbox store and lock, with a connection for each party. */
 @Tag("slow")
 @Timeout(120)
 class FrameTableTests {
+
+	private static final int ROW = 256 << 10;
 
 	@ParameterizedTest
 	@EnumSource
@@ -69,14 +74,58 @@ class FrameTableTests {
 		};
 	}
 
+	@ParameterizedTest
+	@EnumSource
+	void aLargeFrameIsStoredOnceInSmallRows(DatabaseKind kind) throws IOException {
+		StoredInbox inbox = new StoredInbox(kind.create(), "client");
+		StoredInbox.Tenure tenure = inbox.takeOver();
+		byte[] frame = new byte[9 * ROW + 5];
+		new Random(1).nextBytes(frame);
+		Files.write(tenure.directory().resolve("file"), frame);
+		inbox.statements.failNext(FaultyStatements.Fault.ANSWER_LOST);
+		tenure.writeBack();
+
+		assertThat(inbox.sql.queryForList(
+				"SELECT OCTET_LENGTH(CONTENT) FROM GOBRIDGE_INBOX WHERE FILE_ID > 0 ORDER BY START_AT", Integer.class))
+			.containsExactly(ROW, ROW, ROW, ROW, ROW, ROW, ROW, ROW, ROW, 5);
+		assertThat(Files.readAllBytes(inbox.takeOver().directory().resolve("file"))).isEqualTo(frame);
+	}
+
+	@Test
+	@EnabledIfPostgreSql
+	void aFrameOfSeveralRowsTakesNoMoreStatementsOnPostgreSql() throws IOException {
+		StoredInbox inbox = new StoredInbox(DatabaseKind.POSTGRESQL.create(), "client");
+		StoredInbox.Tenure tenure = inbox.takeOver();
+		Path directory = tenure.directory();
+		AtomicInteger steps = new AtomicInteger();
+		inbox.statements.atEachStatement(steps::incrementAndGet);
+		Files.write(directory.resolve("small"), new byte[1]);
+		tenure.writeBack();
+		int small = steps.getAndSet(0);
+		Files.write(directory.resolve("large"), new byte[4 * ROW + 1]);
+		tenure.writeBack();
+
+		assertThat(steps.get()).isPositive().isEqualTo(small);
+	}
+
 	/** Otherwise its frame could appear after the next leader has read the sizes. */
 	@ParameterizedTest
 	@EnumSource
 	void aFrameDoesNotOvertakeATakeoverThatIsBeingCommitted(DatabaseKind kind) throws Exception {
+		assertDoesNotOvertake(kind, 7);
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void norDoesAFrameOfSeveralRows(DatabaseKind kind) throws Exception {
+		assertDoesNotOvertake(kind, 2 * ROW);
+	}
+
+	private static void assertDoesNotOvertake(DatabaseKind kind, int size) throws Exception {
 		DataSource database = kind.create();
 		StoredInbox inbox = new StoredInbox(database, "client");
 		StoredInbox.Tenure tenure = inbox.takeOver();
-		Files.writeString(tenure.directory().resolve("file"), "content");
+		Files.write(tenure.directory().resolve("file"), new byte[size]);
 		long bytes = inbox.bytes();
 		try (Connection standby = database.getConnection(); Statement take = standby.createStatement()) {
 			standby.setAutoCommit(false);
