@@ -31,6 +31,7 @@
 		<bench.topics>1</bench.topics>
 		<bench.payload>128</bench.payload>
 		<bench.threads>1,8</bench.threads>
+		<bench.rates>auto</bench.rates>
 		<bench.baseline />
 		<bench.forks>5</bench.forks>
 		<bench.jvm.args>-Xms1g -Xmx1g</bench.jvm.args>
@@ -41,6 +42,8 @@
 		<bench.deployments>20</bench.deployments>
 		<bench.patience>5</bench.patience>
 		<bench.rows.receive-maximum>10000</bench.rows.receive-maximum>
+		<bench.delay>1</bench.delay>
+		<bench.intake.delay>20</bench.intake.delay>
 		<bench.stored-keys>10000000</bench.stored-keys>
 		<bench.backlog.seconds>600</bench.backlog.seconds>
 		<bench.backlog.route>batch</bench.backlog.route>
@@ -158,7 +161,7 @@
 									<goal>exec</goal>
 								</goals>
 								<configuration>
-									<commandlineArgs>${bench.jvm.args} -Dbench.direction=${bench.direction} -Dbench.contenders=${bench.contenders} -Dbench.qos=${bench.qos} -Dbench.runs=${bench.runs} -Dbench.messages=${bench.messages} -Dbench.seconds=${bench.seconds} -Dbench.warmup=${bench.warmup} -Dbench.receive-maximum=${bench.receive-maximum} -Dbench.topics=${bench.topics} -Dbench.payload=${bench.payload} -Dbench.threads=${bench.threads} &quot;-Dbench.baseline=${bench.baseline}&quot; -Dbench.forks=${bench.forks} -cp %classpath io.gobridge.mqtt.benchmarks.SideBySide</commandlineArgs>
+									<commandlineArgs>${bench.jvm.args} -Dbench.direction=${bench.direction} -Dbench.contenders=${bench.contenders} -Dbench.qos=${bench.qos} -Dbench.runs=${bench.runs} -Dbench.messages=${bench.messages} -Dbench.seconds=${bench.seconds} -Dbench.warmup=${bench.warmup} -Dbench.receive-maximum=${bench.receive-maximum} -Dbench.topics=${bench.topics} -Dbench.payload=${bench.payload} -Dbench.threads=${bench.threads} -Dbench.rates=${bench.rates} &quot;-Dbench.baseline=${bench.baseline}&quot; -Dbench.forks=${bench.forks} -cp %classpath io.gobridge.mqtt.benchmarks.SideBySide</commandlineArgs>
 								</configuration>
 							</execution>
 						</executions>
@@ -212,7 +215,7 @@
 									<goal>exec</goal>
 								</goals>
 								<configuration>
-									<commandlineArgs>${bench.jvm.args} -Dbench.parts=${bench.parts} -Dbench.contenders=${bench.contenders} -Dbench.runs=${bench.runs} -Dbench.seconds=${bench.seconds} -Dbench.warmup=${bench.warmup} -Dbench.receive-maximum=${bench.receive-maximum} -Dbench.scale=${bench.scale} -Dbench.kills=${bench.kills} -Dbench.deployments=${bench.deployments} -Dbench.patience=${bench.patience} -Dbench.rows.receive-maximum=${bench.rows.receive-maximum} -Dbench.stored-keys=${bench.stored-keys} -Dbench.messages=${bench.messages} -Dbench.backlog.seconds=${bench.backlog.seconds} -Dbench.backlog.route=${bench.backlog.route} -Dbench.takeover.messages=${bench.takeover.messages} -Dbench.growth.seconds=${bench.growth.seconds} -Dbench.requests=${bench.requests} &quot;-Dbench.app.args=${bench.app.args}&quot; -Dbench.keep=${bench.keep} &quot;-Dbench.baseline=${bench.baseline}&quot; -cp %classpath io.gobridge.mqtt.benchmarks.EndToEnd</commandlineArgs>
+									<commandlineArgs>${bench.jvm.args} -Dbench.parts=${bench.parts} -Dbench.contenders=${bench.contenders} -Dbench.runs=${bench.runs} -Dbench.seconds=${bench.seconds} -Dbench.warmup=${bench.warmup} -Dbench.receive-maximum=${bench.receive-maximum} -Dbench.scale=${bench.scale} -Dbench.kills=${bench.kills} -Dbench.deployments=${bench.deployments} -Dbench.patience=${bench.patience} -Dbench.rows.receive-maximum=${bench.rows.receive-maximum} -Dbench.delay=${bench.delay} -Dbench.intake.delay=${bench.intake.delay} -Dbench.stored-keys=${bench.stored-keys} -Dbench.messages=${bench.messages} -Dbench.backlog.seconds=${bench.backlog.seconds} -Dbench.backlog.route=${bench.backlog.route} -Dbench.takeover.messages=${bench.takeover.messages} -Dbench.growth.seconds=${bench.growth.seconds} -Dbench.requests=${bench.requests} &quot;-Dbench.app.args=${bench.app.args}&quot; -Dbench.keep=${bench.keep} &quot;-Dbench.baseline=${bench.baseline}&quot; -cp %classpath io.gobridge.mqtt.benchmarks.EndToEnd</commandlineArgs>
 								</configuration>
 							</execution>
 						</executions>

@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
@@ -34,6 +35,12 @@ final class BareSocketContender implements Contender {
 		this.journal = journal;
 	}
 
+	/** The same with a temporary file. */
+	static Contender synced() {
+		return new BareSocketContender(
+				Path.of(System.getProperty("java.io.tmpdir"), "gobridge-synced-" + ProcessHandle.current().pid()));
+	}
+
 	@Override
 	public String id() {
 		return (this.journal != null) ? "bare-synced" : "bare-socket";
@@ -53,6 +60,9 @@ final class BareSocketContender implements Contender {
 			out.write(new byte[] { (byte) 0xE0, 0 });
 			thread.join();
 			socket.close();
+			if (this.journal != null) {
+				Files.delete(this.journal);
+			}
 		};
 	}
 

@@ -20,7 +20,8 @@ final class Contenders {
 			GoBridgeContender.bytes(), GoBridgeContender.json());
 
 	private static final List<Contender> TIMED = List.of(SpringIntegrationContender.automatic(),
-			HiveMqContender.automatic(), GoBridgeContender.bytes(), GoBridgeContender.preset());
+			HiveMqContender.automatic(), GoBridgeContender.bytes(), GoBridgeContender.preset(),
+			BareSocketContender.synced());
 
 	private Contenders() {
 	}

@@ -22,6 +22,10 @@ final class Deployment implements AutoCloseable {
 
 	static final String APPLICATION = "readings";
 
+	static final String STORED = "stored";
+
+	static final String ACKNOWLEDGED = "acknowledged";
+
 	private final Setup setup;
 
 	private final Path directory;
@@ -35,6 +39,10 @@ final class Deployment implements AutoCloseable {
 	private final ReadingTable table;
 
 	private final SharedCounter stored;
+
+	private final SharedCounter acknowledged;
+
+	private final DatabaseLink link;
 
 	private final Mosquitto broker;
 
@@ -62,7 +70,9 @@ final class Deployment implements AutoCloseable {
 			.forEach((argument) -> this.jvmArguments.add(argument.replace("{dir}", this.directory.toString())));
 		this.database = testbed.database();
 		this.table = new ReadingTable(this.database);
-		this.stored = new SharedCounter(this.directory);
+		this.stored = new SharedCounter(this.directory.resolve(STORED));
+		this.acknowledged = new SharedCounter(this.directory.resolve(ACKNOWLEDGED));
+		this.link = new DatabaseLink(this.directory.toString());
 		this.broker = Mosquitto.start(setup.raisedQueue() ? List.of(Setup.RAISED_QUEUE) : List.of(),
 				ProcessBuilder.Redirect.PIPE);
 		this.brokerLog = BrokerLog.follow(this.broker, this.directory.resolve("mosquitto.log"));
@@ -79,7 +89,7 @@ final class Deployment implements AutoCloseable {
 		List<String> properties = new ArrayList<>(this.setup.properties());
 		properties.addAll(List.of("spring.application.name=" + name, "spring.profiles.active=" + this.setup.client(),
 				"spring.autoconfigure.exclude=",
-				"spring.datasource.url=" + this.table.url() + "&ApplicationName=" + name,
+				"spring.datasource.url=" + this.link.through(this.table.url()) + "&ApplicationName=" + name,
 				"directory=" + this.directory));
 		properties.addAll(this.setup.isGoBridge()
 				? List.of("gobridge.mqtt.url=mqtt://127.0.0.1:" + this.broker.port(),
@@ -222,6 +232,15 @@ final class Deployment implements AutoCloseable {
 	/** How many rows the handlers have inserted, in all lives. */
 	long stored() {
 		return this.stored.get();
+	}
+
+	/** How many PUBACKs were sent, if the setup counts them. */
+	long acknowledged() {
+		return this.acknowledged.get();
+	}
+
+	DatabaseLink link() {
+		return this.link;
 	}
 
 	BrokerLog brokerLog() {

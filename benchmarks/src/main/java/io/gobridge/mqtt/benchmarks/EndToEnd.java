@@ -49,6 +49,7 @@ final class EndToEnd {
 				new OperatorComparison(testbed).run();
 			}
 			new RateComparison(testbed).run();
+			new DistanceComparison(testbed).run();
 			if (options.parts().contains(Part.KEYS)) {
 				new KeyComparison(testbed).run();
 			}

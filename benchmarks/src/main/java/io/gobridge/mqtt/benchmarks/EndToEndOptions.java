@@ -28,6 +28,8 @@ import org.springframework.util.StringUtils;
  * @param deployments how many deployments in a row the gaps are measured in
  * @param patience how long rows are awaited behind the readings of broken devices
  * @param routeWindow GoBridge's Receive Maximum while rows a second are measured
+ * @param delay the round trip to a distant database, while rows are measured
+ * @param intakeDelay the same while acknowledgements are measured
  * @param storedKeys how many de-duplication keys a large table has
  * @param backlog how long the backlog grows
  * @param backlogIngest the route that gets the backlog
@@ -39,9 +41,9 @@ import org.springframework.util.StringUtils;
  * @param baseline the jar of another build to compare rows with, or empty
  */
 record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders, double scale, int kills,
-		int deployments, Duration patience, int routeWindow, int storedKeys, Duration backlog, Ingest backlogIngest,
-		int takeoverBacklog, Duration growth, int requests, List<String> applicationArguments, boolean keep,
-		String baseline) {
+		int deployments, Duration patience, int routeWindow, Duration delay, Duration intakeDelay, int storedKeys,
+		Duration backlog, Ingest backlogIngest, int takeoverBacklog, Duration growth, int requests,
+		List<String> applicationArguments, boolean keep, String baseline) {
 
 	static EndToEndOptions from(Properties properties) {
 		Options common = Options.from(properties);
@@ -55,8 +57,9 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 		return new EndToEndOptions(common, parts, common.choose(names, Function.identity()),
 				Double.parseDouble(reader.text("scale", "1")), reader.number("kills", 3),
 				reader.number("deployments", 20), reader.seconds("patience", 5),
-				reader.number("rows.receive-maximum", RateComparison.RECEIVE_MAXIMUM),
-				reader.number("stored-keys", 10_000_000), reader.seconds("backlog.seconds", 600),
+				reader.number("rows.receive-maximum", RateComparison.RECEIVE_MAXIMUM), reader.millis("delay", 1),
+				reader.millis("intake.delay", 20), reader.number("stored-keys", 10_000_000),
+				reader.seconds("backlog.seconds", 600),
 				Ingest.valueOf(reader.text("backlog.route", "batch").toUpperCase(Locale.ROOT)),
 				reader.number("takeover.messages", 500_000), reader.seconds("growth.seconds", 1800),
 				reader.number("requests", 20),
@@ -94,7 +97,8 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 		OUTAGE("events"), BURST("events"), PAUSE("events"), KILLS("events"), QOS0("events"), DEPLOYMENT("events"),
 		METERS("events"), LEADER("events"), TAKEOVER("replicas"), GROWTH("replicas"), CONSOLES("replicas"), GAP("gaps"),
 		SHARED_GAP("gaps"), FLEET_CONSTRAINT("fleet"), FLEET_EXCEPTION("fleet"), ROW("rates"), BATCH("rates"),
-		INTAKE("rates"), KEYS("keys"), BACKLOG("backlog");
+		INTAKE("rates"), DISTANT_ROW("distant"), DISTANT_BATCH("distant"), DISTANT_INTAKE("distant"), KEYS("keys"),
+		BACKLOG("backlog");
 
 		private final String group;
 
@@ -112,7 +116,7 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 				.toList();
 			if (parts.isEmpty()) {
 				throw new IllegalArgumentException(
-						"There is no part '%s'. Set bench.parts to all, events, gaps, fleet, rates, replicas or some of %s"
+						"There is no part '%s'. Set bench.parts to all, events, gaps, fleet, rates, distant, replicas or some of %s"
 							.formatted(name, Stream.of(values()).map(Part::id).toList()));
 			}
 			return parts;

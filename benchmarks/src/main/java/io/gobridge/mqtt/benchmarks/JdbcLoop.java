@@ -54,6 +54,8 @@ final class JdbcLoop extends RateTrack {
 
 	private final PostgreSql database;
 
+	private final DatabaseLink link;
+
 	private final ReadingTable table;
 
 	private final int size;
@@ -64,14 +66,15 @@ final class JdbcLoop extends RateTrack {
 
 	private final Connection connection;
 
-	JdbcLoop(String id, PostgreSql database, Ingest ingest) throws SQLException {
+	JdbcLoop(String id, Testbed testbed, Ingest ingest) throws SQLException, IOException {
 		super(id);
-		this.database = database;
-		this.table = new ReadingTable(database);
+		this.database = testbed.database();
+		this.link = new DatabaseLink(testbed.newDirectory(id).toString());
+		this.table = new ReadingTable(this.database);
 		this.batched = ingest == Ingest.BATCH;
 		this.size = (this.batched || id.startsWith(SHARED)) ? Ingest.BATCH_SIZE : 1;
 		this.withKeys = id.equals(WITH_KEYS) || id.equals(SHARED_WITH_KEYS);
-		this.connection = DriverManager.getConnection(this.table.url());
+		this.connection = DriverManager.getConnection(this.link.through(this.table.url()));
 	}
 
 	static List<String> names(Ingest ingest) {
@@ -81,6 +84,11 @@ final class JdbcLoop extends RateTrack {
 	@Override
 	Map<Role, List<ProcessHandle>> processes() throws IOException {
 		return Map.of(Role.APPLICATION, List.of(ProcessHandle.current()), Role.POSTGRESQL, this.database.processes());
+	}
+
+	@Override
+	long requests() {
+		return this.link.requests();
 	}
 
 	@Override
@@ -95,16 +103,14 @@ final class JdbcLoop extends RateTrack {
 	void transfer(int messages) throws SQLException {
 		try (PreparedStatement rows = this.connection.prepareStatement(Readings.INSERT);
 				PreparedStatement keys = this.connection.prepareStatement((this.size == 1) ? ONE_KEY : MANY_KEYS);
-				Statement check = this.connection.createStatement()) {
+				Statement known = this.connection.createStatement()) {
 			for (long first = 1; first <= messages; first += this.size) {
 				if (id().startsWith(SHARED)) {
-					shareTransaction(rows, keys, check, first);
+					shareTransaction(rows, keys, known, first);
 				}
 				else if (this.withKeys) {
 					insertKeys(keys, digests());
 					insertRows(rows, first);
-					// How the engine notices an aborted transaction
-					check.execute("select 1");
 				}
 				else {
 					insertRows(rows, first);

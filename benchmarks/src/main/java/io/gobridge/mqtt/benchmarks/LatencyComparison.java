@@ -87,9 +87,12 @@ final class LatencyComparison {
 		print("%nLatency at QoS %d through Mosquitto, %d bytes, %d runs%n", this.qos, this.options.payloadSize(),
 				this.options.runs());
 		speeds.forEach((id, speed) -> print("%s takes %,.0f messages/s%n", id, speed));
-		print("%n| messages/s | contender | p50 us | p99 us | p99.9 us | longest us | p99 x HiveMQ |%n"
-				+ "| --- | --- | --- | --- | --- | --- | --- |%n");
-		for (int percent : PERCENT) {
+		print("%n| messages/s | contender | p50 us | p99 us | p99.9 us | longest us | p99 x HiveMQ | publisher late, p99 us |%n"
+				+ "| --- | --- | --- | --- | --- | --- | --- | --- |%n");
+		for (int rate : this.options.rates()) {
+			compare(tracks, (int) Math.round(100 * rate / slowest), rate);
+		}
+		for (int percent : this.options.rates().isEmpty() ? PERCENT : new int[0]) {
 			compare(tracks, percent, slowest * percent / 100);
 		}
 		this.out.flush();
@@ -109,25 +112,39 @@ final class LatencyComparison {
 		if (messages == 0) {
 			messages = (int) (perSecond * this.options.runTime().toNanos() / 1e9);
 		}
-		List<Timed> timed = tracks.stream().map((track) -> new Timed(track, new Histogram(3))).toList();
+		List<Timed> timed = tracks.stream()
+			.map((track) -> new Timed(track, new Histogram(3), new Histogram(3)))
+			.toList();
 		List<Timed> order = new ArrayList<>(timed);
+		Histogram syncs = new Histogram(3);
 		for (int run = 1; run <= this.options.runs(); run++) {
 			for (Timed next : order) {
 				this.progress.printf("%d %%, run %d of %d: %s%n", percent, run, this.options.runs(), next.track.id());
 				System.gc();
-				next.latencies.add(next.track.time(messages, perSecond));
+				next.latencies.add(next.track.time(messages, perSecond, next.lateness));
 			}
+			syncs.add(DiskSync.time(messages, perSecond, this.options.payloadSize()));
 			Collections.reverse(order);
 		}
 		double yardstick = timed.stream()
 			.filter((candidate) -> candidate.track.id().equals(Contenders.HIVEMQ))
-			.mapToDouble((hivemq) -> hivemq.micros(99))
+			.mapToDouble((hivemq) -> micros(hivemq.latencies, 99))
 			.findFirst()
 			.orElse(Double.NaN);
 		for (Timed row : timed) {
-			print("| %,.0f (%d %%) | %s | %,.0f | %,.0f | %,.0f | %,.0f | %.2f |%n", perSecond, percent, row.track.id(),
-					row.micros(50), row.micros(99), row.micros(99.9), row.micros(100), row.micros(99) / yardstick);
+			print("| %,.0f (%d %%) | %s | %s | %.2f | %,.0f |%n", perSecond, percent, row.track.id(),
+					cells(row.latencies), micros(row.latencies, 99) / yardstick, micros(row.lateness, 99));
 		}
+		print("| %,.0f (%d %%) | the disk's own sync | %s | | |%n", perSecond, percent, cells(syncs));
+	}
+
+	private static String cells(Histogram times) {
+		return String.format(Locale.ROOT, "%,.0f | %,.0f | %,.0f | %,.0f", micros(times, 50), micros(times, 99),
+				micros(times, 99.9), micros(times, 100));
+	}
+
+	private static double micros(Histogram times, double percentile) {
+		return times.getValueAtPercentile(percentile) / 1e3;
 	}
 
 	private void print(String format, Object... arguments) {
@@ -146,12 +163,7 @@ final class LatencyComparison {
 	/**
 	 * A contender and what it took for the messages of one rate.
 	 */
-	private record Timed(LatencyTrack track, Histogram latencies) {
-
-		double micros(double percentile) {
-			return this.latencies.getValueAtPercentile(percentile) / 1e3;
-		}
-
+	private record Timed(LatencyTrack track, Histogram latencies, Histogram lateness) {
 	}
 
 }

@@ -56,7 +56,7 @@ final class LatencyTrack implements AutoCloseable {
 	void awaitSubscription() throws IOException, InterruptedException {
 		for (int attempt = 0; attempt < TIMEOUT_SECONDS; attempt++) {
 			this.timing.expect(1, 0);
-			this.publisher.publish(1, 1);
+			this.publisher.publish(1, 1, new Histogram(3));
 			if (this.timing.await(1, TimeUnit.SECONDS)) {
 				return;
 			}
@@ -82,13 +82,15 @@ final class LatencyTrack implements AutoCloseable {
 
 	/**
 	 * Publish by the clock.
+	 * @param lateness gets how late each was published. The publisher only sleeps and
+	 * writes, so that shows the pauses of the whole machine
 	 * @return the nanoseconds from the time at which each message was due until its
 	 * handler had it
 	 */
-	Histogram time(int messages, double perSecond) throws Exception {
+	Histogram time(int messages, double perSecond, Histogram lateness) throws Exception {
 		this.timing.latencies.reset();
 		this.timing.expect(messages, 0);
-		this.publisher.publish(messages, perSecond);
+		this.publisher.publish(messages, perSecond, lateness);
 		await();
 		return this.timing.latencies.copy();
 	}

@@ -25,9 +25,12 @@ import java.util.function.Function;
  * @param topics through how many topics the messages go in turn
  * @param payloadSize the size of the payload in bytes
  * @param threads how many threads publish, one table each
+ * @param rates the messages a second at which latency is measured; empty for shares of
+ * what the slowest contender takes
  */
 record Options(Direction direction, List<String> contenders, List<Integer> qos, int runs, int messages,
-		Duration runTime, Duration warmup, int receiveMaximum, int topics, int payloadSize, List<Integer> threads) {
+		Duration runTime, Duration warmup, int receiveMaximum, int topics, int payloadSize, List<Integer> threads,
+		List<Integer> rates) {
 
 	private static final String PREFIX = "bench.";
 
@@ -36,12 +39,14 @@ record Options(Direction direction, List<String> contenders, List<Integer> qos, 
 		Reader reader = new Reader(properties);
 		String messages = reader.text("messages", "auto");
 		Direction direction = Direction.valueOf(reader.text("direction", "in").toUpperCase(Locale.ROOT));
+		String rates = reader.text("rates", "auto");
 		String qos = reader.text("qos", "auto");
 		return new Options(direction, List.of(reader.text("contenders", "all").split(",")),
 				Reader.numbers(qos.equals("auto") ? direction.qos : qos), reader.number("runs", 5),
 				messages.equals("auto") ? 0 : reader.number("messages", 0), reader.seconds("seconds", 2),
 				reader.seconds("warmup", 4), reader.number("receive-maximum", 192), reader.number("topics", 1),
-				reader.number("payload", 128), Reader.numbers(reader.text("threads", "1,8")));
+				reader.number("payload", 128), Reader.numbers(reader.text("threads", "1,8")),
+				rates.equals("auto") ? List.of() : Reader.numbers(rates));
 	}
 
 	/** Those that take part, in the order in which they are asked for. */
@@ -95,6 +100,10 @@ record Options(Direction direction, List<String> contenders, List<Integer> qos, 
 
 		static List<Integer> numbers(String list) {
 			return Arrays.stream(list.split(",")).map(String::strip).map(Integer::valueOf).toList();
+		}
+
+		Duration millis(String name, double fallback) {
+			return Duration.ofNanos(Math.round(Double.parseDouble(text(name, Double.toString(fallback))) * 1e6));
 		}
 
 		Duration seconds(String name, double fallback) {

@@ -10,6 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
+import org.HdrHistogram.Histogram;
+
 /**
  * Publishes at QoS 0 or 1 by the clock: a message is due at its time whether or not those
  * before it have been handled, and carries this time, not the one at which it left. So a
@@ -81,7 +83,7 @@ final class PacedPublisher implements AutoCloseable {
 	 * @param messages how many
 	 * @param perSecond how many in a second
 	 */
-	void publish(int messages, double perSecond) throws IOException {
+	void publish(int messages, double perSecond, Histogram lateness) throws IOException {
 		double interval = 1e9 / perSecond;
 		long start = System.nanoTime();
 		for (int sent = 0; sent < messages;) {
@@ -92,7 +94,9 @@ final class PacedPublisher implements AutoCloseable {
 			}
 			int due = (int) Math.min(messages, (System.nanoTime() - start) / interval + 1);
 			for (int end = Math.min(due, sent + BATCH); sent < end; sent++) {
-				append(start + (long) (sent * interval));
+				long time = start + (long) (sent * interval);
+				lateness.recordValue(Math.max(0, System.nanoTime() - time));
+				append(time);
 			}
 			flush();
 		}

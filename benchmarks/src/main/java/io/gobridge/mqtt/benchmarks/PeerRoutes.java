@@ -39,9 +39,9 @@ final class PeerRoutes implements ReadingsApplication.Routes, ApplicationListene
 	private static final long DRAIN_SECONDS = 25;
 
 	// At QoS 1, bounded by what the broker sends without an acknowledgement
-	private final BlockingQueue<Received> rows = new LinkedBlockingQueue<>();
+	private final List<BlockingQueue<Received>> rows = new ArrayList<>();
 
-	private final BlockingQueue<Received> batches = new LinkedBlockingQueue<>();
+	private final List<BlockingQueue<Received>> batches = new ArrayList<>();
 
 	private final Readings readings;
 
@@ -54,11 +54,18 @@ final class PeerRoutes implements ReadingsApplication.Routes, ApplicationListene
 
 	private volatile CountDownLatch resumed = new CountDownLatch(0);
 
-	PeerRoutes(Readings readings, JsonMapper json) {
+	/** Each route gets so many threads, and each topic keeps to one of them. */
+	PeerRoutes(Readings readings, JsonMapper json, int threads) {
 		this.readings = readings;
 		this.json = json;
-		repeat("rows", this::storeRow);
-		repeat("batches", this::storeBatch);
+		for (int i = 0; i < threads; i++) {
+			BlockingQueue<Received> rows = new LinkedBlockingQueue<>();
+			BlockingQueue<Received> batches = new LinkedBlockingQueue<>();
+			this.rows.add(rows);
+			this.batches.add(batches);
+			repeat("rows-" + i, () -> storeRow(rows.take()));
+			repeat("batches-" + i, () -> storeBatch(batches));
+		}
 	}
 
 	/** Takes a message from the client's thread. */
@@ -69,13 +76,12 @@ final class PeerRoutes implements ReadingsApplication.Routes, ApplicationListene
 			return;
 		}
 		int start = topic.indexOf('/') + 1;
-		(Ingest.ROW.matches(topic) ? this.rows : this.batches)
+		(Ingest.ROW.matches(topic) ? this.rows : this.batches).get(Math.floorMod(topic.hashCode(), this.rows.size()))
 			.add(new Received(topic.substring(start, topic.indexOf('/', start)),
 					this.json.readValue(payload, Readings.Reading.class), acknowledgment));
 	}
 
-	private void storeRow() throws InterruptedException {
-		Received row = this.rows.take();
+	private void storeRow(Received row) throws InterruptedException {
 		this.resumed.await();
 		handle(List.of(row), () -> {
 			try {
@@ -87,11 +93,11 @@ final class PeerRoutes implements ReadingsApplication.Routes, ApplicationListene
 		});
 	}
 
-	private void storeBatch() throws InterruptedException {
-		List<Received> batch = new ArrayList<>(List.of(this.batches.take()));
+	private void storeBatch(BlockingQueue<Received> queue) throws InterruptedException {
+		List<Received> batch = new ArrayList<>(List.of(queue.take()));
 		long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Ingest.BATCH_TIMEOUT_MILLIS);
 		while (batch.size() < Ingest.BATCH_SIZE) {
-			Received next = this.batches.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+			Received next = queue.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
 			if (next == null) {
 				break;
 			}

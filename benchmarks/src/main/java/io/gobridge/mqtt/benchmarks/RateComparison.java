@@ -85,51 +85,31 @@ final class RateComparison {
 			if (parts.contains(Part.ROW)) {
 				setups.addAll(ROW_SETUPS);
 			}
-			if (!this.testbed.options().baseline().isEmpty()) {
-				addBaselines(setups, targets);
+			for (Setup setup : setups) {
+				targets.add(new Target(ROW, setup.name(), setup.baseline().name(), 95));
+				targets.add(new Target(BATCH, setup.name(), setup.baseline().name(), 95));
 			}
-			this.testbed.deploy(setups.stream().map(this::withWindow).map(Setup::withRaisedQueue).toList(),
-					List.of("-Xms512m", "-Xmx512m"), (all) -> {
-						this.testbed.note("Warming up the applications");
-						// Only batches and shared transactions pass enough messages for
-						// the compiler to finish in time.
-						for (Deployment deployment : all) {
-							Ingest ingest = deployment.setup().sharesTransactions() ? Ingest.ROW : Ingest.BATCH;
-							RateRounds.warmUp(new StoringTrack(deployment, ingest),
-									this.options.warmup().multipliedBy(2));
-						}
-						if (parts.contains(Part.BATCH)) {
-							compare(BATCH, "Rows", storing(all, Ingest.BATCH));
-						}
-						if (parts.contains(Part.ROW)) {
-							compare(ROW, "Rows", storing(all, Ingest.ROW));
-						}
-					});
+			this.rounds.deploy(setups, (all) -> {
+				if (parts.contains(Part.BATCH)) {
+					this.rounds.compare(BATCH, "Rows", storing(all, Ingest.BATCH));
+				}
+				if (parts.contains(Part.ROW)) {
+					this.rounds.compare(ROW, "Rows", storing(all, Ingest.ROW));
+				}
+			});
 		}
 		if (parts.contains(Part.INTAKE)) {
 			int window = this.options.receiveMaximum();
 			Workload workload = Workload.readings(1, 10, ReadingPublisher.PAYLOAD_SIZE);
-			compare(BROKER, "Messages", intake((contender) -> new IntakeTrack(contender, window)));
-			compare(STUB, "Messages", intake((contender) -> new ReceivingTrack(contender, workload, window)));
+			this.rounds.compare(BROKER, "Messages", intake((contender) -> new IntakeTrack(contender, window)));
+			this.rounds.compare(STUB, "Messages",
+					intake((contender) -> new ReceivingTrack(contender, workload, window)));
 		}
 		this.rounds.addFastest(ROW, FASTEST_PEER, List.of(Setup.SPRING_INTEGRATION.name(), Setup.HIVEMQ.name()));
 		this.rounds.printTargets(targets);
 	}
 
-	/** Each runs next to the setup that it copies, so that a disturbance hits both. */
-	private static void addBaselines(List<Setup> setups, List<Target> targets) {
-		for (Setup setup : setups.stream().filter(Setup::isGoBridge).toList()) {
-			setups.add(setups.indexOf(setup) + 1, setup.baseline());
-			targets.add(new Target(ROW, setup.name(), setup.baseline().name(), 95));
-			targets.add(new Target(BATCH, setup.name(), setup.baseline().name(), 95));
-		}
-	}
-
-	private Setup withWindow(Setup setup) {
-		return setup.withRouteWindow(setup.isGoBridge() ? this.testbed.options().routeWindow() : RECEIVE_MAXIMUM);
-	}
-
-	private List<Track> storing(List<Deployment> all, Ingest ingest) throws SQLException {
+	private List<Track> storing(List<Deployment> all, Ingest ingest) throws SQLException, IOException {
 		List<Track> tracks = new ArrayList<>();
 		for (Deployment deployment : all) {
 			String name = deployment.setup().nameInOptions();
@@ -139,7 +119,7 @@ final class RateComparison {
 		}
 		for (String loop : JdbcLoop.names(ingest)) {
 			if (this.testbed.options().includes(loop)) {
-				tracks.add(new JdbcLoop(loop, this.testbed.database(), ingest));
+				tracks.add(new JdbcLoop(loop, this.testbed, ingest));
 			}
 		}
 		return tracks;
@@ -153,10 +133,6 @@ final class RateComparison {
 					new BareSocketContender(directory.resolve("journal")))
 			.map(track)
 			.toList();
-	}
-
-	private void compare(String title, String unit, List<Track> tracks) throws InterruptedException {
-		this.rounds.compare(title, unit, tracks, (track) -> track.messagesIn(this.options.runTime()));
 	}
 
 }

@@ -7,12 +7,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.ToDoubleFunction;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.benchmarks.ProcessorMeter.Role;
+
+import org.springframework.util.function.ThrowingConsumer;
 
 /**
  * Measures tracks one at a time in interleaved rounds, and prints their rates and ratios.
@@ -29,6 +32,38 @@ final class RateRounds {
 	RateRounds(Testbed testbed) {
 		this.testbed = testbed;
 		this.options = testbed.options().common();
+	}
+
+	/**
+	 * Runs an action with the chosen ones of some setups, once their compilers have
+	 * finished. Each GoBridge setup is followed by its baseline, if there is one, so that
+	 * a disturbance hits both.
+	 */
+	void deploy(List<Setup> setups, ThrowingConsumer<List<Deployment>> action) throws Exception {
+		EndToEndOptions chosen = this.testbed.options();
+		List<Setup> deployed = new ArrayList<>();
+		for (Setup setup : setups) {
+			Setup ready = setup
+				.withRouteWindow(setup.isGoBridge() ? chosen.routeWindow() : RateComparison.RECEIVE_MAXIMUM)
+				.withRaisedQueue();
+			deployed.add(ready);
+			if (setup.isGoBridge() && !chosen.baseline().isEmpty()) {
+				deployed.add(ready.baseline());
+			}
+		}
+		this.testbed.deploy(deployed, List.of("-Xms512m", "-Xmx512m"), (all) -> {
+			this.testbed.note("Warming up the applications");
+			for (Deployment deployment : all) {
+				// One commit a row passes too few messages for the compiler.
+				Ingest ingest = deployment.setup().sharesTransactions() ? Ingest.ROW : Ingest.BATCH;
+				warmUp(new StoringTrack(deployment, ingest), this.options.warmup().multipliedBy(2));
+			}
+			action.acceptWithException(all);
+		});
+	}
+
+	void compare(String title, String unit, List<Track> tracks) throws InterruptedException {
+		compare(title, unit, tracks, (track) -> track.messagesIn(this.options.runTime()));
 	}
 
 	void compare(String title, String unit, List<Track> tracks, ToIntFunction<Track> messages)
@@ -66,25 +101,26 @@ final class RateRounds {
 			this.testbed.print("| `%s` | %,.0f | %,.0f | %,.0f |", track.id(), spread.median(), spread.min(),
 					spread.max());
 		}
-		printProcessorTimes(tracks);
+		printCosts(tracks);
 	}
 
-	private void printProcessorTimes(List<Track> tracks) {
-		String header = "%n| Processor time for each row in us, median | Application | PostgreSQL | Mosquitto | Publisher |%n|---|---|---|---|---|%n";
+	private void printCosts(List<Track> tracks) {
+		String header = "%n| For each row, median | Application, us | PostgreSQL, us | Mosquitto, us | Publisher, us | Requests |%n|---|---|---|---|---|---|%n";
 		for (Track track : tracks) {
-			if (track instanceof RateTrack timed && !timed.processorTimes().get(0).isEmpty()) {
-				this.testbed.print(header + "| %s | %s |", track.id(),
-						Stream.of(Role.values())
-							.map((role) -> median(timed.processorTimes(), role))
-							.collect(Collectors.joining(" | ")));
+			if (track instanceof RateTrack timed && !timed.costs().get(0).microseconds().isEmpty()) {
+				String times = Stream.of(Role.values())
+					.map((role) -> median(timed, "%.1f", (cost) -> cost.microseconds().getOrDefault(role, 0.0)))
+					.collect(Collectors.joining(" | "));
+				this.testbed.print(header + "| %s | %s | %s |", track.id(), times,
+						median(timed, "%.3f", RateTrack.Cost::requests));
 				header = "";
 			}
 		}
 	}
 
-	private static String median(List<Map<Role, Double>> runs, Role role) {
-		double[] times = runs.stream().mapToDouble((run) -> run.getOrDefault(role, 0.0)).toArray();
-		return String.format(Locale.ROOT, "%.1f", Spread.of(times).median());
+	private static String median(RateTrack track, String format, ToDoubleFunction<RateTrack.Cost> value) {
+		return String.format(Locale.ROOT, format,
+				Spread.of(track.costs().stream().mapToDouble(value).toArray()).median());
 	}
 
 	/** Adds a yardstick that has, in each round, the best rate of some contenders. */

@@ -21,7 +21,7 @@ abstract class RateTrack extends Track {
 	static final int AHEAD = 800;
 
 	/** Of each run, those of the warm-up included. */
-	private final List<Map<Role, Double>> processorTimes = new ArrayList<>();
+	private final List<Cost> costs = new ArrayList<>();
 
 	RateTrack(String id) {
 		super(id);
@@ -32,10 +32,15 @@ abstract class RateTrack extends Track {
 		return Map.of();
 	}
 
-	/** The microseconds of processor time for each message, in each measured run. */
-	final List<Map<Role, Double>> processorTimes() {
-		int runs = this.processorTimes.size();
-		return this.processorTimes.subList(runs - result().samples().size(), runs);
+	/** How many requests the database has had so far, if they are counted. */
+	long requests() {
+		return 0;
+	}
+
+	/** Those of the measured runs. */
+	final List<Cost> costs() {
+		int runs = this.costs.size();
+		return this.costs.subList(runs - result().samples().size(), runs);
 	}
 
 	/** Comes before a run; not timed. */
@@ -55,10 +60,11 @@ abstract class RateTrack extends Track {
 		try {
 			prepare(messages);
 			ProcessorMeter meter = new ProcessorMeter(processes());
+			long requests = requests();
 			long start = System.nanoTime();
 			transfer(messages);
 			double rate = messages * 1e9 / (System.nanoTime() - start);
-			this.processorTimes.add(meter.microseconds(messages));
+			this.costs.add(new Cost(meter.microseconds(messages), (double) (requests() - requests) / messages));
 			finish(messages);
 			sentPerSecond(rate);
 			return new Sample(rate, Double.NaN, Double.NaN, Double.NaN, messages, messages, 0);
@@ -69,6 +75,15 @@ abstract class RateTrack extends Track {
 		catch (Exception ex) {
 			throw new ExecutionException(ex);
 		}
+	}
+
+	/**
+	 * What each message of a run has taken.
+	 *
+	 * @param microseconds of processor time
+	 * @param requests to the database
+	 */
+	record Cost(Map<Role, Double> microseconds, double requests) {
 	}
 
 }

@@ -105,6 +105,10 @@ final class ReadingPublisher implements AutoCloseable {
 		flood((id) -> reading(ingest, id), messages, ahead, handled);
 	}
 
+	void flood(Fleet fleet, int messages, int ahead, LongSupplier handled) throws IOException, TimeoutException {
+		flood((id) -> reading(fleet, id), messages, ahead, handled);
+	}
+
 	void flood(Source source, int messages, int ahead, LongSupplier handled) throws IOException, TimeoutException {
 		long end = System.nanoTime() + Track.TIMEOUT.toNanos();
 		int id = 0;

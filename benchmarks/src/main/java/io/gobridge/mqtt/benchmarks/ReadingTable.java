@@ -1,7 +1,5 @@
 package io.gobridge.mqtt.benchmarks;
 
-import java.time.Duration;
-
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
@@ -57,10 +55,10 @@ final class ReadingTable {
 	}
 
 	void verify(long readings) throws Exception {
-		// The engine's transaction commits after the handler has counted.
-		Await.until(readings + " rows", Duration.ofSeconds(10), () -> countSites(readings, readings, 1) > 0);
+		// The engine's transactions commit after the handler has counted.
+		Await.until(readings + " rows", Track.TIMEOUT, () -> count(1, readings).missing() == 0);
 		Count count = count(1, readings);
-		if (count.missing() > 0 || count.doubled() > 0) {
+		if (count.doubled() > 0) {
 			throw new IllegalStateException("Of " + readings + " rows: " + count);
 		}
 	}

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.router.traffic.Recording;
+import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -44,13 +45,20 @@ final class ReadingsApplication {
 	@Bean
 	Readings readings(JdbcTemplate jdbc, TransactionTemplate transactions, @Value("${directory}") String directory)
 			throws IOException {
-		return new Readings(jdbc, transactions, new SharedCounter(Path.of(directory)));
+		return new Readings(jdbc, transactions, new SharedCounter(Path.of(directory, Deployment.STORED)));
 	}
 
 	@Bean
 	@Profile("!gobridge")
-	PeerRoutes peerRoutes(Readings readings, JsonMapper json) {
-		return new PeerRoutes(readings, json);
+	PeerRoutes peerRoutes(Readings readings, JsonMapper json, @Value("${peer.threads:1}") int threads) {
+		return new PeerRoutes(readings, json, threads);
+	}
+
+	@Bean
+	@ConditionalOnBooleanProperty("count-acknowledgments")
+	MqttConnectionOptionsCustomizer pubAckCounter(@Value("${directory}") String directory) throws IOException {
+		PubAckCounter sockets = new PubAckCounter(new SharedCounter(Path.of(directory, Deployment.ACKNOWLEDGED)));
+		return (session, options) -> options.setSocketFactory(sockets);
 	}
 
 	/** Records as an exposed endpoint does that shows values, without a web server. */

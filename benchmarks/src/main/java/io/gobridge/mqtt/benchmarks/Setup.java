@@ -59,6 +59,21 @@ record Setup(String name, String client, List<String> properties, boolean raised
 
 	static final Setup REPLICATED_TX = REPLICATED.variant("tx", TRANSACTION_SIZE);
 
+	static final Setup SPRING_INTEGRATION_X8 = SPRING_INTEGRATION.onEightThreads();
+
+	static final Setup HIVEMQ_X8 = HIVEMQ.onEightThreads();
+
+	/** Two batches for each lane. */
+	private static final String WINDOW_X8 = "gobridge.mqtt.inbox.route-window=" + 2 * 8 * Ingest.BATCH_SIZE;
+
+	static final Setup PRESET_X8 = PRESET.onEightThreads().with(WINDOW_X8);
+
+	static final Setup REPLICATED_X8 = REPLICATED.onEightThreads().with(WINDOW_X8);
+
+	static final Setup PRESET_TX_X8 = PRESET_TX.onEightThreads();
+
+	static final Setup REPLICATED_TX_X8 = REPLICATED_TX.onEightThreads();
+
 	private static final String WEB = "spring.main.web-application-type=servlet";
 
 	static final Setup DIGESTS = storingKeys("digest");
@@ -67,7 +82,8 @@ record Setup(String name, String client, List<String> properties, boolean raised
 
 	static final List<Setup> ALL = List.of(SPRING_INTEGRATION, HIVEMQ, HIVEMQ_WIDE, GOBRIDGE, GOBRIDGE_WIDE, INBOX,
 			PRESET, DEDUP, INBOX_DEDUP, PRESET_DEDUP, PRESET_TX, PRESET_TX_DEDUP, RECORDING, RECORDING_TX, REPLICATED,
-			REPLICATED_TX, DIGESTS, SORTED);
+			REPLICATED_TX, SPRING_INTEGRATION_X8, HIVEMQ_X8, PRESET_X8, REPLICATED_X8, PRESET_TX_X8, REPLICATED_TX_X8,
+			DIGESTS, SORTED);
 
 	private static Setup of(String client) {
 		return new Setup(client, client, List.of(), false);
@@ -83,6 +99,16 @@ record Setup(String name, String client, List<String> properties, boolean raised
 	private Setup deduplicating() {
 		return variant("dedup", "gobridge.mqtt.routes.row.deduplicate-by=payload.id",
 				"gobridge.mqtt.routes.batch.deduplicate-by=payload.id", "gobridge.mqtt.jdbc.initialize-schema=always");
+	}
+
+	private Setup onEightThreads() {
+		return isGoBridge()
+				? variant("x8", "gobridge.mqtt.routes.row.concurrency=8", "gobridge.mqtt.routes.batch.concurrency=8")
+				: variant("x8", "peer.threads=8");
+	}
+
+	Setup countingAcknowledgments() {
+		return with("count-acknowledgments=" + isGoBridge());
 	}
 
 	/** The same on the build that {@code bench.baseline} names. */
@@ -114,8 +140,10 @@ record Setup(String name, String client, List<String> properties, boolean raised
 
 	/** How many messages a route may have. A replica keeps its wide Receive Maximum. */
 	Setup withRouteWindow(int window) {
-		return this.properties.contains(REPLICAS) ? with("gobridge.mqtt.inbox.route-window=" + window)
-				: withReceiveMaximum(window);
+		if (!this.properties.contains(REPLICAS)) {
+			return withReceiveMaximum(window);
+		}
+		return this.properties.contains(WINDOW_X8) ? this : with("gobridge.mqtt.inbox.route-window=" + window);
 	}
 
 	/** Adds a web server on a free port, with both endpoints. */

@@ -10,8 +10,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A counter in a mapped file, through which an application tells the publisher how many
- * readings it has stored. Polling with SQL would slow the database that is measured.
+ * A counter in a mapped file, which an application shares with the benchmark. It tells
+ * how many readings are stored, for example, where polling with SQL would slow the
+ * database that is measured.
  */
 final class SharedCounter {
 
@@ -19,15 +20,19 @@ final class SharedCounter {
 
 	private final ByteBuffer memory;
 
-	SharedCounter(Path directory) throws IOException {
-		try (FileChannel file = FileChannel.open(directory.resolve("stored"), StandardOpenOption.CREATE,
-				StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+	SharedCounter(Path path) throws IOException {
+		try (FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.READ,
+				StandardOpenOption.WRITE)) {
 			this.memory = file.map(FileChannel.MapMode.READ_WRITE, 0, Long.BYTES);
 		}
 	}
 
 	void add(long count) {
 		LONG.getAndAdd(this.memory, 0, count);
+	}
+
+	void set(long value) {
+		LONG.setVolatile(this.memory, 0, value);
 	}
 
 	long get() {

@@ -14,12 +14,19 @@ final class StoringTrack extends RateTrack {
 
 	private final Deployment deployment;
 
-	private final Ingest ingest;
+	private final Fleet fleet;
+
+	private final int ahead;
 
 	StoringTrack(Deployment deployment, Ingest ingest) {
+		this(deployment, Fleet.healthy(ingest, 1), AHEAD);
+	}
+
+	StoringTrack(Deployment deployment, Fleet fleet, int ahead) {
 		super(deployment.setup().name());
 		this.deployment = deployment;
-		this.ingest = ingest;
+		this.fleet = fleet;
+		this.ahead = ahead;
 	}
 
 	@Override
@@ -28,15 +35,20 @@ final class StoringTrack extends RateTrack {
 	}
 
 	@Override
+	long requests() {
+		return this.deployment.link().requests();
+	}
+
+	@Override
 	void connect() throws Exception {
-		this.deployment.awaitRows(this.ingest, TIMEOUT);
+		this.deployment.awaitRows(this.fleet.ingest(), TIMEOUT);
 		this.deployment.table().clear();
 	}
 
 	@Override
 	void transfer(int messages) throws IOException, TimeoutException {
 		long before = this.deployment.stored();
-		this.deployment.publisher().flood(this.ingest, messages, AHEAD, () -> this.deployment.stored() - before);
+		this.deployment.publisher().flood(this.fleet, messages, this.ahead, () -> this.deployment.stored() - before);
 	}
 
 	@Override

@@ -41,6 +41,18 @@ class EndToEndTests {
 	}
 
 	@Test
+	void aDistantDatabaseIsMeasuredWithItsRequests() throws Exception {
+		String tables = run("parts=distant", "runs=1", "seconds=0", "warmup=0", "delay=0.1", "intake.delay=2",
+				"contenders=hivemq-x8,gobridge-preset,gobridge-replicated,gobridge-preset-tx-x8");
+
+		assertThat(tables).contains("| Single rows at 0.1 ms | `gobridge-preset-tx-x8` |",
+				"**Batches of 100 at 0.1 ms**",
+				"| Acknowledgements at 2 ms | `gobridge-replicated` | `gobridge-preset` |");
+		// The pool adds a few requests of its own.
+		assertThat(tables).containsPattern("\\| hivemq-x8( \\| [\\d.]+){4} \\| 1\\.0\\d\\d \\|");
+	}
+
+	@Test
 	void aPeerKeepsARefusedRowAsADeadLetterAndStoresTheOthers() throws Exception {
 		assertThat(run("parts=meters", "scale=0.05", "patience=120", "contenders=hivemq"))
 			.contains("| `hivemq` | 2 of 2 | 0 | 2 of 2 |");
