@@ -67,8 +67,9 @@ final class PostgreSql implements AutoCloseable {
 	}
 
 	void start() throws IOException {
+		// The default of 100 connections is too few for the pools of all contenders.
 		run("pg_ctl", "-l", this.directory.resolve("log").toString(), "-w", "-o",
-				"-p " + this.port + " -h 127.0.0.1 -k " + this.directory, "start");
+				"-p " + this.port + " -h 127.0.0.1 -k " + this.directory + " -N 300", "start");
 	}
 
 	/** Shuts down as a service manager would, ending all connections. */
