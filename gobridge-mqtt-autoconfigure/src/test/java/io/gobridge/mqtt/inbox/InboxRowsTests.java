@@ -76,8 +76,9 @@ class InboxRowsTests {
 				this.rows.takeOver();
 			}
 		});
-		inbox.appendAll(1, 2, 600_000, "route");
-		assertThat(this.rows.bytes() - before).isBetween(1L, 300_000L);
+		// More than one statement stores, in any database.
+		inbox.appendAll(1, 2, 3_000_000, "route");
+		assertThat(this.rows.bytes() - before).isBetween(1L, 2_500_000L);
 		assertThat(inbox.stored).containsExactly(0);
 
 		this.rows.statements.atEachStatement(() -> {
