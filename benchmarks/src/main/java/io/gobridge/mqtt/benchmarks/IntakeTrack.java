@@ -42,7 +42,7 @@ final class IntakeTrack extends RateTrack {
 	@Override
 	void transfer(int messages) throws IOException, TimeoutException {
 		long before = this.tally.count();
-		this.publisher.flood(Ingest.ROW, messages, AHEAD, () -> this.tally.count() - before);
+		this.publisher.flood(Fleet.healthy(Ingest.ROW, 1), messages, AHEAD, () -> this.tally.count() - before);
 	}
 
 	@Override

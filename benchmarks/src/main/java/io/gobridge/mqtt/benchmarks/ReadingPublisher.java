@@ -101,10 +101,6 @@ final class ReadingPublisher implements AutoCloseable {
 	 * @param ahead how many may be on their way
 	 * @param handled tells how many of them have been handled
 	 */
-	void flood(Ingest ingest, int messages, int ahead, LongSupplier handled) throws IOException, TimeoutException {
-		flood((id) -> reading(ingest, id), messages, ahead, handled);
-	}
-
 	void flood(Fleet fleet, int messages, int ahead, LongSupplier handled) throws IOException, TimeoutException {
 		flood((id) -> reading(fleet, id), messages, ahead, handled);
 	}
