@@ -206,15 +206,11 @@ final class KeyTable {
 	 */
 	void confirm(List<byte[]> keys, long claim) {
 		try {
-			if (!KeyClaims.isPending(claim)) {
-				// Reading the table would make serializable transactions conflict.
-				// The template's statement also checks the transaction's timeout.
-				this.jdbc.execute((StatementCallback<Boolean>) (statement) -> {
-					AbortedTransactions.probe(statement);
-					return true;
-				});
-			}
-			else if (parts(keys).mapToInt((part) -> replaceClaim(part, claim)).sum() != keys.size()) {
+			// Reading the table would make serializable transactions conflict.
+			// The template's statement also checks the transaction's timeout.
+			StatementCallback<Boolean> probe = AbortedTransactions::probe;
+			boolean intact = !KeyClaims.isPending(claim) && Boolean.TRUE.equals(this.jdbc.execute(probe));
+			if (!intact && parts(keys).mapToInt((part) -> replaceClaim(part, claim)).sum() != keys.size()) {
 				throw rolledBack(new SQLTransactionRollbackException("The claim on a key is gone"));
 			}
 		}

@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -108,12 +109,19 @@ public final class OutboxTransactions {
 	}
 
 	private Set<String> findSurviving(Connection connection, List<String> ids) throws SQLException {
-		// Reading the table would make serializable transactions conflict with each
-		// other.
-		if (!this.hasRows || (AbortedTransactions.isPostgreSql(connection)
-				&& connection.getTransactionIsolation() == Connection.TRANSACTION_SERIALIZABLE)) {
+		if (!this.hasRows) {
 			AbortedTransactions.failIfAborted(connection);
 			return Set.copyOf(ids);
+		}
+		// Reading the table would make serializable transactions conflict with each
+		// other.
+		if (AbortedTransactions.isPostgreSql(connection)
+				&& connection.getTransactionIsolation() == Connection.TRANSACTION_SERIALIZABLE) {
+			try (Statement statement = connection.createStatement()) {
+				if (AbortedTransactions.probe(statement)) {
+					return Set.copyOf(ids);
+				}
+			}
 		}
 		Set<String> found = new HashSet<>();
 		for (int from = 0; from < ids.size(); from += PART) {

@@ -57,25 +57,33 @@ public final class AbortedTransactions {
 
 	/**
 	 * Probes the transaction of a statement, with a request only if the driver does not
-	 * know it to be intact. A connection that has ended unnoticed fails the commit.
+	 * know it to be intact or over. A connection that has ended unnoticed fails the
+	 * commit.
 	 * @param statement an unused statement for PostgreSQL
+	 * @return {@code false} if the driver knows that no transaction is open, as after the
+	 * handler's own commit or rollback
 	 * @throws SQLException if the transaction is aborted
 	 */
-	public static void probe(Statement statement) throws SQLException {
-		if (!isKnownIntact(statement.getConnection())) {
+	public static boolean probe(Statement statement) throws SQLException {
+		String state = stateOf(statement.getConnection());
+		if ("IDLE".equals(state)) {
+			return false;
+		}
+		if (!"OPEN".equals(state)) {
 			statement.execute("SELECT 1");
 		}
+		return true;
 	}
 
 	/** PostgreSQL ends each answer with the state of the transaction. */
-	private static boolean isKnownIntact(Connection connection) {
+	private static @Nullable String stateOf(Connection connection) {
 		try {
-			return STATE != null && connection.isWrapperFor(STATE.getDeclaringClass())
-					&& "OPEN".equals(String.valueOf(STATE.invoke(connection.unwrap(STATE.getDeclaringClass()))));
+			return (STATE != null && connection.isWrapperFor(STATE.getDeclaringClass()))
+					? String.valueOf(STATE.invoke(connection.unwrap(STATE.getDeclaringClass()))) : null;
 		}
 		catch (SQLException | ReflectiveOperationException | RuntimeException ex) {
 			// Some pools and proxies do not support unwrapping.
-			return false;
+			return null;
 		}
 	}
 
@@ -89,10 +97,12 @@ public final class AbortedTransactions {
 		return "PostgreSQL".equals(connection.getMetaData().getDatabaseProductName());
 	}
 
+	/** Also true for a connection that its driver has closed, on any database. */
 	static boolean isAborted(Object resource) {
 		try {
 			if (JDBC_PRESENT && resource instanceof ConnectionHolder holder) {
 				failIfAborted(holder.getConnection());
+				return holder.getConnection().isClosed();
 			}
 			return false;
 		}

@@ -18,7 +18,7 @@ public final class RollbackWatch {
 	/** How often the transaction that was last rolled back had committed before. */
 	private int commitsBeforeRollback = Integer.MAX_VALUE;
 
-	/** The call site of the last transaction whose commit the database ignored. */
+	/** The call site of the last transaction whose commit was ignored or cut off. */
 	private @Nullable Long aborted;
 
 	/** Whether any work may have been undone, a savepoint's included. */

@@ -152,10 +152,10 @@ public final class TransactionTracker implements TransactionExecutionListener {
 		Frame frame = frame(execution);
 		if (frame != null && !execution.isRollbackOnly()) {
 			frame.transaction.prepare();
+			frame.committing = true;
 			RollbackWatch watch = frame.watch();
 			boolean several = frame.transaction.acknowledgesSeveral();
-			if ((several || watch != null)
-					&& frame.resources.values().stream().anyMatch(AbortedTransactions::isAborted)) {
+			if ((several || watch != null) && frame.isAborted()) {
 				if (several) {
 					frame.transaction.aborted();
 				}
@@ -189,6 +189,10 @@ public final class TransactionTracker implements TransactionExecutionListener {
 			if (watch != null && status == TransactionSynchronization.STATUS_COMMITTED) {
 				watch.committed(frame.callSite);
 			}
+			else if (watch != null && frame.committing && frame.isAborted()) {
+				// The commit has lost its connection, and the handler may catch that.
+				watch.aborted(frame.callSite);
+			}
 			else if (watch != null) {
 				watch.rolledBack(frame.callSite);
 			}
@@ -216,6 +220,8 @@ public final class TransactionTracker implements TransactionExecutionListener {
 
 		private final boolean global;
 
+		private boolean committing;
+
 		Frame(TransactionExecution execution, @Nullable Frame outer, boolean global) {
 			this.execution = execution;
 			this.outer = outer;
@@ -224,6 +230,10 @@ public final class TransactionTracker implements TransactionExecutionListener {
 
 		@Nullable RollbackWatch watch() {
 			return this.execution.isReadOnly() ? null : RollbackWatch.current();
+		}
+
+		boolean isAborted() {
+			return this.resources.values().stream().anyMatch(AbortedTransactions::isAborted);
 		}
 
 		/** Another manager suspends the synchronizations, but not the resources. */

@@ -116,6 +116,21 @@ class CommitCheckTests {
 	}
 
 	@Test
+	void theHandlersOwnRollbackPreventsIt() {
+		assertThatException().isThrownBy(() -> handle((transaction) -> {
+			catchAnError();
+			transaction.getConnection().rollback();
+		})).withMessageContaining("confine them to a savepoint");
+		assertThat(keys()).isZero();
+	}
+
+	@Test
+	void theHandlersOwnCommitDoesNot() throws Exception {
+		handle((transaction) -> transaction.getConnection().commit());
+		assertThat(keys()).isOne();
+	}
+
+	@Test
 	void anErrorThatIsConfinedToASavepointDoesNot() throws Exception {
 		handle((transaction) -> {
 			Savepoint savepoint = transaction.createSavepoint();

@@ -296,6 +296,17 @@ class ApplicationTransactionTests {
 		assertSent(2);
 	}
 
+	@Test
+	void anSqlRollbackOfASerializableTransactionFailsThePublish() {
+		TransactionTemplate serializable = transaction(Propagation.REQUIRED);
+		serializable.setIsolationLevel(TransactionDefinition.ISOLATION_SERIALIZABLE);
+		serializable.executeWithoutResult((status) -> {
+			publish();
+			jdbc.execute("rollback");
+		});
+		assertRolledBack();
+	}
+
 	@ParameterizedTest
 	@EnumSource(names = { "REQUIRES_NEW", "NOT_SUPPORTED" })
 	void publishSurvivesASuspendedTransaction(Propagation propagation) {

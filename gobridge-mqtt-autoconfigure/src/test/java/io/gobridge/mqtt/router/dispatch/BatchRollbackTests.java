@@ -2,6 +2,7 @@ package io.gobridge.mqtt.router.dispatch;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import javax.sql.DataSource;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.dao.DataAccessException;
+import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
@@ -27,6 +29,8 @@ import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchException;
 
 /** Which messages of a batch count as handled after a rollback inside its handler. */
 class BatchRollbackTests extends ConfiguredRouterFixture {
@@ -145,6 +149,44 @@ class BatchRollbackTests extends ConfiguredRouterFixture {
 		}).build());
 		accept("m0", "bad");
 		assertThat(rows()).containsExactly("m0");
+	}
+
+	@ParameterizedTest
+	@Tag("slow")
+	@CsvSource(delimiter = ';', textBlock = """
+			POSTGRESQL; select pg_backend_pid(); select pg_terminate_backend(%d, 20000)
+			MARIADB; select connection_id(); kill connection %d
+			""")
+	void aCommitThatLosesItsConnectionCountsAlthoughItsFailureIsCaught(DatabaseKind kind, String own, String kill) {
+		createTables(kind);
+		AtomicBoolean first = new AtomicBoolean(true);
+		route(batches(2, (batch) -> {
+			catchException(() -> this.transaction.executeWithoutResult((status) -> {
+				insert("checked", batch);
+				if (first.getAndSet(false)) {
+					String statement = kill.formatted(this.jdbc.queryForObject(own, Long.class));
+					CompletableFuture.runAsync(() -> this.jdbc.execute(statement)).join();
+				}
+			}));
+			return null;
+		}).build());
+		accept("m0", "m1");
+		assertThat(rows()).containsExactly("m0", "m1");
+	}
+
+	@Test
+	@Tag("slow")
+	void aCommitThatIsRefusedRepeatsNothingIfItsFailureIsCaught() {
+		createTables(DatabaseKind.POSTGRESQL);
+		this.jdbc.execute("create table once (name text unique deferrable initially deferred)");
+		route(batches(2, (batch) -> {
+			insert("checked", batch);
+			assertThatExceptionOfType(DuplicateKeyException.class).isThrownBy(() -> this.transaction
+				.executeWithoutResult((status) -> this.jdbc.update("insert into once values ('a'), ('a')")));
+			return null;
+		}).build());
+		accept("m0", "m1");
+		assertThat(rows()).containsExactly("m0", "m1");
 	}
 
 	private void createTables(DatabaseKind kind) {
