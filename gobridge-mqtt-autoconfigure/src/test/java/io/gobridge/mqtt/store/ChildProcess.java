@@ -99,6 +99,14 @@ public final class ChildProcess implements AutoCloseable {
 	}
 
 	/**
+	 * Use this rather than a lookup of {@link #pid()}, which the system reuses.
+	 * @return whether the process is running
+	 */
+	public boolean isAlive() {
+		return this.process.isAlive();
+	}
+
+	/**
 	 * Reads what the process said next.
 	 * @return the line, or {@code null} when it has ended
 	 */

@@ -160,9 +160,9 @@ class DeploymentTests {
 			}
 			case DATABASE_DOWN -> {
 				// Between two inserts: a commit whose answer is lost has to be repeated.
-				this.lives.stream().filter(DeploymentTests::isAlive).forEach((life) -> ask(life, "hold"));
+				this.lives.stream().filter(ChildProcess::isAlive).forEach((life) -> ask(life, "hold"));
 				this.database.stop();
-				this.lives.stream().filter(DeploymentTests::isAlive).forEach((life) -> ask(life, "release"));
+				this.lives.stream().filter(ChildProcess::isAlive).forEach((life) -> ask(life, "release"));
 				awaitSpell();
 			}
 			case NONE -> awaitSpell();
@@ -173,7 +173,7 @@ class DeploymentTests {
 			awaitSpell();
 			old.say("release");
 		}
-		await().until(() -> !isAlive(old));
+		await().until(() -> !old.isAlive());
 		awaitState(next, "ACTIVE", "DEGRADED");
 		if (trouble == Trouble.DATABASE_DOWN) {
 			this.database.startAgain();
@@ -201,10 +201,6 @@ class DeploymentTests {
 				released ? "--gobridge.mqtt.inbox.enabled=true" : "--gobridge.mqtt.preset=resilient");
 		this.lives.add(process);
 		return process;
-	}
-
-	private static boolean isAlive(ChildProcess process) {
-		return ProcessHandle.of(process.pid()).filter(ProcessHandle::isAlive).isPresent();
 	}
 
 	private static String ask(ChildProcess process, String command) {

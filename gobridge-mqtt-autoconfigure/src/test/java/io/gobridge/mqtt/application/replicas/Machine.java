@@ -42,7 +42,7 @@ final class Machine implements AutoCloseable {
 	}
 
 	boolean isAlive() {
-		return ProcessHandle.of(this.process.pid()).filter(ProcessHandle::isAlive).isPresent();
+		return this.process.isAlive();
 	}
 
 	boolean leads() {
