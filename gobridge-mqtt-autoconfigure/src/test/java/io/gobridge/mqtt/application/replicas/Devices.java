@@ -82,13 +82,18 @@ final class Devices implements AutoCloseable {
 	/** Publishes at once, whatever the limit. */
 	synchronized void send(int count) {
 		for (int i = 0; i < count; i++) {
-			send(this.next % COUNT, this.next);
+			int device = this.next % COUNT;
+			sendReading(device, this.next, (device < this.qos0Devices) ? 0 : 1);
 			this.next++;
 		}
 	}
 
+	/**
+	 * Publishes a reading that halts the process. It has QoS 0, so the inbox gets one
+	 * copy: at QoS 1, a crash before the acknowledgement makes the broker send a second.
+	 */
 	synchronized void sendFatal() {
-		send(COUNT - 1, MachineApplication.FATAL);
+		sendReading(COUNT - 1, MachineApplication.FATAL, 0);
 	}
 
 	/** Publishes a mark of some bytes. */
@@ -101,9 +106,8 @@ final class Devices implements AutoCloseable {
 		send("readings/0", 1, "unreadable");
 	}
 
-	private void send(int device, int number) {
-		send("readings/" + device, (device < this.qos0Devices) ? 0 : 1,
-				"{\"device\":%d,\"number\":%d}".formatted(device, number));
+	private void sendReading(int device, int number, int qos) {
+		send("readings/" + device, qos, "{\"device\":%d,\"number\":%d}".formatted(device, number));
 	}
 
 	/** Publishes a mark behind the readings, and returns it. */

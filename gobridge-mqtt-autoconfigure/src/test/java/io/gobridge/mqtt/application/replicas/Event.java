@@ -69,6 +69,7 @@ final class Event implements AutoCloseable {
 		this.devices.send(sources);
 		for (ReadingTable table : tables) {
 			await("new rows in " + table.name() + ", logs in " + this.service.logs)
+				.failFast("No machine is running. Logs in " + this.service.logs, () -> this.service.running().isEmpty())
 				.until(() -> hasAll(table, from, sources));
 		}
 	}
