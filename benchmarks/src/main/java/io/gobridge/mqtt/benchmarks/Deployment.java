@@ -60,7 +60,7 @@ final class Deployment implements AutoCloseable {
 	private long lastMarker;
 
 	/** Launches the application, without waiting for it. */
-	Deployment(Testbed testbed, Setup setup, String... jvmArguments) throws IOException, InterruptedException {
+	Deployment(Testbed testbed, Setup setup, String... jvmArguments) throws Exception {
 		this.setup = setup;
 		this.classPath = testbed.options().classPath(setup);
 		this.directory = testbed.newDirectory(setup.name() + (setup.raisedQueue() ? "-raised" : ""));

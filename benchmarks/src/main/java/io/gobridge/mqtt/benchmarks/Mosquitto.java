@@ -9,8 +9,8 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 final class Mosquitto implements AutoCloseable {
 
-	private static final long START_MILLIS = 10_000;
+	private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 
 	private final Path configuration;
 
@@ -34,14 +34,13 @@ final class Mosquitto implements AutoCloseable {
 	}
 
 	/** Starts a broker that keeps as many messages as come, without Nagle's algorithm. */
-	static Mosquitto start() throws IOException, InterruptedException {
+	static Mosquitto start() throws Exception {
 		return start(List.of("max_queued_messages 0", "set_tcp_nodelay true", "log_dest none"),
 				ProcessBuilder.Redirect.DISCARD);
 	}
 
 	/** Starts a broker that has its defaults, apart from the given settings. */
-	static Mosquitto start(List<String> settings, ProcessBuilder.Redirect log)
-			throws IOException, InterruptedException {
+	static Mosquitto start(List<String> settings, ProcessBuilder.Redirect log) throws Exception {
 		int port;
 		try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
 			port = free.getLocalPort();
@@ -53,12 +52,17 @@ final class Mosquitto implements AutoCloseable {
 			.redirectOutput(log)
 			.start();
 		Mosquitto mosquitto = new Mosquitto(configuration, process, port);
-		for (long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(START_MILLIS); !mosquitto.accepts();) {
-			if (!process.isAlive() || System.nanoTime() > end) {
-				mosquitto.close();
-				throw new IOException("Mosquitto does not accept connections on port " + port);
-			}
-			Thread.sleep(20);
+		try {
+			Await.until("Mosquitto on port " + port, START_TIMEOUT, () -> {
+				if (!process.isAlive()) {
+					throw new IOException("Mosquitto does not accept connections on port " + port);
+				}
+				return mosquitto.accepts();
+			});
+		}
+		catch (Exception ex) {
+			mosquitto.close();
+			throw ex;
 		}
 		return mosquitto;
 	}
