@@ -63,9 +63,11 @@ final class EndpointSurface {
 		endpoints.deadLetters();
 		endpoints.inbox();
 		endpoints.replica();
+		endpoints.outage();
 		endpoints.drain();
 		endpoints.purge();
 		endpoints.awaitField(HEALTH, "narrow", "/details/brokerQueueing");
+		endpoints.missingLeader();
 		return endpoints.surface;
 	}
 
@@ -126,6 +128,7 @@ final class EndpointSurface {
 				, "session": "default", "route": "probe", "code": "HANDLER_FAILED", "topicFilter": "probe/#",
 				"from": "2000-01-01T00:00:00Z", "until": "2999-01-01T00:00:00Z", "rate": 50""");
 		this.surface.add("POST mqttdeadletters rate", "sets " + call(LIST, "", null).at("/run/rate"));
+		call(LIST + "/run", "", null);
 		startRun("delete", ", \"topicFilter\": \"other\"");
 		call("POST mqttdeadletters", "", "{\"action\": \"stop\"}");
 	}
@@ -177,12 +180,42 @@ final class EndpointSurface {
 	private void replica() throws Exception {
 		awaitValue(SESSION, "replica", "/state", "ACTIVE");
 		JsonNode session = send("GET mqtt/replica", "", null).json();
-		for (String field : List.of("leader", "leaderName", "inbox")) {
+		for (String field : List.of("leader", "leaderName", "replicaName", "inbox")) {
 			this.surface.add("GET mqtt/replica 200 ." + field, type(session.path(field)));
 		}
 		this.surface.add("GET health/mqtt/replica .details.leader",
 				type(send(HEALTH, "replica", null).json().at("/details/leader")));
 		call("POST mqtt/replica/drain", "", "{}");
+		describeFields("GET mqtt?view=leader", "answeredBy", "sessions");
+		describeFields("GET mqtt/replica?view=leader", "answeredBy", "leaderName", "replicaName");
+	}
+
+	/** The session keeps no dead letters, so the request needs a confirmation. */
+	private void outage() throws Exception {
+		String giveUp = "POST mqtt/replica/routes/{id}/give-up";
+		call(giveUp, "unknown", null);
+		this.application.registerFleet();
+		call(giveUp, "fleet", null);
+		this.application.failFleet();
+		await().atMost(Duration.ofMinutes(1)).until(() -> send(giveUp, "fleet", null).status() == 400);
+		String cause = call(giveUp, "fleet", null).path("confirm").asString();
+		call(giveUp, "fleet", "{\"confirm\": \"" + cause + "\"}");
+	}
+
+	private void missingLeader() throws Exception {
+		this.application.stopReplica();
+		describeFields("GET mqtt/replica?view=leader", "answeredBy", "leaderProblem", "message", "outcome");
+		call("POST mqtt/replica/routes/fleet/pause", "", null);
+		describeFields(LIST + "/summary", "runProblem");
+		call(LIST + "/run", "", null);
+	}
+
+	/** For an answer whose other fields are described elsewhere. */
+	private void describeFields(String operation, String... fields) throws Exception {
+		Answer answer = send(operation, "", null);
+		for (String field : fields) {
+			this.surface.add(operation + " " + answer.status() + " ." + field, type(answer.json().path(field)));
+		}
 	}
 
 	private void drain() throws Exception {

@@ -20,6 +20,8 @@ import io.gobridge.mqtt.publish.PublishOptions;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
+import io.gobridge.mqtt.route.OnOutage;
+import io.gobridge.mqtt.session.MqttSession;
 import io.micrometer.core.instrument.MeterRegistry;
 
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -45,7 +47,7 @@ import static org.awaitility.Awaitility.await;
  * message fills.
  */
 record ProbeApplication(ApplicationContext context, ScriptedBroker broker, ScriptedBroker inboxBroker,
-		ScriptedBroker narrowBroker) {
+		ScriptedBroker replicaBroker, ScriptedBroker narrowBroker) {
 
 	private static final int BACKLOG = 40;
 
@@ -77,7 +79,8 @@ record ProbeApplication(ApplicationContext context, ScriptedBroker broker, Scrip
 						"gobridge.mqtt.sessions.replica.dead-letter.store=none",
 						"gobridge.mqtt.sessions.narrow.url=" + narrow.url(),
 						"gobridge.mqtt.sessions.narrow.session.receive-maximum=1")
-				.run((context) -> action.acceptWithException(new ProbeApplication(context, broker, inbox, narrow)));
+				.run((context) -> action
+					.acceptWithException(new ProbeApplication(context, broker, inbox, replica, narrow)));
 		}
 	}
 
@@ -147,6 +150,33 @@ record ProbeApplication(ApplicationContext context, ScriptedBroker broker, Scrip
 				.handler(MqttDelivery::topic)
 				.build())
 			.join();
+	}
+
+	void registerFleet() {
+		routes().register(MqttRouteDefinition.builder("fleet")
+			.session("replica")
+			.topic("fleet/#")
+			.onOutage(OnOutage.WAIT)
+			.handler((delivery) -> {
+				throw new IllegalStateException("A deployed bug");
+			})
+			.build()).join();
+	}
+
+	/** So many devices fail that the route infers an outage. */
+	void failFleet() {
+		ScriptedConnection connection = this.replicaBroker.connections()
+			.stream()
+			.filter((one) -> !one.packets(PacketType.SUBSCRIBE).isEmpty())
+			.findFirst()
+			.orElseThrow();
+		for (int id = 1; id <= 20; id++) {
+			connection.send(Packets.publish("fleet/" + id).qos(1, id).payload("message " + id).build());
+		}
+	}
+
+	void stopReplica() {
+		this.context.getBean("replicaMqttSession", MqttSession.class).stop().join();
 	}
 
 	private MqttRouteRegistry routes() {
