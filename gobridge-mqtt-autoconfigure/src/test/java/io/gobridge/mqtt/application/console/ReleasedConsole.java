@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.stream.Collectors;
 
 import tools.jackson.databind.JsonNode;
@@ -57,7 +58,7 @@ final class ReleasedConsole {
 	private String body(String name, int status, String... values) throws Exception {
 		String line = this.requests.get(name);
 		for (String value : values) {
-			line = line.replaceFirst("<\\w+>", value);
+			line = line.replaceFirst("<\\w+>", Matcher.quoteReplacement(value));
 		}
 		String[] parts = line.split(" \\| ");
 		HttpRequest.Builder request = HttpRequest.newBuilder(WebStack.url(this.context, "/actuator/" + parts[1]))

@@ -38,6 +38,9 @@ import static org.awaitility.Awaitility.await;
 @Tag("promise")
 class ReleasedConsoleTests {
 
+	/** Enough for a route to infer an outage. */
+	private static final int DEVICES = 10;
+
 	private final List<String> handled = new CopyOnWriteArrayList<>();
 
 	private volatile boolean failing;
@@ -78,7 +81,17 @@ class ReleasedConsoleTests {
 		});
 	}
 
-	private void run(String release, WebStack stack, Path store, ThrowingRunnable requests) {
+	@ParameterizedTest
+	@EnumSource
+	void everyRequestAboutAnOutageKeepsItsEffect(WebStack stack, @TempDir Path store) {
+		run("2658347e", stack, store, () -> {
+			giveUpOutage("give up", "meters", "meters/");
+			register("tenant/1", "tenant/#");
+			giveUpOutage("give up by parameter", "tenant/1", "tenant/");
+		}, "gobridge.mqtt.route.isolate-failures=true");
+	}
+
+	private void run(String release, WebStack stack, Path store, ThrowingRunnable requests, String... properties) {
 		try (ScriptedBroker broker = ScriptedBroker.run().autoRespond()) {
 			stack.runner(store)
 				.withPropertyValues("management.endpoints.web.exposure.include=*",
@@ -86,6 +99,7 @@ class ReleasedConsoleTests {
 						"management.endpoint.mqttdeadletters.show-values=always", "gobridge.mqtt.auto-startup=true",
 						"gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.inbox.enabled=true",
 						"gobridge.mqtt.route.retry.max-retries=0", "gobridge.mqtt.router.unmatched-grace=300ms")
+				.withPropertyValues(properties)
 				.run((context) -> {
 					this.console = new ReleasedConsole(release, context);
 					this.routes = context.getBean(MqttRouteRegistry.class);
@@ -260,6 +274,25 @@ class ReleasedConsoleTests {
 		assertHandled("heir:moved");
 		eventually(() -> this.console.send("dead-letter by parameter", 202));
 		awaitLetters(3);
+	}
+
+	private void giveUpOutage(String request, String route, String prefix) throws Exception {
+		this.failing = true;
+		for (int device = 1; device <= DEVICES; device++) {
+			deliver(prefix + device, "bad");
+		}
+		JsonNode offer = await().atMost(Duration.ofSeconds(30))
+			.until(() -> problems().findPath("giveUp"), JsonNode::isObject);
+		assertThat(offer.path("route").asString()).isEqualTo(route);
+		this.console.send(request, 400, "java.lang.ArithmeticException");
+		assertThat(letterIds()).as("the messages wait").hasSizeLessThan(this.packets);
+		this.console.send(request, 202, offer.path("confirm").asString());
+		awaitLetters(this.packets);
+		eventually(() -> assertThat(problems().findValuesAsString("reason")).doesNotContain("OUTAGE"));
+	}
+
+	private JsonNode problems() throws Exception {
+		return this.console.send("sessions of the leaders", 200).at("/sessions/default/degraded");
 	}
 
 	private static void assertPausedPersistently(JsonNode route) {
