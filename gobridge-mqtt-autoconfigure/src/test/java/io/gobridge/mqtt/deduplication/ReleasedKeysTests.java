@@ -34,7 +34,7 @@ class ReleasedKeysTests {
 	@Tag("promise")
 	@ParameterizedTest
 	@CsvSource({ "c798cb40, H2", "c798cb40, POSTGRESQL", "c798cb40, MARIADB", "c43941ba, H2", "c43941ba, POSTGRESQL",
-			"c43941ba, MARIADB" })
+			"c43941ba, MARIADB", "2658347e, H2", "2658347e, POSTGRESQL", "2658347e, MARIADB" })
 	void keysOfAllThreeFormsMatch(String release, DatabaseKind kind) {
 		DataSource database = restore(release, kind);
 
@@ -56,9 +56,9 @@ class ReleasedKeysTests {
 	@Tag("slow")
 	@Tag("promise")
 	@ParameterizedTest
-	@EnumSource(names = { "H2", "MARIADB" })
-	void aPendingClaimDoesNotCount(DatabaseKind kind) {
-		DataSource database = restore("c43941ba", kind);
+	@CsvSource({ "c43941ba, H2", "c43941ba, MARIADB", "2658347e, H2", "2658347e, MARIADB" })
+	void aPendingClaimDoesNotCount(String release, DatabaseKind kind) {
+		DataSource database = restore(release, kind);
 		int keys = KeyedRoutes.keys(database);
 
 		KeyedRoutes.application(database).run((context) -> {

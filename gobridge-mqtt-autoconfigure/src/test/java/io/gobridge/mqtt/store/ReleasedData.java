@@ -74,26 +74,32 @@ public final class ReleasedData implements AutoCloseable {
 
 	/** From the second release on. */
 	public static Stream<ReleasedData> second() {
-		return Stream.concat(Stream.of("0fc4182", "21927824", "c798cb40", "c43941ba")
+		return Stream.concat(Stream.of("0fc4182", "21927824", "c798cb40", "c43941ba", "2658347e")
 			.map((release) -> new ReleasedData(release, null, false)), secondInDatabases());
 	}
 
 	public static Stream<ReleasedData> secondInDatabases() {
 		return Stream.concat(Stream.concat(databases("0fc4182", false), databases("0fc4182", true)),
-				Stream.of("21927824", "c798cb40", "c43941ba").flatMap((release) -> databases(release, true)));
+				Stream.of("21927824", "c798cb40", "c43941ba", "2658347e")
+					.flatMap((release) -> databases(release, true)));
 	}
 
 	/** From the third release on. */
 	public static Stream<ReleasedData> third() {
-		return Stream.of("21927824", "c798cb40", "c43941ba").flatMap(ReleasedData::stores);
+		return Stream.of("21927824", "c798cb40", "c43941ba", "2658347e").flatMap(ReleasedData::stores);
 	}
 
 	public static Stream<ReleasedData> fourth() {
 		return stores("c798cb40");
 	}
 
+	/** From the fifth release on. */
 	public static Stream<ReleasedData> fifth() {
-		return stores("c43941ba");
+		return Stream.of("c43941ba", "2658347e").flatMap(ReleasedData::stores);
+	}
+
+	public static Stream<ReleasedData> sixthInDatabases() {
+		return databases("2658347e", true);
 	}
 
 	private static Stream<ReleasedData> stores(String release) {
@@ -116,8 +122,8 @@ public final class ReleasedData implements AutoCloseable {
 		return "c798cb40".equals(this.release);
 	}
 
-	public boolean isFifthRelease() {
-		return "c43941ba".equals(this.release);
+	public boolean isFromFifthRelease() {
+		return "c43941ba".equals(this.release) || "2658347e".equals(this.release);
 	}
 
 	public boolean isEmbedded() {

@@ -77,7 +77,7 @@ class ReleasedDataTests {
 			expected.add(metadata("outbound", "PUBLISH_REFUSED", 4, DeadLetterDirection.OUT));
 			expected.add(metadata("cut", "OVER_LIMIT", 400_000, DeadLetterDirection.IN));
 		}
-		boolean fromFourth = data.isFourthRelease() || data.isFifthRelease();
+		boolean fromFourth = data.isFourthRelease() || data.isFromFifthRelease();
 		if (data.isThirdRelease() || fromFourth) {
 			codes.addAll(List.of("ROUTE_MISSING", "KEY_MISSING", "KEY_REUSED"));
 		}
@@ -97,7 +97,7 @@ class ReleasedDataTests {
 			expected
 				.addAll(store.list(null, 100).stream().filter((letter) -> "meters".equals(letter.route())).toList());
 		}
-		if (data.isFifthRelease()) {
+		if (data.isFromFifthRelease()) {
 			expected.add(caused("caused", DeadLetterDirection.IN));
 			expected.add(caused("causedoutbound", DeadLetterDirection.OUT));
 		}

@@ -38,7 +38,7 @@ import static org.awaitility.Awaitility.await;
 class ReleasedInboxTests {
 
 	@ParameterizedTest
-	@ValueSource(strings = { "21927824", "c798cb40", "c43941ba" })
+	@ValueSource(strings = { "21927824", "c798cb40", "c43941ba", "2658347e" })
 	void everyKindOfRecordKeepsItsMeaning(String release, @TempDir Path store) throws IOException {
 		FileSystemUtils.copyRecursively(Path.of("src/test/resources/released-data", release, "inbox"),
 				store.resolve("inbox"));

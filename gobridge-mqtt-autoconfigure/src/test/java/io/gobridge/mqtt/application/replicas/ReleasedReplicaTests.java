@@ -20,7 +20,7 @@ import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.store.DatabaseKind;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -40,10 +40,11 @@ class ReleasedReplicaTests {
 	private final Routes routes = new Routes();
 
 	@ParameterizedTest
-	@EnumSource
-	void leaseBacklogAndPauseAreTakenOver(DatabaseKind kind) {
-		DataSource database = kind.createAsOf("c43941ba");
-		new ResourceDatabasePopulator(false, false, "UTF-8", kind.released("c43941ba/replica")).execute(database);
+	@CsvSource({ "c43941ba, H2", "c43941ba, POSTGRESQL", "c43941ba, MARIADB", "2658347e, H2", "2658347e, POSTGRESQL",
+			"2658347e, MARIADB" })
+	void leaseBacklogAndPauseAreTakenOver(String release, DatabaseKind kind) {
+		DataSource database = kind.createAsOf(release);
+		new ResourceDatabasePopulator(false, false, "UTF-8", kind.released(release + "/replica")).execute(database);
 		try (ScriptedBroker broker = ScriptedBroker.run().autoRespond()) {
 			new ApplicationContextRunner()
 				.withConfiguration(

@@ -193,6 +193,7 @@ class SchemaMigrationTests {
 			"migration/%s/R__gobridge_004.sql, a39ee912c46bc9372e276a02d5430efd",
 			"migration/%s/R__gobridge_005.sql, 9af0bb14d6c0f4df9ac8f7e1c51e3f24",
 			"migration/%s/R__gobridge_006.sql, 1b0673190bd4ca371ca89dbe9993a2f3",
+			"migration/%s/R__gobridge_007.sql, 46ef734a9cb5c76cefd759644039d8df",
 			"deduplication/%s/R__gobridge_deduplication_001.sql, 53d3ce452f9b08834bc629b479e8eea3" })
 	@Tag("smoke")
 	void shippedScriptsNeverChange(String path, String checksum) throws IOException {
@@ -210,7 +211,7 @@ class SchemaMigrationTests {
 	@ParameterizedTest
 	@EnumSource
 	void tablesFromTheThirdReleaseOnBecomeCurrent(DatabaseKind kind) {
-		for (String release : List.of("21927824", "c798cb40", "c43941ba")) {
+		for (String release : List.of("21927824", "c798cb40", "c43941ba", "2658347e")) {
 			DataSource database = kind.createAsOf(release);
 			initialize(database);
 			assertCurrent(kind, database);

@@ -1,0 +1,62 @@
+package io.gobridge.mqtt.actuate;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
+
+import org.springframework.boot.actuate.endpoint.OperationType;
+import org.springframework.core.io.ClassPathResource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Reads the requests and answers that the replicas of a release exchanged. */
+class ReleasedRequestFormatTests {
+
+	private static final LeaderRequest.Caller OPERATOR = new LeaderRequest.Caller("operator", List.of("OPERATOR"),
+			null);
+
+	@Test
+	void aWriteAndItsAnswer() throws IOException {
+		assertThat(request("pause/step-0")).isEqualTo(new LeaderRequest(1, "mqtt", OperationType.WRITE, 4, true,
+				Map.of("session", "default", "kind", "routes", "id", "readings", "action", "pause", "persist", "true"),
+				OPERATOR, null));
+		LeaderAnswer answer = answer("pause/step-3");
+		assertThat(answer.status()).isEqualTo(200);
+		assertThat(answer.body().path("state").asString()).isEqualTo("PAUSED");
+	}
+
+	@Test
+	void aReadAndItsExport() throws IOException {
+		assertThat(request("export/step-2")).isEqualTo(
+				new LeaderRequest(
+						1, "mqtt", OperationType.READ, 4, false, Map.of("session", "default", "kind", "routes", "id",
+								"readings", "action", "backlog", "format", "lines", "values", "required"),
+						OPERATOR, null));
+		EndpointHeaders.Body export = (EndpointHeaders.Body) answer("export/step-3").toResponse().getBody();
+		assertThat(export.values()).isEqualTo("shown");
+		try (InputStream lines = export.stream) {
+			assertThat(new String(lines.readAllBytes(), StandardCharsets.UTF_8)).startsWith("{\"id\":\"1\",")
+				.contains("\"payload\":\"21,5 °C\"");
+		}
+	}
+
+	private static LeaderRequest request(String step) throws IOException {
+		return JsonMapper.shared().readValue(open(step), LeaderRequest.class);
+	}
+
+	private static LeaderAnswer answer(String step) throws IOException {
+		InputStream part = open(step);
+		assertThat(part.read()).as("no other part follows").isZero();
+		return LeaderAnswer.read(part);
+	}
+
+	private static InputStream open(String step) throws IOException {
+		return new ClassPathResource("released-data/2658347e/requests/" + step).getInputStream();
+	}
+
+}

@@ -1,0 +1,34 @@
+package io.gobridge.mqtt.deadletter;
+
+import javax.sql.DataSource;
+
+import io.gobridge.mqtt.store.DatabaseKind;
+import io.gobridge.mqtt.store.JdbcStore;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+/** Decodes the text that a release escaped. */
+@Tag("slow")
+@Tag("promise")
+class ReleasedEscapesTests {
+
+	@ParameterizedTest
+	@EnumSource
+	void aDeadLetterIsFoundByItsRouteAndHasItsExactTexts(DatabaseKind kind) {
+		DataSource database = kind.createAsOf("2658347e");
+		new ResourceDatabasePopulator(false, false, "UTF-8", kind.released("2658347e/escaped")).execute(database);
+		DeadLetterStore store = new JdbcDeadLetterStore(new JdbcStore(database, Runnable::run), () -> 0, "billing",
+				true);
+
+		assertThat(store.list(DeadLetterFilter.ALL.withRoute("plants\0"), null, 9))
+			.extracting(DeadLetterMetadata::route, DeadLetterMetadata::topic, DeadLetterMetadata::exceptionMessage)
+			.containsExactly(tuple("plants\0", "plant/ä€ж😀/1", "\u001F and \u001F{E4}"));
+	}
+
+}
