@@ -26,7 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
-@EnabledIfSystemProperty(named = "test.release", matches = "c43941ba")
+@EnabledIfSystemProperty(named = "test.release", matches = "2658347e")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 @Tag("slow")
 class RollingUpdateTests {
