@@ -49,7 +49,9 @@ public final class Noise {
 
 	private final Queue<Passed> passed = new ConcurrentLinkedQueue<>();
 
-	Noise() {
+	/** Returns all packets that have passed, in order. */
+	public List<Passed> passed() {
+		return List.copyOf(this.passed);
 	}
 
 	/**
@@ -300,7 +302,8 @@ public final class Noise {
 
 	}
 
-	private record Passed(Instant at, int connection, Direction direction, PacketType type, int packetId, int flags,
+	/** A packet, with its payload as UTF-8 if it is a PUBLISH. */
+	public record Passed(Instant at, int connection, Direction direction, PacketType type, int packetId, int flags,
 			@Nullable String payload) {
 
 		static Passed of(int connection, Direction direction, ReceivedPacket packet) {

@@ -10,6 +10,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
 
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,8 @@ final class TappedConnection {
 	private final Noise.@Nullable Line line;
 
 	private final Map<TcpTap.Direction, ByteArrayOutputStream> records = new EnumMap<>(TcpTap.Direction.class);
+
+	private volatile boolean abandoned;
 
 	TappedConnection(TcpTap tap, Socket client, Socket broker, Noise.@Nullable Line line) throws IOException {
 		this.tap = tap;
@@ -59,6 +62,11 @@ final class TappedConnection {
 
 	void close() {
 		close(this.client);
+		close(this.broker);
+	}
+
+	void abandon() {
+		this.abandoned = true;
 		close(this.broker);
 	}
 
@@ -94,9 +102,10 @@ final class TappedConnection {
 			InputStream in = from.getInputStream();
 			OutputStream out = to.getOutputStream();
 			for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
-				if (this.line == null) {
+				if (this.tap.isRecording()) {
 					record.write(buffer, 0, Math.min(length, RECORD_LIMIT - record.size()));
 				}
+				LockSupport.parkNanos(this.tap.delay().toNanos());
 				this.tap.gate(direction).pass();
 				if (this.line != null) {
 					this.line.forward(direction, buffer, length, out);
@@ -119,7 +128,9 @@ final class TappedConnection {
 		}
 		// A held direction holds its end too: stalled means that nothing gets through.
 		this.tap.gate(direction).pass();
-		close();
+		if (!this.abandoned) {
+			close();
+		}
 	}
 
 	private static void close(Socket socket) {

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.broker;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -33,9 +34,14 @@ public final class TcpTap implements AutoCloseable {
 
 	private volatile boolean refusing;
 
+	private volatile Duration delay = Duration.ZERO;
+
 	private final @Nullable Noise noise;
 
-	private TcpTap(int target, @Nullable Noise noise) {
+	private final boolean recording;
+
+	private TcpTap(int target, @Nullable Noise noise, boolean recording) {
+		this.recording = recording;
 		this.target = target;
 		this.noise = noise;
 		this.acceptor.start("tcp-tap", this::accepted);
@@ -47,7 +53,12 @@ public final class TcpTap implements AutoCloseable {
 	 * @return the proxy
 	 */
 	public static TcpTap to(int port) {
-		return new TcpTap(port, null);
+		return new TcpTap(port, null, true);
+	}
+
+	/** Starts a proxy that keeps no bytes, for long runs. */
+	public static TcpTap unrecorded(int port) {
+		return new TcpTap(port, null, false);
 	}
 
 	/**
@@ -56,7 +67,12 @@ public final class TcpTap implements AutoCloseable {
 	 * @return the proxy
 	 */
 	public static TcpTap noisy(int port) {
-		return new TcpTap(port, new Noise());
+		return noisy(port, new Noise());
+	}
+
+	/** The same for one of several proxies, whose packets are recorded in one order. */
+	public static TcpTap noisy(int port, Noise noise) {
+		return new TcpTap(port, noise, false);
 	}
 
 	/**
@@ -96,6 +112,19 @@ public final class TcpTap implements AutoCloseable {
 	 */
 	public void cutAll() {
 		this.connections.forEach(TappedConnection::close);
+	}
+
+	/**
+	 * Lets the open connections forward nothing ever again, not even their end, as when
+	 * the server's machine vanishes. New ones are welcome.
+	 */
+	public void abandonAll() {
+		this.connections.forEach(TappedConnection::abandon);
+	}
+
+	/** Holds each segment for a while, and everything behind it. */
+	public void delay(Duration delay) {
+		this.delay = delay;
 	}
 
 	/**
@@ -215,6 +244,14 @@ public final class TcpTap implements AutoCloseable {
 
 	Gate gate(Direction direction) {
 		return (direction == Direction.TO_BROKER) ? this.toBroker : this.toClient;
+	}
+
+	Duration delay() {
+		return this.delay;
+	}
+
+	boolean isRecording() {
+		return this.recording;
 	}
 
 	boolean drops(Direction direction) {

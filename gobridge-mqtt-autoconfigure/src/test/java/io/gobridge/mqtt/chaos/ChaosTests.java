@@ -5,13 +5,23 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
+import io.gobridge.mqtt.application.replicas.ClassPaths;
 import io.gobridge.mqtt.broker.BrokerKind;
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.chaos.replicated.Round;
+import io.gobridge.mqtt.chaos.replicated.Totals;
+import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import io.gobridge.mqtt.store.PostgreSql;
 import io.gobridge.mqtt.store.TestDatabase;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +36,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
  * broken any more. The same {@code -Dchaos.seed} brings the same faults in the same
  * order; what they hit depends on the machine. {@code -Dchaos.minutes} says for how long:
  * half of it without the inbox and half with the preset, unless {@code -Dchaos.inbox} or
- * {@code -Dchaos.preset} chooses.
+ * {@code -Dchaos.preset} chooses. {@code -Dchaos.replicated=true} adds rounds of
+ * overlapping faults on replicas.
  */
 @Tag("slow")
 @Tag("chaos")
@@ -83,6 +94,21 @@ class ChaosTests {
 			throw new AssertionError("%s, with what is left in %s: %s".formatted(run, this.folder, ex.getMessage()),
 					ex);
 		}
+	}
+
+	/** Each round has the next seed, and runs even if an earlier one has failed. */
+	@TestFactory
+	@EnabledIfMosquitto
+	@EnabledIfPostgreSql
+	@EnabledIfSystemProperty(named = "chaos.replicated", matches = "true")
+	Stream<DynamicTest> replicasKeepTheirPromises() {
+		String schedule = System.getProperty("chaos.schedule");
+		String classPath = (System.getProperty("test.release") != null) ? ClassPaths.ofRelease() : ClassPaths.BUILD;
+		Totals totals = new Totals();
+		return LongStream.range(SEED, SEED + Integer.getInteger("chaos.rounds", 1))
+			.mapToObj((seed) -> (schedule != null) ? Round.ofSchedule(schedule) : Round.ofSeed(seed))
+			.map((round) -> DynamicTest.dynamicTest("round", () -> round.running(classPath, classPath).run(totals)))
+			.onClose(() -> System.out.println("chaos: in all " + totals));
 	}
 
 	/**

@@ -48,6 +48,13 @@ enum Kind {
 		return 1 + number % 2;
 	}
 
+	/**
+	 * Nobody promises a QoS 0 message, but it has its place in the order of its topic.
+	 */
+	static int mixedQos(int number) {
+		return (number / TOPICS % 7 == 2) ? 0 : qos(number);
+	}
+
 	/** How often the handler fails before it succeeds. */
 	static int failures(int number) {
 		int round = number / TOPICS;

@@ -10,6 +10,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+import java.util.function.IntUnaryOperator;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.gobridge.mqtt.broker.TestClient;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Publishes numbers straight to the broker, and receives what the application publishes.
  * What counts is what the broker has confirmed.
  */
-final class Traffic implements AutoCloseable {
+public final class Traffic implements AutoCloseable {
 
 	private static final int TICKS_PER_SECOND = 20;
 
@@ -29,7 +31,9 @@ final class Traffic implements AutoCloseable {
 
 	private final int perTick;
 
-	private final boolean mixesQos0;
+	private final IntFunction<String> topicOf;
+
+	private final IntUnaryOperator qosOf;
 
 	private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
 
@@ -37,7 +41,7 @@ final class Traffic implements AutoCloseable {
 	final Map<Integer, String> topics = new ConcurrentHashMap<>();
 
 	/** Those that the broker has confirmed. */
-	final Map<Integer, String> promised = new ConcurrentSkipListMap<>();
+	public final Map<Integer, String> promised = new ConcurrentSkipListMap<>();
 
 	private final List<TestClient.Received> received = new ArrayList<>();
 
@@ -59,24 +63,26 @@ final class Traffic implements AutoCloseable {
 
 	private int number;
 
-	Traffic(int port, int rate, boolean mixesQos0) {
-		this.mixesQos0 = mixesQos0;
+	/** Begins paused. The functions take the number of a message. */
+	public Traffic(int port, int rate, IntFunction<String> topicOf, IntUnaryOperator qosOf) {
+		this.topicOf = topicOf;
+		this.qosOf = qosOf;
 		this.port = port;
 		this.perTick = Math.max(1, rate / TICKS_PER_SECOND);
 		consume();
 		this.thread.scheduleWithFixedDelay(this::tick, 0, 1000 / TICKS_PER_SECOND, TimeUnit.MILLISECONDS);
 	}
 
-	void pause() {
+	public void pause() {
 		this.paused = true;
 	}
 
-	void resume() {
+	public void resume() {
 		this.paused = false;
 	}
 
 	/** What keeps a pause from being quiet: an answer that may still come. */
-	String open() {
+	public String open() {
 		return (this.paused && this.underWay.get() == 0 && this.halfway.isEmpty()) ? ""
 				: "The publisher waits for the broker";
 	}
@@ -89,7 +95,7 @@ final class Traffic implements AutoCloseable {
 	}
 
 	/** What has come back so far, in order. */
-	synchronized List<TestClient.Received> received() {
+	public synchronized List<TestClient.Received> received() {
 		List<TestClient.Received> all = new ArrayList<>(this.received);
 		if (this.consumer != null) {
 			all.addAll(this.consumer.messages());
@@ -115,7 +121,7 @@ final class Traffic implements AutoCloseable {
 			}
 			for (int i = 0; i < this.perTick; i++) {
 				this.number++;
-				publish(this.publisher, this.number, Kind.topic(this.number));
+				publish(this.publisher, this.number, this.topicOf.apply(this.number));
 			}
 			String invited = this.guest;
 			if (invited != null) {
@@ -128,14 +134,8 @@ final class Traffic implements AutoCloseable {
 		}
 	}
 
-	/**
-	 * Nobody promises a QoS 0 message, but it has its place in the order of its topic.
-	 */
 	int qos(int number) {
-		if (number < 0) {
-			return 1;
-		}
-		return (this.mixesQos0 && number / Kind.TOPICS % 7 == 2) ? 0 : Kind.qos(number);
+		return (number < 0) ? 1 : this.qosOf.applyAsInt(number);
 	}
 
 	private void publish(TestClient client, int number, String topic) {

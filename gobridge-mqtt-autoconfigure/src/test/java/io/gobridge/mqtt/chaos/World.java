@@ -91,7 +91,8 @@ final class World implements AutoCloseable {
 		this.protocol = protocol;
 		this.broker = kind.start();
 		this.tap = TcpTap.noisy(this.broker.port());
-		this.traffic = new Traffic(this.broker.port(), rate, mode == Mode.PRESET);
+		this.traffic = new Traffic(this.broker.port(), rate, Kind::topic,
+				(mode == Mode.PRESET) ? Kind::mixedQos : Kind::qos);
 		this.disk = mount(store());
 		setClock("+0");
 	}

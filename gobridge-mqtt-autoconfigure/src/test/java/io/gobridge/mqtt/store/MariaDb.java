@@ -90,6 +90,12 @@ public final class MariaDb implements AutoCloseable {
 		this.server.kill();
 	}
 
+	/** Stops the server in order, as a restart by its operator does. */
+	public void shutDown() {
+		this.server.process.destroy();
+		this.server.process.onExit().join();
+	}
+
 	/**
 	 * Restarts the stopped server on the same port.
 	 */

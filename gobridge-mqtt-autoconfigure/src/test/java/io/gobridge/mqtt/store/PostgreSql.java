@@ -154,6 +154,12 @@ public final class PostgreSql implements AutoCloseable {
 		runAsOwner("pg_ctl", "-D", data(), "-m", "immediate", "-w", "stop");
 	}
 
+	/** Stops the server in order, as a restart by its operator does. */
+	public void shutDown() {
+		requirePrivateServer();
+		runAsOwner("pg_ctl", "-D", data(), "-m", "fast", "-w", "stop");
+	}
+
 	private void requirePrivateServer() {
 		Assert.state(hasPrivateServer(), "Other tests use this server. Call PostgreSql.start() for a private one");
 	}

@@ -14,7 +14,7 @@ import static io.gobridge.mqtt.application.replicas.EventSize.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A replica in a process of its own, with an empty directory that no other one sees. */
-final class Machine implements AutoCloseable {
+public final class Machine implements AutoCloseable {
 
 	final String member;
 
@@ -24,6 +24,11 @@ final class Machine implements AutoCloseable {
 
 	/** Starts it, with its log beside the directory. */
 	Machine(Path directory, String member, String classPath, List<String> arguments) {
+		this(directory, member, classPath, MachineApplication.class, arguments);
+	}
+
+	/** Starts another application, which need not answer questions. */
+	public Machine(Path directory, String member, String classPath, Class<?> main, List<String> arguments) {
 		this.member = member;
 		this.directory = directory;
 		try {
@@ -37,12 +42,15 @@ final class Machine implements AutoCloseable {
 		all.addAll(arguments);
 		this.process = ChildProcess.start(List.of(),
 				List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-cp", classPath),
-				ProcessBuilder.Redirect.to(Path.of(directory + ".log").toFile()), MachineApplication.class,
-				all.toArray(String[]::new));
+				ProcessBuilder.Redirect.to(Path.of(directory + ".log").toFile()), main, all.toArray(String[]::new));
 	}
 
-	boolean isAlive() {
+	public boolean isAlive() {
 		return this.process.isAlive();
+	}
+
+	public ChildProcess process() {
+		return this.process;
 	}
 
 	boolean leads() {
@@ -87,7 +95,7 @@ final class Machine implements AutoCloseable {
 		return Long.parseLong(ask("losses " + kind));
 	}
 
-	List<String> log() {
+	public List<String> log() {
 		try {
 			return Files.readAllLines(Path.of(toString()), StandardCharsets.ISO_8859_1);
 		}
@@ -108,16 +116,16 @@ final class Machine implements AutoCloseable {
 		return answer;
 	}
 
-	void freeze() {
+	public void freeze() {
 		signal("STOP");
 	}
 
-	void wake() {
+	public void wake() {
 		signal("CONT");
 	}
 
 	/** Begins an orderly stop. */
-	void terminate() {
+	public void terminate() {
 		signal("TERM");
 	}
 

@@ -20,7 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** A user of one replica's endpoints. Paths are below {@code /actuator/}. */
-record Operator(int port, String user) {
+public record Operator(int port, String user) {
 
 	static final String PASSWORD = "pa55word";
 
@@ -30,12 +30,12 @@ record Operator(int port, String user) {
 
 	private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-	Answer get(String path) {
+	public Answer get(String path) {
 		return new Answer(send("GET", path, null, BodyHandlers.ofString()));
 	}
 
 	/** Sends JSON in which single quotes stand for double ones, or no body. */
-	Answer post(String path, String json) {
+	public Answer post(String path, String json) {
 		return new Answer(send("POST", path, json, BodyHandlers.ofString()));
 	}
 
@@ -80,17 +80,17 @@ record Operator(int port, String user) {
 		}
 	}
 
-	record Answer(HttpResponse<String> response) {
+	public record Answer(HttpResponse<String> response) {
 
-		int status() {
+		public int status() {
 			return this.response.statusCode();
 		}
 
-		String text() {
+		public String text() {
 			return this.response.body();
 		}
 
-		JsonNode json() {
+		public JsonNode json() {
 			return JsonMapper.shared().readTree(text());
 		}
 

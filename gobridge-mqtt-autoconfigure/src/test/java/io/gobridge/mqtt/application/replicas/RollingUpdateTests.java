@@ -1,13 +1,7 @@
 package io.gobridge.mqtt.application.replicas;
 
-import java.io.File;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
@@ -22,7 +16,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Processes of the last release beside those of this build, in either {@link EventSize}.
- * The jar of its engine must be in {@code target/releases}, named as the release.
  */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
@@ -31,19 +24,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("slow")
 class RollingUpdateTests {
 
-	private static final String ENGINE = "io/gobridge/mqtt/engine/SessionEngine.class";
-
-	private static final String BUILD = System.getProperty("java.class.path");
-
 	@Test
 	void anUpdateItsRollbackAndAnotherUpdateHandOverTheBacklog() {
-		String release = classPathOfRelease();
+		String release = ClassPaths.ofRelease();
 		try (Service service = new Service("rolling-update", MosquittoBroker.run())) {
 			service.classPath = release;
 			service.scaleTo(2, ONLY);
-			roll("update, standby first", service, BUILD, false);
+			roll("update, standby first", service, ClassPaths.BUILD, false);
 			roll("rollback, leader first", service, release, true);
-			roll("update, leader first", service, BUILD, true);
+			roll("update, leader first", service, ClassPaths.BUILD, true);
 			try (Event event = Event.begin("rollback, leader killed", service)) {
 				Machine leader = service.awaitLeader(ONLY);
 				service.classPath = release;
@@ -77,17 +66,6 @@ class RollingUpdateTests {
 		event.devices.continueFor(Duration.ofSeconds(10));
 		event.devices.send(200);
 		leader.awaitMark(event.devices.mark());
-	}
-
-	/** This one, with the release in the place of the engine. */
-	private static String classPathOfRelease() {
-		Path release = Path.of("target", "releases", System.getProperty("test.release") + ".jar").toAbsolutePath();
-		assertThat(release).exists();
-		List<String> entries = List.of(BUILD.split(File.pathSeparator));
-		List<String> others = entries.stream().filter((entry) -> !Files.exists(Path.of(entry, ENGINE))).toList();
-		assertThat(others).as("the class path without this build's engine").hasSize(entries.size() - 1);
-		return Stream.concat(others.stream(), Stream.of(release.toString()))
-			.collect(Collectors.joining(File.pathSeparator));
 	}
 
 }

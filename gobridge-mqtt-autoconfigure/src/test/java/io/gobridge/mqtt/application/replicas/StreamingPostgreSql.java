@@ -12,7 +12,7 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import static io.gobridge.mqtt.application.replicas.EventSize.await;
 
 /** PostgreSQL with a streaming standby, whose replication a relay can hold back. */
-final class StreamingPostgreSql extends ReplicatedDatabase {
+public final class StreamingPostgreSql extends ReplicatedDatabase {
 
 	private final List<PostgreSql> servers = new ArrayList<>();
 
@@ -24,7 +24,7 @@ final class StreamingPostgreSql extends ReplicatedDatabase {
 
 	private TcpTap relay;
 
-	StreamingPostgreSql() {
+	public StreamingPostgreSql() {
 		this(PostgreSql.start());
 	}
 
@@ -45,12 +45,16 @@ final class StreamingPostgreSql extends ReplicatedDatabase {
 		return ReadingTable.create(new JdbcTemplate(this.current), name);
 	}
 
-	int primaryPort() {
+	public PostgreSql primary() {
+		return this.primary;
+	}
+
+	public int primaryPort() {
 		return Service.port(this.primary);
 	}
 
 	/** Returns the standby once it has what has been committed so far. */
-	PostgreSql catchUp() {
+	public PostgreSql catchUp() {
 		if (this.standby == null) {
 			this.relay = TcpTap.to(Service.port(this.primary));
 			this.standby = PostgreSql.startStandby(this.relay.port());
@@ -65,7 +69,7 @@ final class StreamingPostgreSql extends ReplicatedDatabase {
 	}
 
 	@Override
-	void lag() {
+	public void lag() {
 		catchUp();
 		holdReplication();
 	}
@@ -75,7 +79,7 @@ final class StreamingPostgreSql extends ReplicatedDatabase {
 	}
 
 	@Override
-	void promote() {
+	public void promote() {
 		this.primary.close();
 		promoteBesidePrimary();
 	}

@@ -1,0 +1,174 @@
+package io.gobridge.mqtt.chaos.replicated;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+import io.gobridge.mqtt.chaos.replicated.History.Delivery;
+import io.gobridge.mqtt.chaos.replicated.History.Failover;
+import io.gobridge.mqtt.chaos.replicated.History.Request;
+import io.gobridge.mqtt.chaos.replicated.History.Row;
+import io.gobridge.mqtt.chaos.replicated.History.Span;
+
+/** Judges a history by the six rules in docs/delivery.md. */
+final class Checker {
+
+	/** In milliseconds: calls that have begun before a pause may finish. */
+	private static final long PAUSE_TAKES = 1000;
+
+	private final History history;
+
+	private final Limits limits;
+
+	private final Verdict verdict = new Verdict();
+
+	private Checker(History history) {
+		this.history = history;
+		this.limits = new Limits(history);
+	}
+
+	static Verdict check(History history) {
+		Checker checker = new Checker(history);
+		Set<Integer> missing = checker.checkMessages();
+		checker.checkPublishes();
+		checker.verdict.reject(3, "good messages among the dead letters",
+				history.deadLetters().values().stream().filter((number) -> !Setup.isBad(number)).toList());
+		checker.verdict.reject(4, "problems after a minute", history.unhealthy());
+		new LossCheck(history, checker.limits, checker.verdict).check(missing);
+		checker.checkRedrives();
+		history.setup().sessionNames().forEach(checker::checkPauses);
+		return checker.verdict;
+	}
+
+	/** Returns the missing messages, with or without an excuse. */
+	private Set<Integer> checkMessages() {
+		Set<Integer> missing = new TreeSet<>(this.history.confirmed());
+		this.history.deadLetters().values().forEach(missing::remove);
+		this.history.rows().forEach((row) -> missing.remove(Math.abs(row.number())));
+		this.verdict.reject(1, "missing messages",
+				missing.stream().filter((number) -> !this.verdict.accept(this.limits.ofMissing(number))).toList());
+		if (this.history.setup().deduplicate()) {
+			checkRows();
+		}
+		return missing;
+	}
+
+	private void checkRows() {
+		Set<Integer> seen = new HashSet<>();
+		List<Integer> doubled = new ArrayList<>();
+		List<String> disorder = new ArrayList<>();
+		Map<Integer, Row> latest = new HashMap<>();
+		for (Row row : this.history.rows()) {
+			if (row.number() != 0 && !seen.add(row.number())) {
+				doubled.add(row.number());
+			}
+			else if (row.number() > 0) {
+				Row before = latest.put(Setup.device(row.number()), row);
+				if (before != null && wasDeliveredLater(before.number(), row.number())
+						&& !this.verdict.accept(this.limits.ofMissing(row.number()))) {
+					disorder.add(before.number() + " before " + row.number());
+				}
+			}
+		}
+		this.verdict.reject(1, "doubled rows", doubled);
+		this.verdict.reject(1, "rows out of order", disorder);
+	}
+
+	/** If the broker has sent them in both orders, either is right. */
+	private boolean wasDeliveredLater(int number, int than) {
+		Delivery one = this.history.deliveries().get(number);
+		Delivery other = this.history.deliveries().get(than);
+		return one.first() > other.first() && one.last() > other.last();
+	}
+
+	private void checkPublishes() {
+		Map<String, Integer> arrivals = new HashMap<>();
+		this.history.received().forEach((token) -> arrivals.putIfAbsent(token, arrivals.size()));
+		List<String> unsent = new ArrayList<>();
+		List<String> disorder = new ArrayList<>();
+		Map<String, Row> latest = new HashMap<>();
+		for (Row row : this.history.rows()) {
+			if (!arrivals.containsKey(row.token())) {
+				unsent.add(row.token());
+				continue;
+			}
+			Row before = latest.put(row.topic(), row);
+			if (before != null && arrivals.get(before.token()) > arrivals.get(row.token())
+					&& !ranBesideEachOther(before, row)) {
+				disorder.add(row.token() + " before " + before.token());
+			}
+		}
+		this.verdict.reject(2, "committed publishes that did not arrive", unsent);
+		this.verdict.reject(2, "publishes out of order", disorder);
+		this.verdict.reject(2, "publishes that did not arrive although published() succeeded",
+				this.history.replicas()
+					.stream()
+					.flatMap((replica) -> replica.published().stream())
+					.filter((token) -> !arrivals.containsKey(token))
+					.sorted()
+					.toList());
+	}
+
+	private boolean ranBesideEachOther(Row one, Row other) {
+		return !one.process().equals(other.process()) && (this.verdict.accept(this.limits.ofLateCall(one))
+				|| this.verdict.accept(this.limits.ofLateCall(other)));
+	}
+
+	private void checkRedrives() {
+		List<Request> ineffective = new ArrayList<>();
+		for (Request request : this.history.requests()) {
+			if (request.action().equals("redrive") && request.confirmed()) {
+				boolean hasRow = this.history.rows().stream().anyMatch((row) -> row.number() == -request.number());
+				boolean hasLetter = this.history.deadLetters().containsKey(request.subject());
+				if ((!hasRow && !wasUndone(request, Failover::ofRows))
+						|| (hasRow && hasLetter && !wasUndone(request, Failover::ofInbox))) {
+					ineffective.add(request);
+				}
+			}
+		}
+		this.verdict.reject(6, "confirmed redrives without effect", ineffective);
+	}
+
+	private void checkPauses(String route) {
+		List<Request> requests = this.history.requests()
+			.stream()
+			.filter((request) -> request.subject().equals(route))
+			.toList();
+		Predicate<Failover> undoing = (failover) -> this.limits.losesLeader(failover, route);
+		List<Request> ineffective = new ArrayList<>();
+		for (int i = 0; i + 1 < requests.size(); i++) {
+			Request request = requests.get(i);
+			Request next = requests.get(i + 1);
+			boolean ignored = switch (request.action()) {
+				case "pause" -> request.confirmed()
+						&& hasCalls(route, new Span(request.time().to() + PAUSE_TAKES, next.time().from()));
+				case "resume" -> request.confirmed() && next.action().equals("paused");
+				default -> false;
+			};
+			if (ignored && !wasUndone(request, undoing)) {
+				ineffective.add(request);
+			}
+		}
+		this.verdict.reject(6, "confirmed pauses or resumes without effect", ineffective);
+	}
+
+	private boolean hasCalls(String route, Span time) {
+		return this.history.rows()
+			.stream()
+			.filter((row) -> row.number() > 0 && this.history.setup().session(row.number()).equals(route))
+			.anyMatch((row) -> time.contains(row.calledAt()) && !this.verdict.accept(this.limits.ofLateCall(row)));
+	}
+
+	private boolean wasUndone(Request request, Predicate<Failover> undoing) {
+		return this.history.failovers()
+			.stream()
+			.anyMatch((failover) -> failover.lostSeconds().overlaps(request.time()) && undoing.test(failover))
+				&& this.verdict.accept(Excuse.REQUEST_COMMIT_LOST);
+	}
+
+}

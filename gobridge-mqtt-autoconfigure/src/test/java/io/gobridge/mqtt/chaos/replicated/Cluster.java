@@ -1,0 +1,173 @@
+package io.gobridge.mqtt.chaos.replicated;
+
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.gobridge.mqtt.application.replicas.Machine;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.Noise;
+import io.gobridge.mqtt.broker.TcpTap;
+import io.gobridge.mqtt.chaos.replicated.History.LeaseChange;
+import io.gobridge.mqtt.chaos.replicated.History.LeaseState;
+import io.gobridge.mqtt.chaos.replicated.Step.Role;
+import io.gobridge.mqtt.chaos.replicated.Step.Server;
+
+import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+
+/** The servers and replicas of one round. Watches the leases. Thread-safe. */
+final class Cluster implements AutoCloseable {
+
+	private static final Duration BROKER_SLOWNESS = Duration.ofMillis(300);
+
+	final Setup setup;
+
+	final MosquittoBroker broker;
+
+	/** The packets between the broker and all replicas. */
+	final Noise packets = new Noise();
+
+	final Database application;
+
+	final Database inbox;
+
+	/** Also those that have ended. */
+	final List<ReplicaProcess> replicas = new CopyOnWriteArrayList<>();
+
+	final Queue<LeaseChange> leaseChanges = new ConcurrentLinkedQueue<>();
+
+	private final Map<String, LeaseState> leases = new ConcurrentHashMap<>();
+
+	private final ScheduledExecutorService watch = Executors.newSingleThreadScheduledExecutor();
+
+	private final Path logs;
+
+	/** For the thread of {@link #watch}. */
+	private SingleConnectionDataSource connection;
+
+	Cluster(Schedule schedule, Path logs) {
+		this.setup = schedule.setup();
+		this.logs = logs;
+		// Beyond its queue a broker drops messages, which is a stated limit. It saves as
+		// by default: every half hour, and when it stops.
+		this.broker = MosquittoBroker.builder()
+			.persistent()
+			.config("max_queued_messages 0", "autosave_on_changes false", "autosave_interval 1800")
+			.start();
+		boolean one = this.setup.databases() == 1;
+		Set<Server> failing = schedule.steps()
+			.stream()
+			.filter((step) -> step.action().isFailover())
+			.map((step) -> one ? Server.DATABASE : step.server())
+			.collect(Collectors.toSet());
+		this.application = new Database(this.setup, true, one, failing.contains(Server.DATABASE));
+		this.inbox = one ? this.application : new Database(this.setup, false, true, failing.contains(Server.INBOX));
+		this.watch.scheduleWithFixedDelay(this::readLeases, 0, 50, TimeUnit.MILLISECONDS);
+	}
+
+	Database database(Server server) {
+		return (server == Server.INBOX) ? this.inbox : this.application;
+	}
+
+	private void readLeases() {
+		long now = System.currentTimeMillis();
+		try {
+			if (this.connection == null) {
+				this.connection = new SingleConnectionDataSource(this.inbox.jdbc().getDataSource().getConnection(),
+						true);
+			}
+			this.inbox.leases(new JdbcTemplate(this.connection)).forEach((session, state) -> {
+				if (!state.equals(this.leases.put(session, state))) {
+					this.leaseChanges.add(new LeaseChange(now, session, state));
+				}
+			});
+		}
+		catch (SQLException | DataAccessException ex) {
+			// The database is down, or has no tables yet.
+			if (this.connection != null) {
+				this.connection.destroy();
+				this.connection = null;
+			}
+		}
+	}
+
+	/** Starts a replica with links of its own, and does not wait for it. */
+	synchronized ReplicaProcess start(String classPath) {
+		String name = "r" + this.replicas.size();
+		Link toBroker = new Link(TcpTap.noisy(this.broker.port(), this.packets), BROKER_SLOWNESS);
+		Link toApplication = this.application.newLink();
+		Link toInbox = (this.inbox != this.application) ? this.inbox.newLink() : toApplication;
+		List<String> arguments = new ArrayList<>(List.of("--setup=" + this.setup, "--spring.application.name=meters",
+				"--spring.datasource.url=" + this.application.url(toApplication), "--server.port=0",
+				"--server.address=127.0.0.1", "--management.endpoints.web.exposure.include=health,mqtt,mqttdeadletters",
+				"--management.endpoint.health.show-details=always",
+				"--management.endpoint.mqttdeadletters.show-values=always"));
+		keys(toBroker, toInbox).forEach((key) -> arguments.add("--gobridge.mqtt." + key));
+		ReplicaProcess replica = new ReplicaProcess(name,
+				Map.of(Server.BROKER, toBroker, Server.DATABASE, toApplication, Server.INBOX, toInbox),
+				new Machine(this.logs.resolve(name), name, classPath, MeterApplication.class, arguments));
+		this.replicas.add(replica);
+		return replica;
+	}
+
+	private List<String> keys(Link toBroker, Link toInbox) {
+		List<String> keys = new ArrayList<>(List.of("jdbc.initialize-schema=always", "publish.outbox.store=jdbc"));
+		if (this.inbox != this.application) {
+			keys.add("jdbc.url=" + this.inbox.url(toInbox));
+		}
+		for (String session : this.setup.sessionNames()) {
+			String prefix = session.equals("default") ? "" : "sessions." + session + ".";
+			keys.add(prefix + "url=mqtt://127.0.0.1:" + toBroker.port());
+			keys.add(prefix + "client-id=" + Setup.clientId(session));
+			// Each link gives the one broker another address.
+			keys.add(prefix + "cluster-id=broker");
+			String route = "routes." + session + ".";
+			keys.add(route + "concurrency=" + this.setup.concurrency());
+			if (this.setup.deduplicate()) {
+				keys.add(route + "deduplicate-by=payload");
+			}
+			if (this.setup.handler().equals("shared")) {
+				keys.add(route + "transaction-size=20");
+			}
+		}
+		return keys;
+	}
+
+	List<ReplicaProcess> serving() {
+		return this.replicas.stream().filter(ReplicaProcess::isServing).toList();
+	}
+
+	/** Returns a serving replica, in that role if one has it, or else {@code null}. */
+	ReplicaProcess find(Role role) {
+		LeaseState lease = this.leases.get("default");
+		String leader = (lease != null) ? lease.holder() : null;
+		return serving().stream()
+			.min(Comparator.comparing((replica) -> replica.holder().equals(leader) != (role == Role.LEADER)))
+			.orElse(null);
+	}
+
+	@Override
+	public void close() {
+		this.watch.shutdownNow();
+		this.replicas.forEach(ReplicaProcess::close);
+		Stream.of(this.application, this.inbox).distinct().forEach(Database::close);
+		this.broker.close();
+	}
+
+}

@@ -1,0 +1,194 @@
+package io.gobridge.mqtt.chaos.replicated;
+
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import io.gobridge.mqtt.application.replicas.StreamingPostgreSql;
+import io.gobridge.mqtt.broker.TcpTap;
+import io.gobridge.mqtt.chaos.replicated.History.LeaseState;
+import io.gobridge.mqtt.chaos.replicated.History.Row;
+import io.gobridge.mqtt.replica.ReplicaIdentity;
+import io.gobridge.mqtt.store.MariaDb;
+import io.gobridge.mqtt.store.PostgreSql;
+import org.awaitility.Awaitility;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+
+/**
+ * A database server with the replicas' links to it. The tester itself always reaches the
+ * primary, without a link. Thread-safe; its faults wait for each other.
+ */
+final class Database implements AutoCloseable {
+
+	private static final Duration SLOWNESS = Duration.ofMillis(15);
+
+	private final Setup setup;
+
+	private final StreamingPostgreSql postgreSql;
+
+	private final MariaDb mariaDb;
+
+	private final boolean hasRows;
+
+	private final boolean hasInbox;
+
+	private final DelegatingDataSource primary;
+
+	/** Guarded by itself, like {@link #port} and {@link #promoting}. */
+	private final List<Link> links = new ArrayList<>();
+
+	private int port;
+
+	private boolean promoting;
+
+	/** Starts the server, and a standby if it will fail over. */
+	Database(Setup setup, boolean hasRows, boolean hasInbox, boolean failsOver) {
+		this.setup = setup;
+		this.hasRows = hasRows;
+		this.hasInbox = hasInbox;
+		this.postgreSql = setup.isPostgreSql() ? new StreamingPostgreSql() : null;
+		this.mariaDb = setup.isPostgreSql() ? null : MariaDb.startWith();
+		this.primary = new DelegatingDataSource(
+				setup.isPostgreSql() ? this.postgreSql.primary().dataSource() : this.mariaDb.dataSource());
+		this.port = setup.isPostgreSql() ? this.postgreSql.primaryPort()
+				: URI.create(this.mariaDb.url().substring("jdbc:".length())).getPort();
+		if (hasRows) {
+			// It has no key, so it shows what was handled twice.
+			jdbc().execute("create table reading (position serial, number int, topic varchar(40), token varchar(40), "
+					+ "process varchar(10), called_at bigint)");
+		}
+		if (failsOver) {
+			this.postgreSql.catchUp();
+		}
+	}
+
+	JdbcTemplate jdbc() {
+		return new JdbcTemplate(this.primary);
+	}
+
+	Link newLink() {
+		synchronized (this.links) {
+			Link link = new Link(TcpTap.unrecorded(this.port), SLOWNESS);
+			if (this.promoting) {
+				link.cut(false);
+			}
+			this.links.add(link);
+			return link;
+		}
+	}
+
+	/** With the socket timeout that the manual asks for. */
+	String url(Link link) {
+		return this.setup.isPostgreSql()
+				? "jdbc:postgresql://127.0.0.1:" + link.port() + "/postgres?user=app&socketTimeout=30"
+				: this.mariaDb.url().replace(":" + this.port, ":" + link.port()) + "&socketTimeout=30000";
+	}
+
+	synchronized void restart(boolean crash, Runnable whileDown) {
+		if (this.setup.isPostgreSql()) {
+			PostgreSql server = this.postgreSql.primary();
+			restart(crash ? server::stop : server::shutDown, whileDown, server::startAgain);
+		}
+		else {
+			restart(crash ? this.mariaDb::stop : this.mariaDb::shutDown, whileDown, this.mariaDb::startAgain);
+		}
+	}
+
+	private static void restart(Runnable... steps) {
+		Stream.of(steps).forEach(Runnable::run);
+	}
+
+	/**
+	 * Promotes the standby, and compares it with the old primary.
+	 * @param whileLagging makes the commits that are lost
+	 */
+	synchronized History.Failover failOver(boolean silently, Runnable whileLagging) {
+		this.postgreSql.catchUp();
+		long lagBegan = System.currentTimeMillis();
+		this.postgreSql.lag();
+		whileLagging.run();
+		synchronized (this.links) {
+			this.promoting = true;
+			this.links.forEach((link) -> link.cut(silently));
+		}
+		long cutAt = System.currentTimeMillis();
+		// A statement may still commit after its client has gone.
+		Awaitility.await("the end of the old primary's work")
+			.until(() -> jdbc().queryForObject("select count(*) from pg_stat_activity where state = 'active' and "
+					+ "backend_type = 'client backend' and pid <> pg_backend_pid()", Integer.class) == 0);
+		Set<Row> lostRows = new HashSet<>(rows());
+		Map<String, LeaseState> before = leases(jdbc());
+		this.postgreSql.promote();
+		this.primary.setTargetDataSource(this.postgreSql.primary().dataSource());
+		rows().forEach(lostRows::remove);
+		History.Failover failover = new History.Failover(this.hasRows, this.hasInbox, lagBegan, cutAt,
+				System.currentTimeMillis(), lostRows, before, leases(jdbc()));
+		synchronized (this.links) {
+			this.promoting = false;
+			this.port = this.postgreSql.primaryPort();
+			for (Link link : this.links) {
+				link.redirect(this.port);
+				link.welcome();
+			}
+		}
+		return failover;
+	}
+
+	List<Row> rows() {
+		return !this.hasRows ? List.of()
+				: jdbc().query("select number, topic, token, process, called_at from reading order by position",
+						(row, index) -> new Row(row.getInt(1), row.getString(2), row.getString(3), row.getString(4),
+								row.getLong(5)));
+	}
+
+	/** By the name of the session. */
+	Map<String, LeaseState> leases(JdbcTemplate jdbc) {
+		Map<String, LeaseState> leases = new HashMap<>();
+		if (this.hasInbox) {
+			jdbc.query("select INBOX_ID, LEASE_NUMBER, BEAT, HOLDER from GOBRIDGE_SESSION_LEASE", (row) -> {
+				for (String session : this.setup.sessionNames()) {
+					if (new ReplicaIdentity(Setup.clientId(session), "").inbox() == row.getLong(1)) {
+						leases.put(session, new LeaseState(row.getLong(2), (int) row.getLong(3), row.getString(4)));
+					}
+				}
+			});
+		}
+		return leases;
+	}
+
+	/** The numbers by the identifiers of their dead letters, or 0 for other payloads. */
+	Map<String, Integer> deadLetters() {
+		Map<String, Integer> letters = new LinkedHashMap<>();
+		jdbc().query("select ID, PAYLOAD from GOBRIDGE_DEAD_LETTER order by ID", (row) -> {
+			String payload = new String(row.getBytes(2), StandardCharsets.UTF_8);
+			letters.put(row.getString(1), payload.matches("\\d+") ? Integer.parseInt(payload) : 0);
+		});
+		return letters;
+	}
+
+	int unsentPublishes() {
+		return jdbc().queryForObject("select count(*) from GOBRIDGE_OUTBOX where STATE = 0", Integer.class);
+	}
+
+	@Override
+	public void close() {
+		this.links.forEach(Link::close);
+		if (this.setup.isPostgreSql()) {
+			this.postgreSql.close();
+		}
+		else {
+			this.mariaDb.close();
+		}
+	}
+
+}

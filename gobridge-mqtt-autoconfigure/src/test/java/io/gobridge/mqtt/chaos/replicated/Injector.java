@@ -1,0 +1,226 @@
+package io.gobridge.mqtt.chaos.replicated;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+import io.gobridge.mqtt.chaos.replicated.History.Span;
+import io.gobridge.mqtt.chaos.replicated.Step.Action;
+import io.gobridge.mqtt.chaos.replicated.Step.Role;
+import io.gobridge.mqtt.chaos.replicated.Step.Server;
+import org.awaitility.Awaitility;
+
+import org.springframework.dao.DataAccessException;
+
+/** Carries out the steps of a schedule, each on a thread of its own. */
+final class Injector {
+
+	final List<History.Failover> failovers = new CopyOnWriteArrayList<>();
+
+	final Requests requests = new Requests();
+
+	/** The steps that found something to strike. */
+	final List<Step> injected = new CopyOnWriteArrayList<>();
+
+	private final Cluster cluster;
+
+	private final String classPath;
+
+	private final Consumer<String> log;
+
+	/** Lets one pause at a time have a route. */
+	private final Map<String, AtomicBoolean> pausing = new ConcurrentHashMap<>();
+
+	private final AtomicInteger pauses = new AtomicInteger();
+
+	private final Queue<CompletableFuture<Void>> running = new ConcurrentLinkedQueue<>();
+
+	/** Takes the class path of the replicas that it starts. */
+	Injector(Cluster cluster, String classPath, Consumer<String> log) {
+		this.cluster = cluster;
+		this.classPath = classPath;
+		this.log = log;
+	}
+
+	/** Returns when all faults have ended. */
+	void run(List<Step> steps) {
+		for (Step step : steps) {
+			later(step.at(), () -> {
+				if (inject(step)) {
+					this.injected.add(step);
+				}
+			});
+		}
+		for (CompletableFuture<Void> step = this.running.poll(); step != null; step = this.running.poll()) {
+			step.orTimeout(5, TimeUnit.MINUTES).join();
+		}
+	}
+
+	private void later(double seconds, Runnable task) {
+		this.running.add(CompletableFuture.runAsync(() -> {
+			last(seconds);
+			task.run();
+		}, (work) -> new Thread(work, "fault").start()));
+	}
+
+	private boolean inject(Step step) {
+		ReplicaProcess replica = (step.replica() != null) ? this.cluster.find(step.replica()) : null;
+		if (step.replica() != null && replica == null) {
+			this.log.accept(step + " finds no replica");
+			return false;
+		}
+		this.log.accept(step + ((replica != null) ? " strikes " + replica.name : ""));
+		Link link = (replica != null && step.server() != null) ? replica.links.get(step.server()) : null;
+		switch (step.action()) {
+			case KILL -> kill(replica, step.seconds());
+			case FREEZE -> hinder(step, replica, replica::freeze);
+			case CUT -> hinder(step, replica, (begins) -> cut(link, begins));
+			case SILENCE -> hinder(step, replica, link::silence);
+			case SLOW -> hinder(step, replica, link::slow);
+			case RESTART, CRASH -> restart(step);
+			case FAILOVER, SILENT_FAILOVER, ZONE -> failOver(step);
+			case BURST -> during(step, (begins) -> replica.order(begins ? "burst" : "steady"));
+			case DEPLOY -> {
+				return deploy(replica);
+			}
+			case PAUSE -> {
+				return pause(step, replica);
+			}
+			case REDRIVE -> {
+				return redrive(replica);
+			}
+		}
+		return true;
+	}
+
+	private static void cut(Link link, boolean begins) {
+		if (begins) {
+			link.cut(false);
+		}
+		else {
+			link.welcome();
+		}
+	}
+
+	private void hinder(Step step, ReplicaProcess replica, Consumer<Boolean> fault) {
+		Span time = during(step, fault);
+		if (step.server() != Server.BROKER) {
+			replica.wasHindered(time);
+		}
+	}
+
+	private Span during(Step step, Consumer<Boolean> fault) {
+		long began = System.currentTimeMillis();
+		fault.accept(true);
+		last(step.seconds());
+		fault.accept(false);
+		return new Span(began, System.currentTimeMillis());
+	}
+
+	private void kill(ReplicaProcess replica, double untilReplaced) {
+		replica.kill();
+		if (replica.claimReplacement()) {
+			later(untilReplaced, () -> this.cluster.start(this.classPath));
+		}
+	}
+
+	private boolean deploy(ReplicaProcess old) {
+		if (!old.claimReplacement()) {
+			return false;
+		}
+		ReplicaProcess next = this.cluster.start(this.classPath);
+		Awaitility.await("the readiness of " + next.name)
+			.atMost(Duration.ofMinutes(3))
+			.dontCatchUncaughtExceptions()
+			.until(() -> next.isServing() || !next.isAlive());
+		this.log.accept(next.name + " replaces " + old.name);
+		old.terminate();
+		return true;
+	}
+
+	private void restart(Step step) {
+		if (step.server() == Server.BROKER) {
+			synchronized (this.cluster.broker) {
+				this.cluster.broker.stop();
+				last(step.seconds());
+				this.cluster.broker.start();
+			}
+			return;
+		}
+		long began = System.currentTimeMillis();
+		this.cluster.database(step.server()).restart(step.action() == Action.CRASH, () -> last(step.seconds()));
+		Span down = new Span(began, System.currentTimeMillis());
+		this.cluster.replicas.forEach((replica) -> replica.wasHindered(down));
+	}
+
+	private void failOver(Step step) {
+		History.Failover failover = this.cluster.database(step.server())
+			.failOver(step.action() != Action.FAILOVER, () -> {
+				last(step.seconds());
+				ReplicaProcess leader = this.cluster.find(Role.LEADER);
+				if (step.action() == Action.ZONE && leader != null) {
+					this.log.accept(leader.name + " dies with the primary");
+					kill(leader, 2);
+					this.injected.add(new Step(step.at() + step.seconds(), Action.KILL, Role.LEADER, null, 2));
+				}
+				this.log.accept("the primary is lost");
+			});
+		this.failovers.add(failover);
+		this.log.accept("the standby is promoted, without " + failover.lostRows().size() + " rows. Leases "
+				+ failover.before() + " are now " + failover.after());
+	}
+
+	private boolean pause(Step step, ReplicaProcess through) {
+		List<String> routes = this.cluster.setup.sessionNames();
+		String route = routes.get(this.pauses.getAndIncrement() % routes.size());
+		AtomicBoolean taken = this.pausing.computeIfAbsent(route, (name) -> new AtomicBoolean());
+		if (!taken.compareAndSet(false, true)) {
+			return false;
+		}
+		this.log.accept("pause " + route + " confirmed: " + this.requests.change(through, route, "pause"));
+		last(step.seconds());
+		AtomicInteger attempts = new AtomicInteger();
+		Awaitility.await("the resume of " + route)
+			.atMost(Duration.ofMinutes(3))
+			.pollDelay(Duration.ZERO)
+			.pollInterval(Duration.ofMillis(500))
+			.dontCatchUncaughtExceptions()
+			.until(() -> {
+				ReplicaProcess any = this.cluster.find(Role.values()[attempts.incrementAndGet() % 2]);
+				return any != null && this.requests.change(any, route, "resume");
+			});
+		this.log.accept("resume " + route + " confirmed");
+		taken.set(false);
+		return true;
+	}
+
+	private boolean redrive(ReplicaProcess through) {
+		try {
+			return this.requests.redrive(through, this.cluster.inbox.deadLetters());
+		}
+		catch (DataAccessException ex) {
+			// An operator could not list them either.
+			return false;
+		}
+	}
+
+	/** A schedule is made of times, so this is the one place that sleeps. */
+	private static void last(double seconds) {
+		try {
+			Thread.sleep((long) (seconds * 1000));
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+}

@@ -1,0 +1,244 @@
+package io.gobridge.mqtt.chaos.replicated;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+
+import io.gobridge.mqtt.actuate.MqttSessionParts;
+import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.publish.DurablePublish;
+import io.gobridge.mqtt.route.MqttRoute;
+
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.Banner;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.tomcat.autoconfigure.actuate.web.server.TomcatReactiveManagementContextAutoConfiguration;
+import org.springframework.boot.tomcat.autoconfigure.reactive.TomcatReactiveWebServerAutoConfiguration;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.SimpleCommandLinePropertySource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/**
+ * The process of a replica. Each handler call and each request inserts a row and
+ * publishes durably, in one transaction, with a token that no other has. It tells on its
+ * standard output what a killed process could not be asked.
+ */
+@EnableAutoConfiguration(exclude = { TomcatReactiveWebServerAutoConfiguration.class,
+		TomcatReactiveManagementContextAutoConfiguration.class })
+class MeterApplication {
+
+	private static final PrintStream NEWS = System.out;
+
+	private static final Duration BETWEEN_REQUESTS = Duration.ofMillis(100);
+
+	private static final Duration IN_A_BURST = Duration.ofMillis(5);
+
+	private static volatile Duration betweenRequests = BETWEEN_REQUESTS;
+
+	private static volatile boolean requesting = true;
+
+	public static void main(String... arguments) throws IOException {
+		System.setOut(System.err);
+		Setup setup = Setup.parse(new SimpleCommandLinePropertySource(arguments).getProperty("setup"));
+		List<Class<?>> routes = setup.handler().equals("batch") ? List.of(Batches.class, SecondBatches.class)
+				: List.of(Singles.class, SecondSingles.class);
+		ConfigurableApplicationContext context = new SpringApplicationBuilder(MeterApplication.class, Work.class)
+			.sources(routes.subList(0, setup.sessions()).toArray(Class<?>[]::new))
+			.bannerMode(Banner.Mode.OFF)
+			.listeners(new Watch())
+			.run(arguments);
+		NEWS.println("port " + context.getEnvironment().getRequiredProperty("local.server.port"));
+		Thread requests = daemon(() -> request(context));
+		BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+		for (String order = orders.readLine(); order != null; order = orders.readLine()) {
+			betweenRequests = order.equals("burst") ? IN_A_BURST : BETWEEN_REQUESTS;
+			requesting &= !order.equals("quiet");
+			LockSupport.unpark(requests);
+		}
+		// The test has ended without stopping it.
+		Runtime.getRuntime().halt(1);
+	}
+
+	private static Thread daemon(Runnable task) {
+		Thread thread = new Thread(task);
+		thread.setDaemon(true);
+		thread.start();
+		return thread;
+	}
+
+	private static void request(ConfigurableApplicationContext context) {
+		Work work = context.getBean(Work.class);
+		TransactionTemplate transaction = context.getBean(TransactionTemplate.class);
+		while (requesting && context.isRunning()) {
+			try {
+				transaction.executeWithoutResult((status) -> work.request());
+			}
+			catch (RuntimeException ex) {
+				// Its caller would get an error.
+			}
+			LockSupport.parkNanos(betweenRequests.toNanos());
+		}
+		NEWS.println("quiet");
+	}
+
+	/** Tells the replica's name, its readiness and the endpoint's losses. */
+	private static final class Watch implements ApplicationListener<ApplicationEvent> {
+
+		private final Set<String> told = ConcurrentHashMap.newKeySet();
+
+		@Override
+		public void onApplicationEvent(ApplicationEvent event) {
+			if (event instanceof AvailabilityChangeEvent<?> change
+					&& change.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
+				tell("ready");
+			}
+			if (event instanceof ContextRefreshedEvent refreshed) {
+				List<MqttSessionParts> sessions = refreshed.getApplicationContext()
+					.getBean(SessionEngines.class)
+					.parts();
+				tell("name " + sessions.get(0).replica().name());
+				SpringApplication.getShutdownHandlers().add(() -> tellLosses(sessions));
+				daemon(() -> {
+					while (true) {
+						tellLosses(sessions);
+						LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
+					}
+				});
+			}
+		}
+
+		private void tellLosses(List<MqttSessionParts> sessions) {
+			for (MqttSessionParts session : sessions) {
+				session.losses()
+					.all()
+					.forEach((tally) -> tell(
+							"loss " + session.session().name() + " " + tally.kind() + " " + tally.count()));
+			}
+		}
+
+		private void tell(String line) {
+			if (this.told.add(line)) {
+				NEWS.println(line);
+			}
+		}
+
+	}
+
+	static class Work {
+
+		private final AtomicInteger tokens = new AtomicInteger();
+
+		private final JdbcTemplate jdbc;
+
+		private final BeanFactory beans;
+
+		private final String process;
+
+		Work(JdbcTemplate jdbc, BeanFactory beans, Environment environment) {
+			this.jdbc = jdbc;
+			this.beans = beans;
+			this.process = environment.getRequiredProperty("member");
+		}
+
+		void handle(String session, int number) {
+			if (Setup.isBad(number)) {
+				throw new IllegalArgumentException("A bad reading");
+			}
+			// A redrive is not ordered with its device's other messages.
+			store(session, number, (number < 0) ? "out/redrive" + number : "out/" + Setup.device(number));
+		}
+
+		void request() {
+			store("default", 0, "out/" + this.process).stored().whenComplete((none, failure) -> {
+				if (failure != null) {
+					NEWS.println("unstored");
+				}
+			});
+		}
+
+		private DurablePublish store(String session, int number, String topic) {
+			String token = this.process + "-" + this.tokens.incrementAndGet();
+			this.jdbc.update("insert into reading (number, topic, token, process, called_at) values (?, ?, ?, ?, ?)",
+					number, topic, token, this.process, System.currentTimeMillis());
+			DurablePublish publish = this.beans.getBean(SessionEngines.class)
+				.get(session)
+				.template()
+				.publishDurably(topic, token);
+			publish.published().thenRun(() -> NEWS.println("published " + token));
+			return publish;
+		}
+
+	}
+
+	static class Singles {
+
+		@Autowired
+		Work work;
+
+		@MqttRoute(id = "default", topic = "in/default/+")
+		@Transactional
+		void store(int number) {
+			this.work.handle("default", number);
+		}
+
+	}
+
+	static class SecondSingles {
+
+		@Autowired
+		Work work;
+
+		@MqttRoute(id = "second", topic = "in/second/+", session = "second")
+		@Transactional
+		void store(int number) {
+			this.work.handle("second", number);
+		}
+
+	}
+
+	static class Batches {
+
+		@Autowired
+		Work work;
+
+		@MqttRoute(id = "default", topic = "in/default/+", batchSize = "20", batchTimeout = "50ms")
+		@Transactional
+		void store(List<Integer> numbers) {
+			numbers.forEach((number) -> this.work.handle("default", number));
+		}
+
+	}
+
+	static class SecondBatches {
+
+		@Autowired
+		Work work;
+
+		@MqttRoute(id = "second", topic = "in/second/+", session = "second", batchSize = "20", batchTimeout = "50ms")
+		@Transactional
+		void store(List<Integer> numbers) {
+			numbers.forEach((number) -> this.work.handle("second", number));
+		}
+
+	}
+
+}

@@ -1,0 +1,124 @@
+package io.gobridge.mqtt.chaos.replicated;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+
+import io.gobridge.mqtt.chaos.replicated.Step.Action;
+import io.gobridge.mqtt.chaos.replicated.Step.Role;
+import io.gobridge.mqtt.chaos.replicated.Step.Server;
+
+/**
+ * Makes the schedule of a seed. Evenly spread faults seldom meet work in progress, so
+ * they come in episodes: work builds up, a main fault strikes, and others overlap it.
+ */
+final class RandomSchedule {
+
+	private static final int EPISODES = 4;
+
+	private static final List<Action> MAIN = List.of(Action.KILL, Action.KILL, Action.FREEZE, Action.DEPLOY, Action.CUT,
+			Action.CUT, Action.SILENCE, Action.RESTART, Action.CRASH);
+
+	private static final List<Action> FAILOVERS = List.of(Action.FAILOVER, Action.FAILOVER, Action.SILENT_FAILOVER,
+			Action.ZONE);
+
+	private static final List<Action> OVERLAPPING = List.of(Action.KILL, Action.FREEZE, Action.DEPLOY, Action.CUT,
+			Action.CUT, Action.SILENCE, Action.SILENCE, Action.SLOW, Action.SLOW, Action.RESTART, Action.PAUSE,
+			Action.REDRIVE, Action.REDRIVE);
+
+	private final SplittableRandom random;
+
+	private final List<Step> steps = new ArrayList<>();
+
+	private RandomSchedule(long seed) {
+		this.random = new SplittableRandom(seed);
+	}
+
+	/** Every fifth seed runs on MariaDB. */
+	static Schedule of(long seed) {
+		return new RandomSchedule(seed).create((seed % 5 == 0) ? "mariadb" : "postgresql");
+	}
+
+	private Schedule create(String platform) {
+		Setup setup = new Setup(platform, pick(List.of(1, 1, 1, 2)), pick(List.of(2, 2, 3)), pick(List.of(1, 1, 2)),
+				pick(List.of("single", "shared", "batch")), pick(List.of(true, true, false)), pick(List.of(1, 4)));
+		double at = 1;
+		for (int episode = 0; episode < EPISODES; episode++) {
+			at = episode(at, setup.isPostgreSql() && chance(0.45)) + between(1, 6);
+		}
+		return new Schedule(setup, this.steps);
+	}
+
+	/** Returns the time at which its main fault ends. */
+	private double episode(double begin, boolean failover) {
+		double strike = begin + between(2, 5);
+		double end;
+		if (failover) {
+			double lag = between(0.5, strike - begin);
+			add(strike - lag, pick(FAILOVERS), null, pick(List.of(Server.INBOX, Server.INBOX, Server.DATABASE)), lag);
+			end = strike + 5;
+		}
+		else {
+			end = strike + addAny(strike, pick(MAIN), chance(0.8) ? Role.LEADER : Role.STANDBY, 14);
+		}
+		buildUp(begin, strike);
+		for (int others = this.random.nextInt(1, 4); others > 0; others--) {
+			addAny(chance(0.5) ? strike + between(-1, 1) : between(begin, end), pick(OVERLAPPING), anyRole(), 7);
+		}
+		return end;
+	}
+
+	private void buildUp(double begin, double strike) {
+		double untilAfter = strike - begin + between(1, 5);
+		switch (this.random.nextInt(6)) {
+			case 0 -> add(begin, Action.PAUSE, anyRole(), null, strike - begin - between(0, 0.5));
+			case 1 -> add(begin, Action.SLOW, Role.LEADER, pick(List.of(Server.values())), untilAfter);
+			case 2, 3, 4 -> {
+				// Publishes are in flight at the strike, and still are when others
+				// follow.
+				add(begin, pick(List.of(Action.SILENCE, Action.SLOW)), Role.LEADER, Server.BROKER, untilAfter + 3);
+				Role publisher = anyRole();
+				add(strike - 1, Action.BURST, publisher, null, 1);
+				add(strike + 1.5, Action.BURST, publisher, null, 3);
+			}
+			default -> {
+				// The ordinary traffic.
+			}
+		}
+	}
+
+	/** Returns how long it lasts. */
+	private double addAny(double at, Action action, Role replica, double longest) {
+		Server server = pick(
+				(action == Action.CRASH) ? List.of(Server.DATABASE, Server.INBOX) : List.of(Server.values()));
+		double seconds = switch (action) {
+			case DEPLOY, REDRIVE -> 0;
+			case KILL, RESTART, CRASH -> between(0, 4);
+			default -> between(1, longest);
+		};
+		add(at, action, replica, server, seconds);
+		return (action == Action.KILL || action == Action.DEPLOY) ? seconds + 6 : seconds;
+	}
+
+	private void add(double at, Action action, Role replica, Server server, double seconds) {
+		this.steps.add(new Step(at, action, action.takesReplica ? replica : null, action.takesServer ? server : null,
+				seconds));
+	}
+
+	private Role anyRole() {
+		return pick(List.of(Role.values()));
+	}
+
+	private <T> T pick(List<T> choices) {
+		return choices.get(this.random.nextInt(choices.size()));
+	}
+
+	private boolean chance(double probability) {
+		return this.random.nextDouble() < probability;
+	}
+
+	private double between(double least, double most) {
+		return this.random.nextDouble(least, most);
+	}
+
+}

@@ -1,0 +1,174 @@
+package io.gobridge.mqtt.chaos.replicated;
+
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.gobridge.mqtt.application.replicas.Machine;
+import io.gobridge.mqtt.application.replicas.Operator;
+import io.gobridge.mqtt.chaos.replicated.History.Span;
+import io.gobridge.mqtt.chaos.replicated.Step.Server;
+import org.awaitility.Awaitility;
+
+/** A running {@link MeterApplication}, its links, and what it has told. Thread-safe. */
+final class ReplicaProcess implements AutoCloseable {
+
+	final String name;
+
+	final Map<Server, Link> links;
+
+	private final Machine machine;
+
+	private final Set<String> published = ConcurrentHashMap.newKeySet();
+
+	private final AtomicInteger unstored = new AtomicInteger();
+
+	private final List<History.Report> losses = new CopyOnWriteArrayList<>();
+
+	private final List<Span> hindered = new CopyOnWriteArrayList<>();
+
+	private final AtomicBoolean replaced = new AtomicBoolean();
+
+	private volatile String holder = "";
+
+	private volatile Operator operator;
+
+	private volatile long readyAt = Long.MAX_VALUE;
+
+	private volatile long endedAt = Long.MAX_VALUE;
+
+	private volatile boolean quiet;
+
+	private int freezes;
+
+	ReplicaProcess(String name, Map<Server, Link> links, Machine machine) {
+		this.name = name;
+		this.links = links;
+		this.machine = machine;
+		new Thread(this::listen, name).start();
+	}
+
+	private void listen() {
+		Map<String, Long> counts = new HashMap<>();
+		for (String line = nextLine(); line != null; line = nextLine()) {
+			String[] words = line.split(" ");
+			switch (words[0]) {
+				case "name" -> this.holder = words[1];
+				case "port" -> this.operator = new Operator(Integer.parseInt(words[1]), "operator");
+				case "ready" -> this.readyAt = System.currentTimeMillis();
+				case "published" -> this.published.add(words[1]);
+				case "unstored" -> this.unstored.incrementAndGet();
+				case "quiet" -> this.quiet = true;
+				case "loss" -> {
+					long count = Long.parseLong(words[3]);
+					long earlier = Objects.requireNonNullElse(counts.put(words[1] + words[2], count), 0L);
+					this.losses
+						.add(new History.Report(System.currentTimeMillis(), words[1], words[2], count - earlier));
+				}
+				default -> System.out.println("chaos: " + this.name + " says " + line);
+			}
+		}
+	}
+
+	private String nextLine() {
+		try {
+			return this.machine.process().line();
+		}
+		catch (UncheckedIOException ex) {
+			// It has ended, and its output was closed.
+			return null;
+		}
+	}
+
+	String holder() {
+		return this.holder;
+	}
+
+	Operator operator() {
+		return this.operator;
+	}
+
+	boolean isAlive() {
+		return this.machine.isAlive();
+	}
+
+	/** Whether a load balancer would send it requests. */
+	boolean isServing() {
+		return isAlive() && !wasEnded() && this.operator != null && this.readyAt != Long.MAX_VALUE;
+	}
+
+	/** Whether the tester has killed or stopped it. */
+	boolean wasEnded() {
+		return this.endedAt != Long.MAX_VALUE;
+	}
+
+	boolean isQuiet() {
+		return this.quiet;
+	}
+
+	/** Returns {@code true} to the one caller that is to start its replacement. */
+	boolean claimReplacement() {
+		return this.replaced.compareAndSet(false, true);
+	}
+
+	/** Takes {@code burst}, {@code steady} or {@code quiet}, for its requests. */
+	synchronized void order(String order) {
+		if (!wasEnded()) {
+			this.machine.process().say(order);
+		}
+	}
+
+	synchronized void freeze(boolean begins) {
+		this.freezes += begins ? 1 : -1;
+		signal((this.freezes > 0) ? this.machine::freeze : this.machine::wake);
+	}
+
+	synchronized void terminate() {
+		this.endedAt = Math.min(this.endedAt, System.currentTimeMillis());
+		signal(this.machine::terminate);
+	}
+
+	private void signal(Runnable signal) {
+		try {
+			if (isAlive()) {
+				signal.run();
+			}
+		}
+		catch (AssertionError ex) {
+			// Only a process that has just exited takes no signal.
+			Awaitility.await("the exit of " + this.name).until(() -> !isAlive());
+		}
+	}
+
+	synchronized void kill() {
+		this.endedAt = Math.min(this.endedAt, System.currentTimeMillis());
+		this.machine.close();
+	}
+
+	void wasHindered(Span time) {
+		this.hindered.add(time);
+	}
+
+	History.Replica history() {
+		return new History.Replica(this.name, this.holder, new Span(this.readyAt, this.endedAt),
+				List.copyOf(this.hindered), Set.copyOf(this.published), this.unstored.get(), List.copyOf(this.losses),
+				this.machine.log()
+					.stream()
+					.filter((line) -> line.contains(" WARN ") || line.contains(" ERROR "))
+					.toList());
+	}
+
+	@Override
+	public void close() {
+		kill();
+		this.links.get(Server.BROKER).close();
+	}
+
+}

@@ -1,0 +1,241 @@
+package io.gobridge.mqtt.chaos.replicated;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+import io.gobridge.mqtt.application.replicas.ClassPaths;
+import io.gobridge.mqtt.application.replicas.Operator;
+import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.chaos.Traffic;
+import io.gobridge.mqtt.chaos.replicated.History.Row;
+import io.gobridge.mqtt.chaos.replicated.Step.Role;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
+
+import org.springframework.util.Assert;
+
+/**
+ * Runs one schedule on new servers. The replicas' logs, the times of the faults and the
+ * packets of a failed round stay in {@code target/replicas}.
+ */
+public final class Round {
+
+	private static final Duration RECOVERY = Duration.ofMinutes(1);
+
+	private final String name;
+
+	private final Schedule schedule;
+
+	private String firstClassPath = ClassPaths.BUILD;
+
+	private String laterClassPath = ClassPaths.BUILD;
+
+	private Path logs;
+
+	private Round(String name, Schedule schedule) {
+		this.name = name;
+		this.schedule = schedule;
+	}
+
+	public static Round ofSeed(long seed) {
+		return new Round("seed-" + seed, RandomSchedule.of(seed));
+	}
+
+	/** Takes the line that a round has printed, or a part of its steps. */
+	public static Round ofSchedule(String line) {
+		return new Round("schedule", Schedule.parse(line));
+	}
+
+	/** Sets the class paths of the first replicas, and of those that replace them. */
+	public Round running(String first, String later) {
+		this.firstClassPath = first;
+		this.laterClassPath = later;
+		return this;
+	}
+
+	/** Fails with the schedule, unless all that must hold does. */
+	public void run(Totals totals) {
+		log(this.name + ": " + this.schedule);
+		List<String> violations;
+		try {
+			this.logs = Files
+				.createTempDirectory(Files.createDirectories(Path.of("target", "replicas")), "chaos-" + this.name + "-")
+				.toAbsolutePath();
+			violations = judge(totals);
+		}
+		catch (IOException | RuntimeException ex) {
+			throw new AssertionError(failure("could not be completed"), ex);
+		}
+		if (!violations.isEmpty()) {
+			throw new AssertionError(failure("has failed") + "\n" + String.join("\n", violations));
+		}
+	}
+
+	private String failure(String what) {
+		return "The round %s %s, with logs in %s. Replay it with -Dchaos.schedule='%s'".formatted(this.name, what,
+				this.logs, this.schedule);
+	}
+
+	private List<String> judge(Totals totals) {
+		Setup setup = this.schedule.setup();
+		try (Cluster cluster = new Cluster(this.schedule, this.logs);
+				Traffic traffic = new Traffic(cluster.broker.port(), Setup.RATE, setup::topic, Setup::qos)) {
+			IntStream.range(0, setup.replicas()).forEach((index) -> cluster.start(this.firstClassPath));
+			require(RECOVERY.multipliedBy(2), () -> healthProblems(cluster));
+			traffic.resume();
+			require(RECOVERY, () -> silentDevices(cluster, 0));
+			Injector injector = new Injector(cluster, this.laterClassPath, this::log);
+			injector.run(this.schedule.steps());
+			log("the faults have ended");
+			List<String> unhealthy = awaitRecovery(cluster, traffic, injector.requests);
+			awaitRest(cluster, traffic, unhealthy.isEmpty() ? RECOVERY : RECOVERY.dividedBy(4));
+			History history = new History(setup, Set.copyOf(traffic.promised.keySet()),
+					History.Delivery.of(cluster.packets.passed()), cluster.application.rows(),
+					cluster.inbox.deadLetters(), traffic.received().stream().map(TestClient.Received::payload).toList(),
+					cluster.replicas.stream().map(ReplicaProcess::history).toList(),
+					injector.failovers.stream().sorted(Comparator.comparing(History.Failover::cutAt)).toList(),
+					List.copyOf(cluster.leaseChanges), List.copyOf(injector.requests.sent), unhealthy);
+			Verdict verdict = Checker.check(history);
+			log(this.name + ": " + totals.add(history, injector.injected, verdict));
+			if (!verdict.violations().isEmpty()) {
+				cluster.packets.write(this.logs.resolve("packets.log"));
+				write("rows.log", history.rows());
+				write("leases.log", history.leases());
+				write("received.log", history.received());
+			}
+			return verdict.violations();
+		}
+	}
+
+	private List<String> awaitRecovery(Cluster cluster, Traffic traffic, Requests requests) {
+		int last = Collections.max(traffic.promised.keySet());
+		return await(RECOVERY, () -> {
+			List<String> problems = healthProblems(cluster);
+			ReplicaProcess leader = cluster.find(Role.LEADER);
+			if (leader != null) {
+				cluster.setup.sessionNames().forEach((route) -> requests.resumeIfPaused(leader, route));
+			}
+			return problems.isEmpty() ? silentDevices(cluster, last) : problems;
+		});
+	}
+
+	private static List<String> healthProblems(Cluster cluster) {
+		List<String> problems = new ArrayList<>();
+		for (ReplicaProcess replica : cluster.replicas) {
+			if (replica.wasEnded() && !replica.isAlive()) {
+				continue;
+			}
+			if (!replica.isServing()) {
+				problems.add(replica.name + (replica.wasEnded() ? " has not stopped"
+						: replica.isAlive() ? " is not ready" : " has exited"));
+				continue;
+			}
+			Operator.Answer health = replica.operator().get("health/mqtt");
+			if (!health.json().path("status").asString("").equals("UP")) {
+				problems.add(replica.name + " is not healthy: " + health.text());
+			}
+		}
+		return problems;
+	}
+
+	/** Complains unless each device has a row above a number. */
+	private static List<String> silentDevices(Cluster cluster, int above) {
+		int devices = cluster.application.jdbc()
+			.queryForObject("select count(distinct topic) from reading where number > ?", Integer.class, above);
+		return (devices == Setup.DEVICES) ? List.of() : List.of("only " + devices + " devices have new rows");
+	}
+
+	/**
+	 * Ends the traffic, and lets the replicas finish. The checker finds what they lack.
+	 */
+	private void awaitRest(Cluster cluster, Traffic traffic, Duration patience) {
+		int steadyFrom = Collections.max(traffic.promised.keySet()) - Setup.DEVICES;
+		traffic.pause();
+		cluster.serving().forEach((replica) -> replica.order("quiet"));
+		require(RECOVERY, () -> traffic.open().isEmpty() ? List.of() : List.of(traffic.open()));
+		await(patience, () -> {
+			boolean quiet = cluster.serving().stream().allMatch(ReplicaProcess::isQuiet);
+			Set<Integer> open = new HashSet<>(traffic.promised.keySet());
+			open.removeIf((number) -> number < steadyFrom);
+			open.removeAll(cluster.inbox.deadLetters().values());
+			cluster.application.rows().stream().map(Row::number).forEach(open::remove);
+			boolean drained = cluster.serving().stream().allMatch(Round::hasEmptyInbox);
+			return (quiet && open.isEmpty() && drained && cluster.application.unsentPublishes() == 0) ? List.of()
+					: List.of("work");
+		});
+		// The subscriber gets it behind all that the replicas have published.
+		try (TestClient client = TestClient.connect(cluster.broker.port())) {
+			client.publish("out/end", 1, "end");
+		}
+		require(RECOVERY, () -> traffic.received().stream().anyMatch((message) -> message.payload().equals("end"))
+				? List.of() : List.of("the subscriber is behind"));
+	}
+
+	private static boolean hasEmptyInbox(ReplicaProcess replica) {
+		return replica.operator()
+			.get("mqtt")
+			.json()
+			.findValues("backlog")
+			.stream()
+			.allMatch((count) -> count.asInt(0) == 0);
+	}
+
+	private static void require(Duration patience, Supplier<List<String>> problems) {
+		List<String> remaining = await(patience, problems);
+		Assert.state(remaining.isEmpty(), remaining::toString);
+	}
+
+	/** Returns the problems that remain. */
+	private static List<String> await(Duration patience, Supplier<List<String>> problems) {
+		AtomicReference<List<String>> last = new AtomicReference<>(List.of("a replica does not answer"));
+		try {
+			Awaitility.await()
+				.atMost(patience)
+				.pollDelay(Duration.ZERO)
+				.pollInterval(Duration.ofMillis(500))
+				.dontCatchUncaughtExceptions()
+				.until(() -> {
+					last.set(problems.get());
+					return last.get().isEmpty();
+				});
+		}
+		catch (ConditionTimeoutException ex) {
+			// They remain.
+		}
+		return last.get();
+	}
+
+	private synchronized void log(String line) {
+		if (line.startsWith(this.name)) {
+			System.out.println("chaos: " + line);
+		}
+		if (this.logs != null) {
+			write("faults.log", List.of(Instant.now() + " " + line));
+		}
+	}
+
+	private void write(String file, List<?> lines) {
+		try {
+			Files.write(this.logs.resolve(file), lines.stream().map(Object::toString).toList(),
+					StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+}

@@ -1,0 +1,36 @@
+package io.gobridge.mqtt.chaos.replicated;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import org.springframework.util.Assert;
+
+/** All that a round is made of. As text it is one line: the setup, then the steps. */
+record Schedule(Setup setup, List<Step> steps) {
+
+	Schedule {
+		for (Step step : steps) {
+			boolean failover = step.action().isFailover();
+			Assert.isTrue(!failover || setup.isPostgreSql(), () -> "'" + step + "' needs platform=postgresql");
+			Assert.isTrue(step.server() != Step.Server.BROKER || !(failover || step.action() == Step.Action.CRASH),
+					() -> "'" + step + "' needs the server database or inbox");
+		}
+		steps = steps.stream().sorted(Comparator.comparingDouble(Step::at)).toList();
+	}
+
+	static Schedule parse(String line) {
+		String[] parts = line.split(";");
+		return new Schedule(Setup.parse(parts[0]),
+				Stream.of(parts).skip(1).filter((part) -> !part.isBlank()).map(Step::parse).toList());
+	}
+
+	@Override
+	public String toString() {
+		return Stream.concat(Stream.of(this.setup), this.steps.stream())
+			.map(Object::toString)
+			.collect(Collectors.joining("; "));
+	}
+
+}

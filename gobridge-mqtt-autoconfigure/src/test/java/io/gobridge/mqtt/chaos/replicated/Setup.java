@@ -1,0 +1,95 @@
+package io.gobridge.mqtt.chaos.replicated;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+import org.springframework.util.Assert;
+
+/**
+ * The service of one round, and its devices. Each message is a number, from which its
+ * device follows.
+ *
+ * @param platform {@code postgresql} or {@code mariadb}
+ * @param handler {@code single}, {@code shared} for {@code transactionSize}, or
+ * {@code batch}
+ * @param databases 2 if the inbox has its own
+ */
+record Setup(String platform, int databases, int replicas, int sessions, String handler, boolean deduplicate,
+		int concurrency) {
+
+	static final int DEVICES = 50;
+
+	/** Messages a second. */
+	static final int RATE = 100;
+
+	/** A prime, so that the bad messages visit every device. */
+	private static final int BAD_EVERY = 211;
+
+	private static final List<String> SESSIONS = List.of("default", "second");
+
+	Setup {
+		Assert.isTrue(List.of("postgresql", "mariadb").contains(platform), "platform is postgresql or mariadb");
+		Assert.isTrue(List.of("single", "shared", "batch").contains(handler), "handler is single, shared or batch");
+	}
+
+	static Setup parse(String text) {
+		Map<String, String> values = new HashMap<>();
+		for (String pair : text.strip().split(" +")) {
+			String[] parts = pair.split("=", 2);
+			Assert.isTrue(parts.length == 2, () -> "'" + pair + "' is not of the form name=value");
+			values.put(parts[0], parts[1]);
+		}
+		UnaryOperator<String> value = (name) -> {
+			Assert.isTrue(values.containsKey(name), () -> "The schedule lacks " + name + "=");
+			return values.get(name);
+		};
+		return new Setup(value.apply("platform"), Integer.parseInt(value.apply("databases")),
+				Integer.parseInt(value.apply("replicas")), Integer.parseInt(value.apply("sessions")),
+				value.apply("handler"), Boolean.parseBoolean(value.apply("deduplicate")),
+				Integer.parseInt(value.apply("concurrency")));
+	}
+
+	boolean isPostgreSql() {
+		return this.platform.equals("postgresql");
+	}
+
+	/** Each has one route, whose id is the session's name. */
+	List<String> sessionNames() {
+		return SESSIONS.subList(0, this.sessions);
+	}
+
+	static int device(int number) {
+		return Math.abs(number) % DEVICES;
+	}
+
+	String session(int number) {
+		return SESSIONS.get(device(number) / 2 % this.sessions);
+	}
+
+	String topic(int number) {
+		return "in/" + session(number) + "/" + device(number);
+	}
+
+	static int qos(int number) {
+		return 1 + device(number) % 2;
+	}
+
+	/** Whether the handler refuses it. A redrive corrects it to its negative. */
+	static boolean isBad(int number) {
+		return number > 0 && number % BAD_EVERY == 0;
+	}
+
+	static String clientId(String session) {
+		return "meters-" + session;
+	}
+
+	@Override
+	public String toString() {
+		return "platform=%s databases=%d replicas=%d sessions=%d handler=%s deduplicate=%s concurrency=%d".formatted(
+				this.platform, this.databases, this.replicas, this.sessions, this.handler, this.deduplicate,
+				this.concurrency);
+	}
+
+}

@@ -1,0 +1,123 @@
+package io.gobridge.mqtt.chaos.replicated;
+
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * One fault of a schedule, such as {@code 4.5 cut leader database 12.0}.
+ *
+ * @param at seconds after the start of the round
+ * @param replica whom it strikes, or {@code null} if the action takes no replica
+ * @param server the same for a server
+ * @param seconds how long it lasts; for a failover, how long the standby lags before it
+ */
+record Step(double at, Action action, Role replica, Server server, double seconds) {
+
+	Step {
+		at = Math.round(at * 10) / 10.0;
+		seconds = Math.round(seconds * 10) / 10.0;
+	}
+
+	static Step parse(String text) {
+		try {
+			Iterator<String> words = List.of(text.strip().toUpperCase(Locale.ROOT).replace('-', '_').split(" +"))
+				.iterator();
+			double at = Double.parseDouble(words.next());
+			Action action = Action.valueOf(words.next());
+			return new Step(at, action, action.takesReplica ? Role.valueOf(words.next()) : null,
+					action.takesServer ? Server.valueOf(words.next()) : null, Double.parseDouble(words.next()));
+		}
+		catch (IllegalArgumentException | NoSuchElementException ex) {
+			throw new IllegalArgumentException("'" + text.strip()
+					+ "' is no step. Write its time, action, replica, server and duration, as in '4.5 cut leader database 12'",
+					ex);
+		}
+	}
+
+	@Override
+	public String toString() {
+		return Stream.of(this.at, this.action, this.replica, this.server, this.seconds)
+			.filter(Objects::nonNull)
+			.map((part) -> part.toString().toLowerCase(Locale.ROOT).replace('_', '-'))
+			.collect(Collectors.joining(" "));
+	}
+
+	enum Action {
+
+		/** A new replica starts after the duration. */
+		KILL(true, false),
+
+		FREEZE(true, false),
+
+		/** Starts a new replica, and stops the old one once that is ready. */
+		DEPLOY(true, false),
+
+		/** Resets the replica's connections to the server, and refuses new ones. */
+		CUT(true, true),
+
+		SILENCE(true, true),
+
+		SLOW(true, true),
+
+		RESTART(false, true),
+
+		/** Only for a database. */
+		CRASH(false, true),
+
+		/** Promotes a lagging standby, and resets the old connections. */
+		FAILOVER(false, true),
+
+		/** The same, but the old connections go silent. */
+		SILENT_FAILOVER(false, true),
+
+		/** A silent failover in which the leader dies with the primary. */
+		ZONE(false, true),
+
+		/** Pauses a route through the replica, and resumes it through any. */
+		PAUSE(true, false),
+
+		REDRIVE(true, false),
+
+		/** Has the replica publish durably at full speed. It only builds up work. */
+		BURST(true, false);
+
+		final boolean takesReplica;
+
+		final boolean takesServer;
+
+		Action(boolean takesReplica, boolean takesServer) {
+			this.takesReplica = takesReplica;
+			this.takesServer = takesServer;
+		}
+
+		boolean isFailover() {
+			return this == FAILOVER || this == SILENT_FAILOVER || this == ZONE;
+		}
+
+	}
+
+	/** In the default session, at the time of the step. */
+	enum Role {
+
+		LEADER, STANDBY
+
+	}
+
+	enum Server {
+
+		BROKER,
+
+		/** The application's. */
+		DATABASE,
+
+		/** The database of the inbox, which may be the application's. */
+		INBOX
+
+	}
+
+}

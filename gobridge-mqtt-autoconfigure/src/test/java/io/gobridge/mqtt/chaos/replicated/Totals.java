@@ -1,0 +1,36 @@
+package io.gobridge.mqtt.chaos.replicated;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.gobridge.mqtt.chaos.replicated.Step.Action;
+
+/** The counts of the rounds of a run. */
+public final class Totals {
+
+	private final Map<String, Long> counts = new LinkedHashMap<>();
+
+	/** Adds a round, and returns its own counts. */
+	Map<String, Long> add(History history, List<Step> injected, Verdict verdict) {
+		List<Action> faults = injected.stream().map(Step::action).filter((action) -> action != Action.BURST).toList();
+		Map<String, Long> round = new LinkedHashMap<>();
+		round.put("rounds", 1L);
+		round.put("failed", verdict.violations().isEmpty() ? 0L : 1L);
+		round.put("faults", (long) faults.size());
+		round.put("kills", faults.stream().filter(Action.KILL::equals).count());
+		round.put("failovers", faults.stream().filter(Action::isFailover).count());
+		round.put("onMariaDb", history.setup().isPostgreSql() ? 0L : faults.size());
+		round.put("messages", (long) history.confirmed().size());
+		round.put("publishes", (long) history.rows().size());
+		verdict.excuses().forEach((excuse, count) -> round.put(excuse.name(), (long) count));
+		round.forEach((name, count) -> this.counts.merge(name, count, Long::sum));
+		return round;
+	}
+
+	@Override
+	public String toString() {
+		return this.counts.toString();
+	}
+
+}
