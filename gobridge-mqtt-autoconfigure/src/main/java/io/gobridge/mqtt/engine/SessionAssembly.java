@@ -40,6 +40,7 @@ import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.Election;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.OutboundFlow;
@@ -109,6 +110,9 @@ final class SessionAssembly {
 
 	final SessionHandle handle;
 
+	/** Owns the problems of the parts that work only while the session has its turn. */
+	final Degradations workProblems;
+
 	final OperatorPauses pauses;
 
 	/** Only a replica has one. */
@@ -137,6 +141,7 @@ final class SessionAssembly {
 		this.inboxThread = Threads.pool(1, Duration.ofSeconds(10),
 				(task) -> Threads.daemon("gobridge-mqtt-" + name + "-inbox", null, task));
 		this.handle = new SessionHandle(name, CLOCK, election, leadership);
+		this.workProblems = this.handle.degradations().newOwner();
 		this.recovery = new RecoveryReconnect(this.loop, CLOCK, this.handle::reconnect);
 		Losses losses = (shared != null) ? shared
 				: new Losses(name, election != null, CLOCK, this.loop::scheduleAtLatestOnClose);
@@ -145,8 +150,7 @@ final class SessionAssembly {
 		this.registry.holdWith(name, this.pauses);
 
 		this.messages = new OutboundMessages(name, settings.publish(), identifiers, this.loop, CLOCK, this.callers);
-		this.messages.recoverWith(this.handle.degradations(), this.handle::reconnectPromptly,
-				() -> router().pollReaderPaused());
+		this.messages.recoverWith(this.workProblems, this.handle::reconnectPromptly, () -> router().pollReaderPaused());
 		this.outbox = createOutbox(name);
 		OutboundFlow flow = (this.outbox != null) ? this.outbox : this.messages;
 		this.replies = new RequestReplies((subscription) -> new RequestFlow(this.messages, flow, settings.publish(),
@@ -236,7 +240,7 @@ final class SessionAssembly {
 		RouterPorts ports = new RouterPorts(this.recovery,
 				(topic, identifiers) -> this.reconciler.orphans().orphaned(topic, identifiers),
 				application.receiveObservations(), this.deadLetters, this.store.reserve(), this::deadLettered,
-				this.handle.degradations(), this.callers, this.replies, errorReplies, this.store.retries(),
+				this.workProblems, this.callers, this.replies, errorReplies, this.store.retries(),
 				() -> this.handle.isOurs() && this.pauses.areRestored(), application.failures());
 		return new Router(this.settings.router(), this.settings.lanes(), this.loop, application.clock(), ports, losses);
 	}

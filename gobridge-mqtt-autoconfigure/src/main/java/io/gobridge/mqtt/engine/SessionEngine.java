@@ -25,7 +25,6 @@ import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.session.ConnectRequest;
-import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.Election;
 import io.gobridge.mqtt.session.ProtocolVersion;
@@ -202,6 +201,7 @@ public final class SessionEngine implements AutoCloseable {
 		return this.assembly.session;
 	}
 
+	/** The owner of the problems that end with its stop. */
 	public Degradations degradations() {
 		return this.assembly.handle.degradations();
 	}
@@ -288,6 +288,7 @@ public final class SessionEngine implements AutoCloseable {
 		if (state() != EngineState.STOPPED) {
 			return;
 		}
+		degradations().start();
 		SessionSettings dialled = settings().session();
 		this.assembly.connector.tryCustomizers(
 				() -> ConnectRequest.of(dialled, dialled.addresses().get(0), ProtocolVersion.MQTT_5, false));
@@ -301,6 +302,7 @@ public final class SessionEngine implements AutoCloseable {
 		catch (RuntimeException ex) {
 			releaseDurableWrites();
 			await(stopPublishing());
+			degradations().stop();
 			throw ex;
 		}
 	}
@@ -462,6 +464,7 @@ public final class SessionEngine implements AutoCloseable {
 
 	/** Opens the stores and the inbox. No handler runs yet. */
 	private void open(Grant grant) {
+		this.assembly.workProblems.start();
 		this.assembly.store.open();
 		warnIfDeadLettersAreDropped();
 		if (this.assembly.history != null) {
@@ -507,6 +510,7 @@ public final class SessionEngine implements AutoCloseable {
 		this.assembly.registry.detach(this.name);
 		await(router().closeInbox());
 		this.inboxLoss.stopped();
+		this.assembly.workProblems.stop();
 	}
 
 	/**
@@ -600,13 +604,12 @@ public final class SessionEngine implements AutoCloseable {
 		beginStop();
 		// Last, since handlers publish over it.
 		return stopSession().thenCompose((none) -> stopPublishing())
+			.thenRun(degradations()::stop)
 			.thenRun(() -> move(EngineState.STOPPING, EngineState.STOPPED));
 	}
 
 	private CompletableFuture<Void> stopPublishing() {
-		return (this.publisher != null)
-				? this.publisher.stop().thenRun(() -> degradations().end(Degradation.Reason.PUBLISH_CONNECTION, ""))
-				: CompletableFuture.completedFuture(null);
+		return (this.publisher != null) ? this.publisher.stop() : CompletableFuture.completedFuture(null);
 	}
 
 	/** Stops all but the connection for publishing. */
@@ -636,6 +639,7 @@ public final class SessionEngine implements AutoCloseable {
 										+ "for {} s. The next start may repeat finished work. Check the volume",
 								this.name, INBOX_CLOSE_SECONDS);
 					}
+					this.assembly.workProblems.stop();
 					this.grant = null;
 					stopped.complete(null);
 				});

@@ -25,6 +25,7 @@ import io.gobridge.mqtt.session.ConnectionListener;
 import io.gobridge.mqtt.session.OutboundFlow;
 import io.gobridge.mqtt.session.OutboundPublish;
 import io.gobridge.mqtt.session.ProtocolVersion;
+import io.gobridge.mqtt.session.Reconciler.Outcome;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.lifecycle.SessionHandle;
 import io.gobridge.mqtt.store.StoreException;
@@ -112,7 +113,7 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 		this.clock = clock;
 		this.handle = handle;
 		this.sender = new OutboxSender(session, settings, outbox, messages, unsent, this.callers, this.counts, loop,
-				clock, handle.degradations());
+				clock, handle);
 	}
 
 	/** Sets where lost messages are reported. Called before the start. */

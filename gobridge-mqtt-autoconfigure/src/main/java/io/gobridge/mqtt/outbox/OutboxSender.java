@@ -11,6 +11,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.RunsOn;
@@ -28,6 +29,7 @@ import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.OutboundPublish;
 import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.session.lifecycle.SessionHandle;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,7 +70,10 @@ final class OutboxSender {
 
 	private final String session;
 
+	/** Runs from a connection until a stop, or until another instance has the session. */
 	private final Degradations degradations;
+
+	private final BooleanSupplier ours;
 
 	private final Outbox outbox;
 
@@ -140,7 +145,9 @@ final class OutboxSender {
 
 	OutboxSender(String session, OutboxSettings settings, Outbox outbox, OutboundMessages messages,
 			UnsentMessages unsent, WaitingCallers callers, OutboxCounts counts, SessionLoop loop, SessionClock clock,
-			Degradations degradations) {
+			SessionHandle handle) {
+		Degradations degradations = handle.degradations().newOwner();
+		this.ours = handle::isOurs;
 		this.session = session;
 		this.degradations = degradations;
 		this.outbox = outbox;
@@ -192,6 +199,7 @@ final class OutboxSender {
 
 	void opened() {
 		this.connected = true;
+		this.degradations.start();
 		this.hold.begin();
 	}
 
@@ -229,7 +237,7 @@ final class OutboxSender {
 		this.takenBytes = 0;
 		this.over.clear();
 		this.refused.clear();
-		this.degradations.end(Degradation.Reason.PUBLISH_STALLED, REFUSED);
+		this.degradations.stop();
 		this.reading = false;
 		this.removing = false;
 		this.woken.set(false);
@@ -247,6 +255,9 @@ final class OutboxSender {
 		this.more |= this.outbox.isWorthReading();
 		if (this.connected) {
 			this.hold.renew();
+		}
+		else if (!this.ours.getAsBoolean()) {
+			this.degradations.stop();
 		}
 		goOn();
 	}

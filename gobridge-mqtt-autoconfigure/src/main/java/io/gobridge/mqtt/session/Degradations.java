@@ -1,62 +1,28 @@
 package io.gobridge.mqtt.session;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
-import java.util.function.LongConsumer;
 
-import io.gobridge.mqtt.runtime.LogLimit;
-import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
-import org.springframework.util.StringUtils;
 
 /**
  * Why a session is degraded, as reported by its parts. A session that would be
  * {@code ACTIVE} is {@code DEGRADED} as long as there is anything here. Each problem is
- * reported by one part, which also ends it; reporting either again costs nothing. Safe
- * for any thread, and nothing here waits.
+ * reported by one part, which also ends it; reporting either again costs nothing.
+ * <p>
+ * Each instance stands for an <i>owner</i> of problems, and all of a session's show the
+ * same list. When an owner {@link #stop() stops}, its problems end, with those of the
+ * owners within it, and what their late callbacks report is ignored. Safe for any thread,
+ * and nothing here waits.
  */
 public final class Degradations {
 
-	private static final Logger logger = LoggerFactory.getLogger(MqttSession.class);
+	private final DegradationList list;
 
-	/** For each reason. More would help nobody; the session is degraded either way. */
-	private static final int CAPACITY = 100;
+	private final @Nullable Degradations parent;
 
-	private static final int MAX_CAUSE_TEXT = 1000;
-
-	private static final LongConsumer UNCOUNTED = (rest) -> {
-	};
-
-	private final String session;
-
-	private final SessionClock clock;
-
-	/** Some problems come and go with every message; the events still tell of each. */
-	private final LogLimit limit;
-
-	/** Keeps events in the order in which things happened. */
-	private final ReentrantLock lock = new ReentrantLock();
-
-	private final AtomicBoolean stopping;
-
-	/** What the exceptions behind problems say, by reason and subject. */
-	private final Map<List<Object>, String> causeTexts = new ConcurrentHashMap<>();
-
-	private volatile List<Degradation> current = List.of();
-
-	private volatile boolean degradedAtStop;
-
-	private volatile BiConsumer<Degradation, Boolean> listener = (degradation, over) -> {
-	};
+	private volatile boolean running = true;
 
 	/**
 	 * Creates it without any problem.
@@ -64,23 +30,45 @@ public final class Degradations {
 	 * @param clock the time
 	 */
 	public Degradations(String session, SessionClock clock) {
-		this(session, clock, new AtomicBoolean());
+		this(new DegradationList(session, clock), null);
 	}
 
-	private Degradations(String session, SessionClock clock, AtomicBoolean stopping) {
-		this.session = session;
-		this.stopping = stopping;
-		this.clock = clock;
-		this.limit = new LogLimit(clock, (task, delay) -> {
-		});
+	private Degradations(DegradationList list, @Nullable Degradations parent) {
+		this.list = list;
+		this.parent = parent;
+	}
+
+	/** Creates a running owner within this one. */
+	public Degradations newOwner() {
+		return new Degradations(this.list, this);
+	}
+
+	/** Returns the outermost owner, for a problem that outlasts a stop of the session. */
+	public Degradations ofProcess() {
+		return (this.parent != null) ? this.parent.ofProcess() : this;
+	}
+
+	/** Ends this owner's problems, and ignores its reports until {@link #start()}. */
+	public void stop() {
+		this.running = false;
+		this.list.family.forEach(DegradationList::endOwnerless);
+	}
+
+	/** Accepts the reports of an owner that has stopped, and runs again. */
+	public void start() {
+		this.running = true;
+	}
+
+	boolean isRunning() {
+		return this.running && (this.parent == null || this.parent.isRunning());
 	}
 
 	/**
 	 * Creates another list for the same session, which does not change its state.
-	 * @return an empty list without a listener
+	 * @return an owner within this one, with an empty list and no listener
 	 */
 	public Degradations newList() {
-		return new Degradations(this.session, this.clock, this.stopping);
+		return new Degradations(this.list.newSibling(), this);
 	}
 
 	/**
@@ -89,8 +77,8 @@ public final class Degradations {
 	 * @param stopping {@code true} when a stop begins, {@code false} at the next start
 	 */
 	public void stopping(boolean stopping) {
-		this.degradedAtStop = stopping && !this.current.isEmpty();
-		this.stopping.set(stopping);
+		this.list.degradedAtStop = stopping && !current().isEmpty();
+		this.list.stopping.set(stopping);
 	}
 
 	/**
@@ -98,7 +86,7 @@ public final class Degradations {
 	 * @return {@code false} while it runs
 	 */
 	public boolean wasDegradedAtStop() {
-		return this.degradedAtStop;
+		return this.list.degradedAtStop;
 	}
 
 	/**
@@ -106,7 +94,7 @@ public final class Degradations {
 	 * at once.
 	 */
 	public void listener(BiConsumer<Degradation, Boolean> listener) {
-		this.listener = listener;
+		this.list.listener = listener;
 	}
 
 	/**
@@ -131,34 +119,7 @@ public final class Degradations {
 	 */
 	public void begin(Degradation.Reason reason, String subject, String problem, String remedy,
 			@Nullable String causeText) {
-		String cause = (causeText != null) ? StringUtils.truncate(causeText, MAX_CAUSE_TEXT) : null;
-		Degradation begun = new Degradation(reason, subject, problem, remedy, this.clock.now());
-		this.lock.lock();
-		try {
-			List<Degradation> next = new ArrayList<>(this.current);
-			Degradation known = find(reason, subject);
-			if (known != null) {
-				next.set(next.indexOf(known), new Degradation(reason, subject, problem, remedy, known.since()));
-				this.causeTexts.compute(List.of(reason, subject), (key, earlier) -> cause);
-				this.current = List.copyOf(next);
-				return;
-			}
-			if (next.stream().filter((other) -> other.reason() == reason).count() == CAPACITY) {
-				return;
-			}
-			next.add(begun);
-			this.causeTexts.compute(List.of(reason, subject), (key, earlier) -> cause);
-			this.current = List.copyOf(next);
-			this.listener.accept(begun, false);
-		}
-		finally {
-			this.lock.unlock();
-		}
-		Degradation logged = (cause != null)
-				? new Degradation(reason, subject, problem + ": " + cause, remedy, begun.since()) : begun;
-		this.limit.log(reason,
-				(first) -> logger.warn("Session '{}' is degraded: {}", this.session, LogText.escaped(logged.text())),
-				UNCOUNTED);
+		this.list.begin(this, reason, subject, problem, remedy, causeText);
 	}
 
 	/**
@@ -167,35 +128,10 @@ public final class Degradations {
 	 * @param subject which of several, or an empty text
 	 */
 	public void end(Degradation.Reason reason, String subject) {
-		// Called for each success, when there is seldom anything to end.
-		if (find(reason, subject) == null) {
-			return;
+		// A late callback must not end the same problem of a successor.
+		if (isRunning()) {
+			this.list.end(reason, subject);
 		}
-		Degradation ended;
-		this.lock.lock();
-		try {
-			ended = find(reason, subject);
-			if (ended == null) {
-				return;
-			}
-			List<Degradation> next = new ArrayList<>(this.current);
-			next.remove(ended);
-			this.causeTexts.remove(List.of(reason, subject));
-			this.current = List.copyOf(next);
-			this.listener.accept(ended, true);
-		}
-		finally {
-			this.lock.unlock();
-		}
-		// Not the problem's text: whoever searches for that would take this for a
-		// relapse.
-		String name = subject.isEmpty() ? reason.name() : reason + " (" + LogText.escaped(subject) + ")";
-		if (this.stopping.get()) {
-			logger.debug("Session '{}' stops, and ends its report of {}", this.session, name);
-			return;
-		}
-		this.limit.log("end of " + reason,
-				(first) -> logger.info("Session '{}' is no longer degraded by {}", this.session, name), UNCOUNTED);
 	}
 
 	/**
@@ -204,21 +140,12 @@ public final class Degradations {
 	 * @return the text, or {@code null} if there is none
 	 */
 	public @Nullable String causeText(Degradation degradation) {
-		return this.causeTexts.get(List.of(degradation.reason(), degradation.subject()));
+		return this.list.causeText(degradation);
 	}
 
 	/** Whether this problem has begun, and has not ended. */
 	public boolean has(Degradation.Reason reason, String subject) {
-		return find(reason, subject) != null;
-	}
-
-	private @Nullable Degradation find(Degradation.Reason reason, String subject) {
-		for (Degradation known : this.current) {
-			if (known.reason() == reason && known.subject().equals(subject)) {
-				return known;
-			}
-		}
-		return null;
+		return this.list.find(reason, subject) != null;
 	}
 
 	/**
@@ -226,7 +153,7 @@ public final class Degradations {
 	 * @return all problems, empty if there are none
 	 */
 	public List<Degradation> current() {
-		return this.current;
+		return this.list.current();
 	}
 
 }

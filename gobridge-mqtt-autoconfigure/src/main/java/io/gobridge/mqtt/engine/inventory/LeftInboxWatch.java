@@ -62,7 +62,7 @@ final class LeftInboxWatch {
 		Path inbox = replica.settings().stores().inbox(session);
 		if (!Inbox.hasSegments(inbox)) {
 			this.countedOnDisk.remove(replica);
-			replica.degradations().end(Degradation.Reason.INBOX_STRANDED, inbox.toString());
+			replica.degradations().ofProcess().end(Degradation.Reason.INBOX_STRANDED, inbox.toString());
 			return;
 		}
 		String content = this.countedOnDisk.contains(replica) ? null : describeOnDisk(inbox, replica);
@@ -177,6 +177,7 @@ final class LeftInboxWatch {
 	private static void report(SessionEngine engine, String subject, String problem, String name, String more) {
 		String session = engine.session().name();
 		engine.degradations()
+			.ofProcess()
 			.begin(Degradation.Reason.INBOX_STRANDED, subject, problem,
 					"To move its messages to session '" + session + "', add '" + name + "' to "
 							+ SessionSettings.prefix(session) + "store.import-from and restart. " + more
@@ -204,7 +205,7 @@ final class LeftInboxWatch {
 		}
 
 		void end() {
-			this.heir.degradations().end(Degradation.Reason.INBOX_STRANDED, this.subject);
+			this.heir.degradations().ofProcess().end(Degradation.Reason.INBOX_STRANDED, this.subject);
 		}
 
 	}

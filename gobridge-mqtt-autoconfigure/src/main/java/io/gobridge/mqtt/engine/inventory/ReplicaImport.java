@@ -260,10 +260,11 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 			for (RecordGroup group : this.importer.groups(source.listed(), this.names)) {
 				if (isLetters(group) && !this.closed) {
 					moved = true;
-					this.degradations.begin(Degradation.Reason.IMPORT_PENDING, LETTERS,
-							"the " + LETTERS + " of " + this.names + " are not all imported yet",
-							"Keep the old directory and " + key() + " until this report ends. If the log says that "
-									+ "the import was interrupted, restart the replicas.");
+					this.degradations.ofProcess()
+						.begin(Degradation.Reason.IMPORT_PENDING, LETTERS,
+								"the " + LETTERS + " of " + this.names + " are not all imported yet",
+								"Keep the old directory and " + key() + " until this report ends. If the log says that "
+										+ "the import was interrupted, restart the replicas.");
 					this.importer.move(source.access(), group);
 				}
 			}
@@ -271,7 +272,7 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 		if (moved && !this.closed) {
 			finished();
 		}
-		this.degradations.end(Degradation.Reason.IMPORT_PENDING, LETTERS);
+		this.degradations.ofProcess().end(Degradation.Reason.IMPORT_PENDING, LETTERS);
 	}
 
 	private void finished() {

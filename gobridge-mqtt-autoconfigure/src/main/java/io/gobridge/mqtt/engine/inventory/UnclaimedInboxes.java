@@ -147,6 +147,7 @@ public final class UnclaimedInboxes {
 		String name = StoreSettings.sessionOf(inbox);
 		String prefix = SessionSettings.prefix(nameOf(engine));
 		engine.degradations()
+			.ofProcess()
 			.begin(Degradation.Reason.INBOX_STRANDED, inbox.toString(),
 					"the inbox " + inbox + " " + state + ", but there is no session '" + name + "' to read it",
 					"To move its messages to session '" + nameOf(engine) + "', add '"

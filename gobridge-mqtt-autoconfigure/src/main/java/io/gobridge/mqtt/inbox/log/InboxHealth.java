@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.session.Consequences;
-import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.SessionSettings;
@@ -79,7 +78,7 @@ public final class InboxHealth {
 		this.maxSize = maxSize;
 		this.limit = maxSize;
 		this.directory = directory;
-		this.degradations = degradations;
+		this.degradations = degradations.newOwner();
 	}
 
 	/** Keeps a copy of a file that is about to be replaced by its readable part. */
@@ -283,11 +282,7 @@ public final class InboxHealth {
 
 	/** The next start finds out anew what still applies. */
 	public void closed() {
-		for (Degradation known : this.degradations.current()) {
-			if (Set.of(Reason.INBOX_BLOCKED, Reason.INBOX_DAMAGED, Reason.INBOX_FILLING).contains(known.reason())) {
-				this.degradations.end(known.reason(), known.subject());
-			}
-		}
+		this.degradations.stop();
 	}
 
 	private void report(boolean applies, Reason reason, Supplier<String> problem, String remedy) {

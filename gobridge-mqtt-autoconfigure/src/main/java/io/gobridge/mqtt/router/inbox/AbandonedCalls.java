@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.deadletter.RedriveException;
-import io.gobridge.mqtt.runtime.AbandonableCall.Ending;
 import io.gobridge.mqtt.runtime.AbandonableCall;
+import io.gobridge.mqtt.runtime.AbandonableCall.Ending;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.Degradations;
@@ -43,7 +43,8 @@ public final class AbandonedCalls {
 
 	AbandonedCalls(String session, Degradations degradations) {
 		this.session = session;
-		this.degradations = degradations;
+		// A call may outlive the session's stop.
+		this.degradations = degradations.ofProcess();
 	}
 
 	/**

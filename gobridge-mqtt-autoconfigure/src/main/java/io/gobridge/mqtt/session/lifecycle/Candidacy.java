@@ -259,7 +259,6 @@ final class Candidacy implements Election.Candidate {
 
 	void stop(GracefulStop stop) {
 		this.stopping = true;
-		this.handle.degradations().end(Degradation.Reason.TAKEOVER_FAILED, "");
 		stop.begin();
 	}
 

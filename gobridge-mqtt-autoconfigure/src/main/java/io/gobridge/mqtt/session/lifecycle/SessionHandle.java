@@ -60,7 +60,7 @@ public final class SessionHandle {
 	public SessionHandle(String session, SessionClock clock, @Nullable Election election,
 			@Nullable SessionLease lease) {
 		this.lease = lease;
-		this.degradations = new Degradations(session, clock);
+		this.degradations = new Degradations(session, clock).newOwner();
 		this.election = election;
 		this.tenure = (election != null) ? new Tenure(clock::nanoTime, Duration.ZERO, clock.nanoTime())
 				: Tenure.UNBOUNDED;

@@ -1,0 +1,182 @@
+package io.gobridge.mqtt.session;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
+
+import io.gobridge.mqtt.runtime.LogLimit;
+import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.runtime.SessionClock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.util.StringUtils;
+
+/** Holds and logs the problems of several {@link Degradations owners}. Thread-safe. */
+final class DegradationList {
+
+	private static final Logger logger = LoggerFactory.getLogger(MqttSession.class);
+
+	/** For each reason. More would help nobody; the session is degraded either way. */
+	private static final int CAPACITY = 100;
+
+	private static final int MAX_CAUSE_TEXT = 1000;
+
+	private static final LongConsumer UNCOUNTED = (rest) -> {
+	};
+
+	/** Shared by the lists of a session. */
+	final AtomicBoolean stopping;
+
+	/** All lists of the session, this one included. */
+	final List<DegradationList> family;
+
+	volatile boolean degradedAtStop;
+
+	volatile BiConsumer<Degradation, Boolean> listener = (degradation, over) -> {
+	};
+
+	private final String session;
+
+	private final SessionClock clock;
+
+	/** Some problems come and go with every message; the events still tell of each. */
+	private final LogLimit limit;
+
+	/** Keeps events in the order in which things happened. */
+	private final ReentrantLock lock = new ReentrantLock();
+
+	/** By reason and subject. */
+	private final Map<List<Object>, Source> sources = new ConcurrentHashMap<>();
+
+	private volatile List<Degradation> current = List.of();
+
+	DegradationList(String session, SessionClock clock) {
+		this(session, clock, new AtomicBoolean(), new CopyOnWriteArrayList<>());
+	}
+
+	private DegradationList(String session, SessionClock clock, AtomicBoolean stopping, List<DegradationList> family) {
+		this.session = session;
+		this.stopping = stopping;
+		this.family = family;
+		this.clock = clock;
+		this.limit = new LogLimit(clock, (task, delay) -> {
+		});
+		family.add(this);
+	}
+
+	DegradationList newSibling() {
+		return new DegradationList(this.session, this.clock, this.stopping, this.family);
+	}
+
+	void begin(Degradations owner, Degradation.Reason reason, String subject, String problem, String remedy,
+			@Nullable String causeText) {
+		String cause = (causeText != null) ? StringUtils.truncate(causeText, MAX_CAUSE_TEXT) : null;
+		Degradation begun = new Degradation(reason, subject, problem, remedy, this.clock.now());
+		this.lock.lock();
+		try {
+			List<Degradation> next = new ArrayList<>(this.current);
+			Degradation known = find(reason, subject);
+			// Under the lock, so that either this sees a stop or the stop sees this.
+			if (!owner.isRunning() || (known == null
+					&& next.stream().filter((other) -> other.reason() == reason).count() == CAPACITY)) {
+				return;
+			}
+			this.sources.put(List.of(reason, subject), new Source(owner, cause));
+			if (known != null) {
+				next.set(next.indexOf(known), new Degradation(reason, subject, problem, remedy, known.since()));
+				this.current = List.copyOf(next);
+				return;
+			}
+			next.add(begun);
+			this.current = List.copyOf(next);
+			this.listener.accept(begun, false);
+		}
+		finally {
+			this.lock.unlock();
+		}
+		Degradation logged = (cause != null)
+				? new Degradation(reason, subject, problem + ": " + cause, remedy, begun.since()) : begun;
+		this.limit.log(reason,
+				(first) -> logger.warn("Session '{}' is degraded: {}", this.session, LogText.escaped(logged.text())),
+				UNCOUNTED);
+	}
+
+	/** Ends the problems whose owners have stopped. */
+	void endOwnerless() {
+		this.lock.lock();
+		try {
+			for (Degradation known : this.current) {
+				Source source = this.sources.get(List.of(known.reason(), known.subject()));
+				if (source != null && !source.owner.isRunning()) {
+					end(known.reason(), known.subject());
+				}
+			}
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	void end(Degradation.Reason reason, String subject) {
+		// Called for each success, when there is seldom anything to end.
+		if (find(reason, subject) == null) {
+			return;
+		}
+		Degradation ended;
+		this.lock.lock();
+		try {
+			ended = find(reason, subject);
+			if (ended == null) {
+				return;
+			}
+			List<Degradation> next = new ArrayList<>(this.current);
+			next.remove(ended);
+			this.sources.remove(List.of(reason, subject));
+			this.current = List.copyOf(next);
+			this.listener.accept(ended, true);
+		}
+		finally {
+			this.lock.unlock();
+		}
+		// Not the problem's text: whoever searches for that would take this for a
+		// relapse.
+		String name = subject.isEmpty() ? reason.name() : reason + " (" + LogText.escaped(subject) + ")";
+		if (this.stopping.get()) {
+			logger.debug("Session '{}' stops, and ends its report of {}", this.session, name);
+			return;
+		}
+		this.limit.log("end of " + reason,
+				(first) -> logger.info("Session '{}' is no longer degraded by {}", this.session, name), UNCOUNTED);
+	}
+
+	@Nullable String causeText(Degradation degradation) {
+		Source source = this.sources.get(List.of(degradation.reason(), degradation.subject()));
+		return (source != null) ? source.causeText : null;
+	}
+
+	@Nullable Degradation find(Degradation.Reason reason, String subject) {
+		for (Degradation known : this.current) {
+			if (known.reason() == reason && known.subject().equals(subject)) {
+				return known;
+			}
+		}
+		return null;
+	}
+
+	List<Degradation> current() {
+		return this.current;
+	}
+
+	/** Who has last reported a problem, and what the exception behind it says. */
+	private record Source(Degradations owner, @Nullable String causeText) {
+	}
+
+}
