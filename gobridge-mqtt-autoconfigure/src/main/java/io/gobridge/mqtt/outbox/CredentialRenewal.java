@@ -24,8 +24,8 @@ final class CredentialRenewal {
 
 	private final SessionClock clock;
 
-	/** Positions of the messages that have had their retry. */
-	private final Set<Long> retried = new HashSet<>();
+	/** Keys of the messages that have had their retry. */
+	private final Set<String> retried = new HashSet<>();
 
 	/** Hash codes of topics that the broker has accepted. */
 	private final Set<Integer> allowed = new HashSet<>();
@@ -40,7 +40,7 @@ final class CredentialRenewal {
 
 	void accepted(Outbox.Entry entry) {
 		if (this.enabled) {
-			this.retried.remove(entry.position());
+			this.retried.remove(entry.key());
 			if (this.allowed.size() == MAX_TOPICS) {
 				this.allowed.clear();
 			}
@@ -54,7 +54,7 @@ final class CredentialRenewal {
 	 */
 	boolean shouldRetry(Outbox.Entry entry, boolean renewing) {
 		long now = this.clock.nanoTime();
-		if (this.retried.remove(entry.position())) {
+		if (this.retried.remove(entry.key())) {
 			this.allowed.remove(topicHash(entry));
 			this.suspendedUntil = now + SUSPENSION;
 			return false;
@@ -62,7 +62,7 @@ final class CredentialRenewal {
 		boolean retry = this.enabled
 				&& (renewing || this.suspendedUntil - now <= 0 || this.allowed.contains(topicHash(entry)));
 		if (retry) {
-			this.retried.add(entry.position());
+			this.retried.add(entry.key());
 		}
 		return retry;
 	}

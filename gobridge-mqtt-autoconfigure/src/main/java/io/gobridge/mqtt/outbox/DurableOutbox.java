@@ -2,10 +2,8 @@ package io.gobridge.mqtt.outbox;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.publish.DurablePublishing;
@@ -73,11 +71,6 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 
 	private final SessionHandle handle;
 
-	/** Prefix for the identifiers of this instance's messages. */
-	private final String instance = UUID.randomUUID().toString().replace("-", "");
-
-	private final AtomicLong number = new AtomicLong();
-
 	private volatile Outbox.Size size = Outbox.Size.EMPTY;
 
 	private volatile boolean stopped;
@@ -134,7 +127,7 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 			result.refuse(refusal);
 			return;
 		}
-		String id = this.instance + "-" + Long.toHexString(this.number.incrementAndGet());
+		String id = this.callers.newId();
 		OutboundPublish traced = result.traced(publish);
 		Duration maxWait = (timeout != null) ? timeout : this.settings.timeout();
 		// A held write has its own timeout, after which it is certain that it is not
@@ -274,18 +267,18 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 			return;
 		}
 		this.looking = true;
-		this.outbox.recentSize().whenComplete((size, thrown) -> {
-			if (size != null) {
-				if (this.outbox.isShared() && size.records() > 0 && this.size.records() == 0) {
-					this.sender.wake();
-				}
-				this.size = size;
+		CompletableFuture<?> counted = this.outbox.recentSize().thenAccept((size) -> {
+			if (this.outbox.isShared() && size.records() > 0 && this.size.records() == 0) {
+				this.sender.wake();
 			}
-			this.loop.execute(() -> this.looking = false);
+			this.size = size;
 		});
-		if (this.outbox.isShared()) {
-			this.outbox.outcomes(this.callers.oldest(ASKED)).thenAccept((over) -> over.forEach(this::ended));
-		}
+		// An outcome is told once, so two questions must not overlap.
+		CompletableFuture<?> told = this.outbox.isShared()
+				? this.outbox.outcomes(this.callers.oldest(ASKED)).thenAccept((over) -> over.forEach(this::ended))
+				: counted;
+		CompletableFuture.allOf(counted, told)
+			.whenComplete((none, thrown) -> this.loop.execute(() -> this.looking = false));
 	}
 
 	private void ended(String id, String failure) {

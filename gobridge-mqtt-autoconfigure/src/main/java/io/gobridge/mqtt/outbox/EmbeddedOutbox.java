@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 import io.gobridge.mqtt.store.EmbeddedStore;
 import io.gobridge.mqtt.store.StoreTransaction;
+import jakarta.validation.constraints.Size;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -153,11 +154,11 @@ public final class EmbeddedOutbox implements Outbox {
 	}
 
 	@Override
-	public CompletableFuture<List<Entry>> read(Set<Long> except, int limit) {
+	public CompletableFuture<List<Entry>> read(Set<String> except, int limit) {
 		return this.store.submit((transaction) -> {
 			List<String> keys = new ArrayList<>();
 			transaction.forEachKey(this.table, (key) -> {
-				if (!except.contains(position(key))) {
+				if (!except.contains(key)) {
 					keys.add(key);
 				}
 				return keys.size() < limit;
@@ -167,7 +168,7 @@ public final class EmbeddedOutbox implements Outbox {
 			for (int i = 0; i < keys.size() && total < PAGE_BYTES; i++) {
 				byte[] bytes = transaction.get(this.table, keys.get(i));
 				if (bytes != null) {
-					entries.add(new Entry(position(keys.get(i)), OutboxCodec.decode(bytes, location()), bytes.length));
+					entries.add(new Entry(keys.get(i), OutboxCodec.decode(bytes, location()), bytes.length));
 					total += bytes.length;
 				}
 			}
@@ -176,10 +177,10 @@ public final class EmbeddedOutbox implements Outbox {
 	}
 
 	@Override
-	public CompletableFuture<Void> remove(Collection<Long> positions) {
-		List<Long> removed = List.copyOf(positions);
+	public CompletableFuture<Void> remove(Collection<String> keys) {
+		List<String> removed = List.copyOf(keys);
 		return this.store.update((transaction) -> {
-			removed.forEach((position) -> transaction.remove(this.table, key(position)));
+			removed.forEach((key) -> transaction.remove(this.table, key));
 			this.records = transaction.size(this.table);
 		});
 	}

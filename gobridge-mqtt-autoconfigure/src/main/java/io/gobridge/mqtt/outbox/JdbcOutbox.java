@@ -19,6 +19,7 @@ import io.gobridge.mqtt.store.JdbcLease;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.JdbcText;
 import io.gobridge.mqtt.store.PacketLimit;
+import jakarta.validation.constraints.Size;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -33,16 +34,27 @@ import org.springframework.jdbc.core.simple.JdbcClient;
  * The instance that holds the {@linkplain JdbcLease lease} sends.
  * <p>
  * Committed messages are read and sent in the order of their positions. A position may be
- * committed after a higher one; then it is read and sent later, but never skipped.
+ * committed after a higher one; then it is read and sent later, but never skipped. After
+ * a failover the database gives lost positions to other messages, so a position only
+ * sorts, and the key of a message is its identifier.
+ * <p>
+ * A row that is gone may have been sent, or lost in a failover. So the sender leaves a
+ * receipt in place of another instance's message, which that instance deletes.
  */
 public final class JdbcOutbox implements Outbox {
 
 	static final int WAITING = 0;
 
-	/** Given up, and kept for a while for the instance that published it. */
-	private static final int FAILED = 1;
+	/** A receipt: the message is done, and has an empty failure if it was confirmed. */
+	private static final int DONE = 1;
+
+	/** Ends the name of a lease's holder, unless it is a release that leaves none. */
+	private static final String LEAVES_RECEIPTS = " receipts-1";
 
 	private static final long KEPT_MILLIS = Duration.ofHours(1).toMillis();
+
+	/** Shorter than for a failure, since every message of a busy standby has one. */
+	private static final long CONFIRMATION_KEPT_MILLIS = Duration.ofMinutes(1).toMillis();
 
 	private static final int PART = 200;
 
@@ -52,14 +64,16 @@ public final class JdbcOutbox implements Outbox {
 	private static final String COUNT = "SELECT COUNT(*), MIN(STORED_AT) FROM GOBRIDGE_OUTBOX "
 			+ "WHERE OUTBOX = ? AND STATE = 0";
 
-	private static final String POSITIONS = "SELECT ID, OCTET_LENGTH(CONTENT) FROM GOBRIDGE_OUTBOX "
+	private static final String WAITING_SIZES = "SELECT MESSAGE, OCTET_LENGTH(CONTENT) FROM GOBRIDGE_OUTBOX "
 			+ "WHERE OUTBOX = ? AND STATE = 0 ORDER BY ID LIMIT ?";
 
-	private static final String READ = "SELECT ID, CONTENT FROM GOBRIDGE_OUTBOX WHERE ID IN (:ids) ORDER BY ID";
+	private static final String READ = "SELECT MESSAGE, CONTENT FROM GOBRIDGE_OUTBOX "
+			+ "WHERE MESSAGE IN (:ids) AND STATE = 0 ORDER BY ID";
 
-	private static final String DELETE = "DELETE FROM GOBRIDGE_OUTBOX WHERE ID = ?";
+	private static final String DELETE = "DELETE FROM GOBRIDGE_OUTBOX WHERE MESSAGE = ?";
 
-	private static final String FAIL = "UPDATE GOBRIDGE_OUTBOX SET STATE = 1, FAILURE = ?, STORED_AT = ? WHERE ID = ?";
+	private static final String RECEIPT = "UPDATE GOBRIDGE_OUTBOX SET STATE = 1, FAILURE = ?, STORED_AT = ?, CONTENT = ? "
+			+ "WHERE MESSAGE = ?";
 
 	private static final String FIND = "SELECT MESSAGE, STATE, FAILURE FROM GOBRIDGE_OUTBOX WHERE MESSAGE IN (:messages)";
 
@@ -93,11 +107,14 @@ public final class JdbcOutbox implements Outbox {
 
 	private volatile Size counted = Size.EMPTY;
 
-	/** When the oldest of the kept failures happened. */
-	private volatile @Nullable Instant oldestFailure;
+	/** The time of the oldest receipt. */
+	private volatile @Nullable Instant oldestReceipt;
 
 	/** Whether the last read has found something, or the last count has failed. */
 	private volatile boolean busy = true;
+
+	/** Whether the last question for outcomes found a sender that leaves no receipts. */
+	private volatile boolean withoutReceipts;
 
 	/**
 	 * Creates an outbox.
@@ -122,7 +139,7 @@ public final class JdbcOutbox implements Outbox {
 		this.maxRecords = maxRecords;
 		this.keys = keys;
 		this.clock = clock;
-		this.lease = new JdbcLease(name, clock::nanoTime);
+		this.lease = new JdbcLease(name, clock::nanoTime, LEAVES_RECEIPTS);
 	}
 
 	/** Has each tenure begin by recording its broker. Called before the first use. */
@@ -202,8 +219,8 @@ public final class JdbcOutbox implements Outbox {
 
 	@Override
 	public CompletableFuture<Boolean> renew() {
-		Instant failure = this.oldestFailure;
-		if (failure != null && failure.plusMillis(KEPT_MILLIS).isBefore(this.clock.now())) {
+		Instant receipt = this.oldestReceipt;
+		if (receipt != null && receipt.plusMillis(KEPT_MILLIS).isBefore(this.clock.now())) {
 			return hold();
 		}
 		long before = this.releases.get();
@@ -220,13 +237,13 @@ public final class JdbcOutbox implements Outbox {
 	}
 
 	@Override
-	public CompletableFuture<List<Entry>> read(Set<Long> except, int limit) {
+	public CompletableFuture<List<Entry>> read(Set<String> except, int limit) {
 		return this.store.submit((template) -> {
-			List<Long> wanted = JdbcClient.create(template)
-				.sql(POSITIONS)
+			List<String> wanted = JdbcClient.create(template)
+				.sql(WAITING_SIZES)
 				.param(this.name)
 				.param(except.size() + limit)
-				.query((ResultSetExtractor<List<Long>>) (rows) -> page(rows, except, limit));
+				.query((ResultSetExtractor<List<String>>) (rows) -> page(rows, except, limit));
 			this.busy = !wanted.isEmpty();
 			List<Entry> entries = new ArrayList<>(wanted.size());
 			for (int from = 0; from < wanted.size(); from += PART) {
@@ -243,51 +260,77 @@ public final class JdbcOutbox implements Outbox {
 	/**
 	 * Chooses the rows before their content is queried: drivers load a whole result.
 	 */
-	private static List<Long> page(ResultSet rows, Set<Long> except, int limit) throws SQLException {
-		List<Long> positions = new ArrayList<>();
+	private static List<String> page(ResultSet rows, Set<String> except, int limit) throws SQLException {
+		List<String> keys = new ArrayList<>();
 		long bytes = 0;
-		while (positions.size() < limit && bytes < PAGE_BYTES && rows.next()) {
-			long position = rows.getLong(1);
-			if (!except.contains(position)) {
-				positions.add(position);
+		while (keys.size() < limit && bytes < PAGE_BYTES && rows.next()) {
+			String key = rows.getString(1);
+			if (!except.contains(key)) {
+				keys.add(key);
 				bytes += rows.getLong(2);
 			}
 		}
-		return positions;
+		return keys;
 	}
 
 	private Entry entry(ResultSet row) throws SQLException {
 		byte[] content = row.getBytes(2);
-		return new Entry(row.getLong(1), OutboxCodec.decode(content, "in the database"), content.length);
+		return new Entry(row.getString(1), OutboxCodec.decode(content, "in the database"), content.length);
 	}
 
 	@Override
-	public CompletableFuture<Void> remove(Collection<Long> positions) {
-		List<Object[]> removed = positions.stream().map((position) -> new Object[] { position }).toList();
-		return this.store.update((template) -> template.batchUpdate(DELETE, removed))
-			.thenRun(() -> this.records.addAndGet(-removed.size()));
+	public CompletableFuture<Void> remove(Collection<String> keys) {
+		return takeOut(DELETE, keys.stream().map((key) -> new Object[] { key }).toList());
+	}
+
+	@Override
+	public CompletableFuture<Void> confirm(Collection<String> keys) {
+		return leaveReceipts(keys, "", CONFIRMATION_KEPT_MILLIS);
 	}
 
 	@Override
 	public CompletableFuture<Void> fail(Entry entry, MqttPublishException failure) {
-		return this.store
-			.update((template) -> template.update(FAIL, text("FAILURE", StoredFailure.encode(failure)),
-					this.clock.now().toEpochMilli(), entry.position()))
-			.thenRun(this.records::decrementAndGet);
+		return leaveReceipts(List.of(entry.key()), StoredFailure.encode(failure), KEPT_MILLIS);
+	}
+
+	private CompletableFuture<Void> leaveReceipts(Collection<String> keys, String failure, long keptMillis) {
+		// Every release deletes a receipt an hour after its time.
+		long time = this.clock.now().toEpochMilli() + keptMillis - KEPT_MILLIS;
+		return takeOut(RECEIPT,
+				keys.stream().map((key) -> new Object[] { text("FAILURE", failure), time, new byte[0], key }).toList());
+	}
+
+	private CompletableFuture<Void> takeOut(String statement, List<Object[]> rows) {
+		return this.store.update((template) -> template.batchUpdate(statement, rows))
+			.thenRun(() -> this.records.addAndGet(-rows.size()));
 	}
 
 	@Override
 	public CompletableFuture<Map<String, String>> outcomes(Collection<String> ids) {
 		List<String> asked = List.copyOf(ids);
 		if (asked.isEmpty()) {
+			this.withoutReceipts = false;
 			return CompletableFuture.completedFuture(Map.of());
 		}
 		return this.store.submit((template) -> outcomes(template, asked));
 	}
 
-	private static Map<String, String> outcomes(JdbcTemplate template, List<String> asked) {
+	/**
+	 * During an update, a row that is gone counts as sent, as it does for the release.
+	 */
+	private boolean mayLackReceipts(JdbcTemplate template) {
+		boolean before = this.withoutReceipts;
+		String holder = this.lease.holder(template);
+		if (holder != null) {
+			this.withoutReceipts = !holder.endsWith(LEAVES_RECEIPTS);
+		}
+		return before || this.withoutReceipts;
+	}
+
+	private Map<String, String> outcomes(JdbcTemplate template, List<String> asked) {
+		String gone = mayLackReceipts(template) ? "" : StoredFailure.VANISHED;
 		Map<String, String> outcomes = new HashMap<>();
-		asked.forEach((id) -> outcomes.put(id, ""));
+		asked.forEach((id) -> outcomes.put(id, gone));
 		List<Object[]> told = new ArrayList<>();
 		for (int from = 0; from < asked.size(); from += PART) {
 			JdbcClient.create(template)
@@ -297,7 +340,7 @@ public final class JdbcOutbox implements Outbox {
 					if (row.getInt(2) == WAITING) {
 						outcomes.remove(row.getString(1));
 					}
-					else if (row.getInt(2) == FAILED) {
+					else if (row.getInt(2) == DONE) {
 						outcomes.put(row.getString(1), JdbcText.read(row, "FAILURE"));
 						told.add(new Object[] { row.getString(1) });
 					}
@@ -333,10 +376,10 @@ public final class JdbcOutbox implements Outbox {
 		}).thenApply((told) -> this.counted);
 	}
 
-	void counted(Size waiting, Size failed) {
+	void counted(Size waiting, Size receipts) {
 		this.records.set(waiting.records());
 		this.counted = waiting;
-		this.oldestFailure = failed.oldest();
+		this.oldestReceipt = receipts.oldest();
 	}
 
 	@Override

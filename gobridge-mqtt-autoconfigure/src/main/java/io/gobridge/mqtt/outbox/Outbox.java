@@ -92,18 +92,28 @@ public interface Outbox {
 	/**
 	 * Reads messages in sending order, up to {@link #PAGE_BYTES}. Only for the holder,
 	 * one read at a time.
-	 * @param except positions of messages to leave out
+	 * @param except keys of messages to leave out
 	 * @param limit how many at most
 	 * @return the messages
 	 */
-	CompletableFuture<List<Entry>> read(Set<Long> except, int limit);
+	CompletableFuture<List<Entry>> read(Set<String> except, int limit);
 
 	/**
 	 * Removes messages. Missing ones are ignored.
-	 * @param positions their positions
+	 * @param keys their keys
 	 * @return completes when they are gone
 	 */
-	CompletableFuture<Void> remove(Collection<Long> positions);
+	CompletableFuture<Void> remove(Collection<String> keys);
+
+	/**
+	 * Removes messages that the broker has confirmed, so that the instances that
+	 * published them learn of that.
+	 * @param keys their keys
+	 * @return completes when they are gone
+	 */
+	default CompletableFuture<Void> confirm(Collection<String> keys) {
+		return remove(keys);
+	}
 
 	/**
 	 * Removes a message that failed, so that the instance that published it learns about
@@ -113,14 +123,14 @@ public interface Outbox {
 	 * @return completes when it is gone
 	 */
 	default CompletableFuture<Void> fail(Entry entry, MqttPublishException failure) {
-		return remove(List.of(entry.position()));
+		return remove(List.of(entry.key()));
 	}
 
 	/**
 	 * Asks what other instances have done with messages of this one.
 	 * @param ids the identifiers of stored messages
-	 * @return those that are done, with the reason if they failed, or else an empty
-	 * string
+	 * @return those that are done: with an empty string if the broker has confirmed them,
+	 * and otherwise with a {@link StoredFailure}
 	 */
 	default CompletableFuture<Map<String, String>> outcomes(Collection<String> ids) {
 		return CompletableFuture.completedFuture(Map.of());
@@ -149,13 +159,13 @@ public interface Outbox {
 	}
 
 	/**
-	 * A message and its position.
+	 * A message and its key.
 	 *
-	 * @param position identifies it in this store
+	 * @param key names it in this store, and never another message
 	 * @param record the message
 	 * @param bytes its stored size
 	 */
-	record Entry(long position, OutboxRecord record, int bytes) {
+	record Entry(String key, OutboxRecord record, int bytes) {
 	}
 
 	/**

@@ -9,9 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.RunsOn;
@@ -102,13 +104,16 @@ final class OutboxSender {
 	private final AtomicBoolean woken = new AtomicBoolean();
 
 	/** Messages handed over to the session and not yet back. */
-	private final Map<Long, Sending> taken = new LinkedHashMap<>();
+	private final Map<String, Sending> taken = new LinkedHashMap<>();
 
-	/** Messages that are done, until they are removed from the outbox. */
-	private final Set<Long> over = new HashSet<>();
+	/**
+	 * Messages that are done, until they are removed from the outbox: whether another
+	 * instance may wait for their confirmation.
+	 */
+	private final Map<String, Boolean> over = new HashMap<>();
 
 	/** For messages that came back: on how many connections they were sent. */
-	private final Map<Long, Integer> connections = new HashMap<>();
+	private final Map<String, Integer> connections = new HashMap<>();
 
 	private final Backoff backoff = new Backoff(OutboxHold.PAUSE, LONGEST_PAUSE);
 
@@ -230,7 +235,7 @@ final class OutboxSender {
 		// The loop takes no more tasks, so this is the last chance to remove messages,
 		// and nobody waits for the result. A message that stays anyway is sent again.
 		if (!this.over.isEmpty()) {
-			this.outbox.remove(this.over);
+			removeFromOutbox(this.over);
 		}
 		this.outbox.release();
 		this.taken.clear();
@@ -287,8 +292,8 @@ final class OutboxSender {
 				|| current == null) {
 			return;
 		}
-		Set<Long> except = new HashSet<>(this.taken.keySet());
-		except.addAll(this.over);
+		Set<String> except = new HashSet<>(this.taken.keySet());
+		except.addAll(this.over.keySet());
 		this.refused.addTo(except);
 		int limit = Math.min(room, this.pageSize);
 		this.more = false;
@@ -321,8 +326,8 @@ final class OutboxSender {
 		for (Outbox.Entry entry : entries) {
 			OutboundPublish publish = entry.record().publishAfter(this.ages.since(entry.record().storedAt()));
 			Sending sending = new Sending(entry, (publish != null) ? publish : entry.record().publish(), current,
-					this.connections.getOrDefault(entry.position(), 0));
-			this.taken.put(entry.position(), sending);
+					this.connections.getOrDefault(entry.key(), 0));
+			this.taken.put(entry.key(), sending);
 			this.takenBytes += entry.bytes();
 			if (publish != null) {
 				sendings.add(sending);
@@ -360,8 +365,8 @@ final class OutboxSender {
 	 * The broker will take a message later: everything behind it waits, or it would
 	 * overtake the message. Only those already in flight can.
 	 */
-	void again(long position, MqttPublishException failure) {
-		Sending sending = release(position);
+	void again(String key, MqttPublishException failure) {
+		Sending sending = release(key);
 		if (sending == null || sending.tenure == this.refusedIn) {
 			return;
 		}
@@ -380,8 +385,8 @@ final class OutboxSender {
 	/**
 	 * Sends nothing more until there is a connection with fresh credentials.
 	 */
-	void againOnNewConnection(long position) {
-		release(position);
+	void againOnNewConnection(String key) {
+		release(key);
 		this.hold.end();
 		if (this.connected) {
 			this.connected = false;
@@ -395,13 +400,13 @@ final class OutboxSender {
 	/**
 	 * A message is no longer in flight.
 	 */
-	void forget(long position) {
-		release(position);
-		this.connections.remove(position);
+	void forget(String key) {
+		release(key);
+		this.connections.remove(key);
 	}
 
-	private @Nullable Sending release(long position) {
-		Sending sending = this.taken.remove(position);
+	private @Nullable Sending release(String key) {
+		Sending sending = this.taken.remove(key);
 		if (sending != null) {
 			this.takenBytes -= sending.entry.bytes();
 		}
@@ -411,8 +416,8 @@ final class OutboxSender {
 	/**
 	 * Removes a message from the outbox, together with the next ones.
 	 */
-	void remove(long position) {
-		this.over.add(position);
+	void remove(String key) {
+		this.over.put(key, false);
 	}
 
 	private void remove() {
@@ -420,19 +425,27 @@ final class OutboxSender {
 			return;
 		}
 		this.removing = true;
-		List<Long> batch = List.copyOf(this.over);
-		this.outbox.remove(batch).whenComplete((none, thrown) -> this.loop.execute(() -> {
+		Map<String, Boolean> batch = Map.copyOf(this.over);
+		removeFromOutbox(batch).whenComplete((none, thrown) -> this.loop.execute(() -> {
 			this.removing = false;
 			if (thrown != null) {
 				this.hold.failed(thrown);
 				return;
 			}
-			batch.forEach(this.over::remove);
+			batch.keySet().forEach(this.over::remove);
 			if (this.life != Life.STOPPED) {
 				remove();
 				feed();
 			}
 		}));
+	}
+
+	private CompletableFuture<Void> removeFromOutbox(Map<String, Boolean> batch) {
+		List<String> awaited = batch.keySet().stream().filter(batch::get).toList();
+		List<String> others = batch.keySet().stream().filter(Predicate.not(batch::get)).toList();
+		return CompletableFuture.allOf(
+				awaited.isEmpty() ? CompletableFuture.completedFuture(null) : this.outbox.confirm(awaited),
+				others.isEmpty() ? CompletableFuture.completedFuture(null) : this.outbox.remove(others));
 	}
 
 	private enum Life {
@@ -482,9 +495,10 @@ final class OutboxSender {
 			sender.counts.confirmed(result);
 			sender.callers.end(this.entry.record().id(), (caller) -> caller.result.succeed(result));
 			ended(() -> {
-				forget(this.entry.position());
+				forget(this.entry.key());
 				sender.refused.accepted(this.entry);
-				sender.over.add(this.entry.position());
+				sender.over.put(this.entry.key(),
+						sender.outbox.isShared() && !sender.callers.isOwn(this.entry.record().id()));
 				sender.backoff.reset();
 			});
 		}
@@ -505,9 +519,9 @@ final class OutboxSender {
 		@Override
 		public void withdrawn(int connections) {
 			ended(() -> {
-				release(this.entry.position());
+				release(this.entry.key());
 				if (connections > 0) {
-					OutboxSender.this.connections.put(this.entry.position(), connections);
+					OutboxSender.this.connections.put(this.entry.key(), connections);
 				}
 			});
 		}

@@ -65,16 +65,16 @@ public final class OutboxWatch {
 	private static boolean count(JdbcTemplate template, List<JdbcOutbox> all) {
 		Outbox.Size[] waiting = new Outbox.Size[all.size()];
 		Arrays.fill(waiting, Outbox.Size.EMPTY);
-		Outbox.Size[] failed = waiting.clone();
+		Outbox.Size[] receipts = waiting.clone();
 		String query = IntStream.range(0, all.size())
 			.mapToObj((index) -> COUNT.replace("%d", Integer.toString(index)))
 			.collect(Collectors.joining(" UNION ALL "));
 		template.query(query, (row) -> {
-			Outbox.Size[] sizes = (row.getInt(2) == JdbcOutbox.WAITING) ? waiting : failed;
+			Outbox.Size[] sizes = (row.getInt(2) == JdbcOutbox.WAITING) ? waiting : receipts;
 			sizes[row.getInt(1)] = new Outbox.Size(row.getLong(3), Instant.ofEpochMilli(row.getLong(4)));
 		}, all.stream().map(JdbcOutbox::name).toArray());
 		for (int index = 0; index < all.size(); index++) {
-			all.get(index).counted(waiting[index], failed[index]);
+			all.get(index).counted(waiting[index], receipts[index]);
 		}
 		return true;
 	}

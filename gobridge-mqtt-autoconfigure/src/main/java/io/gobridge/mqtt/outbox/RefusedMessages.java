@@ -48,16 +48,16 @@ final class RefusedMessages {
 
 	private final CredentialRenewal renewal;
 
-	private final Map<Long, Integer> refusals = new HashMap<>();
+	private final Map<String, Integer> refusals = new HashMap<>();
 
 	/** Messages that stay in the outbox because they could not become dead letters. */
-	private final Set<Long> held = new HashSet<>();
+	private final Set<String> held = new HashSet<>();
 
 	/**
 	 * Messages that were given up, until that is recorded for the instance that published
 	 * them.
 	 */
-	private final Set<Long> told = new HashSet<>();
+	private final Set<String> told = new HashSet<>();
 
 	RefusedMessages(Outbox outbox, UnsentMessages unsent, WaitingCallers callers, OutboxCounts counts, SessionLoop loop,
 			Degradations degradations, OutboxHold hold, OutboxSender sender, CredentialRenewal renewal) {
@@ -73,11 +73,11 @@ final class RefusedMessages {
 	}
 
 	/**
-	 * Adds the positions that must not be read again.
+	 * Adds the keys that must not be read again.
 	 */
-	void addTo(Set<Long> positions) {
-		positions.addAll(this.held);
-		positions.addAll(this.told);
+	void addTo(Set<String> keys) {
+		keys.addAll(this.held);
+		keys.addAll(this.told);
 	}
 
 	/**
@@ -97,7 +97,7 @@ final class RefusedMessages {
 	 * The broker has it.
 	 */
 	void accepted(Outbox.Entry entry) {
-		this.refusals.remove(entry.position());
+		this.refusals.remove(entry.key());
 		this.renewal.accepted(entry);
 	}
 
@@ -108,16 +108,16 @@ final class RefusedMessages {
 	 * @param failure why it was not accepted
 	 */
 	void refused(Outbox.Entry entry, int connections, MqttPublishException failure) {
-		int times = this.refusals.merge(entry.position(), 1, Integer::sum);
+		int times = this.refusals.merge(entry.key(), 1, Integer::sum);
 		if (failure.getKind() == MqttPublishException.Kind.EXPIRED) {
 			over(entry, Outcome.EXPIRED, failure);
 		}
 		else if (isRetried(failure, times)) {
-			this.sender.again(entry.position(), failure);
+			this.sender.again(entry.key(), failure);
 		}
 		else if (failure.getReasonCode() == ReasonCodes.NOT_AUTHORIZED
 				&& this.renewal.shouldRetry(entry, !this.sender.isConnected())) {
-			this.sender.againOnNewConnection(entry.position());
+			this.sender.againOnNewConnection(entry.key());
 		}
 		else if (this.unsent.keeps()) {
 			keep(entry, Math.max(times, connections), failure);
@@ -154,28 +154,28 @@ final class RefusedMessages {
 
 	private void over(Outbox.Entry entry, Outcome outcome, MqttPublishException failure) {
 		this.counts.givenUp(outcome, failure);
-		long position = entry.position();
+		String key = entry.key();
 		boolean ours = this.callers.end(entry.record().id(), (caller) -> caller.result.fail(failure));
-		this.refusals.remove(position);
-		this.sender.forget(position);
+		this.refusals.remove(key);
+		this.sender.forget(key);
 		if (ours || !this.outbox.isShared()) {
-			this.sender.remove(position);
+			this.sender.remove(key);
 			return;
 		}
-		this.told.add(position);
+		this.told.add(key);
 		this.outbox.fail(entry, failure).whenComplete((none, thrown) -> this.loop.execute(() -> {
-			this.told.remove(position);
+			this.told.remove(key);
 			if (thrown != null) {
-				this.sender.remove(position);
+				this.sender.remove(key);
 			}
 		}));
 	}
 
 	private void holdBack(Outbox.Entry entry, MqttPublishException failure, String why, String then) {
 		this.counts.add(Outcome.HELD);
-		this.held.add(entry.position());
-		this.refusals.remove(entry.position());
-		this.sender.forget(entry.position());
+		this.held.add(entry.key());
+		this.refusals.remove(entry.key());
+		this.sender.forget(entry.key());
 		this.callers.end(entry.record().id(), (caller) -> caller.result.fail(failure));
 		this.degradations.begin(Degradation.Reason.OUTBOX, "held",
 				"the broker does not take a durable message, and " + why + ": " + withoutReasonString(failure), then,

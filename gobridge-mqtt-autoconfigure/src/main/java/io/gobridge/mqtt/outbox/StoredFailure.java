@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoredFailure {
 
+	/** For a message whose row is gone without a receipt. It is never stored. */
+	static final String VANISHED = "vanished";
+
 	private static final int MAX_REASON = 1000;
 
 	private StoredFailure() {
@@ -23,6 +26,12 @@ final class StoredFailure {
 	}
 
 	static MqttPublishException decode(String topic, String stored) {
+		if (VANISHED.equals(stored)) {
+			return MqttPublishException.of(Kind.UNCERTAIN, topic,
+					"has left the outbox without a confirmation. The "
+							+ "database may have lost its commit, as in a failover: publish it again if it must arrive",
+					true, null);
+		}
 		String[] parts = stored.split(" ", 3);
 		int code = Integer.parseInt(parts[1]);
 		@Nullable String reason = parts[2].isEmpty() ? null : parts[2];

@@ -6,7 +6,9 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
@@ -40,6 +42,11 @@ final class WaitingCallers {
 	/** A caller with its identifier and futures, without topic and context. */
 	private static final int CALLER_BYTES = 600;
 
+	/** Begins the identifiers of this instance's messages. */
+	private final String instance = UUID.randomUUID().toString().replace("-", "") + "-";
+
+	private final AtomicLong number = new AtomicLong();
+
 	private final Mutex lock = new Mutex();
 
 	/** In publishing order. */
@@ -68,6 +75,16 @@ final class WaitingCallers {
 		this.sweep = new TimeoutSweep(loop, clock, this::expire);
 		this.clock = clock;
 		this.executor = executor;
+	}
+
+	/** Returns an identifier that no other message of any instance has. */
+	String newId() {
+		return this.instance + Long.toHexString(this.number.incrementAndGet());
+	}
+
+	/** Whether this instance has published the message. */
+	boolean isOwn(String id) {
+		return id.startsWith(this.instance);
 	}
 
 	/** Unless it is timed at once, {@link #enableTimeout} must follow. */

@@ -167,8 +167,9 @@ public final class MqttPublishException extends RuntimeException {
 		BUFFER_FULL,
 
 		/**
-		 * Several connections in a row ended before the broker answered, so the message
-		 * was given up. Whether the broker has it is unknown.
+		 * Whether the broker has the message is unknown, and it is not sent again. Either
+		 * several connections in a row ended before the broker answered, or the database
+		 * of the outbox has lost it.
 		 */
 		UNCERTAIN,
 

@@ -36,7 +36,7 @@ public final class JdbcLease {
 
 	private final LongSupplier nanoTime;
 
-	private final String holder = UUID.randomUUID().toString();
+	private final String holder;
 
 	private volatile Seen seen = new Seen(null, 0);
 
@@ -46,6 +46,12 @@ public final class JdbcLease {
 	 * @param nanoTime the time for intervals
 	 */
 	public JdbcLease(String name, LongSupplier nanoTime) {
+		this(name, nanoTime, "");
+	}
+
+	/** The same with a suffix of up to 28 characters to this holder's random name. */
+	public JdbcLease(String name, LongSupplier nanoTime, String suffix) {
+		this.holder = UUID.randomUUID() + suffix;
 		this.name = JdbcText.of("GOBRIDGE_OUTBOX_LEASE", "OUTBOX", name);
 		this.nanoTime = nanoTime;
 	}
@@ -57,7 +63,7 @@ public final class JdbcLease {
 	 */
 	public boolean hold(JdbcTemplate template) {
 		long now = this.nanoTime.getAsLong();
-		List<Row> rows = template.query(FIND, (row, number) -> new Row(row.getString(1), row.getLong(2)), this.name);
+		List<Row> rows = find(template);
 		if (rows.isEmpty()) {
 			return template.update(BEGIN, this.name, this.holder) == 1;
 		}
@@ -66,6 +72,16 @@ public final class JdbcLease {
 			return false;
 		}
 		return template.update(RENEW, this.holder, this.name, row.renewal()) == 1;
+	}
+
+	private List<Row> find(JdbcTemplate template) {
+		return template.query(FIND, (row, number) -> new Row(row.getString(1), row.getLong(2)), this.name);
+	}
+
+	/** Reads the name of the instance that holds it, or {@code null} if it is free. */
+	public @Nullable String holder(JdbcTemplate template) {
+		List<Row> rows = find(template);
+		return rows.isEmpty() ? null : rows.get(0).holder();
 	}
 
 	/**

@@ -18,8 +18,10 @@ import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.store.TestDatabase;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.core.io.ClassPathResource;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -134,7 +136,7 @@ abstract class JdbcOutboxContractTests extends OutboxContractTests {
 			separate.executeWithoutResult((inner) -> storing("second", "late position"));
 			assertThat(read()).containsExactly("late position");
 		});
-		Set<Long> taken = Set.of(outbox().read(Set.of(), ROOM).join().get(1).position());
+		Set<String> taken = Set.of(outbox().read(Set.of(), ROOM).join().get(1).key());
 		assertThat(topics(outbox().read(taken, ROOM).join())).containsExactly("early position");
 	}
 
@@ -157,13 +159,64 @@ abstract class JdbcOutboxContractTests extends OutboxContractTests {
 	}
 
 	@Test
+	void aMessageThatGetsTheNumberOfALostRowIsNotTakenForIt() {
+		store("lost");
+		Outbox.Entry lost = outbox().read(Set.of(), ROOM).join().get(0);
+		JdbcTemplate sql = new JdbcTemplate(dataSource());
+		long number = sql.queryForObject("SELECT ID FROM GOBRIDGE_OUTBOX", Long.class);
+		sql.update("DELETE FROM GOBRIDGE_OUTBOX");
+		store("later");
+		sql.update("UPDATE GOBRIDGE_OUTBOX SET ID = ?", number);
+		assertThat(topics(outbox().read(Set.of(lost.key()), ROOM).join())).containsExactly("later");
+		outbox().remove(List.of(lost.key())).join();
+		outbox().confirm(List.of(lost.key())).join();
+		outbox().fail(lost, MqttPublishException.refused("lost", 0x87, null)).join();
+		assertThat(read()).containsExactly("later");
+	}
+
+	@Test
+	void aRowThatIsGoneCountsAsSentOnlyWhileAnEarlierReleaseSends() {
+		JdbcTemplate sql = new JdbcTemplate(dataSource());
+		List<String> gone = List.of("gone");
+		assertThat(new JdbcLease("app/default", this.clock::nanoTime).hold(sql)).isTrue();
+		assertThat(outbox().outcomes(gone).join()).containsEntry("gone", "");
+		sql.update("UPDATE GOBRIDGE_OUTBOX_LEASE SET HOLDER = NULL");
+		assertThat(reopen().hold().join()).isTrue();
+		assertThat(outbox().outcomes(gone).join()).as("sent before the handover").containsEntry("gone", "");
+		assertThat(StoredFailure.decode("t", outbox().outcomes(gone).join().get("gone")).getKind())
+			.isEqualTo(MqttPublishException.Kind.UNCERTAIN);
+	}
+
+	@Test
+	void aConfirmationThatNobodyFetchesHasNoPayloadAndIsDeletedAfterAMinute() {
+		JdbcTemplate sql = new JdbcTemplate(dataSource());
+		String sizes = "SELECT OCTET_LENGTH(CONTENT) FROM GOBRIDGE_OUTBOX";
+		outbox().confirm(List.of(store("sent").id())).join();
+		this.clock.advance(Duration.ofSeconds(59));
+		outbox().hold().join();
+		assertThat(sql.queryForList(sizes, Integer.class)).containsExactly(0);
+		this.clock.advance(Duration.ofSeconds(2));
+		outbox().hold().join();
+		assertThat(sql.queryForList(sizes, Integer.class)).isEmpty();
+	}
+
+	@Test
+	void receiptsOfFormat1AreRead() {
+		new ResourceDatabasePopulator(new ClassPathResource("released-data/outbox-receipt-1/rows.sql"))
+			.execute(dataSource());
+		assertThat(read()).isEmpty();
+		assertThat(outbox().outcomes(List.of("confirmed", "gone")).join())
+			.isEqualTo(Map.of("confirmed", "", "gone", StoredFailure.VANISHED));
+	}
+
+	@Test
 	void tellsTheOthersWhatBecameOfTheirMessages() {
 		store("confirmed");
 		store("waiting");
 		store("refused");
 		List<Outbox.Entry> all = outbox().read(Set.of(), ROOM).join();
 		Outbox sending = reopen();
-		sending.remove(List.of(all.get(0).position())).join();
+		sending.confirm(List.of(all.get(0).key())).join();
 		sending.fail(all.get(2), MqttPublishException.refused("refused", 0x87, "no\0 way")).join();
 		List<String> ids = all.stream().map((entry) -> entry.record().id()).toList();
 		Map<String, String> outcomes = outbox().outcomes(ids).join();

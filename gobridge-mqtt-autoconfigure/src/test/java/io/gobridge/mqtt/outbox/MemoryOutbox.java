@@ -11,12 +11,16 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.publish.MqttPublishException;
+import jakarta.validation.constraints.Size;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An outbox that does what a test wants. Its futures are complete.
  */
 final class MemoryOutbox implements Outbox {
+
+	/** The answer to each request for the outbox, if set. */
+	@Nullable CompletableFuture<Boolean> holding;
 
 	final TreeMap<Long, OutboxRecord> records = new TreeMap<>();
 
@@ -96,7 +100,7 @@ final class MemoryOutbox implements Outbox {
 	@Override
 	public CompletableFuture<Boolean> hold() {
 		this.holds++;
-		return done(this.ours);
+		return (this.holding != null) ? this.holding : done(this.ours);
 	}
 
 	@Override
@@ -106,19 +110,20 @@ final class MemoryOutbox implements Outbox {
 	}
 
 	@Override
-	public CompletableFuture<List<Entry>> read(Set<Long> except, int limit) {
+	public CompletableFuture<List<Entry>> read(Set<String> except, int limit) {
 		return done(this.records.entrySet()
 			.stream()
-			.filter((entry) -> !except.contains(entry.getKey()))
+			.filter((entry) -> !except.contains(entry.getValue().id()))
 			.limit(limit)
-			.map((entry) -> new Entry(entry.getKey(), entry.getValue(), entry.getValue().publish().payload().length))
+			.map((entry) -> new Entry(entry.getValue().id(), entry.getValue(),
+					entry.getValue().publish().payload().length))
 			.toList());
 	}
 
 	@Override
-	public CompletableFuture<Void> remove(Collection<Long> positions) {
+	public CompletableFuture<Void> remove(Collection<String> keys) {
 		if (this.failure == null) {
-			List.copyOf(positions).forEach(this.records::remove);
+			this.records.values().removeIf((record) -> keys.contains(record.id()));
 		}
 		return done();
 	}
@@ -126,7 +131,7 @@ final class MemoryOutbox implements Outbox {
 	@Override
 	public CompletableFuture<Void> fail(Entry entry, MqttPublishException reason) {
 		this.outcomes.put(entry.record().id(), StoredFailure.encode(reason));
-		return remove(List.of(entry.position()));
+		return remove(List.of(entry.key()));
 	}
 
 	@Override

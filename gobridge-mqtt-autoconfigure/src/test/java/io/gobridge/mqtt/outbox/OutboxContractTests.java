@@ -99,7 +99,7 @@ abstract class OutboxContractTests {
 		List<Outbox.Entry> first = this.outbox.read(Set.of(), 5).join();
 		assertThat(topics(first)).containsExactly("t/0", "t/1", "t/2", "t/3", "t/4");
 		// The lower ones are there again when only higher ones are left out.
-		Set<Long> taken = Set.of(first.get(1).position(), first.get(4).position());
+		Set<String> taken = Set.of(first.get(1).key(), first.get(4).key());
 		assertThat(topics(this.outbox.read(taken, 5).join())).containsExactly("t/0", "t/2", "t/3", "t/5", "t/6");
 	}
 
@@ -107,8 +107,8 @@ abstract class OutboxContractTests {
 	void whatIsRemovedIsGoneAlsoAfterARestart() {
 		IntStream.range(0, 4).forEach((i) -> store("t/" + i));
 		List<Outbox.Entry> all = this.outbox.read(Set.of(), 10).join();
-		this.outbox.remove(List.of(all.get(0).position(), all.get(2).position(), 4711L)).join();
-		this.outbox.remove(List.of(all.get(0).position())).join();
+		this.outbox.remove(List.of(all.get(0).key(), all.get(2).key(), "missing")).join();
+		this.outbox.remove(List.of(all.get(0).key())).join();
 		this.outbox = reopen();
 		assertThat(topics(this.outbox.read(Set.of(), 10).join())).containsExactly("t/1", "t/3");
 		store("t/4");
@@ -118,10 +118,10 @@ abstract class OutboxContractTests {
 	@Test
 	void aPositionIsNotUsedAgain() {
 		store("t/1");
-		long first = this.outbox.read(Set.of(), 10).join().get(0).position();
+		String first = this.outbox.read(Set.of(), 10).join().get(0).key();
 		this.outbox.remove(List.of(first)).join();
 		store("t/2");
-		assertThat(this.outbox.read(Set.of(), 10).join().get(0).position()).isGreaterThan(first);
+		assertThat(this.outbox.read(Set.of(), 10).join().get(0).key()).isNotEqualTo(first);
 	}
 
 	@Test
@@ -135,7 +135,7 @@ abstract class OutboxContractTests {
 			.withCauseInstanceOf(OutboxFullException.class)
 			.withMessageContaining(Integer.toString(ROOM))
 			.withMessageContaining("gobridge.mqtt.publish.outbox.max-records");
-		this.outbox.remove(List.of(this.outbox.read(Set.of(), 1).join().get(0).position())).join();
+		this.outbox.remove(List.of(this.outbox.read(Set.of(), 1).join().get(0).key())).join();
 		store("t/" + ROOM);
 		assertThat(topics(this.outbox.read(Set.of(), 2 * ROOM).join())).hasSize(ROOM)
 			.doesNotContain("t/0", "t/one-too-many")

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
@@ -154,7 +155,7 @@ class OutboxMemoryTests {
 			finally {
 				disk.complete(null);
 			}
-			embedded.remove(List.of(1L)).join();
+			embedded.remove(List.of(embedded.read(Set.of(), 1).join().get(0).key())).join();
 			publish(template, 1).get(0).stored().join();
 		}
 	}

@@ -91,11 +91,11 @@ final class EmbeddedRecordStore implements RecordStore {
 
 	@Override
 	public Set<String> outboxIds(String name) {
-		Map<Long, String> ids = new HashMap<>();
+		Map<String, String> ids = new HashMap<>();
 		List<Outbox.Entry> page;
 		do {
 			page = outbox(name).read(ids.keySet(), PAGE).join();
-			page.forEach((entry) -> ids.put(entry.position(), entry.record().id()));
+			page.forEach((entry) -> ids.put(entry.key(), entry.record().id()));
 		}
 		while (!page.isEmpty());
 		return new HashSet<>(ids.values());

@@ -192,7 +192,7 @@ public final class StoreImporter {
 				.map(Outbox.Entry::record)
 				.filter((message) -> !copied.contains(message.id()))
 				.toList(), target::store);
-			source.remove(page.stream().map(Outbox.Entry::position).toList()).join();
+			source.remove(page.stream().map(Outbox.Entry::key).toList()).join();
 			page = source.read(Set.of(), PAGE).join();
 		}
 	}
