@@ -77,6 +77,7 @@ final class OpenTransaction {
 		try {
 			T result = run(work);
 			commit();
+			TransactionalHandler.committed();
 			return result;
 		}
 		catch (Throwable failure) {
@@ -237,6 +238,14 @@ final class OpenTransaction {
 		@Override
 		public void beforeCompletion() {
 			beforeEnd();
+		}
+
+		/** Also reached if an after-commit callback makes the commit throw. */
+		@Override
+		public void afterCompletion(int status) {
+			if (status == STATUS_COMMITTED) {
+				TransactionalHandler.committed();
+			}
 		}
 
 	}

@@ -123,7 +123,7 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 	public void publish(OutboundPublish publish, @Nullable Duration timeout, DurableResult result) {
 		MqttPublishException refusal = refusal(publish);
 		if (refusal != null) {
-			refused(refusal);
+			refused(refusal, result);
 			result.refuse(refusal);
 			return;
 		}
@@ -143,7 +143,7 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 				MqttPublishException failure = notStored(topic, thrown);
 				if (failure.getKind() != Kind.ROLLED_BACK || failure.isOutcomeUnknown()) {
 					this.counts.storeFailed();
-					this.counts.notStored(failure);
+					result.ifLost(() -> this.counts.notStored(failure));
 				}
 				if (atOnce) {
 					this.outbox.refused(failure);
@@ -234,8 +234,8 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 	}
 
 	@Override
-	public void refused(MqttPublishException refusal) {
-		this.counts.notStored(refusal);
+	public void refused(MqttPublishException refusal, DurableResult result) {
+		result.ifLost(() -> this.counts.notStored(refusal));
 		this.outbox.refused(refusal);
 	}
 

@@ -34,8 +34,9 @@ public interface DurablePublishing {
 	 * A durable message was refused before it got here. If the calling thread has a
 	 * transaction that would have stored it, that transaction must not commit without it.
 	 * @param refusal why
+	 * @param result is given the refusal by the caller
 	 */
-	void refused(MqttPublishException refusal);
+	void refused(MqttPublishException refusal, DurableResult result);
 
 	/**
 	 * For a session without an outbox: refuses every message.
@@ -67,13 +68,13 @@ public interface DurablePublishing {
 								+ SessionSettings.prefix(session) + "publish.outbox.store to embedded or jdbc"
 								+ Remedies.UNLESS_SHARED,
 						false, null);
-				losses.addAndLog(Loss.PUBLISH_FAILED, refusal.getMessage());
+				result.ifLost(() -> losses.addAndLog(Loss.PUBLISH_FAILED, refusal.getMessage()));
 				result.refuse(refusal);
 			}
 
 			@Override
-			public void refused(MqttPublishException refusal) {
-				losses.addAndLog(Loss.PUBLISH_FAILED, null);
+			public void refused(MqttPublishException refusal, DurableResult result) {
+				result.ifLost(() -> losses.addAndLog(Loss.PUBLISH_FAILED, null));
 			}
 
 		};

@@ -1,12 +1,12 @@
 package io.gobridge.mqtt.publish;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-import org.jspecify.annotations.Nullable;
-
 import io.gobridge.mqtt.session.OutboundPublish;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Completes the two futures of one durable publish. Each completes once; the publish is
@@ -27,7 +27,10 @@ public final class DurableResult {
 
 	private final AtomicBoolean ended = new AtomicBoolean();
 
-	DurableResult(Consumer<PublishOutcome> counter, @Nullable PublishWatch watch) {
+	private final CompletionStage<Void> unrepeated;
+
+	DurableResult(Consumer<PublishOutcome> counter, @Nullable PublishWatch watch, CompletionStage<Void> unrepeated) {
+		this.unrepeated = unrepeated;
 		this.counter = counter;
 		this.watch = watch;
 		if (watch != null) {
@@ -80,6 +83,14 @@ public final class DurableResult {
 	public OutboundPublish traced(OutboundPublish publish) {
 		PublishWatch watch = this.watch;
 		return (watch != null) ? publish.withUserProperties(watch.userProperties(publish.userProperties())) : publish;
+	}
+
+	/**
+	 * Reports a message that was not stored, unless a route repeats the publish.
+	 * @param report counts and logs the loss, perhaps later and on another thread
+	 */
+	public void ifLost(Runnable report) {
+		this.unrepeated.thenRun(report);
 	}
 
 	/**

@@ -10,13 +10,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Collects the durable publishes that a handler makes on its own thread. Its message must
  * not be acknowledged before each is stored, or the handler has seen that it was not.
- * Internal.
+ * Also tells whether a failed publish of any kind is a loss: not if the route repeats the
+ * call. Internal.
  */
 public final class IgnoredPublishes {
 
 	private static final ThreadLocal<IgnoredPublishes> CURRENT = ThreadLocal.withInitial(IgnoredPublishes::new);
 
+	private static final CompletableFuture<Void> AT_ONCE = CompletableFuture.completedFuture(null);
+
 	private boolean collecting;
+
+	/** Completes when the call will not be repeated. Created by its first publish. */
+	private @Nullable CompletableFuture<Void> lastAttempt;
 
 	private @Nullable List<DurablePublishFuture> publishes;
 
@@ -33,6 +39,7 @@ public final class IgnoredPublishes {
 	public static IgnoredPublishes start() {
 		IgnoredPublishes current = CURRENT.get();
 		current.collecting = true;
+		current.lastAttempt = null;
 		return current;
 	}
 
@@ -43,6 +50,35 @@ public final class IgnoredPublishes {
 		this.publishes = null;
 		this.independent = null;
 		return publishes;
+	}
+
+	/**
+	 * Returns what the caller completes if the stopped call is not repeated, or
+	 * {@code null} if it has not published.
+	 */
+	public @Nullable CompletableFuture<Void> lastAttempt() {
+		return this.lastAttempt;
+	}
+
+	/**
+	 * Completes once nothing will repeat the publish that the calling thread is making:
+	 * at once outside a handler, and never if the handler's call fails.
+	 */
+	static CompletableFuture<Void> unrepeated() {
+		IgnoredPublishes current = CURRENT.get();
+		return current.collecting ? current.awaitLastAttempt() : AT_ONCE;
+	}
+
+	private CompletableFuture<Void> awaitLastAttempt() {
+		if (this.lastAttempt == null) {
+			this.lastAttempt = new CompletableFuture<>();
+		}
+		return this.lastAttempt;
+	}
+
+	/** The calling handler's work has taken effect, whatever fails afterwards. */
+	public static void committed() {
+		CURRENT.get().awaitLastAttempt().complete(null);
 	}
 
 	static void add(DurablePublishFuture publish) {
@@ -72,6 +108,7 @@ public final class IgnoredPublishes {
 		IgnoredPublishes current = CURRENT.get();
 		current.publishes = null;
 		current.independent = null;
+		current.lastAttempt = null;
 	}
 
 	/**

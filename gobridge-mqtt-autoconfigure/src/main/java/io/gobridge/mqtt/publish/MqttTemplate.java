@@ -2,6 +2,7 @@ package io.gobridge.mqtt.publish;
 
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -61,8 +62,11 @@ public final class MqttTemplate implements MqttOperations {
 			return publishDurably(topic, payload, options).published();
 		}
 		CompletableFuture<PublishResult> published = send(topic, payload, options, null);
+		CompletableFuture<Void> unrepeated = IgnoredPublishes.unrepeated();
 		published.<@Nullable Void>handle((result, failure) -> {
-			this.messages.report(failure);
+			if (failure != null) {
+				unrepeated.thenRun(() -> this.messages.report(failure));
+			}
 			return null;
 		});
 		return published;
@@ -95,7 +99,7 @@ public final class MqttTemplate implements MqttOperations {
 	@Override
 	public DurablePublish publishDurably(String topic, @Nullable Object payload, PublishOptions options) {
 		Objects.requireNonNull(topic, "topic");
-		DurableResult result = store(topic, payload, options);
+		DurableResult result = store(topic, payload, options, IgnoredPublishes.unrepeated());
 		IgnoredPublishes.add(result.published());
 		return result.futures();
 	}
@@ -113,9 +117,11 @@ public final class MqttTemplate implements MqttOperations {
 		return (wanted != null) ? wanted : options.qos() > 0 && this.durable.byDefault();
 	}
 
-	DurableResult store(String topic, @Nullable Object payload, PublishOptions options) {
+	/** Takes a stage that completes once nothing will repeat the publish if it fails. */
+	DurableResult store(String topic, @Nullable Object payload, PublishOptions options,
+			CompletionStage<Void> unrepeated) {
 		PublishWatch watch = this.observations.begin(this.messages.session(), topic, options);
-		DurableResult result = new DurableResult(this.messages::count, watch);
+		DurableResult result = new DurableResult(this.messages::count, watch, unrepeated);
 		try {
 			if (options.qos() == 0) {
 				throw MqttPublishException.of(Kind.INVALID, topic,
@@ -124,7 +130,7 @@ public final class MqttTemplate implements MqttOperations {
 			this.durable.publish(this.assembly.assemble(topic, payload, options), options.timeout(), result);
 		}
 		catch (MqttPublishException ex) {
-			this.durable.refused(ex);
+			this.durable.refused(ex, result);
 			result.refuse(ex);
 		}
 		catch (RuntimeException | Error ex) {

@@ -59,8 +59,12 @@ public final class PreparedPublish {
 	 * has its own retries and dead letters
 	 */
 	public CompletableFuture<?> send(@Nullable Predicate<MqttPublishException> waitsOffline) {
+		// A reply that fails is retried or dead-lettered, and has a loss of its own.
 		return this.template.isDurable(this.options)
-				? this.template.store(this.message.topic(), this.message.payload(), this.options).futures().stored()
+				? this.template
+					.store(this.message.topic(), this.message.payload(), this.options, new CompletableFuture<>())
+					.futures()
+					.stored()
 				: this.template.send(this.message.topic(), this.message.payload(), this.options, waitsOffline);
 	}
 

@@ -11,8 +11,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-import org.jspecify.annotations.Nullable;
-
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.publish.IgnoredPublishes;
@@ -25,6 +23,7 @@ import io.gobridge.mqtt.route.key.TransactionSharing;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.SessionClock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Calls a handler in a transaction that the engine begins: for one message, a batch, or
@@ -262,6 +261,11 @@ public final class TransactionalHandler {
 			AbandonableCall.rollsBackCurrent();
 			throw new AbandonableCall.AbandonedException();
 		}
+	}
+
+	/** The calling handler's transaction has committed, so its call is not repeated. */
+	public static void committed() {
+		IgnoredPublishes.committed();
 	}
 
 	/**

@@ -594,9 +594,28 @@ class DurableOutboxTests {
 	void unknownOutcomeOfACommitIsLoggedAndFailsTheHandlersMessage(CapturedOutput output) {
 		this.outbox.storing = CompletableFuture.failedFuture(new OutboxRolledBackException(true));
 		CompletableFuture<Void> settled = DurableFixture.handle(() -> publish("a"));
-		assertThat(output).contains("it is unknown how the transaction");
 		assertThat(this.durable.storeFailures()).isOne();
 		DurableFixture.assertNotStored(settled);
+		assertThat(output).as("the route keeps the message").doesNotContain("must be repeated by its caller");
+		publish("b");
+		assertThat(output).contains("it is unknown how the transaction");
+	}
+
+	@Test
+	void itsProblemEndsWithItsStopAndALateFailureDoesNotRaiseIt() {
+		connect();
+		this.outbox.failure = new StoreException(StoreException.Kind.UNAVAILABLE, "db", "is away", "Wait.", null);
+		this.outbox.shared = true;
+		this.loop.advance(Duration.ofSeconds(1));
+		assertThat(this.handle.degradations().current()).hasSize(1);
+		this.outbox.holding = new CompletableFuture<>();
+		this.loop.advance(Duration.ofSeconds(2));
+		this.durable.stop();
+		assertThat(this.handle.degradations().current()).isEmpty();
+		this.durable.start();
+		this.outbox.holding.completeExceptionally(this.outbox.failure);
+		this.loop.runReady();
+		assertThat(this.handle.degradations().current()).isEmpty();
 	}
 
 	@ParameterizedTest

@@ -8,13 +8,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
-import org.jspecify.annotations.Nullable;
-
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.publish.DurablePublishFuture;
 import io.gobridge.mqtt.publish.IgnoredPublishes;
 import io.gobridge.mqtt.route.BatchRouteHandler;
+import io.gobridge.mqtt.route.MqttBatchException;
 import io.gobridge.mqtt.route.MqttRouteHandler;
 import io.gobridge.mqtt.route.TransactedMessage;
 import io.gobridge.mqtt.route.TransactionalHandler;
@@ -31,6 +30,7 @@ import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.transaction.ReadOnlyWatch;
 import io.gobridge.mqtt.transaction.RollbackWatch;
 import io.gobridge.mqtt.transaction.UnreadableFailure;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Calls the handler of one route, and nothing else does. From the outside in, a call is
@@ -374,11 +374,26 @@ public final class CallRunner {
 		try {
 			returned = ReadOnlyWatch.during(() -> this.context.ports().observations().attempt(call));
 		}
+		catch (MqttBatchException ex) {
+			if (ex.index() > 0 && this.transactional == null) {
+				// The earlier messages may be settled without another call.
+				IgnoredPublishes.committed();
+			}
+			throw ex;
+		}
 		finally {
 			publishes = ignored.stop();
 		}
-		CompletionStage<?> stage = (returned != null) ? complete(call, returned, running) : null;
-		return (publishes != null) ? afterStoring(stage, publishes) : stage;
+		CompletableFuture<Void> lastAttempt = ignored.lastAttempt();
+		CompletionStage<?> work = (returned != null) ? complete(call, returned, running) : null;
+		CompletionStage<?> stage = (publishes != null) ? afterStoring(work, publishes) : work;
+		if (lastAttempt != null && stage != null) {
+			stage.thenRun(() -> lastAttempt.complete(null));
+		}
+		else if (lastAttempt != null) {
+			lastAttempt.complete(null);
+		}
+		return stage;
 	}
 
 	private static CompletionStage<?> afterStoring(@Nullable CompletionStage<?> stage,
