@@ -15,6 +15,7 @@ import io.gobridge.mqtt.replica.InboxVolume;
 import io.gobridge.mqtt.replica.Lease;
 import io.gobridge.mqtt.replica.LeaseCandidate;
 import io.gobridge.mqtt.replica.LeaseRow;
+import io.gobridge.mqtt.replica.LostRenewals;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.Loss;
 import io.gobridge.mqtt.session.Degradation;
@@ -174,6 +175,9 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 			boolean fit = this.broker.look(standby.isFree() ? null : row.holder(), this.precondition.allows(row));
 			Lease won = fit ? standby.take(this::renewed) : null;
 			degradations().end(Degradation.Reason.LEASE_LAPSED, "");
+			if (won != null) {
+				report(standby.takeLostRenewals());
+			}
 			return won;
 		}
 		catch (SQLException ex) {
@@ -181,6 +185,15 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 			unreachable(LeaseCandidate.describe(ex), remedy(ex));
 			this.broker.lookFailed();
 			return null;
+		}
+	}
+
+	private void report(@Nullable LostRenewals lost) {
+		if (lost != null) {
+			this.assembly.parts.losses().add(Loss.LEASE_WENT_BACK, 1, lost.first(), lost.last());
+			logger.warn("Session '{}': the database has lost the commits from about {} to {}, as in a failover, and "
+					+ "the former leader has not stored them again. Messages that it acknowledged in that time may "
+					+ "be lost. {}", this.name, lost.first(), lost.last(), Loss.LEASE_WENT_BACK.remedy());
 		}
 	}
 

@@ -37,6 +37,8 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	private final LeaseWatch watch = new LeaseWatch();
 
+	private final LeaseHistory history = new LeaseHistory();
+
 	private final String holder;
 
 	/** The last leader that was found to take requests. */
@@ -47,7 +49,8 @@ public final class LeaseCandidate implements AutoCloseable {
 	/** The last look, if it allows taking the lease. */
 	private @Nullable LeaseRow free;
 
-	private long lastNumber;
+	/** What the row lacked that this replica has last tried to replace. */
+	private @Nullable LostRenewals lost;
 
 	private long highestNumber;
 
@@ -149,7 +152,8 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	/**
 	 * Reads the lease. Fails until this replica has the connections that a leader needs.
-	 * @param wentBack run if the database has forgotten a tenure that this replica saw
+	 * @param wentBack run if the database has forgotten a change of leader that this
+	 * replica saw
 	 */
 	public LeaseRow look(Runnable wentBack) throws SQLException {
 		this.free = null;
@@ -170,10 +174,9 @@ public final class LeaseCandidate implements AutoCloseable {
 			this.watch.failed();
 			throw ex;
 		}
-		if (row.number() < this.lastNumber) {
+		if (remember(row)) {
 			wentBack.run();
 		}
-		remember(row.number());
 		// Its own name there is a request whose answer was lost, or a tenure that has
 		// ended.
 		if (over || this.holder.equals(row.holder())) {
@@ -187,9 +190,19 @@ public final class LeaseCandidate implements AutoCloseable {
 		return this.free != null;
 	}
 
-	private void remember(long number) {
-		this.lastNumber = number;
-		this.highestNumber = Math.max(this.highestNumber, number);
+	private boolean remember(LeaseRow row) {
+		this.highestNumber = Math.max(this.highestNumber, row.number());
+		return this.history.saw(row, this.clock.now());
+	}
+
+	/**
+	 * After a successful {@link #take}: what the replaced row lacked, or {@code null}.
+	 * Its leader has not recovered from that, or it would have begun another tenure.
+	 */
+	public @Nullable LostRenewals takeLostRenewals() {
+		LostRenewals renewals = this.lost;
+		this.lost = null;
+		return renewals;
 	}
 
 	/**
@@ -210,6 +223,10 @@ public final class LeaseCandidate implements AutoCloseable {
 		}
 		Fence fence = new Fence(this.identity.inbox(), this.highestNumber + 1, this.holder, row.firstBeatOfNext(), 0,
 				0);
+		// Its own name may be a take whose answer was lost, which keeps its finding.
+		if (!this.holder.equals(row.holder())) {
+			this.lost = this.history.lostBy(row);
+		}
 		long askedAt = this.clock.nanoTime();
 		try {
 			if (!this.table.take(row, fence)) {
@@ -221,7 +238,7 @@ public final class LeaseCandidate implements AutoCloseable {
 			this.watch.failed();
 			throw ex;
 		}
-		remember(fence.number());
+		remember(new LeaseRow(fence.number(), fence.beat(), this.holder, null));
 		Lease lease = new Lease(this.group.connections, this.identity, fence, this.clock, askedAt, renewals);
 		Function<byte[], InputStream> answers = this.operations;
 		lease.desk = (answers != null) ? new RequestDesk(lease, this.group.brokerSchema(), answers) : null;

@@ -67,12 +67,12 @@ public enum Loss implements TagValue {
 					+ "its pause.",
 			Runbook.PAUSE_ENDED),
 
-	LEASE_WENT_BACK("Times that the database has forgotten a lease, and perhaps acknowledged messages with it",
+	LEASE_WENT_BACK("Times that the database has forgotten a lease or its renewals, and perhaps acknowledged messages",
 			"Recover the messages from their source. A failover loses no commit if replication is synchronous.",
 			Runbook.LEASE_WENT_BACK),
 
 	FAILOVER("Acknowledged messages that the database has lost, and that the leader could not store again",
-			"Recover the messages from their source. Raise inbox.failover-buffer, or replicate synchronously.",
+			"Recover the messages from their source. A failover loses no commit if replication is synchronous.",
 			Runbook.LEASE_WENT_BACK);
 
 	private final String counted;

@@ -58,8 +58,13 @@ public final class FailoverBuffer {
 	/** The sequence number behind the last stored message. */
 	private long end;
 
-	/** The sequence number behind the last message that it no longer has. */
+	/** The first sequence number that was not stored before this replica took over. */
+	private long ownFrom = Long.MAX_VALUE;
+
+	/** The sequence number behind the last message that it does not have. */
 	private long evictedEnd = Long.MAX_VALUE;
+
+	private final Instant tookOver;
 
 	private boolean recovering;
 
@@ -70,6 +75,7 @@ public final class FailoverBuffer {
 		this.maxBytes = maxBytes;
 		this.losses = losses;
 		this.clock = clock;
+		this.tookOver = clock.now();
 	}
 
 	synchronized void stored(long sequence, long receivedAt, List<QueueKey> keys, byte[] value) {
@@ -139,7 +145,7 @@ public final class FailoverBuffer {
 							+ "acknowledged messages again, and its routes continue from the progress that the "
 							+ "database has kept.{}",
 					this.session, lacking.stream().filter((message) -> message.intake instanceof Acknowledged).count(),
-					report(next, this.evictedEnd, "inbox.failover-buffer had no room for"));
+					reportMissing(next));
 		}
 		// The renewals of the next tenure count from 0.
 		List<Mark> earlier = this.marks.stream().filter((mark) -> mark.sequence < next).toList();
@@ -149,6 +155,7 @@ public final class FailoverBuffer {
 		this.recovering = false;
 		this.volume = volume;
 		this.end = next;
+		this.ownFrom = Math.min(this.ownFrom, next);
 		this.evictedEnd = Math.min(this.evictedEnd, next);
 		return List.copyOf(lacking);
 	}
@@ -163,7 +170,7 @@ public final class FailoverBuffer {
 			.ifPresent((first) -> logger.warn(
 					"Session '{}': the database has lost commits, as in a failover, and this replica's tenure has "
 							+ "ended before it could store them again.{}",
-					this.session, report(first.sequence, this.end, "It may lack up to")));
+					this.session, withRemedy(report(first.sequence, this.end, "It may lack up to", "."))));
 		this.unstored.forEach((message) -> message.intake.refused());
 		this.unstored.clear();
 		this.kept.clear();
@@ -172,8 +179,24 @@ public final class FailoverBuffer {
 		this.closed = true;
 	}
 
+	/** Counts and describes the messages from a sequence number on that it lacks too. */
+	private String reportMissing(long from) {
+		String earlier = "";
+		if (from < this.ownFrom) {
+			this.losses.add(Loss.FAILOVER, this.ownFrom - from, this.tookOver, this.tookOver);
+			earlier = " It has no copy of " + (this.ownFrom - from)
+					+ " acknowledged messages, which were stored before it took over at " + this.tookOver + ".";
+		}
+		return withRemedy(earlier + report(Math.max(from, this.ownFrom), this.evictedEnd,
+				"inbox.failover-buffer had no room for", ", so raise it."));
+	}
+
+	private static String withRemedy(String report) {
+		return report.isEmpty() ? "" : report + " " + Loss.FAILOVER.remedy();
+	}
+
 	/** Counts a range of sequence numbers as lost, and describes it. */
-	private String report(long from, long to, String cause) {
+	private String report(long from, long to, String cause, String ending) {
 		if (from >= to) {
 			return "";
 		}
@@ -181,7 +204,7 @@ public final class FailoverBuffer {
 		Instant last = storedAt(to - 1);
 		this.losses.add(Loss.FAILOVER, to - from, first, last);
 		return " " + cause + " " + (to - from) + " acknowledged messages, stored from about " + first + " to " + last
-				+ ". " + Loss.FAILOVER.remedy();
+				+ ending;
 	}
 
 	private Instant storedAt(long sequence) {
