@@ -42,7 +42,11 @@ record PauseOperation(MqttSessionParts parts, String id) {
 		return Responses.withStore(this.parts, () -> {
 			String problem = await(this.parts.pauses().pausePersistently(route));
 			OperatorPauses.Status status = this.parts.pauses().status(this.id);
-			return (problem == null || (status != null && status.stored())) ? describe() : notStored("paused", problem);
+			boolean stored = status != null && status.stored();
+			if (problem != null && !stored) {
+				return notStored("paused", problem);
+			}
+			return mayBeDeposed(stored) ? notConfirmed() : describe();
 		});
 	}
 
@@ -66,7 +70,28 @@ record PauseOperation(MqttSessionParts parts, String id) {
 		if (problem != null) {
 			return notStored("resumed", problem);
 		}
+		// Only this process has a temporary pause.
+		if ((status == null || persistent) && mayBeDeposed(this.parts.pauses().status(this.id) == null)) {
+			return notConfirmed();
+		}
 		return (route() != null) ? describe() : new WebEndpointResponse<>(Map.of("id", this.id, "state", "STOPPED"));
+	}
+
+	/**
+	 * A leader reads the pauses once, when it takes over. So a write counts only if no
+	 * other replica can have done that before it ended.
+	 * @param holds whether the decision is still known here, which a new tenure may undo
+	 */
+	private boolean mayBeDeposed(boolean holds) {
+		ReplicaStatus replica = this.parts.replica();
+		return replica != null && !(replica.isConfirmed() && holds);
+	}
+
+	private WebEndpointResponse<Object> notConfirmed() {
+		return LeaderAnswer
+			.unavailable("This replica has not renewed its lease in time, so another one may lead and not know of "
+					+ "this request. Send it again", true)
+			.toResponse();
 	}
 
 	private @Nullable RouteRegistration route() {
