@@ -5,6 +5,8 @@ import java.util.concurrent.TimeUnit;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.chaos.replicated.Round;
+import io.gobridge.mqtt.chaos.replicated.Totals;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,6 +45,17 @@ class RollingUpdateTests {
 				event.assertNothingLost();
 			}
 		}
+	}
+
+	/** A slow link to the broker keeps the outbox of the release's leader filled. */
+	@Test
+	void everyPublishOfAFilledOutboxArrivesThroughAnUpdate() {
+		Round round = Round.ofSchedule("platform=postgresql databases=1 replicas=2 sessions=1 handler=single "
+				+ "deduplicate=true concurrency=1; 0 slow leader broker 45; 0 burst standby 3; 3 deploy standby 0; "
+				+ "20 deploy leader 0");
+		round.running(ClassPaths.ofRelease(), ClassPaths.BUILD).run(new Totals());
+		System.out.println("replicas: publishes in the outbox at each stop: " + round.unsentAtStops());
+		assertThat(round.unsentAtStops()).hasSize(2).allMatch((unsent) -> unsent > 100);
 	}
 
 	private void roll(String name, Service service, String classPath, boolean leaderFirst) {

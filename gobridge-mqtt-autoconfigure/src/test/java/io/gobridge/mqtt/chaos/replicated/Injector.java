@@ -31,6 +31,9 @@ final class Injector {
 	/** The steps that found something to strike. */
 	final List<Step> injected = new CopyOnWriteArrayList<>();
 
+	/** How many publishes were in the outbox when each deployed replica was stopped. */
+	final List<Integer> unsentAtStops = new CopyOnWriteArrayList<>();
+
 	private final Cluster cluster;
 
 	private final String classPath;
@@ -144,6 +147,12 @@ final class Injector {
 			.until(() -> next.isServing() || !next.isAlive());
 		this.log.accept(next.name + " replaces " + old.name);
 		old.terminate();
+		try {
+			this.unsentAtStops.add(this.cluster.application.unsentPublishes());
+		}
+		catch (DataAccessException ex) {
+			// The database is down.
+		}
 		return true;
 	}
 

@@ -46,6 +46,8 @@ public final class Round {
 
 	private Path logs;
 
+	private List<Integer> unsentAtStops = List.of();
+
 	private Round(String name, Schedule schedule) {
 		this.name = name;
 		this.schedule = schedule;
@@ -85,6 +87,11 @@ public final class Round {
 		}
 	}
 
+	/** After the run: the size of the outbox when each deployed replica was stopped. */
+	public List<Integer> unsentAtStops() {
+		return this.unsentAtStops;
+	}
+
 	private String failure(String what) {
 		return "The round %s %s, with logs in %s. Replay it with -Dchaos.schedule='%s'".formatted(this.name, what,
 				this.logs, this.schedule);
@@ -101,6 +108,7 @@ public final class Round {
 			Injector injector = new Injector(cluster, this.laterClassPath, this::log);
 			injector.run(this.schedule.steps());
 			log("the faults have ended");
+			this.unsentAtStops = injector.unsentAtStops;
 			List<String> unhealthy = awaitRecovery(cluster, traffic, injector.requests);
 			awaitRest(cluster, traffic, unhealthy.isEmpty() ? RECOVERY : RECOVERY.dividedBy(4));
 			History history = new History(setup, Set.copyOf(traffic.promised.keySet()),

@@ -1,0 +1,230 @@
+package io.gobridge.mqtt.chaos.replicated;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import io.gobridge.mqtt.chaos.replicated.History.Delivery;
+import io.gobridge.mqtt.chaos.replicated.History.Failover;
+import io.gobridge.mqtt.chaos.replicated.History.LeaseChange;
+import io.gobridge.mqtt.chaos.replicated.History.LeaseState;
+import io.gobridge.mqtt.chaos.replicated.History.Replica;
+import io.gobridge.mqtt.chaos.replicated.History.Report;
+import io.gobridge.mqtt.chaos.replicated.History.Request;
+import io.gobridge.mqtt.chaos.replicated.History.Row;
+import io.gobridge.mqtt.chaos.replicated.History.Span;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Doctors a history in which a leader has handled 300 messages, one every 100 ms, while a
+ * standby watched.
+ */
+class CheckerTests {
+
+	private static final int BAD = 211;
+
+	private final Map<Integer, Delivery> deliveries = new HashMap<>();
+
+	private final List<Row> rows = new ArrayList<>();
+
+	private final Map<String, Integer> deadLetters = new HashMap<>(Map.of("letter", BAD));
+
+	private final List<String> received = new ArrayList<>();
+
+	private final Set<String> published = new HashSet<>();
+
+	private final List<Report> losses = new ArrayList<>();
+
+	private final List<String> warnings = new ArrayList<>();
+
+	private final List<Span> standbyHindered = new ArrayList<>();
+
+	private final List<Failover> failovers = new ArrayList<>();
+
+	private final List<LeaseChange> leases = new ArrayList<>();
+
+	private final List<Request> requests = new ArrayList<>();
+
+	private final List<String> unhealthy = new ArrayList<>();
+
+	@BeforeEach
+	void handleAll() {
+		for (int number = 1; number <= 300; number++) {
+			this.deliveries.put(number, new Delivery(number, number, number * 100L, number * 100L));
+			if (number != BAD) {
+				this.rows.add(new Row(number, "out/" + Setup.device(number), "t" + number, "leader", number * 100L));
+				this.received.add("t" + number);
+			}
+		}
+		lease(0, 1, 0, "leader");
+	}
+
+	private void lease(long at, long number, int renewals, String holder) {
+		this.leases.add(new LeaseChange(at, "default", new LeaseState(number, renewals, holder)));
+	}
+
+	private Verdict check() {
+		Span life = new Span(0, Long.MAX_VALUE);
+		return Checker.check(new History(new Setup("postgresql", 1, 2, 1, "single", true, 1), this.deliveries.keySet(),
+				this.deliveries, this.rows, this.deadLetters, this.received,
+				List.of(new Replica("leader", "leader", life, List.of(), this.published, 0, List.of(), this.warnings),
+						new Replica("standby", "standby", life, this.standbyHindered, Set.of(), 0, this.losses,
+								List.of())),
+				this.failovers, this.leases, this.requests, this.unhealthy));
+	}
+
+	private void assertRejected(String violation) {
+		assertThat(check().violations()).singleElement().asString().startsWith(violation);
+	}
+
+	private void loseRow(int number) {
+		this.rows.removeIf((row) -> row.number() == number);
+	}
+
+	/** Takes the commits of 10 to 13 s, and with them message 110. */
+	private void failOver() {
+		lease(11_000, 1, 44, "leader");
+		this.failovers.add(new Failover(true, true, 10_000, 13_000, 14_000, Set.of(),
+				Map.of("default", new LeaseState(1, 52, "leader")),
+				Map.of("default", new LeaseState(1, 40, "leader"))));
+		lease(14_000, 1, 40, "leader");
+		loseRow(110);
+	}
+
+	@Test
+	void theHistoryAsItWasPasses() {
+		assertThat(check().violations()).isEmpty();
+		assertThat(check().excuses()).isEmpty();
+	}
+
+	@Test
+	void aMissingMessage() {
+		loseRow(7);
+		assertRejected("Rule 1, missing messages");
+	}
+
+	@Test
+	void aDoubledRow() {
+		this.rows.add(new Row(300, "out/0", "again", "leader", 31_000));
+		this.received.add("again");
+		assertRejected("Rule 1, doubled rows");
+	}
+
+	@Test
+	void rowsOutOfOrder() {
+		Collections.swap(this.rows, 0, Setup.DEVICES);
+		Collections.swap(this.received, 0, Setup.DEVICES);
+		assertRejected("Rule 1, rows out of order");
+	}
+
+	@Test
+	void aPublishThatDidNotArrive() {
+		this.received.remove("t7");
+		assertRejected("Rule 2, committed publishes");
+	}
+
+	@Test
+	void publishesOutOfOrder() {
+		Collections.swap(this.received, 0, Setup.DEVICES);
+		assertRejected("Rule 2, publishes out of order");
+	}
+
+	@Test
+	void aFutureThatSucceededForAnUnsentPublish() {
+		this.published.add("unsent");
+		assertRejected("Rule 2, publishes that did not arrive although");
+	}
+
+	@Test
+	void aGoodMessageAsADeadLetter() {
+		loseRow(7);
+		this.deadLetters.put("good", 7);
+		assertRejected("Rule 3");
+	}
+
+	@Test
+	void aProblemThatStays() {
+		this.unhealthy.add("standby is not healthy");
+		assertRejected("Rule 4");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "PUBLISH_FAILED", "FAILOVER", "LEASE_WENT_BACK", "SESSION_LOST" })
+	void aLossThatDidNotHappen(String kind) {
+		this.losses.add(new Report(20_000, "default", kind, 1));
+		assertRejected("Rule 5, untrue losses");
+	}
+
+	@Test
+	void aBufferThatIsBlamed() {
+		this.warnings.add("inbox.failover-buffer had no room for 3 acknowledged messages");
+		assertRejected("Rule 5, untrue losses");
+	}
+
+	@Test
+	void aLossThatTheSuccessorSawAndDidNotReport() {
+		failOver();
+		lease(17_000, 2, 0, "standby");
+		assertRejected("Rule 5, losses without a report");
+		this.losses.add(new Report(17_000, "default", "LEASE_WENT_BACK", 1));
+		assertThat(check().violations()).isEmpty();
+		assertThat(check().excuses()).isEqualTo(Map.of(Excuse.LEADER_LOST_IN_FAILOVER, 1));
+	}
+
+	@Test
+	void aSuccessorThatSawNothingIsExcused() {
+		failOver();
+		lease(17_000, 2, 0, "standby");
+		this.standbyHindered.add(new Span(9_000, 14_000));
+		assertThat(check().violations()).isEmpty();
+		assertThat(check().excuses()).containsEntry(Excuse.NO_WITNESS, 1);
+	}
+
+	@Test
+	void aFailoverExcusesNothingIfTheLeaderKeptItsLeaseUntilItHadRecovered() {
+		failOver();
+		lease(18_000, 2, 12, "leader");
+		lease(25_000, 3, 0, "standby");
+		assertRejected("Rule 1, missing messages");
+	}
+
+	@Test
+	void norDoesItExcuseAMessageOutsideTheLostSeconds() {
+		failOver();
+		lease(17_000, 2, 0, "standby");
+		this.losses.add(new Report(17_000, "default", "LEASE_WENT_BACK", 1));
+		loseRow(90);
+		loseRow(140);
+		assertRejected("Rule 1, missing messages: 2");
+	}
+
+	@Test
+	void aRedriveWithoutItsRow() {
+		this.requests.add(new Request("redrive", "letter", BAD, new Span(25_000, 25_100), true));
+		assertRejected("Rule 6, confirmed redrives");
+	}
+
+	@Test
+	void aPauseThatTheRouteIgnored() {
+		this.requests.add(new Request("pause", "default", 0, new Span(5_000, 5_100), true));
+		this.requests.add(new Request("resume", "default", 0, new Span(9_000, 9_100), true));
+		assertRejected("Rule 6, confirmed pauses or resumes");
+	}
+
+	@Test
+	void aResumeThatLeftTheRoutePaused() {
+		this.requests.add(new Request("resume", "default", 0, new Span(9_000, 9_100), true));
+		this.requests.add(new Request("paused", "default", 0, new Span(40_000, 40_000), true));
+		assertRejected("Rule 6, confirmed pauses or resumes");
+	}
+
+}

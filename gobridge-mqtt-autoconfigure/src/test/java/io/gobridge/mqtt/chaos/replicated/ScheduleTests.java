@@ -1,0 +1,42 @@
+package io.gobridge.mqtt.chaos.replicated;
+
+import java.util.stream.LongStream;
+
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+class ScheduleTests {
+
+	private static final String SETUP = "platform=mariadb databases=1 replicas=2 sessions=1 handler=batch "
+			+ "deduplicate=true concurrency=1";
+
+	@Test
+	void aSeedHasOneScheduleWhichItsLineGivesBack() {
+		for (long seed = 0; seed < 200; seed++) {
+			Schedule schedule = RandomSchedule.of(seed);
+			assertThat(schedule.toString()).doesNotContain("\n");
+			assertThat(Schedule.parse(schedule.toString())).isEqualTo(RandomSchedule.of(seed));
+		}
+	}
+
+	@Test
+	void theSeedsUseEveryAction() {
+		assertThat(
+				LongStream.range(0, 20).mapToObj(RandomSchedule::of).flatMap((schedule) -> schedule.steps().stream()))
+			.extracting(Step::action)
+			.contains(Step.Action.values());
+	}
+
+	@Test
+	void aLineThatCannotRunIsRefused() {
+		assertThatIllegalArgumentException().isThrownBy(() -> Schedule.parse(SETUP + "; 1 cut leader 5"))
+			.withMessageContaining("'1 cut leader 5' is no step");
+		assertThatIllegalArgumentException().isThrownBy(() -> Schedule.parse(SETUP + "; 1 failover inbox 2"))
+			.withMessageContaining("needs platform=postgresql");
+		assertThatIllegalArgumentException().isThrownBy(() -> Schedule.parse("platform=mariadb"))
+			.withMessageContaining("lacks databases=");
+	}
+
+}
