@@ -74,9 +74,10 @@ final class RandomSchedule {
 			case 0 -> add(begin, Action.PAUSE, anyRole(), null, strike - begin - between(0, 0.5));
 			case 1 -> add(begin, Action.SLOW, Role.LEADER, pick(List.of(Server.values())), untilAfter);
 			case 2, 3, 4 -> {
-				// Publishes are in flight at the strike, and still are when others
-				// follow.
-				add(begin, pick(List.of(Action.SILENCE, Action.SLOW)), Role.LEADER, Server.BROKER, untilAfter + 3);
+				// The last publishes before the strike are in flight while others follow.
+				boolean silent = pick(List.of(true, false));
+				add(silent ? strike - 0.3 : begin, silent ? Action.SILENCE : Action.SLOW, Role.LEADER, Server.BROKER,
+						untilAfter + 2);
 				Role publisher = anyRole();
 				add(strike - 1, Action.BURST, publisher, null, 1);
 				add(strike + 1.5, Action.BURST, publisher, null, 3);
