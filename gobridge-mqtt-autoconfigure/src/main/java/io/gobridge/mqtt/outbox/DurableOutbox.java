@@ -274,11 +274,17 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 			this.size = size;
 		});
 		// An outcome is told once, so two questions must not overlap.
-		CompletableFuture<?> told = this.outbox.isShared()
-				? this.outbox.outcomes(this.callers.oldest(ASKED)).thenAccept((over) -> over.forEach(this::ended))
-				: counted;
+		CompletableFuture<?> told = this.outbox.isShared() ? askForOutcomes() : counted;
 		CompletableFuture.allOf(counted, told)
 			.whenComplete((none, thrown) -> this.loop.execute(() -> this.looking = false));
+	}
+
+	/** Keeps up with the sender, whose receipts are not kept for long. */
+	private CompletableFuture<Void> askForOutcomes() {
+		return this.outbox.outcomes(this.callers.oldest(ASKED)).thenCompose((over) -> {
+			over.forEach(this::ended);
+			return (over.size() == ASKED) ? askForOutcomes() : CompletableFuture.completedFuture(null);
+		});
 	}
 
 	private void ended(String id, String failure) {

@@ -507,6 +507,15 @@ class DurableOutboxTests {
 	}
 
 	@Test
+	void theOutcomesOfABacklogAreFetchedAsFastAsTheyAreStored() {
+		this.outbox.shared = true;
+		List<DurablePublish> backlog = IntStream.range(0, 1600).mapToObj((number) -> publish("a")).toList();
+		this.outbox.records.values().forEach((record) -> this.outbox.outcomes.put(record.id(), ""));
+		this.loop.advance(DurableOutbox.LOOK_INTERVAL);
+		assertThat(backlog).allSatisfy((publish) -> assertThat(publish.published()).isCompleted());
+	}
+
+	@Test
 	void nothingIsSentWhenTheLeaseIsOver() {
 		this.outbox.lease = Duration.ofSeconds(12);
 		connect(true, 1, null);

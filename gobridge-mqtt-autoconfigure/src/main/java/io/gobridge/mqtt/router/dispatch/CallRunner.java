@@ -374,9 +374,8 @@ public final class CallRunner {
 		try {
 			returned = ReadOnlyWatch.during(() -> this.context.ports().observations().attempt(call));
 		}
-		catch (MqttBatchException ex) {
-			if (ex.index() > 0 && this.transactional == null) {
-				// The earlier messages may be settled without another call.
+		catch (Exception ex) {
+			if (maySettleDespite(ex, call)) {
 				IgnoredPublishes.committed();
 			}
 			throw ex;
@@ -394,6 +393,12 @@ public final class CallRunner {
 			lastAttempt.complete(null);
 		}
 		return stage;
+	}
+
+	/** Whether a failed call may have handled a message, which is then not repeated. */
+	private boolean maySettleDespite(Exception failure, HandlerCall call) {
+		return (failure instanceof MqttBatchException batch && batch.index() > 0 && this.transactional == null)
+				|| call.first().isAcknowledged();
 	}
 
 	private static CompletionStage<?> afterStoring(@Nullable CompletionStage<?> stage,

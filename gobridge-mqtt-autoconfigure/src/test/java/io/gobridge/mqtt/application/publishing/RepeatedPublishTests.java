@@ -14,6 +14,7 @@ import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.runtime.Loss;
@@ -73,6 +74,9 @@ class RepeatedPublishTests {
 				beans.registerBean(DataSource.class, database::dataSource);
 				if (setting.startsWith("routes.returning.")) {
 					beans.registerBean(Returning.class, () -> new Returning(handler));
+				}
+				else if (setting.startsWith("routes.manual.")) {
+					beans.registerBean(Manual.class, () -> new Manual(handler));
 				}
 				else {
 					beans.registerBean(Plain.class, () -> new Plain(handler));
@@ -146,6 +150,12 @@ class RepeatedPublishTests {
 	}
 
 	@Test
+	void soIsAPublishThatFailsAHandlerAfterItsAcknowledgement() {
+		handle("routes.manual.concurrency=1", () -> this.mqtt.publish("out/#", "reply"));
+		await().until(() -> lost() == 1);
+	}
+
+	@Test
 	void soIsAPublishAfterTheCommitOfTheKey() {
 		handle("routes.plain.deduplicate-by=payload", () -> {
 			TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
@@ -172,6 +182,16 @@ class RepeatedPublishTests {
 		@MqttRoute(id = "plain", topic = "in")
 		void handle(String message) {
 			this.work.get();
+		}
+
+	}
+
+	record Manual(Supplier<CompletionStage<?>> work) {
+
+		@MqttRoute(id = "manual", topic = "in")
+		void handle(String message, Acknowledgment acknowledgment) {
+			acknowledgment.acknowledge();
+			this.work.get().toCompletableFuture().join();
 		}
 
 	}
