@@ -15,6 +15,7 @@ import io.gobridge.mqtt.route.key.RouteTransaction;
 import io.gobridge.mqtt.route.key.SharingObstacle;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.MethodTarget;
+import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.transaction.TransactionAdvice;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -203,7 +204,12 @@ public final class HandlerTransaction implements RouteTransaction {
 	@Override
 	public <T> T execute(Callable<T> work) throws Exception {
 		TransactionStatus status = this.manager.getTransaction(this.definition);
-		return new OpenTransaction(this.manager, status, boundConnection(), this.idleTimeout).complete(work);
+		return new OpenTransaction(this.manager, status, boundConnection(), this.idleTimeout).complete(() -> {
+			// The wait for a connection may have spanned a failover. On the new primary,
+			// this call would overtake the messages that the leader has yet to repeat.
+			AbandonableCall.admitCurrent();
+			return work.call();
+		});
 	}
 
 	private @Nullable Connection boundConnection() {

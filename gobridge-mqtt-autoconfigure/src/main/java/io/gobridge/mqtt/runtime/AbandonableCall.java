@@ -28,6 +28,8 @@ public final class AbandonableCall {
 
 	private final Instant since;
 
+	private final Runnable admission;
+
 	private final Runnable afterReturn;
 
 	private final CompletableFuture<Void> abandonment = new CompletableFuture<>();
@@ -48,12 +50,15 @@ public final class AbandonableCall {
 
 	/**
 	 * Begins a call on the calling thread.
+	 * @param admission waits until the call may work, or throws
 	 * @param afterReturn runs once: when the handler has returned, or on the thread that
 	 * takes over from this one
 	 * @param relief ends the work of this thread if the call is abandoned on it, and
 	 * returns what starts its successor
 	 */
-	public AbandonableCall(Instant since, Runnable afterReturn, Supplier<Consumer<Runnable>> relief) {
+	public AbandonableCall(Instant since, Runnable admission, Runnable afterReturn,
+			Supplier<Consumer<Runnable>> relief) {
+		this.admission = admission;
 		this.since = since;
 		this.afterReturn = afterReturn;
 		this.relief = relief;
@@ -64,6 +69,14 @@ public final class AbandonableCall {
 	public static boolean isCurrentAbandoned() {
 		AbandonableCall call = CURRENT.get();
 		return call != null && call.abandoned;
+	}
+
+	/** Waits until the call that the calling thread is in may work, or throws. */
+	public static void admitCurrent() {
+		AbandonableCall call = CURRENT.get();
+		if (call != null) {
+			call.admission.run();
+		}
 	}
 
 	/** Has work cancelled if the call that the calling thread is in is abandoned. */

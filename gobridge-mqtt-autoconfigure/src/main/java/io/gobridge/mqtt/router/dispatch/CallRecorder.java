@@ -29,6 +29,13 @@ public interface CallRecorder {
 	default void called(List<RoutedDelivery> deliveries) {
 	}
 
+	/**
+	 * Waits until handlers may work, which a replica's lease can suspend.
+	 * @throws java.util.concurrent.CancellationException if the session stops first
+	 */
+	default void admit() {
+	}
+
 	/** That call has ended. Recorded with the next call or {@link #flush()}. */
 	default void returned(List<RoutedDelivery> deliveries) {
 	}

@@ -311,8 +311,8 @@ public final class CallRunner {
 	private @Nullable CompletionStage<?> runAbandonable(List<RoutedDelivery> deliveries, CallRecorder journal,
 			Worker worker, Outcome outcome, Work work) throws Exception {
 		journal.called(deliveries);
-		AbandonableCall running = new AbandonableCall(this.context.clock().now(), () -> journal.returned(deliveries),
-				() -> worker
+		AbandonableCall running = new AbandonableCall(this.context.clock().now(), journal::admit,
+				() -> journal.returned(deliveries), () -> worker
 					.relieve(() -> report(deliveries, outcome, null, new AbandonableCall.AbandonedException())));
 		CompletionStage<?> stage;
 		try {

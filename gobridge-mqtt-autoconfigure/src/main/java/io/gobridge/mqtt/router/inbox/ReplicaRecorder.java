@@ -45,11 +45,16 @@ final class ReplicaRecorder implements CallRecorder {
 	}
 
 	@Override
-	public void called(List<RoutedDelivery> deliveries) {
-		// First, since a message that only waits here is no suspect.
+	public void admit() {
 		if (!this.journal.awaitRecent(this.stopped)) {
 			throw cancelled();
 		}
+	}
+
+	@Override
+	public void called(List<RoutedDelivery> deliveries) {
+		// First, since a message that only waits here is no suspect.
+		admit();
 		this.recorder.called(deliveries);
 		if (mustBeRecorded(deliveries) && !this.journal.awaitStored(this.stopped)) {
 			this.recorder.returned(deliveries);

@@ -28,6 +28,7 @@ import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.support.GenericApplicationContext;
@@ -108,7 +109,8 @@ final class Replica implements AutoCloseable {
 	}
 
 	@Configuration(proxyBeanMethods = false)
-	@ImportAutoConfiguration({ ApplicationAvailabilityAutoConfiguration.class, MqttJdbcAutoConfiguration.class,
+	@ImportAutoConfiguration({ ApplicationAvailabilityAutoConfiguration.class,
+			DataSourceTransactionManagerAutoConfiguration.class, MqttJdbcAutoConfiguration.class,
 			GoBridgeMqttAutoConfiguration.class })
 	static class Application {
 
