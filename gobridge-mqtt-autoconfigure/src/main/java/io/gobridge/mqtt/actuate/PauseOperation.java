@@ -78,8 +78,8 @@ record PauseOperation(MqttSessionParts parts, String id) {
 	}
 
 	/**
-	 * A leader reads the pauses once, when it takes over. So a write counts only if no
-	 * other replica can have done that before it ended.
+	 * A successor would not learn of a decision that needed no write, such as the resume
+	 * of a route that only the successor has paused.
 	 * @param holds whether the decision is still known here, which a new tenure may undo
 	 */
 	private boolean mayBeDeposed(boolean holds) {

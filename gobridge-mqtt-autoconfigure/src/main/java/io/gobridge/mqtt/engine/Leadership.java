@@ -339,6 +339,12 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 		return held != null && held.isLeading() && held.lease().isConfirmed();
 	}
 
+	/** Like {@link #isConfirmed}, but also while it is taking over. */
+	boolean hasRenewedLease() {
+		LeaseGrant held = this.grant;
+		return held != null && held.lease().isConfirmed();
+	}
+
 	/**
 	 * Whether it has been started, and has never been able to use its tables, could not
 	 * take the lease, or has it and cannot open the inbox.

@@ -145,7 +145,8 @@ final class SessionAssembly {
 		this.recovery = new RecoveryReconnect(this.loop, CLOCK, this.handle::reconnect);
 		Losses losses = (shared != null) ? shared
 				: new Losses(name, election != null, CLOCK, this.loop::scheduleAtLatestOnClose);
-		this.pauses = new OperatorPauses(name, store.pauses(),
+		this.pauses = new OperatorPauses(name,
+				(leadership != null) ? store.pauses().fencedBy(leadership::hasRenewedLease) : store.pauses(),
 				settings.router().inbox().enabled() && leadership == null, this.registry, losses, this.loop, CLOCK);
 		this.registry.holdWith(name, this.pauses);
 

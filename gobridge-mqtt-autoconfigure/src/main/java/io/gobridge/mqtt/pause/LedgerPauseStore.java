@@ -2,6 +2,7 @@ package io.gobridge.mqtt.pause;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.ledger.LedgerEntry;
 import io.gobridge.mqtt.ledger.LedgerHistory;
@@ -10,24 +11,42 @@ import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.ledger.UnknownHistoryException;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.topic.TopicFilter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Pauses as the entries of a history of their own. Every ledger can keep that without a
  * new table or method, and earlier versions never ask for it.
+ * <p>
+ * A leading replica reads them only once. So each of its reads and writes takes the
+ * history over first: a former leader's write then either precedes that read, or fails.
+ *
+ * @param leads whether no other replica can have the lease; {@code null} without replicas
  */
-record LedgerPauseStore(SubscriptionLedger ledger, LedgerIdentity identity) implements PauseStore {
+record LedgerPauseStore(SubscriptionLedger ledger, LedgerIdentity identity,
+		@Nullable BooleanSupplier leads) implements PauseStore {
 
 	private static final String PREFIX = "$gobridge/paused/";
 
 	/** Leaves the broker out of the identity, so that a pause outlasts a new address. */
 	static LedgerPauseStore of(SubscriptionLedger ledger, String clientId) {
-		return new LedgerPauseStore(ledger, LedgerIdentity.ofCluster(PREFIX, clientId));
+		return new LedgerPauseStore(ledger, LedgerIdentity.ofCluster(PREFIX, clientId), null);
+	}
+
+	@Override
+	public PauseStore fencedBy(BooleanSupplier leads) {
+		return new LedgerPauseStore(this.ledger, this.identity, leads);
+	}
+
+	private CompletableFuture<SubscriptionLedger> takeOver(boolean toWrite) {
+		BooleanSupplier leads = this.leads;
+		return (leads != null) ? this.ledger.takeOver(this.identity, () -> !toWrite || leads.getAsBoolean())
+				: CompletableFuture.completedFuture(this.ledger);
 	}
 
 	@Override
 	public CompletableFuture<List<Pause>> read() {
 		String location = "of the ledger in the " + this.ledger.place();
-		return this.ledger.read(this.identity)
+		return takeOver(false).thenCompose((taken) -> taken.read(this.identity))
 			.thenApply((history) -> history.map(LedgerHistory::filters)
 				.orElse(List.of())
 				.stream()
@@ -39,12 +58,13 @@ record LedgerPauseStore(SubscriptionLedger ledger, LedgerIdentity identity) impl
 
 	@Override
 	public CompletableFuture<Void> add(Pause pause) {
-		return this.ledger.remember(this.identity, List.of(LedgerEntry.of(entry(pause))));
+		return takeOver(true)
+			.thenCompose((taken) -> taken.remember(this.identity, List.of(LedgerEntry.of(entry(pause)))));
 	}
 
 	@Override
 	public CompletableFuture<Void> remove(Pause pause) {
-		return this.ledger.forget(this.identity, List.of(entry(pause)))
+		return takeOver(true).thenCompose((taken) -> taken.forget(this.identity, List.of(entry(pause))))
 			.exceptionallyCompose((failure) -> (Futures.unwrap(failure) instanceof UnknownHistoryException)
 					? CompletableFuture.completedFuture(null) : CompletableFuture.failedFuture(failure));
 	}

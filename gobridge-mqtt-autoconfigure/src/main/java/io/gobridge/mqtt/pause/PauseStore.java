@@ -2,6 +2,7 @@ package io.gobridge.mqtt.pause;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /**
  * A set of pauses. A future completes when its change is durable, and repeating a change
@@ -14,5 +15,10 @@ interface PauseStore {
 	CompletableFuture<Void> add(Pause pause);
 
 	CompletableFuture<Void> remove(Pause pause);
+
+	/** The same store for a replica, whose writes fail unless it certainly leads. */
+	default PauseStore fencedBy(BooleanSupplier leads) {
+		return this;
+	}
 
 }

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.pause;
 
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.store.RecordFiles;
@@ -35,6 +36,11 @@ public final class PauseStores {
 			String clientId) {
 		return new PauseStores(new DirectoryPauseStore(new RecordFiles(directory, "pauses", keys), threads),
 				(ledger != null) ? LedgerPauseStore.of(ledger, clientId) : null);
+	}
+
+	/** The same places for a replica, whose writes fail unless it certainly leads. */
+	public PauseStores fencedBy(BooleanSupplier leads) {
+		return new PauseStores(this.directory, (this.ledger != null) ? this.ledger.fencedBy(leads) : null);
 	}
 
 }

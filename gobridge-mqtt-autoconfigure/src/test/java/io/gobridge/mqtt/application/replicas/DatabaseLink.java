@@ -17,12 +17,19 @@ final class DatabaseLink extends AbstractDriverBasedDataSource {
 
 	private volatile boolean cut;
 
+	private volatile boolean renewalsCut;
+
 	DatabaseLink(DataSource database) {
 		this.database = database;
 	}
 
 	void cut(boolean cut) {
 		this.cut = cut;
+	}
+
+	/** As in a process that has woken, before the thread of its lease has run again. */
+	void cutRenewals() {
+		this.renewalsCut = true;
 	}
 
 	@Override
@@ -44,7 +51,7 @@ final class DatabaseLink extends AbstractDriverBasedDataSource {
 	}
 
 	private void check() throws SQLException {
-		if (this.cut) {
+		if (this.cut || (this.renewalsCut && Thread.currentThread().getName().equals("gobridge-mqtt-lease"))) {
 			throw new SQLException("The link is cut", "08006");
 		}
 	}

@@ -39,6 +39,18 @@ class UndoneRequestTests extends FailoverFixture {
 	}
 
 	@Test
+	void aDeposedLeaderStoresNoPauseBehindItsSuccessorsBack() {
+		OperatedReplica deposed = operated(SessionState.ACTIVE);
+		OperatedReplica successor = operated(SessionState.STANDBY);
+		deposed.link.cutRenewals();
+		successor.awaitState("default", SessionState.ACTIVE);
+		int status = deposed.operator.post(Operator.ROUTE + "pause", "{'persist': true}").status();
+		assertThat(this.sql.queryForList("SELECT FILTER FROM GOBRIDGE_LEDGER_FILTER", String.class))
+			.noneMatch((entry) -> entry.contains("/paused/"));
+		assertThat(status).isEqualTo(503);
+	}
+
+	@Test
 	void aDeadLetterThatWasRedrivenDuringTheLagReturns() {
 		OperatedReplica leader = operated(SessionState.ACTIVE);
 		this.client.publish("readings/1", 1, "bad");

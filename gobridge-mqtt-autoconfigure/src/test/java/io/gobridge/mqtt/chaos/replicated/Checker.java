@@ -18,9 +18,6 @@ import io.gobridge.mqtt.chaos.replicated.History.Span;
 /** Judges a history by the six rules in docs/delivery.md. */
 final class Checker {
 
-	/** In milliseconds: calls that have begun before a pause may finish. */
-	private static final long PAUSE_TAKES = 1000;
-
 	private final History history;
 
 	private final Limits limits;
@@ -145,8 +142,8 @@ final class Checker {
 			Request request = requests.get(i);
 			Request next = requests.get(i + 1);
 			boolean ignored = switch (request.action()) {
-				case "pause" -> request.confirmed()
-						&& hasCalls(route, new Span(request.time().to() + PAUSE_TAKES, next.time().from()));
+				case "pause" ->
+					request.confirmed() && hasCalls(route, new Span(request.time().to(), next.time().from()));
 				case "resume" -> request.confirmed() && next.action().equals("paused");
 				default -> false;
 			};
@@ -157,11 +154,17 @@ final class Checker {
 		this.verdict.reject(6, "confirmed pauses or resumes without effect", ineffective);
 	}
 
+	/** Each lane may finish the call that it had begun. */
 	private boolean hasCalls(String route, Span time) {
-		return this.history.rows()
+		Setup setup = this.history.setup();
+		long begun = setup.concurrency() * (setup.handler().equals("batch") ? (long) Setup.BATCH_SIZE : 1);
+		List<Row> rows = this.history.rows()
 			.stream()
-			.filter((row) -> row.number() > 0 && this.history.setup().session(row.number()).equals(route))
-			.anyMatch((row) -> time.contains(row.calledAt()) && !this.verdict.accept(this.limits.ofLateCall(row)));
+			.filter((row) -> row.number() > 0 && setup.session(row.number()).equals(route)
+					&& time.contains(row.calledAt()))
+			.toList();
+		return rows.size() > begun
+				&& rows.stream().filter((row) -> !this.verdict.accept(this.limits.ofLateCall(row))).count() > begun;
 	}
 
 	private boolean wasUndone(Request request, Predicate<Failover> undoing) {

@@ -119,20 +119,24 @@ record Limits(History history) {
 	}
 
 	/**
-	 * Whether a call began just before or while its replica could not renew its lease.
+	 * Why a call may have run beside those of another replica, or {@code null}: it began
+	 * around a fault of its replica, which cost that replica the lease.
 	 */
 	Excuse ofLateCall(Row row) {
-		Span call = new Span(row.calledAt() - LEASE, row.calledAt() + LEASE);
-		return this.history.replicas()
+		Replica replica = this.history.replicas()
 			.stream()
-			.filter((replica) -> replica.name().equals(row.process()))
-			.anyMatch((replica) -> replica.hindered().stream().anyMatch(call::overlaps) && hasSuccessor(replica, row))
-					? Excuse.HANDLER_OUTLIVED_LEASE : null;
-	}
-
-	private boolean hasSuccessor(Replica replica, Row row) {
-		return changes(this.history.setup().session(row.number()))
-			.anyMatch((change) -> change.at() > row.calledAt() && !replica.holder().equals(change.state().holder()));
+			.filter((candidate) -> candidate.name().equals(row.process()))
+			.findAny()
+			.orElseThrow();
+		for (Span fault : replica.hindered()) {
+			Span around = new Span(fault.from() - LOOKS, fault.to() + LEASE);
+			if (around.contains(row.calledAt()) && changes(this.history.setup().session(row.number()))
+				.anyMatch((change) -> around.contains(change.at()) && change.at() >= row.calledAt() - LEASE
+						&& !replica.holder().equals(change.state().holder()))) {
+				return Excuse.HANDLER_OUTLIVED_LEASE;
+			}
+		}
+		return null;
 	}
 
 	private Stream<LeaseChange> changes(String session) {

@@ -220,7 +220,7 @@ class MeterApplication {
 		@Autowired
 		Work work;
 
-		@MqttRoute(id = "default", topic = "in/default/+", batchSize = "20", batchTimeout = "50ms")
+		@MqttRoute(id = "default", topic = "in/default/+", batchSize = "" + Setup.BATCH_SIZE, batchTimeout = "50ms")
 		@Transactional
 		void store(List<Integer> numbers) {
 			numbers.forEach((number) -> this.work.handle("default", number));
@@ -233,7 +233,8 @@ class MeterApplication {
 		@Autowired
 		Work work;
 
-		@MqttRoute(id = "second", topic = "in/second/+", session = "second", batchSize = "20", batchTimeout = "50ms")
+		@MqttRoute(id = "second", topic = "in/second/+", session = "second", batchSize = "" + Setup.BATCH_SIZE,
+				batchTimeout = "50ms")
 		@Transactional
 		void store(List<Integer> numbers) {
 			numbers.forEach((number) -> this.work.handle("second", number));

@@ -24,6 +24,8 @@ record Setup(String platform, int databases, int replicas, int sessions, String 
 	/** Messages a second. */
 	static final int RATE = 100;
 
+	static final int BATCH_SIZE = 20;
+
 	/** A prime, so that the bad messages visit every device. */
 	private static final int BAD_EVERY = 211;
 
