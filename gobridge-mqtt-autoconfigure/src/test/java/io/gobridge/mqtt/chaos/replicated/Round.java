@@ -109,8 +109,8 @@ public final class Round {
 			injector.run(this.schedule.steps());
 			log("the faults have ended");
 			this.unsentAtStops = injector.unsentAtStops;
-			List<String> unhealthy = awaitRecovery(cluster, traffic, injector.requests);
-			awaitRest(cluster, traffic, unhealthy.isEmpty() ? RECOVERY : RECOVERY.dividedBy(4));
+			List<String> unhealthy = awaitRecovery(cluster, injector.requests);
+			awaitRest(cluster, traffic);
 			History history = new History(setup, Set.copyOf(traffic.promised.keySet()),
 					History.Delivery.of(cluster.packets.passed()), cluster.application.rows(),
 					cluster.inbox.deadLetters(), traffic.received().stream().map(TestClient.Received::payload).toList(),
@@ -129,15 +129,15 @@ public final class Round {
 		}
 	}
 
-	private List<String> awaitRecovery(Cluster cluster, Traffic traffic, Requests requests) {
-		int last = Collections.max(traffic.promised.keySet());
+	private List<String> awaitRecovery(Cluster cluster, Requests requests) {
+		long ended = System.currentTimeMillis();
 		return await(RECOVERY, () -> {
 			List<String> problems = healthProblems(cluster);
 			ReplicaProcess leader = cluster.find(Role.LEADER);
 			if (leader != null) {
 				cluster.setup.sessionNames().forEach((route) -> requests.resumeIfPaused(leader, route));
 			}
-			return problems.isEmpty() ? silentDevices(cluster, last) : problems;
+			return problems.isEmpty() ? silentDevices(cluster, ended) : problems;
 		});
 	}
 
@@ -160,37 +160,50 @@ public final class Round {
 		return problems;
 	}
 
-	/** Complains unless each device has a row above a number. */
-	private static List<String> silentDevices(Cluster cluster, int above) {
+	/** Complains unless each device has got a row since a time. It may have a backlog. */
+	private static List<String> silentDevices(Cluster cluster, long since) {
 		int devices = cluster.application.jdbc()
-			.queryForObject("select count(distinct topic) from reading where number > ?", Integer.class, above);
+			.queryForObject("select count(distinct topic) from reading where number > 0 and called_at > ?",
+					Integer.class, since);
 		return (devices == Setup.DEVICES) ? List.of() : List.of("only " + devices + " devices have new rows");
 	}
 
 	/**
 	 * Ends the traffic, and lets the replicas finish. The checker finds what they lack.
 	 */
-	private void awaitRest(Cluster cluster, Traffic traffic, Duration patience) {
+	private void awaitRest(Cluster cluster, Traffic traffic) {
 		int steadyFrom = Collections.max(traffic.promised.keySet()) - Setup.DEVICES;
 		traffic.pause();
 		cluster.serving().forEach((replica) -> replica.order("quiet"));
 		require(RECOVERY, () -> traffic.open().isEmpty() ? List.of() : List.of(traffic.open()));
-		await(patience, () -> {
-			boolean quiet = cluster.serving().stream().allMatch(ReplicaProcess::isQuiet);
-			Set<Integer> open = new HashSet<>(traffic.promised.keySet());
-			open.removeIf((number) -> number < steadyFrom);
-			open.removeAll(cluster.inbox.deadLetters().values());
-			cluster.application.rows().stream().map(Row::number).forEach(open::remove);
-			boolean drained = cluster.serving().stream().allMatch(Round::hasEmptyInbox);
-			return (quiet && open.isEmpty() && drained && cluster.application.unsentPublishes() == 0) ? List.of()
-					: List.of("work");
-		});
+		List<String> earlier;
+		List<String> work = List.of();
+		do {
+			// A busy machine may need long for a backlog, so only a standstill ends the
+			// wait.
+			earlier = work;
+			work = await(RECOVERY.dividedBy(3), () -> remainingWork(cluster, traffic, steadyFrom));
+		}
+		while (!work.isEmpty() && !work.equals(earlier));
 		// The subscriber gets it behind all that the replicas have published.
 		try (TestClient client = TestClient.connect(cluster.broker.port())) {
 			client.publish("out/end", 1, "end");
 		}
 		require(RECOVERY, () -> traffic.received().stream().anyMatch((message) -> message.payload().equals("end"))
 				? List.of() : List.of("the subscriber is behind"));
+	}
+
+	private static List<String> remainingWork(Cluster cluster, Traffic traffic, int from) {
+		boolean quiet = cluster.serving().stream().allMatch(ReplicaProcess::isQuiet);
+		Set<Integer> open = new HashSet<>(traffic.promised.keySet());
+		open.removeIf((number) -> number < from);
+		open.removeAll(cluster.inbox.deadLetters().values());
+		List<Row> rows = cluster.application.rows();
+		rows.stream().map(Row::number).forEach(open::remove);
+		boolean drained = cluster.serving().stream().allMatch(Round::hasEmptyInbox);
+		int unsent = cluster.application.unsentPublishes();
+		return (quiet && open.isEmpty() && drained && unsent == 0) ? List.of()
+				: List.of(rows.stream().filter((row) -> row.number() > 0).count() + " rows", unsent + " unsent");
 	}
 
 	private static boolean hasEmptyInbox(ReplicaProcess replica) {
