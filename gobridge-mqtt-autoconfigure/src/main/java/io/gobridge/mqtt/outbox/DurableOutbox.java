@@ -234,6 +234,12 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 	}
 
 	@Override
+	public void refused(MqttPublishException refusal) {
+		this.counts.notStored(refusal);
+		this.outbox.refused(refusal);
+	}
+
+	@Override
 	public void refused(MqttPublishException refusal, DurableResult result) {
 		result.ifLost(() -> this.counts.notStored(refusal));
 		this.outbox.refused(refusal);

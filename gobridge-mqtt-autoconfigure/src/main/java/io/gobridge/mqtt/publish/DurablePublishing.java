@@ -34,9 +34,17 @@ public interface DurablePublishing {
 	 * A durable message was refused before it got here. If the calling thread has a
 	 * transaction that would have stored it, that transaction must not commit without it.
 	 * @param refusal why
-	 * @param result is given the refusal by the caller
 	 */
-	void refused(MqttPublishException refusal, DurableResult result);
+	void refused(MqttPublishException refusal);
+
+	/**
+	 * The same for a message that a route may publish again.
+	 * @param refusal why
+	 * @param result tells whether the message is lost; the caller gives it the refusal
+	 */
+	default void refused(MqttPublishException refusal, DurableResult result) {
+		refused(refusal);
+	}
 
 	/**
 	 * For a session without an outbox: refuses every message.
@@ -73,8 +81,13 @@ public interface DurablePublishing {
 			}
 
 			@Override
+			public void refused(MqttPublishException refusal) {
+				losses.addAndLog(Loss.PUBLISH_FAILED, null);
+			}
+
+			@Override
 			public void refused(MqttPublishException refusal, DurableResult result) {
-				result.ifLost(() -> losses.addAndLog(Loss.PUBLISH_FAILED, null));
+				result.ifLost(() -> refused(refusal));
 			}
 
 		};

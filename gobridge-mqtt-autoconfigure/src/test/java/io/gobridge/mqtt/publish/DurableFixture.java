@@ -66,7 +66,7 @@ public final class DurableFixture implements DurablePublishing {
 	}
 
 	@Override
-	public void refused(MqttPublishException refusal, DurableResult result) {
+	public void refused(MqttPublishException refusal) {
 	}
 
 }
