@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The application, its broker, the line between them, and those who count.
  */
-final class World implements AutoCloseable {
+public final class World implements AutoCloseable {
 
 	private static final Path FAKETIME = Path.of("/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1");
 
@@ -243,7 +243,7 @@ final class World implements AutoCloseable {
 		System.out.println("chaos: " + line);
 	}
 
-	static void pause(long millis) {
+	public static void pause(long millis) {
 		long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
 		for (long left = end - System.nanoTime(); left > 0; left = end - System.nanoTime()) {
 			LockSupport.parkNanos(left);

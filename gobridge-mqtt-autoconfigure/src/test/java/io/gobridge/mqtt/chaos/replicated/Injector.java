@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
+import io.gobridge.mqtt.chaos.World;
 import io.gobridge.mqtt.chaos.replicated.History.Span;
 import io.gobridge.mqtt.chaos.replicated.Step.Action;
 import io.gobridge.mqtt.chaos.replicated.Step.Role;
@@ -222,14 +223,8 @@ final class Injector {
 		}
 	}
 
-	/** A schedule is made of times, so this is the one place that sleeps. */
 	private static void last(double seconds) {
-		try {
-			Thread.sleep((long) (seconds * 1000));
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-		}
+		World.pause((long) (seconds * 1000));
 	}
 
 }
