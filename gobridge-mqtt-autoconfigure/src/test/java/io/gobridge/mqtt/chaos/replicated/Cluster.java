@@ -155,11 +155,15 @@ final class Cluster implements AutoCloseable {
 
 	/** Returns a serving replica, in that role if one has it, or else {@code null}. */
 	ReplicaProcess find(Role role) {
-		LeaseState lease = this.leases.get("default");
-		String leader = (lease != null) ? lease.holder() : null;
 		return serving().stream()
-			.min(Comparator.comparing((replica) -> replica.holder().equals(leader) != (role == Role.LEADER)))
+			.min(Comparator.comparing((replica) -> leads(replica) != (role == Role.LEADER)))
 			.orElse(null);
+	}
+
+	/** Whether the last look at the lease of the default session found its name. */
+	boolean leads(ReplicaProcess replica) {
+		LeaseState lease = this.leases.get("default");
+		return lease != null && replica.holder().equals(lease.holder());
 	}
 
 	@Override

@@ -60,7 +60,7 @@ final class ReplicaProcess implements AutoCloseable {
 		for (String line = nextLine(); line != null; line = nextLine()) {
 			String[] words = line.split(" ");
 			switch (words[0]) {
-				case "name" -> this.holder = words[1];
+				case "name" -> this.holder = line.substring("name ".length());
 				case "port" -> this.operator = new Operator(Integer.parseInt(words[1]), "operator");
 				case "ready" -> this.readyAt = System.currentTimeMillis();
 				case "published" -> this.published.add(words[1]);

@@ -103,6 +103,8 @@ public final class Round {
 				Traffic traffic = new Traffic(cluster.broker.port(), Setup.RATE, setup::topic, Setup::qos)) {
 			IntStream.range(0, setup.replicas()).forEach((index) -> cluster.start(this.firstClassPath));
 			require(RECOVERY.multipliedBy(2), () -> healthProblems(cluster));
+			require(RECOVERY, () -> cluster.serving().stream().anyMatch(cluster::leads) ? List.of()
+					: List.of("the lease names no replica"));
 			traffic.resume();
 			require(RECOVERY, () -> silentDevices(cluster, 0));
 			Injector injector = new Injector(cluster, this.laterClassPath, this::log);
