@@ -185,8 +185,8 @@ final class Injector {
 				this.log.accept("the primary is lost");
 			});
 		this.failovers.add(failover);
-		this.log.accept("the standby is promoted, without " + failover.lostRows().size() + " rows. Leases "
-				+ failover.before() + " are now " + failover.after());
+		this.log.accept("the new primary lacks " + failover.lostRows().size() + " rows. Leases " + failover.before()
+				+ " are now " + failover.after());
 	}
 
 	private boolean pause(Step step, ReplicaProcess through) {

@@ -32,7 +32,8 @@ class ScheduleTests {
 	@Test
 	void aLineThatCannotRunIsRefused() {
 		assertThatIllegalArgumentException().isThrownBy(() -> Schedule.parse(SETUP + "; 1 cut leader 5"))
-			.withMessageContaining("'1 cut leader 5' is no step");
+			.withMessageContaining("'1 cut leader 5' is no step")
+			.withMessageContaining("<second> cut <replica> <server> <duration>");
 		assertThatIllegalArgumentException().isThrownBy(() -> Schedule.parse(SETUP + "; 1 failover inbox 2"))
 			.withMessageContaining("needs platform=postgresql");
 		assertThatIllegalArgumentException().isThrownBy(() -> Schedule.parse("platform=mariadb"))

@@ -14,7 +14,8 @@ import org.springframework.util.Assert;
  * @param platform {@code postgresql} or {@code mariadb}
  * @param handler {@code single}, {@code shared} for {@code transactionSize}, or
  * {@code batch}
- * @param databases 2 if the inbox has its own
+ * @param databases 1, or 2 if the inbox has its own
+ * @param sessions 1 or 2
  */
 record Setup(String platform, int databases, int replicas, int sessions, String handler, boolean deduplicate,
 		int concurrency) {

@@ -33,8 +33,10 @@ record Step(double at, Action action, Role replica, Server server, double second
 					action.takesServer ? Server.valueOf(words.next()) : null, Double.parseDouble(words.next()));
 		}
 		catch (IllegalArgumentException | NoSuchElementException ex) {
-			throw new IllegalArgumentException("'" + text.strip()
-					+ "' is no step. Write its time, action, replica, server and duration, as in '4.5 cut leader database 12'",
+			throw new IllegalArgumentException(
+					"'" + text.strip() + "' is no step. A replica is leader or standby, a server "
+							+ "is broker, database or inbox, and the steps are: "
+							+ Stream.of(Action.values()).map(Action::usage).collect(Collectors.joining(", ")),
 					ex);
 		}
 	}
@@ -43,8 +45,12 @@ record Step(double at, Action action, Role replica, Server server, double second
 	public String toString() {
 		return Stream.of(this.at, this.action, this.replica, this.server, this.seconds)
 			.filter(Objects::nonNull)
-			.map((part) -> part.toString().toLowerCase(Locale.ROOT).replace('_', '-'))
+			.map(Step::word)
 			.collect(Collectors.joining(" "));
+	}
+
+	private static String word(Object part) {
+		return part.toString().toLowerCase(Locale.ROOT).replace('_', '-');
 	}
 
 	enum Action {
@@ -93,6 +99,11 @@ record Step(double at, Action action, Role replica, Server server, double second
 		Action(boolean takesReplica, boolean takesServer) {
 			this.takesReplica = takesReplica;
 			this.takesServer = takesServer;
+		}
+
+		String usage() {
+			return "<second> " + word(this) + (this.takesReplica ? " <replica>" : "")
+					+ (this.takesServer ? " <server>" : "") + " <duration>";
 		}
 
 		boolean isFailover() {
