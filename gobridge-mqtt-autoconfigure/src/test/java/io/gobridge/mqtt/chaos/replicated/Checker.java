@@ -136,7 +136,6 @@ final class Checker {
 			.stream()
 			.filter((request) -> request.subject().equals(route))
 			.toList();
-		Predicate<Failover> undoing = (failover) -> this.limits.losesLeader(failover, route);
 		List<Request> ineffective = new ArrayList<>();
 		for (int i = 0; i + 1 < requests.size(); i++) {
 			Request request = requests.get(i);
@@ -147,7 +146,7 @@ final class Checker {
 				case "resume" -> request.confirmed() && next.action().equals("paused");
 				default -> false;
 			};
-			if (ignored && !wasUndone(request, undoing)) {
+			if (ignored && !wasUndone(request, Failover::ofInbox)) {
 				ineffective.add(request);
 			}
 		}

@@ -221,6 +221,19 @@ class CheckerTests {
 	}
 
 	@Test
+	void aResumeWhoseCommitTheDatabaseLostIsExcused() {
+		List<Row> all = List.copyOf(this.rows);
+		failOver();
+		lease(18_000, 2, 12, "leader");
+		this.rows.clear();
+		this.rows.addAll(all);
+		this.requests.add(new Request("resume", "default", 0, new Span(12_000, 12_100), true));
+		this.requests.add(new Request("paused", "default", 0, new Span(40_000, 40_000), true));
+		assertThat(check().violations()).isEmpty();
+		assertThat(check().excuses()).isEqualTo(Map.of(Excuse.REQUEST_COMMIT_LOST, 1));
+	}
+
+	@Test
 	void aResumeThatLeftTheRoutePaused() {
 		this.requests.add(new Request("resume", "default", 0, new Span(9_000, 9_100), true));
 		this.requests.add(new Request("paused", "default", 0, new Span(40_000, 40_000), true));
