@@ -66,19 +66,24 @@ public final class IgnoredPublishes {
 	 */
 	static CompletableFuture<Void> unrepeated() {
 		IgnoredPublishes current = CURRENT.get();
-		return current.collecting ? current.awaitLastAttempt() : AT_ONCE;
-	}
-
-	private CompletableFuture<Void> awaitLastAttempt() {
-		if (this.lastAttempt == null) {
-			this.lastAttempt = new CompletableFuture<>();
+		if (!current.collecting) {
+			return AT_ONCE;
 		}
-		return this.lastAttempt;
+		if (current.lastAttempt == null) {
+			current.lastAttempt = new CompletableFuture<>();
+		}
+		return current.lastAttempt;
 	}
 
-	/** The calling handler's work has taken effect, whatever fails afterwards. */
+	/** The calling handler's work so far has taken effect, whatever fails afterwards. */
 	public static void committed() {
-		CURRENT.get().awaitLastAttempt().complete(null);
+		IgnoredPublishes current = CURRENT.get();
+		CompletableFuture<Void> attempt = current.lastAttempt;
+		// Later publishes belong to other work: a lookup may commit ahead of the handler.
+		current.lastAttempt = null;
+		if (attempt != null) {
+			attempt.complete(null);
+		}
 	}
 
 	static void add(DurablePublishFuture publish) {

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.application.publishing;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
@@ -85,7 +86,8 @@ class RepeatedPublishTests {
 			.properties("spring.application.name=repeating-" + applications.incrementAndGet(),
 					"gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.preset=replicated",
 					"gobridge.mqtt.jdbc.initialize-schema=always", "gobridge.mqtt.publish.outbox.store=jdbc",
-					"gobridge.mqtt.keep-jvm-alive=never", "gobridge.mqtt." + setting)
+					"gobridge.mqtt.keep-jvm-alive=never")
+			.properties(Stream.of(setting.split(" ")).map((key) -> "gobridge.mqtt." + key).toArray(String[]::new))
 			.run();
 		this.mqtt = this.context.getBean(MqttOperations.class);
 		SessionAwait.awaitActive(this.context.getBean(MqttSession.class));
@@ -117,7 +119,9 @@ class RepeatedPublishTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "routes.plain.deduplicate-by=payload", "routes.plain.transaction-size=10",
-			"routes.plain.concurrency=1", "routes.returning.concurrency=1" })
+			"routes.plain.concurrency=1", "routes.returning.concurrency=1",
+			// The keys of the former id are read in a transaction ahead of the handler's.
+			"routes.plain.deduplicate-by=payload routes.plain.formerly=old" })
 	void aDurablePublishThatTheRouteRepeatsIsNoLoss(String setting) {
 		handle(setting, this::publishThroughARestart);
 		await().until(() -> this.client.count() > 0);
