@@ -10,6 +10,8 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.Election;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.core.task.support.TaskExecutorAdapter;
@@ -31,6 +33,8 @@ public final class LockElection implements Election {
 	private static final Duration LONGEST_HEARTBEAT = Duration.ofMillis(500);
 
 	private static final int HEARTBEATS = 10;
+
+	private static final Logger logger = LoggerFactory.getLogger(LockElection.class);
 
 	private final LockRegistry<?> locks;
 
@@ -74,7 +78,15 @@ public final class LockElection implements Election {
 		this.clock = clock;
 		this.leader = thread("gobridge-mqtt-" + session + "-leader");
 		ThreadPoolExecutor listeners = thread("gobridge-mqtt-" + session + "-leader-events");
-		this.events = (event) -> listeners.execute(() -> events.publishEvent(event));
+		this.events = (event) -> listeners.execute(() -> {
+			try {
+				events.publishEvent(event);
+			}
+			catch (RuntimeException ex) {
+				// The last event may come after the context has closed.
+				logger.warn("Session '{}': a listener of {} has failed", session, event.getClass().getSimpleName(), ex);
+			}
+		});
 	}
 
 	private static ThreadPoolExecutor thread(String name) {
