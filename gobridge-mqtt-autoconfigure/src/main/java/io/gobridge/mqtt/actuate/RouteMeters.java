@@ -26,7 +26,7 @@ record RouteMeters(MeterBinding meters) {
 		if (!route.equals(RouterStatistics.NO_ROUTE)) {
 			deadLetters(route);
 			this.meters.counter("route.duplicates", "messages",
-					"Messages that a route settled without a call, because it had handled them before",
+					"Messages that a route settled as copies of those that it had handled before",
 					Tags.of("route", route), (any) -> any.duplicates(route));
 			this.meters.counter("route.skipped", "messages",
 					"Messages that a route settled without a call, because an interceptor skipped them",

@@ -72,7 +72,7 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock, MessageDes
 
 	private static SessionDescription.LossDescription describe(Losses.Tally loss, Losses losses) {
 		return new SessionDescription.LossDescription(loss.kind().name(), loss.count(), loss.first(), loss.last(),
-				loss.kind().problem(loss.count()), losses.remedy(loss.kind()));
+				losses.problem(loss), losses.remedy(loss.kind()));
 	}
 
 	private static String deadLetterStore(MqttSessionParts parts) {

@@ -268,7 +268,8 @@ final class PropertiesMapper {
 				new RouterSettings.Outages(Objects.requireNonNullElse(route.getOnOutage(), OnOutage.DEFAULT),
 						RetryMapper.exceptions("route.outage-exceptions", route.getOutageExceptions()),
 						route.getOutageTimeout(), route.getOutageTestInterval(),
-						PresetKeys.of(this.properties).httpOutages()));
+						PresetKeys.of(this.properties).httpOutages()),
+				this.properties.getDeadLetter().getHourlyLimitPerTopic());
 	}
 
 	/**

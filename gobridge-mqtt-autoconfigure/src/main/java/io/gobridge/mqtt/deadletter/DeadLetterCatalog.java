@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Several stores as one.
  */
-final class DeadLetterCatalog {
+public final class DeadLetterCatalog {
 
 	/** How many records to read at once from a store. A topic may have 64 KiB. */
 	static final int PAGE = 100;
@@ -57,6 +57,15 @@ final class DeadLetterCatalog {
 		List<DeadLetterSearch> holders = searches(query).filter((search) -> !search.list(null, 1).isEmpty()).toList();
 		return (holders.size() == 1) ? holders.get(0).topics(limit)
 				: TopicTally.count((visitor) -> holders.forEach((search) -> search.forEachTopic(visitor)), limit);
+	}
+
+	/**
+	 * Finds the topic with the most dead letters in one store. Blocks.
+	 * @param store any store that can list its records
+	 * @return that topic, unless the store is empty
+	 */
+	public static DeadLetterTopics largestTopic(DeadLetterStore store) {
+		return search(store, DeadLetterQuery.ALL, (topic) -> true).topics(1);
 	}
 
 	private Stream<DeadLetterSearch> searches(DeadLetterQuery query) {

@@ -41,6 +41,14 @@ public record WriteFailure(boolean permanent, boolean tooLarge, String problem, 
 	}
 
 	/**
+	 * Whether the store has reached its limit, or its disk is full.
+	 * @return {@code false} for a full database, which only its own exception tells
+	 */
+	public boolean isFull() {
+		return this.cause instanceof StoreException known && known.getKind() == Kind.FULL;
+	}
+
+	/**
 	 * What to write in place of a record that has failed so. The causes go first, so that
 	 * they never cost a part of the message.
 	 * @return {@code null} if a smaller record would not help, or there is none

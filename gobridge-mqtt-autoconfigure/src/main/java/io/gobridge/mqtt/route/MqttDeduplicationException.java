@@ -27,7 +27,8 @@ public final class MqttDeduplicationException extends RuntimeException {
 
 	static MqttDeduplicationException reused(String expression) {
 		return ValueFreeText.mark(new MqttDeduplicationException("A message on this topic with the same '" + expression
-				+ "' but another payload was handled before. If this one is new too, redrive it", true));
+				+ "' but another payload was handled before. If this one is new too, redrive it. If copies differ, let a "
+				+ "failure handler answer DUPLICATE", true));
 	}
 
 	/**

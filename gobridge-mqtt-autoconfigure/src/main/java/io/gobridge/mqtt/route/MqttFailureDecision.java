@@ -26,6 +26,14 @@ public enum MqttFailureDecision {
 	/**
 	 * Delivered again by the inbox, or without one by the broker on a later connection.
 	 */
-	REDELIVER
+	REDELIVER,
+
+	/**
+	 * Acknowledged and counted as a duplicate, not as a failure or a loss. For a copy of
+	 * a handled message that the route cannot recognize, since its payload differs.
+	 *
+	 * @see MqttDeduplicationException#isKeyReused()
+	 */
+	DUPLICATE
 
 }

@@ -261,7 +261,7 @@ public final class RouteRegistration {
 	}
 
 	/**
-	 * Counts a delivery that was settled without a call, because its key was known.
+	 * Counts a delivery that was settled as a copy of one that was handled.
 	 */
 	public void countDuplicate() {
 		this.duplicates.increment();

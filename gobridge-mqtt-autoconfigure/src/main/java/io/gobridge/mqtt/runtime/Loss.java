@@ -26,6 +26,10 @@ public enum Loss implements TagValue {
 			"The log has the exception. To keep them, set on-failure=dead-letter and a dead-letter.store.",
 			Runbook.MESSAGES_DROPPED),
 
+	HOURLY_LIMIT("Failed messages that were dropped beyond dead-letter.hourly-limit-per-topic",
+			"Repair or block the device. Its dead letters show why its messages fail. Raise the limit to keep more.",
+			Runbook.MESSAGES_DROPPED),
+
 	REPLY_DROPPED("Replies that could be neither sent nor kept as dead letters",
 			"The log has the exception. Check dead-letter.store.", Runbook.MESSAGES_DROPPED),
 

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.runtime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -21,6 +22,11 @@ public final class Losses {
 	/** Losses come in bursts, whose size the first warning should give. */
 	private static final Duration BURST = Duration.ofSeconds(1);
 
+	/** Losses on further topics are only in the total. */
+	private static final int COUNTED_TOPICS = 1000;
+
+	private static final int NAMED_TOPICS = 10;
+
 	private final String session;
 
 	private final SessionClock clock;
@@ -30,6 +36,8 @@ public final class Losses {
 	private final Mutex lock = new Mutex();
 
 	private final Map<Loss, Tally> tallies = new EnumMap<>(Loss.class);
+
+	private final Map<Loss, Map<String, Long>> byTopic = new EnumMap<>(Loss.class);
 
 	private final Map<Loss, Unlogged> unlogged = new EnumMap<>(Loss.class);
 
@@ -91,6 +99,20 @@ public final class Losses {
 		}
 	}
 
+	/**
+	 * Counts and logs a loss whose report names its topic.
+	 * @param topic in the short form for a log
+	 */
+	public void addForTopic(Loss kind, String topic) {
+		this.lock.run(() -> {
+			Map<String, Long> counts = this.byTopic.computeIfAbsent(kind, (any) -> new HashMap<>());
+			if (counts.size() < COUNTED_TOPICS || counts.containsKey(topic)) {
+				counts.merge(topic, 1L, Long::sum);
+			}
+		});
+		addAndLog(kind, "a message on " + topic);
+	}
+
 	private Duration untilNextWarning(Loss kind) {
 		Long last = this.warned.get(kind);
 		Duration left = (last != null) ? LogLimit.WINDOW.minusNanos(this.clock.nanoTime() - last) : BURST;
@@ -106,6 +128,18 @@ public final class Losses {
 			logger.warn("Session '{}': {}.{} {}", this.session, kind.problem(losses.count),
 					(losses.last != null) ? " The last: " + losses.last + "." : "", remedy(kind));
 		}
+	}
+
+	/** Says what was lost, how many, and on which topics the most, if that is known. */
+	public String problem(Tally tally) {
+		List<String> largest = this.lock.get(() -> this.byTopic.getOrDefault(tally.kind, Map.of())
+			.entrySet()
+			.stream()
+			.sorted(Map.Entry.<String, Long>comparingByValue().reversed().thenComparing(Map.Entry::getKey))
+			.limit(NAMED_TOPICS)
+			.map((topic) -> topic.getValue() + " on " + topic.getKey())
+			.toList());
+		return tally.kind.problem(tally.count) + (largest.isEmpty() ? "" : ", of them " + String.join(", ", largest));
 	}
 
 	/** What to do about a kind of loss in this session. */

@@ -78,6 +78,10 @@ public final class JdbcFailures {
 							+ ReadOnlyConnections.REMEDY,
 					ex);
 		}
+		if (DatabaseFailures.isFull(ex)) {
+			return failure(Kind.UNAVAILABLE, "has no space left" + state,
+					"Free space in the database, or add some; no restart is needed.", ex);
+		}
 		JdbcRefusal refusal = (sql != null) ? JdbcRefusal.of(sql) : null;
 		return failure(Kind.UNAVAILABLE,
 				"failed: " + ex.getClass().getSimpleName() + state + ((sql != null) ? JdbcRefusal.quote(sql) : ""),

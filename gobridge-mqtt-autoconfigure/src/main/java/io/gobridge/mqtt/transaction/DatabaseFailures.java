@@ -71,8 +71,16 @@ public final class DatabaseFailures {
 	 * @return whether the same work can succeed once the database is repaired
 	 */
 	public static boolean isOutage(Throwable failure) {
-		return isUnavailable(failure, true) || isReadOnly(failure)
-				|| causes(failure).stream().map(OutageTable::signOf).anyMatch(Sign.NO_WRITES::equals);
+		return isUnavailable(failure, true) || isReadOnly(failure) || isFull(failure);
+	}
+
+	/**
+	 * Whether a write was refused for lack of space.
+	 * @param failure any exception
+	 * @return whether the database's disk, log or table is full
+	 */
+	public static boolean isFull(Throwable failure) {
+		return causes(failure).stream().map(OutageTable::signOf).anyMatch(Sign.NO_WRITES::equals);
 	}
 
 	/**

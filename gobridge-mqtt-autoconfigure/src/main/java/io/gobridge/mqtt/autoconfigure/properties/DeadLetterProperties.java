@@ -39,6 +39,13 @@ public final class DeadLetterProperties {
 	@DurationUnit(ChronoUnit.FOREVER)
 	private @Nullable Duration retention;
 
+	/**
+	 * Number of dead letters that a topic gets for the messages that arrive in one hour.
+	 * Its further failed messages are dropped and reported as a loss, as long as its
+	 * route handles other topics. By default nothing is dropped.
+	 */
+	private @Nullable Integer hourlyLimitPerTopic;
+
 	public DeadLetterStorage getStore() {
 		return this.store;
 	}
@@ -75,6 +82,14 @@ public final class DeadLetterProperties {
 
 	public void setRetention(@Nullable Duration retention) {
 		this.retention = retention;
+	}
+
+	public @Nullable Integer getHourlyLimitPerTopic() {
+		return this.hourlyLimitPerTopic;
+	}
+
+	public void setHourlyLimitPerTopic(@Nullable Integer hourlyLimitPerTopic) {
+		this.hourlyLimitPerTopic = hourlyLimitPerTopic;
 	}
 
 }

@@ -13,6 +13,11 @@ public interface FailureHandling extends Recovery {
 	boolean mayPass(Throwable failure);
 
 	/**
+	 * Whether a failure is of a kind that the outage's timeout ends, if anything does.
+	 */
+	boolean blamesDependency(Throwable failure);
+
+	/**
 	 * The session stops before the next attempt. The broker keeps what has not been
 	 * acknowledged; a QoS 0 message exists nowhere else.
 	 */

@@ -51,7 +51,12 @@ public final class DeadLetterWriter extends RetryingWriter {
 	/** How long a record waits for the inbox before each attempt at the store. */
 	private static final Duration FIRST_WAIT = Duration.ofSeconds(1);
 
+	/** Whoever gives a message up asks this before it writes the dead letter. */
+	final HourlyLimit hourlyLimit;
+
 	private final DeadLetterStore store;
+
+	private final FullStoreDiagnosis diagnosis;
 
 	private final @Nullable DeadLetterStore reserve;
 
@@ -75,7 +80,9 @@ public final class DeadLetterWriter extends RetryingWriter {
 	public DeadLetterWriter(RouterContext context, DeadLetterStore store,
 			Supplier<@Nullable AcknowledgmentTracker> connection) {
 		super(context);
+		this.hourlyLimit = new HourlyLimit(context.settings().hourlyLimit());
 		this.store = store;
+		this.diagnosis = new FullStoreDiagnosis(context, store);
 		this.reserve = context.ports().reserveDeadLetters();
 		this.connection = connection;
 	}
@@ -86,6 +93,7 @@ public final class DeadLetterWriter extends RetryingWriter {
 	 */
 	public synchronized void start(@Nullable Buffer buffer) {
 		start();
+		this.hourlyLimit.clear();
 		this.buffer = buffer;
 		this.onlyCopies = new OnlyCopyTracker();
 	}
@@ -220,7 +228,7 @@ public final class DeadLetterWriter extends RetryingWriter {
 				refused();
 				countRefusal();
 			}
-			failed(write, failure, this.reserve);
+			this.diagnosis.explain(failure).thenAccept((explained) -> failed(write, explained, this.reserve));
 		});
 	}
 

@@ -43,8 +43,11 @@ public final class DeliveryRecoverer {
 
 	CompletableFuture<SettlementResult> recover(RoutedDelivery delivery, HandlingFailure failure,
 			MqttFailureDecision decision) {
-		delivery.route().registration().countFailed();
+		if (decision != MqttFailureDecision.DUPLICATE) {
+			delivery.route().registration().countFailed();
+		}
 		return switch (decision) {
+			case DUPLICATE -> duplicate(delivery);
 			case DEFAULT, RETRY, DEAD_LETTER -> deadLetter(delivery, failure);
 			case DROP -> drop(delivery, failure);
 			case REDELIVER -> redeliver(delivery, failure);
@@ -57,15 +60,31 @@ public final class DeliveryRecoverer {
 		this.redeliveries.ended(delivery);
 	}
 
+	/** Without a store, it limits nothing. */
+	HourlyLimit hourlyLimit() {
+		return (this.deadLetters != null) ? this.deadLetters.hourlyLimit : new HourlyLimit(null);
+	}
+
+	private static CompletableFuture<SettlementResult> duplicate(RoutedDelivery delivery) {
+		delivery.route().registration().countDuplicate();
+		return delivery.releaseAndTell(ArrivalOutcome.DUPLICATE);
+	}
+
 	private CompletableFuture<SettlementResult> drop(RoutedDelivery delivery, HandlingFailure failure) {
 		this.log.log(Level.ERROR, delivery, failure, "is acknowledged and dropped", "were acknowledged and dropped");
 		delivery.route().registration().countDropped();
-		return giveUp(delivery, failure, FailureOutcome.DROPPED);
+		this.context.statistics().failed(delivery.routeId(), FailureOutcome.DROPPED);
+		return giveUp(delivery, failure, ArrivalOutcome.DROPPED);
 	}
 
 	private CompletableFuture<SettlementResult> deadLetter(RoutedDelivery delivery, HandlingFailure failure) {
 		if (this.deadLetters == null) {
 			return drop(delivery, failure);
+		}
+		if (failure.limited() && hourlyLimit().drops(delivery.routeId(), delivery.delivery())) {
+			delivery.route().registration().countDropped();
+			this.context.statistics().overHourlyLimit(delivery.routeId(), delivery.delivery().topic());
+			return giveUp(delivery, failure, ArrivalOutcome.DROPPED);
 		}
 		return write(this.deadLetters, delivery, failure).handle((metadata, unwritten) -> {
 			if (metadata == null) {
@@ -75,16 +94,15 @@ public final class DeliveryRecoverer {
 					"is kept as dead letter " + metadata.id() + ". " + Runbook.DEAD_LETTERS_GROWING,
 					"became dead letters");
 			delivery.route().registration().countDeadLettered();
-			return giveUp(delivery, failure, FailureOutcome.DEAD_LETTERED);
+			this.context.statistics().failed(delivery.routeId(), FailureOutcome.DEAD_LETTERED);
+			return giveUp(delivery, failure, ArrivalOutcome.DEAD_LETTERED);
 		}).thenCompose((settled) -> settled);
 	}
 
 	private CompletableFuture<SettlementResult> giveUp(RoutedDelivery delivery, HandlingFailure failure,
-			FailureOutcome outcome) {
-		this.context.statistics().failed(delivery.routeId(), outcome);
+			ArrivalOutcome outcome) {
 		this.context.ports().errorReplies().givenUp(delivery.delivery(), failure.code(), delivery.context()::run);
-		return delivery.releaseAndTell(
-				(outcome == FailureOutcome.DROPPED) ? ArrivalOutcome.DROPPED : ArrivalOutcome.DEAD_LETTERED);
+		return delivery.releaseAndTell(outcome);
 	}
 
 	/** A message that the store will not take becomes a dead letter. */

@@ -19,6 +19,7 @@ import io.gobridge.mqtt.router.lane.HandlerLife;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.settlement.Settlement;
 import io.gobridge.mqtt.topic.TopicNames;
+import io.gobridge.mqtt.transaction.DatabaseFailures;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +47,8 @@ public final class FailurePolicy implements FailureHandling {
 
 	private final DeliveryRecoverer recoverer;
 
+	private final HourlyLimit hourlyLimit;
+
 	private final Executor retryLater;
 
 	final HandlerLife life;
@@ -68,6 +71,7 @@ public final class FailurePolicy implements FailureHandling {
 		this.route = route;
 		this.decisions = decisions;
 		this.recoverer = recoverer;
+		this.hourlyLimit = recoverer.hourlyLimit();
 		this.retryLater = retryLater;
 		this.life = life;
 		this.log = log;
@@ -86,6 +90,11 @@ public final class FailurePolicy implements FailureHandling {
 	@Override
 	public boolean mayPass(Throwable failure) {
 		return this.decisions.retries(failure) || this.outages.isOutage(failure);
+	}
+
+	@Override
+	public boolean blamesDependency(Throwable failure) {
+		return this.outages.recognizes(failure) || DatabaseFailures.isLockConflict(failure);
 	}
 
 	/**
@@ -132,6 +141,7 @@ public final class FailurePolicy implements FailureHandling {
 
 	@Override
 	public void succeeded(RoutedDelivery delivery) {
+		this.hourlyLimit.succeeded(this.route.id(), delivery.delivery());
 		this.scheduler.succeeded(delivery);
 	}
 
@@ -144,8 +154,12 @@ public final class FailurePolicy implements FailureHandling {
 	MqttFailureDecision decide(RoutedDelivery delivery, Throwable failure, int attempt, int counted, boolean excused,
 			UnaryOperator<MqttFailureDecision> review) {
 		this.life.clearInterrupt();
-		return this.life.isStopped() ? MqttFailureDecision.DEAD_LETTER : delivery.context()
+		MqttFailureDecision decision = this.life.isStopped() ? MqttFailureDecision.DEAD_LETTER : delivery.context()
 			.call(() -> this.decisions.decide(delivery.delivery(), failure, attempt, counted, excused, review));
+		if (decision != MqttFailureDecision.DUPLICATE) {
+			this.hourlyLimit.failed(this.route.id(), delivery.delivery());
+		}
+		return decision;
 	}
 
 	@Override
@@ -214,7 +228,8 @@ public final class FailurePolicy implements FailureHandling {
 			delivery.leaveAndTell();
 		}
 		else {
-			this.recoverer.recover(delivery, HandlingFailure.of(failure), decision);
+			boolean excused = FailureHistory.of(delivery).verdict != Blame.Verdict.NONE || blamesDependency(failure);
+			this.recoverer.recover(delivery, HandlingFailure.of(failure).unlimitedIf(excused), decision);
 		}
 	}
 

@@ -13,8 +13,19 @@ import org.jspecify.annotations.Nullable;
  * @param what what happened, for the log
  * @param cause the last exception, or {@code null}
  * @param reason what the handler said when it rejected the delivery, or {@code null}
+ * @param limited whether the {@link HourlyLimit} may drop the message
  */
-record HandlingFailure(DeadLetterCode code, String what, @Nullable Throwable cause, @Nullable String reason) {
+record HandlingFailure(DeadLetterCode code, String what, @Nullable Throwable cause, @Nullable String reason,
+		boolean limited) {
+
+	private HandlingFailure(DeadLetterCode code, String what, @Nullable Throwable cause, @Nullable String reason) {
+		this(code, what, cause, reason, true);
+	}
+
+	/** The same for a message whose device may not be at fault. */
+	HandlingFailure unlimitedIf(boolean excused) {
+		return excused ? new HandlingFailure(this.code, this.what, this.cause, this.reason, false) : this;
+	}
 
 	static HandlingFailure of(Throwable failure) {
 		if (failure instanceof MqttConversionException) {
@@ -38,7 +49,7 @@ record HandlingFailure(DeadLetterCode code, String what, @Nullable Throwable cau
 
 	static HandlingFailure crashed() {
 		String what = "the process crashed twice while this message ran alone";
-		return new HandlingFailure(DeadLetterCode.PROCESS_CRASHED, what, null, what);
+		return new HandlingFailure(DeadLetterCode.PROCESS_CRASHED, what, null, what, false);
 	}
 
 	static HandlingFailure leftByHandler() {

@@ -73,6 +73,11 @@ public final class Outages {
 	private final ClockSteps ages;
 
 	/**
+	 * What the report adds once a failed call has kept a healthy key waiting for long.
+	 */
+	private volatile String delayRemedy = "";
+
+	/**
 	 * Creates it for one route.
 	 * @param end what follows the route's last retry
 	 */
@@ -106,13 +111,17 @@ public final class Outages {
 		return this.route.registration().deduplicates();
 	}
 
+	/** Whether a failure means an outage, even if the route does not wait. */
+	boolean recognizes(Throwable failure) {
+		return this.failures.contains(failure);
+	}
+
 	/** Whether a failure is an outage, on a route that waits them out. */
 	boolean isOutage(Throwable failure) {
 		// It has committed. With a key, a probe would find a duplicate and hide the loss;
 		// without, it would repeat every message of a shared transaction.
 		boolean committed = deduplicates() || this.route.definition().transactionSize() > 0;
-		return waits() && this.failures.contains(failure)
-				&& !(failure instanceof IgnoredPublishes.NotStoredException && committed);
+		return waits() && recognizes(failure) && !(failure instanceof IgnoredPublishes.NotStoredException && committed);
 	}
 
 	/**
@@ -172,12 +181,20 @@ public final class Outages {
 		String remedy = ((inferred != null) ? "Fix it, roll back, or give these messages up. They wait "
 				: "Restore the dependency; the route resumes by itself. Its messages wait ")
 				+ (inInbox ? "in the inbox. " : "at the broker, up to its queue limit. ")
-				+ (DatabaseFailures.isReadOnly(failure) ? ReadOnlyConnections.REMEDY + " " : "") + Runbook.OUTAGE;
+				+ (DatabaseFailures.isReadOnly(failure) ? ReadOnlyConnections.REMEDY + " " : "");
 		String text = OutageFailures.text(failure);
-		return () -> this.degradations.begin(Degradation.Reason.OUTAGE, this.route.id(), reason, remedy, text);
+		return () -> this.degradations.begin(Degradation.Reason.OUTAGE, this.route.id(), reason,
+				remedy + this.delayRemedy + Runbook.OUTAGE, text);
+	}
+
+	/** A healthy key has waited for its lane behind a failed call of this length. */
+	void delayedOthers(Duration call) {
+		this.delayRemedy = "A failed call has held its lane for " + call.toSeconds() + " s, which delays the keys that "
+				+ "still work: shorten the pool's timeout (HikariCP's connectionTimeout), or that of the client. ";
 	}
 
 	void reportEnd() {
+		this.delayRemedy = "";
 		this.degradations.end(Degradation.Reason.OUTAGE, this.route.id());
 	}
 

@@ -4,12 +4,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.router.dispatch.RouteDispatch;
+import io.gobridge.mqtt.router.dispatch.RouteTable;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.runtime.LogLimit;
@@ -35,6 +38,8 @@ public final class PoisonMessages {
 
 	private final @Nullable DeadLetterWriter writes;
 
+	private final Supplier<RouteTable> routes;
+
 	private final SessionClock clock;
 
 	private final RouterStatistics statistics;
@@ -44,10 +49,11 @@ public final class PoisonMessages {
 	/** Of the messages whose dead letters are on their way to the inbox. */
 	private final AtomicLong inboxBytes = new AtomicLong();
 
-	public PoisonMessages(String session, @Nullable DeadLetterWriter writes, SessionClock clock,
-			RouterStatistics statistics, LogLimit limit) {
+	public PoisonMessages(String session, @Nullable DeadLetterWriter writes, Supplier<RouteTable> routes,
+			SessionClock clock, RouterStatistics statistics, LogLimit limit) {
 		this.session = session;
 		this.writes = writes;
+		this.routes = routes;
 		this.clock = clock;
 		this.statistics = statistics;
 		this.limit = limit;
@@ -60,7 +66,7 @@ public final class PoisonMessages {
 	public void drop(PoisonMessage message) {
 		this.statistics.poison(message.kind());
 		DeadLetterWriter writes = this.writes;
-		if (writes == null || message.kind() == Poison.MALFORMED) {
+		if (writes == null || message.kind() == Poison.MALFORMED || exceedsLimit(writes, message)) {
 			tell(message, "dropped");
 			return;
 		}
@@ -76,7 +82,7 @@ public final class PoisonMessages {
 	public CompletableFuture<Void> giveUp(PoisonMessage message, BooleanSupplier owed) {
 		this.statistics.poison(message.kind());
 		DeadLetterWriter writes = this.writes;
-		if (writes == null) {
+		if (writes == null || exceedsLimit(writes, message)) {
 			tell(message, "acknowledged and dropped");
 			return CompletableFuture.completedFuture(null);
 		}
@@ -85,6 +91,20 @@ public final class PoisonMessages {
 		return writes.write(() -> letter(message), owed, null)
 			.whenComplete((letter, failure) -> this.inboxBytes.addAndGet(-bytes))
 			.thenAccept((letter) -> tell(message, kept(letter) + " and acknowledged"));
+	}
+
+	/** It counts as a failure of each route for its topic, and all must drop it. */
+	private boolean exceedsLimit(DeadLetterWriter writes, PoisonMessage message) {
+		MqttDelivery delivery = message.delivery();
+		List<RouteDispatch> routes = this.routes.get().matching(delivery.topic());
+		boolean drops = !routes.isEmpty();
+		for (RouteDispatch route : routes) {
+			drops &= writes.hourlyLimit.drops(route.route().id(), delivery);
+		}
+		if (drops) {
+			this.statistics.overHourlyLimit(null, delivery.topic());
+		}
+		return drops;
 	}
 
 	/** The bytes that the inbox has yet to store. 0 without one. */

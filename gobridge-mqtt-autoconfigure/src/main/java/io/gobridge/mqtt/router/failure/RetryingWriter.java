@@ -1,7 +1,9 @@
 package io.gobridge.mqtt.router.failure;
 
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -27,8 +29,9 @@ import org.jspecify.annotations.Nullable;
  * as the broker waits for the acknowledgement. Otherwise only the end of the connection
  * would bring the message again.
  * <p>
- * The session is degraded from the first failure until the store takes a record or
- * answers a probe: there may be no other record for a long time.
+ * The session is degraded from the first failure until the store takes a record. Since
+ * there may be no other record for a long time, an answer to a probe also ends that once
+ * no write is being retried.
  */
 public abstract class RetryingWriter {
 
@@ -49,6 +52,9 @@ public abstract class RetryingWriter {
 	private final long bufferLimit;
 
 	private final AtomicBoolean probing = new AtomicBoolean();
+
+	/** A full database may answer a probe, and still refuse these. */
+	private final Set<Write> retried = ConcurrentHashMap.newKeySet();
 
 	/** The store has failed in a way that may pass, and no write has succeeded since. */
 	private volatile boolean failing;
@@ -86,6 +92,7 @@ public abstract class RetryingWriter {
 	/** Begins a life of the session: the timers of the previous one are gone. */
 	void start() {
 		this.probing.set(false);
+		this.retried.clear();
 	}
 
 	/**
@@ -185,7 +192,7 @@ public abstract class RetryingWriter {
 				return;
 			}
 			probe().whenComplete((works, failure) -> {
-				if (failure != null) {
+				if (failure != null || !this.retried.isEmpty()) {
 					probeAfter(backoff);
 					return;
 				}
@@ -257,6 +264,9 @@ public abstract class RetryingWriter {
 							: "Messages that cannot be handled stay unacknowledged, at QoS 0 they are dropped; "
 									+ "the write is tried again.");
 			RetryingWriter.this.failing = true;
+			if (RetryingWriter.this.retried.add(this)) {
+				this.written.whenComplete((metadata, unwritten) -> RetryingWriter.this.retried.remove(this));
+			}
 			if (RetryingWriter.this.probing.compareAndSet(false, true)) {
 				probeAfter(new Backoff(FIRST_DELAY, Backoff.LONGEST_IN_OUTAGE));
 			}

@@ -349,7 +349,9 @@ public final class StoredRetries {
 					release(message, Outages.LONGEST_DELAY);
 				}
 				else {
-					failed(message, route.route(), HandlingFailure.of(failure), decision);
+					failed(message, route.route(),
+							HandlingFailure.of(failure).unlimitedIf(route.failures().blamesDependency(failure)),
+							decision);
 				}
 			}));
 			route.failures().decideLater(message.message(), failure, decided::complete);
@@ -392,6 +394,10 @@ public final class StoredRetries {
 				givenUp(failed, route, failure, RouterStatistics.FailureOutcome.DROPPED, "is dropped", "were dropped");
 				remove(message);
 			}
+			case DUPLICATE -> {
+				route.registration().countDuplicate();
+				remove(message);
+			}
 			case DEAD_LETTER -> giveUp(message, failed, route, failure);
 			case DEFAULT, RETRY, REDELIVER, RETRY_LATER -> {
 				if (isLast(message)) {
@@ -424,6 +430,13 @@ public final class StoredRetries {
 	}
 
 	private void giveUp(StoredRetry message, DeadLetter failed, Route route, HandlingFailure failure) {
+		DeadLetterWriter writes = this.deadLetters;
+		if (writes != null && failure.limited() && writes.hourlyLimit.drops(route.id(), failed.delivery())) {
+			this.statistics.overHourlyLimit(route.id(), failed.delivery().topic());
+			answer(failed, route, failure);
+			remove(message);
+			return;
+		}
 		keep(message, failed, (metadata) -> {
 			route.registration().countDeadLettered();
 			givenUp(failed, route, failure, RouterStatistics.FailureOutcome.DEAD_LETTERED,
@@ -435,6 +448,10 @@ public final class StoredRetries {
 			RouterStatistics.FailureOutcome outcome, String end, String ends) {
 		this.log.log(Level.ERROR, route, failed.delivery(), failure, end, ends);
 		this.statistics.failed(route.id(), outcome);
+		answer(failed, route, failure);
+	}
+
+	private void answer(DeadLetter failed, Route route, HandlingFailure failure) {
 		this.errorReplies.givenUp(failed.delivery(), failure.code(),
 				route.context().on(failed.delivery().topic())::run);
 	}

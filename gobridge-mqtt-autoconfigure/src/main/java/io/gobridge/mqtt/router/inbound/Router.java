@@ -156,7 +156,8 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		this.traffic = new Traffic(clock);
 		this.routes = new RouteSet(this.context, lanes, deadLetters, this.retries, batches, log, this.traffic);
 		this.dispatcher = new InboundMessageDispatcher(this.context, this.routes, batches, deadLetters, log);
-		this.poisons = new PoisonMessages(settings.session(), deadLetters, clock, statistics(), log.limit());
+		this.poisons = new PoisonMessages(settings.session(), deadLetters, this.dispatcher::table, clock, statistics(),
+				log.limit());
 		this.inboxes = (directory, executor) -> new InboxRouting(this.context, directory, executor, deadLetters,
 				batches, log.limit(), this.discarded, this.failover);
 		this.scaleIn = new ScaleInDrain(loop, this::activity, ports.replies());

@@ -36,10 +36,21 @@ import org.jspecify.annotations.Nullable;
  * @param memory the budgets shared with the other sessions
  * @param inbox whether messages wait on local disk, and how many bytes of them
  * @param outages how routes treat a dependency that is unavailable
+ * @param hourlyLimit how many dead letters a topic gets for each hour, or {@code null}
+ * for any number
  */
 public record RouterSettings(String session, boolean durable, int receiveMaximum, long maxHeldBytes, AckOrder ackOrder,
 		OnFailure onFailure, Duration unmatchedGrace, Retry retry, int maxRedeliveries, Duration stuckAfter,
-		boolean emptying, boolean awaitCompletion, InboundMemory memory, Inbox inbox, Outages outages) {
+		boolean emptying, boolean awaitCompletion, InboundMemory memory, Inbox inbox, Outages outages,
+		@Nullable Integer hourlyLimit) {
+
+	/** Without a limit on the dead letters of a topic. */
+	public RouterSettings(String session, boolean durable, int receiveMaximum, long maxHeldBytes, AckOrder ackOrder,
+			OnFailure onFailure, Duration unmatchedGrace, Retry retry, int maxRedeliveries, Duration stuckAfter,
+			boolean emptying, boolean awaitCompletion, InboundMemory memory, Inbox inbox, Outages outages) {
+		this(session, durable, receiveMaximum, maxHeldBytes, ackOrder, onFailure, unmatchedGrace, retry,
+				maxRedeliveries, stuckAfter, emptying, awaitCompletion, memory, inbox, outages, null);
+	}
 
 	public RouterSettings {
 		if (onFailure == OnFailure.DEFAULT) {
@@ -48,6 +59,10 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 		}
 		InvalidSettingException.checkPositive("router.unmatched-grace", unmatchedGrace);
 		InvalidSettingException.checkPositive("route.stuck-after", stuckAfter);
+		if (hourlyLimit != null && hourlyLimit < 1) {
+			throw new InvalidSettingException("dead-letter.hourly-limit-per-topic", "is " + hourlyLimit,
+					"Set it to 1 or more, or remove it to keep every dead letter.");
+		}
 		if (maxRedeliveries < 0) {
 			throw new InvalidSettingException("route.max-redeliveries", "is " + maxRedeliveries,
 					"Set it to 0 or more.");

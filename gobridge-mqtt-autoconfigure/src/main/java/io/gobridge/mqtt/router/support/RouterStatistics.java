@@ -12,6 +12,7 @@ import io.gobridge.mqtt.runtime.Loss;
 import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.runtime.TagValue;
 import io.gobridge.mqtt.session.ConnectionListener.Poison;
+import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,11 +111,27 @@ public final class RouterStatistics {
 	}
 
 	public void failed(String route, FailureOutcome outcome) {
-		this.failures.computeIfAbsent(route, (id) -> adders(FailureOutcome.values().length))[outcome.ordinal()]
-			.increment();
+		countFailure(route, outcome);
 		if (outcome == FailureOutcome.DROPPED) {
 			this.losses.add(Loss.FAILURE_DROPPED);
 		}
+	}
+
+	/**
+	 * Counts and logs a message that is dropped beyond the hourly limit of its topic.
+	 * @param route the id of the route that has failed with it, or {@code null}
+	 * @param topic the topic name
+	 */
+	public void overHourlyLimit(@Nullable String route, String topic) {
+		if (route != null) {
+			countFailure(route, FailureOutcome.DROPPED);
+		}
+		this.losses.addForTopic(Loss.HOURLY_LIMIT, TopicNames.printable(topic));
+	}
+
+	private void countFailure(String route, FailureOutcome outcome) {
+		this.failures.computeIfAbsent(route, (id) -> adders(FailureOutcome.values().length))[outcome.ordinal()]
+			.increment();
 	}
 
 	/**

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.router.failure;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -113,6 +114,16 @@ class DeadLetterTroubleTests extends RouterFixture {
 		this.loop.advance(Duration.ofMinutes(10));
 		assertThat(this.store.probes).isEqualTo(probes);
 		assertThat(this.router.statistics().count(Event.STORE_FAILED)).isOne();
+	}
+
+	@Test
+	void aFullStoreThatAnswersProbesStaysReportedWhileARecordWaits() {
+		this.store.refusal = refusal(StoreException.Kind.FULL);
+		this.store.answersProbes = true;
+		fail(open(1, false), 1, "x");
+		Instant since = this.degradations.current().get(0).since();
+		this.loop.advance(Duration.ofMinutes(1));
+		assertThat(this.degradations.current()).extracting(Degradation::since).containsExactly(since);
 	}
 
 	@Test
@@ -296,12 +307,14 @@ class DeadLetterTroubleTests extends RouterFixture {
 
 		int probes;
 
+		boolean answersProbes;
+
 		@Nullable StoreException refusal;
 
 		@Override
 		public CompletableFuture<Void> probe() {
 			this.probes++;
-			return (this.refusal != null) ? CompletableFuture.failedFuture(this.refusal)
+			return (this.refusal != null && !this.answersProbes) ? CompletableFuture.failedFuture(this.refusal)
 					: CompletableFuture.completedFuture(null);
 		}
 

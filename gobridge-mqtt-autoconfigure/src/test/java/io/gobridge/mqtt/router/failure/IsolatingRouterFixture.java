@@ -26,6 +26,7 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.model.SteppedThreads;
 import io.gobridge.mqtt.route.BatchRouteHandler;
 import io.gobridge.mqtt.route.MqttBatch;
+import io.gobridge.mqtt.route.MqttConversionException;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.OnFailure;
@@ -37,6 +38,7 @@ import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.support.HeldKey;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +74,10 @@ abstract class IsolatingRouterFixture extends InboxRouterFixture {
 	Duration outageTimeout = Duration.ofHours(1);
 
 	boolean probes = true;
+
+	@Nullable Integer hourlyLimit;
+
+	final Losses losses = Losses.unobserved();
 
 	private final SteppedThreads probeThreads = new SteppedThreads(this.clock);
 
@@ -127,7 +133,7 @@ abstract class IsolatingRouterFixture extends InboxRouterFixture {
 		RouterContext context = context(order, RECEIVE_MAXIMUM);
 		return new Router(context.settings(),
 				new LaneSettings((lane) -> this.executor.execute(lane), RECEIVE_MAXIMUM, 4, 1), this.loop,
-				new ProbeClock(Thread.currentThread()), context.ports());
+				new ProbeClock(Thread.currentThread()), context.ports(), this.losses);
 	}
 
 	@Override
@@ -144,7 +150,7 @@ abstract class IsolatingRouterFixture extends InboxRouterFixture {
 						OnFailure.DEAD_LETTER, GRACE,
 						new RouterSettings.Retry(3, Duration.ofMillis(500), 2, Duration.ofSeconds(10)),
 						plain.maxRedeliveries(), plain.stuckAfter(), false, false, plain.memory(),
-						new RouterSettings.Inbox(true, maxSize(), false, 1, true, false), outages),
+						new RouterSettings.Inbox(true, maxSize(), false, 1, true, false), outages, this.hourlyLimit),
 				context.ports(), context.statistics(), this.loop, this.clock);
 	}
 
@@ -208,9 +214,16 @@ abstract class IsolatingRouterFixture extends InboxRouterFixture {
 	/** With the time of its arrival, from which pauses overlap. */
 	@Override
 	public void receive(String topic, String text) {
+		epoch().accept(arrival(topic, text), nextPacketId(), NONE);
+	}
+
+	MqttDelivery arrival(String topic, String text) {
+		return new Arrival(topic, text.getBytes(StandardCharsets.UTF_8), 1, false, "test", this.clock.now());
+	}
+
+	int nextPacketId() {
 		this.lastPacketId = this.lastPacketId % 65_535 + 1;
-		epoch().accept(new Arrival(topic, text.getBytes(StandardCharsets.UTF_8), 1, false, "test", this.clock.now()),
-				this.lastPacketId, NONE);
+		return this.lastPacketId;
 	}
 
 	void send(int... devices) {
@@ -281,6 +294,10 @@ abstract class IsolatingRouterFixture extends InboxRouterFixture {
 
 	List<Integer> attemptsOfLetters() {
 		return this.letters.stream().map((letter) -> letter.metadata().attempts()).toList();
+	}
+
+	static Exception unreadable() {
+		return new MqttConversionException("It is no JSON", null);
 	}
 
 	static Exception foreignKey() {

@@ -1,0 +1,83 @@
+package io.gobridge.mqtt.router.failure;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+import io.gobridge.mqtt.deadletter.DeadLetterCatalog;
+import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.deadletter.DeadLetterTopics;
+import io.gobridge.mqtt.deadletter.WriteFailure;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.topic.TopicNames;
+import io.gobridge.mqtt.transaction.DatabaseFailures;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Adds to the failure of a full dead-letter store which topic fills it. The store is
+ * asked, since its records may be from earlier processes. Thread-safe.
+ */
+final class FullStoreDiagnosis {
+
+	private static final Logger logger = LoggerFactory.getLogger(FullStoreDiagnosis.class);
+
+	/** Counting reads every record, and each waiting record fails again and again. */
+	private static final Duration COUNT_INTERVAL = Duration.ofMinutes(1);
+
+	/** After this, the failure is reported without the topic. */
+	private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+	private final RouterContext context;
+
+	private final DeadLetterStore store;
+
+	private @Nullable CompletableFuture<String> latest;
+
+	private long countedAt;
+
+	FullStoreDiagnosis(RouterContext context, DeadLetterStore store) {
+		this.context = context;
+		this.store = store;
+	}
+
+	/** Never fails, and completes at once unless the store is full. */
+	CompletableFuture<WriteFailure> explain(WriteFailure failure) {
+		if (!failure.isFull() && !DatabaseFailures.isFull(failure.cause())) {
+			return CompletableFuture.completedFuture(failure);
+		}
+		String verb = (this.context.settings().hourlyLimit() != null) ? "lower " : "set ";
+		String remedy = "If one device fills the store, " + verb
+				+ SessionSettings.prefix(this.context.settings().session()) + HourlyLimit.KEY
+				+ ", which drops its further failed messages. " + failure.remedy();
+		return largestTopic()
+			.thenApply((topic) -> new WriteFailure(false, false, failure.problem() + topic, remedy, failure.cause()));
+	}
+
+	private synchronized CompletableFuture<String> largestTopic() {
+		long now = this.context.clock().nanoTime();
+		if (this.latest == null || now - this.countedAt >= COUNT_INTERVAL.toNanos()) {
+			this.countedAt = now;
+			this.latest = CompletableFuture.completedFuture(this.store)
+				.thenApplyAsync(FullStoreDiagnosis::count, this.context.ports().callers())
+				.exceptionally((failure) -> {
+					logger.debug("The topics of a full dead-letter store cannot be counted", failure);
+					return "";
+				});
+		}
+		return this.latest.copy().completeOnTimeout("", PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+	}
+
+	private static String count(DeadLetterStore store) {
+		DeadLetterTopics counted = DeadLetterCatalog.largestTopic(store);
+		return counted.topics()
+			.stream()
+			.map((largest) -> ". The topic with the most dead letters is " + TopicNames.printable(largest.topic())
+					+ ", with " + largest.count() + " of " + counted.matching())
+			.findFirst()
+			.orElse("");
+	}
+
+}
