@@ -9,6 +9,7 @@ import java.util.function.*;
 
 import javax.sql.DataSource;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.gobridge.mqtt.autoconfigure.*;
 import io.gobridge.mqtt.deadletter.*;
 import io.gobridge.mqtt.integration.Mqtt;
@@ -49,6 +50,7 @@ import org.springframework.integration.mqtt.core.ClientManager;
 import org.springframework.integration.mqtt.inbound.Mqttv5PahoMessageDrivenChannelAdapter;
 import org.springframework.jdbc.core.*;
 import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.messaging.MessageHandler;
 import org.springframework.messaging.handler.annotation.SendTo;
 import org.springframework.stereotype.*;

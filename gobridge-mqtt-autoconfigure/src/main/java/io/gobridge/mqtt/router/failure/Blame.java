@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Blame {
 
-	/** How long a cause stays blamed after its last failure. */
+	/** How long a cause stays blamed after it has last prevented a needless wait. */
 	private static final Duration MEMORY = Duration.ofHours(1);
 
 	/** How many messages in a row are given up on a mere suspicion. */
@@ -33,7 +33,7 @@ final class Blame {
 
 	private final FailureRuns runs = new FailureRuns();
 
-	private final Map<FailureCause, BlamedCause> blamed = new HashMap<>();
+	private final Map<FailureCause, Entry> blamed = new HashMap<>();
 
 	/** When an operator last gave up the messages of each cause. */
 	private final Map<FailureCause, Instant> requests = new HashMap<>();
@@ -70,9 +70,8 @@ final class Blame {
 		if (cause == null) {
 			return Verdict.NONE;
 		}
-		List<BlamedCause> known = blamedCauses().stream().filter((one) -> one.cause().matches(cause)).toList();
-		known.forEach(
-				(one) -> this.blamed.put(one.cause(), new BlamedCause(one.cause(), one.since(), this.clock.now())));
+		List<Entry> known = entries().filter((one) -> one.cause.matches(cause)).toList();
+		known.forEach((one) -> one.lastSeen = this.clock.now());
 		// An arrival in the future was before the clock was set back.
 		Instant arrived = arrival.isAfter(this.clock.now()) ? Instant.MIN : arrival;
 		if (this.requests.keySet()
@@ -132,16 +131,29 @@ final class Blame {
 
 	/** A message of a key has succeeded. Returns the causes that this has blamed. */
 	List<FailureCause> succeeded(String key, FailureHistory message, Instant arrival) {
+		if (!this.blamed.isEmpty() && message.attempts == 0) {
+			renew(this.runs.of(key).spared());
+		}
 		List<FailureCause> cured = this.runs.succeeded(key, message, arrival);
 		if (message.attempts > 0 || !cured.isEmpty()) {
 			endTest(key);
 		}
 		for (FailureCause cause : cured) {
-			this.blamed.put(cause, new BlamedCause(cause, this.clock.now(), this.clock.now()));
+			this.blamed.put(cause, new Entry(cause, this.clock.now()));
 			// Messages of another cause may have waited just as long.
 			this.lastTest = this.clock.nanoTime() - this.interval;
 		}
 		return cured;
+	}
+
+	/**
+	 * Any failure would renew it for good, since some device always sends a bad message,
+	 * and the next outage at the same line would cost the messages of every key.
+	 */
+	private void renew(@Nullable FailureCause spared) {
+		if (spared != null) {
+			entries().filter((one) -> one.cause.matches(spared)).forEach((one) -> one.renewed = this.clock.now());
+		}
 	}
 
 	void giveUp(FailureCause cause) {
@@ -149,8 +161,31 @@ final class Blame {
 	}
 
 	List<BlamedCause> blamedCauses() {
-		this.blamed.values().removeIf((one) -> one.lastSeen().plus(MEMORY).isBefore(this.clock.now()));
-		return List.copyOf(this.blamed.values());
+		return entries().map((one) -> new BlamedCause(one.cause, one.since, one.lastSeen)).toList();
+	}
+
+	private Stream<Entry> entries() {
+		this.blamed.values().removeIf((one) -> one.renewed.plus(MEMORY).isBefore(this.clock.now()));
+		return this.blamed.values().stream();
+	}
+
+	private static final class Entry {
+
+		private final FailureCause cause;
+
+		private final Instant since;
+
+		private Instant lastSeen;
+
+		private Instant renewed;
+
+		Entry(FailureCause cause, Instant since) {
+			this.cause = cause;
+			this.since = since;
+			this.lastSeen = since;
+			this.renewed = since;
+		}
+
 	}
 
 	/** Why a message does not wait for an inferred outage. */

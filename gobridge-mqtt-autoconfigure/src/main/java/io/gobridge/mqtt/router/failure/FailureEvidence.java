@@ -178,6 +178,10 @@ final class FailureEvidence {
 		return this.failedInARow.size() >= UNDELAYED_KEYS;
 	}
 
+	void endDelays() {
+		this.failedInARow.clear();
+	}
+
 	/** Whether a key has succeeded while others failed. */
 	boolean isServed(String key) {
 		return this.successes.isAfter(key, this.servedSince);

@@ -54,7 +54,13 @@ final class FailureHistory {
 	/** Whether the last of those was inferred from other keys, and not recognized. */
 	boolean inferred;
 
+	/** Whether no dependency can have caused its last failure. */
+	boolean ownFault;
+
 	Blame.Verdict verdict = Blame.Verdict.NONE;
+
+	/** Whether only a blamed cause has kept it from waiting for an inferred outage. */
+	boolean spared;
 
 	/** Returns what is left of a pause, and uses up as much of the overlap. */
 	Duration shorten(Duration pause) {

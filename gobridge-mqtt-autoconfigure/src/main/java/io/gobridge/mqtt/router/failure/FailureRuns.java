@@ -49,7 +49,7 @@ final class FailureRuns {
 		}
 		// The wall clock may have been set back.
 		this.runs.put(KeyLog.id(key), new Run(start.isBefore(now) ? start : now, now, last.length + (ownFault ? 0 : 1),
-				ownFault ? null : message.cause, tested));
+				ownFault ? null : message.cause, tested, message.spared ? message.cause : last.spared));
 		if (this.runs.size() > KeyLog.MAX_KEYS) {
 			this.runs.remove(this.runs.keySet().iterator().next());
 		}
@@ -73,13 +73,18 @@ final class FailureRuns {
 		return cured ? run.tested : List.of();
 	}
 
-	/** The bad messages of a key since its last success. Own faults add only time. */
-	record Run(Instant start, Instant end, int length, @Nullable FailureCause cause, List<FailureCause> tested) {
+	/**
+	 * The bad messages of a key since its last success. Own faults add only time.
+	 *
+	 * @param spared the blamed cause without which one of them would have waited
+	 */
+	record Run(Instant start, Instant end, int length, @Nullable FailureCause cause, List<FailureCause> tested,
+			@Nullable FailureCause spared) {
 
-		static final Run NONE = new Run(Instant.MIN, Instant.MIN, 0, null, List.of());
+		static final Run NONE = new Run(Instant.MIN, Instant.MIN, 0, null, List.of(), null);
 
 		Run ended(@Nullable FailureCause cured) {
-			return new Run(this.start, this.end, 0, cured, List.of());
+			return new Run(this.start, this.end, 0, cured, List.of(), null);
 		}
 
 		boolean hasCured(@Nullable FailureCause other) {

@@ -30,6 +30,9 @@ final class KeyGate {
 	/** Set for an inferred outage. */
 	final @Nullable FailureCause failureCause;
 
+	/** Whether its key has met a failure that a dependency may have caused. */
+	final boolean isEvidence;
+
 	private final @Nullable String exception;
 
 	private final int attempts;
@@ -55,6 +58,7 @@ final class KeyGate {
 		this.outageFailures = oldest.outageFailures;
 		this.attempts = oldest.attempts;
 		this.failureCause = (cause == Cause.INFERRED_OUTAGE) ? oldest.cause : null;
+		this.isEvidence = cause != Cause.UNTRIED && !oldest.ownFault;
 		this.exception = exception;
 	}
 

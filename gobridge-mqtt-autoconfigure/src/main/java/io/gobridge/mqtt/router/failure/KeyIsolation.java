@@ -56,6 +56,7 @@ final class KeyIsolation {
 		boolean first = message.firstFailure == 0;
 		message.cause = failure.cause;
 		message.verdict = this.blame.judge(key, message, failure.arrival, failure.ownFault);
+		message.ownFault = failure.ownFault;
 		if (recognized ? message.outageFailures == 0 : first && failure.slow && message.verdict == Verdict.NONE) {
 			this.branches.failed(key, failure.callLength);
 		}
@@ -68,11 +69,13 @@ final class KeyIsolation {
 		else if (message.inferred && message.verdict != Verdict.NONE) {
 			message.overlap = Duration.ofNanos(this.clock.nanoTime() - message.firstFailureTime);
 		}
-		message.suspectsOutage = failure.cause != null && message.verdict == Verdict.NONE
-				&& this.evidence.isOutage(message);
+		boolean mayWait = message.verdict == Verdict.NONE || message.verdict == Verdict.BLAMED;
+		boolean majority = failure.cause != null && mayWait && this.evidence.isOutage(message);
 		// Quick retries come first, since many a majority ends before they do.
-		message.inferred = message.suspectsOutage
-				&& (failure.proposed != MqttFailureDecision.RETRY || message.inferred || failure.slow);
+		boolean waits = majority && (failure.proposed != MqttFailureDecision.RETRY || message.inferred || failure.slow);
+		message.suspectsOutage = majority && message.verdict == Verdict.NONE;
+		message.inferred = waits && message.verdict == Verdict.NONE;
+		message.spared |= waits && message.verdict == Verdict.BLAMED;
 		return recognized || message.inferred;
 	}
 
@@ -109,6 +112,12 @@ final class KeyIsolation {
 		this.branches.clear();
 	}
 
+	/** The failures for which keys had to wait for a turn are all over. */
+	void endDelays() {
+		this.evidence.endDelays();
+		this.branches.clear();
+	}
+
 	/** Whether so many keys fail that a message has to wait for its first attempt. */
 	boolean needsTurn(String key) {
 		return (this.evidence.delays() || this.branches.delays(key)) && !this.evidence.isServed(key)
@@ -129,7 +138,8 @@ final class KeyIsolation {
 	 * @param cause {@code null} unless the message would wait out an inferred outage
 	 * @param arrival when the message arrived
 	 * @param callLength how long the attempt took its lane
-	 * @param slow whether it took over a second, alone or with other failures of its lane
+	 * @param slow whether it took over a second, alone or with other failures of its
+	 * lane. Never set for an own fault
 	 */
 	record Failure(MqttFailureDecision proposed, MqttFailureDecision end, boolean ownFault, boolean conflict,
 			boolean outlasts, boolean retryable, @Nullable FailureCause cause, Instant arrival, Duration callLength,

@@ -55,7 +55,8 @@ final class LaneRests {
 		}
 	}
 
-	void succeeded(String key) {
+	/** A key's call has succeeded or met an own fault, so its length does not matter. */
+	void excuse(String key) {
 		this.slowKeys.remove(key);
 	}
 

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.router.failure;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -91,6 +92,9 @@ public final class RouteScheduler implements KeyWaits {
 
 	/** The inferred outage that operators see, and what reports it. */
 	private @Nullable Shown shown;
+
+	/** The last one of this outage, until a healthy key is seen to have waited for it. */
+	private @Nullable LongCall longCall;
 
 	private int keysInOutage;
 
@@ -196,11 +200,16 @@ public final class RouteScheduler implements KeyWaits {
 		boolean slow = call != null && call.since().plus(SlowBranchTracker.BUDGET).isBefore(this.clock.now());
 		return change(() -> {
 			boolean broken = this.evidence.isBroken(key);
-			this.rests.failed(lane, key, history.tookLane && !isProbe(key) && delivery.lane().hasNext());
+			if (ownFault) {
+				excuseOwnFault(key);
+			}
+			else {
+				this.rests.failed(lane, key, history.tookLane && !isProbe(key) && delivery.lane().hasNext());
+			}
 			MqttFailureDecision reviewed = this.rules.review(key, history,
 					new KeyIsolation.Failure(proposed, end, ownFault, conflict, outlasts, retryable, cause,
 							delivery.delivery().receivedAt(), Duration.ofNanos(this.rests.callLength(lane)),
-							slow || this.rests.isResting(lane)));
+							!ownFault && (slow || this.rests.isResting(lane))));
 			if (reviewed != MqttFailureDecision.DEFAULT) {
 				endInferredOutage(false);
 			}
@@ -209,6 +218,19 @@ public final class RouteScheduler implements KeyWaits {
 			}
 			return reviewed;
 		});
+	}
+
+	/**
+	 * Only a success releases the untried keys, and a backlog of own faults has none. So
+	 * a probe with an own fault releases them, unless another key still shows a failure.
+	 */
+	private void excuseOwnFault(String key) {
+		this.rests.excuse(key);
+		if (isProbe(key)
+				&& this.keyGates.values().stream().noneMatch((gate) -> gate.isEvidence && !gate.owner().equals(key))) {
+			this.rules.endDelays();
+			this.order.take(Cause.UNTRIED).forEach(this::open);
+		}
 	}
 
 	/**
@@ -253,6 +275,10 @@ public final class RouteScheduler implements KeyWaits {
 			gate.postponed = postponed;
 			if (inferred == null) {
 				report.run();
+				if (history.tookLane && gate.callLength >= Outages.LONGEST_DELAY.toNanos()) {
+					this.longCall = new LongCall(laneIndex(delivery), Duration.ofNanos(gate.callLength),
+							this.clock.now(), report);
+				}
 			}
 			else if (this.evidence.hasOutage()) {
 				// In a backlog with bad messages, many a majority ends before its first
@@ -311,12 +337,15 @@ public final class RouteScheduler implements KeyWaits {
 			boolean delayed = this.evidence.delays();
 			List<FailureCause> blamed = this.blame.succeeded(key, history, delivery.delivery().receivedAt());
 			blamed.forEach((cause) -> this.log.causeBlamed(this.route, cause));
-			this.rests.succeeded(key);
+			this.rests.excuse(key);
 			boolean inSlowBranch = this.rules.succeeded(key,
 					() -> !inOutage && !this.rests.isResting(laneIndex(delivery)));
 			KeyGate gate = removeOpened(key);
 			if (inOutage) {
 				this.order.served(delivery.group(), key);
+				if (history.outageFailures == 0 && gate == null) {
+					reportLongCall(delivery);
+				}
 				if (delayed || inSlowBranch) {
 					this.order.take(Cause.UNTRIED).forEach(this::open);
 				}
@@ -324,6 +353,16 @@ public final class RouteScheduler implements KeyWaits {
 			}
 			endInferredOutage(!blamed.isEmpty() || history.outageFailures > 0);
 		});
+	}
+
+	/** Where all keys fail, a long call harms none, so only a success shows the harm. */
+	private void reportLongCall(RoutedDelivery healthy) {
+		LongCall call = this.longCall;
+		if (call != null && call.lane == laneIndex(healthy) && healthy.delivery().receivedAt().isBefore(call.end)) {
+			this.longCall = null;
+			this.outages.delayedOthers(call.length);
+			call.report.run();
+		}
 	}
 
 	@Override
@@ -558,6 +597,7 @@ public final class RouteScheduler implements KeyWaits {
 	private void endOutageIfOver() {
 		if (this.keysInOutage == 0 && this.laneGates.values().stream().allMatch((gate) -> gate.reported.isEmpty())) {
 			this.shown = null;
+			this.longCall = null;
 			this.outages.reportEnd();
 		}
 	}
@@ -576,6 +616,10 @@ public final class RouteScheduler implements KeyWaits {
 
 	private record Shown(FailureCause cause, Throwable failure, Runnable report) {
 
+	}
+
+	/** A call that has taken its lane for long before it met a recognized outage. */
+	private record LongCall(int lane, Duration length, Instant end, Runnable report) {
 	}
 
 	/** All keys that wait out an outage take one place among the session's probes. */

@@ -213,6 +213,35 @@ class BlameTests extends IsolatingRouterFixture {
 	}
 
 	@Test
+	void aBadMessageNowAndThenDoesNotRenewBlame() {
+		blame();
+		failOn((reading) -> reading.device() == 3 && reading.number() % 2 == 0);
+		for (int round = 0; round < 8; round++) {
+			sendRounds(10, 1);
+			pass(Duration.ofMinutes(10));
+		}
+		assertThat(this.letters).hasSize(4);
+		assertThat(failures().blamedCauses()).isEmpty();
+		this.letters.clear();
+		failOn((reading) -> true);
+		assertOutageCostsNothing();
+	}
+
+	@Test
+	void norDoesAnOutageThatOutlastsTheBlamedMessages() {
+		blame();
+		pass(Duration.ofMinutes(50));
+		failOn((reading) -> true);
+		sendRounds(10, 20);
+		pass(Duration.ofMinutes(1));
+		assertThat(failures().blamedCauses()).singleElement()
+			.satisfies((blamed) -> assertThat(blamed.lastSeen()).isAfter(this.clock.now().minusSeconds(10)));
+		failOn((reading) -> false);
+		pass(Duration.ofMinutes(10));
+		assertThat(failures().blamedCauses()).isEmpty();
+	}
+
+	@Test
 	void blameEndsAtARestart() {
 		blame();
 		deploy(readings(Style.PLAIN));
