@@ -19,6 +19,7 @@ import javax.sql.DataSource;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.store.JdbcRefusal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -206,6 +207,9 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 			}
 			usable = true;
 			return own;
+		}
+		catch (SQLException ex) {
+			throw JdbcRefusal.whileConnecting(ex);
 		}
 		catch (RuntimeException ex) {
 			throw new SQLException("The driver or the DataSource has failed", ex);

@@ -50,11 +50,16 @@ public final class BrokerSchema {
 		return denied;
 	}
 
-	/** Whether it is about a table that does not exist, or that the user may not use. */
+	/**
+	 * Whether it is about a table that does not exist, or that the user may not use. A
+	 * refused connection or an exceeded limit says nothing about any table.
+	 */
 	public static boolean isMissingOrForbidden(SQLException failure) {
 		String state = failure.getSQLState();
 		// 42P05 is a prepared statement behind PgBouncer, and 90096 a privilege in H2.
-		return state != null && ((state.startsWith("42") && !state.equals("42P05")) || state.equals("90096"));
+		return state != null && JdbcRefusal.of(failure) == null
+				&& ((state.startsWith(JdbcRefusal.STATEMENT_REFUSED) && !state.equals("42P05"))
+						|| state.equals("90096"));
 	}
 
 	private void lacks(String why) {

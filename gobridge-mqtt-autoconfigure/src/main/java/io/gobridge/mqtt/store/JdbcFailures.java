@@ -17,6 +17,8 @@ import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.core.NestedRuntimeException;
 import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.jdbc.BadSqlGrammarException;
+import org.springframework.jdbc.CannotGetJdbcConnectionException;
+import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -51,7 +53,7 @@ public final class JdbcFailures {
 	StoreException of(NestedRuntimeException ex) {
 		SQLException sql = sqlException(ex);
 		String state = (sql != null) ? " (SQLState " + sql.getSQLState() + ", " + sql.getErrorCode() + ")" : "";
-		if (ex instanceof BadSqlGrammarException) {
+		if (isBadStatement(ex)) {
 			return failure(Kind.UNAVAILABLE, "refused a statement" + state,
 					"If tables or columns are missing, set gobridge.mqtt.jdbc.initialize-schema=always, or run "
 							+ "the scripts in io/gobridge/mqtt/store/jdbc/migration in order (they supersede upgrade-gobridge-*.sql). "
@@ -106,12 +108,24 @@ public final class JdbcFailures {
 		return new StoreException(kind, location(), problem, remedy, cause);
 	}
 
-	/** The outermost one among the causes. */
+	/**
+	 * Whether a statement does not fit the schema or the user's privileges. Spring also
+	 * takes an exceeded limit of MariaDB for that.
+	 */
+	public static boolean isBadStatement(@Nullable Throwable ex) {
+		SQLException sql = (ex instanceof BadSqlGrammarException) ? sqlException(ex) : null;
+		return sql != null && JdbcRefusal.of(sql) == null;
+	}
+
+	/** The outermost one among the causes, marked if it has come from connecting. */
 	public static @Nullable SQLException sqlException(Throwable ex) {
+		boolean connecting = false;
 		for (Throwable cause = ex; cause != null; cause = cause.getCause()) {
 			if (cause instanceof SQLException sql) {
-				return sql;
+				return connecting ? JdbcRefusal.whileConnecting(sql) : sql;
 			}
+			connecting |= cause instanceof CannotGetJdbcConnectionException
+					|| cause instanceof CannotCreateTransactionException;
 		}
 		return null;
 	}

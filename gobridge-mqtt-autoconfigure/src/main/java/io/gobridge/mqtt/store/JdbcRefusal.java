@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.store;
 
 import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
 import java.util.Set;
 
 import org.jspecify.annotations.Nullable;
@@ -16,8 +17,14 @@ public enum JdbcRefusal {
 	/** It takes no further connection, or none of this user. */
 	FULL("Raise the database's max_connections or the user's limit, or make the pools smaller."),
 
+	/** It does not exist, or the user may not connect to it. */
+	NO_ACCESS("Check that the database exists, and that the user has the privilege to connect to it."),
+
 	/** InnoDB cannot log a write under READ COMMITTED as a statement. */
 	BINARY_LOG("Set the server's binlog_format to MIXED or ROW, which applies to new connections.");
+
+	/** The class of states for a missing table, which refused connections have too. */
+	static final String STATEMENT_REFUSED = "42";
 
 	private static final int MYSQL_BINLOG_NEEDS_ROWS = 1665;
 
@@ -42,7 +49,21 @@ public enum JdbcRefusal {
 		if (state.equals(POSTGRESQL_FULL) || MYSQL_FULL.contains(failure.getErrorCode())) {
 			return FULL;
 		}
+		if (failure instanceof SQLTransientConnectionException && state.startsWith(STATEMENT_REFUSED)) {
+			return NO_ACCESS;
+		}
 		return (state.equals("HY000") && failure.getErrorCode() == MYSQL_BINLOG_NEEDS_ROWS) ? BINARY_LOG : null;
+	}
+
+	/**
+	 * Keeps a failure to connect from looking like that of a statement. It then has the
+	 * type that Hikari gives it.
+	 */
+	public static SQLException whileConnecting(SQLException failure) {
+		return String.valueOf(failure.getSQLState()).startsWith(STATEMENT_REFUSED)
+				? new SQLTransientConnectionException("The database refuses a connection", failure.getSQLState(),
+						failure.getErrorCode(), failure)
+				: failure;
 	}
 
 	/**

@@ -32,12 +32,13 @@ import io.gobridge.mqtt.outbox.JdbcOutbox;
 import io.gobridge.mqtt.outbox.Outbox;
 import io.gobridge.mqtt.replica.InboxCatalog;
 import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.store.BrokerSchema;
+import io.gobridge.mqtt.store.JdbcFailures;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.JdbcText;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.jdbc.BadSqlGrammarException;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
@@ -149,7 +150,7 @@ public final class JdbcRecordStore implements RecordStore {
 		}
 		catch (StoreException | CompletionException ex) {
 			// The table may be in a schema that this connection does not use.
-			if (!(WriteFailure.of(ex).cause().getCause() instanceof BadSqlGrammarException)) {
+			if (!JdbcFailures.isBadStatement(WriteFailure.of(ex).cause().getCause())) {
 				throw ex;
 			}
 		}
@@ -187,7 +188,7 @@ public final class JdbcRecordStore implements RecordStore {
 		}
 		catch (SQLException ex) {
 			// The table may be in a schema that this connection does not use.
-			if (String.valueOf(ex.getSQLState()).startsWith("42")) {
+			if (BrokerSchema.isMissingOrForbidden(ex)) {
 				return List.of();
 			}
 			throw unavailable(ex);

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
 import javax.sql.DataSource;
@@ -19,6 +20,8 @@ import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.DatabaseKind;
+import io.gobridge.mqtt.store.EnabledIfMariaDb;
+import io.gobridge.mqtt.store.MariaDbUser;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -209,6 +212,29 @@ class ForwardingTests extends ResourceFixture {
 		assertThat(new JdbcTemplate(this.database).queryForObject("SELECT LEASE_NUMBER FROM GOBRIDGE_SESSION_LEASE",
 				Integer.class))
 			.isOne();
+	}
+
+	/** MariaDB refuses with the state of a missing table. */
+	@Test
+	@EnabledIfMariaDb
+	void aLeaderThatHasMetItsLimitOfConnectionsAnswersStandbysAgain(CapturedOutput log) throws Exception {
+		MariaDbUser user = open(new MariaDbUser());
+		this.database = user.dataSource();
+		// MariaDB counts only the connections that have begun under a limit.
+		user.limitConnections(100);
+		start(SessionState.ACTIVE);
+
+		// Enough to renew the lease, and for nothing else.
+		user.limitConnections(1);
+		user.endConnections();
+		Callable<Long> renewals = () -> user.root()
+			.queryForObject("SELECT BEAT FROM GOBRIDGE_SESSION_LEASE", Long.class);
+		long before = renewals.call();
+		await().until(renewals, (count) -> count >= before + 8);
+		user.limitConnections(0);
+
+		start(SessionState.STANDBY).operator.awaitLeader();
+		assertThat(log).doesNotContain("R__gobridge_007", "from schema version 7");
 	}
 
 	@Test
