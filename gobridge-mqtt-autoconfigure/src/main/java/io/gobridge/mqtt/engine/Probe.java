@@ -71,7 +71,8 @@ final class Probe {
 		return switch (end.kind()) {
 			case REFUSED -> switch (end.reasonCode()) {
 				case ReasonCodes.CLIENT_IDENTIFIER_NOT_VALID, ReasonCodes.BAD_USER_NAME_OR_PASSWORD,
-						ReasonCodes.NOT_AUTHORIZED, ReasonCodes.BANNED, ReasonCodes.QUOTA_EXCEEDED ->
+						ReasonCodes.NOT_AUTHORIZED, ReasonCodes.BANNED, ReasonCodes.QUOTA_EXCEEDED,
+						ReasonCodes.UNSPECIFIED_ERROR, ReasonCodes.IMPLEMENTATION_SPECIFIC_ERROR ->
 					true;
 				default -> false;
 			};

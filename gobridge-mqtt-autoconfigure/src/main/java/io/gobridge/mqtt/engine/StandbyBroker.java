@@ -287,10 +287,14 @@ final class StandbyBroker {
 			degradations().end(Degradation.Reason.PUBLISH_CONNECTION, STANDBY);
 		}
 		else if (second.isStartOver()) {
-			degradations().begin(Degradation.Reason.PUBLISH_CONNECTION, STANDBY,
-					"this replica has never reached the broker, so it is not ready, and replaces no leader",
-					"Check " + SessionSettings.prefix(this.name) + "url and the network, or wait for the broker. "
-							+ Runbook.PUBLISH_CONNECTION);
+			degradations()
+				.begin(Degradation.Reason.PUBLISH_CONNECTION, STANDBY,
+						"the broker has never accepted this replica, so it is not ready, and replaces no leader",
+						(second.isSessionWorthTrying()
+								? "The broker turns it away: check the credentials and the broker's log. "
+								: "Check " + SessionSettings.prefix(this.name)
+										+ "url and the network, or wait for the broker. ")
+								+ Runbook.PUBLISH_CONNECTION);
 		}
 	}
 

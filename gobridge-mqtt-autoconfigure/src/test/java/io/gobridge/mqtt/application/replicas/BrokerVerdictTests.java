@@ -3,8 +3,10 @@ package io.gobridge.mqtt.application.replicas;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
@@ -15,6 +17,8 @@ import io.gobridge.mqtt.broker.ReceivedPacket;
 import io.gobridge.mqtt.broker.Responder;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
+import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.DatabaseKind;
 import org.junit.jupiter.api.AfterEach;
@@ -23,6 +27,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -34,6 +40,10 @@ import static org.awaitility.Awaitility.await;
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
 class BrokerVerdictTests {
+
+	private static final int UNSPECIFIED_ERROR = 0x80;
+
+	private static final int IMPLEMENTATION_SPECIFIC_ERROR = 0x83;
 
 	private static final int BAD_PASSWORD = 0x86;
 
@@ -208,6 +218,47 @@ class BrokerVerdictTests {
 		assertPublishes(leader);
 		await().until(() -> leader.isReady() && leader.problems().isEmpty());
 		assertThat(output).contains("publish.own-connection=false");
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { UNSPECIFIED_ERROR, IMPLEMENTATION_SPECIFIC_ERROR })
+	void aRefusalWithoutAReasonGetsALeaderAndOnlyThatDialsAsTheSession(int code) {
+		List<Map.Entry<String, String>> holderAtEachDial = new CopyOnWriteArrayList<>();
+		refuse(code, (connect) -> {
+			if (isSession(connect)) {
+				holderAtEachDial.add(Map.entry(connect.username(),
+						this.site.sql.queryForList("SELECT HOLDER FROM GOBRIDGE_SESSION_LEASE", String.class)
+							.toString()));
+			}
+			return !isSession(connect);
+		});
+		Replica first = replica("username=first").awaitLeading();
+		this.site.awaitRecord(VERDICT, "REFUSED");
+		Replica second = replica("username=second").awaitStandby();
+		await().until(() -> first.isReady() && second.isReady() && second.problems().isEmpty());
+		List<Map.Entry<String, String>> expected = List.of(Map.entry("first", List.of(name(first)).toString()),
+				Map.entry("second", List.of(name(second)).toString()));
+
+		stop(first);
+		assertPublishes(second.awaitLeading());
+		assertThat(holderAtEachDial).hasSameElementsAs(expected);
+	}
+
+	@Test
+	void aStandbyThatIsRefusedWithoutAReasonDoesNotBlameTheNetwork() {
+		refuse(UNSPECIFIED_ERROR, (connect) -> "wrong".equals(connect.username()));
+		replica().awaitLeading();
+		this.site.awaitRecord(VERDICT, "COEXISTS");
+		Replica standby = replica("username=wrong");
+		standby.awaitUnready();
+		await().untilAsserted(() -> assertThat(standby.session.snapshot().degradations()).map(Degradation::remedy)
+			.anyMatch((remedy) -> remedy.contains("check the credentials"))
+			.noneMatch((remedy) -> remedy.contains("network")));
+		assertThat(connections(BrokerVerdictTests::isSession)).hasSize(1);
+	}
+
+	private static String name(Replica replica) {
+		return replica.context.getBean(SessionEngines.class).parts().get(0).replica().name();
 	}
 
 	@Test
