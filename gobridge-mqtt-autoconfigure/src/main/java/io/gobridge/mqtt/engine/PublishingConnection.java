@@ -112,6 +112,11 @@ final class PublishingConnection implements ProbedAttempt.Findings {
 						ports.replyConverter(), List.of(), ReceiveObservations.NONE, ports.publishObservations(),
 						this::happened, this::connect, ports.clock()),
 				losses);
+		String identifier = settings.session().clientId();
+		this.assembly.messages.adviseOnAccess("It was sent over the second connection, as "
+				+ (identifier.isEmpty() ? "a client of its own" : "client '" + LogText.escaped(identifier) + "'")
+				+ ": if the broker grants topics by client identifier, allow any suffix, or set " + this.key
+				+ "=false");
 		this.assembly.session.onOutage((reason) -> report(reason.message()));
 		this.assembly.session.onFailedRound(this::failed);
 		this.assembly.handle.dialAfter(this::permission);

@@ -42,10 +42,10 @@ public final class MqttPublishException extends RuntimeException {
 		this.outcomeUnknown = outcomeUnknown;
 	}
 
-	private MqttPublishException(String topic, int reasonCode, @Nullable String reasonString) {
+	private MqttPublishException(String topic, int reasonCode, @Nullable String reasonString, String advice) {
 		super("The broker refused the publish to '" + LogText.escaped(topic) + "' with "
 				+ ReasonCodes.describe(reasonCode)
-				+ ((reasonString != null) ? " (" + TopicNames.printable(reasonString) + ")" : ""));
+				+ ((reasonString != null) ? " (" + TopicNames.printable(reasonString) + ")" : "") + advice);
 		this.kind = Kind.REFUSED;
 		this.topic = topic;
 		this.reasonCode = reasonCode;
@@ -89,7 +89,11 @@ public final class MqttPublishException extends RuntimeException {
 	 * @return the failure
 	 */
 	public static MqttPublishException refused(String topic, int reasonCode, @Nullable String reasonString) {
-		MqttPublishException refusal = new MqttPublishException(topic, reasonCode, reasonString);
+		return refused(topic, reasonCode, reasonString, "");
+	}
+
+	static MqttPublishException refused(String topic, int reasonCode, @Nullable String reasonString, String advice) {
+		MqttPublishException refusal = new MqttPublishException(topic, reasonCode, reasonString, advice);
 		// A broker that validates payloads may quote them.
 		return (reasonString != null) ? refusal : ValueFreeText.mark(refusal);
 	}

@@ -152,6 +152,14 @@ public final class OutboundMessages implements OutboundFlow {
 		this.losses = losses;
 	}
 
+	/**
+	 * Sets a remedy for publishes that the broker's access rules may have refused.
+	 * @param advice sentences without the last full stop
+	 */
+	public void adviseOnAccess(String advice) {
+		this.results.adviseOnAccess(advice);
+	}
+
 	/** Reports the failure of a publish whose caller may never look at its future. */
 	void report(@Nullable Throwable failure) {
 		if (!(failure instanceof MqttPublishException failed)) {

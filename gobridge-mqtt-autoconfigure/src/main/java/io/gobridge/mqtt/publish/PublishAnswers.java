@@ -67,7 +67,7 @@ final class PublishAnswers {
 			unexpected(kind, packetId);
 		}
 		else if (ReasonCodes.isError(reasonCode)) {
-			this.results.fail(pending, MqttPublishException.refused(pending.topic(), reasonCode, reasonString));
+			this.results.refused(pending, reasonCode, reasonString);
 		}
 		else {
 			this.results.succeed(pending, reasonCode, reasonString);

@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.LongAdder;
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.ValueFreeText;
+import io.gobridge.mqtt.session.ReasonCodes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,9 @@ final class PublishResults {
 	private final Executor executor;
 
 	private List<Ending> decided = new ArrayList<>();
+
+	/** Ends the text of a failure that may be due to the broker's access rules. */
+	private volatile String accessAdvice = "";
 
 	PublishResults(Executor executor) {
 		this.executor = executor;
@@ -64,6 +68,25 @@ final class PublishResults {
 			}
 			decide(pending, PublishOutcome.of(failure.getKind()), () -> pending.fail(failure));
 		}
+	}
+
+	void adviseOnAccess(String advice) {
+		this.accessAdvice = ". " + advice;
+	}
+
+	void refused(PendingPublish pending, int reasonCode, @Nullable String reasonString) {
+		boolean mayBeAccess = reasonCode == ReasonCodes.NOT_AUTHORIZED || reasonCode == ReasonCodes.UNSPECIFIED_ERROR
+				|| reasonCode == ReasonCodes.IMPLEMENTATION_SPECIFIC_ERROR;
+		fail(pending, MqttPublishException.refused(pending.topic(), reasonCode, reasonString,
+				mayBeAccess ? this.accessAdvice : ""));
+	}
+
+	/** Each connection on which it was sent has ended without an answer. */
+	void unanswered(PendingPublish pending) {
+		fail(pending, Kind.UNCERTAIN,
+				pending.connections + " connections ended before the broker answered, and it is not sent again. "
+						+ "Some brokers refuse a message by closing the connection: see the broker's log, and check "
+						+ "that it allows this topic, size and QoS" + this.accessAdvice);
 	}
 
 	void expired(PendingPublish pending) {

@@ -58,7 +58,7 @@ final class SendingLine {
 		this.blocked = false;
 		int receiveMaximum = epoch.connAck().receiveMaximum();
 		if (epoch.isResumed()) {
-			this.inFlight.resume(limits.connection(), receiveMaximum).forEach(this::giveUp);
+			this.inFlight.resume(limits.connection(), receiveMaximum).forEach(this.results::unanswered);
 		}
 		else {
 			requeue(this.inFlight.restart(receiveMaximum,
@@ -76,7 +76,7 @@ final class SendingLine {
 		for (int i = unfinished.size() - 1; i >= 0; i--) {
 			PendingPublish pending = unfinished.get(i);
 			if (pending.isExhausted()) {
-				giveUp(pending);
+				this.results.unanswered(pending);
 			}
 			else if (pending.isOver()) {
 				this.results.discard(pending);
@@ -85,13 +85,6 @@ final class SendingLine {
 				this.queue.putBack(pending);
 			}
 		}
-	}
-
-	private void giveUp(PendingPublish pending) {
-		this.results.fail(pending, Kind.UNCERTAIN,
-				pending.connections + " connections ended before the broker answered, and it is not sent again. "
-						+ "Some brokers refuse a message by closing the connection: see the broker's log, and check "
-						+ "that it allows this topic, size and QoS");
 	}
 
 	void unblock() {
