@@ -15,7 +15,8 @@ public enum Loss implements TagValue {
 			"Remove session.clean-start to keep them at the next start.", Runbook.MESSAGES_DROPPED),
 
 	PUBLISH_FAILED("Failed publishes",
-			"They may be lost unless the application repeats them. To outlast an outage, publish durably: set "
+			"They may be lost unless the application repeats them. For a refusal, check the broker's access rules, "
+					+ "also for the client identifier of publish.own-connection. To outlast an outage, publish durably: set "
 					+ "publish.outbox.store, and call publishDurably or set publish.outbox.default-durable=true.",
 			Runbook.PUBLISH_FAILED),
 
