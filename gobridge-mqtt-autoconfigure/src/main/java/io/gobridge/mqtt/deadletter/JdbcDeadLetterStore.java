@@ -199,6 +199,11 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 		return this.store.<Boolean>call(this.lease::hold);
 	}
 
+	/** Like {@link #hold}, but outwaits the hold of a process that has died. */
+	boolean beginHold() {
+		return this.lease.holdUnlessRenewed(this.store);
+	}
+
 	@Override
 	public void release() {
 		this.store.<@Nullable Void>call((template) -> {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -21,6 +22,8 @@ public final class JdbcLease {
 
 	/** How long an instance holds the lease without renewing it. */
 	public static final Duration DURATION = Tenure.STORE_LEASE;
+
+	private static final Duration LOOK_INTERVAL = Duration.ofMillis(500);
 
 	private static final String FIND = "SELECT HOLDER, RENEWAL FROM GOBRIDGE_OUTBOX_LEASE WHERE OUTBOX = ?";
 
@@ -72,6 +75,24 @@ public final class JdbcLease {
 			return false;
 		}
 		return template.update(RENEW, this.holder, this.name, row.renewal()) == 1;
+	}
+
+	/**
+	 * Takes the lease unless its holder is alive. If another instance has it, that shows
+	 * only at its next renewal, so this blocks for up to the {@link #DURATION}.
+	 * @return whether this instance holds it
+	 */
+	public boolean holdUnlessRenewed(JdbcStore store) {
+		Seen first = null;
+		while (!store.<Boolean>call(this::hold)) {
+			Seen latest = this.seen;
+			if ((first != null && !first.equals(latest)) || Thread.currentThread().isInterrupted()) {
+				return false;
+			}
+			first = latest;
+			LockSupport.parkNanos(LOOK_INTERVAL.toNanos());
+		}
+		return true;
 	}
 
 	private List<Row> find(JdbcTemplate template) {
