@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -118,6 +119,19 @@ public final class DeadLetterCatalog {
 		return Optional.empty();
 	}
 
+	/** Empty also for a record that cannot be read, which can still be deleted. */
+	Optional<DeadLetterMetadata> describe(String id) {
+		try {
+			return find(id).map((found) -> found.deadLetter().metadata());
+		}
+		catch (RuntimeException ex) {
+			if (ex instanceof StoreException failure && failure.getKind() == StoreException.Kind.UNAVAILABLE) {
+				throw ex;
+			}
+			return Optional.empty();
+		}
+	}
+
 	int delete(Collection<String> ids) {
 		return this.stores.stream().mapToInt((store) -> store.delete(ids)).sum();
 	}
@@ -126,7 +140,13 @@ public final class DeadLetterCatalog {
 		return this.stores.stream().mapToLong(DeadLetterStore::count).sum();
 	}
 
-	/** Whether this instance may start or continue a run now. */
+	/** Whether this instance may start a run. Waits to see if another one is alive. */
+	boolean beginHold() {
+		return this.stores.stream()
+			.allMatch((store) -> (store instanceof JdbcDeadLetterStore database) ? database.beginHold() : store.hold());
+	}
+
+	/** Whether this instance may continue its run. */
 	boolean hold() {
 		return this.stores.stream().allMatch(DeadLetterStore::hold);
 	}

@@ -173,7 +173,9 @@ public interface MqttDeadLetters {
 
 	/**
 	 * Starts redriving many. Up to 16 are handled at a time; those of one topic keep
-	 * their order. It passes over the sessions for which this instance stands by.
+	 * their order. It passes over the sessions for which this instance stands by. If
+	 * another process has begun a run and not ended it, the start of any run blocks for
+	 * about 12 s at most, to learn whether that process is alive.
 	 * @param filter selects the dead letters
 	 * @param perSecond how many a second at most
 	 * @return completes when the run is over, however it ended

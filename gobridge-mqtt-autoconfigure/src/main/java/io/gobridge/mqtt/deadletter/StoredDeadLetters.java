@@ -126,7 +126,10 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 
 	@Override
 	public boolean delete(String id) {
-		return this.catalog.delete(List.of(id)) > 0;
+		Optional<DeadLetterMetadata> metadata = this.catalog.describe(id);
+		boolean deleted = this.catalog.delete(List.of(id)) > 0;
+		metadata.ifPresent(this.redriver::deleted);
+		return deleted;
 	}
 
 	@Override
@@ -212,7 +215,7 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 		// Counts before the stores are held, and fails here if the topic filter is
 		// invalid.
 		BulkRun run = new BulkRun(this.catalog, (found) -> this.redriver.redrive(found, targetRoute, null),
-				this.redriver::abandon, action, query, perSecond, this.clock, this.nanoTime);
+				this.redriver::abandon, this.redriver::deleted, action, query, perSecond, this.clock, this.nanoTime);
 		this.lock.lock();
 		try {
 			if (isRunning()) {
@@ -236,10 +239,9 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 		boolean holds = !divided || !this.redriver.takesOnlyOwnSessions(session);
 		boolean admitted = false;
 		try {
-			if (holds && !this.catalog.hold()) {
-				throw new IllegalStateException("The store is held for a run: another instance has one, or a process "
-						+ "ended during one, perhaps this application before its restart. Ask again in 15 s. "
-						+ "If that is refused too, the run is alive: wait for its end, or stop it there");
+			if (holds && !this.catalog.beginHold()) {
+				throw new IllegalStateException(
+						"Another instance has a run on this store: wait for its end, or stop it there");
 			}
 			// The share of one of several leaders may well be empty.
 			if (divided && !run.restrictTo(this.redriver.share(targetRoute, holds), holds)

@@ -1,15 +1,20 @@
 package io.gobridge.mqtt.deadletter;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
+import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.EmbeddedStore;
+import io.gobridge.mqtt.store.JdbcStore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,13 +31,27 @@ import static org.mockito.Mockito.mock;
 class BulkRunTests {
 
 	@Test
-	void aRefusalDoesNotClaimThatAnotherInstanceExists() {
-		DeadLetterStore held = mock(DeadLetterStore.class);
-		doReturn(false).when(held).hold();
-		StoredDeadLetters letters = new StoredDeadLetters(List.of(held), Map.of(), (filter) -> (topic) -> true,
-				Runnable::run, InstantSource.system(), System::nanoTime);
-		assertThatIllegalStateException().isThrownBy(() -> letters.redriveAll(DeadLetterFilter.ALL, 1))
-			.withMessageContainingAll("before its restart", "Ask again in 15 s", "refused too");
+	void aRunIsRefusedWhileAnotherInstanceRenewsItsHoldAndAcceptedOnceThatHasDied() {
+		JdbcStore database = new JdbcStore(DatabaseKind.H2.create(), Runnable::run);
+		DeadLetterStore other = new JdbcDeadLetterStore(database, System::nanoTime);
+		other.write(DeadLetterFixture.letter(1)).join();
+		assertThat(other.hold()).isTrue();
+		AtomicBoolean alive = new AtomicBoolean(true);
+		AtomicLong time = new AtomicLong();
+		LongSupplier sevenSecondsEach = () -> {
+			if (alive.get()) {
+				CompletableFuture.runAsync(other::hold).join();
+			}
+			return time.addAndGet(Duration.ofSeconds(7).toNanos());
+		};
+		StoredDeadLetters letters = new StoredDeadLetters(List.of(new JdbcDeadLetterStore(database, sevenSecondsEach)),
+				Map.of(), (filter) -> (topic) -> true, Runnable::run, InstantSource.system(), System::nanoTime);
+
+		assertThatIllegalStateException().isThrownBy(() -> letters.deleteAll(DeadLetterFilter.ALL, 1000))
+			.withMessageContaining("stop it there");
+		assertThat(other.hold()).isTrue();
+		alive.set(false);
+		assertThat(letters.deleteAll(DeadLetterFilter.ALL, 1000).join().succeeded()).isOne();
 	}
 
 	@Test

@@ -102,13 +102,21 @@ public final class Arrival {
 		return this.sequence;
 	}
 
+	boolean is(String topic, long receivedAt) {
+		return this.receivedAt == receivedAt && this.topic.equals(topic);
+	}
+
+	synchronized boolean isDiscarded() {
+		return this.outcome == ArrivalOutcome.DISCARDED;
+	}
+
 	/** An upper bound of its heap, until it is {@link #forget forgotten}. */
 	int weight() {
 		byte[] kept = this.payload;
 		return OVERHEAD + 2 * this.topic.length() + ((kept != null) ? kept.length : 0);
 	}
 
-	/** It has left its list, but a delivery that waits may refer to it for long. */
+	/** Drops its payload. A delivery that waits may refer to it beyond its list. */
 	void forget() {
 		this.payload = null;
 	}

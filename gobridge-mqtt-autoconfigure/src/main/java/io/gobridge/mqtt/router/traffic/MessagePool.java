@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The recent messages of all routes of a session, within a number of bytes. When those
@@ -94,6 +95,19 @@ final class MessagePool {
 			oldest.forget();
 			if (this.arrivals.isEmpty()) {
 				MessagePool.this.holders.remove(this);
+			}
+		}
+
+		/** Drops the payloads of some messages, which stay listed. */
+		void erase(Predicate<Arrival> chosen) {
+			synchronized (MessagePool.this) {
+				for (Arrival arrival : this.arrivals) {
+					if (chosen.test(arrival)) {
+						int before = arrival.weight();
+						arrival.forget();
+						charge(arrival.weight() - before);
+					}
+				}
 			}
 		}
 

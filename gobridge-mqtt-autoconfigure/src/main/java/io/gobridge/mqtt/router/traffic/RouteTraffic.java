@@ -108,7 +108,10 @@ public final class RouteTraffic {
 		return isRecorded() ? this.recent.find(sequence) : Arrival.NONE;
 	}
 
-	/** An operator has taken some messages out of the inbox. */
+	/**
+	 * An operator has taken some messages out of the inbox. Discarded ones lose their
+	 * payloads.
+	 */
 	public void withdrawn(Selection selection, ArrivalOutcome outcome) {
 		for (Arrival arrival : this.recent.all()) {
 			long sequence = arrival.sequence();
@@ -118,6 +121,12 @@ public final class RouteTraffic {
 				arrival.unlessEnded(outcome);
 			}
 		}
+		this.recent.erase(Arrival::isDiscarded);
+	}
+
+	/** Drops the payload of what has arrived on a topic in one millisecond. */
+	void erase(String topic, Instant receivedAt) {
+		this.recent.erase((arrival) -> arrival.is(topic, receivedAt.toEpochMilli()));
 	}
 
 	/** Whether messages and topics are kept, and not only the last time. */

@@ -51,7 +51,7 @@ export function recentListing(dialog, route) {
 			const page = await get(routePath(route, "recent"), { ...range, topic: topicFilter });
 			return { ...page, items: page.messages, notice: page.values.shown ? null : `Payloads are masked. ${page.values.remedy}` };
 		},
-		keyOf: ({ id, receivedAt, outcome }) => `${id} ${receivedAt} ${outcome}`,
+		keyOf: ({ id, receivedAt, outcome, payload }) => `${id} ${receivedAt} ${outcome} ${payload != null}`,
 		createRow: (message, { values }) => createRow(MESSAGE_COLUMNS,
 			[element("code", "", shorten(message.topic, 200))],
 			[pill(...outcomeOf(message))],

@@ -2,7 +2,6 @@ package io.gobridge.mqtt.application.failures;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +47,6 @@ import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.EmbeddedStore;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -112,15 +110,7 @@ class StoredWorkKillTests {
 			assertThat(letters.lastRun()).isEmpty();
 			List<String> left = payloads(letters);
 			assertThat(left).containsSubsequence(JOBS.subList(StoredWorkProcess.HANDLED, JOBS.size()));
-			if (jdbc) {
-				// The first request starts the wait for the dead instance's lease.
-				assertThatIllegalStateException().isThrownBy(() -> letters.redriveAll(DeadLetterFilter.ALL, 1000))
-					.withMessageContaining("in 15 s");
-			}
-			DeadLetterRun run = await().ignoreException(IllegalStateException.class)
-				.pollInterval(Duration.ofMillis(200))
-				.until(() -> letters.redriveAll(DeadLetterFilter.ALL, 1000), (started) -> true)
-				.join();
+			DeadLetterRun run = letters.redriveAll(DeadLetterFilter.ALL, 1000).join();
 			assertThat(run.state()).isEqualTo(DeadLetterRun.State.COMPLETED);
 			assertThat(this.jobs.handled).containsSubsequence(left);
 			assertThat(letters.count()).isZero();

@@ -14,6 +14,8 @@ import io.gobridge.mqtt.application.HttpAnswer;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.deadletter.DeadLetterFilter;
+import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.session.MqttSession;
@@ -119,6 +121,40 @@ class TrafficEndpointTests {
 			.containsExactly("pause': status 200", "skip' with message='" + first + "': status 200, count 1",
 					"discard' with topicFilter='readings/discarded', confirm=(hidden): status 202, count 1",
 					"resume': status 200");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "\"topicFilter\": \"readings/1\"", "\"olderThan\": \"2999-01-01T00:00:00Z\"", "" })
+	void discardedMessagesLoseTheirPayloads(String selection) {
+		start(PRESET, VALUES);
+		this.device.publish("readings/1", 1, "handled");
+		awaitOutcomes("HANDLED");
+		this.application.pause("readings", null);
+		this.device.publish("readings/1", 1, "private");
+		this.application.awaitUnhandled(1);
+		JsonNode token = post("discard", "{" + selection + "}").json().path("confirm");
+		post("discard", "{" + selection + (selection.isEmpty() ? "" : ", ") + "\"confirm\": " + token + "}");
+		await().until(() -> this.application.session().at("/inbox/operations/0/endedAt").isString());
+		this.device.publish("readings/1", 1, "later");
+
+		awaitOutcomes("PENDING", "DISCARDED", "HANDLED");
+		assertThat(get(READINGS + "recent").toString()).contains("\"later\"", "\"handled\"").doesNotContain("private");
+	}
+
+	@Test
+	void deletedDeadLettersLoseTheirPayloads() {
+		start(PRESET, VALUES, "gobridge.mqtt.route.retry.max-retries=0", "gobridge.mqtt.route.isolate-failures=false");
+		List.of("one", "all", "kept").forEach((name) -> this.device.publish("readings/" + name, 1, "bad"));
+		awaitOutcomes("DEAD_LETTERED", "DEAD_LETTERED", "DEAD_LETTERED");
+		MqttDeadLetters letters = this.application.bean(MqttDeadLetters.class);
+		await().until(() -> letters.count() == 3);
+
+		letters.delete(letters.list(DeadLetterFilter.ALL.withTopicFilter("readings/one"), null, 1).get(0).id());
+		letters.deleteAll(DeadLetterFilter.ALL.withTopicFilter("readings/all"), 100).join();
+
+		assertThat(get(READINGS + "recent").path("messages")).filteredOn((message) -> message.hasNonNull("payload"))
+			.map((message) -> message.path("topic").asString())
+			.containsExactly("readings/kept");
 	}
 
 	@Test

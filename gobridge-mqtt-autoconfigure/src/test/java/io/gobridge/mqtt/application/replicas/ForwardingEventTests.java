@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -96,6 +97,24 @@ class ForwardingEventTests extends ResourceFixture {
 		awaitRequests(0);
 		assertThat(first.count("The handler has hang")).isZero();
 		assertThat(first.count(PAUSED) + second.count(PAUSED)).isZero();
+	}
+
+	@Test
+	void theRunOfAKilledLeaderDoesNotBlockTheNext() {
+		Instance first = start();
+		Instance second = start();
+		IntStream.range(0, 100).forEach((number) -> this.device.publish("readings/1", 1, "bad"));
+		second.operator.awaitDeadLetters(100);
+		second.operator.post(LETTERS, "{'action': 'delete', 'rate': 1}").expect(202);
+		Operator through = start().operator;
+		through.post(LETTERS, "{'action': 'delete'}").expect(409);
+
+		first.process.kill();
+		JsonNode leader = through.awaitLeader();
+		Operator standby = leader.path("leaderName").equals(leader.path("answeredBy")) ? second.operator : through;
+		standby.awaitLeader();
+		standby.post(LETTERS, "{'action': 'delete'}").expect(202);
+		standby.awaitDeadLetters(0);
 	}
 
 	@Test
