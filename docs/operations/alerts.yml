@@ -246,6 +246,7 @@ groups:
           summary: "Messages queue for session {{ $labels.session }} of {{ $labels.instance }} behind a route or its inbox, and the broker may drop later ones"
           runbook_url: docs/operations/runbooks.md#broker-queueing
 
+      # Messages that cannot reach the inbox do not count here: MqttInboxBlocked or MqttNoLeader fires for them, and sooner.
       - alert: MqttInboxBacklog
         expr: gobridge_mqtt_inbox_oldest_age_seconds > 300
         for: 5m
