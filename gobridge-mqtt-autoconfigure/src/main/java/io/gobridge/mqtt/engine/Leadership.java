@@ -213,7 +213,8 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	private void unreachable(String failure, String remedy) {
 		degradations().begin(Degradation.Reason.LEASE_LAPSED, "",
 				"this replica cannot use its tables in the database, so it cannot take over: " + failure,
-				remedy + " " + Runbook.LEASE_LAPSED);
+				remedy + ((leader() != null) ? " While the database is down, do not stop the leader. " : " ")
+						+ Runbook.LEASE_LAPSED);
 	}
 
 	private static String remedy(SQLException failure) {

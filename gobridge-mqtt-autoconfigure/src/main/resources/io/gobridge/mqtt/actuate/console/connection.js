@@ -4,6 +4,7 @@
 
 import { forgetAccess } from "./access.js";
 import { showCausesUnavailable } from "./causes.js";
+import { describeOutage } from "./database.js";
 import { $, setNotice, setText } from "./dom.js";
 import { duration, sentence, some, time } from "./format.js";
 import { Freshness, OLDEST } from "./freshness.js";
@@ -42,10 +43,14 @@ function leaderProblem() {
 
 function showSessionSource({ failure, freshness }) {
 	const { sessions, answeredBy } = service;
-	const problem = failure?.message ?? leaderProblem();
+	const outage = failure ? null : describeOutage(sessions);
+	const problem = failure?.message ?? outage?.problem ?? leaderProblem();
 	const updatedAt = (sessions.length > 0) ? oldest(sessions.filter(({ isStale }) => failure || !problem || isStale)) : freshness.updatedAt;
 	$("connection").hidden = !problem;
 	setText($("connection-text"), problem ? describe(problem, updatedAt) : "");
+	$("keep-leader").hidden = !outage;
+	setText($("keep-leader-text"), outage?.warning ?? "");
+	setText($("window"), outage?.window ?? "");
 	setNotice($("age"), problem && updatedAt && `${duration(Math.max(0, serverTime() - updatedAt) / 1000)} old`);
 	$("sign-in").hidden = failure?.status !== 401;
 	setNotice($("updated"), updatedAt && `Updated ${time(updatedAt)}`);

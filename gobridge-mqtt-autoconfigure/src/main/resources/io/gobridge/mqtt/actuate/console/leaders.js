@@ -63,31 +63,49 @@ function accept(record, session, replica) {
 	record.freshness.succeed();
 }
 
+/** What a replica says of itself when it cannot give the leader's view. */
+function reportOf({ degraded, leaderName, connection, settlement }, replica, problem) {
+	return {
+		replica,
+		problem,
+		degraded,
+		leaderName,
+		settlement,
+		leads: leaderName === replica,
+		isConnected: Boolean(connection.protocol),
+		hasLapsed: degraded.some(({ reason }) => reason === "LEASE_LAPSED"),
+		at: serverTime()
+	};
+}
+
 function update(record, session, replica) {
 	const problem = problemOf(session);
 	if (problem) {
-		record.reports.set(replica, { replica, problem, degraded: session.degraded, at: serverTime() });
+		record.reports.set(replica, reportOf(session, replica, problem));
 		record.freshness.fail();
 	}
 	else {
 		accept(record, session, replica);
 	}
 	record.reports.forEach(({ at }, name) => serverTime() - at > REPORT_KEPT_FOR && record.reports.delete(name));
-	const { picture, freshness, change, reports } = record;
+	const { picture, freshness, change } = record;
+	const reports = [...record.reports.values()]
+		.sort((first, second) => second.leads - first.leads || first.replica.localeCompare(second.replica));
 	return {
 		...picture ?? outline(session),
 		isRepeated: Boolean(problem),
 		isInDoubt: freshness.isInDoubt,
 		isStale: freshness.isStale,
+		lacksDatabase: freshness.isStale && reports.some(({ hasLapsed }) => hasLapsed),
 		updatedAt: freshness.updatedAt,
 		leaderChange: (serverTime() - change?.at < SPAN) ? change : null,
-		reports: [...reports.values()].sort((first, second) => first.replica.localeCompare(second.replica))
+		reports
 	};
 }
 
 /**
  * Gives the endpoint's answer with a list of sessions. One whose leader was not reached isRepeated from updatedAt, and
- * either isInDoubt or isStale.
+ * either isInDoubt or isStale. A stale one lacksDatabase if a replica says so.
  */
 export async function askLeaders(path) {
 	const answer = await ask(path);

@@ -9,6 +9,7 @@ import { showProblems } from "./problems.js";
 
 /** The tone of each state, most urgent first. */
 const TONES = {
+	DATABASE_UNAVAILABLE: "bad",
 	LEADER_UNREACHABLE: "bad",
 	FAILED: "bad",
 	MIGRATION_REQUIRED: "bad",
@@ -54,9 +55,9 @@ const toggle = $("sessions").appendChild(button("", () => {
 toggle.hidden = true;
 
 /** As in health, any problem degrades a session that otherwise works. */
-export function stateOf({ state, degraded, isStale }) {
+export function stateOf({ state, degraded, isStale, lacksDatabase }) {
 	if (isStale) {
-		return "LEADER_UNREACHABLE";
+		return lacksDatabase ? "DATABASE_UNAVAILABLE" : "LEADER_UNREACHABLE";
 	}
 	return (["ACTIVE", "STANDBY"].includes(state) && degraded.length > 0) ? "DEGRADED" : state;
 }
@@ -121,7 +122,8 @@ function reportedProblems({ reports, isStale }) {
 	const named = (replica, entry) => ({ ...entry, skip: null, giveUp: null, subject: [replica, entry.subject].filter(Boolean).join(" "),
 		problem: `Replica ${replica}: ${entry.problem}` });
 	return [
-		...reports.map(({ replica, problem, at }) => named(replica,
+		// Where the database is missing, the leader may well be reachable, or be the one that answers.
+		...reports.filter(({ hasLapsed }) => !(isStale && hasLapsed)).map(({ replica, problem, at }) => named(replica,
 			isStale ? { reason: "LEADER_UNREACHABLE", tone: "bad", problem } : { reason: "REPLICA_CUT_OFF", when: `at ${time(at)}`, problem })),
 		...reports.flatMap(({ replica, degraded }) => degraded.map((entry) => named(replica, entry)))
 	];
@@ -140,7 +142,7 @@ function problemsOf(session) {
 		.map((entry) => ({ ...entry, tone: "calm", since: null, skip: null, giveUp: null, when: entry.when ?? asOf }))];
 }
 
-function factsOf({ state, leaderName, isStale, broker, clientId, connection, inbox, outbox, settlement }) {
+function factsOf({ state, leaderName, isStale, lacksDatabase, broker, clientId, connection, inbox, outbox, settlement }) {
 	if (state === "UNKNOWN") {
 		return [["Broker", broker], ["Client", clientId]];
 	}
@@ -150,7 +152,7 @@ function factsOf({ state, leaderName, isStale, broker, clientId, connection, inb
 		["Client", clientId],
 		connection.protocol && ["MQTT", connection.protocol],
 		["Reconnects", count(connection.reconnects)],
-		["Unsettled", count(settlement.unsettled)],
+		!lacksDatabase && ["Unsettled", count(settlement.unsettled)],
 		(inbox || state !== "STANDBY") && ["Inbox", inbox ? `${bytes(inbox.bytes)} of ${bytes(inbox.maxBytes)}` : "none"],
 		inbox?.unrouted > 0 && ["Unrouted", count(inbox.unrouted)],
 		outbox?.records > 0 && ["Outbox", count(outbox.records)]

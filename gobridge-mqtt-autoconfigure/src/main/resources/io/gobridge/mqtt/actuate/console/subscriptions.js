@@ -14,7 +14,7 @@ const TONES = { REFUSED: "bad", WANTED: "warn", BEST_EFFORT: "warn", REMOVING: "
 const STATES = Object.keys(TONES);
 
 /** Why a session in this state lists none. */
-const EMPTY_TEXTS = { STANDBY: "A standby subscribes when it takes over.", UNKNOWN: "Unknown until the leader answers." };
+const EMPTY_TEXTS = { STANDBY: "A standby subscribes when it takes over.", UNKNOWN: "Unknown without the leader's figures." };
 
 function detailOf({ state, reasonCode, reason, remaining }) {
 	if (state === "REFUSED") {

@@ -2,8 +2,9 @@
  * The verdict in the header, and the four figures below it.
  */
 
+import { connectedLeaders } from "./database.js";
 import { $, setPill, setText, setTone } from "./dom.js";
-import { NONE, count, duration, plural, rate, time, words } from "./format.js";
+import { NONE, count, duration, plural, rate, secondsOf, time, words } from "./format.js";
 import { NOTABLE_LAG } from "./model.js";
 import { byUrgency, recentLosses, stateOf, toneOf } from "./sessions.js";
 
@@ -53,7 +54,27 @@ function describeHandled(routes, sessions) {
 	return `${count(sum(routes, "handled") ?? 0)} ${sessions.some(({ leaderName }) => leaderName) ? "by this leader" : "since the start"}`;
 }
 
+/** The seconds for which a message has waited unacknowledged. No backlog in the inbox counts it. */
+function longestUnacknowledged(sources) {
+	return Math.max(0, ...sources.map(({ settlement }) => secondsOf(settlement.oldestUnsettled)));
+}
+
+/** The last lag would hide the messages that have waited since. */
+function showLagWithoutDatabase(routes, sessions) {
+	const leaders = connectedLeaders(sessions);
+	const lag = routes.reduce((longest, route) => Math.max(longest, route.lag ?? 0), longestUnacknowledged(leaders));
+	const isKnown = leaders.length > 0;
+	setTotal("lag", isKnown ? duration(lag) : NONE, isKnown ? "or more" : "unknown");
+}
+
 export function showRouteTotals(routes, sessions) {
+	showFigures(routes, sessions);
+	if (sessions.some(({ lacksDatabase }) => lacksDatabase)) {
+		showLagWithoutDatabase(routes, sessions);
+	}
+}
+
+function showFigures(routes, sessions) {
 	if (sessions.some(({ updatedAt }) => !updatedAt)) {
 		["rate", "backlog", "lag"].forEach((name) => setTotal(name, NONE, "unknown"));
 		return;
@@ -83,6 +104,11 @@ export function showRouteTotals(routes, sessions) {
 	}
 	const partly = (note) => standsBy ? "without the other instance" : note;
 	setTotal("backlog", count(backlog), partly((backlog == null && routes.length > 0) ? "no inbox" : whereabouts), backlog && tone);
+	const unacknowledged = longestUnacknowledged(sessions.filter(({ inbox }) => inbox));
+	if (unacknowledged >= NOTABLE_LAG && unacknowledged > (slowest?.lag ?? 0)) {
+		setTotal("lag", duration(unacknowledged), "not acknowledged", "warn");
+		return;
+	}
 	setTotal("lag", (routes.length > 0) ? duration(slowest?.lag ?? 0) : NONE,
 		isBehind ? slowest.id : partly("no route is behind"), tone);
 }

@@ -16,11 +16,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.openqa.selenium.WindowType;
@@ -36,7 +33,6 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @EnabledIfChromium
 @EnabledIfHaproxy
-@TestMethodOrder(OrderAnnotation.class)
 @Tag("slow")
 class ConsoleReplicasTests {
 
@@ -55,7 +51,7 @@ class ConsoleReplicasTests {
 			new MutationObserver(() => setTimeout(note)).observe(document.body, { subtree: true, childList: true, attributes: true });
 			return true""";
 
-	private static final String UNREACHABLE = "Leader unreachable";
+	private static final String NO_DATABASE = "Database unavailable";
 
 	private static DrillCluster cluster;
 
@@ -162,9 +158,7 @@ class ConsoleReplicasTests {
 			.containsExactly(1.5);
 	}
 
-	/** Last, since the run that it kills keeps its hold on the store for a while. */
 	@Test
-	@Order(Integer.MAX_VALUE)
 	void followsAKilledLeader() {
 		open("operator", cluster.port(Balancing.EACH_REQUEST));
 		startARun("west");
@@ -193,6 +187,12 @@ class ConsoleReplicasTests {
 		assertThat(seen("run")).doesNotContain("");
 		this.page.pressInRow("#routes", "doors", "Resume");
 		this.page.awaitText("#total-backlog", "nothing waits");
+
+		this.page.pressInRow("#causes", "DataIntegrityViolationException", "Redrive");
+		await().until(() -> this.page.text(DIALOG + " .primary").matches("Redrive \\d+"));
+		this.page.press(this.page.text(DIALOG + " .primary"));
+		this.page.awaitDialogs(0);
+		await().until(() -> count("gobridge_dead_letter") == 0);
 	}
 
 	@Test
@@ -204,20 +204,20 @@ class ConsoleReplicasTests {
 
 		cluster.database().stop();
 		try {
-			this.page.awaitText("#connection", "The leader cannot be asked", "The figures are from", " s old");
-			this.page.awaitText("#sessions", UNREACHABLE, "Lease lapsed", "Last leader");
+			this.page.awaitText("#connection", "The database is unavailable", "The figures are from", " s old");
+			this.page.awaitText("#sessions", NO_DATABASE, "Lease lapsed", "Last leader");
 			this.page.awaitRow("#routes", "readings", "Paused", " 7 ");
 			await().until(() -> this.page.count("#total-letters.stale") == 1);
 			assertThat(this.page.count("#routes tbody tr:not(.stale)")).isZero();
 			assertThat(this.page.texts("#routes td button")).isEmpty();
-			assertThat(views()).filteredOn((view) -> view.get("verdict").equals(UNREACHABLE))
+			assertThat(views()).filteredOn((view) -> view.get("verdict").equals(NO_DATABASE))
 				.isNotEmpty()
 				.allSatisfy((view) -> assertThat(view).containsEntry("rate", "–").containsEntry("stale", "true"));
 
 			this.browser.switchTo().newWindow(WindowType.WINDOW);
 			open("operator", cluster.port(Balancing.EACH_CONNECTION));
-			this.page.awaitText("#sessions", UNREACHABLE, "Lease lapsed");
-			assertThat(this.page.texts(".totals .value")).containsOnly("–");
+			this.page.awaitText("#sessions", NO_DATABASE, "Lease lapsed");
+			assertThat(this.page.texts(".totals > :not(#total-lag) .value")).containsOnly("–");
 			assertThat(this.page.rows("#routes")).isNotEmpty().allMatch((row) -> row.contains("Unknown"));
 			assertThat(this.page.texts(":is(#limits, #token, #age)")).isEmpty();
 		}
@@ -229,12 +229,69 @@ class ConsoleReplicasTests {
 		await().until(() -> this.page.texts("#connection").isEmpty());
 		List<Map<String, String>> views = views();
 		assertThat(views.stream()
-			.dropWhile((view) -> !view.get("verdict").equals(UNREACHABLE))
-			.dropWhile((view) -> view.get("verdict").equals(UNREACHABLE))).first()
+			.dropWhile((view) -> !view.get("verdict").equals(NO_DATABASE))
+			.dropWhile((view) -> view.get("verdict").equals(NO_DATABASE))).first()
 			.satisfies((view) -> assertThat(view).as("after the gap").containsEntry("rate", "–"));
 		assertThat(seen("verdict")).doesNotContain("Standby");
 		assertThat(seen("backlog")).containsOnly("7");
 		resumeTo(7);
+	}
+
+	@Test
+	void eachReplicaWarnsOfARestartDuringAnOutageOfTheDatabase() throws IOException {
+		Replica leader = cluster.leader();
+		Replica standby = cluster.standby();
+		open("operator", leader.port());
+		String name = await().until(this.page::leader, (shown) -> !shown.isEmpty());
+		String used = "the window of " + name + " was 1 % used, with 600 unacknowledged messages";
+
+		cluster.database().stop();
+		try {
+			this.page.awaitText("#verdict", NO_DATABASE);
+			for (int door = 0; door < 600; door++) {
+				publish("doors/" + door, "open");
+			}
+			assertWarning(name, used);
+			await().until(() -> this.page.text("#total-lag .value").matches("[1-9]\\d* s"));
+			open("operator", standby.port());
+			assertWarning("last seen as " + name, "Only the leader knows");
+			assertThat(this.page.text("#total-lag")).contains("unknown");
+			open("operator", cluster.port(Balancing.EACH_REQUEST));
+			assertWarning(name, used);
+		}
+		finally {
+			cluster.database().start();
+		}
+		this.page.awaitText("#verdict", "Active");
+		assertThat(this.page.texts("#keep-leader")).isEmpty();
+		this.page.awaitText("#total-backlog", "nothing waits");
+	}
+
+	/** On the first screen of a phone. */
+	private void assertWarning(String leader, String window) {
+		this.browser.executeCdpCommand("Emulation.setDeviceMetricsOverride",
+				Map.of("width", 360, "height", 740, "deviceScaleFactor", 1, "mobile", false));
+		this.page.awaitText("#keep-leader", "Do not stop or restart the leader, " + leader, window);
+		assertThat(this.page.text("#verdict")).isEqualTo(NO_DATABASE);
+		assertThat(this.page.text("body")).doesNotContain("cannot be asked");
+		assertThat(this.page
+			.evaluate("return document.querySelector('#keep-leader').getBoundingClientRect().bottom < innerHeight"))
+			.isEqualTo(true);
+		this.page.assertTextOnlyWithinTheScreen();
+	}
+
+	@Test
+	void theLagCountsMessagesThatTheInboxCannotTake() {
+		open("operator", cluster.standby().port());
+		cluster.database().sql("alter table gobridge_inbox add constraint full_disk check (false) not valid").update();
+		try {
+			publish("doors/1", "open");
+			this.page.awaitText("#total-lag", "not acknowledged");
+		}
+		finally {
+			cluster.database().sql("alter table gobridge_inbox drop constraint full_disk").update();
+		}
+		this.page.awaitText("#total-lag", "no route is behind");
 	}
 
 	@Test

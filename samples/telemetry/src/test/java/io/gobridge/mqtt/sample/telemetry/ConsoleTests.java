@@ -463,7 +463,8 @@ class ConsoleTests {
 	void aReplicaThatCannotReadTheLeaseClaimsNoLeader() {
 		start("gobridge.mqtt.preset=replicated", "gobridge.mqtt.jdbc.initialize-schema=never");
 		open("operator");
-		this.page.awaitText("#sessions", "Leader unreachable", "Lease lapsed");
+		this.page.awaitText("#sessions", "Database unavailable", "Lease lapsed");
+		assertThat(this.page.text("#keep-leader")).startsWith("If another replica leads");
 		assertThat(this.page.text("#sessions")).doesNotContain("Another instance");
 	}
 
