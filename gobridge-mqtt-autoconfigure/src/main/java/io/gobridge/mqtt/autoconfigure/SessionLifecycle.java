@@ -9,6 +9,7 @@ import io.gobridge.mqtt.engine.EmbeddedStores;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.engine.inventory.StoreAssignment;
+import io.gobridge.mqtt.router.lane.Worker;
 
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
@@ -77,14 +78,18 @@ final class SessionLifecycle implements SmartLifecycle {
 
 	@Override
 	public void stop() {
-		this.running = false;
-		SessionEngine.await(this.stop.get());
+		SessionEngine.await(beginStop());
 	}
 
 	@Override
 	public void stop(Runnable callback) {
+		beginStop().thenRun(callback);
+	}
+
+	private CompletableFuture<Void> beginStop() {
 		this.running = false;
-		this.stop.get().thenRun(callback);
+		Worker.stopsApplication();
+		return this.stop.get();
 	}
 
 	@Override

@@ -447,7 +447,7 @@ public final class Inbox {
 
 	private void lastCheckpoint() throws IOException {
 		this.journal.flush();
-		this.journal.close();
+		this.journal.conclude();
 		applySettlements();
 		// Both files, so that either is enough.
 		for (int i = 0; i < 2; i++) {

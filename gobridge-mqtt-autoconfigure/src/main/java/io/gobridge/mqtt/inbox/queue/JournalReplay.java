@@ -160,9 +160,9 @@ public final class JournalReplay {
 		});
 		this.running.keySet().retainAll(this.suspects.keySet());
 		if (!this.running.isEmpty()) {
-			logger.warn("Session '{}': the last process ended without a stop, while {} in a handler. Such messages are "
-					+ "handled one at a time, and one that crashes the process twice more becomes a dead letter: "
-					+ "{}. docs/inbox.md#crashes", this.session,
+			logger.warn("Session '{}': the last process ended without a stop or by a handler's exit, while {} in a "
+					+ "handler. Such messages are handled one at a time, and one that ends the process twice more "
+					+ "becomes a dead letter: {}. docs/inbox.md#crashes", this.session,
 					(this.running.size() == 1) ? "1 message was" : this.running.size() + " messages were",
 					String.join(", ", new LinkedHashSet<>(describeRunning())));
 		}

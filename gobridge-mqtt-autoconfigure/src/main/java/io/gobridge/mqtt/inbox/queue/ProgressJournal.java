@@ -2,8 +2,10 @@ package io.gobridge.mqtt.inbox.queue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 
@@ -34,13 +36,16 @@ public final class ProgressJournal {
 	/** The suspects, and how often the process crashed while each ran alone. */
 	private final Map<Subject, Integer> suspects;
 
-	/** Whether the last process ended without a stop, which leaves no file. */
+	/** Whether the last process has left a file, which an ordinary stop does not. */
 	private final boolean followsCrash;
 
-	/** Guards the two fields below. */
+	/** Guards the three fields below. */
 	private final Mutex recording = new Mutex();
 
 	private final Map<InboxEntry, JournalEvent> running = new IdentityHashMap<>();
+
+	/** Those of the running ones whose handler ends the process. They stay as they are. */
+	private final Set<InboxEntry> exiting = Collections.newSetFromMap(new IdentityHashMap<>());
 
 	private ByteBuffer unwritten = newChunk(1024);
 
@@ -115,6 +120,17 @@ public final class ProgressJournal {
 		record(JournalEvent.RETURNED, entry);
 	}
 
+	/**
+	 * The handler that has a message ends the process. The next start takes that for a
+	 * crash, and as its cause is known, it counts against a suspect even out of turn.
+	 */
+	public void exits(InboxEntry entry) {
+		this.recording.run(() -> {
+			called(entry, isSuspect(entry));
+			this.exiting.add(entry);
+		});
+	}
+
 	/** Call it after the settlement is on its way to the next checkpoint. */
 	public void finished(InboxEntry entry) {
 		record(JournalEvent.FINISHED, entry);
@@ -126,6 +142,9 @@ public final class ProgressJournal {
 	private void record(JournalEvent event, InboxEntry entry) {
 		this.recording.lock();
 		try {
+			if (event != JournalEvent.FINISHED && !this.exiting.isEmpty() && this.exiting.contains(entry)) {
+				return;
+			}
 			if (event == JournalEvent.RETURNED) {
 				this.running.remove(entry);
 			}
@@ -255,7 +274,19 @@ public final class ProgressJournal {
 		this.failing = true;
 	}
 
-	/** Records nothing more. Called during a checkpoint, it leaves no file behind. */
+	/**
+	 * Called during the last checkpoint, which then leaves no file behind. If a handler
+	 * ends the process, one file stays, in which only its messages are running.
+	 */
+	public void conclude() {
+		boolean exits = this.recording.get(() -> {
+			this.running.keySet().retainAll(this.exiting);
+			return !this.exiting.isEmpty();
+		});
+		this.writing.run(exits ? this::beginFile : this.files::close);
+	}
+
+	/** Records nothing more. */
 	public void close() {
 		this.writing.run(this.files::close);
 	}

@@ -104,7 +104,7 @@ public final class RoutedDelivery implements LaneTask, DeferredAcknowledgment.Ta
 	/** Its latest call, if it may be withdrawn. */
 	private @Nullable AbandonableCall call;
 
-	/** The thread that is in a call with it. Only for showing. */
+	/** The thread that is in a call with it. */
 	private volatile @Nullable Thread caller;
 
 	/** Ends its wait for a retry. */
@@ -281,6 +281,12 @@ public final class RoutedDelivery implements LaneTask, DeferredAcknowledgment.Ta
 	/** Whether a thread is in a call with it, whose stack can be shown. */
 	public boolean hasStack() {
 		return this.caller != null;
+	}
+
+	/** Whether its call has caused the stop of the application. */
+	public boolean isExiting() {
+		Thread thread = this.caller;
+		return thread != null && lane().isExiting(thread);
 	}
 
 	/** Where its call is now; empty if no thread is in one. */

@@ -410,7 +410,10 @@ public final class Router implements InboundFlow, ContinuedIntake {
 
 	@Override
 	public synchronized void finishHandlers() {
-		this.stop = (this.stop == Stop.NONE) ? Stop.BEGUN : this.stop;
+		if (this.stop == Stop.NONE) {
+			this.stop = Stop.BEGUN;
+			this.dispatcher.running().forEach((dispatch) -> dispatch.route().findExits());
+		}
 		stopFeeding();
 		this.routes.life().beginStop();
 		this.dispatcher.running().forEach(RouteDispatch::finish);

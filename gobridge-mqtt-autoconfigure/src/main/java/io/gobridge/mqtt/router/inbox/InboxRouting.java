@@ -39,6 +39,7 @@ import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.router.dispatch.BatchTiming;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.router.dispatch.RouteTable;
+import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.failure.DeadLetterWriter;
 import io.gobridge.mqtt.router.failure.StoreWriteQueue;
 import io.gobridge.mqtt.router.settlement.Receipt;
@@ -520,8 +521,14 @@ public final class InboxRouting {
 		return this.feeds.values().stream().flatMap((feed) -> feed.claimed().stream()).toList();
 	}
 
-	/** No further handler begins. */
+	/** No further handler begins. A call that has caused the stop counts as a crash. */
 	public void quiesce() {
+		for (Settlement.Participant participant : claimed()) {
+			if (participant instanceof RoutedDelivery delivery && delivery.isExiting()
+					&& delivery.settlement() instanceof InboxReceipt receipt) {
+				this.inbox.journal().exits(receipt.entry);
+			}
+		}
 		stopAt(Phase.STOPPING);
 	}
 
@@ -550,9 +557,9 @@ public final class InboxRouting {
 		return this.inbox.isIdle();
 	}
 
-	/** Whether nothing that has begun is unsettled. */
+	/** Whether nothing that has begun is unsettled, unless it waits for the stop. */
 	public boolean isSettled() {
-		return claimed().isEmpty() && this.deadLetterFeeds.stream().allMatch(DeadLetterFeed::isIdle);
+		return claimed().stream().allMatch((participant) -> participant instanceof RoutedDelivery delivery && delivery.lane().isExiting()) && this.deadLetterFeeds.stream().allMatch(DeadLetterFeed::isIdle);
 	}
 
 	/** Stores the progress and closes the files. May be called again. */

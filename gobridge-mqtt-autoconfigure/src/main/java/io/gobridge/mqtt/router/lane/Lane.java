@@ -2,6 +2,7 @@ package io.gobridge.mqtt.router.lane;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -48,6 +49,9 @@ public final class Lane {
 
 	/** Those that a stop interrupts. */
 	private final List<Thread> threads = new ArrayList<>(0);
+
+	/** Those whose call ends the application, and so waits for the stop. */
+	private final List<Thread> exiting = new ArrayList<>(0);
 
 	/** Whether a worker takes the tasks, or has been asked for. */
 	private boolean working;
@@ -163,10 +167,47 @@ public final class Lane {
 			this.inContext.execute(work);
 		}
 		finally {
-			this.lock.run(() -> this.threads.remove(thread));
+			this.lock.run(() -> {
+				this.threads.remove(thread);
+				this.exiting.remove(thread);
+			});
 			// An interrupt must not reach the next user of the thread.
 			Thread.interrupted();
 		}
+	}
+
+	/**
+	 * Notes the calls that are inside {@code System.exit}. Only for the beginning of a
+	 * stop, since a later exit may be a handler's answer to that stop.
+	 */
+	void findExits() {
+		for (Thread thread : this.lock.get(() -> List.copyOf(this.threads))) {
+			if (Arrays.stream(thread.getStackTrace()).anyMatch(Lane::isExit)) {
+				exitsOn(thread);
+			}
+		}
+	}
+
+	private static boolean isExit(StackTraceElement frame) {
+		return "exit".equals(frame.getMethodName()) && Runtime.class.getName().equals(frame.getClassName());
+	}
+
+	void exitsOn(Thread thread) {
+		this.lock.run(() -> {
+			if (!this.exiting.contains(thread)) {
+				this.exiting.add(thread);
+			}
+		});
+	}
+
+	/** Whether the call on a thread has caused the stop of the application. */
+	public boolean isExiting(Thread thread) {
+		return this.lock.get(() -> this.exiting.contains(thread));
+	}
+
+	/** Whether only such calls run, none of which can return before the stop has ended. */
+	public boolean isExiting() {
+		return this.lock.get(() -> !this.exiting.isEmpty() && this.exiting.containsAll(this.threads));
 	}
 
 	/** Makes the calling thread a worker beside the lane's own, from a first step on. */
@@ -263,9 +304,9 @@ public final class Lane {
 		this.lock.run(() -> this.suspended = null);
 	}
 
-	/** Whether no task is running, and none is waiting that would run by itself. */
+	/** Whether no task is running or waiting that would end by itself. */
 	public boolean isIdle() {
-		return this.lock.get(() -> (this.queue.isEmpty() || this.paused) && running() == null);
+		return isExiting() || this.lock.get(() -> (this.queue.isEmpty() || this.paused) && running() == null);
 	}
 
 	/** The task that runs, or {@code null}. */
@@ -305,12 +346,12 @@ public final class Lane {
 
 	/**
 	 * Ends for good: takes no more tasks, discards those that wait, and interrupts its
-	 * workers. Does not wait for them.
+	 * workers, except one that is closing the application. Does not wait for them.
 	 */
 	void stop() {
 		this.lock.run(() -> this.stopped = true);
 		discard((task) -> true);
-		this.lock.run(() -> this.threads.forEach(Thread::interrupt));
+		this.lock.run(() -> this.threads.stream().filter((thread) -> !this.exiting.contains(thread)).forEach(Thread::interrupt));
 	}
 
 	@Override

@@ -179,6 +179,11 @@ public final class Route {
 		}
 	}
 
+	/** See {@link Lane#findExits()}. */
+	public void findExits() {
+		allLanes().forEach(Lane::findExits);
+	}
+
 	public void pauseLanes() {
 		for (Lane lane : this.lanes) {
 			lane.pause();

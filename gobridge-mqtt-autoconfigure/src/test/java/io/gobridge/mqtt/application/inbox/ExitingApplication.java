@@ -1,0 +1,74 @@
+package io.gobridge.mqtt.application.inbox;
+
+import java.io.PrintStream;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+
+import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
+import io.gobridge.mqtt.route.MqttRoute;
+
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** Prints each payload that it gets, and ends itself in the way that a payload names. */
+@ImportAutoConfiguration({ LifecycleAutoConfiguration.class, DataSourceAutoConfiguration.class,
+		DataSourceTransactionManagerAutoConfiguration.class, MqttJdbcAutoConfiguration.class,
+		GoBridgeMqttAutoConfiguration.class })
+class ExitingApplication {
+
+	private static final PrintStream rows = System.out;
+
+	private final ConfigurableApplicationContext context;
+
+	ExitingApplication(ConfigurableApplicationContext context) {
+		this.context = context;
+	}
+
+	public static void main(String... arguments) {
+		System.setOut(System.err);
+		new SpringApplicationBuilder(ExitingApplication.class).web(WebApplicationType.NONE).run(arguments);
+	}
+
+	@MqttRoute(id = "single", topic = "single/+")
+	void single(String payload) {
+		handle(payload);
+	}
+
+	@MqttRoute(id = "batch", topic = "batch/+", batchSize = "50")
+	void batch(List<String> payloads) {
+		payloads.forEach(this::handle);
+	}
+
+	@MqttRoute(id = "shared", topic = "shared/+", transactionSize = "50")
+	void shared(String payload) {
+		handle(payload);
+	}
+
+	@MqttRoute(id = "slow", topic = "slow/+")
+	void exitWhenInterrupted(String payload) {
+		rows.println(payload);
+		try {
+			new CountDownLatch(1).await();
+		}
+		catch (InterruptedException ex) {
+			System.exit(1);
+		}
+	}
+
+	private void handle(String payload) {
+		switch (payload) {
+			case "exit" -> System.exit(1);
+			case "spring-exit" -> System.exit(SpringApplication.exit(this.context));
+			case "close" -> this.context.close();
+			default -> rows.println(payload);
+		}
+	}
+
+}
