@@ -54,6 +54,9 @@ final class SavepointGuard {
 	/** The session's counts at the start, if the handler may commit. */
 	private Map<String, String> counts = Map.of();
 
+	/** Returns to {@link #NAME}. */
+	private String rollback = "ROLLBACK TO SAVEPOINT " + NAME;
+
 	private SavepointGuard(Connection connection, @Nullable Savepoint savepoint, boolean marked) {
 		this.connection = connection;
 		this.savepoint = savepoint;
@@ -63,15 +66,16 @@ final class SavepointGuard {
 	/**
 	 * Guards a transaction in which nothing has been done yet.
 	 * @param proven the names of the drivers that have passed the probe; is added to
-	 * @param idleTimeout is applied first, so that no rollback to a savepoint undoes it
+	 * @param idleTimeout is applied so that no rollback to a savepoint ends it
 	 * @throws SQLException if the database is away, or no guard would work
 	 */
 	static SavepointGuard set(Connection connection, Set<String> proven, PendingIdleTimeout idleTimeout)
 			throws SQLException {
 		String driver = connection.getMetaData().getDriverName();
-		if (POSTGRESQL_DRIVER.equals(driver) && idleTimeout
-			.join((timeout) -> update(connection, timeout.postgreSqlStatement() + "; SAVEPOINT " + NAME)) != null) {
-			return new SavepointGuard(connection, null, false);
+		SavepointGuard joined = POSTGRESQL_DRIVER.equals(driver)
+				? idleTimeout.join((timeout) -> setWith(connection, timeout.postgreSqlStatement())) : null;
+		if (joined != null) {
+			return joined;
 		}
 		idleTimeout.send();
 		if (H2_DRIVER.equals(driver)) {
@@ -85,6 +89,17 @@ final class SavepointGuard {
 			proven.add(driver);
 		}
 		return new SavepointGuard(connection, connection.setSavepoint(), false);
+	}
+
+	/**
+	 * The savepoint comes first. With {@code autosave}, pgjdbc wraps any other request in
+	 * a savepoint of its own, whose release would take ours with it.
+	 */
+	private static SavepointGuard setWith(Connection connection, String setting) throws SQLException {
+		update(connection, "SAVEPOINT " + NAME + "; " + setting);
+		SavepointGuard guard = new SavepointGuard(connection, null, false);
+		guard.rollback += "; " + setting;
+		return guard;
 	}
 
 	/**
@@ -180,7 +195,7 @@ final class SavepointGuard {
 				this.connection.rollback(this.savepoint);
 			}
 			else {
-				update(this.connection, "ROLLBACK TO SAVEPOINT " + NAME);
+				update(this.connection, this.rollback);
 			}
 			return false;
 		}

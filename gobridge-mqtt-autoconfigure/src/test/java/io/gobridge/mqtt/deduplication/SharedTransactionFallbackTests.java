@@ -8,7 +8,9 @@ import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -33,6 +35,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.ds.PGSimpleDataSource;
+import org.postgresql.jdbc.AutoSave;
 
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -123,6 +127,30 @@ class SharedTransactionFallbackTests {
 		assertThat(this.application.rows()).isEqualTo(range(1, 20));
 		assertThat(this.application.transactions()).containsExactly(range(1, 10), range(11, 20));
 		assertThat(output).doesNotContain(WARNING);
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "", "payload.id" })
+	void aDriverThatWrapsEachStatementInASavepointShares(String key, CapturedOutput output) throws SQLException {
+		DataSource database = DatabaseKind.POSTGRESQL.createEmpty();
+		database.unwrap(PGSimpleDataSource.class).setAutosave(AutoSave.ALWAYS);
+		database.unwrap(PGSimpleDataSource.class).setCleanupSavepoints(true);
+		start(database, "routes.readings.deduplicate-by=" + key, "route.transaction-idle-timeout=1m");
+		Set<String> timeouts = ConcurrentHashMap.newKeySet();
+		this.application.script = (id, acknowledgment) -> timeouts
+			.add(this.application.jdbc.queryForObject("show idle_in_transaction_session_timeout", String.class));
+
+		deliver(1, 20);
+
+		assertThat(this.application.transactions()).containsExactly(range(1, 10), range(11, 20));
+		assertThat(timeouts).containsExactly("1min");
+		assertThat(output).doesNotContain(WARNING);
+
+		loseTransactionOnceIn(23);
+		deliver(21, 25);
+
+		assertThat(this.application.rows()).isEqualTo(range(1, 25));
+		assertThat(output).as("the guard still works").containsOnlyOnce(WARNING + " until the next start");
 	}
 
 	private static DataSource withRelease(DataSource database, MethodInterceptor release) {

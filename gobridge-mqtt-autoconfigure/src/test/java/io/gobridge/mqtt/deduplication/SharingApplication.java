@@ -40,6 +40,7 @@ import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.convert.DurationStyle;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
@@ -102,7 +103,7 @@ final class SharingApplication implements AutoCloseable {
 				() -> jpa ? new JpaTransactionManager() : new JdbcTransactionManager(pool));
 		this.context.registerBean(JdbcDeduplication.class,
 				() -> new JdbcDeduplication(this.context.getBeanFactory(), "meters", (session) -> Duration.ofDays(7),
-						(session) -> DeduplicationKeys.DIGEST, (connection) -> true, this.clock, () -> null),
+						(session) -> DeduplicationKeys.DIGEST, (session) -> idleTimeout(), (connection) -> true, this.clock, () -> null),
 				(definition) -> definition.setPrimary(true));
 		this.context.registerBean(Routes.class,
 				() -> new Routes(this, this.context.getBeanProvider(EntityManagerFactory.class)));
@@ -113,6 +114,11 @@ final class SharingApplication implements AutoCloseable {
 		await().until(() -> this.context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
 		this.peer = TestClient.connect(broker.port());
 		this.peer.subscribe("stored", 1);
+	}
+
+	private Duration idleTimeout() {
+		return DurationStyle
+			.detectAndParse(this.context.getEnvironment().getProperty("gobridge.mqtt.route.transaction-idle-timeout", "0s"));
 	}
 
 	static HikariDataSource pooled(DataSource database) {
