@@ -346,6 +346,19 @@
 			<artifactId>amqp-client</artifactId>
 			<scope>test</scope>
 		</dependency>
+		<!-- Annotations that retry a handler within its transaction. -->
+		<dependency>
+			<groupId>io.github.resilience4j</groupId>
+			<artifactId>resilience4j-annotations</artifactId>
+			<version>2.3.0</version>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework.retry</groupId>
+			<artifactId>spring-retry</artifactId>
+			<version>2.0.12</version>
+			<scope>test</scope>
+		</dependency>
 		<!-- For the recipes of the documentation. RecipeModules keeps them out of other tests. -->
 		<dependency>
 			<groupId>org.springframework.boot</groupId>
@@ -355,6 +368,11 @@
 		<dependency>
 			<groupId>org.springframework.boot</groupId>
 			<artifactId>spring-boot-hibernate</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework.boot</groupId>
+			<artifactId>spring-boot-jooq</artifactId>
 			<scope>test</scope>
 		</dependency>
 		<dependency>

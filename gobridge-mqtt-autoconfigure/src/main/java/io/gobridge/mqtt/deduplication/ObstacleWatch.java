@@ -2,20 +2,18 @@ package io.gobridge.mqtt.deduplication;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.UnexpectedRollbackException;
 
 import io.gobridge.mqtt.route.key.SharingObstacle;
 import io.gobridge.mqtt.transaction.AbortedTransactions;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
 import io.gobridge.mqtt.transaction.OutageTable;
+import io.gobridge.mqtt.transaction.TransactionRefusals;
 
 /**
  * Keeps a transaction that exists only for {@code transactionSize} from committing less
@@ -25,9 +23,6 @@ final class ObstacleWatch {
 
 	/** PostgreSQL's {@code in_failed_sql_transaction}. */
 	private static final String ABORTED = "25P02";
-
-	/** The standard's "invalid transaction termination" and "active SQL-transaction". */
-	private static final List<String> REFUSALS = List.of("2D000", "25001");
 
 	private final @Nullable Connection connection;
 
@@ -135,13 +130,10 @@ final class ObstacleWatch {
 		if (this.ended && !DatabaseFailures.isRollback(failure)) {
 			return SharingObstacle.ENDED_IN_CALL;
 		}
-		List<Throwable> causes = DatabaseFailures.causes(failure);
-		List<String> states = causes.stream().map(OutageTable::sqlState).filter(Objects::nonNull).toList();
-		if (states.stream().anyMatch(REFUSALS::contains)
-				|| causes.stream().anyMatch(IllegalTransactionStateException.class::isInstance)) {
+		if (TransactionRefusals.contains(failure)) {
 			return SharingObstacle.REFUSED;
 		}
-		if (states.contains(ABORTED) || (!this.declared && failure instanceof UnexpectedRollbackException)) {
+		if (DatabaseFailures.causes(failure).stream().map(OutageTable::sqlState).anyMatch(ABORTED::equals) || (!this.declared && failure instanceof UnexpectedRollbackException)) {
 			return SharingObstacle.CAUGHT_ERROR;
 		}
 		return null;

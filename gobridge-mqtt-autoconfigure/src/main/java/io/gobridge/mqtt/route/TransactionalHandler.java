@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -23,7 +24,10 @@ import io.gobridge.mqtt.route.key.TransactionSharing;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.transaction.TransactionRefusals;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Calls a handler in a transaction that the engine begins: for one message, a batch, or
@@ -31,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  * records their keys. Thread-safe.
  */
 public final class TransactionalHandler {
+
+	private static final Logger logger = LoggerFactory.getLogger(TransactionalHandler.class);
 
 	private final MqttRouteDefinition route;
 
@@ -41,6 +47,8 @@ public final class TransactionalHandler {
 	private final SessionClock clock;
 
 	private final TransactionSharing sharing;
+
+	private final AtomicBoolean refusalLogged = new AtomicBoolean();
 
 	/**
 	 * With a transaction size. By handler method, which may name its transaction manager.
@@ -190,8 +198,16 @@ public final class TransactionalHandler {
 	 * @throws Exception if they were not handled, or if that is unknown
 	 */
 	public Committed handle(List<TransactedMessage> messages, boolean redriven) throws Exception {
-		return Objects.requireNonNull(this.deduplicator)
-			.transact(messages, redriven, (verdicts) -> callOnce(messages, verdicts));
+		try {
+			return Objects.requireNonNull(this.deduplicator)
+				.transact(messages, redriven, (verdicts) -> callOnce(messages, verdicts));
+		}
+		catch (Exception ex) {
+			if (TransactionRefusals.contains(ex) && !this.refusalLogged.getAndSet(true)) {
+				logger.warn("MQTT route '{}' has failed: {}", this.route.id(), TransactionRefusals.REMEDY);
+			}
+			throw ex;
+		}
 	}
 
 	private @Nullable CompletionStage<?> handleWithoutKey(TransactedMessage message, MqttDelivery delivery,

@@ -14,7 +14,7 @@ import org.springframework.core.env.Environment;
  */
 class RecipeModules implements AutoConfigurationImportFilter, EnvironmentAware {
 
-	private static final List<String> MODULES = List.of("flyway", "hibernate", "liquibase", "security");
+	private static final List<String> MODULES = List.of("flyway", "hibernate", "jooq", "liquibase", "security");
 
 	private List<String> hidden = List.of();
 

@@ -23,7 +23,8 @@ public enum SharingObstacle {
 	/** Such as a procedure that commits on PostgreSQL. */
 	REFUSED(false,
 			"its handler does something that is refused inside a running transaction, such as a commit in a stored "
-					+ "procedure, a change of the isolation or the propagation NEVER. Remove transactionSize"),
+					+ "procedure, a change of the isolation, the propagation NEVER, or a nested transaction under JPA, "
+					+ "as jOOQ's transaction(...) begins one. Remove that, or remove transactionSize"),
 
 	/** A rollback during a call would go unnoticed. */
 	NO_GUARD(false,
