@@ -30,6 +30,7 @@ import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
 import io.gobridge.mqtt.transaction.ReadOnlyConnections;
+import io.gobridge.mqtt.transaction.TransactionRefusals;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -181,7 +182,8 @@ public final class Outages {
 		String remedy = ((inferred != null) ? "Fix it, roll back, or give these messages up. They wait "
 				: "Restore the dependency; the route resumes by itself. Its messages wait ")
 				+ (inInbox ? "in the inbox. " : "at the broker, up to its queue limit. ")
-				+ (DatabaseFailures.isReadOnly(failure) ? ReadOnlyConnections.REMEDY + " " : "");
+				+ (DatabaseFailures.isReadOnly(failure) ? ReadOnlyConnections.REMEDY + " " : "")
+				+ ((deduplicates() && TransactionRefusals.contains(failure)) ? TransactionRefusals.REMEDY + " " : "");
 		String text = OutageFailures.text(failure);
 		return () -> this.degradations.begin(Degradation.Reason.OUTAGE, this.route.id(), reason,
 				remedy + this.delayRemedy + Runbook.OUTAGE, text);
