@@ -120,8 +120,8 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 
 		TransactionalHandler transactional = TransactionalHandler.of(definition, session, this.configuration,
 				this.settings);
-		if (transactional == null && definition.handler() instanceof StagedHandler handler) {
-			handler.methods().forEach(HandlerMethod::warnIfFailureCommits);
+		if (definition.handler() instanceof StagedHandler handler) {
+			handler.methods().forEach((transactional != null) ? HandlerMethod::warnIfRetryCommits : HandlerMethod::warnIfFailureCommits);
 		}
 		CompletableFuture<Void> registered = register(definition, session, declared, transactional);
 		changed(session, definition.id());

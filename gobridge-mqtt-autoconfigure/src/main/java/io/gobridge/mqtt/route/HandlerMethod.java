@@ -16,6 +16,7 @@ import io.gobridge.mqtt.route.method.HandlerConstraints;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.KotlinDefaults;
 import io.gobridge.mqtt.route.method.MethodTarget;
+import io.gobridge.mqtt.route.method.RetryAnnotations;
 import io.gobridge.mqtt.route.method.SuspendingFunction;
 import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.route.result.ReturnValues;
@@ -86,21 +87,34 @@ final class HandlerMethod {
 
 	/** Not for a route that de-duplicates, where every exception rolls back. */
 	void warnIfFailureCommits() {
-		MethodTarget target = this.target;
-		DeclaredTransaction transaction = this.transaction;
-		if (transaction == null) {
-			return;
-		}
-		// Kotlin throws checked exceptions without declaring them.
-		List<Class<?>> thrown = KotlinDetector.isKotlinType(target.type()) ? List.of(Exception.class)
-				: List.of(target.declared().getExceptionTypes());
-		List<String> committing = thrown.stream().filter(transaction::commitsByDefault).map(Class::getName).toList();
+		List<String> committing = (this.transaction != null) ? committingExceptions(this.transaction) : List.of();
 		if (!committing.isEmpty()) {
 			logger
 				.warn("MQTT route {} commits its transaction when it throws a checked exception {}, and again on every "
 						+ "retry. Set @Transactional(rollbackFor = Exception.class), or rollbackOn with Jakarta's annotation",
-						target.description(), committing);
+						this.target.description(), committing);
 		}
+	}
+
+	/**
+	 * For a route that begins the transaction, and never sees an attempt that a proxy
+	 * repeats. Only the handler's own transaction advice can then mark it for a rollback.
+	 */
+	void warnIfRetryCommits() {
+		if (this.transaction == null || !committingExceptions(this.transaction).isEmpty()) {
+			RetryAnnotations.find(this.target)
+				.ifPresent((retry) -> logger.warn("MQTT route {} has {}, which repeats the handler inside the transaction "
+						+ "of deduplicateBy or transactionSize, so the rows of a failed attempt commit too. Set "
+						+ "@Transactional(rollbackFor = Exception.class) on the handler, or remove {} and use the route's "
+						+ "own retries (route.retry.max-retries)", this.target.description(), retry, retry));
+		}
+	}
+
+	private List<String> committingExceptions(DeclaredTransaction transaction) {
+		// Kotlin throws checked exceptions without declaring them.
+		List<Class<?>> thrown = KotlinDetector.isKotlinType(this.target.type()) ? List.of(Exception.class)
+				: List.of(this.target.declared().getExceptionTypes());
+		return thrown.stream().filter(transaction::commitsByDefault).map(Class::getName).toList();
 	}
 
 	/**

@@ -1,0 +1,37 @@
+package io.gobridge.mqtt.route.method;
+
+import java.lang.reflect.AnnotatedElement;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import org.springframework.core.annotation.MergedAnnotation;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+
+/** The annotations with which a proxy repeats a method within one call. */
+public final class RetryAnnotations {
+
+	/** By name, since their libraries may be missing. */
+	private static final List<String> TYPES = List.of("org.springframework.resilience.annotation.Retryable",
+			"org.springframework.retry.annotation.Retryable", "io.github.resilience4j.retry.annotation.Retry");
+
+	private RetryAnnotations() {
+	}
+
+	/**
+	 * Looks at a handler method, its class and their supertypes.
+	 * @return the annotation as the application has written it, such as {@code @Retry}
+	 */
+	public static Optional<String> find(MethodTarget target) {
+		return Stream.<AnnotatedElement>of(target.declared(), target.type())
+			.map((element) -> MergedAnnotations.from(element, SearchStrategy.TYPE_HIERARCHY))
+			.flatMap((annotations) -> TYPES.stream().map(annotations::get))
+			.filter(MergedAnnotation::isPresent)
+			.findFirst()
+			// Spring Retry's stateful kind throws each failure to its caller.
+			.filter((retry) -> !retry.getValue("stateful", Boolean.class).orElse(false))
+			.map((retry) -> "@" + retry.getRoot().getType().getSimpleName());
+	}
+
+}
