@@ -33,10 +33,16 @@ public record MqttRouteResult(Outcome outcome, Map<String, Outcome> routes, List
 		 */
 		DUPLICATE,
 
-		/** The handler succeeded or acknowledged the message: the broker forgets it. */
+		/**
+		 * The handler succeeded or acknowledged the message, or a request took it as its
+		 * reply: the broker forgets it.
+		 */
 		HANDLED,
 
-		/** The message failed permanently, and was acknowledged and dropped. */
+		/**
+		 * The message failed permanently, or is a reply that no request waits for. It was
+		 * acknowledged and dropped.
+		 */
 		DROPPED,
 
 		/** The message failed permanently, became a dead letter, and was acknowledged. */

@@ -10,10 +10,16 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
+import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.publish.RequestStatistics;
+import io.gobridge.mqtt.publish.RequestStatistics.Reply;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRouteSnapshot;
 import io.gobridge.mqtt.route.RouteState;
+import io.gobridge.mqtt.router.support.ReplyIntake;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.gobridge.mqtt.test.MqttRouteResult.Outcome;
@@ -30,6 +36,10 @@ import org.springframework.context.Lifecycle;
  * to the lanes of the routes, conversion, validation, handler, retries, and whatever
  * follows a failure. The first message starts the sessions. May be used from any thread;
  * one message is sent at a time.
+ * <p>
+ * To answer a request of the application, send a message to its response topic, with its
+ * correlation data. That does not wait for another {@code send}, whose handler may be the
+ * one that has asked.
  */
 public final class MqttRouteTester {
 
@@ -49,6 +59,8 @@ public final class MqttRouteTester {
 
 	private final Collection<ManagedSession> sessions;
 
+	private final SessionEngines engines;
+
 	private final List<Lifecycle> lifecycles;
 
 	/**
@@ -56,12 +68,13 @@ public final class MqttRouteTester {
 	 * @param lifecycles the beans that start the sessions, in order
 	 */
 	MqttRouteTester(WirelessBroker broker, CapturedDeadLetters deadLetters, TestOutboxes outboxes,
-			DefaultMqttRouteRegistry registry, Collection<ManagedSession> sessions, List<Lifecycle> lifecycles) {
+			DefaultMqttRouteRegistry registry, Collection<ManagedSession> sessions, SessionEngines engines, List<Lifecycle> lifecycles) {
 		this.broker = broker;
 		this.deadLetters = deadLetters;
 		this.outboxes = outboxes;
 		this.registry = registry;
 		this.sessions = sessions;
+		this.engines = engines;
 		this.lifecycles = lifecycles;
 	}
 
@@ -118,7 +131,13 @@ public final class MqttRouteTester {
 	 * session cannot start
 	 */
 	public MqttRouteResult send(TestMessage message, Duration timeout) {
-		this.lock.lock();
+		if (!this.lock.tryLock()) {
+			ManagedSession asking = this.sessions.stream().anyMatch((session) -> isReply(session, message)) ? receiver(message.topic()) : null;
+			if (asking != null) {
+				return send(asking, message, timeout);
+			}
+			this.lock.lock();
+		}
 		try {
 			start();
 			ManagedSession session = receiver(message.topic());
@@ -174,6 +193,12 @@ public final class MqttRouteTester {
 
 	private MqttRouteResult send(ManagedSession session, TestMessage message, Duration timeout) {
 		Map<String, Counts> before = routes(session, message.topic());
+		if (isReply(session, message)) {
+			before.keySet().removeIf((route) -> replies(session).isWithheld(message.delivered(session.name(), 0, 0, new int[0]), route));
+			if (before.isEmpty()) {
+				return answer(session, message, timeout);
+			}
+		}
 		WirelessSession wireless = wireless(session);
 		BooleanSupplier awaited = () -> outcomes(session, message.topic(), before).containsValue(Outcome.UNSETTLED);
 		wireless.deliver(session.name(), message, awaited);
@@ -186,12 +211,36 @@ public final class MqttRouteTester {
 			await(this.outboxes::isDrained, timeout);
 		}
 		Outcome outcome = outcomes.isEmpty() ? Outcome.UNSETTLED : Collections.max(outcomes.values());
-		wireless.forget();
+		wireless.forget(awaited);
 		if (outcome.compareTo(Outcome.REDELIVERED) >= 0) {
 			// An unsettled message would hold up the following ones.
 			wireless.disconnect();
 		}
 		return new MqttRouteResult(outcome, outcomes, this.broker.published(), this.deadLetters.all());
+	}
+
+	private boolean isReply(ManagedSession session, TestMessage message) {
+		return replies(session).isReply(message.published());
+	}
+
+	private ReplyIntake replies(ManagedSession session) {
+		return this.engines.get(session.name()).router().replies();
+	}
+
+	/** No route gets the reply, so only the requests can tell what became of it. */
+	private MqttRouteResult answer(ManagedSession session, TestMessage reply, Duration timeout) {
+		RequestStatistics requests = this.engines.get(session.name()).parts().requests();
+		LongSupplier arrived = () -> Stream.of(Reply.values()).mapToLong(requests::count).sum();
+		long arrivedBefore = arrived.getAsLong();
+		long takenBefore = requests.count(Reply.TAKEN);
+		BooleanSupplier awaited = () -> arrived.getAsLong() == arrivedBefore;
+		wireless(session).deliver(session.name(), reply, awaited);
+		Outcome outcome = Outcome.UNSETTLED;
+		if (await(() -> !awaited.getAsBoolean(), timeout)) {
+			outcome = (requests.count(Reply.TAKEN) > takenBefore) ? Outcome.HANDLED : Outcome.DROPPED;
+		}
+		wireless(session).forget(awaited);
+		return new MqttRouteResult(outcome, Map.of(), this.broker.published(), this.deadLetters.all());
 	}
 
 	private Map<String, Counts> routes(ManagedSession session, String topic) {

@@ -1,8 +1,11 @@
 package io.gobridge.mqtt.test;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -18,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the test's broker keeps for one client between connections: subscriptions, and the
- * message that the test waits for.
+ * messages that the test waits for.
  */
 final class WirelessSession {
 
@@ -36,10 +39,10 @@ final class WirelessSession {
 
 	private volatile @Nullable WirelessConnection connection;
 
-	/** Only used by the reader, so that a connection gets the message once. */
-	private @Nullable Pending pending;
+	/** Only used by the reader, so that a connection gets each message once. */
+	private final List<Pending> pending = new ArrayList<>();
 
-	private int lastPacketId;
+	private final AtomicInteger lastPacketId = new AtomicInteger();
 
 	WirelessSession(String clientId, Executor reader, Consumer<CapturedPublish> published) {
 		this.clientId = clientId;
@@ -63,9 +66,10 @@ final class WirelessSession {
 			this.present = true;
 			next.open(ack);
 			this.connection = next;
-			Pending last = this.pending;
-			if (last != null && last.awaited.getAsBoolean()) {
-				next.deliver(last.message.again());
+			for (Pending sent : this.pending) {
+				if (sent.awaited.getAsBoolean()) {
+					next.deliver(sent.message.again());
+				}
 			}
 		});
 		return next;
@@ -92,7 +96,7 @@ final class WirelessSession {
 	}
 
 	/**
-	 * Delivers a message, and again on each new connection until {@link #forget()}.
+	 * Delivers a message, and again on each new connection until {@link #forget}.
 	 * @param awaited whether a route still has no outcome. A session may reconnect for a
 	 * message that it has left to the broker before the test notices the outcome; a copy
 	 * would then use up a redelivery that the test has not sent.
@@ -105,10 +109,10 @@ final class WirelessSession {
 			.mapToInt(Subscription::qos)
 			.max()
 			.orElse(0);
-		this.lastPacketId = this.lastPacketId % RECEIVE_MAXIMUM + 1;
-		SentMessage sent = message.delivered(session, granted, this.lastPacketId, identifiers);
+		int packetId = this.lastPacketId.updateAndGet((last) -> last % RECEIVE_MAXIMUM + 1);
+		SentMessage sent = message.delivered(session, granted, packetId, identifiers);
 		this.reader.execute(() -> {
-			this.pending = new Pending(sent, awaited);
+			this.pending.add(new Pending(sent, awaited));
 			WirelessConnection current = this.connection;
 			if (current != null) {
 				current.deliver(sent);
@@ -123,8 +127,9 @@ final class WirelessSession {
 			.mapToInt(Subscription::identifier);
 	}
 
-	void forget() {
-		this.reader.execute(() -> this.pending = null);
+	/** Forgets the message that was delivered with this condition. */
+	void forget(BooleanSupplier awaited) {
+		this.reader.execute(() -> this.pending.removeIf((sent) -> sent.awaited == awaited));
 	}
 
 	void subscribe(SubscriptionRequest request, int identifier) {

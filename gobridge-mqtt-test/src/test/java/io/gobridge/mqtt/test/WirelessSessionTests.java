@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.session.ConnectionListener;
@@ -33,6 +34,8 @@ class WirelessSessionTests {
 
 	private final AtomicBoolean awaited = new AtomicBoolean(true);
 
+	private final BooleanSupplier isAwaited = this.awaited::get;
+
 	@BeforeEach
 	void listen() {
 		willAnswer((call) -> this.received.add(call.getArgument(0))).given(this.listener)
@@ -60,7 +63,7 @@ class WirelessSessionTests {
 	void aMessageThatTheTestHasGivenUpDoesNotComeAgain() {
 		connect();
 		send();
-		this.session.forget();
+		this.session.forget(this.isAwaited);
 		connect();
 		assertThat(this.received).hasSize(1);
 	}
@@ -78,7 +81,7 @@ class WirelessSessionTests {
 	}
 
 	private void send() {
-		this.session.deliver("default", TestMessage.to("doors/1"), this.awaited::get);
+		this.session.deliver("default", TestMessage.to("doors/1"), this.isAwaited);
 		read();
 	}
 

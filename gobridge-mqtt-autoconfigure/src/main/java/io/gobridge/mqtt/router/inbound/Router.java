@@ -42,6 +42,7 @@ import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
 import io.gobridge.mqtt.router.settlement.Qos2Exchanges;
 import io.gobridge.mqtt.router.support.InboundActivity;
 import io.gobridge.mqtt.router.support.InboxSnapshot;
+import io.gobridge.mqtt.router.support.ReplyIntake;
 import io.gobridge.mqtt.router.support.RetryLater;
 import io.gobridge.mqtt.router.support.RouteBacklog;
 import io.gobridge.mqtt.router.support.RouterContext;
@@ -568,6 +569,11 @@ public final class Router implements InboundFlow, ContinuedIntake {
 
 	private static long backlog(InboxSnapshot inbox) {
 		return inbox.unrouted() + inbox.routes().values().stream().mapToLong(RouteBacklog::messages).sum();
+	}
+
+	/** Tells the replies to requests from other messages. */
+	public ReplyIntake replies() {
+		return this.context.ports().replies();
 	}
 
 	public ScaleInDrain scaleIn() {
