@@ -65,6 +65,8 @@ final class InboundMessageDispatcher {
 
 	private final NamingEvidence evidence;
 
+	private final MissedRetained retained;
+
 	/** What arrives while the inbox is opened again. */
 	private final PendingBuffer postponed;
 
@@ -103,6 +105,7 @@ final class InboundMessageDispatcher {
 						? new DisplacedDeadLetters(this.session, deadLetters, context.clock(), this::givenUp) : null,
 				log);
 		this.evidence = new NamingEvidence(context.settings(), context.clock(), this::connection);
+		this.retained = new MissedRetained(context.settings(), routes::earlierRoutes);
 	}
 
 	void start(@Nullable InboxRouting inbox) {
@@ -162,6 +165,7 @@ final class InboundMessageDispatcher {
 		this.lock.run(() -> {
 			this.wanted = new LinkedHashSet<>(routes);
 			this.plan = plan;
+			this.retained.planned(routes, plan, this.connection != null);
 			// A route is owed the postponed messages, so it leaves only after them.
 			Set<RouteRegistration> next = new LinkedHashSet<>(this.suspended ? this.routes.registrations() : List.of());
 			next.addAll(routes);
@@ -551,6 +555,7 @@ final class InboundMessageDispatcher {
 		this.lock.run(() -> {
 			this.connection = connection;
 			this.evidence.connected(connection.epoch().connAck().sessionPresent());
+			this.retained.connected(connection.epoch().connAck().protocol());
 			this.table = this.table.withNaming(this.evidence.naming());
 			boolean ended = this.grace.hasEnded();
 			this.grace.restart(this::graceTick);
@@ -561,7 +566,12 @@ final class InboundMessageDispatcher {
 	}
 
 	void answered(WantedSubscription subscription, boolean asAsked, boolean before) {
-		this.lock.run(() -> this.evidence.answered(subscription, asAsked, before));
+		this.lock.run(() -> {
+			this.evidence.answered(subscription, asAsked, before);
+			if (asAsked) {
+				this.retained.subscribed(subscription, before);
+			}
+		});
 	}
 
 	/** Called when the connection stops accepting deliveries. */

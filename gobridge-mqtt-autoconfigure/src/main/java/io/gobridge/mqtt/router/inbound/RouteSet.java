@@ -137,6 +137,12 @@ final class RouteSet {
 		return this.life.inbox();
 	}
 
+	/** See {@link InboxRouting#earlierRoutes}. Only an inbox remembers routes. */
+	Set<String> earlierRoutes(String filter) {
+		InboxRouting inbox = inbox();
+		return (inbox != null) ? inbox.earlierRoutes(filter) : Set.of();
+	}
+
 	HandlerLife life() {
 		return this.life.handlers();
 	}

@@ -33,6 +33,7 @@ import io.gobridge.mqtt.inbox.queue.FailoverBuffer;
 import io.gobridge.mqtt.inbox.queue.QueueBacklog;
 import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.inbox.queue.RecordSorter;
+import io.gobridge.mqtt.inbox.queue.RouteHistory;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.plan.Coverage;
 import io.gobridge.mqtt.route.RouteRegistration;
@@ -105,6 +106,9 @@ public final class InboxRouting {
 	/** The routes that were unregistered while others could still be expected. */
 	private final Set<String> unregistered = new HashSet<>();
 
+	/** By filter. Never changed after the inbox has opened. */
+	private final Map<String, Set<String>> earlierRoutes = new HashMap<>();
+
 	/** The routes that are being removed, by their filters, until the next sort. */
 	private @Nullable Map<List<String>, List<QueueKey>> leaving;
 
@@ -141,6 +145,11 @@ public final class InboxRouting {
 						(time) -> LockSupport.parkNanos(context.clock().realTime(time).toNanos()), failover,
 						context.statistics()::damaged),
 				executor, context.loop(), context.ports().degradations(), this::changed);
+		for (RouteHistory.Period period : this.inbox.history().periods()) {
+			for (String filter : period.filters()) {
+				this.earlierRoutes.computeIfAbsent(filter, (absent) -> new HashSet<>(2)).add(period.id());
+			}
+		}
 		this.qos0 = new Qos0Intake(context, this.inbox);
 		this.control = new BacklogControl(context, this.inbox, this.feeds.values(), this::sortAgain, discarded);
 		if (deadLetters != null) {
@@ -251,6 +260,11 @@ public final class InboxRouting {
 		if (isStopping()) {
 			feed.stop();
 		}
+	}
+
+	/** The ids of the routes that had a filter before the inbox was opened. */
+	public Set<String> earlierRoutes(String filter) {
+		return this.earlierRoutes.getOrDefault(filter, Set.of());
 	}
 
 	/** A route leaves before its successor is registered, so one look serves a change. */

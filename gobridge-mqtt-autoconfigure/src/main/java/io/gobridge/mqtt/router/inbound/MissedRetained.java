@@ -1,0 +1,111 @@
+package io.gobridge.mqtt.router.inbound;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+
+import io.gobridge.mqtt.plan.SubscriptionPlan;
+import io.gobridge.mqtt.plan.WantedSubscription;
+import io.gobridge.mqtt.route.RouteRegistration;
+import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.session.ProtocolVersion;
+import io.gobridge.mqtt.topic.RetainHandling;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Names the routes that join a subscription whose retained messages have gone to other
+ * routes. The dispatcher's lock guards it.
+ */
+final class MissedRetained {
+
+	private static final Logger logger = LoggerFactory.getLogger(MissedRetained.class);
+
+	private final RouterSettings settings;
+
+	private final Function<String, Set<String>> earlierRoutes;
+
+	private final Map<String, RouteRegistration> routes = new HashMap<>();
+
+	/** The routes of each filter when it was last subscribed or joined. */
+	private final Map<String, Set<String>> served = new HashMap<>();
+
+	/** What the broker has granted on this connection, by filter. */
+	private final Map<String, WantedSubscription> granted = new HashMap<>();
+
+	private boolean mqtt5;
+
+	/**
+	 * Creates it.
+	 * @param earlierRoutes the routes that a filter had before this start, if known
+	 */
+	MissedRetained(RouterSettings settings, Function<String, Set<String>> earlierRoutes) {
+		this.settings = settings;
+		this.earlierRoutes = earlierRoutes;
+	}
+
+	void connected(ProtocolVersion protocol) {
+		this.mqtt5 = protocol == ProtocolVersion.MQTT_5;
+		this.granted.clear();
+	}
+
+	/** A route that leaves the subscription as it is causes no SUBSCRIBE. */
+	void planned(Collection<RouteRegistration> routes, SubscriptionPlan plan, boolean connected) {
+		this.routes.clear();
+		routes.forEach((route) -> this.routes.put(route.id(), route));
+		this.served.keySet().removeIf((filter) -> plan.get(filter) == null);
+		this.granted.keySet().removeIf((filter) -> !connected || plan.get(filter) == null);
+		for (WantedSubscription wanted : plan.subscriptions()) {
+			WantedSubscription before = this.granted.get(wanted.filter().value());
+			if (before != null && before.asksTheSame(wanted) && !before.owners().equals(wanted.owners())) {
+				serve(wanted, true);
+			}
+		}
+	}
+
+	/**
+	 * The broker has granted a subscription.
+	 * @param existed whether it may have had it before
+	 */
+	void subscribed(WantedSubscription wanted, boolean existed) {
+		serve(wanted, existed && !comeWithEachSubscribe(wanted));
+	}
+
+	private boolean comeWithEachSubscribe(WantedSubscription wanted) {
+		return !this.mqtt5 || wanted.retained() == RetainHandling.SEND
+				|| (wanted.retained() == RetainHandling.DEFAULT && !this.settings.durable());
+	}
+
+	private void serve(WantedSubscription wanted, boolean withoutRetained) {
+		String filter = wanted.filter().value();
+		List<String> ids = wanted.owners().stream().filter(this.routes::containsKey).toList();
+		this.granted.put(filter, wanted);
+		Set<String> served = Objects.requireNonNullElse(this.served.put(filter, Set.copyOf(ids)), Set.of());
+		Set<String> earlier = this.earlierRoutes.apply(filter);
+		// Without an earlier route they have waited for this one, or nothing is known.
+		if (!withoutRetained || (served.isEmpty() && earlier.isEmpty()) || wanted.filter().isShared()
+				|| wanted.retained() == RetainHandling.DO_NOT_SEND) {
+			return;
+		}
+		for (String id : ids) {
+			if (!served.contains(id) && !earlier.contains(id)
+					&& Collections.disjoint(earlier, Objects.requireNonNull(this.routes.get(id)).formerly())) {
+				logger.info(
+						"Session '{}': route '{}' is new, but its filter '{}' is subscribed already, so it gets none of "
+								+ "the retained messages. {}",
+						this.settings.session(), LogText.escaped(id), LogText.escaped(filter),
+						comeWithEachSubscribe(wanted)
+								? "They come with the next connection, or at once if it is registered before the start"
+								: "If it needs them, start once with its retainHandling = SEND. The other routes of "
+										+ "that filter then get them again too");
+			}
+		}
+	}
+
+}
