@@ -7,6 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.integration.LockElection;
+import io.gobridge.mqtt.runtime.ClassNames;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.SessionSettings;
 
@@ -90,7 +91,7 @@ class LockElectionConfiguration {
 		}
 		if (registry instanceof DefaultLockRegistry || registry instanceof PassThruLockRegistry) {
 			throw refused(session,
-					"the locks of the " + registry.getClass().getSimpleName() + " are known to this process only",
+					"the locks of the " + ClassNames.ofInstance(registry) + " are known to this process only",
 					REMEDY);
 		}
 		return registry;

@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.integration;
 
+import io.gobridge.mqtt.runtime.ClassNames;
+
 import org.springframework.messaging.MessagingException;
 
 /**
@@ -31,7 +33,7 @@ final class FlowFailures {
 			Throwable cause = inner.getCause();
 			if (cause == null) {
 				MessagingException bare = new MessagingException(
-						inner.getClass().getSimpleName() + ": " + inner.getMessage());
+						ClassNames.ofInstance(inner) + ": " + inner.getMessage());
 				bare.setStackTrace(inner.getStackTrace());
 				return bare;
 			}

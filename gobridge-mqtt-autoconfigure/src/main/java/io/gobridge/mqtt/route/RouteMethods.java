@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.MethodTarget;
+import io.gobridge.mqtt.runtime.ClassNames;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,7 +70,7 @@ final class RouteMethods {
 					.build());
 			}
 		}
-		String description = "of bean '" + bean.name() + "', class " + bean.type().getSimpleName();
+		String description = "of bean '" + bean.name() + "', class " + ClassNames.of(bean.type());
 		for (MqttRoute annotation : found.ofClass) {
 			MqttRouteDefinitionBuilder builder = new RouteAttributes(beanFactory, description).resolve(annotation,
 					defaultId(bean.name(), uses));
@@ -130,7 +131,7 @@ final class RouteMethods {
 				(ReflectionUtils.MethodFilter) (method) -> method.getName().equals(name)));
 		if (methods.size() != 1) {
 			throw new InvalidRouteException(
-					definition.description(), type.getSimpleName() + " has "
+					definition.description(), ClassNames.of(type) + " has "
 							+ (methods.isEmpty() ? "no method '" : "several methods '") + name + "'",
 					"Name a method that exists exactly once.", null);
 		}
@@ -146,7 +147,7 @@ final class RouteMethods {
 		for (Class<?> parameter : method.getParameterTypes()) {
 			parameters.add(parameter.getSimpleName());
 		}
-		return type.getSimpleName() + "." + method.getName() + "(" + String.join(", ", parameters) + ")";
+		return ClassNames.of(type) + "." + method.getName() + "(" + String.join(", ", parameters) + ")";
 	}
 
 	private @Nullable Found find(Class<?> type) {

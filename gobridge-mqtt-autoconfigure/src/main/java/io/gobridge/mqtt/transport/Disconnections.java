@@ -6,6 +6,7 @@ import java.util.concurrent.TimeoutException;
 
 import javax.net.ssl.SSLException;
 
+import io.gobridge.mqtt.runtime.ClassNames;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.Disconnection.Kind;
@@ -131,7 +132,7 @@ final class Disconnections {
 
 	private static String describe(Throwable cause) {
 		String message = cause.getMessage();
-		return (message != null) ? message : cause.getClass().getSimpleName();
+		return (message != null) ? message : ClassNames.ofInstance(cause);
 	}
 
 	private static String code(int reasonCode, @Nullable String reasonString) {

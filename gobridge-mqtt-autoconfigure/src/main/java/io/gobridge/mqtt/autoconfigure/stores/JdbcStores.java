@@ -25,6 +25,7 @@ import io.gobridge.mqtt.replica.ReplicaIdentity;
 import io.gobridge.mqtt.replica.SharedConnections;
 import io.gobridge.mqtt.retire.Claim;
 import io.gobridge.mqtt.retire.JdbcClaim;
+import io.gobridge.mqtt.runtime.ClassNames;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.BrokerName;
 import io.gobridge.mqtt.store.BrokerSchema;
@@ -154,7 +155,7 @@ public final class JdbcStores implements DatabaseStores, AutoCloseable {
 		DataSource unpooled = UnpooledDataSource.of(this.dataSource, this.first);
 		if (unpooled == null) {
 			throw new MqttConfigurationException(keys + "jdbc.url",
-					"is missing, and the settings of the application's " + this.dataSource.getClass().getSimpleName()
+					"is missing, and the settings of the application's " + ClassNames.ofInstance(this.dataSource)
 							+ " cannot be copied: the lease and the inbox need connections outside its pool",
 					"Set it, with jdbc.username and jdbc.password. It may name the application's own database.");
 		}

@@ -10,6 +10,7 @@ import javax.sql.DataSource;
 import io.gobridge.mqtt.autoconfigure.properties.JdbcProperties;
 import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
+import io.gobridge.mqtt.runtime.ClassNames;
 import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
 
@@ -91,7 +92,7 @@ public final class StoreDatabase implements AutoCloseable {
 		catch (RuntimeException | LinkageError ex) {
 			// Without the URL or the cause, which may quote a password.
 			throw new MqttConfigurationException(prefix + "jdbc.url",
-					"cannot be used (" + ex.getClass().getSimpleName() + ")",
+					"cannot be used (" + ClassNames.ofInstance(ex) + ")",
 					"Set a URL such as jdbc:postgresql://host/database?socketTimeout=30, and add its driver and "
 							+ "spring-boot-starter-jdbc.");
 		}

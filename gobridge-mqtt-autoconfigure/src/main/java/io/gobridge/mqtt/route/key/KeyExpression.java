@@ -36,6 +36,7 @@ import org.springframework.util.ReflectionUtils;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
+import io.gobridge.mqtt.runtime.ClassNames;
 
 /**
  * The {@code deduplicateBy} expression of a route. It can read properties and call
@@ -227,7 +228,7 @@ public final class KeyExpression {
 			}
 			// Its message may quote the payload.
 			throw missing("cannot be evaluated (" + ((ex instanceof SpelEvaluationException spel)
-					? spel.getMessageCode() : ex.getClass().getSimpleName()) + ")");
+					? spel.getMessageCode() : ClassNames.ofInstance(ex)) + ")");
 		}
 	}
 

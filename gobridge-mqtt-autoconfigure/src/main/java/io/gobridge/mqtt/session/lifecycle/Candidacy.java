@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.runtime.ClassNames;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.runtime.Tenure;
 import io.gobridge.mqtt.session.Degradation;
@@ -250,7 +251,7 @@ final class Candidacy implements Election.Candidate {
 		}
 		// By its type only: the message of a database may quote its connection details.
 		degradations.begin(Degradation.Reason.LEADER_LOCK, "",
-				"the lock that decides which instance leads cannot be requested (" + failure.getClass().getSimpleName()
+				"the lock that decides which instance leads cannot be requested (" + ClassNames.ofInstance(failure)
 						+ ")",
 				"Check what the LockRegistry of the application needs: its database or server, and its tables. Until "
 						+ "then the leader stays as long as its lock lives, and no other instance can take over.");

@@ -4,6 +4,8 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.util.Objects;
 
+import io.gobridge.mqtt.runtime.ClassNames;
+
 /**
  * The attempt failed at the proxy. The message names the proxy and quotes none of its
  * text, which could repeat the credentials.
@@ -26,7 +28,7 @@ public final class ProxyException extends IOException {
 	public static ProxyException unreachable(ProxyServer proxy, IOException failure) {
 		ProxyException named = new ProxyException(Kind.UNREACHABLE, proxy,
 				(failure instanceof EOFException) ? "closed the connection without an answer" : "cannot be reached: "
-						+ Objects.requireNonNullElse(failure.getMessage(), failure.getClass().getSimpleName()));
+						+ Objects.requireNonNullElse(failure.getMessage(), ClassNames.ofInstance(failure)));
 		named.addSuppressed(failure);
 		return named;
 	}

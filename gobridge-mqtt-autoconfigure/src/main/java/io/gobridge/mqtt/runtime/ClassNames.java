@@ -1,0 +1,39 @@
+package io.gobridge.mqtt.runtime;
+
+import java.lang.reflect.Proxy;
+
+import org.springframework.util.ClassUtils;
+
+/**
+ * Names classes of the application in messages. The simple name would be empty for an
+ * anonymous class, and generated for a lambda or a proxy.
+ */
+public final class ClassNames {
+
+	private static final String LAMBDA = "$$Lambda";
+
+	private ClassNames() {
+	}
+
+	/** See {@link #of(Class)}. */
+	public static String ofInstance(Object instance) {
+		return of(instance.getClass());
+	}
+
+	/**
+	 * Returns a name without the package, such as {@code Beans$1} or
+	 * {@code Beans$$Lambda}. A proxy has that of its class or first interface.
+	 */
+	public static String of(Class<?> type) {
+		if (Proxy.isProxyClass(type) && type.getInterfaces().length > 0) {
+			return of(type.getInterfaces()[0]);
+		}
+		Class<?> written = ClassUtils.getUserClass(type);
+		String name = written.getName().substring(written.getName().lastIndexOf('.') + 1);
+		if (written.isSynthetic() && name.contains(LAMBDA)) {
+			return name.substring(0, name.indexOf(LAMBDA) + LAMBDA.length());
+		}
+		return written.isAnonymousClass() ? name : written.getSimpleName();
+	}
+
+}
