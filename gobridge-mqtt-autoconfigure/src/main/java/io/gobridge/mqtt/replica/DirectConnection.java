@@ -11,6 +11,7 @@ import java.util.List;
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.replica.SharedConnections.Use;
+import io.gobridge.mqtt.runtime.ClassNames;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.store.JdbcText;
 import org.jspecify.annotations.Nullable;
@@ -172,7 +173,7 @@ final class DirectConnection implements AutoCloseable {
 
 	/** Names a failure without its text, which may quote values or credentials. */
 	static String describe(SQLException failure) {
-		return failure.getClass().getSimpleName() + " (SQLState " + failure.getSQLState() + ", "
+		return ClassNames.ofInstance(failure) + " (SQLState " + failure.getSQLState() + ", "
 				+ failure.getErrorCode() + ")";
 	}
 

@@ -6,6 +6,7 @@ import java.util.regex.Pattern;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.runtime.ClassNames;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.StoreException.Kind;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
@@ -86,7 +87,7 @@ public final class JdbcFailures {
 		}
 		JdbcRefusal refusal = (sql != null) ? JdbcRefusal.of(sql) : null;
 		return failure(Kind.UNAVAILABLE,
-				"failed: " + ex.getClass().getSimpleName() + state + ((sql != null) ? JdbcRefusal.quote(sql) : ""),
+				"failed: " + ClassNames.ofInstance(ex) + state + ((sql != null) ? JdbcRefusal.quote(sql) : ""),
 				(refusal != null) ? refusal.remedy() : "Check that the database can be reached; no restart is needed.",
 				ex);
 	}
@@ -136,7 +137,7 @@ public final class JdbcFailures {
 	private String location() {
 		String known = (this.url != null) ? this.url : configuredUrl();
 		return (known != null) ? USER_INFO.matcher(known.split("[?;]", 2)[0]).replaceFirst("//")
-				: "of the " + this.dataSource.getClass().getSimpleName();
+				: "of the " + ClassNames.ofInstance(this.dataSource);
 	}
 
 	private @Nullable String configuredUrl() {
