@@ -5,6 +5,7 @@ import java.lang.reflect.Type;
 import io.gobridge.mqtt.route.BuiltInPayloadFormat;
 import io.gobridge.mqtt.route.payload.ContentTypes;
 import io.gobridge.mqtt.route.payload.TokenLimit;
+import io.gobridge.mqtt.runtime.ClassNames;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.exc.StreamConstraintsException;
@@ -59,7 +60,7 @@ public final class CborPayloadFormat implements BuiltInPayloadFormat {
 	@Override
 	public String describe(Exception failure) {
 		return (failure instanceof JacksonException jackson) ? JsonFailures.describeCbor(jackson)
-				: failure.getClass().getSimpleName();
+				: ClassNames.ofInstance(failure);
 	}
 
 	@Override

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.gobridge.mqtt.runtime.ClassNames;
 import io.gobridge.mqtt.runtime.LogText;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -112,7 +113,7 @@ final class JsonFailures {
 		String path = shortened(
 				(failure instanceof DecimalCommaException comma) ? comma.property() : path(failure.getPath()));
 		TokenStreamLocation location = failure.getLocation();
-		String place = failure.getClass().getSimpleName() + (path.isEmpty() ? "" : " at property '" + path + "'")
+		String place = ClassNames.ofInstance(failure) + (path.isEmpty() ? "" : " at property '" + path + "'")
 				+ ((location != null && location.getLineNr() > 0)
 						? " at line " + location.getLineNr() + ", column " + location.getColumnNr() : "");
 		return (cause != null) ? cause + " (" + place + ")" : place;
@@ -151,7 +152,7 @@ final class JsonFailures {
 		}
 		Throwable root = NestedExceptionUtils.getMostSpecificCause(failure);
 		if (failure instanceof ValueInstantiationException) {
-			return "the constructor threw " + root.getClass().getSimpleName();
+			return "the constructor threw " + ClassNames.ofInstance(root);
 		}
 		if (root instanceof DateTimeException) {
 			return NOT_A_TIMESTAMP;

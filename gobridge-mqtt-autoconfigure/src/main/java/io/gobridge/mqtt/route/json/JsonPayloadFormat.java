@@ -6,6 +6,7 @@ import java.util.Locale;
 
 import io.gobridge.mqtt.route.BuiltInPayloadFormat;
 import io.gobridge.mqtt.route.payload.TokenLimit;
+import io.gobridge.mqtt.runtime.ClassNames;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.exc.StreamConstraintsException;
@@ -105,7 +106,7 @@ public final class JsonPayloadFormat implements BuiltInPayloadFormat {
 	@Override
 	public String describe(Exception failure) {
 		return (failure instanceof JacksonException jackson) ? JsonFailures.describe(jackson)
-				: failure.getClass().getSimpleName();
+				: ClassNames.ofInstance(failure);
 	}
 
 	@Override

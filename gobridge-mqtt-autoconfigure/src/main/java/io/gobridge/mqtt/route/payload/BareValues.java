@@ -13,6 +13,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.runtime.ClassNames;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.ResolvableType;
@@ -112,7 +113,7 @@ final class BareValues {
 				.convert(quoted ? text.substring(1, text.length() - 1) : text, STRING, this.target);
 		}
 		catch (ConversionException ex) {
-			throw failure("the application's Converter threw " + ex.getMostSpecificCause().getClass().getSimpleName(),
+			throw failure("the application's Converter threw " + ClassNames.ofInstance(ex.getMostSpecificCause()),
 					ex);
 		}
 		if (value == null) {

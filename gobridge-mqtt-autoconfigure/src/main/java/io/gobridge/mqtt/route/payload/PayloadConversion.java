@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.runtime.ClassNames;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -302,14 +303,14 @@ public final class PayloadConversion {
 				continue;
 			}
 			catch (Exception ex) {
-				String thrown = ex.getClass().getSimpleName() + " of " + converter.getClass().getSimpleName();
+				String thrown = ClassNames.ofInstance(ex) + " of " + ClassNames.ofInstance(converter);
 				throw (this.format != null && ex.getCause() instanceof Exception inner)
 						? described(this.format, thrown + ": ", inner, ex) : failure(thrown, ex);
 			}
 			if (value != null) {
 				if (!ClassUtils.isAssignableValue(this.target.raw(), value)) {
 					throw failure(
-							converter.getClass().getSimpleName() + " returned a " + value.getClass().getTypeName(),
+							ClassNames.ofInstance(converter) + " returned a " + value.getClass().getTypeName(),
 							null);
 				}
 				checkTypeArguments(converter, value);
@@ -322,7 +323,7 @@ public final class PayloadConversion {
 	private void checkTypeArguments(MessageConverter converter, Object value) {
 		String misfit = this.typeArguments.obtain().findMisfit(value);
 		if (misfit != null) {
-			throw failure(converter.getClass().getSimpleName() + " returned " + misfit + ". "
+			throw failure(ClassNames.ofInstance(converter) + " returned " + misfit + ". "
 					+ ((converter instanceof SmartMessageConverter) ? "As a SmartMessageConverter, it has to take"
 							: "Make it a SmartMessageConverter, which takes")
 					+ " the generic type from its conversion hint, a MethodParameter or ParameterizedTypeReference",
