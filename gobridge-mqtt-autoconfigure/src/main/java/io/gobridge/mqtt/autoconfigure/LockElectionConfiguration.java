@@ -91,8 +91,7 @@ class LockElectionConfiguration {
 		}
 		if (registry instanceof DefaultLockRegistry || registry instanceof PassThruLockRegistry) {
 			throw refused(session,
-					"the locks of the " + ClassNames.ofInstance(registry) + " are known to this process only",
-					REMEDY);
+					"the locks of the " + ClassNames.ofInstance(registry) + " are known to this process only", REMEDY);
 		}
 		return registry;
 	}

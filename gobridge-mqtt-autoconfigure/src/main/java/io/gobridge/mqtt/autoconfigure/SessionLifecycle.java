@@ -9,7 +9,6 @@ import io.gobridge.mqtt.engine.EmbeddedStores;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.engine.inventory.StoreAssignment;
-import io.gobridge.mqtt.router.lane.Worker;
 
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
@@ -88,7 +87,7 @@ final class SessionLifecycle implements SmartLifecycle {
 
 	private CompletableFuture<Void> beginStop() {
 		this.running = false;
-		Worker.stopsApplication();
+		this.engines.all().forEach((engine) -> engine.router().contextStops());
 		return this.stop.get();
 	}
 

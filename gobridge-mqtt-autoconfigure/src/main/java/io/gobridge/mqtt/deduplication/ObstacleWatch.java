@@ -133,7 +133,8 @@ final class ObstacleWatch {
 		if (TransactionRefusals.contains(failure)) {
 			return SharingObstacle.REFUSED;
 		}
-		if (DatabaseFailures.causes(failure).stream().map(OutageTable::sqlState).anyMatch(ABORTED::equals) || (!this.declared && failure instanceof UnexpectedRollbackException)) {
+		if (DatabaseFailures.causes(failure).stream().map(OutageTable::sqlState).anyMatch(ABORTED::equals)
+				|| (!this.declared && failure instanceof UnexpectedRollbackException)) {
 			return SharingObstacle.CAUGHT_ERROR;
 		}
 		return null;

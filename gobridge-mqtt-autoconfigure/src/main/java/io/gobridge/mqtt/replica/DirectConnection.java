@@ -173,8 +173,8 @@ final class DirectConnection implements AutoCloseable {
 
 	/** Names a failure without its text, which may quote values or credentials. */
 	static String describe(SQLException failure) {
-		return ClassNames.ofInstance(failure) + " (SQLState " + failure.getSQLState() + ", "
-				+ failure.getErrorCode() + ")";
+		return ClassNames.ofInstance(failure) + " (SQLState " + failure.getSQLState() + ", " + failure.getErrorCode()
+				+ ")";
 	}
 
 	/**

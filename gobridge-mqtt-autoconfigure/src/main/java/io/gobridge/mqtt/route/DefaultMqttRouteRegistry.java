@@ -121,7 +121,9 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 		TransactionalHandler transactional = TransactionalHandler.of(definition, session, this.configuration,
 				this.settings);
 		if (definition.handler() instanceof StagedHandler handler) {
-			handler.methods().forEach((transactional != null) ? HandlerMethod::warnIfRetryCommits : HandlerMethod::warnIfFailureCommits);
+			handler.methods()
+				.forEach((transactional != null) ? HandlerMethod::warnIfRetryCommits
+						: HandlerMethod::warnIfFailureCommits);
 		}
 		CompletableFuture<Void> registered = register(definition, session, declared, transactional);
 		changed(session, definition.id());

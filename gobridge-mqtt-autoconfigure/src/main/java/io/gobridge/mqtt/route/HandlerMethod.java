@@ -103,10 +103,11 @@ final class HandlerMethod {
 	void warnIfRetryCommits() {
 		if (this.transaction == null || !committingExceptions(this.transaction).isEmpty()) {
 			RetryAnnotations.find(this.target)
-				.ifPresent((retry) -> logger.warn("MQTT route {} has {}, which repeats the handler inside the transaction "
-						+ "of deduplicateBy or transactionSize, so the rows of a failed attempt commit too. Set "
-						+ "@Transactional(rollbackFor = Exception.class) on the handler, or remove {} and use the route's "
-						+ "own retries (route.retry.max-retries)", this.target.description(), retry, retry));
+				.ifPresent((retry) -> logger
+					.warn("MQTT route {} has {}, which repeats the handler inside the transaction "
+							+ "of deduplicateBy or transactionSize, so the rows of a failed attempt commit too. Set "
+							+ "@Transactional(rollbackFor = Exception.class) on the handler, or remove {} and use the route's "
+							+ "own retries (route.retry.max-retries)", this.target.description(), retry, retry));
 		}
 	}
 

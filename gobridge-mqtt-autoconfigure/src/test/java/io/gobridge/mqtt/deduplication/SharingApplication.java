@@ -103,7 +103,8 @@ final class SharingApplication implements AutoCloseable {
 				() -> jpa ? new JpaTransactionManager() : new JdbcTransactionManager(pool));
 		this.context.registerBean(JdbcDeduplication.class,
 				() -> new JdbcDeduplication(this.context.getBeanFactory(), "meters", (session) -> Duration.ofDays(7),
-						(session) -> DeduplicationKeys.DIGEST, (session) -> idleTimeout(), (connection) -> true, this.clock, () -> null),
+						(session) -> DeduplicationKeys.DIGEST, (session) -> idleTimeout(), (connection) -> true,
+						this.clock, () -> null),
 				(definition) -> definition.setPrimary(true));
 		this.context.registerBean(Routes.class,
 				() -> new Routes(this, this.context.getBeanProvider(EntityManagerFactory.class)));
@@ -117,8 +118,8 @@ final class SharingApplication implements AutoCloseable {
 	}
 
 	private Duration idleTimeout() {
-		return DurationStyle
-			.detectAndParse(this.context.getEnvironment().getProperty("gobridge.mqtt.route.transaction-idle-timeout", "0s"));
+		return DurationStyle.detectAndParse(
+				this.context.getEnvironment().getProperty("gobridge.mqtt.route.transaction-idle-timeout", "0s"));
 	}
 
 	static HikariDataSource pooled(DataSource database) {

@@ -68,7 +68,8 @@ public final class MqttRouteTester {
 	 * @param lifecycles the beans that start the sessions, in order
 	 */
 	MqttRouteTester(WirelessBroker broker, CapturedDeadLetters deadLetters, TestOutboxes outboxes,
-			DefaultMqttRouteRegistry registry, Collection<ManagedSession> sessions, SessionEngines engines, List<Lifecycle> lifecycles) {
+			DefaultMqttRouteRegistry registry, Collection<ManagedSession> sessions, SessionEngines engines,
+			List<Lifecycle> lifecycles) {
 		this.broker = broker;
 		this.deadLetters = deadLetters;
 		this.outboxes = outboxes;
@@ -132,7 +133,8 @@ public final class MqttRouteTester {
 	 */
 	public MqttRouteResult send(TestMessage message, Duration timeout) {
 		if (!this.lock.tryLock()) {
-			ManagedSession asking = this.sessions.stream().anyMatch((session) -> isReply(session, message)) ? receiver(message.topic()) : null;
+			ManagedSession asking = this.sessions.stream().anyMatch((session) -> isReply(session, message))
+					? receiver(message.topic()) : null;
 			if (asking != null) {
 				return send(asking, message, timeout);
 			}
@@ -194,7 +196,9 @@ public final class MqttRouteTester {
 	private MqttRouteResult send(ManagedSession session, TestMessage message, Duration timeout) {
 		Map<String, Counts> before = routes(session, message.topic());
 		if (isReply(session, message)) {
-			before.keySet().removeIf((route) -> replies(session).isWithheld(message.delivered(session.name(), 0, 0, new int[0]), route));
+			before.keySet()
+				.removeIf((route) -> replies(session).isWithheld(message.delivered(session.name(), 0, 0, new int[0]),
+						route));
 			if (before.isEmpty()) {
 				return answer(session, message, timeout);
 			}

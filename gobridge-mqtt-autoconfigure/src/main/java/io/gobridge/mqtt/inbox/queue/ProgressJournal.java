@@ -44,7 +44,9 @@ public final class ProgressJournal {
 
 	private final Map<InboxEntry, JournalEvent> running = new IdentityHashMap<>();
 
-	/** Those of the running ones whose handler ends the process. They stay as they are. */
+	/**
+	 * Those of the running ones whose handler ends the process. They stay as they are.
+	 */
 	private final Set<InboxEntry> exiting = Collections.newSetFromMap(new IdentityHashMap<>());
 
 	private ByteBuffer unwritten = newChunk(1024);

@@ -227,8 +227,9 @@ public final class KeyExpression {
 				throw explained;
 			}
 			// Its message may quote the payload.
-			throw missing("cannot be evaluated (" + ((ex instanceof SpelEvaluationException spel)
-					? spel.getMessageCode() : ClassNames.ofInstance(ex)) + ")");
+			throw missing("cannot be evaluated ("
+					+ ((ex instanceof SpelEvaluationException spel) ? spel.getMessageCode() : ClassNames.ofInstance(ex))
+					+ ")");
 		}
 	}
 

@@ -113,8 +113,7 @@ final class BareValues {
 				.convert(quoted ? text.substring(1, text.length() - 1) : text, STRING, this.target);
 		}
 		catch (ConversionException ex) {
-			throw failure("the application's Converter threw " + ClassNames.ofInstance(ex.getMostSpecificCause()),
-					ex);
+			throw failure("the application's Converter threw " + ClassNames.ofInstance(ex.getMostSpecificCause()), ex);
 		}
 		if (value == null) {
 			throw failure("the application's Converter returned null", null);

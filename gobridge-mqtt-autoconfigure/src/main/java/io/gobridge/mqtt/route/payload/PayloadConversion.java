@@ -309,8 +309,7 @@ public final class PayloadConversion {
 			}
 			if (value != null) {
 				if (!ClassUtils.isAssignableValue(this.target.raw(), value)) {
-					throw failure(
-							ClassNames.ofInstance(converter) + " returned a " + value.getClass().getTypeName(),
+					throw failure(ClassNames.ofInstance(converter) + " returned a " + value.getClass().getTypeName(),
 							null);
 				}
 				checkTypeArguments(converter, value);

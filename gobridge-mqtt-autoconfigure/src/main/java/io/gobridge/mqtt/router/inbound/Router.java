@@ -409,6 +409,17 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		return isInboxEnabled() && this.context.settings().inbox().keepReceiving();
 	}
 
+	/**
+	 * The calling thread stops the application's context. If it is in a handler, that
+	 * counts like a call of {@code System.exit}, which usually follows.
+	 */
+	public void contextStops() {
+		this.dispatcher.running()
+			.stream()
+			.flatMap((dispatch) -> dispatch.route().allLanes())
+			.forEach((lane) -> lane.exitsOn(Thread.currentThread()));
+	}
+
 	@Override
 	public synchronized void finishHandlers() {
 		if (this.stop == Stop.NONE) {

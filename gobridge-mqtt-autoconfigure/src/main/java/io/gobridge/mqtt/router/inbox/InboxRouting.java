@@ -573,7 +573,9 @@ public final class InboxRouting {
 
 	/** Whether nothing that has begun is unsettled, unless it waits for the stop. */
 	public boolean isSettled() {
-		return claimed().stream().allMatch((participant) -> participant instanceof RoutedDelivery delivery && delivery.lane().isExiting()) && this.deadLetterFeeds.stream().allMatch(DeadLetterFeed::isIdle);
+		return claimed().stream()
+			.allMatch((participant) -> participant instanceof RoutedDelivery delivery && delivery.lane().isExiting())
+				&& this.deadLetterFeeds.stream().allMatch(DeadLetterFeed::isIdle);
 	}
 
 	/** Stores the progress and closes the files. May be called again. */

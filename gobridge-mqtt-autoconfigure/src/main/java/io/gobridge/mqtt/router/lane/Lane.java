@@ -192,9 +192,10 @@ public final class Lane {
 		return "exit".equals(frame.getMethodName()) && Runtime.class.getName().equals(frame.getClassName());
 	}
 
-	void exitsOn(Thread thread) {
+	/** Notes that a thread ends the application, if it is one of this lane. */
+	public void exitsOn(Thread thread) {
 		this.lock.run(() -> {
-			if (!this.exiting.contains(thread)) {
+			if (this.threads.contains(thread) && !this.exiting.contains(thread)) {
 				this.exiting.add(thread);
 			}
 		});
@@ -205,7 +206,9 @@ public final class Lane {
 		return this.lock.get(() -> this.exiting.contains(thread));
 	}
 
-	/** Whether only such calls run, none of which can return before the stop has ended. */
+	/**
+	 * Whether only such calls run, none of which can return before the stop has ended.
+	 */
 	public boolean isExiting() {
 		return this.lock.get(() -> !this.exiting.isEmpty() && this.exiting.containsAll(this.threads));
 	}
@@ -351,7 +354,9 @@ public final class Lane {
 	void stop() {
 		this.lock.run(() -> this.stopped = true);
 		discard((task) -> true);
-		this.lock.run(() -> this.threads.stream().filter((thread) -> !this.exiting.contains(thread)).forEach(Thread::interrupt));
+		this.lock.run(() -> this.threads.stream()
+			.filter((thread) -> !this.exiting.contains(thread))
+			.forEach(Thread::interrupt));
 	}
 
 	@Override

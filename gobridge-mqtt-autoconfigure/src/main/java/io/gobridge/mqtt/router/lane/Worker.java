@@ -46,17 +46,6 @@ public final class Worker {
 	}
 
 	/**
-	 * The calling thread stops the application's context. If it is in a handler, that
-	 * counts like a call of {@code System.exit}, which usually follows.
-	 */
-	public static void stopsApplication() {
-		Worker worker = CURRENT.get();
-		if (worker != null) {
-			worker.lane.exitsOn(Thread.currentThread());
-		}
-	}
-
-	/**
 	 * Has the calling worker take a step when the current one has ended, ahead of those
 	 * that were added before. Neither a pause nor a stop prevents it.
 	 */

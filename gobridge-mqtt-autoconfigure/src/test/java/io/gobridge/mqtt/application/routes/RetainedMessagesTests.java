@@ -99,8 +99,8 @@ class RetainedMessagesTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "routes.second.retain-handling=send, 20", "session.protocol=3.1.1, 20", "routes.second.formerly=first, 0",
-			"routes.second.retain-handling=do-not-send, 0" })
+	@CsvSource({ "routes.second.retain-handling=send, 20", "session.protocol=3.1.1, 20",
+			"routes.second.formerly=first, 0", "routes.second.retain-handling=do-not-send, 0" })
 	void routeThatGetsThemHasHadThemOrWantsNoneIsNotNamed(String setting, int count, CapturedOutput output) {
 		retainTwenty();
 		run(List.of("first"), setting);
@@ -137,8 +137,10 @@ class RetainedMessagesTests {
 	private AnnotationConfigApplicationContext start(List<String> routes, String... settings) {
 		this.received.clear();
 		AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
-		TestPropertyValues.of("spring.application.name=fleet", "gobridge.mqtt.url=" + this.broker.url(),
-				"gobridge.mqtt.auto-startup=false", "gobridge.mqtt.preset=resilient", "gobridge.mqtt.store.path=" + this.store)
+		TestPropertyValues
+			.of("spring.application.name=fleet", "gobridge.mqtt.url=" + this.broker.url(),
+					"gobridge.mqtt.auto-startup=false", "gobridge.mqtt.preset=resilient",
+					"gobridge.mqtt.store.path=" + this.store)
 			.and(List.of(settings).stream().map("gobridge.mqtt."::concat))
 			.applyTo(context);
 		context.register(GoBridgeMqttAutoConfiguration.class);
