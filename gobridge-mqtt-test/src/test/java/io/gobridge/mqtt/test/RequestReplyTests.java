@@ -9,6 +9,8 @@ import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.test.MqttRouteResult.Outcome;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -24,6 +26,7 @@ import static org.awaitility.Awaitility.await;
 @MqttTest(properties = "gobridge.mqtt.preset=resilient")
 @ContextConfiguration(classes = RequestReplyTests.Doors.class)
 @Timeout(120)
+@Tag("slow")
 class RequestReplyTests {
 
 	private static final Duration PATIENCE = Duration.ofSeconds(20);
@@ -36,6 +39,11 @@ class RequestReplyTests {
 
 	@Autowired
 	private MqttRouteRegistry routes;
+
+	@BeforeEach
+	void startSession() {
+		this.mqtt.send("nothing", "");
+	}
 
 	@Test
 	void theReplyCompletesARequestAndACopyIsDropped() {
@@ -54,7 +62,6 @@ class RequestReplyTests {
 
 	@Test
 	void aRouteThatMatchesTheReplyTopicGetsTheReplyToo() {
-		this.mqtt.send("nothing", "starts the session");
 		this.routes.register(MqttRouteDefinition.builder("audit").topic("#").handler((delivery) -> {
 		}).build()).join();
 		try {
