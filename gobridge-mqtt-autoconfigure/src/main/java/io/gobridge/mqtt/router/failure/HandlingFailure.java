@@ -48,7 +48,7 @@ record HandlingFailure(DeadLetterCode code, String what, @Nullable Throwable cau
 	}
 
 	static HandlingFailure crashed() {
-		String what = "the process crashed twice while this message ran alone";
+		String what = "the process crashed or exited twice while this message ran alone";
 		return new HandlingFailure(DeadLetterCode.PROCESS_CRASHED, what, null, what, false);
 	}
 
