@@ -149,7 +149,11 @@ record SessionDescription(String state, @Nullable Boolean leader, @Nullable Stri
 	record RouteDescription(String id, List<String> topics, String state, long handled, long failed, long deadLettered,
 			long duplicates, long skipped, int heldKeyCount, List<HeldKeyDescription> heldKeys,
 			@Nullable PauseDescription pause, @Nullable SharingSuspended sharingSuspended,
-			@Nullable Instant lastReceivedAt, List<Blame> blamedCauses) {
+			@Nullable Instant lastReceivedAt, List<Blame> blamedCauses, List<Warning> warnings) {
+	}
+
+	/** A value that a route has guessed, without the value. */
+	record Warning(String kind, String source, String property, String problem, String remedy) {
 	}
 
 	/** Why a route with a transaction size uses one transaction per message. */

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.route;
 
 import java.lang.reflect.Type;
 
+import io.gobridge.mqtt.route.payload.RouteWarnings;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 public interface BuiltInPayloadFormat extends PayloadFormat {
 
 	/**
-	 * Creates a decoder that warns of likely misreads.
+	 * Creates a decoder that announces what it guesses.
 	 * @param type the type to read, without type variables
-	 * @param owner who reads the payloads, as the subject of a log line
+	 * @param warnings those of the route
 	 * @return reads payloads as this type
 	 */
-	Decoder decoder(Type type, String owner);
+	Decoder decoder(Type type, RouteWarnings warnings);
 
 	/**
 	 * Whether a payload was refused for its size or depth, so that no other reading may

@@ -61,9 +61,7 @@ final class Deduplicator {
 
 	private static KeyExpression.DocumentReader documentReader(MqttRouteDefinition route,
 			HandlerMethodSettings settings) {
-		HandlerArgument document = new PayloadArguments(settings, false, route.content(),
-				"MQTT route " + route.description())
-			.reader(Map.class, null);
+		HandlerArgument document = new PayloadArguments(settings, false, route.content()).reader(Map.class, null);
 		// The key is computed from a delivery that is decoded already.
 		return (content) -> document.resolve(new HandlerInvocation(content, Settled.INSTANCE, RouteContent.NONE));
 	}

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.route;
 import java.lang.reflect.Type;
 
 import io.gobridge.mqtt.route.payload.PayloadDecoder;
+import io.gobridge.mqtt.route.payload.RouteWarnings;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,9 +15,10 @@ final class FormatDecoder implements PayloadDecoder {
 
 	private final PayloadFormat.Decoder decoder;
 
-	FormatDecoder(PayloadFormat format, Type type, String owner) {
+	FormatDecoder(PayloadFormat format, Type type, RouteWarnings warnings) {
 		this.format = format;
-		this.decoder = (format instanceof BuiltInPayloadFormat json) ? json.decoder(type, owner) : format.decoder(type);
+		this.decoder = (format instanceof BuiltInPayloadFormat json) ? json.decoder(type, warnings)
+				: format.decoder(type);
 	}
 
 	@Override

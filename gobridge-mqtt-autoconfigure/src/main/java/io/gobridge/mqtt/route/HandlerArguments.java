@@ -12,7 +12,9 @@ import io.gobridge.mqtt.route.method.EarlyAcknowledgment;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.KotlinDefaults;
 import io.gobridge.mqtt.route.method.ValidationRequest;
+import io.gobridge.mqtt.route.payload.Place;
 import io.gobridge.mqtt.route.payload.RouteContent;
+import io.gobridge.mqtt.route.payload.TextWatch;
 import io.gobridge.mqtt.runtime.ValueFreeText;
 import org.jspecify.annotations.Nullable;
 
@@ -55,14 +57,13 @@ final class HandlerArguments {
 	 * Creates the chooser.
 	 * @param beanValidation whether Bean Validation checks the parameters before each
 	 * call
-	 * @param description describes the method
 	 */
 	HandlerArguments(AckMode ackMode, HandlerMethodSettings settings, RouteTemplates templates, RouteContent content,
-			boolean beanValidation, String description) {
+			boolean beanValidation) {
 		this.ackMode = ackMode;
 		this.settings = settings;
-		this.namedValues = new NamedValueArguments(settings.conversionService(), templates);
-		this.payloads = new PayloadArguments(settings, beanValidation, content, "MQTT route " + description);
+		this.namedValues = new NamedValueArguments(settings.conversionService(), templates, content.warnings());
+		this.payloads = new PayloadArguments(settings, beanValidation, content);
 		this.beanValidation = beanValidation;
 	}
 
@@ -184,13 +185,19 @@ final class HandlerArguments {
 		boolean defaulted = KotlinDefaults.hasDefault(parameter)
 				&& ValueConstants.DEFAULT_NONE.equals(annotation.defaultValue());
 		TypeDescriptor target = new TypeDescriptor(parameter);
+		TextWatch watch = MqttMessageHeaders.isReserved(name) ? null
+				: this.namedValues.watch(Place.Source.USER_PROPERTY, name);
 		return (invocation) -> {
 			Message<byte[]> message = invocation.message();
 			if (defaulted && message.getHeaders().get(name) == null) {
 				return null;
 			}
 			try {
-				return convertElements(resolver.resolveArgument(parameter, message), target);
+				Object value = convertElements(resolver.resolveArgument(parameter, message), target);
+				if (watch != null) {
+					watch.checkEach(message.getHeaders().get(name), value, target);
+				}
+				return value;
 			}
 			catch (Exception ex) {
 				// Spring's exceptions quote the values of headers here.

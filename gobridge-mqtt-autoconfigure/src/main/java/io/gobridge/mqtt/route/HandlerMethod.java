@@ -136,8 +136,7 @@ final class HandlerMethod {
 			settings = settings.withoutValidator();
 		}
 		Validator validator = VALIDATION_PRESENT ? HandlerConstraints.unwrap(settings.validator()) : null;
-		HandlerArguments chosen = new HandlerArguments(ackMode, settings, templates, content, validator != null,
-				target.description());
+		HandlerArguments chosen = new HandlerArguments(ackMode, settings, templates, content, validator != null);
 		HandlerArgument[] arguments = chosen.of(parameters, batch, target.description());
 		requireAcknowledgment(ackMode, parameters);
 		HandlerConstraints constraints = null;

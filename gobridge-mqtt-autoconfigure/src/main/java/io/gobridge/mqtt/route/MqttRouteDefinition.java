@@ -66,9 +66,12 @@ public final class MqttRouteDefinition {
 	 */
 	MqttRouteDefinition bind(Supplier<HandlerMethodSettings> settings) {
 		HandlerSource source = this.source;
-		return (source != null)
-				? new MqttRouteDefinition(this.origin, this.templates, this.order, source.create(settings, this), null)
-				: this;
+		if (source == null) {
+			return this;
+		}
+		MqttRouteDefinitionBuilder origin = this.origin.withoutWarnings();
+		MqttRouteDefinition unbound = new MqttRouteDefinition(origin, this.templates, this.order, this.handler, source);
+		return new MqttRouteDefinition(origin, this.templates, this.order, source.create(settings, unbound), null);
 	}
 
 	/**

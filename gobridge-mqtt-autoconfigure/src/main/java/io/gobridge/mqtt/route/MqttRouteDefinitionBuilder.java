@@ -9,6 +9,7 @@ import io.gobridge.mqtt.route.payload.ContentEncoding;
 import io.gobridge.mqtt.route.payload.ContentTypes;
 import io.gobridge.mqtt.route.payload.PayloadRemedies;
 import io.gobridge.mqtt.route.payload.RouteContent;
+import io.gobridge.mqtt.route.payload.RouteWarnings;
 import io.gobridge.mqtt.topic.RetainHandling;
 import io.gobridge.mqtt.topic.TopicFilter;
 import io.gobridge.mqtt.topic.TopicTemplate;
@@ -87,8 +88,23 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 
 	private @Nullable HandlerSource source;
 
+	/** Shared by the definition and its handler, which may be created first. */
+	private RouteWarnings warnings;
+
 	MqttRouteDefinitionBuilder(String id) {
 		this.id = id;
+		this.warnings = newWarnings();
+	}
+
+	private RouteWarnings newWarnings() {
+		return new RouteWarnings("MQTT route '" + this.id + "'");
+	}
+
+	/** Returns a copy for a new handler, which has guessed nothing yet. */
+	MqttRouteDefinitionBuilder withoutWarnings() {
+		MqttRouteDefinitionBuilder copy = copy();
+		copy.warnings = newWarnings();
+		return copy;
 	}
 
 	/**
@@ -240,7 +256,7 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 
 	RouteContent content() {
 		return new RouteContent(this.contentType, this.contentEncoding, this.maxInflatedSize,
-				new PayloadRemedies(this.id), true);
+				new PayloadRemedies(this.id), true, this.warnings);
 	}
 
 	/**

@@ -6,6 +6,9 @@ import java.util.function.UnaryOperator;
 
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.KotlinDefaults;
+import io.gobridge.mqtt.route.payload.Place;
+import io.gobridge.mqtt.route.payload.RouteWarnings;
+import io.gobridge.mqtt.route.payload.TextWatch;
 import io.gobridge.mqtt.runtime.ValueFreeText;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +21,7 @@ import org.springframework.core.convert.TypeDescriptor;
 /**
  * Creates arguments from topic variables and user properties.
  */
-record NamedValueArguments(ConversionService conversionService, RouteTemplates templates) {
+record NamedValueArguments(ConversionService conversionService, RouteTemplates templates, RouteWarnings warnings) {
 
 	private static final TypeDescriptor STRING = TypeDescriptor.valueOf(String.class);
 
@@ -51,7 +54,7 @@ record NamedValueArguments(ConversionService conversionService, RouteTemplates t
 					"Make the parameter Optional or @Nullable.");
 		}
 		// Topics are logged anyway, so their parts may be too.
-		Conversion conversion = conversion(parameter, !parameter.isOptional(),
+		Conversion conversion = conversion(parameter, !parameter.isOptional(), watch(Place.Source.TOPIC_VARIABLE, name),
 				(value) -> "topic variable '" + name + "' is " + TopicNames.printable(value) + ", which");
 		return HandlerArgument.of((delivery) -> conversion.apply(this.templates.variable(delivery.topic(), indexes)));
 	}
@@ -81,7 +84,7 @@ record NamedValueArguments(ConversionService conversionService, RouteTemplates t
 					"Declare a List<String>, which gets all, or one value.");
 		}
 		boolean required = annotation.required() && !parameter.isOptional();
-		Conversion conversion = conversion(parameter, required,
+		Conversion conversion = conversion(parameter, required, watch(Place.Source.USER_PROPERTY, name),
 				(value) -> "user property '" + name + "'" + (value.isBlank() ? " is empty, and" : ""));
 		if (!annotation.required() && parameter.getParameterType().isPrimitive()
 				&& !KotlinDefaults.hasDefault(parameter)) {
@@ -98,7 +101,12 @@ record NamedValueArguments(ConversionService conversionService, RouteTemplates t
 		});
 	}
 
-	private Conversion conversion(MethodParameter parameter, boolean required, UnaryOperator<String> what) {
+	TextWatch watch(Place.Source source, String name) {
+		return new TextWatch(this.conversionService, this.warnings, new Place(source, name));
+	}
+
+	private Conversion conversion(MethodParameter parameter, boolean required, TextWatch watch,
+			UnaryOperator<String> what) {
 		MethodParameter nested = parameter.nestedIfOptional();
 		TypeDescriptor target = new TypeDescriptor(nested);
 		boolean defaulted = KotlinDefaults.hasDefault(parameter);
@@ -118,6 +126,7 @@ record NamedValueArguments(ConversionService conversionService, RouteTemplates t
 				// Spring's converters make null of empty text.
 				Object converted = this.conversionService.convert(value, STRING, target);
 				if (converted != null || !required) {
+					watch.check(value, converted, target);
 					return converted;
 				}
 			}

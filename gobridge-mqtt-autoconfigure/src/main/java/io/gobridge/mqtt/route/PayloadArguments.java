@@ -35,9 +35,8 @@ import org.springframework.validation.Validator;
  * {@code byte[]} or {@code String} costs no more than decoding the text.
  *
  * @param route what the route says about its payloads
- * @param owner who reads the payloads, as the subject of a log line
  */
-record PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, RouteContent route, String owner) {
+record PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, RouteContent route) {
 
 	/**
 	 * Creates the argument of the payload parameter.
@@ -147,7 +146,7 @@ record PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, 
 	private PayloadConversion conversion(PayloadConversion.Target target, List<MessageConverter> converters,
 			boolean nullable) {
 		PayloadConversion conversion = new PayloadConversion(converters, decoder(this.settings.format(), target),
-				decoder(cbor(), target), this.settings.conversionService(), target, nullable, this.route, this.owner);
+				decoder(cbor(), target), this.settings.conversionService(), target, nullable, this.route);
 		boolean takesAny = target.raw() == String.class && !ContentTypes.isCbor(this.route.contentType());
 		String remedy = takesAny ? null : conversion.checkContentType();
 		if (remedy != null) {
@@ -162,7 +161,7 @@ record PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, 
 	}
 
 	private @Nullable FormatDecoder decoder(@Nullable PayloadFormat format, PayloadConversion.Target target) {
-		return (format != null) ? new FormatDecoder(format, target.type(), this.owner) : null;
+		return (format != null) ? new FormatDecoder(format, target.type(), this.route.warnings()) : null;
 	}
 
 	/** As text, the CBOR for "ON" would be "bON". */

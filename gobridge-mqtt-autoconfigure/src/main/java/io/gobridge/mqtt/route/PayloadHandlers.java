@@ -13,7 +13,9 @@ import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.Settled;
+import io.gobridge.mqtt.route.payload.Place;
 import io.gobridge.mqtt.route.payload.RouteContent;
+import io.gobridge.mqtt.route.payload.TextWatch;
 import io.gobridge.mqtt.runtime.ValueFreeText;
 import io.gobridge.mqtt.topic.TopicNames;
 import io.gobridge.mqtt.topic.TopicTemplate;
@@ -23,6 +25,8 @@ import org.slf4j.LoggerFactory;
 
 import org.springframework.core.ResolvableType;
 import org.springframework.core.convert.ConversionException;
+import org.springframework.core.convert.ConversionService;
+import org.springframework.core.convert.TypeDescriptor;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -52,9 +56,7 @@ final class PayloadHandlers<T> {
 		try {
 			// Bytes need no converters, so a registry without any can have such a route.
 			this.payload = (type == byte[].class) ? (invocation) -> invocation.content().payload()
-					: new PayloadArguments(this.settings.get(), false, this.content,
-							"MQTT route " + definition.description())
-						.reader(type, hint);
+					: new PayloadArguments(this.settings.get(), false, this.content).reader(type, hint);
 		}
 		catch (InvalidHandlerException ex) {
 			throw InvalidRouteException.of(definition.description(), ex.at("the payload"));
@@ -207,8 +209,12 @@ final class PayloadHandlers<T> {
 		public <V> V topicVariable(String name, Class<V> type) {
 			String value = topicVariable(name);
 			try {
-				V converted = PayloadHandlers.this.settings.get().conversionService().convert(value, type);
+				ConversionService service = PayloadHandlers.this.settings.get().conversionService();
+				V converted = service.convert(value, type);
 				if (converted != null) {
+					new TextWatch(service, PayloadHandlers.this.content.warnings(),
+							new Place(Place.Source.TOPIC_VARIABLE, name))
+						.check(value, converted, TypeDescriptor.valueOf(type));
 					return converted;
 				}
 			}

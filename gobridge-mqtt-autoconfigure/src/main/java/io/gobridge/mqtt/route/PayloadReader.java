@@ -34,7 +34,7 @@ public final class PayloadReader {
 			@Nullable PayloadFormat format) {
 		this.arguments = new PayloadArguments(
 				new HandlerMethodSettings(conversionService, converters, format, List.of(), null, null), false,
-				RouteContent.NONE, "An MQTT request");
+				RouteContent.withoutRoute("An MQTT request"));
 	}
 
 	/**

@@ -41,7 +41,11 @@ final class PayloadApplication implements AutoCloseable {
 	}
 
 	MqttRouteHandler handler(String id) {
-		return this.context.getBean(DefaultMqttRouteRegistry.class).find(id).definition().handler();
+		return registration(id).definition().handler();
+	}
+
+	RouteRegistration registration(String id) {
+		return this.context.getBean(DefaultMqttRouteRegistry.class).find(id);
 	}
 
 	/** Returns what a new route for a type gets. */

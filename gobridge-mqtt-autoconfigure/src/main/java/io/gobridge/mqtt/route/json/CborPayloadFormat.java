@@ -4,6 +4,7 @@ import java.lang.reflect.Type;
 
 import io.gobridge.mqtt.route.BuiltInPayloadFormat;
 import io.gobridge.mqtt.route.payload.ContentTypes;
+import io.gobridge.mqtt.route.payload.RouteWarnings;
 import io.gobridge.mqtt.route.payload.TokenLimit;
 import io.gobridge.mqtt.runtime.ClassNames;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,7 @@ public final class CborPayloadFormat implements BuiltInPayloadFormat {
 	 */
 	public CborPayloadFormat(ObjectMapper mapper) {
 		this.properties = new DeclaredProperties(mapper);
-		this.watchable = SingletonSupplier.of(() -> LossyNumbers.watchable(mapper));
+		this.watchable = SingletonSupplier.of(() -> WatchedReader.watchable(mapper));
 	}
 
 	@Override
@@ -40,21 +41,22 @@ public final class CborPayloadFormat implements BuiltInPayloadFormat {
 
 	@Override
 	public Decoder decoder(Type type) {
-		return decoder(type, "An MQTT handler");
+		return decoder(type, new RouteWarnings("An MQTT handler"));
 	}
 
 	@Override
-	public Decoder decoder(Type type, String owner) {
+	public Decoder decoder(Type type, RouteWarnings warnings) {
 		// Every route has this decoder, and few get CBOR.
-		SingletonSupplier<ObjectReader> reader = SingletonSupplier
-			.of(() -> LossyNumbers.reader(this.watchable.obtain(), type, owner));
+		SingletonSupplier<WatchedReader> reader = SingletonSupplier
+			.of(() -> new WatchedReader(this.watchable.obtain(), type, warnings));
 		return (payload) -> read(reader.obtain(), payload);
 	}
 
-	private static @Nullable Object read(ObjectReader reader, byte[] payload) {
+	private static @Nullable Object read(WatchedReader watched, byte[] payload) {
+		ObjectReader reader = watched.jackson();
 		int maxDepth = reader.parserFactory().streamReadConstraints().getMaxNestingDepth();
 		TokenLimit.check(payload, () -> reader.createParser(payload), CborTags.check(payload, maxDepth));
-		return reader.readValue(payload);
+		return watched.read(payload);
 	}
 
 	@Override

@@ -44,6 +44,9 @@ final class JsonFailures {
 
 	private static final String MISSING = "a required value is missing or null";
 
+	private static final String UNKNOWN_CONSTANTS = ". To read an unknown or empty one as null, set "
+			+ "spring.jackson.datatype.enum.read-unknown-enum-values-as-null=true";
+
 	private static final List<Cause> CAUSES = List.of(new Cause(
 			"^(Non-standard|Unrecognized) token '[+-]?(?i:nan|inf|infinity)'|^Unexpected character \\('[nNiI]'.* follow minus sign",
 			"it has NaN or an infinite number, which JSON does not allow. To read it into a double or float, set "
@@ -151,8 +154,11 @@ final class JsonFailures {
 			}
 		}
 		Throwable root = NestedExceptionUtils.getMostSpecificCause(failure);
-		if (failure instanceof ValueInstantiationException) {
-			return "the constructor threw " + ClassNames.ofInstance(root);
+		if (failure instanceof ValueInstantiationException creation) {
+			// That is how the creator of an enum says that it knows no such constant.
+			boolean unknown = creation.getType() != null && creation.getType().isEnumType()
+					&& failure.getCause() instanceof IllegalArgumentException;
+			return "the constructor threw " + ClassNames.ofInstance(root) + (unknown ? UNKNOWN_CONSTANTS : "");
 		}
 		if (root instanceof DateTimeException) {
 			return NOT_A_TIMESTAMP;
@@ -200,9 +206,14 @@ final class JsonFailures {
 				+ " with spring.jackson.deserialization.fail-on-null-for-primitives=false";
 	}
 
+	private static String noConstant(Class<?> type) {
+		return "a value stands for none of " + LogText.some(Arrays.asList(type.getEnumConstants()));
+	}
+
 	private static String mismatch(Class<?> type, String message, String format) {
 		if (type.isEnum()) {
-			return "a value stands for none of " + LogText.some(Arrays.asList(type.getEnumConstants()));
+			return message.contains("FAIL_ON_NUMBERS_FOR_ENUMS") ? noConstant(type)
+					: noConstant(type) + UNKNOWN_CONSTANTS;
 		}
 		if (TemporalAccessor.class.isAssignableFrom(type) || Date.class.isAssignableFrom(type)) {
 			return NOT_A_TIMESTAMP;

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Locale;
 
 import io.gobridge.mqtt.route.BuiltInPayloadFormat;
+import io.gobridge.mqtt.route.payload.RouteWarnings;
 import io.gobridge.mqtt.route.payload.TokenLimit;
 import io.gobridge.mqtt.runtime.ClassNames;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,6 @@ import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.core.json.JsonReadFeature;
 import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.util.function.SingletonSupplier;
@@ -51,7 +51,7 @@ public final class JsonPayloadFormat implements BuiltInPayloadFormat {
 		this.cbor = cbor;
 		this.mapper = mapper;
 		this.properties = new DeclaredProperties(mapper);
-		this.watchable = SingletonSupplier.of(() -> LossyNumbers.watchable(mapper));
+		this.watchable = SingletonSupplier.of(() -> WatchedReader.watchable(mapper));
 	}
 
 	@Override
@@ -66,20 +66,20 @@ public final class JsonPayloadFormat implements BuiltInPayloadFormat {
 
 	@Override
 	public Decoder decoder(Type type) {
-		return decoder(type, "An MQTT handler");
+		return decoder(type, new RouteWarnings("An MQTT handler"));
 	}
 
 	@Override
-	public Decoder decoder(Type type, String owner) {
-		KotlinPayloads.check(this.mapper, type, owner);
+	public Decoder decoder(Type type, RouteWarnings warnings) {
+		KotlinPayloads.check(this.mapper, type, warnings.owner());
 		// Created for the first payload: that takes longer than everything else in a
 		// route, and a reader does not reject a type before it reads.
-		SingletonSupplier<ObjectReader> reader = SingletonSupplier
-			.of(() -> LossyNumbers.reader(this.watchable.obtain(), type, owner));
+		SingletonSupplier<WatchedReader> reader = SingletonSupplier
+			.of(() -> new WatchedReader(this.watchable.obtain(), type, warnings));
 		return (payload) -> read(reader.obtain(), payload);
 	}
 
-	private @Nullable Object read(ObjectReader reader, byte[] payload) {
+	private @Nullable Object read(WatchedReader reader, byte[] payload) {
 		try {
 			return readBounded(reader, payload);
 		}
@@ -87,15 +87,15 @@ public final class JsonPayloadFormat implements BuiltInPayloadFormat {
 			byte[] respelled = this.mapper.isEnabled(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
 					? NonFiniteSpelling.normalize(payload) : payload;
 			if (Arrays.equals(respelled, payload)) {
-				throw DecimalCommaException.insteadOf(ex, reader, payload, this.properties);
+				throw DecimalCommaException.insteadOf(ex, reader.jackson(), payload, this.properties);
 			}
 			return readBounded(reader, respelled);
 		}
 	}
 
-	private static @Nullable Object readBounded(ObjectReader reader, byte[] payload) {
-		TokenLimit.check(payload, () -> reader.createParser(payload), false);
-		return reader.readValue(payload);
+	private static @Nullable Object readBounded(WatchedReader reader, byte[] payload) {
+		TokenLimit.check(payload, () -> reader.jackson().createParser(payload), false);
+		return reader.read(payload);
 	}
 
 	@Override

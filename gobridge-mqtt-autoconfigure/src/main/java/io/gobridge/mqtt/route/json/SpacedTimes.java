@@ -29,11 +29,9 @@ final class SpacedTimes extends DelegatingDeserializer {
 		super(deserializer);
 	}
 
-	/** Whether it is Jackson's own deserializer of a time. */
-	static boolean appliesTo(Class<?> type, Object deserializer) {
-		return deserializer.getClass().getName().startsWith("tools.jackson.databind.")
-				&& (Temporal.class.isAssignableFrom(type) || Date.class.isAssignableFrom(type)
-						|| Calendar.class.isAssignableFrom(type));
+	static boolean appliesTo(Class<?> type) {
+		return Temporal.class.isAssignableFrom(type) || Date.class.isAssignableFrom(type)
+				|| Calendar.class.isAssignableFrom(type);
 	}
 
 	@Override
@@ -43,6 +41,7 @@ final class SpacedTimes extends DelegatingDeserializer {
 
 	@Override
 	public Object deserialize(JsonParser parser, DeserializationContext context) {
+		WatchedContext.noteValue(context);
 		String text = parser.hasToken(JsonToken.VALUE_STRING) ? parser.getString() : "";
 		try {
 			return super.deserialize(parser, context);

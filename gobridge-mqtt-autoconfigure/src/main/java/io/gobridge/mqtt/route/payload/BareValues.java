@@ -59,15 +59,18 @@ final class BareValues {
 
 	private final boolean scalar;
 
+	private final TextWatch watch;
+
 	/** Threads may race to look it up. */
 	private @Nullable Optional<ConversionService> own;
 
-	BareValues(ConversionService service, Type type) {
+	BareValues(ConversionService service, Type type, RouteWarnings warnings) {
 		ResolvableType resolvable = ResolvableType.forType(type);
 		this.service = service;
 		this.target = new TypeDescriptor(resolvable, null, null);
 		this.type = this.target.getObjectType();
 		this.scalar = isScalar(this.type);
+		this.watch = new TextWatch(service, warnings, Place.payload(type));
 	}
 
 	/** Whether values of a class are read without a converter of the application. */
@@ -83,6 +86,11 @@ final class BareValues {
 	 */
 	static boolean isBare(int first) {
 		return first != '{' && first != '[' && first != '"';
+	}
+
+	/** Whether text begins like a JSON object or array. */
+	static boolean isDocument(String text) {
+		return text.startsWith("{") || text.startsWith("[");
 	}
 
 	/** Whether the application has its own converter from text to the type. */
@@ -116,7 +124,10 @@ final class BareValues {
 			throw failure("the application's Converter threw " + ClassNames.ofInstance(ex.getMostSpecificCause()), ex);
 		}
 		if (value == null) {
-			throw failure("the application's Converter returned null", null);
+			// A converter may return null for all that it cannot read, such as a broken
+			// document.
+			throw isDocument(text) ? failure("the application's Converter returned null", null)
+					: noValue("the application's Converter returned null");
 		}
 		return value;
 	}
@@ -152,11 +163,16 @@ final class BareValues {
 		boolean ambiguous = (date && this.type != Instant.class && !this.type.isEnum()) || (json != null
 				&& (date || TemporalAmount.class.isAssignableFrom(this.type)) && NUMBER.matcher(clean).matches());
 		Object value = ambiguous ? null : standard(clean);
-		if (value == null && json != null && QUOTABLE.matcher(clean).matches()) {
-			value = json.apply('"' + clean + '"');
+		if (value != null) {
+			this.watch.check(clean, value, this.target);
+			return value;
 		}
-		if (value == null) {
+		if (json == null || !QUOTABLE.matcher(clean).matches()) {
 			throw failure("the text is not a value of this type", null);
+		}
+		value = json.apply('"' + clean + '"');
+		if (value == null) {
+			throw noValue("Jackson reads the text as null");
 		}
 		return value;
 	}
@@ -182,6 +198,13 @@ final class BareValues {
 		catch (ConversionException ex) {
 			return null;
 		}
+	}
+
+	private UnreadablePayloadException noValue(String reason) {
+		return failure(reason
+				+ ", but a value is required; an Optional or @Nullable parameter of a handler method would take it",
+				null)
+			.asNoValue();
 	}
 
 	private UnreadablePayloadException failure(String reason, @Nullable Exception ex) {

@@ -6,15 +6,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.runtime.ClassNames;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.core.ResolvableType;
 import org.springframework.core.convert.ConversionService;
@@ -46,8 +43,6 @@ public final class PayloadConversion {
 			"org.springframework.messaging.converter.JacksonJsonMessageConverter",
 			"org.springframework.messaging.converter.MappingJackson2MessageConverter");
 
-	private static final Logger logger = LoggerFactory.getLogger(PayloadConversion.class);
-
 	private final MessageConverter[] converters;
 
 	private final @Nullable PayloadDecoder format;
@@ -66,30 +61,25 @@ public final class PayloadConversion {
 
 	private final boolean nullable;
 
-	private final String owner;
-
-	private final AtomicBoolean warnedOfConverter = new AtomicBoolean();
-
 	/**
 	 * Creates the conversion.
 	 * @param format reads payloads that no converter accepts, or {@code null}
 	 * @param cbor reads those that are CBOR, or {@code null}
-	 * @param nullable whether an empty payload is {@code null}
-	 * @param owner who reads the payloads, as the subject of a log line
+	 * @param nullable whether an empty payload, or one that stands for no value, is
+	 * {@code null}
 	 */
 	public PayloadConversion(List<MessageConverter> converters, @Nullable PayloadDecoder format,
 			@Nullable PayloadDecoder cbor, ConversionService conversionService, Target target, boolean nullable,
-			RouteContent route, String owner) {
+			RouteContent route) {
 		this.converters = converters.toArray(MessageConverter[]::new);
 		this.format = format;
 		this.cbor = cbor;
 		this.route = route;
 		this.text = new PayloadText(route.remedies(), true);
 		this.typeArguments = SingletonSupplier.of(() -> new TypeArguments(ResolvableType.forType(target.type())));
-		this.bare = new BareValues(conversionService, target.type());
+		this.bare = new BareValues(conversionService, target.type(), route.warnings());
 		this.target = target;
 		this.nullable = nullable;
-		this.owner = owner;
 	}
 
 	/** Whether values of a class can be read without a message converter or a format. */
@@ -121,7 +111,7 @@ public final class PayloadConversion {
 		byte[] recoded = this.text.recodeJson(delivery);
 		Object value = (message != null) ? convert(message, recoded) : null;
 		if (value == null) {
-			value = read(delivery, message, recoded);
+			value = readOrNone(delivery, message, recoded);
 		}
 		if (value == null && !this.nullable) {
 			throw empty(null);
@@ -146,6 +136,22 @@ public final class PayloadConversion {
 			throw empty(null);
 		}
 		return value;
+	}
+
+	/**
+	 * Only after every reading has failed: Jackson may read what a converter made null.
+	 */
+	private @Nullable Object readOrNone(MqttDelivery delivery, @Nullable Message<?> declined,
+			byte @Nullable [] recoded) {
+		try {
+			return read(delivery, declined, recoded);
+		}
+		catch (UnreadablePayloadException ex) {
+			if (this.nullable && ex.isNoValue()) {
+				return null;
+			}
+			throw ex;
+		}
 	}
 
 	private @Nullable Object read(MqttDelivery delivery, @Nullable Message<?> declined, byte @Nullable [] recoded) {
@@ -217,7 +223,7 @@ public final class PayloadConversion {
 			return null;
 		}
 		if (this.bare.hasOwnConverter()) {
-			if (last != null && (value.startsWith("{") || value.startsWith("["))) {
+			if (last != null && BareValues.isDocument(value)) {
 				warnOfConverter(last);
 			}
 			return this.bare.convertWithOwn(value);
@@ -231,11 +237,14 @@ public final class PayloadConversion {
 
 	/** A converter that was written for a URL takes any text, also a broken document. */
 	private void warnOfConverter(UnreadablePayloadException refusal) {
-		if (this.warnedOfConverter.compareAndSet(false, true)) {
-			logger.warn("{} passed JSON that Jackson refused to {}, as text. {}. If it is not meant for payloads, "
-					+ "register it in WebMvcConfigurer.addFormatters or WebFluxConfigurer.addFormatters, not as a bean or "
-					+ "with the bean 'conversionService'; this is logged once", this.owner,
-					this.bare.describeOwnConverter(), refusal.getMessage());
+		Place place = Place.payload(this.target.type());
+		if (this.route.warnings().isNew(Guess.REFUSED_JSON, place)) {
+			this.route.warnings()
+				.announce(Guess.REFUSED_JSON, place,
+						"JSON that Jackson refused was passed to " + this.bare.describeOwnConverter() + ", as text"
+								+ (refusal.isValueFree() ? ". " + refusal.getMessage() : ""),
+						"If that is not meant for payloads, register it in WebMvcConfigurer.addFormatters or "
+								+ "WebFluxConfigurer.addFormatters, not as a bean or with the bean 'conversionService'");
 		}
 	}
 

@@ -16,16 +16,25 @@ import org.springframework.util.unit.DataSize;
  * @param remedies name these settings
  * @param assumed whether the handler gets the messages that have that content type, and
  * so must be able to read it
+ * @param warnings the values that the route has guessed
  */
 public record RouteContent(@Nullable String contentType, ContentEncoding encoding, int maxInflatedSize,
-		PayloadRemedies remedies, boolean assumed) {
+		PayloadRemedies remedies, boolean assumed, RouteWarnings warnings) {
 
 	/** Four times the default of {@code session.max-payload-size}. */
 	public static final int DEFAULT_MAX_INFLATED_SIZE = 1 << 20;
 
-	/** For payloads without a route. */
-	public static final RouteContent NONE = new RouteContent(null, ContentEncoding.IDENTITY, DEFAULT_MAX_INFLATED_SIZE,
-			PayloadRemedies.NONE, true);
+	/** For a delivery that needs no decoding. */
+	public static final RouteContent NONE = withoutRoute("An MQTT handler");
+
+	/**
+	 * For payloads without a route.
+	 * @param owner who reads them, as the subject of a log line
+	 */
+	public static RouteContent withoutRoute(String owner) {
+		return new RouteContent(null, ContentEncoding.IDENTITY, DEFAULT_MAX_INFLATED_SIZE, PayloadRemedies.NONE, true,
+				new RouteWarnings(owner));
+	}
 
 	/**
 	 * Checks a limit for inflated payloads.
@@ -59,7 +68,7 @@ public record RouteContent(@Nullable String contentType, ContentEncoding encodin
 	/** The same for one of several methods, which may be for other content types only. */
 	public RouteContent forChoice(List<String> types) {
 		return new RouteContent(this.contentType, this.encoding, this.maxInflatedSize, this.remedies,
-				this.contentType != null && types.contains(this.contentType));
+				this.contentType != null && types.contains(this.contentType), this.warnings);
 	}
 
 	/** The content type of a delivery, or else that of the route as it was set. */

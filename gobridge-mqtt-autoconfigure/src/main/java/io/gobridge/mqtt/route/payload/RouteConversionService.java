@@ -91,6 +91,11 @@ public final class RouteConversionService implements ConversionService {
 				: "the converter " + converter.getClass().getName() + " of the bean 'conversionService'";
 	}
 
+	/** The service of an application that has registered nothing. */
+	ConversionService defaults() {
+		return this.defaults;
+	}
+
 	/** The service for a bare payload that no converter of the application reads. */
 	ConversionService standardFor(TypeDescriptor target) {
 		return (formattedType(STRING, target) != null) ? this.defaults : this.application;
@@ -185,7 +190,7 @@ public final class RouteConversionService implements ConversionService {
 		return standard != null && standard.getClass() == converter.getClass();
 	}
 
-	private static @Nullable TypeDescriptor elementOf(TypeDescriptor type) {
+	static @Nullable TypeDescriptor elementOf(TypeDescriptor type) {
 		if (type.getType() == Optional.class) {
 			return new TypeDescriptor(type.getResolvableType().getGeneric(), null, type.getAnnotations());
 		}

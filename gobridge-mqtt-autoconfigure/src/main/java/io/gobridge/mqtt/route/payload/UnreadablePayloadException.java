@@ -14,6 +14,8 @@ public final class UnreadablePayloadException extends RuntimeException {
 
 	private final boolean valueFree;
 
+	private boolean noValue;
+
 	UnreadablePayloadException(String message) {
 		this(message, null);
 	}
@@ -26,6 +28,17 @@ public final class UnreadablePayloadException extends RuntimeException {
 		super(message, null, false, false);
 		this.reason = reason;
 		this.valueFree = valueFree;
+	}
+
+	/** Marks a payload that was understood, and stands for no value. */
+	UnreadablePayloadException asNoValue() {
+		this.noValue = true;
+		return this;
+	}
+
+	/** Whether only a parameter that needs a value has to fail. */
+	boolean isNoValue() {
+		return this.noValue;
 	}
 
 	/** Whether the message is known to hold nothing of the payload. */

@@ -32,13 +32,19 @@ import tools.jackson.core.io.IOContext;
 import tools.jackson.core.io.InputDecorator;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonReadFeature;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.deser.UnresolvedForwardReference;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.jdk.StringDeserializer;
 import tools.jackson.databind.deser.std.StdDeserializer;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -112,6 +118,29 @@ class JsonPayloadFormatTests {
 			assertThatExceptionOfType(UnresolvedForwardReference.class)
 				.isThrownBy(() -> decoder.decode("{\"id\":2,\"next\":1}".getBytes()));
 		}
+	}
+
+	@Test
+	void aModifierOfTheApplicationSeesJacksonsOwnDeserializer() throws Exception {
+		SimpleModule module = new SimpleModule().setDeserializerModifier(new ValueDeserializerModifier() {
+
+			@Override
+			public ValueDeserializer<?> modifyDeserializer(DeserializationConfig config,
+					BeanDescription.Supplier description, ValueDeserializer<?> deserializer) {
+				return !(deserializer instanceof StringDeserializer) ? deserializer
+						: new StdDeserializer<String>(String.class) {
+
+							@Override
+							public String deserialize(JsonParser parser, DeserializationContext context) {
+								return parser.getString().strip();
+							}
+
+						};
+			}
+
+		});
+		Decoder decoder = new JsonPayloadFormat(JsonMapper.builder().addModule(module).build()).decoder(Reading.class);
+		assertThat(decoder.decode("{\"celsius\":1,\"unit\":\" C \"}".getBytes())).isEqualTo(new Reading(1, "C"));
 	}
 
 	@Test

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.sample.telemetry;
 
 import java.net.ConnectException;
 import java.sql.SQLException;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -230,6 +231,28 @@ class ConsoleQuestionsTests {
 	}
 
 	@Test
+	void whyEveryValueIsNull() {
+		this.registry
+			.register(MqttRouteDefinition.builder("plugs").topic("plugs/+").handler(Plug.class, (plug, context) -> {
+			}).build())
+			.join();
+		publish(Stream.of("plugs/1"), "{\"Time\": \"2026-07-01T07:17:52\", \"Relay\": 1}");
+		publish(Stream.of("plugs/2"), "{\"time\": \"2026-07-01T07:17:52\", \"relay\": 2}");
+		awaitSettled("plugs", 2);
+		open("reader");
+
+		this.page.awaitRow("#routes", "plugs", "Guessed values in Plug", "Running");
+		this.page.press("#routes tbody tr", "plugs", this.page.text("#routes summary"));
+		this.page.awaitRow("#routes", "set no property", "accept-case-insensitive-properties=true",
+				"For Plug.time in the payload", "For Plug.relay in the payload");
+		this.page.assertTextOnlyWithinTheScreen();
+		this.browser.executeCdpCommand("Emulation.setDeviceMetricsOverride",
+				Map.of("width", 360, "height", 800, "deviceScaleFactor", 1, "mobile", true));
+		this.page.assertTextOnlyWithinTheScreen();
+		this.registry.unregister("plugs").join();
+	}
+
+	@Test
 	void aSecondLoadAsksForNoFile() {
 		open("reader");
 		this.page.awaitRow("#routes", "readings");
@@ -267,6 +290,9 @@ class ConsoleQuestionsTests {
 		this.browser.get(this.application.getEnvironment()
 			.resolvePlaceholders("http://127.0.0.1:${local.server.port}/actuator/mqttconsole"));
 		this.page.signIn(user);
+	}
+
+	record Plug(Date time, Boolean relay) {
 	}
 
 }

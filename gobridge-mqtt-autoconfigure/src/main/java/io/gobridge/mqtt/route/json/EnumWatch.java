@@ -1,0 +1,97 @@
+package io.gobridge.mqtt.route.json;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.gobridge.mqtt.route.payload.Guess;
+import io.gobridge.mqtt.route.payload.Place;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.cfg.EnumFeature;
+
+/**
+ * Announces a number, with or without quotes, that Jackson has taken for the position of
+ * an enum constant.
+ */
+final class EnumWatch extends ValueWatch {
+
+	private final Codes codes;
+
+	EnumWatch(ValueDeserializer<?> deserializer, @Nullable Place property, Codes codes) {
+		super(deserializer, property);
+		this.codes = codes;
+	}
+
+	@Override
+	protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> deserializer) {
+		return new EnumWatch(deserializer, this.property, this.codes);
+	}
+
+	@Override
+	ValueWatch at(ValueDeserializer<?> deserializer, DeserializationContext context, @Nullable BeanProperty property) {
+		return new EnumWatch(deserializer, placeOf(property), this.codes);
+	}
+
+	@Override
+	public Object deserialize(JsonParser parser, DeserializationContext context) {
+		WatchedContext.noteValue(context);
+		Object value = this._delegatee.deserialize(parser, context);
+		if (value instanceof Enum<?> constant && isPosition(parser, constant.ordinal())) {
+			check(constant, WatchedReader.of(context));
+		}
+		return value;
+	}
+
+	private void check(Enum<?> constant, @Nullable WatchedReader reader) {
+		if (reader != null && reader.warnings().isNew(Guess.ENUM_POSITION, reader.place(this.property))
+				&& !this.codes.isPosition(constant)) {
+			reader.warnings()
+				.announce(Guess.ENUM_POSITION, reader.place(this.property),
+						"a number was read as the position of a constant in " + constant.getDeclaringClass().getName()
+								+ ", counting from 0, which the publisher may not mean",
+						"Map the numbers with @JsonValue, or refuse them with "
+								+ "spring.jackson.datatype.enum.fail-on-numbers-for-enums=true");
+		}
+	}
+
+	private static boolean isPosition(JsonParser parser, int ordinal) {
+		if (parser.hasToken(JsonToken.VALUE_NUMBER_INT)) {
+			return parser.getNumberType() == JsonParser.NumberType.INT && parser.getIntValue() == ordinal;
+		}
+		String text = parser.hasToken(JsonToken.VALUE_STRING) ? parser.getString().trim() : "";
+		return !text.isEmpty() && Character.isDigit(text.charAt(0)) && text.equals(Integer.toString(ordinal));
+	}
+
+	/** The names, codes and aliases that the application has given its constants. */
+	static final class Codes {
+
+		private final ObjectMapper mapper;
+
+		private final Map<Enum<?>, Boolean> positions = new ConcurrentHashMap<>();
+
+		Codes(ObjectMapper mapper) {
+			this.mapper = mapper;
+		}
+
+		/** Whether one of them is the position of its constant. */
+		boolean isPosition(Enum<?> constant) {
+			return this.positions.computeIfAbsent(constant, (key) -> {
+				try {
+					return constant == this.mapper.readerFor(constant.getDeclaringClass())
+						.with(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+						.readValue("\"" + constant.ordinal() + "\"");
+				}
+				catch (RuntimeException ex) {
+					return false;
+				}
+			});
+		}
+
+	}
+
+}

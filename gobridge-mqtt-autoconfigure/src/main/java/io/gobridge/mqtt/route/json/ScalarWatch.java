@@ -1,0 +1,135 @@
+package io.gobridge.mqtt.route.json;
+
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+import io.gobridge.mqtt.route.payload.Place;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.annotation.JacksonStdImpl;
+import tools.jackson.databind.deser.jdk.NumberDeserializers.DoubleDeserializer;
+import tools.jackson.databind.deser.jdk.NumberDeserializers.IntegerDeserializer;
+import tools.jackson.databind.deser.jdk.NumberDeserializers.LongDeserializer;
+
+import org.springframework.util.ClassUtils;
+
+/**
+ * Tells the {@link WatchedContext} which property a number, boolean or string is read
+ * for, and from which parser: Jackson buffers the members before a type id. The
+ * annotation keeps Jackson's shortcuts for its own deserializers.
+ */
+@JacksonStdImpl
+class ScalarWatch extends ValueWatch {
+
+	private static final Set<Class<?>> TYPES = Set.of(String.class, Boolean.class, Byte.class, Short.class,
+			Integer.class, Long.class, BigInteger.class, BigDecimal.class, Float.class, Double.class,
+			AtomicBoolean.class, AtomicInteger.class, AtomicLong.class);
+
+	private ScalarWatch(ValueDeserializer<?> deserializer, @Nullable Place property) {
+		super(deserializer, property);
+	}
+
+	static boolean appliesTo(Class<?> type) {
+		return TYPES.contains(ClassUtils.resolvePrimitiveIfNecessary(type));
+	}
+
+	/**
+	 * The watches of common numbers read a plain one as their deserializers would. A
+	 * second call for each element makes a list of them measurably slower.
+	 */
+	static ScalarWatch of(ValueDeserializer<?> deserializer, @Nullable Place property) {
+		if (deserializer.getClass() == IntegerDeserializer.class) {
+			return new Ints(deserializer, property);
+		}
+		if (deserializer.getClass() == LongDeserializer.class) {
+			return new Longs(deserializer, property);
+		}
+		return (deserializer.getClass() == DoubleDeserializer.class) ? new Doubles(deserializer, property)
+				: new ScalarWatch(deserializer, property);
+	}
+
+	@Override
+	protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> deserializer) {
+		return of(deserializer, this.property);
+	}
+
+	@Override
+	ValueWatch at(ValueDeserializer<?> deserializer, DeserializationContext context, @Nullable BeanProperty property) {
+		return of(deserializer, placeOf(property));
+	}
+
+	@Override
+	public Object deserialize(JsonParser parser, DeserializationContext context) {
+		WatchedContext.noteValue(context);
+		return delegate(parser, context);
+	}
+
+	final Object delegate(JsonParser parser, DeserializationContext context) {
+		// A deserializer of the application may keep this one, and serve its own mapper
+		// too.
+		if (context instanceof WatchedContext watched) {
+			watched.begin(parser, this.property);
+			try {
+				return this._delegatee.deserialize(parser, context);
+			}
+			finally {
+				watched.end();
+			}
+		}
+		return this._delegatee.deserialize(parser, context);
+	}
+
+	@JacksonStdImpl
+	private static final class Ints extends ScalarWatch {
+
+		Ints(ValueDeserializer<?> deserializer, @Nullable Place property) {
+			super(deserializer, property);
+		}
+
+		@Override
+		public Object deserialize(JsonParser parser, DeserializationContext context) {
+			WatchedContext.noteValue(context);
+			return parser.isExpectedNumberIntToken() ? parser.getIntValue() : delegate(parser, context);
+		}
+
+	}
+
+	@JacksonStdImpl
+	private static final class Longs extends ScalarWatch {
+
+		Longs(ValueDeserializer<?> deserializer, @Nullable Place property) {
+			super(deserializer, property);
+		}
+
+		@Override
+		public Object deserialize(JsonParser parser, DeserializationContext context) {
+			WatchedContext.noteValue(context);
+			return parser.isExpectedNumberIntToken() ? parser.getLongValue() : delegate(parser, context);
+		}
+
+	}
+
+	@JacksonStdImpl
+	private static final class Doubles extends ScalarWatch {
+
+		Doubles(ValueDeserializer<?> deserializer, @Nullable Place property) {
+			super(deserializer, property);
+		}
+
+		@Override
+		public Object deserialize(JsonParser parser, DeserializationContext context) {
+			WatchedContext.noteValue(context);
+			return parser.hasToken(JsonToken.VALUE_NUMBER_FLOAT) ? parser.getDoubleValue() : delegate(parser, context);
+		}
+
+	}
+
+}

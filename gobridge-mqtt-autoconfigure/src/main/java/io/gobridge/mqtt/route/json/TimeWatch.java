@@ -1,0 +1,163 @@
+package io.gobridge.mqtt.route.json;
+
+import java.text.DateFormat;
+import java.text.SimpleDateFormat;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
+import java.util.Calendar;
+import java.util.Date;
+import java.util.List;
+import java.util.TimeZone;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import io.gobridge.mqtt.route.payload.Guess;
+import io.gobridge.mqtt.route.payload.Place;
+import io.gobridge.mqtt.route.payload.TimeGuesses;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.KeyDeserializer;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.ContextualKeyDeserializer;
+import tools.jackson.databind.util.StdDateFormat;
+
+/**
+ * Announces a time that Jackson has read from a number in the wrong unit, or from text
+ * without an offset.
+ */
+final class TimeWatch extends ValueWatch {
+
+	/** Is {@code null} for a type that refuses a time without an offset, or has none. */
+	private final @Nullable Offsets offsets;
+
+	TimeWatch(ValueDeserializer<?> deserializer, @Nullable Place property, @Nullable Offsets offsets) {
+		super(deserializer, property);
+		this.offsets = offsets;
+	}
+
+	/** Whether a number can stand for a value of a type. */
+	static boolean appliesTo(Class<?> type) {
+		return isLegacy(type)
+				|| List.of(Instant.class, OffsetDateTime.class, ZonedDateTime.class, LocalDate.class).contains(type);
+	}
+
+	private static boolean isLegacy(Class<?> type) {
+		return Date.class.isAssignableFrom(type) || Calendar.class.isAssignableFrom(type);
+	}
+
+	@Override
+	protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> deserializer) {
+		return new TimeWatch(deserializer, this.property, this.offsets);
+	}
+
+	@Override
+	ValueWatch at(ValueDeserializer<?> deserializer, DeserializationContext context, @Nullable BeanProperty property) {
+		return new TimeWatch(deserializer, placeOf(property), isLegacy(handledType())
+				? Offsets.of(context.getConfig(), findFormatOverrides(context, property, handledType())) : null);
+	}
+
+	@Override
+	public Object deserialize(JsonParser parser, DeserializationContext context) {
+		WatchedContext.noteValue(context);
+		Object value = this._delegatee.deserialize(parser, context);
+		if (TimeGuesses.isImplausible(value)) {
+			checkUnit(context, this.property, value, parser.getValueAsString(""));
+		}
+		if (this.offsets != null && value != null && parser.hasToken(JsonToken.VALUE_STRING)) {
+			this.offsets.check(context, this.property, parser.getString());
+		}
+		return value;
+	}
+
+	private static void checkUnit(DeserializationContext context, @Nullable Place property, Object time, String text) {
+		WatchedReader reader = WatchedReader.of(context);
+		if (reader != null && reader.warnings().isNew(Guess.TIME_UNIT, reader.place(property))) {
+			TimeGuesses.checkUnit(reader.warnings(), reader.place(property), time, text.strip());
+		}
+	}
+
+	/** Whether the times of a {@code Date} or {@code Calendar} come with their zone. */
+	enum Offsets {
+
+		/**
+		 * The application has named the zone or reads it itself, or its pattern has one.
+		 */
+		KNOWN,
+
+		/** Its pattern has none. */
+		MISSING,
+
+		/** Jackson's own format reads both. */
+		OPTIONAL;
+
+		static Offsets of(DeserializationConfig config, JsonFormat.Value format) {
+			if (format.hasTimeZone() || config.hasExplicitTimeZone()) {
+				return KNOWN;
+			}
+			if (format.hasPattern()) {
+				return of(format.getPattern());
+			}
+			DateFormat own = config.getDateFormat();
+			if (!(own instanceof StdDateFormat || own instanceof SimpleDateFormat)) {
+				return KNOWN;
+			}
+			TimeZone zone = own.getTimeZone();
+			if (zone != null && !zone.hasSameRules(config.getTimeZone())) {
+				return KNOWN;
+			}
+			return (own instanceof SimpleDateFormat simple) ? of(simple.toPattern()) : OPTIONAL;
+		}
+
+		/** A literal Z is right as well, since Jackson assumes UTC. */
+		private static Offsets of(String pattern) {
+			return (TimeGuesses.readsZone(pattern) || pattern.endsWith("Z'")) ? KNOWN : MISSING;
+		}
+
+		void check(DeserializationContext context, @Nullable Place property, String text) {
+			boolean guessed = this == MISSING || (this == OPTIONAL && TimeGuesses.lacksOffset(text.strip()));
+			WatchedReader reader = guessed ? WatchedReader.of(context) : null;
+			if (reader != null && reader.warnings().isNew(Guess.TIME_ZONE, reader.place(property))) {
+				TimeGuesses.announceZone(reader.warnings(), reader.place(property), "as UTC",
+						"name the zone in spring.jackson.time-zone, or with @JsonFormat(timezone = ...) on the property");
+			}
+		}
+
+	}
+
+	/** The same for the keys of a map, to which no annotation applies. */
+	static final class Keys extends KeyDeserializer implements ContextualKeyDeserializer {
+
+		private final KeyDeserializer deserializer;
+
+		private final @Nullable Place property;
+
+		Keys(KeyDeserializer deserializer, @Nullable Place property) {
+			this.deserializer = deserializer;
+			this.property = property;
+		}
+
+		@Override
+		public KeyDeserializer createContextual(DeserializationContext context, @Nullable BeanProperty property) {
+			return new Keys(this.deserializer, placeOf(property));
+		}
+
+		@Override
+		public @Nullable Object deserializeKey(String key, DeserializationContext context) {
+			Object value = this.deserializer.deserializeKey(key, context);
+			if (value != null && isLegacy(value.getClass())) {
+				if (TimeGuesses.isImplausible(value)) {
+					checkUnit(context, this.property, value, key);
+				}
+				Offsets.of(context.getConfig(), JsonFormat.Value.empty()).check(context, this.property, key);
+			}
+			return value;
+		}
+
+	}
+
+}

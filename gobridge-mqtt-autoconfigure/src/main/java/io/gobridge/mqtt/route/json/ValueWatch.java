@@ -1,0 +1,46 @@
+package io.gobridge.mqtt.route.json;
+
+import io.gobridge.mqtt.route.payload.Place;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.introspect.AnnotatedMember;
+
+/**
+ * Stands around a deserializer of Jackson, and knows its property. That name comes from
+ * the application's class, whereas a path in the payload has the keys of maps.
+ */
+abstract class ValueWatch extends DelegatingDeserializer {
+
+	/** Is {@code null} for a value that belongs to no property. */
+	final @Nullable Place property;
+
+	ValueWatch(ValueDeserializer<?> deserializer, @Nullable Place property) {
+		super(deserializer);
+		this.property = property;
+	}
+
+	static @Nullable Place placeOf(@Nullable BeanProperty property) {
+		AnnotatedMember member = (property != null) ? property.getMember() : null;
+		if (property == null || member == null) {
+			return null;
+		}
+		// Jackson makes up a name for the argument of a delegating creator.
+		String name = property.getName();
+		return new Place(Place.Source.PAYLOAD, member.getDeclaringClass().getSimpleName()
+				+ ((name.isEmpty() || name.equals("#temporary-name")) ? "" : "." + name));
+	}
+
+	@Override
+	public ValueDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property) {
+		ValueWatch contextual = (ValueWatch) super.createContextual(context, property);
+		return at(contextual.getDelegatee(), context, property);
+	}
+
+	/** Returns a watch of the same kind for a property. */
+	abstract ValueWatch at(ValueDeserializer<?> deserializer, DeserializationContext context,
+			@Nullable BeanProperty property);
+
+}

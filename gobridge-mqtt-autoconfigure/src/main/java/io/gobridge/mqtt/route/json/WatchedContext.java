@@ -1,0 +1,153 @@
+package io.gobridge.mqtt.route.json;
+
+import io.gobridge.mqtt.route.payload.Guess;
+import io.gobridge.mqtt.route.payload.Place;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.FormatSchema;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonParser.NumberType;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.TokenStreamContext;
+import tools.jackson.core.TokenStreamFactory;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.InjectableValues;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.cfg.CoercionAction;
+import tools.jackson.databind.cfg.CoercionInputShape;
+import tools.jackson.databind.cfg.DeserializationContexts;
+import tools.jackson.databind.deser.DeserializationContextExt;
+import tools.jackson.databind.deser.DeserializerCache;
+import tools.jackson.databind.deser.DeserializerFactory;
+import tools.jackson.databind.type.LogicalType;
+
+/**
+ * The reading of one payload. Jackson asks it only about values that have another shape
+ * than their type, so it sees the guesses among numbers and booleans, also in arrays. It
+ * changes one result: NaN does not become the integer 0.
+ */
+@SuppressWarnings("unchecked") // Jackson's own readTree
+final class WatchedContext extends DeserializationContextExt {
+
+	private @Nullable JsonParser scalar;
+
+	private @Nullable Place property;
+
+	/** Proves that a member of the payload has found its property. */
+	private boolean hasValue;
+
+	private WatchedContext(TokenStreamFactory streams, DeserializerFactory factory, DeserializerCache cache,
+			DeserializationConfig config, FormatSchema schema, InjectableValues values) {
+		super(streams, factory, cache, config, schema, values);
+	}
+
+	static void noteValue(DeserializationContext context) {
+		if (context instanceof WatchedContext watched) {
+			watched.hasValue = true;
+		}
+	}
+
+	void begin(JsonParser scalar, @Nullable Place property) {
+		this.scalar = scalar;
+		this.property = property;
+	}
+
+	void end() {
+		this.scalar = null;
+	}
+
+	/**
+	 * Returns an {@link UnmatchedMembers.Suspect} for a value that may have nothing set.
+	 */
+	@Override
+	public @Nullable Object readRootValue(JsonParser parser, JavaType type, ValueDeserializer<Object> deserializer,
+			@Nullable Object valueToUpdate) {
+		TokenStreamContext root = parser.streamReadContext();
+		Object value = super.readRootValue(parser, type, deserializer, valueToUpdate);
+		if (this.hasValue || value == null || root.inRoot() || type.isMapLikeType()) {
+			return value;
+		}
+		WatchedReader reader = WatchedReader.of(this);
+		return (reader != null) ? reader.members().screen(value, root, this) : value;
+	}
+
+	@Override
+	public CoercionAction findCoercionAction(LogicalType kind, Class<?> type, CoercionInputShape shape) {
+		CoercionAction action = super.findCoercionAction(kind, type, shape);
+		if (action != CoercionAction.TryConvert) {
+			return action;
+		}
+		JsonParser parser = (this.scalar != null) ? this.scalar : getParser();
+		if (kind == LogicalType.Integer && shape == CoercionInputShape.Float) {
+			if (WatchedReader.of(this) != null && getParser().isNaN()) {
+				return CoercionAction.Fail;
+			}
+			checkFraction(parser, type);
+		}
+		else if (kind == LogicalType.Boolean && shape == CoercionInputShape.Integer) {
+			checkBoolean(parser);
+		}
+		return action;
+	}
+
+	private void checkFraction(JsonParser parser, Class<?> type) {
+		WatchedReader reader = awaiting(Guess.FRACTION);
+		// Asking the parser for a double would change the integer that it makes next.
+		if (reader != null && parser.hasToken(JsonToken.VALUE_NUMBER_FLOAT)
+				&& (parser.isNaN() || Double.parseDouble(parser.getString()) % 1 != 0)) {
+			reader.warnings()
+				.announce(Guess.FRACTION, place(reader),
+						"the fraction was cut off a number to read it as " + type.getSimpleName(),
+						"Declare a double or BigDecimal, or refuse such numbers with "
+								+ "spring.jackson.deserialization.accept-float-as-int=false");
+		}
+	}
+
+	private void checkBoolean(JsonParser parser) {
+		boolean code = parser.hasToken(JsonToken.VALUE_NUMBER_INT) && (parser.getNumberType() != NumberType.INT
+				? !parser.getString().matches("[01]") : (parser.getIntValue() & ~1) != 0);
+		WatchedReader reader = code ? awaiting(Guess.BOOLEAN_NUMBER) : null;
+		if (reader != null) {
+			reader.warnings()
+				.announce(Guess.BOOLEAN_NUMBER, place(reader), "a number other than 0 and 1 was read as true",
+						"Declare an int, or an enum that maps the publisher's codes with @JsonValue");
+		}
+	}
+
+	/** Returns the reader, unless it has announced this guess for the current place. */
+	private @Nullable WatchedReader awaiting(Guess guess) {
+		WatchedReader reader = WatchedReader.of(this);
+		return (reader != null && reader.warnings().isNew(guess, place(reader))) ? reader : null;
+	}
+
+	private Place place(WatchedReader reader) {
+		return reader.place((this.scalar != null) ? this.property : null);
+	}
+
+	/** Makes a mapper use these contexts. */
+	static final class Factory extends DeserializationContexts {
+
+		private static final long serialVersionUID = 1L;
+
+		Factory(@Nullable TokenStreamFactory streams, @Nullable DeserializerFactory factory,
+				@Nullable DeserializerCache cache) {
+			super(streams, factory, cache);
+		}
+
+		@Override
+		protected DeserializationContexts forMapper(Object mapper, TokenStreamFactory streams,
+				DeserializerFactory factory, DeserializerCache cache) {
+			return new Factory(streams, factory, cache);
+		}
+
+		@Override
+		public DeserializationContextExt createContext(DeserializationConfig config, FormatSchema schema,
+				InjectableValues values) {
+			return new WatchedContext(this._streamFactory, this._deserializerFactory, this._cache, config, schema,
+					values);
+		}
+
+	}
+
+}

@@ -1,0 +1,164 @@
+package io.gobridge.mqtt.route.json;
+
+import java.lang.reflect.Type;
+
+import io.gobridge.mqtt.route.payload.Place;
+import io.gobridge.mqtt.route.payload.RouteWarnings;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.KeyDeserializer;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.cfg.DeserializationContexts;
+import tools.jackson.databind.cfg.MapperBuilder;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.jdk.EnumDeserializer;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.type.ArrayType;
+
+/**
+ * Reads payloads of one type with Jackson, and announces what it has guessed. It only
+ * watches: reading strictly first could change the result of a deserializer that catches
+ * exceptions. Thread-safe.
+ */
+final class WatchedReader {
+
+	private final ObjectReader reader;
+
+	private final RouteWarnings warnings;
+
+	private final Place payload;
+
+	private final UnmatchedMembers members;
+
+	/**
+	 * Creates the reader.
+	 * @param mapper a {@link #watchable} mapper
+	 */
+	WatchedReader(ObjectMapper mapper, Type type, RouteWarnings warnings) {
+		this.reader = mapper.readerFor(mapper.constructType(type)).withAttribute(WatchedReader.class, this);
+		this.warnings = warnings;
+		this.payload = Place.payload(type);
+		this.members = new UnmatchedMembers(this.reader, warnings);
+	}
+
+	/**
+	 * Returns a copy of a mapper that can be watched and reads {@link SpacedTimes}, or
+	 * itself if a copy may differ.
+	 */
+	static ObjectMapper watchable(ObjectMapper mapper) {
+		if (!mapper.getClass().getName().startsWith("tools.jackson.")) {
+			return mapper;
+		}
+		MapperBuilder<?, ?> builder = mapper.rebuild();
+		if (builder.deserializationContexts().getClass() != DeserializationContexts.DefaultImpl.class) {
+			return mapper;
+		}
+		// Jackson asks the modifiers of modules before this one, so they see what they
+		// always see.
+		builder.deserializerFactory(builder.deserializerFactory().withDeserializerModifier(new ScalarModifier()));
+		return builder.deserializationContexts(new WatchedContext.Factory(null, null, null))
+			.addModule(new SimpleModule(WatchedReader.class.getName()).setDeserializerModifier(new Modifier(mapper)))
+			.build();
+	}
+
+	/** Returns {@code null} if a deserializer of the application reads on its own. */
+	static @Nullable WatchedReader of(DeserializationContext context) {
+		return (context.getAttribute(WatchedReader.class) instanceof WatchedReader watched) ? watched : null;
+	}
+
+	/** Jackson's reader, for its parsers and its type. Values come from {@link #read}. */
+	ObjectReader jackson() {
+		return this.reader;
+	}
+
+	RouteWarnings warnings() {
+		return this.warnings;
+	}
+
+	UnmatchedMembers members() {
+		return this.members;
+	}
+
+	/** The place of a property, or of the whole payload for a value that has none. */
+	Place place(@Nullable Place property) {
+		return (property != null) ? property : this.payload;
+	}
+
+	@Nullable Object read(byte[] payload) {
+		Object value = this.reader.readValue(payload);
+		return (value instanceof UnmatchedMembers.Suspect suspect) ? this.members.examine(suspect, payload) : value;
+	}
+
+	private static boolean isJacksons(Object deserializer) {
+		return deserializer.getClass().getName().startsWith("tools.jackson.databind.");
+	}
+
+	/** Puts the watches around Jackson's own deserializers of enums and times. */
+	private static final class Modifier extends ValueDeserializerModifier {
+
+		private static final long serialVersionUID = 1L;
+
+		private final transient EnumWatch.Codes codes;
+
+		Modifier(ObjectMapper mapper) {
+			this.codes = new EnumWatch.Codes(mapper);
+		}
+
+		@Override
+		public ValueDeserializer<?> modifyEnumDeserializer(DeserializationConfig config, JavaType type,
+				BeanDescription.Supplier description, ValueDeserializer<?> deserializer) {
+			return (deserializer.getClass() == EnumDeserializer.class) ? new EnumWatch(deserializer, null, this.codes)
+					: deserializer;
+		}
+
+		@Override
+		public ValueDeserializer<?> modifyDeserializer(DeserializationConfig config,
+				BeanDescription.Supplier description, ValueDeserializer<?> deserializer) {
+			Class<?> type = description.getBeanClass();
+			if (!isJacksons(deserializer)) {
+				return deserializer;
+			}
+			ValueDeserializer<?> watched = TimeWatch.appliesTo(type) ? new TimeWatch(deserializer, null, null)
+					: deserializer;
+			return SpacedTimes.appliesTo(type) ? new SpacedTimes(watched) : watched;
+		}
+
+		@Override
+		public KeyDeserializer modifyKeyDeserializer(DeserializationConfig config, JavaType type,
+				KeyDeserializer deserializer) {
+			if (!isJacksons(deserializer) || !SpacedTimes.appliesTo(type.getRawClass())) {
+				return deserializer;
+			}
+			KeyDeserializer spaced = new SpacedTimes.Keys(deserializer);
+			return TimeWatch.appliesTo(type.getRawClass()) ? new TimeWatch.Keys(spaced, null) : spaced;
+		}
+
+	}
+
+	/** The same for numbers, booleans and strings. */
+	private static final class ScalarModifier extends ValueDeserializerModifier {
+
+		private static final long serialVersionUID = 1L;
+
+		@Override
+		public ValueDeserializer<?> modifyDeserializer(DeserializationConfig config,
+				BeanDescription.Supplier description, ValueDeserializer<?> deserializer) {
+			return (ScalarWatch.appliesTo(description.getBeanClass()) && isJacksons(deserializer))
+					? ScalarWatch.of(deserializer, null) : deserializer;
+		}
+
+		@Override
+		public ValueDeserializer<?> modifyArrayDeserializer(DeserializationConfig config, ArrayType type,
+				BeanDescription.Supplier description, ValueDeserializer<?> deserializer) {
+			return (type.getContentType().isPrimitive() && isJacksons(deserializer))
+					? ScalarWatch.of(deserializer, null) : deserializer;
+		}
+
+	}
+
+}
