@@ -2,6 +2,7 @@ package io.gobridge.mqtt.baseline;
 
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -21,6 +22,7 @@ import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.OnOutage;
+import io.gobridge.mqtt.route.UserProperty;
 import io.gobridge.mqtt.session.MqttSession;
 import io.micrometer.core.instrument.MeterRegistry;
 
@@ -105,6 +107,8 @@ record ProbeApplication(ApplicationContext context, ScriptedBroker broker, Scrip
 				.with(Property.CORRELATION_DATA, new byte[] { 1 })
 				.with(Property.MESSAGE_EXPIRY_INTERVAL, 3600L)
 				.userProperty("name", "value")
+				// Seconds that are read as milliseconds give the route a warning.
+				.userProperty("time", "1772359200")
 				.build());
 		}
 	}
@@ -240,7 +244,7 @@ record ProbeApplication(ApplicationContext context, ScriptedBroker broker, Scrip
 		@MqttRoute(id = "narrow", topic = "narrow/#", session = "narrow")
 		@MqttRoute(id = "probe", topic = "probe/#", session = "default")
 		@MqttRoute(id = "refused", topic = "refused/#", session = "exclusive")
-		void handle(String payload) {
+		void handle(String payload, @UserProperty(name = "time", required = false) Instant time) {
 			if (!this.repaired) {
 				throw new IllegalStateException("Not repaired yet");
 			}

@@ -36,6 +36,7 @@ class RefusedConnectionTests {
 	void theLimitOfConnectionsSaysNothingOfTheSchema() throws SQLException {
 		this.user.limitConnections(1);
 		try (Connection only = this.user.dataSource().getConnection()) {
+			assertThat(only.isValid(0)).isTrue();
 			assertNoVerdict("max_connections");
 		}
 		this.user.limitConnections(0);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 record HandlingFailure(DeadLetterCode code, String what, @Nullable Throwable cause, @Nullable String reason,
 		boolean limited) {
 
-	private HandlingFailure(DeadLetterCode code, String what, @Nullable Throwable cause, @Nullable String reason) {
+	HandlingFailure(DeadLetterCode code, String what, @Nullable Throwable cause, @Nullable String reason) {
 		this(code, what, cause, reason, true);
 	}
 
