@@ -27,8 +27,9 @@ public enum Loss implements TagValue {
 			"The log has the exception. To keep them, set on-failure=dead-letter and a dead-letter.store.",
 			Runbook.MESSAGES_DROPPED),
 
-	HOURLY_LIMIT("Failed messages that were dropped beyond dead-letter.hourly-limit-per-topic",
-			"Repair or block the device. Its dead letters show why its messages fail. Raise the limit to keep more.",
+	FLOOD_DROPPED("Failed messages that were dropped beyond dead-letter.hourly-limit-per-topic",
+			"The dead letters of these topics show why they fail. If the device is at fault, repair or block it. "
+					+ "Otherwise fix the handler, and raise the limit until then.",
 			Runbook.MESSAGES_DROPPED),
 
 	REPLY_DROPPED("Replies that could be neither sent nor kept as dead letters",

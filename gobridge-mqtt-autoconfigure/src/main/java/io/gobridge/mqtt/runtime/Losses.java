@@ -2,10 +2,12 @@ package io.gobridge.mqtt.runtime;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -132,14 +134,19 @@ public final class Losses {
 
 	/** Says what was lost, how many, and on which topics the most, if that is known. */
 	public String problem(Tally tally) {
-		List<String> largest = this.lock.get(() -> this.byTopic.getOrDefault(tally.kind, Map.of())
-			.entrySet()
+		Map<String, Long> counts = this.lock.get(() -> Map.copyOf(this.byTopic.getOrDefault(tally.kind, Map.of())));
+		List<String> largest = counts.keySet()
 			.stream()
-			.sorted(Map.Entry.<String, Long>comparingByValue().reversed().thenComparing(Map.Entry::getKey))
+			.sorted(Comparator.<String, Long>comparing(counts::get).reversed().thenComparing(Comparator.naturalOrder()))
 			.limit(NAMED_TOPICS)
-			.map((topic) -> topic.getValue() + " on " + topic.getKey())
-			.toList());
-		return tally.kind.problem(tally.count) + (largest.isEmpty() ? "" : ", of them " + String.join(", ", largest));
+			.toList();
+		StringJoiner topics = new StringJoiner(", ", " (", ")").setEmptyValue("");
+		largest.forEach((topic) -> topics.add(counts.get(topic) + " on " + topic));
+		long others = tally.count - largest.stream().mapToLong(counts::get).sum();
+		if (counts.size() > NAMED_TOPICS && others > 0) {
+			topics.add(others + " on other topics");
+		}
+		return tally.kind.problem(tally.count) + topics;
 	}
 
 	/** What to do about a kind of loss in this session. */

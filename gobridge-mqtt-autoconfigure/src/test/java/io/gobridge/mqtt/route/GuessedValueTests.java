@@ -123,6 +123,7 @@ class GuessedValueTests {
 				arguments(Instant.class, "1772359200000", Instant.ofEpochSecond(1772359200000L), "the year 9999"),
 				arguments(Boolean.class, "37", true, NOT_A_BOOLEAN),
 				arguments(Boolean.class, "-1", true, NOT_A_BOOLEAN),
+				arguments(Byte.class, "200", (byte) -56, "a negative byte"),
 				arguments(Boolean.class, "4294967296", true, NOT_A_BOOLEAN),
 				arguments(Long.class, "21.5", 21L, "the fraction was cut off"),
 				arguments(BigInteger.class, "21.5", BigInteger.valueOf(21), "the fraction was cut off"),
@@ -215,7 +216,8 @@ class GuessedValueTests {
 				arguments(AnyCase.class, "{'TAGS':['a'],'by':'me'}"),
 				arguments(Unwrapping.class, "{'open':null,'by':'me'}"),
 				arguments(Boolean[].class, "[0,1,true,'false']"), arguments(boolean[].class, "[0,1]"),
-				arguments(long[].class, "[1,2.0,'3']"), arguments(double[].class, "[1,2.5,'3.5','1e3','NaN','INF']"),
+				arguments(Byte[].class, "[-56,127,'-1']"), arguments(long[].class, "[1,2.0,'3']"),
+				arguments(double[].class, "[1,2.5,'3.5','1e3','NaN','INF']"),
 				arguments(Date[].class,
 						"['2026-07-01T07:17:52Z','2026-07-01 07:17:52-07:00','2026-07-01T07:17:52.5+0200',"
 								+ "'Wed, 01 Jul 2026 07:17:52 GMT',1772359200000,'1772359200000','']"),

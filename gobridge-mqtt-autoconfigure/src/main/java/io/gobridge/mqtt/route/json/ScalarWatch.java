@@ -78,7 +78,11 @@ class ScalarWatch extends ValueWatch {
 		if (context instanceof WatchedContext watched) {
 			watched.begin(parser, this.property);
 			try {
-				return this._delegatee.deserialize(parser, context);
+				Object value = this._delegatee.deserialize(parser, context);
+				if (value instanceof Byte number && number < 0) {
+					watched.checkSign(parser);
+				}
+				return value;
 			}
 			finally {
 				watched.end();

@@ -115,6 +115,17 @@ final class WatchedContext extends DeserializationContextExt {
 		}
 	}
 
+	/** A negative byte was read. Jackson also takes 128 to 255 for its bits. */
+	void checkSign(JsonParser parser) {
+		WatchedReader reader = parser.getValueAsString("-").strip().startsWith("-") ? null
+				: awaiting(Guess.UNSIGNED_BYTE);
+		if (reader != null) {
+			reader.warnings()
+				.announce(Guess.UNSIGNED_BYTE, place(reader), "a number above 127 was read as a negative byte",
+						"Declare an int");
+		}
+	}
+
 	/** Returns the reader, unless it has announced this guess for the current place. */
 	private @Nullable WatchedReader awaiting(Guess guess) {
 		WatchedReader reader = WatchedReader.of(this);

@@ -18,6 +18,9 @@ public enum Guess {
 	/** A number other than 0 and 1 became {@code true}. */
 	BOOLEAN_NUMBER,
 
+	/** A number from 128 to 255 became a negative {@code byte}. */
+	UNSIGNED_BYTE,
+
 	/** Text became a number without its last letter, or without the spaces in it. */
 	NUMBER_TEXT,
 

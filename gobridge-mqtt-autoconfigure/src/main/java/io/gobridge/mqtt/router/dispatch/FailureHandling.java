@@ -3,6 +3,7 @@ package io.gobridge.mqtt.router.dispatch;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
+import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttFailureDecision;
 import org.jspecify.annotations.Nullable;
 
@@ -13,9 +14,10 @@ public interface FailureHandling extends Recovery {
 	boolean mayPass(Throwable failure);
 
 	/**
-	 * Whether a failure is of a kind that the outage's timeout ends, if anything does.
+	 * Counts a message that is about to become a dead letter.
+	 * @return whether {@code dead-letter.hourly-limit-per-topic} drops it instead
 	 */
-	boolean blamesDependency(Throwable failure);
+	boolean exceedsHourlyLimit(MqttDelivery message, @Nullable Throwable failure);
 
 	/**
 	 * The session stops before the next attempt. The broker keeps what has not been

@@ -51,9 +51,6 @@ public final class DeadLetterWriter extends RetryingWriter {
 	/** How long a record waits for the inbox before each attempt at the store. */
 	private static final Duration FIRST_WAIT = Duration.ofSeconds(1);
 
-	/** Whoever gives a message up asks this before it writes the dead letter. */
-	final HourlyLimit hourlyLimit;
-
 	private final DeadLetterStore store;
 
 	private final FullStoreDiagnosis diagnosis;
@@ -80,7 +77,6 @@ public final class DeadLetterWriter extends RetryingWriter {
 	public DeadLetterWriter(RouterContext context, DeadLetterStore store,
 			Supplier<@Nullable AcknowledgmentTracker> connection) {
 		super(context);
-		this.hourlyLimit = new HourlyLimit(context.settings().hourlyLimit());
 		this.store = store;
 		this.diagnosis = new FullStoreDiagnosis(context, store);
 		this.reserve = context.ports().reserveDeadLetters();
@@ -93,7 +89,6 @@ public final class DeadLetterWriter extends RetryingWriter {
 	 */
 	public synchronized void start(@Nullable Buffer buffer) {
 		start();
-		this.hourlyLimit.clear();
 		this.buffer = buffer;
 		this.onlyCopies = new OnlyCopyTracker();
 	}

@@ -60,9 +60,12 @@ public final class DeliveryRecoverer {
 		this.redeliveries.ended(delivery);
 	}
 
-	/** Without a store, it limits nothing. */
-	HourlyLimit hourlyLimit() {
-		return (this.deadLetters != null) ? this.deadLetters.hourlyLimit : new HourlyLimit(null);
+	/**
+	 * Creates the limit of a route. Without a store, all its failures are dropped anyway.
+	 */
+	HourlyLimit newHourlyLimit() {
+		return new HourlyLimit((this.deadLetters != null) ? this.context.settings().hourlyLimit() : null,
+				this.context.clock()::nanoTime);
 	}
 
 	private static CompletableFuture<SettlementResult> duplicate(RoutedDelivery delivery) {
@@ -81,7 +84,7 @@ public final class DeliveryRecoverer {
 		if (this.deadLetters == null) {
 			return drop(delivery, failure);
 		}
-		if (failure.limited() && hourlyLimit().drops(delivery.routeId(), delivery.delivery())) {
+		if (failure.overLimit().getAsBoolean()) {
 			delivery.route().registration().countDropped();
 			this.context.statistics().overHourlyLimit(delivery.routeId(), delivery.delivery().topic());
 			return giveUp(delivery, failure, ArrivalOutcome.DROPPED);

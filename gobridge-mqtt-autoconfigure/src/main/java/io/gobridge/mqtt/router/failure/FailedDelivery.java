@@ -204,7 +204,9 @@ final class FailedDelivery {
 				excused || outage.excuses(this.failure), this::review);
 	}
 
-	private MqttFailureDecision review(MqttFailureDecision proposed) {
+	private MqttFailureDecision review(MqttFailureDecision bySettings) {
+		boolean floods = bySettings == MqttFailureDecision.RETRY && this.policy.isFlood(this.delivery, this.failure);
+		MqttFailureDecision proposed = floods ? this.policy.decisions.end() : bySettings;
 		// Under contention, any number of retries is used up now and then.
 		boolean outlasts = proposed != MqttFailureDecision.DEFAULT && outage().outlasts(this.failure)
 				&& this.policy.decisions.retries(this.failure);

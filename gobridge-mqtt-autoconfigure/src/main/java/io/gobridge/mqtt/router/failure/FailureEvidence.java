@@ -116,11 +116,15 @@ final class FailureEvidence {
 			for (; failure > start; failure = failures.getAsLong()) {
 				failing++;
 			}
-			if (start < message.firstFailure && failing >= OUTAGE_KEYS && failing > 2 * served) {
+			if (start < message.firstFailure && isMajority(failing, served)) {
 				return true;
 			}
 		}
 		return false;
+	}
+
+	static boolean isMajority(int failing, int served) {
+		return failing >= OUTAGE_KEYS && failing > 2 * served;
 	}
 
 	/** A key that waits for a recognized outage counts too: the exception may change. */

@@ -62,6 +62,11 @@ final class FailureHistory {
 	/** Whether only a blamed cause has kept it from waiting for an inferred outage. */
 	boolean spared;
 
+	/** Whether a test, its blame or an operator has ended or spared it a wait. */
+	boolean wouldHaveWaited() {
+		return this.spared || this.verdict == Blame.Verdict.TESTED || this.verdict == Blame.Verdict.GIVEN_UP;
+	}
+
 	/** Returns what is left of a pause, and uses up as much of the overlap. */
 	Duration shorten(Duration pause) {
 		Duration used = (this.overlap.compareTo(pause) < 0) ? this.overlap : pause;

@@ -153,7 +153,7 @@ public final class FailureLog {
 					+ "other keys succeeded, so the key's next messages get one attempt each until one succeeds. {}",
 					this.session, route.id(), TopicNames.printable(key), Runbook.HELD_KEYS),
 				(rest) -> logger
-					.warn("Session '{}', route '{}': in the last {} s, {} more topics or order keys kept failing while "
+					.warn("Session '{}', route '{}': in the last {} s, it happened {} more times that a topic or order key kept failing while "
 							+ "others succeeded. Their messages get one attempt each until one succeeds; check those devices. {}",
 							this.session, route.id(), LogLimit.WINDOW.toSeconds(), rest, Runbook.HELD_KEYS));
 	}

@@ -9,6 +9,7 @@ import java.util.function.UnaryOperator;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.message.AckMode;
+import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.router.dispatch.CallScope;
@@ -71,7 +72,7 @@ public final class FailurePolicy implements FailureHandling {
 		this.route = route;
 		this.decisions = decisions;
 		this.recoverer = recoverer;
-		this.hourlyLimit = recoverer.hourlyLimit();
+		this.hourlyLimit = recoverer.newHourlyLimit();
 		this.retryLater = retryLater;
 		this.life = life;
 		this.log = log;
@@ -93,8 +94,29 @@ public final class FailurePolicy implements FailureHandling {
 	}
 
 	@Override
-	public boolean blamesDependency(Throwable failure) {
+	public boolean exceedsHourlyLimit(MqttDelivery message, @Nullable Throwable failure) {
+		return (failure == null || !blamesDependency(failure)) && this.hourlyLimit.drops(message);
+	}
+
+	/**
+	 * Whether a message gets no retries, since it would be dropped after them. Otherwise
+	 * each success within a flood would bring them back, and the flood would fill the
+	 * inbox.
+	 */
+	boolean isFlood(RoutedDelivery delivery, Throwable failure) {
+		return this.hourlyLimit.isFlood(delivery.delivery()) && !blamesDependency(failure);
+	}
+
+	/** Such a failure is not the device's, and the outage's timeout may have ended it. */
+	private boolean blamesDependency(Throwable failure) {
 		return this.outages.recognizes(failure) || DatabaseFailures.isLockConflict(failure);
+	}
+
+	private CompletableFuture<SettlementResult> recover(RoutedDelivery delivery, HandlingFailure failure,
+			MqttFailureDecision decision) {
+		boolean kept = FailureHistory.of(delivery).wouldHaveWaited();
+		return this.recoverer.recover(delivery,
+				failure.limitedBy(() -> !kept && exceedsHourlyLimit(delivery.delivery(), failure.cause())), decision);
 	}
 
 	/**
@@ -141,7 +163,7 @@ public final class FailurePolicy implements FailureHandling {
 
 	@Override
 	public void succeeded(RoutedDelivery delivery) {
-		this.hourlyLimit.succeeded(this.route.id(), delivery.delivery());
+		this.hourlyLimit.succeeded(delivery.delivery());
 		this.scheduler.succeeded(delivery);
 	}
 
@@ -157,7 +179,7 @@ public final class FailurePolicy implements FailureHandling {
 		MqttFailureDecision decision = this.life.isStopped() ? MqttFailureDecision.DEAD_LETTER : delivery.context()
 			.call(() -> this.decisions.decide(delivery.delivery(), failure, attempt, counted, excused, review));
 		if (decision != MqttFailureDecision.DUPLICATE) {
-			this.hourlyLimit.failed(this.route.id(), delivery.delivery());
+			this.hourlyLimit.failed(delivery.delivery());
 		}
 		return decision;
 	}
@@ -228,8 +250,7 @@ public final class FailurePolicy implements FailureHandling {
 			delivery.leaveAndTell();
 		}
 		else {
-			boolean excused = FailureHistory.of(delivery).verdict != Blame.Verdict.NONE || blamesDependency(failure);
-			this.recoverer.recover(delivery, HandlingFailure.of(failure).unlimitedIf(excused), decision);
+			recover(delivery, HandlingFailure.of(failure), decision);
 		}
 	}
 
@@ -243,7 +264,7 @@ public final class FailurePolicy implements FailureHandling {
 	@Override
 	public CompletableFuture<SettlementResult> rejected(RoutedDelivery delivery, String reason) {
 		return delivery.takeSettlement()
-				? this.recoverer.recover(delivery, HandlingFailure.rejected(reason), MqttFailureDecision.DEAD_LETTER)
+				? recover(delivery, HandlingFailure.rejected(reason), MqttFailureDecision.DEAD_LETTER)
 				: delivery.alreadySettled();
 	}
 
@@ -251,7 +272,7 @@ public final class FailurePolicy implements FailureHandling {
 	public CompletableFuture<SettlementResult> redeliver(RoutedDelivery delivery) {
 		this.scheduler.ended(delivery);
 		return delivery.takeSettlement()
-				? this.recoverer.recover(delivery, HandlingFailure.leftByHandler(), MqttFailureDecision.REDELIVER)
+				? recover(delivery, HandlingFailure.leftByHandler(), MqttFailureDecision.REDELIVER)
 				: delivery.alreadySettled();
 	}
 

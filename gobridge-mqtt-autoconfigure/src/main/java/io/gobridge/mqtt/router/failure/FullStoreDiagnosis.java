@@ -48,12 +48,11 @@ final class FullStoreDiagnosis {
 		if (!failure.isFull() && !DatabaseFailures.isFull(failure.cause())) {
 			return CompletableFuture.completedFuture(failure);
 		}
-		String verb = (this.context.settings().hourlyLimit() != null) ? "lower " : "set ";
-		String remedy = "If one device fills the store, " + verb
-				+ SessionSettings.prefix(this.context.settings().session()) + HourlyLimit.KEY
-				+ ", which drops its further failed messages. " + failure.remedy();
-		return largestTopic()
-			.thenApply((topic) -> new WriteFailure(false, false, failure.problem() + topic, remedy, failure.cause()));
+		String prevention = ". To keep one device from filling it again, "
+				+ ((this.context.settings().hourlyLimit() != null) ? "lower " : "set ")
+				+ SessionSettings.prefix(this.context.settings().session()) + HourlyLimit.KEY;
+		return largestTopic().thenApply((topic) -> new WriteFailure(false, false,
+				failure.problem() + topic + prevention, failure.remedy(), failure.cause()));
 	}
 
 	private synchronized CompletableFuture<String> largestTopic() {

@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.router.failure;
 
+import java.util.function.BooleanSupplier;
+
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.route.MqttConversionException;
 import io.gobridge.mqtt.route.MqttDeduplicationException;
@@ -13,18 +15,18 @@ import org.jspecify.annotations.Nullable;
  * @param what what happened, for the log
  * @param cause the last exception, or {@code null}
  * @param reason what the handler said when it rejected the delivery, or {@code null}
- * @param limited whether the {@link HourlyLimit} may drop the message
+ * @param overLimit is asked once, before the message becomes a dead letter, whether the
+ * {@link HourlyLimit} drops it instead
  */
 record HandlingFailure(DeadLetterCode code, String what, @Nullable Throwable cause, @Nullable String reason,
-		boolean limited) {
+		BooleanSupplier overLimit) {
 
 	HandlingFailure(DeadLetterCode code, String what, @Nullable Throwable cause, @Nullable String reason) {
-		this(code, what, cause, reason, true);
+		this(code, what, cause, reason, () -> false);
 	}
 
-	/** The same for a message whose device may not be at fault. */
-	HandlingFailure unlimitedIf(boolean excused) {
-		return excused ? new HandlingFailure(this.code, this.what, this.cause, this.reason, false) : this;
+	HandlingFailure limitedBy(BooleanSupplier overLimit) {
+		return new HandlingFailure(this.code, this.what, this.cause, this.reason, overLimit);
 	}
 
 	static HandlingFailure of(Throwable failure) {
@@ -49,7 +51,7 @@ record HandlingFailure(DeadLetterCode code, String what, @Nullable Throwable cau
 
 	static HandlingFailure crashed() {
 		String what = "the process crashed or exited twice while this message ran alone";
-		return new HandlingFailure(DeadLetterCode.PROCESS_CRASHED, what, null, what, false);
+		return new HandlingFailure(DeadLetterCode.PROCESS_CRASHED, what, null, what);
 	}
 
 	static HandlingFailure leftByHandler() {

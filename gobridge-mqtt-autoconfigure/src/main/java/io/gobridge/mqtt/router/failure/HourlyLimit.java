@@ -3,23 +3,26 @@ package io.gobridge.mqtt.router.failure;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.runtime.Mutex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which failed messages {@code dead-letter.hourly-limit-per-topic} drops, for all
- * routes of a session. Thread-safe.
+ * Decides which failed messages of one route {@code dead-letter.hourly-limit-per-topic}
+ * drops. Thread-safe.
  * <p>
  * A flood and a bug that hits the whole fleet begin alike, so a drop needs evidence that
- * the route still works: a message that it has handled since a topic last began to fail.
- * Topics beyond their limit neither give that evidence nor take it away.
- * <p>
- * Only times of arrival count, so a backlog is judged like live traffic.
+ * the route still works. It has handled a message since a topic last began to fail, and
+ * among the topics of the last hour, those that fail have no {@link FailureEvidence
+ * majority}. A topic beyond its limit counts as failing, whatever its last outcome.
  */
 final class HourlyLimit {
 
@@ -27,119 +30,137 @@ final class HourlyLimit {
 
 	private static final Duration HOUR = Duration.ofHours(1);
 
+	/** Several hours of a topic are in use at once, since stored retries fail late. */
+	private static final int HOURS_KEPT = 8;
+
 	private final @Nullable Integer limit;
+
+	private final LongSupplier nanoTime;
 
 	private final Mutex lock = new Mutex();
 
-	/** The topics that have had a failure. */
-	private final Map<Source, Topic> topics = bounded();
+	/** Those with an outcome in the last hour, the least recent first. */
+	private final Map<String, Topic> topics = new LinkedHashMap<>();
 
-	/** How many messages would have become dead letters, dropped ones included. */
-	private final Map<Hour, Long> counts = bounded();
+	private int healthy;
 
-	/** The evidence of each route: when the last message that it handled had arrived. */
-	private final Map<String, Instant> handled = bounded();
+	private boolean handledSinceNewFailure;
 
 	/**
 	 * Creates it without counts.
 	 * @param limit {@code null} to drop nothing
 	 */
-	HourlyLimit(@Nullable Integer limit) {
+	HourlyLimit(@Nullable Integer limit, LongSupplier nanoTime) {
 		this.limit = limit;
+		this.nanoTime = nanoTime;
 	}
 
-	/** Forgetting an entry only ever keeps more messages. */
-	private static <K, V> Map<K, V> bounded() {
-		return new LinkedHashMap<>(16, 0.75f, true) {
-			@Override
-			protected boolean removeEldestEntry(Map.Entry<K, V> eldest) {
-				return size() > KeyLog.MAX_KEYS;
-			}
-		};
-	}
-
-	void clear() {
-		this.lock.run(() -> Stream.of(this.topics, this.counts, this.handled).forEach(Map::clear));
-	}
-
-	void succeeded(String route, MqttDelivery message) {
-		if (this.limit == null) {
-			return;
-		}
-		this.lock.run(() -> {
-			Topic topic = this.topics.get(Source.of(route, message));
-			if (topic != null) {
+	void succeeded(MqttDelivery message) {
+		if (this.limit != null) {
+			this.lock.run(() -> {
+				Topic topic = touch(message);
 				topic.failing = false;
-			}
-			if (topic == null || !isExceeded(topic.hourOf(message))) {
-				this.handled.put(route, message.receivedAt());
-			}
-		});
+				setHealthy(topic, !isExceeded(topic, message));
+				this.handledSinceNewFailure |= topic.healthy;
+			});
+		}
 	}
 
 	/** An attempt has failed, whatever becomes of its message. */
-	void failed(String route, MqttDelivery message) {
+	void failed(MqttDelivery message) {
 		if (this.limit != null) {
-			this.lock.run(() -> noteFailure(route, message));
+			this.lock.run(() -> noteFailure(message));
 		}
 	}
 
 	/** Counts a message that is about to become a dead letter. */
-	boolean drops(String route, MqttDelivery message) {
+	boolean drops(MqttDelivery message) {
 		return this.limit != null && this.lock.get(() -> {
-			Hour hour = noteFailure(route, message);
-			this.counts.merge(hour, 1L, Long::sum);
-			Instant evidence = this.handled.get(route);
-			return isExceeded(hour) && evidence != null && evidence.plus(HOUR).isAfter(message.receivedAt());
+			Topic topic = noteFailure(message);
+			topic.count(message);
+			return isFlood(topic, message);
 		});
 	}
 
-	private Hour noteFailure(String route, MqttDelivery message) {
-		Topic topic = this.topics.computeIfAbsent(Source.of(route, message),
-				(source) -> new Topic(source, message.receivedAt()));
-		Hour hour = topic.hourOf(message);
-		if (!topic.failing && !isExceeded(hour)) {
-			this.handled.remove(route);
-		}
+	/** Whether earlier messages of the same topic and hour are being dropped. */
+	boolean isFlood(MqttDelivery message) {
+		return this.limit != null && this.lock.get(() -> isFlood(noteFailure(message), message));
+	}
+
+	private boolean isFlood(Topic topic, MqttDelivery message) {
+		return isExceeded(topic, message) && this.handledSinceNewFailure && this.healthy > 0
+				&& !FailureEvidence.isMajority(this.topics.size() - this.healthy, this.healthy);
+	}
+
+	private boolean isExceeded(Topic topic, MqttDelivery message) {
+		return this.limit != null && topic.countAt(message) > this.limit;
+	}
+
+	private Topic noteFailure(MqttDelivery message) {
+		Topic topic = touch(message);
+		this.handledSinceNewFailure &= topic.failing || isExceeded(topic, message);
 		topic.failing = true;
-		return hour;
+		setHealthy(topic, false);
+		return topic;
 	}
 
-	private boolean isExceeded(Hour hour) {
-		return this.limit != null && this.counts.getOrDefault(hour, 0L) > this.limit;
+	private void setHealthy(Topic topic, boolean healthy) {
+		this.healthy += Boolean.compare(healthy, topic.healthy);
+		topic.healthy = healthy;
 	}
 
-	private record Source(String route, String topic) {
-
-		static Source of(String route, MqttDelivery message) {
-			return new Source(route, KeyLog.id(message.topic()));
+	/**
+	 * Makes the topic of a message the most recent, and forgets those that are too old.
+	 */
+	private Topic touch(MqttDelivery message) {
+		String id = KeyLog.id(message.topic());
+		Topic topic = Objects.requireNonNullElseGet(this.topics.remove(id), Topic::new);
+		topic.seen = this.nanoTime.getAsLong();
+		for (Iterator<Topic> oldest = this.topics.values().iterator(); oldest.hasNext();) {
+			Topic other = oldest.next();
+			if (this.topics.size() < KeyLog.MAX_KEYS && topic.seen - other.seen < HOUR.toNanos()) {
+				break;
+			}
+			setHealthy(other, false);
+			oldest.remove();
 		}
-
-	}
-
-	/** Several hours of a topic are in use at once, since stored retries fail late. */
-	private record Hour(Source source, long number) {
+		this.topics.put(id, topic);
+		return topic;
 	}
 
 	private static final class Topic {
 
-		private final Source source;
+		/**
+		 * How many messages would have become dead letters, by the start of the hour in
+		 * which they arrived. So a backlog is judged like live traffic.
+		 */
+		private final NavigableMap<Instant, Long> counts = new TreeMap<>();
 
-		/** Its hours count from the arrival of its first failed message. */
-		private final Instant origin;
+		private long seen;
 
 		/** Whether its last attempt has failed. */
 		private boolean failing;
 
-		Topic(Source source, Instant origin) {
-			this.source = source;
-			// The inbox keeps a time of arrival no finer than this.
-			this.origin = origin.truncatedTo(ChronoUnit.MILLIS);
+		private boolean healthy;
+
+		long countAt(MqttDelivery message) {
+			return this.counts.isEmpty() ? 0 : this.counts.getOrDefault(hourOf(message), 0L);
 		}
 
-		Hour hourOf(MqttDelivery message) {
-			long seconds = Duration.between(this.origin, message.receivedAt()).getSeconds();
-			return new Hour(this.source, Math.floorDiv(seconds, HOUR.getSeconds()));
+		void count(MqttDelivery message) {
+			Instant hour = hourOf(message);
+			if (this.counts.size() == HOURS_KEPT && !this.counts.containsKey(hour)) {
+				this.counts.pollFirstEntry();
+			}
+			this.counts.merge(hour, 1L, Long::sum);
+		}
+
+		/** An hour begins with the first message that is in no other. */
+		private Instant hourOf(MqttDelivery message) {
+			// The inbox keeps a time of arrival no finer than this.
+			Instant arrival = message.receivedAt().truncatedTo(ChronoUnit.MILLIS);
+			Instant start = this.counts.floorKey(arrival);
+			return (start != null && arrival.isBefore(start.plus(HOUR))) ? start : arrival;
 		}
 
 	}

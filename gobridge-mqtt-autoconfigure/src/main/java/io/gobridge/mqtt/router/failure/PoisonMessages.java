@@ -66,7 +66,7 @@ public final class PoisonMessages {
 	public void drop(PoisonMessage message) {
 		this.statistics.poison(message.kind());
 		DeadLetterWriter writes = this.writes;
-		if (writes == null || message.kind() == Poison.MALFORMED || exceedsLimit(writes, message)) {
+		if (writes == null || message.kind() == Poison.MALFORMED || exceedsLimit(message)) {
 			tell(message, "dropped");
 			return;
 		}
@@ -82,7 +82,7 @@ public final class PoisonMessages {
 	public CompletableFuture<Void> giveUp(PoisonMessage message, BooleanSupplier owed) {
 		this.statistics.poison(message.kind());
 		DeadLetterWriter writes = this.writes;
-		if (writes == null || exceedsLimit(writes, message)) {
+		if (writes == null || exceedsLimit(message)) {
 			tell(message, "acknowledged and dropped");
 			return CompletableFuture.completedFuture(null);
 		}
@@ -94,12 +94,12 @@ public final class PoisonMessages {
 	}
 
 	/** It counts as a failure of each route for its topic, and all must drop it. */
-	private boolean exceedsLimit(DeadLetterWriter writes, PoisonMessage message) {
+	private boolean exceedsLimit(PoisonMessage message) {
 		MqttDelivery delivery = message.delivery();
 		List<RouteDispatch> routes = this.routes.get().matching(delivery.topic());
 		boolean drops = !routes.isEmpty();
 		for (RouteDispatch route : routes) {
-			drops &= writes.hourlyLimit.drops(route.route().id(), delivery);
+			drops &= route.failures().exceedsHourlyLimit(delivery, null);
 		}
 		if (drops) {
 			this.statistics.overHourlyLimit(null, delivery.topic());

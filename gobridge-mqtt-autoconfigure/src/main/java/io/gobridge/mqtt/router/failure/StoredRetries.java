@@ -349,19 +349,16 @@ public final class StoredRetries {
 					release(message, Outages.LONGEST_DELAY);
 				}
 				else {
-					failed(message, route.route(),
-							HandlingFailure.of(failure).unlimitedIf(route.failures().blamesDependency(failure)),
-							decision);
+					failed(message, route, HandlingFailure.of(failure), decision);
 				}
 			}));
 			route.failures().decideLater(message.message(), failure, decided::complete);
 			return;
 		}
 		switch (undecided.reason()) {
-			case REJECTED -> failed(message, route.route(),
-					HandlingFailure.rejected(String.valueOf(undecided.getMessage())), MqttFailureDecision.DEAD_LETTER);
-			case POSTPONED ->
-				failed(message, route.route(), HandlingFailure.leftByHandler(), MqttFailureDecision.RETRY_LATER);
+			case REJECTED -> failed(message, route, HandlingFailure.rejected(String.valueOf(undecided.getMessage())),
+					MqttFailureDecision.DEAD_LETTER);
+			case POSTPONED -> failed(message, route, HandlingFailure.leftByHandler(), MqttFailureDecision.RETRY_LATER);
 			case NO_ROUTE, STOPPED -> release(message, Duration.ZERO);
 		}
 	}
@@ -386,7 +383,9 @@ public final class StoredRetries {
 	}
 
 	@RunsOn(RunsOn.Kind.HANDLER)
-	private void failed(StoredRetry message, Route route, HandlingFailure failure, MqttFailureDecision decision) {
+	private void failed(StoredRetry message, RouteDispatch dispatch, HandlingFailure failure,
+			MqttFailureDecision decision) {
+		Route route = dispatch.route();
 		DeadLetter failed = message.message()
 			.failedAgain(failure.code(), failure.cause(), failure.reason(), this.clock.now());
 		switch (decision) {
@@ -398,10 +397,10 @@ public final class StoredRetries {
 				route.registration().countDuplicate();
 				remove(message);
 			}
-			case DEAD_LETTER -> giveUp(message, failed, route, failure);
+			case DEAD_LETTER -> giveUp(message, failed, dispatch, failure);
 			case DEFAULT, RETRY, REDELIVER, RETRY_LATER -> {
 				if (isLast(message)) {
-					giveUp(message, failed, route, failure);
+					giveUp(message, failed, dispatch, failure);
 				}
 				else {
 					this.log.log(Level.WARN, route, failed.delivery(), failure, "is tried again later",
@@ -429,9 +428,9 @@ public final class StoredRetries {
 		end(message, () -> this.store.failed(message, failed, due));
 	}
 
-	private void giveUp(StoredRetry message, DeadLetter failed, Route route, HandlingFailure failure) {
-		DeadLetterWriter writes = this.deadLetters;
-		if (writes != null && failure.limited() && writes.hourlyLimit.drops(route.id(), failed.delivery())) {
+	private void giveUp(StoredRetry message, DeadLetter failed, RouteDispatch dispatch, HandlingFailure failure) {
+		Route route = dispatch.route();
+		if (dispatch.failures().exceedsHourlyLimit(failed.delivery(), failure.cause())) {
 			this.statistics.overHourlyLimit(route.id(), failed.delivery().topic());
 			answer(failed, route, failure);
 			remove(message);

@@ -126,7 +126,7 @@ public final class RouterStatistics {
 		if (route != null) {
 			countFailure(route, FailureOutcome.DROPPED);
 		}
-		this.losses.addForTopic(Loss.HOURLY_LIMIT, TopicNames.printable(topic));
+		this.losses.addForTopic(Loss.FLOOD_DROPPED, TopicNames.printable(topic));
 	}
 
 	private void countFailure(String route, FailureOutcome outcome) {

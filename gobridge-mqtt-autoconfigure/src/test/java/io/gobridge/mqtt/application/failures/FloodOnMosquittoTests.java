@@ -127,7 +127,7 @@ class FloodOnMosquittoTests {
 		assertThat(this.handled).doesNotHaveDuplicates();
 		assertThat(letters.count()).isBetween(2L * 20 * flooders, 999L);
 		assertThat(second.describe().path("losses")).singleElement().satisfies((loss) -> {
-			assertThat(loss.path("kind").asString()).isEqualTo("HOURLY_LIMIT");
+			assertThat(loss.path("kind").asString()).isEqualTo("FLOOD_DROPPED");
 			IntStream.range(0, flooders)
 				.forEach((flooder) -> assertThat(loss.path("problem").asString()).contains("'meters/bad/" + flooder));
 		});

@@ -178,6 +178,7 @@ class ConfigurationMetadataTests {
 		table.put("dead-letter.topic", "dead-letter/{clientId}");
 		table.put("dead-letter.max-records", "10000");
 		table.put("dead-letter.retention", NONE);
+		table.put("dead-letter.hourly-limit-per-topic", NONE);
 		table.put("jdbc.initialize-schema", "embedded");
 		table.put("exclusive.lock-key", NONE);
 		table.put("exclusive.role", "gobridge-mqtt");

@@ -140,6 +140,42 @@ class HourlyLimitTests extends IsolatingRouterFixture {
 		assertThat(this.stored.get(FLOODER)).hasSize(25);
 	}
 
+	@ParameterizedTest
+	@EnumSource
+	void aFloodingDeviceThatSometimesSucceedsBuildsNoBacklog(Style style) {
+		deploy(readings(style));
+		this.fault = (reading) -> (reading.device() == FLOODER && reading.number() % 11 != 10) ? own() : null;
+		for (int step = 0; step < 200; step++) {
+			send(IntStream.generate(() -> FLOODER).limit(11));
+			send(IntStream.of(step / 10).limit((step % 10 == 0) ? 1 : 0));
+			pass(STEP);
+		}
+		assertThat(heldKeys()).isEmpty();
+		assertThat(this.stored.get(FLOODER)).hasSize(200);
+		assertThat(this.letters.size() + dropped()).isEqualTo(2000);
+		assertThat(this.letters.size()).isLessThan(20);
+	}
+
+	@Test
+	void aFewSuccessesDoNotMakeAFloodOfABugThatHitsTheFleet() {
+		deploy(readings(Style.PLAIN));
+		this.fault = (reading) -> (reading.device() < HEALTHY) ? unreadable() : null;
+		for (int round = 0; round < 20; round++) {
+			send(IntStream.range(0, HEALTHY + 2));
+		}
+		assertOnlyGivenUp((reading) -> reading.device() < HEALTHY);
+	}
+
+	@Test
+	void norDoHeartbeatsOnTheTopicsThatFail() {
+		deploy(readings(Style.PLAIN));
+		this.fault = (reading) -> (reading.number() % 2 == 0) ? unreadable() : null;
+		for (int round = 0; round < 20; round++) {
+			send(IntStream.range(0, HEALTHY));
+		}
+		assertOnlyGivenUp((reading) -> reading.number() % 2 == 0);
+	}
+
 	@Test
 	void theDropsEndWhenOtherTopicsFailOrHaveBeenSilentForAnHour() {
 		deploy(readings(Style.PLAIN));
@@ -152,6 +188,15 @@ class HourlyLimitTests extends IsolatingRouterFixture {
 		skip(Duration.ofHours(1));
 		send(IntStream.generate(() -> FLOODER).limit(50));
 		assertThat(dropped()).isEqualTo(10 - LIMIT + 1);
+	}
+
+	@Test
+	void theReportNamesTenTopicsAndCountsTheOthers() {
+		deploy(readings(Style.PLAIN));
+		send(IntStream.range(0, HEALTHY));
+		flood(12, LIMIT + 2);
+		assertThat(this.losses.problem(this.losses.all().get(0))).contains(": 24 (2 on 'meters/100', ")
+			.endsWith("2 on 'meters/109', 4 on other topics)");
 	}
 
 	@Test
@@ -255,7 +300,7 @@ class HourlyLimitTests extends IsolatingRouterFixture {
 	}
 
 	private long dropped() {
-		return this.losses.count(Loss.HOURLY_LIMIT);
+		return this.losses.count(Loss.FLOOD_DROPPED);
 	}
 
 }
