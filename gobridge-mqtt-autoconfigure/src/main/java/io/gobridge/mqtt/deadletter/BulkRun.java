@@ -53,9 +53,6 @@ final class BulkRun implements Runnable {
 	/** Gives up the redrive of the dead letter with an id. */
 	private final Consumer<String> abandoner;
 
-	/** Is told of each dead letter that it has deleted. */
-	private final Consumer<DeadLetterMetadata> onDeleted;
-
 	/** The ids of those that are with their routes, newest first. */
 	private final Deque<String> inHand = new ConcurrentLinkedDeque<>();
 
@@ -102,10 +99,9 @@ final class BulkRun implements Runnable {
 	private long nextAt;
 
 	BulkRun(DeadLetterCatalog catalog, Function<DeadLetterCatalog.Found, CompletableFuture<RedriveResult>> redriver,
-			Consumer<String> abandoner, Consumer<DeadLetterMetadata> onDeleted, Action action, DeadLetterQuery query,
-			int perSecond, InstantSource clock, LongSupplier nanoTime) {
+			Consumer<String> abandoner, Action action, DeadLetterQuery query, int perSecond, InstantSource clock,
+			LongSupplier nanoTime) {
 		this.abandoner = abandoner;
-		this.onDeleted = onDeleted;
 		this.catalog = catalog;
 		this.redriver = redriver;
 		this.action = action;
@@ -172,11 +168,11 @@ final class BulkRun implements Runnable {
 		int part = (this.action == Action.DELETE) ? Math.max(1, Math.min(this.perSecond / 10, PAGE)) : 1;
 		Iterator<List<DeadLetterMetadata>> pages = pages().iterator();
 		while (pages.hasNext() && isStillOurs()) {
-			List<DeadLetterMetadata> page = pages.next().stream().filter(this.share).toList();
+			List<String> page = pages.next().stream().filter(this.share).map(DeadLetterMetadata::id).toList();
 			for (int from = 0; from < page.size() && !isOver(); from += part) {
-				List<DeadLetterMetadata> due = page.subList(from, Math.min(from + part, page.size()));
-				if (isNext(due.size())) {
-					act(due);
+				List<String> ids = page.subList(from, Math.min(from + part, page.size()));
+				if (isNext(ids.size())) {
+					act(ids);
 				}
 			}
 		}
@@ -192,11 +188,9 @@ final class BulkRun implements Runnable {
 		return this.query.withFilter(filter.withUntil((until != null && until.isBefore(now)) ? until : now));
 	}
 
-	private void act(List<DeadLetterMetadata> due) throws InterruptedException {
-		List<String> ids = due.stream().map(DeadLetterMetadata::id).toList();
+	private void act(List<String> ids) throws InterruptedException {
 		if (this.action == Action.DELETE) {
 			this.succeeded.addAndGet(this.catalog.delete(ids));
-			due.forEach(this.onDeleted);
 			return;
 		}
 		Optional<DeadLetterCatalog.Found> found = this.catalog.find(ids.get(0));

@@ -10,7 +10,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,19 +116,6 @@ public final class DeadLetterCatalog {
 			}
 		}
 		return Optional.empty();
-	}
-
-	/** Empty also for a record that cannot be read, which can still be deleted. */
-	Optional<DeadLetterMetadata> describe(String id) {
-		try {
-			return find(id).map((found) -> found.deadLetter().metadata());
-		}
-		catch (RuntimeException ex) {
-			if (ex instanceof StoreException failure && failure.getKind() == StoreException.Kind.UNAVAILABLE) {
-				throw ex;
-			}
-			return Optional.empty();
-		}
 	}
 
 	int delete(Collection<String> ids) {

@@ -93,14 +93,6 @@ final class DeadLetterRedriver {
 		}
 	}
 
-	/** Tells its session that a dead letter was deleted on request. */
-	void deleted(DeadLetterMetadata metadata) {
-		Redrive session = this.redrives.get(configuredSession(metadata.session()));
-		if (session != null) {
-			session.deleted(metadata);
-		}
-	}
-
 	/** Why only another instance can redrive a dead letter, or {@code null}. */
 	private @Nullable StandbyException standby(DeadLetterMetadata metadata, @Nullable String targetRoute) {
 		String session = sessionFor(metadata, targetRoute);

@@ -26,14 +26,6 @@ public interface Redrive {
 	}
 
 	/**
-	 * Tells the session that a dead letter was deleted on request, so that it drops its
-	 * own copies of the payload. Does not block. By default it does nothing.
-	 * @param deadLetter the deleted dead letter
-	 */
-	default void deleted(DeadLetterMetadata deadLetter) {
-	}
-
-	/**
 	 * Returns the size that a corrected payload may have.
 	 * @return the limit in bytes; none by default
 	 */
@@ -74,11 +66,6 @@ public interface Redrive {
 			@Override
 			public void abandon(String deadLetter) {
 				delegate.abandon(deadLetter);
-			}
-
-			@Override
-			public void deleted(DeadLetterMetadata deadLetter) {
-				delegate.deleted(deadLetter);
 			}
 
 			@Override

@@ -126,10 +126,7 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 
 	@Override
 	public boolean delete(String id) {
-		Optional<DeadLetterMetadata> metadata = this.catalog.describe(id);
-		boolean deleted = this.catalog.delete(List.of(id)) > 0;
-		metadata.ifPresent(this.redriver::deleted);
-		return deleted;
+		return this.catalog.delete(List.of(id)) > 0;
 	}
 
 	@Override
@@ -215,7 +212,7 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 		// Counts before the stores are held, and fails here if the topic filter is
 		// invalid.
 		BulkRun run = new BulkRun(this.catalog, (found) -> this.redriver.redrive(found, targetRoute, null),
-				this.redriver::abandon, this.redriver::deleted, action, query, perSecond, this.clock, this.nanoTime);
+				this.redriver::abandon, action, query, perSecond, this.clock, this.nanoTime);
 		this.lock.lock();
 		try {
 			if (isRunning()) {

@@ -4,7 +4,6 @@ import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterDirection;
-import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.Redrive;
 import io.gobridge.mqtt.deadletter.RedriveException;
 import io.gobridge.mqtt.router.dispatch.RedriveSource;
@@ -27,12 +26,6 @@ record SessionRedrive(SessionAssembly session) implements Redrive {
 		}
 		return this.session.router.redrive(deadLetter.id(), deadLetter.delivery(), deadLetter.metadata().route())
 			.exceptionallyCompose((failure) -> CompletableFuture.failedFuture(RedriveSource.explain(failure)));
-	}
-
-	@Override
-	public void deleted(DeadLetterMetadata deadLetter) {
-		this.session.router.traffic()
-			.deadLetterDeleted(deadLetter.route(), deadLetter.topic(), deadLetter.receivedAt());
 	}
 
 	@Override

@@ -102,10 +102,6 @@ public final class Arrival {
 		return this.sequence;
 	}
 
-	boolean is(String topic, long receivedAt) {
-		return this.receivedAt == receivedAt && this.topic.equals(topic);
-	}
-
 	synchronized boolean isDiscarded() {
 		return this.outcome == ArrivalOutcome.DISCARDED;
 	}

@@ -124,11 +124,6 @@ public final class RouteTraffic {
 		this.recent.erase(Arrival::isDiscarded);
 	}
 
-	/** Drops the payload of what has arrived on a topic in one millisecond. */
-	void erase(String topic, Instant receivedAt) {
-		this.recent.erase((arrival) -> arrival.is(topic, receivedAt.toEpochMilli()));
-	}
-
 	/** Whether messages and topics are kept, and not only the last time. */
 	public boolean isRecorded() {
 		return this.period.recording().maxBytes() > 0;

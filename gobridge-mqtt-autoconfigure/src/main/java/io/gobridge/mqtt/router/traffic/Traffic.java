@@ -1,11 +1,9 @@
 package io.gobridge.mqtt.router.traffic;
 
 import java.time.Instant;
-import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 
 import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
@@ -69,16 +67,6 @@ public final class Traffic {
 		if (traffic != null) {
 			traffic.close();
 		}
-	}
-
-	/**
-	 * An operator has deleted a dead letter, so its recent message loses the payload.
-	 * @param route {@code null} if it has reached no route, and any may list it
-	 */
-	public void deadLetterDeleted(@Nullable String route, String topic, Instant receivedAt) {
-		Collection<RouteTraffic> listing = (route != null) ? Stream.ofNullable(of(route)).toList()
-				: this.routes.values();
-		listing.forEach((traffic) -> traffic.erase(topic, receivedAt));
 	}
 
 	/** Returns {@code null} unless the session is active and has the route. */

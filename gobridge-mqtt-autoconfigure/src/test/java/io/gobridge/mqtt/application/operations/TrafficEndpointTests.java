@@ -14,8 +14,6 @@ import io.gobridge.mqtt.application.HttpAnswer;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
-import io.gobridge.mqtt.deadletter.DeadLetterFilter;
-import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.session.MqttSession;
@@ -139,22 +137,6 @@ class TrafficEndpointTests {
 
 		awaitOutcomes("PENDING", "DISCARDED", "HANDLED");
 		assertThat(get(READINGS + "recent").toString()).contains("\"later\"", "\"handled\"").doesNotContain("private");
-	}
-
-	@Test
-	void deletedDeadLettersLoseTheirPayloads() {
-		start(PRESET, VALUES, "gobridge.mqtt.route.retry.max-retries=0", "gobridge.mqtt.route.isolate-failures=false");
-		List.of("one", "all", "kept").forEach((name) -> this.device.publish("readings/" + name, 1, "bad"));
-		awaitOutcomes("DEAD_LETTERED", "DEAD_LETTERED", "DEAD_LETTERED");
-		MqttDeadLetters letters = this.application.bean(MqttDeadLetters.class);
-		await().until(() -> letters.count() == 3);
-
-		letters.delete(letters.list(DeadLetterFilter.ALL.withTopicFilter("readings/one"), null, 1).get(0).id());
-		letters.deleteAll(DeadLetterFilter.ALL.withTopicFilter("readings/all"), 100).join();
-
-		assertThat(get(READINGS + "recent").path("messages")).filteredOn((message) -> message.hasNonNull("payload"))
-			.map((message) -> message.path("topic").asString())
-			.containsExactly("readings/kept");
 	}
 
 	@Test
