@@ -15,9 +15,10 @@ public enum Loss implements TagValue {
 			"Remove session.clean-start to keep them at the next start.", Runbook.MESSAGES_DROPPED),
 
 	PUBLISH_FAILED("Failed publishes",
-			"They may be lost unless the application repeats them. For a refusal, check the broker's access rules, "
-					+ "also for the client identifier of publish.own-connection. To outlast an outage, publish durably: set "
-					+ "publish.outbox.store, and call publishDurably or set publish.outbox.default-durable=true.",
+			"They may be lost unless the application repeats them. To outlast an outage, publish durably: set "
+					+ "publish.outbox.store, and call publishDurably or set publish.outbox.default-durable=true. "
+					+ "For a refusal, check the broker's access rules, also for the client identifier of "
+					+ "publish.own-connection.",
 			Runbook.PUBLISH_FAILED),
 
 	OUTBOX_EXPIRED("Durable messages that have expired in the outbox",
