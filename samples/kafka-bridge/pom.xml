@@ -10,7 +10,7 @@
 	</parent>
 	<artifactId>gobridge-mqtt-sample-kafka-bridge</artifactId>
 	<name>GoBridge MQTT :: Sample :: Kafka bridge</name>
-	<description>MQTT to Kafka, acknowledged when Kafka has acknowledged</description>
+	<description>A bridge from MQTT to Kafka, and workers that store rows in SQL</description>
 	<properties>
 		<!-- Everywhere else it is true: see the parent. -->
 		<spring-boot.run.skip>false</spring-boot.run.skip>
@@ -31,6 +31,20 @@
 		<dependency>
 			<groupId>org.springframework.boot</groupId>
 			<artifactId>spring-boot-starter-actuator</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework.boot</groupId>
+			<artifactId>spring-boot-starter-jdbc</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>org.postgresql</groupId>
+			<artifactId>postgresql</artifactId>
+			<scope>runtime</scope>
+		</dependency>
+		<dependency>
+			<!-- For the database that runs inside the sample. -->
+			<groupId>com.h2database</groupId>
+			<artifactId>h2</artifactId>
 		</dependency>
 		<dependency>
 			<!-- For the MQTT broker that runs inside the sample; what it has for tests stays out of the packaged jar. -->

@@ -1,6 +1,5 @@
 /**
- * A bridge from MQTT to Kafka that loses nothing when it is killed: a message is
- * acknowledged to the broker when Kafka has acknowledged the record.
+ * From MQTT through Kafka to SQL, for a service that has outgrown one machine.
  */
 @NullMarked
 package io.gobridge.mqtt.sample.kafkabridge;

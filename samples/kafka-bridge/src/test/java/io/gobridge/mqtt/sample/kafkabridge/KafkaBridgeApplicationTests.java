@@ -1,64 +1,67 @@
 package io.gobridge.mqtt.sample.kafkabridge;
 
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-import io.gobridge.mqtt.autoconfigure.MqttConnectionDetails;
-import io.gobridge.mqtt.test.EmbeddedHiveMq;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
-import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.boot.kafka.autoconfigure.KafkaConnectionDetails;
-import org.springframework.boot.test.context.SpringBootTest;
-import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.kafka.test.EmbeddedKafkaBroker;
-import org.springframework.test.annotation.DirtiesContext;
+import org.springframework.context.ConfigurableApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The whole application as one command starts it, with its broker, its Kafka and its
- * simulator.
+ * The application as the README's commands start it.
  */
-@SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT, properties = "gobridge.mqtt.store.path=target/gobridge")
-@DirtiesContext
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
 class KafkaBridgeApplicationTests {
 
 	@Test
-	void carriesTheReadingsOfItsSimulator(@Autowired EmbeddedKafkaBroker kafka, @Autowired BridgeProperties properties,
-			CapturedOutput output) {
-		try (KafkaRecords records = new KafkaRecords(kafka.getBrokersAsString(), properties.to(),
-				properties.partitions())) {
-			await().atMost(Duration.ofSeconds(30))
-				.untilAsserted(() -> assertThat(records.all()).extracting(ConsumerRecord::key)
-					.contains("sensors/greenhouse/temperature", "sensors/harbour/temperature",
-							"sensors/summit/temperature"));
+	void theDemoShowsWhichWorkerHasWhichDevices(@TempDir Path store, CapturedOutput output) {
+		try (ConfigurableApplicationContext demo = SpringApplication.run(KafkaBridgeApplication.class,
+				"--server.port=0", "--gobridge.mqtt.store.path=" + store)) {
+			assertThat(demo.isRunning()).isTrue();
+			awaitReport(output, "worker-1", "worker-2", "worker-3");
+			Matcher process = Pattern.compile("worker-2 is process (\\d+)").matcher(output.getOut());
+			assertThat(process.find()).isTrue();
+			ProcessHandle.of(Long.parseLong(process.group(1))).orElseThrow().destroyForcibly();
+			awaitReport(output, "worker-1", "worker-3");
 		}
-		await().atMost(Duration.ofSeconds(30))
-			.untilAsserted(
-					() -> assertThat(output.getOut()).contains("Kafka has sensors/summit/temperature at offset"));
+		assertThat(ProcessHandle.current().children()).isEmpty();
+	}
+
+	private static void awaitReport(CapturedOutput output, String... workers) {
+		await().atMost(Child.PATIENCE).pollInterval(Duration.ofMillis(500)).untilAsserted(() -> {
+			String last = output.getOut().substring(Math.max(0, output.getOut().lastIndexOf("rows so far:")));
+			assertThat(Pattern.compile("(worker-\\d) has sensors/").matcher(last).results())
+				.extracting((line) -> line.group(1))
+				.containsExactly(workers);
+		});
 	}
 
 	@Test
-	void whatItBringsAlongCanBeSwitchedOff() {
-		new ApplicationContextRunner()
-			.withUserConfiguration(EmbeddedBrokerConfiguration.class, EmbeddedKafkaConfiguration.class,
-					SimulatorConfiguration.class)
-			.withPropertyValues("sample.embedded-broker=false", "sample.embedded-kafka=false", "sample.simulator=false")
-			.run((context) -> assertThat(context).hasNotFailed()
-				.doesNotHaveBean(EmbeddedHiveMq.class)
-				.doesNotHaveBean(MqttConnectionDetails.class)
-				.doesNotHaveBean(EmbeddedKafkaBroker.class)
-				.doesNotHaveBean(KafkaConnectionDetails.class)
-				.doesNotHaveBean(Simulator.class));
+	void theDemoRefusesAnAddressThatItWouldIgnore() {
+		assertThatException()
+			.isThrownBy(
+					() -> SpringApplication.run(KafkaBridgeApplication.class, "--gobridge.mqtt.url=mqtt://127.0.0.1:1"))
+			.withMessageContaining("To use gobridge.mqtt.url, set spring.profiles.active");
+	}
+
+	@Test
+	void aWorkerWithoutADatabaseDoesNotStart() {
+		assertThatException()
+			.isThrownBy(() -> SpringApplication.run(KafkaBridgeApplication.class, "--spring.profiles.active=worker"))
+			.withStackTraceContaining("Failed to determine a suitable driver class");
 	}
 
 }

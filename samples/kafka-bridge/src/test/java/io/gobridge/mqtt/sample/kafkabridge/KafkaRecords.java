@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -24,12 +23,19 @@ final class KafkaRecords implements AutoCloseable {
 
 	private final List<ConsumerRecord<String, byte[]>> records = new ArrayList<>();
 
-	KafkaRecords(String servers, String topic, int partitions) {
+	KafkaRecords(String servers, String topic) {
 		this.consumer = new KafkaConsumer<>(Map.of(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, servers),
 				new StringDeserializer(), new ByteArrayDeserializer());
-		this.partitions = IntStream.range(0, partitions).mapToObj((i) -> new TopicPartition(topic, i)).toList();
+		this.partitions = this.consumer.partitionsFor(topic)
+			.stream()
+			.map((info) -> new TopicPartition(topic, info.partition()))
+			.toList();
 		this.consumer.assign(this.partitions);
 		this.consumer.seekToBeginning(this.partitions);
+	}
+
+	int partitions() {
+		return this.partitions.size();
 	}
 
 	/** How many there are now. */

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.sample.kafkabridge;
+package io.gobridge.mqtt.sample.kafkabridge.demo;
 
 import java.util.List;
 
@@ -7,9 +7,9 @@ import io.gobridge.mqtt.test.EmbeddedHiveMq;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Profile;
 
 /**
  * An MQTT broker inside the application, which listens on the loopback interface only and
@@ -17,14 +17,14 @@ import org.springframework.context.annotation.Configuration;
  * details exist, hence before a session can dial, and stops after the session.
  */
 @Configuration(proxyBeanMethods = false)
-@ConditionalOnBooleanProperty(name = "sample.embedded-broker", matchIfMissing = true)
+@Profile("demo")
 class EmbeddedBrokerConfiguration {
 
 	private static final Log logger = LogFactory.getLog(EmbeddedBrokerConfiguration.class);
 
 	@Bean(destroyMethod = "close")
-	EmbeddedHiveMq embeddedBroker(SampleProperties properties) {
-		EmbeddedHiveMq broker = new EmbeddedHiveMq(properties.embeddedBrokerPort());
+	EmbeddedHiveMq embeddedBroker() {
+		EmbeddedHiveMq broker = new EmbeddedHiveMq(0);
 		try {
 			broker.start();
 		}

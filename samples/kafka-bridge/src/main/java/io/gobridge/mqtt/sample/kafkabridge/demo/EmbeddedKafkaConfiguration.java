@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.sample.kafkabridge;
+package io.gobridge.mqtt.sample.kafkabridge.demo;
 
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -6,10 +6,10 @@ import java.util.List;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.kafka.autoconfigure.KafkaConnectionDetails;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Profile;
 import org.springframework.kafka.test.EmbeddedKafkaKraftBroker;
 import org.springframework.util.ClassUtils;
 
@@ -19,17 +19,17 @@ import org.springframework.util.ClassUtils;
  * connection details exist, hence before a producer is made.
  */
 @Configuration(proxyBeanMethods = false)
-@ConditionalOnBooleanProperty(name = "sample.embedded-kafka", matchIfMissing = true)
+@Profile("demo")
 class EmbeddedKafkaConfiguration {
 
 	private static final Log logger = LogFactory.getLog(EmbeddedKafkaConfiguration.class);
 
 	@Bean
-	EmbeddedKafkaKraftBroker embeddedKafka(BridgeProperties properties) throws ReflectiveOperationException {
-		EmbeddedKafkaKraftBroker kafka = new EmbeddedKafkaKraftBroker(1, properties.partitions());
+	EmbeddedKafkaKraftBroker embeddedKafka() throws ReflectiveOperationException {
+		EmbeddedKafkaKraftBroker kafka = new EmbeddedKafkaKraftBroker(1, 1);
 		// Else Kafka's files would be deleted when the virtual machine begins to end,
-		// while
-		// the context still has to stop what uses Kafka. The bean deletes them.
+		// while the context still has to stop what uses Kafka.
+		// The bean deletes them.
 		Class<?> exit = exitClass();
 		Class<?> adder = Class.forName(exit.getName() + "$ShutdownHookAdder");
 		Object none = Proxy.newProxyInstance(adder.getClassLoader(), new Class<?>[] { adder },

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.sample.kafkabridge;
+package io.gobridge.mqtt.sample.kafkabridge.bridge;
 
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
@@ -8,31 +8,26 @@ import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.route.MqttRoute;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-import org.springframework.kafka.core.KafkaTemplate;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.context.annotation.Profile;
 import org.springframework.stereotype.Component;
 
 /**
- * The bridge. Its handler returns the future of the send, so a message is acknowledged
- * when Kafka has acknowledged the record, and is kept as a dead letter where Kafka
- * refuses the record for good. The MQTT topic is the key: what was published to one topic
- * goes to one partition, in order.
- * <p>
- * While Kafka does not answer, the producer keeps on trying (see
- * {@code application.properties}), at most a Receive Maximum of messages are with the
- * bridge, and the rest waits at the broker.
+ * The bridge's route. It returns the future of the send, so a message stays in the inbox
+ * until Kafka has acknowledged its record. The MQTT topic is the record's key, which
+ * keeps a device's messages in one partition, in order.
  */
 @Component
+@Profile("bridge")
 class KafkaBridge {
 
-	static final String CONTENT_TYPE = "content-type";
-
-	private final KafkaTemplate<String, byte[]> kafka;
+	private final KafkaSender sender;
 
 	private final String to;
 
-	KafkaBridge(KafkaTemplate<String, byte[]> kafka, BridgeProperties properties) {
-		this.kafka = kafka;
-		this.to = properties.to();
+	KafkaBridge(KafkaSender sender, @Value("${bridge.to}") String to) {
+		this.sender = sender;
+		this.to = to;
 	}
 
 	@MqttRoute(id = "bridge", topic = "${bridge.from}")
@@ -40,12 +35,12 @@ class KafkaBridge {
 		ProducerRecord<String, byte[]> record = new ProducerRecord<>(this.to, delivery.topic(), payload);
 		String contentType = delivery.contentType();
 		if (contentType != null) {
-			addHeader(record, CONTENT_TYPE, contentType);
+			addHeader(record, "content-type", contentType);
 		}
 		for (UserProperties.Entry property : delivery.userProperties()) {
 			addHeader(record, property.name(), property.value());
 		}
-		return this.kafka.send(record);
+		return this.sender.send(record);
 	}
 
 	private static void addHeader(ProducerRecord<?, ?> record, String name, String value) {

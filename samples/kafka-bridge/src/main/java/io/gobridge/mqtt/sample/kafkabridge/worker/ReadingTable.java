@@ -1,0 +1,74 @@
+package io.gobridge.mqtt.sample.kafkabridge.worker;
+
+import java.util.List;
+import java.util.Objects;
+
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import tools.jackson.databind.json.JsonMapper;
+
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.context.annotation.Profile;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.kafka.support.converter.ConversionException;
+import org.springframework.stereotype.Component;
+import org.springframework.transaction.annotation.Transactional;
+
+/**
+ * The table of {@code schema.sql}. Its unique key of device and number drops a reading
+ * that comes again. Remembering each device's highest number would not do: a broker can
+ * deliver a new message before older ones, which would then be lost.
+ */
+@Component
+@Profile("worker")
+class ReadingTable {
+
+	private static final String INSERT = "insert into reading (device, number, celsius, worker) values (?, ?, ?, ?) "
+			+ "on conflict do nothing";
+
+	private final JdbcTemplate jdbc;
+
+	private final JsonMapper json;
+
+	private final String worker;
+
+	ReadingTable(JdbcTemplate jdbc, JsonMapper json, @Value("${worker.name}") String worker) {
+		this.jdbc = jdbc;
+		this.json = json;
+		this.worker = worker;
+	}
+
+	/**
+	 * Stores all records, or none.
+	 * @throws ConversionException if one of them is no reading
+	 */
+	@Transactional
+	void insert(List<ConsumerRecord<String, byte[]>> records) {
+		this.jdbc.batchUpdate(INSERT, records, records.size(), (statement, record) -> {
+			Reading reading = read(record);
+			statement.setString(1, record.key());
+			statement.setLong(2, reading.number());
+			statement.setDouble(3, reading.celsius());
+			statement.setString(4, this.worker);
+		});
+	}
+
+	private Reading read(ConsumerRecord<String, byte[]> record) {
+		try {
+			return Objects.requireNonNull(this.json.readValue(record.value(), Reading.class));
+		}
+		catch (RuntimeException ex) {
+			throw new ConversionException("The value needs a whole 'number' and a 'celsius', as JSON", record, ex);
+		}
+	}
+
+	/**
+	 * A device's payload.
+	 *
+	 * @param number chosen by the device, which never uses it twice
+	 * @param celsius the temperature
+	 */
+	record Reading(long number, double celsius) {
+
+	}
+
+}

@@ -1,0 +1,10 @@
+create table if not exists reading (
+    -- The order in which the rows were stored.
+    id bigint generated always as identity primary key,
+    -- The MQTT topic.
+    device varchar(200) not null,
+    number bigint not null,
+    celsius double precision not null check (celsius >= -273.15),
+    worker varchar(200) not null,
+    unique (device, number)
+);
