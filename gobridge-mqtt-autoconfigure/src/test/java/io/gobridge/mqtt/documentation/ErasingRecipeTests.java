@@ -1,0 +1,127 @@
+package io.gobridge.mqtt.documentation;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.route.MqttRoute;
+import io.gobridge.mqtt.route.OnFailure;
+import io.gobridge.mqtt.session.MqttSession;
+import io.gobridge.mqtt.session.SessionState;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+/**
+ * Runs the commands of the page "Erasing a device's data" as they stand.
+ */
+@EnabledIfMosquitto
+@Tag("slow")
+@Timeout(120)
+class ErasingRecipeTests {
+
+	private static final String PAGE = "erasing.md";
+
+	@AutoClose
+	private final MosquittoBroker broker = MosquittoBroker.run();
+
+	@TempDir
+	private Path store;
+
+	private Actuator actuator;
+
+	@Test
+	void theyEraseOneDeviceAndSpareItsNeighbor() throws Exception {
+		assumeTrue(new ProcessBuilder("bash", "-c", "command -v jq").start().waitFor() == 0, "needs jq");
+		try (ConfigurableApplicationContext context = start();
+				TestClient meters = TestClient.connect(this.broker.port())) {
+			JdbcTemplate database = context.getBean(JdbcTemplate.class);
+			for (String meter : List.of("17", "170")) {
+				meters.publish("meters/" + meter + "/reading", 1, "unreadable");
+				meters.publish("meters/" + meter + "/invoice", 1, "later");
+			}
+			await().until(() -> topics(database, "GOBRIDGE_RETRY").size() == 2);
+			await().until(this::check, List.of("2", "1", "0")::equals);
+
+			shell("/discard");
+			Recipe.block(PAGE, "sql", "DELETE").lines().forEach(database::update);
+
+			await().until(this::check, List.of("0", "0", "0")::equals);
+			assertThat(this.actuator.get("mqtt/default/routes/archive/backlog").findValuesAsString("topic"))
+				.containsExactly("meters/170/reading", "meters/170/invoice");
+			assertThat(topics(database, "GOBRIDGE_DEAD_LETTER")).containsExactly("meters/170/reading");
+			assertThat(topics(database, "GOBRIDGE_RETRY")).containsExactly("meters/170/invoice");
+		}
+	}
+
+	private ConfigurableApplicationContext start() {
+		ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)
+			.properties(Recipe.properties("dead-letters.md", "exposure"))
+			.properties("server.port=0", "server.address=127.0.0.1", "spring.application.name=meters",
+					"gobridge.mqtt.preset=resilient", "gobridge.mqtt.dead-letter.store=jdbc",
+					"gobridge.mqtt.route.retry.max-retries=0", "spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID())
+			.run("--gobridge.mqtt.url=" + this.broker.url(), "--gobridge.mqtt.store.path=" + this.store);
+		await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+		this.actuator = new Actuator(context.getEnvironment().getRequiredProperty("local.server.port", Integer.class),
+				null);
+		return context;
+	}
+
+	private static List<String> topics(JdbcTemplate database, String table) {
+		return database.queryForList("SELECT TOPIC FROM " + table, String.class);
+	}
+
+	private List<String> check() throws IOException {
+		return shell(".matching").lines().toList();
+	}
+
+	/** Runs the block with the marker, and returns what it prints. */
+	private String shell(String marker) throws IOException {
+		ProcessBuilder shell = new ProcessBuilder("bash", "-c",
+				Recipe.block(PAGE, "bash", marker).replace("localhost:8080", "127.0.0.1:" + this.actuator.port()));
+		shell.environment().put("no_proxy", "127.0.0.1");
+		Process process = shell.redirectErrorStream(true).start();
+		return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+	}
+
+	@EnableAutoConfiguration
+	@Import(Meters.class)
+	static class Application {
+
+	}
+
+	static class Meters {
+
+		@MqttRoute(id = "readings", topic = "meters/+/reading")
+		void read(double value) {
+		}
+
+		@MqttRoute(id = "invoices", topic = "meters/+/invoice", onFailure = OnFailure.RETRY_LATER)
+		void invoice(String invoice) {
+			throw new IllegalStateException("Not yet");
+		}
+
+		@MqttRoute(id = "archive", topic = { "meters/+/reading", "meters/+/invoice" }, autoStartup = "false")
+		void archive(byte[] payload) {
+		}
+
+	}
+
+}
