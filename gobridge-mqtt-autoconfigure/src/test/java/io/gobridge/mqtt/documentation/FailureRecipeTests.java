@@ -189,7 +189,7 @@ class FailureRecipeTests {
 
 	@Test
 	void anIdleTimeoutFreesTheLockOfAFrozenLeader() throws SQLException {
-		String setting = Recipe.properties("replicas.md", "connection-init-sql")[0];
+		String setting = Recipe.properties("without-inbox.md", "connection-init-sql")[0];
 		assertLockIsFreed(DatabaseKind.POSTGRESQL, setting.split("=", 2)[1], "SELECT 1");
 	}
 
@@ -202,7 +202,7 @@ class FailureRecipeTests {
 	@Test
 	void theOperatorsQueryFreesItWithoutATimeout() throws SQLException {
 		assertLockIsFreed(DatabaseKind.POSTGRESQL, "SELECT 1",
-				Recipe.block("replicas.md", "sql", "pg_terminate_backend"));
+				Recipe.block("without-inbox.md", "sql", "pg_terminate_backend"));
 	}
 
 	/** A leader that freezes in a renewal leaves such a transaction open. */
