@@ -182,6 +182,25 @@ class SecurityRecipeTests {
 				});
 	}
 
+	@Test
+	void theHealthOfSessionsNeedsALogin() throws Exception {
+		withDeadLetter(withRecipe(), (context, operator, letter) -> {
+			assertThat(operator.as(null).status("GET", "health/readiness")).isEqualTo(200);
+			assertThat(operator.as(null).status("GET", "health/mqtt")).isEqualTo(404);
+			assertThat(operator.status("GET", "health/mqtt")).isEqualTo(200);
+		});
+	}
+
+	@Test
+	void showingComponentsOpensTheirStatusButNotTheirDetails() throws Exception {
+		withDeadLetter(withRecipe().properties(Recipe.properties("security.md", "show-components")),
+				(context, operator, letter) -> {
+					JsonNode session = operator.as(null).get("health/mqtt").at("/components/default");
+					assertThat(session.propertyNames()).containsExactly("status");
+					assertThat(operator.get("health/mqtt").at("/components/default").has("details")).isTrue();
+				});
+	}
+
 	private String shell(String command, Actuator actuator) throws IOException {
 		ProcessBuilder shell = new ProcessBuilder("sh", "-c",
 				command.replace("localhost:8080", "127.0.0.1:" + actuator.port()))
