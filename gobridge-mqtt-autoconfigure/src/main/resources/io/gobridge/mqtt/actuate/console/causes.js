@@ -41,7 +41,7 @@ function update(row, group) {
 	for (const action of writes) {
 		setVisible(action, mayWrite("mqttdeadletters"));
 		action.ariaDisabled = String(isRunning);
-		action.title = isRunning ? "Another run is under way" : "";
+		action.title = isRunning ? "Wait until the current redrive or deletion has ended" : "";
 	}
 	[open, ...writes].forEach((action) => action.ariaLabel = `${action.textContent}: ${group.title}`);
 }

@@ -51,7 +51,7 @@ class DiscardDialog extends Dialog {
 		this.#route = route;
 		this.#topicFilter.value = topicFilter ?? "";
 		const fields = element("div", "fields", field("Topic filter", this.#topicFilter), field("Older than", this.#age, this.#unit));
-		fields.addEventListener("input", () => this.#withdraw("Count the messages that this selects."));
+		fields.addEventListener("input", () => this.#withdraw("Count the selected messages first."));
 		fields.addEventListener("keydown", (event) => event.key === "Enter" && this.#recount.click());
 		this.body.append(fields, this.#question);
 		if (!access.mqtt.values.shown) {
@@ -104,7 +104,7 @@ class DiscardDialog extends Dialog {
 			return;
 		}
 		this.#question.replaceChildren(element("strong", "", plural(offer.count, "message")),
-			" will be discarded without being handled. This cannot be undone. Later ones stay.");
+			" will be discarded without being handled. This cannot be undone. Messages that arrive later are kept.");
 		this.#confirm.textContent = `Discard ${count(offer.count)}`;
 		this.#confirm.ariaDisabled = "false";
 		this.#export.href = exportUrl(routePath(this.#route, "backlog"), offer.selection);

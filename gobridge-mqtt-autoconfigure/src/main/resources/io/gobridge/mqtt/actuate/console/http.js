@@ -12,7 +12,7 @@ const CONTEXT = new URL("context", import.meta.url).pathname;
 /** The statuses of a proxy whose server is gone or silent. */
 const GATEWAY = [502, 503, 504];
 
-export const TOKEN_REMEDY = "Replicas behind one address cannot keep it in their HTTP sessions: use CookieCsrfTokenRepository "
+export const TOKEN_REMEDY = "Replicas behind one address cannot keep the token in their HTTP sessions: use CookieCsrfTokenRepository "
 	+ "(CookieServerCsrfTokenRepository on WebFlux), and let its cookie pass any proxy. docs/security.md#spring-security";
 
 let csrf = null;
@@ -162,7 +162,7 @@ async function write(method, path, fields) {
 	}
 	catch (failure) {
 		if (failure.isUnanswered) {
-			failure.message += ". The request may have run. Check that before you repeat it";
+			failure.message += ". The request may have run. Check its effect before you repeat it";
 		}
 		const mayHaveRun = failure.isUnanswered || failure.answer.outcome === "UNKNOWN";
 		throw Object.assign(failure, { mayHaveRun, request: `${method} ${path}${fields?.action ? ` (${fields.action})` : ""}` });

@@ -29,7 +29,7 @@ async function ask(path) {
 function problemOf({ leaderProblem, state, leaderName }) {
 	// The page names the session, and tries again by itself.
 	return leaderProblem?.replace(/^Session '.*?': |\. Try again$/g, "")
-		?? ((state === "STANDBY" && leaderName) ? `it knows only that ${leaderName} leads` : null);
+		?? ((state === "STANDBY" && leaderName) ? `the replica that answered knows only that ${leaderName} leads` : null);
 }
 
 /** What holds for every replica: the settings, without a state or a figure. */

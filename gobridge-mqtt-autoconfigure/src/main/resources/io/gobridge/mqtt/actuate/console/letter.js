@@ -29,7 +29,7 @@ function factsOf(letter) {
 function edit(view, { payload, payloadEncoding }) {
 	const editor = Object.assign(element("textarea"),
 		{ value: payload, rows: 6, spellcheck: false, autocapitalize: "off", ariaLabel: "Corrected payload" });
-	view.lastChild.replaceWith(editor, element("p", "muted", "The original stays until the handler succeeds."));
+	view.lastChild.replaceWith(editor, element("p", "muted", "The original dead letter is kept until the handler succeeds."));
 	editor.focus();
 	// A text area turns every line break into LF.
 	const lineBreak = payload.match(/\r\n?|\n/)?.[0] ?? "\n";

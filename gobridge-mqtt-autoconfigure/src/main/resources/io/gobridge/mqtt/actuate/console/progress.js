@@ -77,7 +77,8 @@ function follow(run) {
 		return run;
 	}
 	return { ...lastRun, state: "INTERRUPTED", endedAt: lastRun.endedAt ?? new Date(serverTime()).toISOString(),
-		message: "The process that ran it has ended or no longer leads. It may have got further than shown; start a new run for the rest" };
+		message: "The process of this run has ended, or no longer leads. "
+			+ "The run may have got further than shown; start a new run for the rest" };
 }
 
 /** Returns whether it is running. With a runProblem, the answer lacks the run or a part of it. */

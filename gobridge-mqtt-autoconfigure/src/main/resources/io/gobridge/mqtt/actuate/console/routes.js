@@ -23,9 +23,9 @@ const NAMES = new Intl.Collator("en", { numeric: true });
 /** Why a key is held. */
 const HOLD_CAUSES = {
 	RETRY: "waiting for a retry",
-	THROTTLED: "resting after slow failures",
+	THROTTLED: "throttled, because its calls fail slowly",
 	OUTAGE: "outage",
-	INFERRED_OUTAGE: "probable outage",
+	INFERRED_OUTAGE: "inferred outage",
 	UNTRIED: "not tried yet"
 };
 
@@ -142,7 +142,7 @@ export function showRoutes(routes, withSessions) {
 	table.show([...routes].sort((first, second) => first.urgency - second.urgency
 		|| notableLag(second) - notableLag(first) || hasWarnings(second) - hasWarnings(first)
 		|| NAMES.compare(first.key, second.key)),
-	"No routes. A method with @MqttRoute becomes one.");
+	"No routes. To add a route, annotate a method with @MqttRoute.");
 }
 
 export function showRoutesUnavailable(text) {

@@ -20,9 +20,10 @@ function targetRouteField({ session, route, code }) {
 		return { elements: [], fields: () => ({}), guard() {} };
 	}
 	const target = select([["Choose a route that matches the topic", ""], ...ids.map((id) => [id, id]),
-		...isGone ? [[`The route that names ${route} in formerly`, ""]] : []]);
+		...isGone ? [[`The renamed route, which has formerly = "${route}"`, ""]] : []]);
 	return {
-		elements: [field(isGone ? "Its route is gone. Redrive to" : "Its route was gone, or had other topics. Redrive to", target)],
+		elements: [field(isGone ? "The original route is gone. Redrive to"
+			: "The original route was gone, or had other topic filters. Redrive to", target)],
 		fields: () => target.value ? { targetRoute: target.value } : {},
 		guard(confirm) {
 			const update = () => confirm.ariaDisabled = String(target.selectedIndex === 0);
@@ -69,7 +70,7 @@ function askToRun(group, { verb, className, explain, fields, prepare, guard }) {
 		const matching = await countMatching(filter);
 		if (matching > shown) {
 			show(matching);
-			dialog.showError(`There are ${count(matching)} by now. Nothing was done; confirm again.`);
+			dialog.showError(`There are ${count(matching)} dead letters now, more than were shown. Nothing was done. Confirm again.`);
 			return;
 		}
 		await send("POST", access.mqttdeadletters.path, { action: verb.toLowerCase(), ...filter, ...fields() });
@@ -93,9 +94,9 @@ export function askToRedrive(group) {
 	return askToRun(group, {
 		verb: "Redrive",
 		className: "primary",
-		explain: " will be handled again, oldest first. Those that fail stay.",
+		explain: " will be handled again, oldest first. Any that fail again remain dead letters.",
 		fields: () => ({ ...rate.value && { rate: rate.value }, ...form.fields() }),
-		prepare: (dialog) => dialog.body.append(field("Messages a second, at most", rate), ...form.elements),
+		prepare: (dialog) => dialog.body.append(field("Maximum messages a second", rate), ...form.elements),
 		guard: form.guard
 	});
 }
@@ -104,7 +105,7 @@ export function askToDelete(group) {
 	return askToRun(group, {
 		verb: "Delete",
 		className: "primary danger",
-		explain: " will be deleted. This cannot be undone. Later ones stay.",
+		explain: " will be deleted. This cannot be undone. Dead letters that arrive later are kept.",
 		fields: () => ({}),
 		prepare(dialog, filter) {
 			const { shown, remedy } = access.mqttdeadletters.values;

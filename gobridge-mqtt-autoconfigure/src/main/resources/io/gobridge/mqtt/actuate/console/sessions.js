@@ -39,8 +39,8 @@ const CONNECTION_REMEDIES = {
 const STANDBY = {
 	reason: "STANDBY",
 	tone: "calm",
-	problem: "Another instance has this session. This one stands by, and knows nothing of the other's backlogs",
-	remedy: "This one takes over when the other ends. Open the other's console to act on its messages."
+	problem: "Another instance has this session. This instance stands by, and knows nothing of the other's backlogs",
+	remedy: "This instance takes over when the other instance stops. To act on messages, open the other instance's console."
 };
 
 let described = [];
@@ -114,7 +114,8 @@ function lossProblem(loss) {
 
 function changeProblem({ leaderChange: change }) {
 	return change && { reason: "LEADER_CHANGED", tone: "calm", when: `at ${time(change.at)}`,
-		problem: `The leader is now ${change.to}, after ${change.from}. Counts, recent messages and topics are its own` };
+		problem: `The leader is now ${change.to}, after ${change.from}. `
+			+ "Counts, recent messages and topics now come from the new leader alone" };
 }
 
 /** What the replicas say that cannot ask the leader. Each problem names its replica. */

@@ -78,7 +78,8 @@ export function topicListing(dialog, route, recent) {
 		},
 		keyOf: (entry) => `${entry.topic} ${entry.count} ${silenceOf(entry)}`,
 		createRow: (entry) => createRow(TOPIC_COLUMNS,
-			[element("code", "", shorten(entry.topic, 200)), entry.retained && element("p", "detail", "Retained: it may be much older")],
+			[element("code", "", shorten(entry.topic, 200)),
+				entry.retained && element("p", "detail", "Retained: the device may have sent this message much earlier")],
 			[silenceOf(entry)], [time(entry.lastReceivedAt)], [count(entry.count)], [button("Show", () => dialog.show(recent, entry.topic))])
 	});
 }
