@@ -154,8 +154,8 @@ class ManagedFilterTests {
 						# What can happen to a filter
 
 						Made from the code by `ManagedFilterTests`; do not edit. The engine keeps one record for each topic filter. It has a state at the
-						broker and a state in the [ledger](../inbox.md#the-store-directory), and each event moves both. An empty cell is an event that cannot happen there; it
-						would be an error. The names are those of `BrokerState`, `LedgerState` and `FilterEvent`, whose comments say what they mean.
+						broker and a state in the [ledger](../inbox.md#the-store-directory), and each event moves both. In the tables, a row is a state, a column is an event, and a cell is the next state. An empty cell means that the event
+						cannot happen in that state. The names are those of `BrokerState`, `LedgerState` and `FilterEvent`, whose comments say what they mean.
 
 						## The broker
 
@@ -182,9 +182,22 @@ class ManagedFilterTests {
 		table(page, BrokerState.values(), BrokerState::after);
 		page.append("\n## The ledger\n\n");
 		table(page, LedgerState.values(), LedgerState::after);
-		page.append("\n## What becomes of what it delivers\n\n"
-				+ "While somebody wants it: `WANTED`. Else, with a dead-letter store and without:\n\n"
-				+ "| at the broker | with | without |\n|---|---|---|\n");
+		page.append(
+				"""
+
+						## What happens to its messages
+
+						While the application wants the filter, its messages are `WANTED`. Otherwise the table below applies. A message that is:
+
+						- `WANTED` waits for its route.
+						- `HELD` waits until it is decided whether the filter stays.
+						- `LATE` is dropped and counted, since the broker is only completing earlier deliveries.
+						- `DISPLACED` becomes a dead letter, or waits for an operator.
+						- `NONE` is not accounted for by this filter.
+
+						| state at the broker | with a dead-letter store | without a dead-letter store |
+						|---|---|---|
+						""");
 		for (BrokerState state : BrokerState.values()) {
 			page.append("| `").append(state).append("` | ");
 			for (boolean letters : new boolean[] { true, false }) {
@@ -192,7 +205,7 @@ class ManagedFilterTests {
 				Covering forgetting = Covering.of(filter(state, LedgerState.FORGETTING, false), letters);
 				page.append('`').append(recorded).append('`');
 				if (recorded != forgetting) {
-					page.append(", `").append(forgetting).append("` while it is forgotten");
+					page.append(", `").append(forgetting).append("` while the ledger is forgetting the filter");
 				}
 				page.append(" | ");
 			}

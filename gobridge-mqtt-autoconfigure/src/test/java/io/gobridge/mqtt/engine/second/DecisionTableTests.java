@@ -35,7 +35,9 @@ class DecisionTableTests {
 
 	@Test
 	void howItDials() throws IOException {
-		new Table().row("There is none, or a verdict closes it and no check is due", "stays closed", this::isClosed)
+		new Table()
+			.row("There is no second connection, or a verdict closes it and no check is due", "stays closed",
+					this::isClosed)
 			.row("The session is connected here, and the instance leads or has the verdict `COEXISTS`",
 					"dials after its probe",
 					(facts) -> facts.observed().link() != Link.DOWN && (leads(facts) || coexists(facts)))
@@ -46,10 +48,10 @@ class DecisionTableTests {
 			.row("The replica does not know who leads, and has the verdict `COEXISTS`", "dials beside its probe",
 					(facts) -> isBlind(facts) && coexists(facts))
 			.row("The replica does not know who leads", "waits", this::isBlind)
-			.row("A leader of less than a second has no row yet, and the table exists", "waits",
+			.row("The leader took over less than a second ago and has no row yet, and the table exists", "waits",
 					(facts) -> hasLeader(facts) && leadersRow(facts) == null && seconds(facts) < 1
 							&& !facts.look().tableMissing())
-			.row("The leader has no row, or another broker", "dials beside its probe",
+			.row("The leader has no row, or uses another broker", "dials beside its probe",
 					(facts) -> hasLeader(facts) && (leadersRow(facts) == null || hasOtherBroker(facts)))
 			.row("The leader is dialling, or its verdict is `PENDING` or closes the connection", "waits",
 					(facts) -> leaderIs(facts, Connection.DIALLING) || (hasLeader(facts)
@@ -61,8 +63,8 @@ class DecisionTableTests {
 					(facts) -> isProven(facts) || isWorthTrying(facts))
 			.row("The table exists, and has no row", "claims the first probe",
 					(facts) -> facts.look().row() == null && !facts.look().tableMissing())
-			.row("Another replica has claimed it for these addresses, and this one has waited less than 3 s", "waits",
-					(facts) -> isClaimedByAnother(facts.look().row()) && seconds(facts) < 3)
+			.row("Another replica has claimed the first probe for these addresses, and this replica has waited less than 3 s",
+					"waits", (facts) -> isClaimedByAnother(facts.look().row()) && seconds(facts) < 3)
 			.otherwise("only probes")
 			.check((decision) -> DIALS.get(decision.dial()));
 	}
@@ -72,9 +74,9 @@ class DecisionTableTests {
 		new Table()
 			.row("There is a leader, or the replica is not eligible, or has yielded in the last 3 s", "no",
 					(facts) -> hasLeader(facts) || !facts.look().eligible() || facts.deadlines().rest() > 0)
-			.row("It is proven, or has no second connection", "yes",
+			.row("The replica is proven, or has no second connection", "yes",
 					(facts) -> isProven(facts) || !facts.has(Mark.ENABLED))
-			.row("It is worth trying, and has never seen a leader, or none for a second", "yes",
+			.row("The replica is worth trying, and has seen no leader for a second, or never", "yes",
 					(facts) -> isWorthTrying(facts) && (!facts.look().sawLeader() || seconds(facts) >= 1))
 			.otherwise("no")
 			.check((decision) -> decision.mayLead() ? "yes" : "no");
@@ -96,12 +98,12 @@ class DecisionTableTests {
 	@Test
 	void whetherAnInstanceIsReady() throws IOException {
 		new Table()
-			.row("It has no second connection, or a verdict closes that, or the broker has ever accepted it", "yes",
-					(facts) -> !facts.has(Mark.ENABLED) || facts.verdict().closes() || facts.has(Mark.ACCEPTED))
+			.row("There is no second connection, or a verdict closes it, or the broker has ever accepted the instance",
+					"yes", (facts) -> !facts.has(Mark.ENABLED) || facts.verdict().closes() || facts.has(Mark.ACCEPTED))
 			.row("It is refused", "no", this::isRefused)
 			.row("Its start is still waiting for the broker, or it has read no lease", "yes",
 					(facts) -> facts.has(Mark.STARTING) || !facts.has(Mark.LOOKED))
-			.row("Its address has worked before, and there is no leader or a disconnected one", "yes",
+			.row("Its address has worked before, and either there is no leader or the leader is disconnected", "yes",
 					(facts) -> addressHasWorked(facts)
 							&& (!hasLeader(facts) || leaderIs(facts, Connection.DISCONNECTED)))
 			.otherwise("no")
