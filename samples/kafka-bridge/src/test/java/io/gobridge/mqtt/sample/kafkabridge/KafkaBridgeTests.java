@@ -103,7 +103,7 @@ class KafkaBridgeTests {
 		this.broker.publish(this.topic, "x".repeat(4096));
 		this.broker.publish(this.topic, "next");
 		await().atMost(Child.PATIENCE).untilAsserted(() -> assertThat(this.deadLetters.topics).contains(this.topic));
-		assertThat(awaitRecords()).extracting((record) -> text(record.value())).containsExactly("next");
+		assertThat(awaitRecords()).extracting((record) -> text(record.value())).containsOnly("next");
 		assertThat(this.deadLetters.topics).containsOnlyOnce(this.topic);
 	}
 

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.sample.kafkabridge.bridge;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.message.MqttDelivery;
@@ -13,9 +14,12 @@ import org.springframework.context.annotation.Profile;
 import org.springframework.stereotype.Component;
 
 /**
- * The bridge's route. It returns the future of the send, so a message stays in the inbox
- * until Kafka has acknowledged its record. The MQTT topic is the record's key, which
- * keeps a device's messages in one partition, in order.
+ * The bridge's route. It returns a future, so messages stay in the inbox until Kafka has
+ * acknowledged their records. The MQTT topic is a record's key, which keeps a device's
+ * messages in one partition, in order.
+ * <p>
+ * A batch has whatever has arrived, so no message waits for it to fill. Under load, its
+ * messages share the route's cost of a call.
  */
 @Component
 @Profile("bridge")
@@ -30,9 +34,13 @@ class KafkaBridge {
 		this.to = to;
 	}
 
-	@MqttRoute(id = "bridge", topic = "${bridge.from}")
-	CompletableFuture<?> forward(byte[] payload, MqttDelivery delivery) {
-		ProducerRecord<String, byte[]> record = new ProducerRecord<>(this.to, delivery.topic(), payload);
+	@MqttRoute(id = "bridge", topic = "${bridge.from}", batchSize = "500", batchTimeout = "0ms")
+	CompletableFuture<?> forward(List<MqttDelivery> messages) {
+		return this.sender.send(messages.stream().map(this::toRecord).toList());
+	}
+
+	private ProducerRecord<String, byte[]> toRecord(MqttDelivery delivery) {
+		ProducerRecord<String, byte[]> record = new ProducerRecord<>(this.to, delivery.topic(), delivery.payload());
 		String contentType = delivery.contentType();
 		if (contentType != null) {
 			addHeader(record, "content-type", contentType);
@@ -40,7 +48,7 @@ class KafkaBridge {
 		for (UserProperties.Entry property : delivery.userProperties()) {
 			addHeader(record, property.name(), property.value());
 		}
-		return this.sender.send(record);
+		return record;
 	}
 
 	private static void addHeader(ProducerRecord<?, ?> record, String name, String value) {

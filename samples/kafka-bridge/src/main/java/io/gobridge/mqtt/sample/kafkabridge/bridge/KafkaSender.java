@@ -1,14 +1,17 @@
 package io.gobridge.mqtt.sample.kafkabridge.bridge;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Profile;
+import org.springframework.kafka.KafkaException;
 import org.springframework.kafka.core.DefaultKafkaProducerFactory;
 import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
@@ -39,12 +42,29 @@ class KafkaSender implements SmartLifecycle {
 		this.topics = topics;
 		// A stop need not wait for unsent records, since their messages are in the inbox.
 		producers.setPhysicalCloseTimeout(1);
+		// The route logs failed sends, and without a stack trace for each.
+		kafka.setProducerListener(null);
+		// The producer has meters of its own, which cost nothing for each record.
+		kafka.setMicrometerEnabled(false);
 	}
 
-	/** Returns at once. The future completes when Kafka has acknowledged the record. */
-	CompletableFuture<?> send(ProducerRecord<String, byte[]> record) {
-		return CompletableFuture.supplyAsync(() -> this.kafka.send(record), this.thread)
-			.thenCompose(Function.identity());
+	/** Returns at once. The future completes when Kafka has acknowledged all records. */
+	CompletableFuture<?> send(List<ProducerRecord<String, byte[]>> records) {
+		return CompletableFuture.supplyAsync(() -> sendNow(records), this.thread).thenCompose(Function.identity());
+	}
+
+	private CompletableFuture<Void> sendNow(List<ProducerRecord<String, byte[]>> records) {
+		return CompletableFuture.allOf(records.stream().map(this::sendNow).toArray(CompletableFuture<?>[]::new));
+	}
+
+	private CompletableFuture<?> sendNow(ProducerRecord<String, byte[]> record) {
+		try {
+			return this.kafka.send(record);
+		}
+		catch (KafkaException ex) {
+			// The batch's other records go on, or the next batch would overtake them.
+			return CompletableFuture.failedFuture(ex);
+		}
 	}
 
 	@Override
@@ -57,6 +77,12 @@ class KafkaSender implements SmartLifecycle {
 	public void stop() {
 		this.running = false;
 		this.thread.shutdownNow();
+		try {
+			this.thread.awaitTermination(5, TimeUnit.SECONDS);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
 	}
 
 	@Override
