@@ -52,6 +52,9 @@
 		<bench.requests>20</bench.requests>
 		<bench.app.args />
 		<bench.keep>false</bench.keep>
+		<!-- Further options of the Kafka run. -->
+		<bench.kafka.parts>bridges,workers</bench.kafka.parts>
+		<bench.kafka.windows>2000,10000,50000</bench.kafka.windows>
 		<startup.runs>9</startup.runs>
 		<startup.jvm.args />
 		<!-- What JMH gets as its command line. -->
@@ -94,6 +97,12 @@
 		<dependency>
 			<groupId>org.postgresql</groupId>
 			<artifactId>postgresql</artifactId>
+			<scope>provided</scope>
+		</dependency>
+		<dependency>
+			<!-- Only the kafka profile has it on its class path. -->
+			<groupId>org.apache.kafka</groupId>
+			<artifactId>kafka-clients</artifactId>
 			<scope>provided</scope>
 		</dependency>
 		<dependency>
@@ -216,6 +225,40 @@
 								</goals>
 								<configuration>
 									<commandlineArgs>${bench.jvm.args} -Dbench.parts=${bench.parts} -Dbench.contenders=${bench.contenders} -Dbench.runs=${bench.runs} -Dbench.seconds=${bench.seconds} -Dbench.warmup=${bench.warmup} -Dbench.receive-maximum=${bench.receive-maximum} -Dbench.scale=${bench.scale} -Dbench.kills=${bench.kills} -Dbench.deployments=${bench.deployments} -Dbench.patience=${bench.patience} -Dbench.rows.receive-maximum=${bench.rows.receive-maximum} -Dbench.delay=${bench.delay} -Dbench.intake.delay=${bench.intake.delay} -Dbench.stored-keys=${bench.stored-keys} -Dbench.messages=${bench.messages} -Dbench.backlog.seconds=${bench.backlog.seconds} -Dbench.backlog.route=${bench.backlog.route} -Dbench.takeover.messages=${bench.takeover.messages} -Dbench.growth.seconds=${bench.growth.seconds} -Dbench.requests=${bench.requests} &quot;-Dbench.app.args=${bench.app.args}&quot; -Dbench.keep=${bench.keep} &quot;-Dbench.baseline=${bench.baseline}&quot; -cp %classpath io.gobridge.mqtt.benchmarks.EndToEnd</commandlineArgs>
+								</configuration>
+							</execution>
+						</executions>
+					</plugin>
+				</plugins>
+			</build>
+		</profile>
+		<profile>
+			<!-- mvn -B -q -pl benchmarks -am -Dmaven.test.skip -Pkafka package -->
+			<id>kafka</id>
+			<dependencies>
+				<dependency>
+					<!-- Has the sample's jar built first, and brings Kafka's server. -->
+					<groupId>io.gobridge</groupId>
+					<artifactId>gobridge-mqtt-sample-kafka-bridge</artifactId>
+					<version>${project.version}</version>
+					<scope>runtime</scope>
+				</dependency>
+			</dependencies>
+			<build>
+				<plugins>
+					<plugin>
+						<groupId>org.codehaus.mojo</groupId>
+						<artifactId>exec-maven-plugin</artifactId>
+						<executions>
+							<execution>
+								<id>kafka</id>
+								<phase>package</phase>
+								<goals>
+									<goal>exec</goal>
+								</goals>
+								<configuration>
+									<classpathScope>test</classpathScope>
+									<commandlineArgs>${bench.jvm.args} -Dbench.kafka.parts=${bench.kafka.parts} -Dbench.kafka.windows=${bench.kafka.windows} -Dbench.runs=${bench.runs} -Dbench.seconds=${bench.seconds} -Dbench.warmup=${bench.warmup} &quot;-Dbench.app.args=${bench.app.args}&quot; -Dbench.keep=${bench.keep} &quot;-Dbench.kafka.sample=${project.basedir}/../samples/kafka-bridge/target/gobridge-mqtt-sample-kafka-bridge-${project.version}.jar&quot; -cp %classpath io.gobridge.mqtt.benchmarks.KafkaComparison</commandlineArgs>
 								</configuration>
 							</execution>
 						</executions>

@@ -8,6 +8,8 @@
 	</appender>
 	<!-- The HiveMQ client warns once for every QoS 0 message that it drops; writing that would be most of its run. -->
 	<logger name="com.hivemq.client" level="ERROR" />
+	<!-- It warns each time the Kafka benchmark asks for the number of records. -->
+	<logger name="org.apache.kafka.clients.consumer.internals.OffsetFetcherUtils" level="ERROR" />
 	<root level="WARN">
 		<appender-ref ref="console" />
 	</root>

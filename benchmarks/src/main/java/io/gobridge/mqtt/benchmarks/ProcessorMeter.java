@@ -39,7 +39,7 @@ final class ProcessorMeter {
 	/** What a process is in a run. A JDBC loop counts as the application. */
 	enum Role {
 
-		APPLICATION, POSTGRESQL, MOSQUITTO, PUBLISHER
+		APPLICATION, POSTGRESQL, KAFKA, MOSQUITTO, PUBLISHER
 
 	}
 

@@ -105,7 +105,7 @@ final class RateRounds {
 	}
 
 	private void printCosts(List<Track> tracks) {
-		String header = "%n| For each row, median | Application, us | PostgreSQL, us | Mosquitto, us | Publisher, us | Requests |%n|---|---|---|---|---|---|%n";
+		String header = "%n| For each row, median | Application, us | PostgreSQL, us | Kafka, us | Mosquitto, us | Publisher, us | Requests |%n|---|---|---|---|---|---|---|%n";
 		for (Track track : tracks) {
 			if (track instanceof RateTrack timed && !timed.costs().get(0).microseconds().isEmpty()) {
 				String times = Stream.of(Role.values())

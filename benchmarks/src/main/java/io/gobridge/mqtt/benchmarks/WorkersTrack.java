@@ -1,0 +1,90 @@
+package io.gobridge.mqtt.benchmarks;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeoutException;
+
+import io.gobridge.mqtt.benchmarks.ProcessorMeter.Role;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/**
+ * Running workers of the Kafka sample. A run puts all its records into their topic, and
+ * ends when the table has as many rows.
+ */
+final class WorkersTrack extends RateTrack {
+
+	private final Producer<String, byte[]> producer;
+
+	private final JdbcTemplate jdbc;
+
+	private final List<JavaProcess> workers;
+
+	private final KafkaServer kafka;
+
+	private final PostgreSql database;
+
+	/** The topic has the name of the track. */
+	WorkersTrack(String id, Producer<String, byte[]> producer, JdbcTemplate jdbc, List<JavaProcess> workers,
+			KafkaServer kafka, PostgreSql database) {
+		super(id);
+		this.producer = producer;
+		this.jdbc = jdbc;
+		this.workers = workers;
+		this.kafka = kafka;
+		this.database = database;
+	}
+
+	@Override
+	Map<Role, List<ProcessHandle>> processes() throws IOException {
+		return Map.of(Role.APPLICATION, this.workers.stream().map(JavaProcess::handle).toList(), Role.POSTGRESQL,
+				this.database.processes(), Role.KAFKA, List.of(this.kafka.handle()), Role.PUBLISHER,
+				List.of(ProcessHandle.current()));
+	}
+
+	@Override
+	void connect() throws Exception {
+		this.jdbc.execute("truncate reading restart identity");
+	}
+
+	@Override
+	void transfer(int messages) throws InterruptedException, TimeoutException {
+		for (int number = 0; number < messages; number++) {
+			String payload = "%-128s".formatted("{\"number\": " + number + ", \"celsius\": " + Workload.CELSIUS + "}");
+			this.producer.send(new ProducerRecord<>(id(), "sensors/" + number % KafkaComparison.DEVICES,
+					payload.getBytes(StandardCharsets.US_ASCII)));
+		}
+		long end = System.nanoTime() + TIMEOUT.toNanos();
+		// The index answers the first query at once, but a batch may not have committed.
+		while (query("select coalesce(max(id), 0) from reading") < messages
+				|| query("select count(*) from reading") < messages) {
+			if (System.nanoTime() > end) {
+				throw new TimeoutException("The workers have not stored " + messages + " rows");
+			}
+			Thread.sleep(10);
+		}
+	}
+
+	private long query(String sql) {
+		return Objects.requireNonNull(this.jdbc.queryForObject(sql, Long.class));
+	}
+
+	@Override
+	void finish(int messages) throws Exception {
+		if (query("select count(distinct number) from reading") != messages) {
+			throw new IllegalStateException("The rows are not those of the " + messages + " records");
+		}
+		connect();
+	}
+
+	@Override
+	void disconnect() {
+		this.workers.forEach(JavaProcess::close);
+	}
+
+}
