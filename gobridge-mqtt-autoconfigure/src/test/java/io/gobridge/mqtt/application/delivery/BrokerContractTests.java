@@ -257,6 +257,23 @@ class BrokerContractTests {
 		}
 	}
 
+	/** Which is why a shared subscription keeps no device's order. */
+	@Test
+	void oneTopicOfOnePublisherIsSpreadOverTheMembersOfAGroup() {
+		assumeTrue(mqtt5() && !this.kind.has(Difference.NO_SHARED_SUBSCRIPTIONS), "It has no shared filters");
+		List<String> one = new CopyOnWriteArrayList<>();
+		List<String> other = new CopyOnWriteArrayList<>();
+		try (Engines first = engine("spread-1", member("spread", one));
+				Engines second = engine("spread-2", member("spread", other))) {
+			List<String> sent = numbers(200);
+			sent.forEach((text) -> this.peer.publish("spread/device", 1, text));
+			await().until(() -> one.size() + other.size() >= sent.size());
+			awaitSettled(first);
+			awaitSettled(second);
+			assertThat(List.of(one, other)).noneMatch(List::isEmpty);
+		}
+	}
+
 	@Test
 	void caseB01AndB03WhatWasQueuedWhileTheApplicationWasAwayArrives() {
 		CountDownLatch never = new CountDownLatch(1);
@@ -628,7 +645,11 @@ class BrokerContractTests {
 	}
 
 	private static MqttRouteDefinition member(List<String> into) {
-		return MqttRouteDefinition.builder("member").topic("shared/#").group("g").handler((delivery) -> {
+		return member("shared", into);
+	}
+
+	private static MqttRouteDefinition member(String level, List<String> into) {
+		return MqttRouteDefinition.builder("member").topic(level + "/#").group("g").handler((delivery) -> {
 			into.add(text(delivery.payload()));
 		}).build();
 	}
