@@ -47,7 +47,6 @@ import static org.awaitility.Awaitility.await;
 @EnabledIfPostgreSql
 @Timeout(1800)
 @Tag("slow")
-@Tag("promise")
 class DeduplicationKillTests {
 
 	private static final int KILLS = Integer.getInteger("dedup.kills", 2);
@@ -75,6 +74,7 @@ class DeduplicationKillTests {
 	Path folder;
 
 	@Test
+	@Tag("promise")
 	void jdbcWithAnInbox() {
 		run(false, true, 1);
 	}

@@ -22,7 +22,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 @EnabledIfPostgreSql
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 @Tag("slow")
-@Tag("promise")
 class TopologyEventTests {
 
 	@Test

@@ -12,7 +12,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
 @Tag("slow")
-@Tag("promise")
 class UndoneRequestTests extends FailoverFixture {
 
 	private OperatedReplica operated(SessionState state) {

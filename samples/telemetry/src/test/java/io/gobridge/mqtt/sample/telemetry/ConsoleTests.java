@@ -44,7 +44,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 @EnabledIfChromium
 @TestInstance(Lifecycle.PER_CLASS)
 @Tag("slow")
-@Tag("promise")
 class ConsoleTests {
 
 	private static final String MARKUP = "<img src=x onerror=\"document.title='run'\"><b>&amp;'";
