@@ -337,6 +337,17 @@
 					</configuration>
 				</plugin>
 				<plugin>
+					<!-- For "A fixed version" in docs/versions.md. -->
+					<groupId>org.codehaus.mojo</groupId>
+					<artifactId>versions-maven-plugin</artifactId>
+					<version>2.21.0</version>
+					<configuration>
+						<generateBackupPoms>false</generateBackupPoms>
+						<!-- So that the same commit and version give the same bytes. -->
+						<updateBuildOutputTimestampPolicy>never</updateBuildOutputTimestampPolicy>
+					</configuration>
+				</plugin>
+				<plugin>
 					<!-- Run by .ci/lint/run, which chooses the files. -->
 					<groupId>org.apache.maven.plugins</groupId>
 					<artifactId>maven-checkstyle-plugin</artifactId>

@@ -14,6 +14,7 @@
 	<version>1</version>
 	<properties>
 		<gobridge-mqtt.version>0.1.0-SNAPSHOT</gobridge-mqtt.version>
+		<gobridge-mqtt.repository>file://${project.basedir}/../../target/staging</gobridge-mqtt.repository>
 	</properties>
 	<dependencyManagement>
 		<dependencies>
@@ -45,7 +46,7 @@
 	<repositories>
 		<repository>
 			<id>staging</id>
-			<url>file://${project.basedir}/../../target/staging</url>
+			<url>${gobridge-mqtt.repository}</url>
 		</repository>
 	</repositories>
 	<profiles>
