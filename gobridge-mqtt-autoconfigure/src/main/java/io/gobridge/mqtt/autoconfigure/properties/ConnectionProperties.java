@@ -37,8 +37,8 @@ public class ConnectionProperties {
 	private @Nullable String clusterId;
 
 	/**
-	 * Client identifier. The broker recognises a durable session by it, so each instance
-	 * needs its own.
+	 * Client identifier, by which the broker recognises a durable session. Replicas and
+	 * standbys of one service share it. Every other client needs its own.
 	 */
 	private @Nullable String clientId;
 

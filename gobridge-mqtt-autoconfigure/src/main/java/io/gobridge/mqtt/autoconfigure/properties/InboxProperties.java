@@ -30,8 +30,8 @@ public final class InboxProperties {
 	private @Nullable Integer minQos;
 
 	/**
-	 * Maximum disk space of the inbox, 1MB at least. At 80 % the session is DEGRADED; a
-	 * full inbox acknowledges nothing until routes have made room.
+	 * Maximum size of the inbox, on disk or in a database, 1MB at least. At 80 % the
+	 * session is DEGRADED; a full inbox acknowledges nothing until routes have made room.
 	 */
 	private DataSize maxSize = DataSize.ofGigabytes(1);
 

@@ -71,8 +71,9 @@ public final class RouteProperties {
 	private @Nullable Boolean isolateFailures;
 
 	/**
-	 * How long one message waits for an outage to end, from its first failed attempt.
-	 * Then retries and on-failure apply to it. Seconds if no unit is given.
+	 * How long one message waits for a recognized outage to end, from its first failed
+	 * attempt. Then retries and on-failure apply to it. An inferred outage has no time
+	 * limit. Seconds if no unit is given.
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration outageTimeout = Duration.ofHours(1);
@@ -112,9 +113,10 @@ public final class RouteProperties {
 	private int maxRedeliveries = 3;
 
 	/**
-	 * Time after which a handler counts as stuck: the log warns once, and the session is
-	 * DEGRADED. The same happens if nothing is acknowledged for this long although the
-	 * broker may send no more. Seconds if no unit is given.
+	 * Time after which a handler counts as stuck: the log warns once, and health is
+	 * DEGRADED, while the state of the session stays ACTIVE. The same happens if the
+	 * window is full and nothing is acknowledged for this long. Seconds if no unit is
+	 * given.
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration stuckAfter = Duration.ofMinutes(1);
