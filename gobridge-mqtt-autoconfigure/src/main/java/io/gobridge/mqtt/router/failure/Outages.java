@@ -183,7 +183,6 @@ public final class Outages {
 				: "Restore the dependency; the route resumes by itself. Its messages wait ")
 				+ (inInbox ? "in the inbox. " : "at the broker, up to its queue limit. ")
 				+ (DatabaseFailures.isReadOnly(failure) ? ReadOnlyConnections.REMEDY + " " : "")
-				+ (DatabaseFailures.isReadOnly(failure) ? ReadOnlyConnections.REMEDY + " " : "")
 				+ ((deduplicates() && TransactionRefusals.contains(failure)) ? TransactionRefusals.REMEDY + " " : "");
 		String text = OutageFailures.text(failure);
 		return () -> this.degradations.begin(Degradation.Reason.OUTAGE, this.route.id(), reason,

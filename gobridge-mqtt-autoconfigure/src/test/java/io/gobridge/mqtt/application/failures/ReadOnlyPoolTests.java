@@ -88,7 +88,7 @@ class ReadOnlyPoolTests {
 					await().untilAsserted(() -> assertThat(rows()).containsExactly("first", "second"));
 					assertThat(problems).singleElement().satisfies((outage) -> {
 						assertThat(outage.reason()).isEqualTo(Degradation.Reason.OUTAGE);
-						assertThat(outage.remedy()).contains("with another pool");
+						assertThat(outage.remedy()).containsOnlyOnce("with another pool");
 					});
 				});
 		}
