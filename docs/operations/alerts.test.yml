@@ -330,6 +330,8 @@ tests:
         values: 0x25 1x15
       - series: gobridge_mqtt_losses_total{job="failover", instance="b", session="default", kind="lease-went-back"}
         values: _x25 1x15
+      - series: gobridge_mqtt_losses_total{job="small-buffer", instance="a", session="default", kind="failover"}
+        values: 0x25 600x15
 
       - series: gobridge_mqtt_session_lease_confirmed{job="wrong-password", instance="old", session="default"}
         values: 1x40
@@ -357,6 +359,7 @@ tests:
           - { labels: '{job="cut-off", instance="a", alertname="MqttLeaseLapsed"}', value: 1 }
           - { labels: '{job="failover", instance="a", alertname="MqttLeaseWentBack"}', value: 1 }
           - { labels: '{job="failover", instance="b", alertname="MqttLeaseWentBack"}', value: 1 }
+          - { labels: '{job="small-buffer", instance="a", alertname="MqttLeaseWentBack"}', value: 1 }
           - { labels: '{job="wrong-password", instance="new", alertname="MqttPublishConnectionDown"}', value: 1 }
           - { labels: '{job="second-site", instance="south", alertname="MqttOtherBroker"}', value: 1 }
           - { labels: '{job="broker-away", instance="a", alertname="MqttBrokerAway"}', value: 1 }

@@ -145,11 +145,11 @@ groups:
       - alert: MqttMessagesDropped
         expr: |
           (
-            gobridge_mqtt_losses_total{kind!~"session-lost|publish-failed|inbox-.*|poison|orphan|pause-.*|lease-went-back"} > 0 unless (
-              last_over_time(gobridge_mqtt_losses_total{kind!~"session-lost|publish-failed|inbox-.*|poison|orphan|pause-.*|lease-went-back"}[1h] offset 15m)
+            gobridge_mqtt_losses_total{kind!~"session-lost|publish-failed|inbox-.*|poison|orphan|pause-.*|lease-went-back|failover"} > 0 unless (
+              last_over_time(gobridge_mqtt_losses_total{kind!~"session-lost|publish-failed|inbox-.*|poison|orphan|pause-.*|lease-went-back|failover"}[1h] offset 15m)
               unless on (job, instance) time() - process_start_time_seconds < 900
             )
-            or increase(gobridge_mqtt_losses_total{kind!~"session-lost|publish-failed|inbox-.*|poison|orphan|pause-.*|lease-went-back"}[15m])
+            or increase(gobridge_mqtt_losses_total{kind!~"session-lost|publish-failed|inbox-.*|poison|orphan|pause-.*|lease-went-back|failover"}[15m])
           ) > 0
         labels:
           severity: warning
@@ -459,11 +459,11 @@ groups:
       - alert: MqttLeaseWentBack
         expr: |
           (
-            gobridge_mqtt_losses_total{kind="lease-went-back"} > 0 unless (
-              last_over_time(gobridge_mqtt_losses_total{kind="lease-went-back"}[1h] offset 1h)
+            gobridge_mqtt_losses_total{kind=~"lease-went-back|failover"} > 0 unless (
+              last_over_time(gobridge_mqtt_losses_total{kind=~"lease-went-back|failover"}[1h] offset 1h)
               unless on (job, instance) time() - process_start_time_seconds < 3600
             )
-            or increase(gobridge_mqtt_losses_total{kind="lease-went-back"}[1h])
+            or increase(gobridge_mqtt_losses_total{kind=~"lease-went-back|failover"}[1h])
           ) > 0
         labels:
           severity: critical
