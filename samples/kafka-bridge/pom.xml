@@ -66,21 +66,13 @@
 			</exclusions>
 		</dependency>
 		<dependency>
-			<!-- For the Kafka that runs inside the sample. -->
-			<groupId>org.springframework.kafka</groupId>
-			<artifactId>spring-kafka-test</artifactId>
-			<exclusions>
-				<!-- 70 MB of RocksDB, for a test driver of Kafka Streams. -->
-				<exclusion>
-					<groupId>org.apache.kafka</groupId>
-					<artifactId>kafka-streams-test-utils</artifactId>
-				</exclusion>
-				<!-- Logging belongs to the application. -->
-				<exclusion>
-					<groupId>org.apache.logging.log4j</groupId>
-					<artifactId>log4j-core</artifactId>
-				</exclusion>
-			</exclusions>
+			<!-- Like the next, for the Kafka that runs inside the sample. -->
+			<groupId>org.apache.kafka</groupId>
+			<artifactId>kafka_2.13</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>org.apache.kafka</groupId>
+			<artifactId>kafka-server</artifactId>
 		</dependency>
 		<dependency>
 			<groupId>org.springframework.boot</groupId>

@@ -4,7 +4,7 @@ create table if not exists reading (
     -- The MQTT topic.
     device varchar(200) not null,
     number bigint not null,
-    celsius double precision not null check (celsius >= -273.15),
+    celsius double precision not null check (celsius between -273.15 and 1000),
     worker varchar(200) not null,
     unique (device, number)
 );

@@ -1,12 +1,17 @@
 package io.gobridge.mqtt.sample.kafkabridge;
 
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.gobridge.mqtt.sample.kafkabridge.demo.EmbeddedKafka;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +22,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -32,6 +38,12 @@ class KafkaBridgeApplicationTests {
 				"--server.port=0", "--gobridge.mqtt.store.path=" + store)) {
 			assertThat(demo.isRunning()).isTrue();
 			awaitReport(output, "worker-1", "worker-2", "worker-3");
+			// Binding fails if Kafka listens on all addresses, and not only on 127.0.0.1.
+			int port = URI.create("//" + demo.getBean(EmbeddedKafka.class).getBootstrapServers().get(0)).getPort();
+			if (OS.LINUX.isCurrentOs()) {
+				assertThatNoException()
+					.isThrownBy(() -> new ServerSocket(port, 1, InetAddress.getByName("127.0.0.2")).close());
+			}
 			Matcher process = Pattern.compile("worker-2 is process (\\d+)").matcher(output.getOut());
 			assertThat(process.find()).isTrue();
 			ProcessHandle.of(Long.parseLong(process.group(1))).orElseThrow().destroyForcibly();
@@ -55,6 +67,13 @@ class KafkaBridgeApplicationTests {
 			.isThrownBy(
 					() -> SpringApplication.run(KafkaBridgeApplication.class, "--gobridge.mqtt.url=mqtt://127.0.0.1:1"))
 			.withMessageContaining("To use gobridge.mqtt.url, set spring.profiles.active");
+	}
+
+	@Test
+	void aMistypedProfileIsRefused() {
+		assertThatException()
+			.isThrownBy(() -> SpringApplication.run(KafkaBridgeApplication.class, "--spring.profiles.active=workers"))
+			.withMessageContaining("Set spring.profiles.active to bridge, replicated, worker or demo");
 	}
 
 	@Test

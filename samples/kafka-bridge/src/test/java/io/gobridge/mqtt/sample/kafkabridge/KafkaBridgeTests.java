@@ -1,14 +1,17 @@
 package io.gobridge.mqtt.sample.kafkabridge;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 
+import io.gobridge.mqtt.sample.kafkabridge.demo.EmbeddedKafka;
 import io.gobridge.mqtt.session.event.MqttDeadLetteredEvent;
 import io.gobridge.mqtt.test.EmbeddedMqttBroker;
 import io.gobridge.mqtt.test.MqttTestBroker;
 import io.gobridge.mqtt.test.TestMessage;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.junit.jupiter.api.AfterEach;
@@ -20,10 +23,8 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.boot.test.context.TestConfiguration;
-import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
-import org.springframework.kafka.test.EmbeddedKafkaBroker;
-import org.springframework.kafka.test.context.EmbeddedKafka;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.ActiveProfiles;
 
@@ -38,9 +39,7 @@ import static org.awaitility.Awaitility.await;
 				"spring.kafka.producer.properties.max.request.size=4096" })
 @ActiveProfiles("bridge")
 @EmbeddedMqttBroker
-@EmbeddedKafka(partitions = 3, topics = "readings")
 @DirtiesContext
-@Import(KafkaBridgeTests.DeadLetters.class)
 @Tag("slow")
 class KafkaBridgeTests {
 
@@ -54,11 +53,11 @@ class KafkaBridgeTests {
 
 	private final String topic = "sensors/" + UUID.randomUUID();
 
-	KafkaBridgeTests(@Autowired MqttTestBroker broker, @Autowired EmbeddedKafkaBroker kafka,
+	KafkaBridgeTests(@Autowired MqttTestBroker broker, @Autowired EmbeddedKafka kafka,
 			@Autowired DeadLetters deadLetters) {
 		this.broker = broker;
 		this.deadLetters = deadLetters;
-		this.servers = kafka.getBrokersAsString();
+		this.servers = kafka.getBootstrapServers().get(0);
 		this.records = new KafkaRecords(this.servers, "readings");
 	}
 
@@ -123,6 +122,21 @@ class KafkaBridgeTests {
 		@EventListener
 		void deadLettered(MqttDeadLetteredEvent event) {
 			this.topics.add(event.topic());
+		}
+
+	}
+
+	@TestConfiguration(proxyBeanMethods = false)
+	static class Kafka {
+
+		@Bean
+		EmbeddedKafka kafka() throws IOException {
+			return new EmbeddedKafka();
+		}
+
+		@Bean
+		NewTopic existingTopic() {
+			return new NewTopic("readings", 3, (short) 1);
 		}
 
 	}

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.sample.kafkabridge.demo.EmbeddedKafka;
 import io.gobridge.mqtt.test.EmbeddedMqttBroker;
 import io.gobridge.mqtt.test.MqttTestBroker;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -17,12 +18,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
+import org.springframework.boot.test.context.TestConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.kafka.support.KafkaHeaders;
-import org.springframework.kafka.test.EmbeddedKafkaBroker;
-import org.springframework.kafka.test.context.EmbeddedKafka;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.ActiveProfiles;
 import org.springframework.test.context.DynamicPropertyRegistry;
@@ -40,7 +41,6 @@ import static org.awaitility.Awaitility.await;
 		properties = { "gobridge.mqtt.enabled=true", "spring.autoconfigure.exclude=", "spring.sql.init.mode=always" })
 @ActiveProfiles({ "bridge", "worker" })
 @EmbeddedMqttBroker
-@EmbeddedKafka
 @DirtiesContext
 @ExtendWith(OutputCaptureExtension.class)
 @EnabledIf(value = "hasPostgreSql", disabledReason = "Debian's postgresql is not installed")
@@ -55,10 +55,10 @@ class WorkerTests {
 
 	private final String servers;
 
-	WorkerTests(@Autowired MqttTestBroker broker, @Autowired JdbcTemplate jdbc, @Autowired EmbeddedKafkaBroker kafka) {
+	WorkerTests(@Autowired MqttTestBroker broker, @Autowired JdbcTemplate jdbc, @Autowired EmbeddedKafka kafka) {
 		this.broker = broker;
 		this.jdbc = jdbc;
-		this.servers = kafka.getBrokersAsString();
+		this.servers = kafka.getBootstrapServers().get(0);
 		broker.awaitSubscriber("sensors/any");
 	}
 
@@ -86,10 +86,10 @@ class WorkerTests {
 
 	@Test
 	void whatCannotBeStoredGoesToTheDeadLetterTopicAndTheRestContinues(CapturedOutput output) {
-		List<String> bad = List.of("secret", "", "null", "[]", "{\"celsius\": 1}", "{\"number\": 2}",
-				"{\"number\": null, \"celsius\": 1}", "{\"number\": 1.5, \"celsius\": 1}",
-				"{\"number\": 99999999999999999999, \"celsius\": 1}", "{\"number\": 3, \"celsius\": -300.125}",
-				"x".repeat(256 * 1024));
+		List<String> bad = List.of("secret", "", "null", "[]", "{\"number\": 5, \"celsius\": \"NaN\"}",
+				"{\"celsius\": 1}", "{\"number\": 2}", "{\"number\": null, \"celsius\": 1}",
+				"{\"number\": 1.5, \"celsius\": 1}", "{\"number\": 99999999999999999999, \"celsius\": 1}",
+				"{\"number\": 3, \"celsius\": -300.125}", "x".repeat(256 * 1024));
 		this.broker.publish("sensors/broken", reading(1));
 		bad.forEach((payload) -> this.broker.publish("sensors/broken", payload));
 		this.broker.publish("sensors/broken", reading(4));
@@ -129,6 +129,16 @@ class WorkerTests {
 		try (KafkaRecords records = new KafkaRecords(this.servers, "readings-dlt")) {
 			return records.of(device);
 		}
+	}
+
+	@TestConfiguration(proxyBeanMethods = false)
+	static class Kafka {
+
+		@Bean
+		EmbeddedKafka kafka() throws IOException {
+			return new EmbeddedKafka();
+		}
+
 	}
 
 }

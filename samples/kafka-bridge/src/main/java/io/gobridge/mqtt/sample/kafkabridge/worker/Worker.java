@@ -69,7 +69,7 @@ class Worker {
 		catch (ConversionException | DataIntegrityViolationException ex) {
 			this.deadLetters.accept(record, ex);
 			// Without the exception's message, which can quote the payload.
-			logger.warn(place(record) + " is a dead letter: " + ex.getClass().getSimpleName());
+			logger.warn(place(record) + " is a dead letter. Its headers in " + record.topic() + "-dlt have the reason");
 		}
 	}
 
