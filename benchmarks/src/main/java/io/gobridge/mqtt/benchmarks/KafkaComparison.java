@@ -14,7 +14,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.apache.kafka.common.utils.AppInfoParser;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
@@ -61,8 +60,9 @@ final class KafkaComparison {
 				KafkaServer kafka = new KafkaServer(directory, List.of("-Xms1g", "-Xmx1g"))) {
 			Testbed testbed = new Testbed(options, database, directory, System.out, System.err);
 			testbed.note("Logs and stores are in %s", directory);
-			testbed.print("Java %s, Kafka %s, PostgreSQL %s, %d processors", Runtime.version(),
-					AppInfoParser.getVersion(), database.version(), Runtime.getRuntime().availableProcessors());
+			testbed.print("Java %s, %s, PostgreSQL %s, %d processors", Runtime.version(),
+					SideBySide.jar(KafkaProducer.class), database.version(),
+					Runtime.getRuntime().availableProcessors());
 			new KafkaComparison(testbed, kafka).run();
 		}
 		if (!options.keep()) {
