@@ -49,7 +49,7 @@ class EndToEndTests {
 				"**Batches of 100 at 0.1 ms**",
 				"| Acknowledgements at 2 ms | `gobridge-replicated` | `gobridge-preset` |");
 		// The pool adds a few requests of its own.
-		assertThat(tables).containsPattern("\\| hivemq-x8( \\| [\\d.]+){4} \\| 1\\.0\\d\\d \\|");
+		assertThat(tables).containsPattern("\\| hivemq-x8( \\| [\\d.]+){5} \\| 1\\.0\\d\\d \\|");
 	}
 
 	@Test
