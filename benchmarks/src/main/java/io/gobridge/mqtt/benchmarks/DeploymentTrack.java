@@ -34,7 +34,7 @@ abstract class DeploymentTrack extends RateTrack {
 	}
 
 	@Override
-	long requests() {
+	double requests() {
 		return this.deployment.link().requests();
 	}
 

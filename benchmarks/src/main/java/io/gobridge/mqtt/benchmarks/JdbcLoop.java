@@ -87,7 +87,7 @@ final class JdbcLoop extends RateTrack {
 	}
 
 	@Override
-	long requests() {
+	double requests() {
 		return this.link.requests();
 	}
 

@@ -4,7 +4,6 @@ import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,10 +40,7 @@ final class Mosquitto implements AutoCloseable {
 
 	/** Starts a broker that has its defaults, apart from the given settings. */
 	static Mosquitto start(List<String> settings, ProcessBuilder.Redirect log) throws Exception {
-		int port;
-		try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-			port = free.getLocalPort();
-		}
+		int port = JavaProcess.freePort();
 		Path configuration = Files.createTempFile("mosquitto-", ".conf");
 		Files.write(configuration, List.of("listener " + port + " 127.0.0.1", "allow_anonymous true"));
 		Files.write(configuration, settings, StandardOpenOption.APPEND);

@@ -3,8 +3,6 @@ package io.gobridge.mqtt.benchmarks;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,9 +40,7 @@ final class PostgreSql implements AutoCloseable {
 			Files.setOwner(this.directory,
 					FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByName("nobody"));
 		}
-		try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-			this.port = free.getLocalPort();
-		}
+		this.port = JavaProcess.freePort();
 		Runtime.getRuntime().addShutdownHook(this.stopAtExit);
 		run("initdb", "-U", "app", "-A", "trust", "-N", "--no-locale", "-E", "UTF8");
 		start();

@@ -119,8 +119,8 @@ final class RateRounds {
 	}
 
 	private static String median(RateTrack track, String format, ToDoubleFunction<RateTrack.Cost> value) {
-		return String.format(Locale.ROOT, format,
-				Spread.of(track.costs().stream().mapToDouble(value).toArray()).median());
+		double median = Spread.of(track.costs().stream().mapToDouble(value).toArray()).median();
+		return Double.isNaN(median) ? "not counted" : String.format(Locale.ROOT, format, median);
 	}
 
 	/** Adds a yardstick that has, in each round, the best rate of some contenders. */

@@ -32,9 +32,9 @@ abstract class RateTrack extends Track {
 		return Map.of();
 	}
 
-	/** How many requests the database has had so far, if they are counted. */
-	long requests() {
-		return 0;
+	/** How many requests the database has had so far, or NaN if they are not counted. */
+	double requests() {
+		return Double.NaN;
 	}
 
 	/** Those of the measured runs. */
@@ -60,11 +60,11 @@ abstract class RateTrack extends Track {
 		try {
 			prepare(messages);
 			ProcessorMeter meter = new ProcessorMeter(processes());
-			long requests = requests();
+			double requests = requests();
 			long start = System.nanoTime();
 			transfer(messages);
 			double rate = messages * 1e9 / (System.nanoTime() - start);
-			this.costs.add(new Cost(meter.microseconds(messages), (double) (requests() - requests) / messages));
+			this.costs.add(new Cost(meter.microseconds(messages), (requests() - requests) / messages));
 			finish(messages);
 			sentPerSecond(rate);
 			return new Sample(rate, Double.NaN, Double.NaN, Double.NaN, messages, messages, 0);
@@ -81,7 +81,7 @@ abstract class RateTrack extends Track {
 	 * What each message of a run has taken.
 	 *
 	 * @param microseconds of processor time
-	 * @param requests to the database
+	 * @param requests to the database, or NaN if they are not counted
 	 */
 	record Cost(Map<Role, Double> microseconds, double requests) {
 	}
