@@ -40,11 +40,13 @@ public enum Loss implements TagValue {
 			"Resume or speed up their route, or let them wait on disk with inbox.enabled=true and inbox.min-qos=0.",
 			Runbook.MESSAGES_DROPPED),
 
-	NO_ROUTE("Wanted messages that were dropped while no running route took them",
+	NO_ROUTE("Messages of a subscribed filter that were dropped while no running route took them",
 			"Register or resume their route. The log names their topics.", Runbook.MESSAGES_DROPPED),
 
 	CLOSING("QoS 0 messages that were dropped because their connection or session ended",
-			"Use QoS 1, or store them with inbox.enabled=true and inbox.min-qos=0.", Runbook.MESSAGES_DROPPED),
+			"Use QoS 1, since a stop or takeover can drop QoS 0 messages even with an inbox. If they do not go "
+					+ "through an inbox yet, you lose fewer with inbox.enabled=true and inbox.min-qos=0.",
+			Runbook.MESSAGES_DROPPED),
 
 	INBOX_DROPPED("QoS 0 messages that the inbox could not take", "Reduce the backlog, and check the disk.",
 			Runbook.INBOX_DROPPING),
@@ -70,8 +72,8 @@ public enum Loss implements TagValue {
 			Runbook.PAUSE_ENDED),
 
 	PAUSE_WITHOUT_ROUTE("Persistent pauses whose route no longer exists",
-			"If the route was renamed, it runs: pause it again, or set its formerly. Resume the old id to remove "
-					+ "its pause.",
+			"A renamed route is no longer paused. Pause it again, or list its old id in routes.<id>.formerly. "
+					+ "Resume the old id to remove its pause.",
 			Runbook.PAUSE_ENDED),
 
 	LEASE_WENT_BACK("Times that the database has forgotten a lease or its renewals, and perhaps acknowledged messages",

@@ -60,6 +60,13 @@ class LossesTests {
 	}
 
 	@Test
+	void theRemedyForALossAtAStopDoesNotPromiseThatAnInboxPreventsIt() {
+		assertThat(Loss.CLOSING.remedy(false)).contains("Use QoS 1", "even with an inbox");
+		assertThat(Loss.CLOSING.remedy(true)).contains("even with an inbox", "preset=replicated")
+			.doesNotContain("inbox.enabled");
+	}
+
+	@Test
 	void onlyTheEventsThatDropAWantedOrUnknownMessageAreLosses() {
 		RouterStatistics statistics = statistics();
 		for (RouterStatistics.Event event : RouterStatistics.Event.values()) {

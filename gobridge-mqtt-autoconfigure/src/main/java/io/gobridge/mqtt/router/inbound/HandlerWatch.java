@@ -351,7 +351,9 @@ public final class HandlerWatch {
 		String likelyCause = message.transacted()
 				? ". With transactionSize it runs in a transaction, whose locks its work in REQUIRES_NEW or on another "
 						+ "connection must not wait for. A call to a database that is away needs a socket timeout"
-				: "; one that acknowledges by hand may have forgotten to. A JDBC call needs socketTimeout in its URL";
+				: ". If that is a service that is down, restore the service. Give each call a timeout, such as "
+						+ "socketTimeout in a JDBC URL. With manual acknowledgement, the handler may have forgotten "
+						+ "to acknowledge";
 		this.troubles.begin(Degradation.Reason.STUCK_HANDLER, route,
 				"route '" + route + "' has not settled a message on " + TopicNames.printable(message.topic())
 						+ message.name() + " that its handler began more than " + seconds(this.settings.stuckAfter())

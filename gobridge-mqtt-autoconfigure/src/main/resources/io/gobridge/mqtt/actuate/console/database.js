@@ -20,7 +20,7 @@ function describeWindow(sessions) {
 			+ `with ${plural(unsettled, "unacknowledged message")}.`;
 	}
 	return sessions.every(({ reports }) => reports.some(({ leads }) => leads)) ? "The leader is not connected to the broker."
-		: "Only the leader knows how full its window is: open the console at its own address.";
+		: "Only the leader knows how full its window is: open the console at the leader's own address.";
 }
 
 /** The problem, the warning and the window's use, or null if no session lacks its database. */

@@ -89,7 +89,7 @@ function explain(status, answer) {
 	if (answer?.message && !answer.timestamp) {
 		return answer.message;
 	}
-	return { 403: "The application's security rules refuse this request (403)", 404: "It no longer exists (404)" }[status]
+	return { 403: "The application's security rules refuse this request (403)", 404: "The requested item no longer exists (404)" }[status]
 		?? (GATEWAY.includes(status) ? `The application is not available (${status})` : `The application answered with status ${status}`);
 }
 

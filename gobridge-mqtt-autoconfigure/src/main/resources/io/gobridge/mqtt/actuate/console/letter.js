@@ -14,7 +14,7 @@ import { causesView } from "./stack.js";
 function factsOf(letter) {
 	const { lastRedrive } = letter;
 	return factList(letter, [
-		["Cause", words(letter.code)],
+		["Code", words(letter.code)],
 		["Exception", [letter.exceptionClass, letter.exceptionMessage].filter(Boolean).join("\n")],
 		["Last redrive", lastRedrive && `${moment(lastRedrive.at)}\n${failureText(lastRedrive)}`],
 		["Route", letter.route && `${letter.session} / ${letter.route}`],

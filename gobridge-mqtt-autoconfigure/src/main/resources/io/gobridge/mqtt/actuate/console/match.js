@@ -25,10 +25,10 @@ function describeRoute(route) {
 
 function describe({ routes, differences, omitted }) {
 	if (routes.length > 0) {
-		return [element("h3", "", `It matches ${plural(routes.length, "route")}.`), element("ul", "", ...routes.map(describeRoute))];
+		return [element("h3", "", `The topic matches ${plural(routes.length, "route")}.`), element("ul", "", ...routes.map(describeRoute))];
 	}
 	return [
-		element("h3", "", "It matches no route."),
+		element("h3", "", "The topic matches no route."),
 		element("ul", "", ...differences.map((difference) => entry(difference, element("p", "", sentence(difference.explanation))))),
 		...(omitted > 0) ? [element("p", "muted", `And ${plural(omitted, "more route")}.`)] : []
 	];

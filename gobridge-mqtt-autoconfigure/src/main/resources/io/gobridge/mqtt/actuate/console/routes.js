@@ -60,7 +60,7 @@ function causesOf(heldKeys) {
 }
 
 function describePause({ persistent, stored, since }) {
-	const end = persistent ? "not stored yet, so a restart would end it" : "until this process ends";
+	const end = persistent ? "but not stored yet, so a restart would resume the route" : "until this process ends";
 	return `Paused since ${time(since)}, ${stored ? "also across restarts" : end}`;
 }
 

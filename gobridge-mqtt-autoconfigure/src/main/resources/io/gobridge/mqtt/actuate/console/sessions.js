@@ -88,7 +88,7 @@ function waitingProblem({ degraded, router: { waiting } }) {
 	return !isReported && waiting.length > 0 && secondsSince(waiting[0].since) >= NOTABLE_LAG && {
 		reason: "MESSAGES_WAIT",
 		problem: `No running route takes the messages on ${some(waiting.map(({ topic }) => topic))}`,
-		remedy: "Resume the route, or add one.",
+		remedy: "Resume their route, or add a route for these topics.",
 		since: waiting[0].since
 	};
 }

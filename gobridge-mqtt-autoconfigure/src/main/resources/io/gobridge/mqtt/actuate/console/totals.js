@@ -102,7 +102,7 @@ function showFigures(routes, sessions) {
 		["backlog", "lag"].forEach((name) => setTotal(name, NONE, "unknown on a standby"));
 		return;
 	}
-	const partly = (note) => standsBy ? "without the other instance" : note;
+	const partly = (note) => standsBy ? "only this instance" : note;
 	setTotal("backlog", count(backlog), partly((backlog == null && routes.length > 0) ? "no inbox" : whereabouts), backlog && tone);
 	const unacknowledged = longestUnacknowledged(sessions.filter(({ inbox }) => inbox));
 	if (unacknowledged >= NOTABLE_LAG && unacknowledged > (slowest?.lag ?? 0)) {

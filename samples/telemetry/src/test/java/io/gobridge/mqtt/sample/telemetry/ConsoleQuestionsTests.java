@@ -107,13 +107,13 @@ class ConsoleQuestionsTests {
 	void whyAMessageReachesNoHandler() {
 		open("reader");
 		this.page.press("#routes .heading", "", "Test a topic");
-		test("/sensors/roof/temperature", "It matches no route");
+		test("/sensors/roof/temperature", "The topic matches no route");
 		assertThat(this.page.texts(DIALOG + " li").get(0)).startsWith("temperatures sensors/+/temperature")
 			.contains("slash");
-		test("sensors/roof/temperature", "It matches 1 route", "temperatures", "Running Subscription active");
+		test("sensors/roof/temperature", "The topic matches 1 route", "temperatures", "Running Subscription active");
 		test("sensors/+/temperature", "wildcard");
 		assertThat(this.page.texts(DIALOG + " li")).isEmpty();
-		test(MARKUP, "It matches no route", MARKUP);
+		test(MARKUP, "The topic matches no route", MARKUP);
 		this.page.assertTextOnlyWithinTheScreen();
 	}
 
