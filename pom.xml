@@ -59,6 +59,8 @@
 		<!-- The virtual machine that runs the tests; by default the one that runs Maven. -->
 		<test.jvm>${java.home}/bin/java</test.jvm>
 		<test.jvm.args />
+		<!-- Verifying classes slows the start of each context. It finds references to missing classes, so "full" and the other Boot lines keep it. -->
+		<test.verification>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.verification>
 		<!-- One after the other: the samples have one store each. -->
 		<test.forks>1</test.forks>
 		<!-- The default depends on the file system. Use "random" to find tests that share state. -->
@@ -273,7 +275,7 @@
 						</statelessTestsetInfoReporter>
 						<!-- On Java 24 and later Netty frees the buffers of Artemis's journal only if it may use Unsafe. -->
 						<!-- What runs for seconds is not worth the second compiler, or a concurrent collector. -->
-						<argLine>-Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading -Dio.netty.noUnsafe=false ${test.jvm.args}</argLine>
+						<argLine>-Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading -Dio.netty.noUnsafe=false ${test.verification} ${test.jvm.args}</argLine>
 						<includes>
 							<include>**/*Tests.java</include>
 						</includes>
@@ -302,6 +304,13 @@
 									<arg>--should-stop=ifError=FLOW</arg>
 									<arg>-Xplugin:ErrorProne -XepDisableAllChecks -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
 								</compilerArgs>
+							</configuration>
+						</execution>
+						<execution>
+							<id>default-testCompile</id>
+							<configuration>
+								<!-- The processors describe only main code. -->
+								<proc>none</proc>
 							</configuration>
 						</execution>
 					</executions>
@@ -509,6 +518,7 @@
 			<properties>
 				<test.excluded/>
 				<test.brokers>both</test.brokers>
+				<test.verification/>
 				<test.quiet>false</test.quiet>
 			</properties>
 		</profile>
@@ -561,12 +571,14 @@
 			<id>boot-4.1</id>
 			<properties>
 				<spring-boot.version>4.1.2</spring-boot.version>
+				<test.verification/>
 			</properties>
 		</profile>
 		<profile>
 			<id>boot-4.2</id>
 			<properties>
 				<spring-boot.version>4.2.0</spring-boot.version>
+				<test.verification/>
 				<!-- An older compiler cannot read this Boot's Kotlin libraries. -->
 				<kotlin-compiler.version>2.4.21</kotlin-compiler.version>
 				<!-- It deprecates what has no successor in Boot 4.0, such as Spring Integration's Paho adapters. -->

@@ -14,6 +14,7 @@ import io.gobridge.mqtt.session.Reconciler.Outcome;
 import io.gobridge.mqtt.session.SteppedLoop;
 import io.gobridge.mqtt.topic.RetainHandling;
 import io.gobridge.mqtt.topic.TopicFilter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.gobridge.mqtt.reconcile.ReconcileFixture.plan;
@@ -233,6 +234,7 @@ class FilterReconcilerTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void aThousandFiltersCostAPacketEach() {
 		String[] filters = IntStream.range(0, 1000).mapToObj((i) -> "f/" + i).toArray(String[]::new);
 		this.fixture.start(plan());

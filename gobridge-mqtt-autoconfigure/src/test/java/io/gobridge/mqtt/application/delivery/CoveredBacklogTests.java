@@ -44,6 +44,7 @@ class CoveredBacklogTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void onHiveMqAllArriveInOrderAndNoneWasAcknowledgedBefore() throws Exception {
 		try (HiveMqBroker broker = HiveMqBroker.builder().inMemory().start()) {
 			arrivesWhenTheRouteDoes(broker.url(), broker.port());

@@ -26,6 +26,7 @@ import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
@@ -231,6 +232,7 @@ class DeadLetterTroubleTests extends RouterFixture {
 	}
 
 	@Test
+	@Tag("slow")
 	void tenThousandDeadLettersAndAsManyPoisonMessagesAreAFewLines() {
 		InboundFlow.OfEpoch epoch = open(1, false);
 		for (int i = 0; i < 10_000; i++) {

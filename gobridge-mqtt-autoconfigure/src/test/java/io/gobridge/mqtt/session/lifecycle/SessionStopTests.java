@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.gobridge.mqtt.session.Reconciler;
 import io.gobridge.mqtt.session.SessionState;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -62,6 +63,7 @@ class SessionStopTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void aStartBehindAnAbandonedStopDials() {
 		SessionFixture abandoned = new SessionFixture((settings) -> settings.drainTimeout(Duration.ZERO)).connected();
 		AtomicBoolean over = new AtomicBoolean();
