@@ -11,7 +11,7 @@ public enum Difference {
 	// MQTT leaves these open.
 
 	COPY_FOR_EACH_FILTER("3.3.4", "sends a message once for each filter that matches it",
-			"a copy goes to the routes of its filter; over MQTT 3.1.1, where it names none, to all that match",
+			"each copy goes to the routes of its filter; over MQTT 3.1.1, each goes to all matching routes",
 			"application.routes.OverlappingFiltersTests#aCopyForEachIdentifierIsHandledOnceForEach"),
 
 	GRANTS_QOS_1("3.9.3", "has QoS 0 and 1 only", "the session is `DEGRADED` where a route asks for QoS 2",
@@ -52,26 +52,26 @@ public enum Difference {
 			"application.delivery.BrokerContractTests#aRouteForEverythingGetsNoTopicsOfTheBroker"),
 
 	HIDES_THE_SESSION("MQTT-3.2.2-2", "never says that it has kept a session (Session Present)",
-			"the session is reported as lost and subscribes anew; what has waited comes all the same",
+			"the session is reported as lost and subscribes again; queued messages still arrive",
 			"application.sessions.LostWhileDownTests#theNextProcessKnowsByItsLedgerThatMessagesAreGone"),
 
 	HANGS_ON_A_REPEATED_PUBLISH("MQTT-4.3.2-4",
-			"does not answer a publish that is sent again, and afterwards some of its clients not at all",
+			"does not answer a publish that is sent again, and then stops answering some clients",
 			"the publish fails after `publish.timeout`",
 			"publish.TimeoutTests#anUnansweredMessageTimesOutButItsIdentifierStaysTaken"),
 
 	NO_RETAINED_FOR_WILDCARDS("MQTT-3.3.1-9", "sends no retained message for a topic filter with wildcards",
 			"nothing: give topics with a retained message a route of their own", null),
 
-	HIDES_RETAIN("3.3.1.3", "sends what is retained without the RETAIN flag at QoS 1 and 2",
+	HIDES_RETAIN("3.3.1.3", "sends retained messages without the RETAIN flag at QoS 1 and 2",
 			"nothing: `MqttDelivery.retained()` is `false`", null),
 
 	EXCEEDS_RECEIVE_MAXIMUM("MQTT-3.3.4-9", "sends more unacknowledged messages than it may",
-			"what is beyond the Receive Maximum is held, up to a bound",
+			"the further messages wait [in memory, or at the broker](../delivery.md#bounds)",
 			"router.inbound.RouterTests#aResumedSessionIsAdmittedBeyondTheReceiveMaximum"),
 
 	ALL_IDENTIFIERS_ON_EACH_COPY("MQTT-3.3.4-5", "sends a copy for each filter, and names all filters in each",
-			"every copy is handled by the routes of all of them: avoid overlapping filters",
+			"every copy is handled by the routes of all those filters: avoid overlapping filters",
 			"application.routes.OverlappingFiltersTests#copiesThatNameAllFiltersAreForTheRoutesOfAll"),
 
 	NO_DUP("MQTT-3.3.1-1", "sends a message again without DUP", "nothing: `MqttDelivery.duplicate()` is `false`", null),
@@ -83,7 +83,7 @@ public enum Difference {
 			"nothing: they are handled in the order in which they come", null, true),
 
 	CONFIRMS_ANY_UNSUBSCRIBE("3.11.3", "confirms UNSUBSCRIBE for a filter that it does not have",
-			"a removal is believed when nothing of the filter comes any more",
+			"the filter counts as removed once a grace window has passed without its messages",
 			"reconcile.OrphanRemovalsTests#aDeliveryAfterAConfirmedRemovalShowsThatNothingWasRemoved"),
 
 	SILENT_TAKE_OVER("3.1.4", "closes a connection whose session another client takes over without saying so (0x8E)",
@@ -91,7 +91,7 @@ public enum Difference {
 
 	WILL_WAITS_FOR_THE_SESSION("MQTT-3.1.2-8",
 			"publishes the will of a durable session when the session ends, and not when the connection does",
-			"nothing: with `session.will.delay=1s` the will comes", null);
+			"nothing: set `session.will.delay=1s` to get the will in time", null);
 
 	private final String rule;
 
