@@ -94,9 +94,13 @@ record PurgeOperation(MqttSessionParts parts, Retirements retirements) {
 	private Map<String, @Nullable Object> described(String clientId, String broker, @Nullable String named) {
 		StoredWork stored = this.retirements.countStoredWork(this.parts.name());
 		Map<String, @Nullable Object> description = new LinkedHashMap<>();
+		// Only an objection that no field of the request can overcome.
+		String objection = objection(this.parts.session().settings().mode(), true);
+		String next = (objection != null) ? "The session in use cannot be purged. " + objection
+				: "This ends the session at the broker, and stops it here until it is started again. "
+						+ "Confirm it with its client identifier: {\"confirm\": \"" + clientId + "\"}";
 		description.put("message",
-				"Nothing was done. This ends the session at the broker, and stops it here until it is "
-						+ "started again. Confirm it with its client identifier: {\"confirm\": \"" + clientId + "\"}"
+				"Nothing was done. " + next
 						+ ((named != null && !named.equals(broker))
 								? ". There is none to be ended at the broker " + named + ", only those named here" : "")
 						+ (stored.isNone() ? "" : ". " + stored.advice()));

@@ -24,7 +24,7 @@ public enum Loss implements TagValue {
 	OUTBOX_EXPIRED("Durable messages that have expired in the outbox",
 			"Raise their message expiry if they may arrive later.", Runbook.MESSAGES_DROPPED),
 
-	FAILURE_DROPPED("Messages that were dropped after their handler had failed",
+	FAILURE_DROPPED("Messages that were dropped after they had failed in their route",
 			"The log has the exception. To keep them, set on-failure=dead-letter and a dead-letter.store.",
 			Runbook.MESSAGES_DROPPED),
 

@@ -66,8 +66,9 @@ final class StoreFailures {
 
 	StoreException corrupt(String what) {
 		return failure(Kind.CORRUPT, "is damaged: " + what,
-				"Nothing was changed. Restore the file from a backup, or move it away: the history of subscriptions and "
-						+ "the dead letters in it are then unknown, and sessions ask for a baseline. "
+				"Nothing was changed. Restore the file " + StoreFile.NAME + " from a backup. Or move that file away, "
+						+ "but not the directory, which may hold an inbox. Without the file, its dead letters, stored "
+						+ "retries and outbox messages are lost, and sessions ask for a baseline. "
 						+ Runbook.STORE_DAMAGED,
 				null);
 	}

@@ -134,7 +134,7 @@ class SessionStoresTests {
 		Path path = Files.createDirectories(path("store"));
 		Path file = Files.writeString(path.resolve("gobridge.store"), "this is something else ".repeat(10));
 		runner(path).run((context) -> assertAnalysis(context.getStartupFailure(), path + " is damaged",
-				"Restore the file from a backup"));
+				"Restore the file gobridge.store from a backup. Or move that file away, but not the directory"));
 		assertThat(file).content().startsWith("this is something else");
 	}
 

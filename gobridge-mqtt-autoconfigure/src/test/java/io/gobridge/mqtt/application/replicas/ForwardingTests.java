@@ -316,6 +316,13 @@ class ForwardingTests extends ResourceFixture {
 	}
 
 	@Test
+	void thePreviewOfAPurgeDoesNotInviteAConfirmationThatIsRefused() {
+		assertThat(startBoth().post("mqtt/default/purge", "{}").expect(400).path("message").asString())
+			.contains("cannot be purged", "Another replica would take the session over")
+			.doesNotContain("Confirm it");
+	}
+
+	@Test
 	void aRouteThatOnlyTheLeaderHasIsOperated() {
 		Operator through = startBoth();
 		this.leader.bean(MqttRouteRegistry.class)
