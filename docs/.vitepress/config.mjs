@@ -81,7 +81,7 @@ export default defineConfig({
   markdown: {
     // The anchors that GitHub makes, so that one link does for both.
     anchor: { slugify: (heading) => heading.toLowerCase().replace(/[^\p{L}\p{N} _-]/gu, '').trim().replaceAll(' ', '-') },
-    languageAlias: { properties: 'ini', shell: 'bash', promql: 'txt' },
+    languageAlias: { properties: 'ini', shell: 'bash' },
     config(md) {
       tabs(md)
       const render = md.renderer.rules.link_open
