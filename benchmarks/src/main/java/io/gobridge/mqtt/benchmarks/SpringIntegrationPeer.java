@@ -2,8 +2,10 @@ package io.gobridge.mqtt.benchmarks;
 
 import java.util.Objects;
 
+import org.eclipse.paho.mqttv5.client.MqttClientException;
 import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
 import org.eclipse.paho.mqttv5.client.persist.MemoryPersistence;
+import org.eclipse.paho.mqttv5.common.MqttException;
 
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -45,7 +47,17 @@ final class SpringIntegrationPeer {
 	@Bean
 	@ConditionalOnBooleanProperty("peer.takeover")
 	ApplicationListener<MqttConnectionFailedEvent> stopAtTakeover(PeerRoutes routes) {
-		return (event) -> routes.stop();
+		return (event) -> {
+			if (isTakeover(event)) {
+				routes.stop();
+			}
+		};
+	}
+
+	/** A successor gets the same event when its SUBSCRIBE times out behind a backlog. */
+	static boolean isTakeover(MqttConnectionFailedEvent event) {
+		return !(event.getCause() instanceof MqttException failure
+				&& failure.getReasonCode() == MqttClientException.REASON_CODE_CLIENT_TIMEOUT);
 	}
 
 	@Bean
