@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.store.EmbeddedStore;
 import io.gobridge.mqtt.store.ReleasedData;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,8 @@ import org.springframework.core.io.ClassPathResource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Opens causes of format 1, and records from before there were any. */
+@Tag("slow")
+@Tag("promise")
 class ReleasedCausesTests {
 
 	@Test

@@ -48,6 +48,8 @@ class ReleasedRedrivesTests {
 
 	@ParameterizedTest
 	@MethodSource({ "io.gobridge.mqtt.store.ReleasedData#fourth", "io.gobridge.mqtt.store.ReleasedData#fifth" })
+	@Tag("slow")
+	@Tag("promise")
 	void asAReleaseStoredThem(ReleasedData data) {
 		DeadLetterStore store = data.deadLetters();
 		assertRedrives(store,

@@ -8,6 +8,7 @@ import io.gobridge.mqtt.ledger.LedgerIdentity;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.store.ReleasedData;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -16,6 +17,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Tests that the retirements recorded by a release are recognized.
  */
+@Tag("slow")
+@Tag("promise")
 class ReleasedRetirementTests {
 
 	@ParameterizedTest

@@ -27,6 +27,7 @@ import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.topic.TopicFilter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -38,6 +39,8 @@ import static org.assertj.core.api.Assertions.tuple;
 /**
  * Tests that ledgers, dead letters, retries and leases of the releases open whole.
  */
+@Tag("slow")
+@Tag("promise")
 class ReleasedDataTests {
 
 	private static final Instant TIME = ReleasedData.TIME;

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.router.support.HeldKey;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -17,6 +18,7 @@ class OwnFaultTests extends IsolatingRouterFixture {
 
 	@ParameterizedTest
 	@EnumSource
+	@Tag("slow")
 	void unreadablePayloadsMeetAColdProcess(Style style) {
 		deploy(readings(style));
 		this.fault = (reading) -> (this.failedCalls < 5) ? slowly(unreadable()) : unreadable();

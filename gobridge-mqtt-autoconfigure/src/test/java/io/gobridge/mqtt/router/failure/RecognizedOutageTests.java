@@ -19,6 +19,7 @@ class RecognizedOutageTests extends IsolatingRouterFixture {
 
 	@ParameterizedTest
 	@EnumSource(names = { "PLAIN", "BATCH", "MANUAL" })
+	@Tag("slow")
 	void oneTenantsDatabaseIsDownForThreeMinutes(Style style) {
 		deploy(readings(style));
 		this.fault = (reading) -> (reading.device() < 25) ? databaseDown() : null;

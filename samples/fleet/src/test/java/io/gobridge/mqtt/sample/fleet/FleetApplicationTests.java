@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 
 import io.gobridge.mqtt.test.EmbeddedMqttBroker;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Autowired;
@@ -24,6 +25,7 @@ import static org.awaitility.Awaitility.await;
 @EmbeddedMqttBroker
 @ActiveProfiles({ "plant", "replica", "member" })
 @DirtiesContext
+@Tag("slow")
 class FleetApplicationTests {
 
 	@Test

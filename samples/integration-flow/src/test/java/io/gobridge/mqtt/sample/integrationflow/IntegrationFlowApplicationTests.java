@@ -4,6 +4,7 @@ import java.time.Duration;
 
 import io.gobridge.mqtt.autoconfigure.MqttConnectionDetails;
 import io.gobridge.mqtt.test.EmbeddedHiveMq;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -22,6 +23,7 @@ import static org.awaitility.Awaitility.await;
 @SpringBootTest
 @DirtiesContext
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class IntegrationFlowApplicationTests {
 
 	@Test
