@@ -59,7 +59,8 @@ class PresetTests {
 	/** Fails as well if the preset comes to set a further key. */
 	@ParameterizedTest
 	@CsvSource({ "resilient, c798cb40/preset.txt", "resilient, c43941ba/preset.txt", "resilient, 2658347e/preset.txt",
-			"replicated, c43941ba/preset-replicated.txt", "replicated, 2658347e/preset-replicated.txt" })
+			"resilient, 5448114b/preset.txt", "replicated, c43941ba/preset-replicated.txt",
+			"replicated, 2658347e/preset-replicated.txt", "replicated, 5448114b/preset-replicated.txt" })
 	void equalsTheKeysOfItsRelease(String name, String file) throws IOException {
 		MqttProperties spelledOut = bind(Files.readAllLines(Path.of("src/test/resources/baseline", file))
 			.stream()
