@@ -21,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
-@EnabledIfSystemProperty(named = "test.release", matches = "2658347e")
+@EnabledIfSystemProperty(named = "test.release", matches = "5448114b")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 @Tag("slow")
 class RollingUpdateTests {
