@@ -7,6 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.boot.actuate.endpoint.OperationType;
@@ -15,10 +18,15 @@ import org.springframework.core.io.ClassPathResource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Reads the requests and answers that the replicas of a release exchanged. */
+@ParameterizedClass
+@ValueSource(strings = { "2658347e", "5448114b" })
 class ReleasedRequestFormatTests {
 
 	private static final LeaderRequest.Caller OPERATOR = new LeaderRequest.Caller("operator", List.of("OPERATOR"),
 			null);
+
+	@Parameter
+	String release;
 
 	@Test
 	void aWriteAndItsAnswer() throws IOException {
@@ -45,18 +53,18 @@ class ReleasedRequestFormatTests {
 		}
 	}
 
-	private static LeaderRequest request(String step) throws IOException {
+	private LeaderRequest request(String step) throws IOException {
 		return JsonMapper.shared().readValue(open(step), LeaderRequest.class);
 	}
 
-	private static LeaderAnswer answer(String step) throws IOException {
+	private LeaderAnswer answer(String step) throws IOException {
 		InputStream part = open(step);
 		assertThat(part.read()).as("no other part follows").isZero();
 		return LeaderAnswer.read(part);
 	}
 
-	private static InputStream open(String step) throws IOException {
-		return new ClassPathResource("released-data/2658347e/requests/" + step).getInputStream();
+	private InputStream open(String step) throws IOException {
+		return new ClassPathResource("released-data/" + this.release + "/requests/" + step).getInputStream();
 	}
 
 }

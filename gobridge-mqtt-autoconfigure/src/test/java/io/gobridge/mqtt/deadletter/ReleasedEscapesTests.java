@@ -6,7 +6,7 @@ import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.JdbcStore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
@@ -19,10 +19,11 @@ import static org.assertj.core.api.Assertions.tuple;
 class ReleasedEscapesTests {
 
 	@ParameterizedTest
-	@EnumSource
-	void aDeadLetterIsFoundByItsRouteAndHasItsExactTexts(DatabaseKind kind) {
-		DataSource database = kind.createAsOf("2658347e");
-		new ResourceDatabasePopulator(false, false, "UTF-8", kind.released("2658347e/escaped")).execute(database);
+	@CsvSource({ "2658347e, H2", "2658347e, POSTGRESQL", "2658347e, MARIADB", "5448114b, H2", "5448114b, POSTGRESQL",
+			"5448114b, MARIADB" })
+	void aDeadLetterIsFoundByItsRouteAndHasItsExactTexts(String release, DatabaseKind kind) {
+		DataSource database = kind.createAsOf(release);
+		new ResourceDatabasePopulator(false, false, "UTF-8", kind.released(release + "/escaped")).execute(database);
 		DeadLetterStore store = new JdbcDeadLetterStore(new JdbcStore(database, Runnable::run), () -> 0, "billing",
 				true);
 

@@ -6,8 +6,10 @@ import java.util.Set;
 
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.publish.MqttPublishException;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.OutboundPublish;
 import io.gobridge.mqtt.store.ReleasedData;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -43,6 +45,18 @@ class ReleasedOutboxTests {
 			assertThat(StoredFailure.decode("t", outcomes.get("uncertain")).getKind())
 				.isEqualTo(MqttPublishException.Kind.UNCERTAIN);
 		}
+	}
+
+	@ParameterizedTest
+	@MethodSource("io.gobridge.mqtt.store.ReleasedData#seventhInDatabases")
+	@Tag("slow")
+	@Tag("promise")
+	void aReceiptConfirmsItsMessageOnceAndIsNotSent(ReleasedData data) {
+		Outbox outbox = new JdbcOutbox(data.jdbc(), "billing/receipts", 100, "", SessionClock.SYSTEM);
+		assertThat(outbox.read(Set.of(), 10).join()).extracting(Outbox.Entry::key).containsExactly("unsent");
+		assertThat(outbox.outcomes(List.of("confirmed", "unsent")).join()).isEqualTo(Map.of("confirmed", ""));
+		assertThat(outbox.outcomes(List.of("confirmed")).join()).as("a missing row of a sender that leaves receipts")
+			.isEqualTo(Map.of("confirmed", StoredFailure.VANISHED));
 	}
 
 }

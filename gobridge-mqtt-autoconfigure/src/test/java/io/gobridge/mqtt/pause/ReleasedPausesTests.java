@@ -51,7 +51,7 @@ class ReleasedPausesTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "pause-1", "c43941ba", "2658347e" })
+	@ValueSource(strings = { "pause-1", "c43941ba", "2658347e", "5448114b" })
 	void inADirectory(String name) throws IOException {
 		Path fixture = new ClassPathResource("released-data/" + name).getFile().toPath();
 		assertThat(directory(fixture).read().join()).containsExactlyInAnyOrderElementsOf(PAUSES);

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.stream.Stream;
 
 import javax.sql.DataSource;
@@ -74,19 +75,19 @@ public final class ReleasedData implements AutoCloseable {
 
 	/** From the second release on. */
 	public static Stream<ReleasedData> second() {
-		return Stream.concat(Stream.of("0fc4182", "21927824", "c798cb40", "c43941ba", "2658347e")
+		return Stream.concat(Stream.of("0fc4182", "21927824", "c798cb40", "c43941ba", "2658347e", "5448114b")
 			.map((release) -> new ReleasedData(release, null, false)), secondInDatabases());
 	}
 
 	public static Stream<ReleasedData> secondInDatabases() {
 		return Stream.concat(Stream.concat(databases("0fc4182", false), databases("0fc4182", true)),
-				Stream.of("21927824", "c798cb40", "c43941ba", "2658347e")
+				Stream.of("21927824", "c798cb40", "c43941ba", "2658347e", "5448114b")
 					.flatMap((release) -> databases(release, true)));
 	}
 
 	/** From the third release on. */
 	public static Stream<ReleasedData> third() {
-		return Stream.of("21927824", "c798cb40", "c43941ba", "2658347e").flatMap(ReleasedData::stores);
+		return Stream.of("21927824", "c798cb40", "c43941ba", "2658347e", "5448114b").flatMap(ReleasedData::stores);
 	}
 
 	public static Stream<ReleasedData> fourth() {
@@ -95,11 +96,16 @@ public final class ReleasedData implements AutoCloseable {
 
 	/** From the fifth release on. */
 	public static Stream<ReleasedData> fifth() {
-		return Stream.of("c43941ba", "2658347e").flatMap(ReleasedData::stores);
+		return Stream.of("c43941ba", "2658347e", "5448114b").flatMap(ReleasedData::stores);
 	}
 
+	/** From the sixth release on. */
 	public static Stream<ReleasedData> sixthInDatabases() {
-		return databases("2658347e", true);
+		return Stream.of("2658347e", "5448114b").flatMap((release) -> databases(release, true));
+	}
+
+	public static Stream<ReleasedData> seventhInDatabases() {
+		return databases("5448114b", true);
 	}
 
 	private static Stream<ReleasedData> stores(String release) {
@@ -123,7 +129,7 @@ public final class ReleasedData implements AutoCloseable {
 	}
 
 	public boolean isFromFifthRelease() {
-		return "c43941ba".equals(this.release) || "2658347e".equals(this.release);
+		return List.of("c43941ba", "2658347e", "5448114b").contains(this.release);
 	}
 
 	public boolean isEmbedded() {

@@ -29,7 +29,7 @@ import static org.awaitility.Awaitility.await;
  * Takes over the whole directory of a release that was killed while it had the preset.
  */
 @ParameterizedClass
-@ValueSource(strings = { "c798cb40", "c43941ba", "2658347e" })
+@ValueSource(strings = { "c798cb40", "c43941ba", "2658347e", "5448114b" })
 class ReleasedDirectoryTests {
 
 	private final Meters meters = new Meters();

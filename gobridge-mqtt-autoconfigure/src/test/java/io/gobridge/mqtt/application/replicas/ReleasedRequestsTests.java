@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -31,11 +33,21 @@ import static org.awaitility.Awaitility.await;
 @Timeout(180)
 @Tag("slow")
 @Tag("promise")
+@ParameterizedClass
+@ValueSource(strings = { "2658347e", "5448114b" })
 class ReleasedRequestsTests extends ResourceFixture {
 
-	private final DataSource database = DatabaseKind.H2.createAsOf("2658347e");
+	private final String release;
 
-	private final JdbcTemplate sql = new JdbcTemplate(this.database);
+	private final DataSource database;
+
+	private final JdbcTemplate sql;
+
+	ReleasedRequestsTests(String release) {
+		this.release = release;
+		this.database = DatabaseKind.H2.createAsOf(release);
+		this.sql = new JdbcTemplate(this.database);
+	}
 
 	@Test
 	void aWriteAndAReadAreAnsweredAsTheReleaseDid(@TempDir Path directory) throws IOException {
@@ -94,8 +106,8 @@ class ReleasedRequestsTests extends ResourceFixture {
 		return new String(part, StandardCharsets.UTF_8).lines().toList();
 	}
 
-	private static byte[] fixture(String step) throws IOException {
-		return new ClassPathResource("released-data/2658347e/requests/" + step).getContentAsByteArray();
+	private byte[] fixture(String step) throws IOException {
+		return new ClassPathResource("released-data/" + this.release + "/requests/" + step).getContentAsByteArray();
 	}
 
 }

@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 /** Continues the inboxes that a release left behind when it was killed. */
 @ParameterizedClass
-@ValueSource(strings = { "c798cb40", "c43941ba", "2658347e" })
+@ValueSource(strings = { "c798cb40", "c43941ba", "2658347e", "5448114b" })
 class ReleasedBacklogTests extends BacklogFixture {
 
 	@Parameter
