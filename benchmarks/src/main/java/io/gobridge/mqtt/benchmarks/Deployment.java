@@ -243,6 +243,10 @@ final class Deployment implements AutoCloseable {
 		return this.link;
 	}
 
+	int brokerPort() {
+		return this.broker.port();
+	}
+
 	BrokerLog brokerLog() {
 		return this.brokerLog;
 	}

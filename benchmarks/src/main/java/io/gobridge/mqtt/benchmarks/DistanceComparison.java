@@ -81,6 +81,7 @@ final class DistanceComparison {
 		this.rounds.compare(title, "Rows",
 				tracks(all, setups, (deployment) -> new StoringTrack(deployment, fleet(ingest), AHEAD)));
 		all.forEach((deployment) -> deployment.link().delay(Duration.ZERO));
+		this.targets.addAll(Target.ofBaselines(title, setups));
 		return title;
 	}
 
@@ -99,6 +100,7 @@ final class DistanceComparison {
 		this.rounds.compare(title, "Messages",
 				tracks(all, PRESETS, (deployment) -> new AcknowledgingTrack(deployment, fleet(Ingest.BATCH), delay)));
 		this.targets.add(new Target(title, Setup.REPLICATED.name(), Setup.PRESET.name(), 80));
+		this.targets.addAll(Target.ofBaselines(title, PRESETS));
 	}
 
 	private static List<Track> tracks(List<Deployment> all, List<Setup> setups, Function<Deployment, Track> track) {

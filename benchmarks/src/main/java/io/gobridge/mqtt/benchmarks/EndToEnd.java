@@ -42,6 +42,9 @@ final class EndToEnd {
 			testbed.print("%s, %s", SideBySide.jar(Mqttv5PahoMessageDrivenChannelAdapter.class),
 					SideBySide.jar(MqttClient.class));
 			new EventComparison(testbed).run();
+			if (options.parts().contains(Part.AT_ONCE)) {
+				new AtOnceComparison(testbed).run();
+			}
 			new RolloutComparison(testbed).run();
 			new BrokenDeviceComparison(testbed).run();
 			new ReplicaComparison(testbed).run();

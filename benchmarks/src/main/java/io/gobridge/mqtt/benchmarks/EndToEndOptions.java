@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.Set;
 import java.util.function.Function;
@@ -26,8 +27,10 @@ import org.springframework.util.StringUtils;
  * @param scale the factor for the durations of the events
  * @param kills how often each application is killed
  * @param deployments how many deployments in a row the gaps are measured in
- * @param patience how long rows are awaited behind the readings of broken devices
- * @param routeWindow GoBridge's Receive Maximum while rows a second are measured
+ * @param patience how long rows are awaited behind the last reading
+ * @param peerWindows the windows that the peers try when a fleet sends all at once
+ * @param routeWindow GoBridge's Receive Maximum while rows a second are measured, or
+ * empty to set no key
  * @param delay the round trip to a distant database, while rows are measured
  * @param intakeDelay the same while acknowledgements are measured
  * @param storedKeys how many de-duplication keys a large table has
@@ -41,9 +44,9 @@ import org.springframework.util.StringUtils;
  * @param baseline the jar of another build to compare rows with, or empty
  */
 record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders, double scale, int kills,
-		int deployments, Duration patience, int routeWindow, Duration delay, Duration intakeDelay, int storedKeys,
-		Duration backlog, Ingest backlogIngest, int takeoverBacklog, Duration growth, int requests,
-		List<String> applicationArguments, boolean keep, String baseline) {
+		int deployments, Duration patience, List<Integer> peerWindows, OptionalInt routeWindow, Duration delay,
+		Duration intakeDelay, int storedKeys, Duration backlog, Ingest backlogIngest, int takeoverBacklog,
+		Duration growth, int requests, List<String> applicationArguments, boolean keep, String baseline) {
 
 	static EndToEndOptions from(Properties properties) {
 		Options common = Options.from(properties);
@@ -57,14 +60,25 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 		return new EndToEndOptions(common, parts, common.choose(names, Function.identity()),
 				Double.parseDouble(reader.text("scale", "1")), reader.number("kills", 3),
 				reader.number("deployments", 20), reader.seconds("patience", 5),
-				reader.number("rows.receive-maximum", RateComparison.RECEIVE_MAXIMUM), reader.millis("delay", 1),
-				reader.millis("intake.delay", 20), reader.number("stored-keys", 10_000_000),
-				reader.seconds("backlog.seconds", 600),
+				Options.Reader.numbers(reader.text("at-once.windows", Integer.toString(Setup.WIDE_WINDOW))),
+				routeWindow(reader), reader.millis("delay", 1), reader.millis("intake.delay", 20),
+				reader.number("stored-keys", 10_000_000), reader.seconds("backlog.seconds", 600),
 				Ingest.valueOf(reader.text("backlog.route", "batch").toUpperCase(Locale.ROOT)),
 				reader.number("takeover.messages", 500_000), reader.seconds("growth.seconds", 1800),
 				reader.number("requests", 20),
 				List.of(StringUtils.tokenizeToStringArray(reader.text("app.args", ""), " ")),
 				Boolean.parseBoolean(reader.text("keep", "false")), reader.text("baseline", ""));
+	}
+
+	private static OptionalInt routeWindow(Options.Reader reader) {
+		String window = reader.text("rows.receive-maximum", Integer.toString(RateComparison.RECEIVE_MAXIMUM));
+		return window.equals("default") ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(window));
+	}
+
+	/** Gives a setup its window and broker for measuring rows a second. */
+	Setup forRates(Setup setup) {
+		OptionalInt window = setup.isGoBridge() ? this.routeWindow : OptionalInt.of(RateComparison.RECEIVE_MAXIMUM);
+		return (window.isPresent() ? setup.withRouteWindow(window.getAsInt()) : setup).withRaisedQueue();
 	}
 
 	String classPath(Setup setup) throws IOException {
@@ -94,11 +108,11 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 	/** The parts, each with the group that also selects it. */
 	enum Part {
 
-		OUTAGE("events"), BURST("events"), PAUSE("events"), KILLS("events"), QOS0("events"), DEPLOYMENT("events"),
-		METERS("events"), LEADER("events"), TAKEOVER("replicas"), GROWTH("replicas"), CONSOLES("replicas"), GAP("gaps"),
-		SHARED_GAP("gaps"), FLEET_CONSTRAINT("fleet"), FLEET_EXCEPTION("fleet"), ROW("rates"), BATCH("rates"),
-		INTAKE("rates"), DISTANT_ROW("distant"), DISTANT_BATCH("distant"), DISTANT_INTAKE("distant"), KEYS("keys"),
-		BACKLOG("backlog");
+		OUTAGE("events"), BURST("events"), AT_ONCE("events"), PAUSE("events"), KILLS("events"), QOS0("events"),
+		DEPLOYMENT("events"), METERS("events"), LEADER("events"), TAKEOVER("replicas"), GROWTH("replicas"),
+		CONSOLES("replicas"), GAP("gaps"), SHARED_GAP("gaps"), FLEET_CONSTRAINT("fleet"), FLEET_EXCEPTION("fleet"),
+		ROW("rates"), BATCH("rates"), INTAKE("rates"), DISTANT_ROW("distant"), DISTANT_BATCH("distant"),
+		DISTANT_INTAKE("distant"), KEYS("keys"), BACKLOG("backlog");
 
 		private final String group;
 

@@ -29,9 +29,7 @@ final class KeyComparison {
 	}
 
 	void run() throws Exception {
-		List<Setup> setups = Stream.of(Setup.DIGESTS, Setup.SORTED)
-			.map((setup) -> setup.withReceiveMaximum(this.testbed.options().routeWindow()).withRaisedQueue())
-			.toList();
+		List<Setup> setups = Stream.of(Setup.DIGESTS, Setup.SORTED).map(this.testbed.options()::forRates).toList();
 		this.testbed.deploy(setups, List.of("-Xms512m", "-Xmx512m"), this::compare);
 	}
 

@@ -55,9 +55,7 @@ final class OperatorComparison {
 	}
 
 	void run() throws Exception {
-		Setup setup = Setup.REPLICATED.withEndpoints()
-			.withRouteWindow(this.testbed.options().routeWindow())
-			.withRaisedQueue();
+		Setup setup = this.testbed.options().forRates(Setup.REPLICATED.withEndpoints());
 		this.testbed.deploy(List.of(setup), List.of("-Xms512m", "-Xmx512m"), (all) -> {
 			Deployment deployment = all.get(0);
 			ApplicationProcess leader = deployment.startSuccessor();

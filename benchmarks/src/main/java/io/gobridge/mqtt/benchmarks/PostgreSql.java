@@ -65,7 +65,7 @@ final class PostgreSql implements AutoCloseable {
 	void start() throws IOException {
 		// The default of 100 connections is too few for the pools of all contenders.
 		run("pg_ctl", "-l", this.directory.resolve("log").toString(), "-w", "-o",
-				"-p " + this.port + " -h 127.0.0.1 -k " + this.directory + " -N 300", "start");
+				"-p " + this.port + " -h 127.0.0.1 -k " + this.directory + " -N 500", "start");
 	}
 
 	/** Shuts down as a service manager would, ending all connections. */

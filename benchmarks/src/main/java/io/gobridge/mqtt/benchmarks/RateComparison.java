@@ -56,6 +56,7 @@ final class RateComparison {
 			new Target(ROW, Setup.PRESET.name(), FASTEST_PEER, 100),
 			new Target(ROW, Setup.PRESET_TX.name(), FASTEST_PEER, 300),
 			new Target(ROW, Setup.PRESET_TX.name(), JdbcLoop.SHARED, 85),
+			new Target(ROW, Setup.PRESET_TX.baseline().name(), JdbcLoop.SHARED, Target.NONE),
 			new Target(ROW, Setup.PRESET_DEDUP.name(), FASTEST_PEER, Target.NONE),
 			new Target(ROW, Setup.PRESET_TX_DEDUP.name(), FASTEST_PEER, 200),
 			new Target(ROW, Setup.PRESET_TX_DEDUP.name(), JdbcLoop.SHARED_WITH_KEYS, Target.NONE),
@@ -85,10 +86,8 @@ final class RateComparison {
 			if (parts.contains(Part.ROW)) {
 				setups.addAll(ROW_SETUPS);
 			}
-			for (Setup setup : setups) {
-				targets.add(new Target(ROW, setup.name(), setup.baseline().name(), 95));
-				targets.add(new Target(BATCH, setup.name(), setup.baseline().name(), 95));
-			}
+			targets.addAll(Target.ofBaselines(ROW, setups));
+			targets.addAll(Target.ofBaselines(BATCH, setups));
 			this.rounds.deploy(setups, (all) -> {
 				if (parts.contains(Part.BATCH)) {
 					this.rounds.compare(BATCH, "Rows", storing(all, Ingest.BATCH));

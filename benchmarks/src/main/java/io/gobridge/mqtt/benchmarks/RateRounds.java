@@ -36,19 +36,18 @@ final class RateRounds {
 
 	/**
 	 * Runs an action with the chosen ones of some setups, once their compilers have
-	 * finished. Each GoBridge setup is followed by its baseline, if there is one, so that
-	 * a disturbance hits both.
+	 * finished. Each GoBridge setup is followed by its two baselines, if it has any, so
+	 * that a disturbance hits all three.
 	 */
 	void deploy(List<Setup> setups, ThrowingConsumer<List<Deployment>> action) throws Exception {
 		EndToEndOptions chosen = this.testbed.options();
 		List<Setup> deployed = new ArrayList<>();
 		for (Setup setup : setups) {
-			Setup ready = setup
-				.withRouteWindow(setup.isGoBridge() ? chosen.routeWindow() : RateComparison.RECEIVE_MAXIMUM)
-				.withRaisedQueue();
+			Setup ready = chosen.forRates(setup);
 			deployed.add(ready);
 			if (setup.isGoBridge() && !chosen.baseline().isEmpty()) {
 				deployed.add(ready.baseline());
+				deployed.add(ready.baselineAgain());
 			}
 		}
 		this.testbed.deploy(deployed, List.of("-Xms512m", "-Xmx512m"), (all) -> {
@@ -161,6 +160,14 @@ final class RateRounds {
 
 		/** The percentage of a ratio that is only reported. */
 		static final int NONE = 0;
+
+		/** Holds setups against their baselines, and each baseline against itself. */
+		static List<Target> ofBaselines(String comparison, List<Setup> setups) {
+			return setups.stream()
+				.flatMap((setup) -> Stream.of(new Target(comparison, setup.name(), setup.baseline().name(), 95),
+						new Target(comparison, setup.baselineAgain().name(), setup.baseline().name(), NONE)))
+				.toList();
+		}
 
 		String verdict(double measured) {
 			if (this.percent == NONE) {

@@ -31,10 +31,16 @@ final class ReadingPublisher implements AutoCloseable {
 	private long sent;
 
 	ReadingPublisher(int port) throws IOException {
+		this(port, "p");
+	}
+
+	/** The client identifier is short, and in ASCII. */
+	ReadingPublisher(int port, String clientId) throws IOException {
 		this.socket = new Socket(InetAddress.getLoopbackAddress(), port);
 		this.socket.setTcpNoDelay(true);
 		this.output = new DataOutputStream(new BufferedOutputStream(this.socket.getOutputStream(), 32 * 1024));
-		this.output.write(new byte[] { 0x10, 13, 0, 4, 'M', 'Q', 'T', 'T', 4, 2, 0, 0, 0, 1, 'p' });
+		this.output.write(new byte[] { 0x10, (byte) (12 + clientId.length()), 0, 4, 'M', 'Q', 'T', 'T', 4, 2, 0, 0 });
+		this.output.writeUTF(clientId);
 		flush();
 		DataInputStream input = new DataInputStream(new BufferedInputStream(this.socket.getInputStream()));
 		if (input.readInt() != 0x20020000) {

@@ -116,13 +116,18 @@ record Setup(String name, String client, List<String> properties, boolean raised
 		return variant(BASELINE);
 	}
 
+	/** A second process on that build, which shows how far equal builds differ. */
+	Setup baselineAgain() {
+		return baseline().variant("again");
+	}
+
 	boolean isBaseline() {
 		return !nameInOptions().equals(this.name);
 	}
 
 	/** A baseline is chosen together with the setup that it copies. */
 	String nameInOptions() {
-		return this.name.replace("-" + BASELINE, "");
+		return this.name.replaceFirst("-" + BASELINE + ".*", "");
 	}
 
 	private Setup variant(String suffix, String... properties) {

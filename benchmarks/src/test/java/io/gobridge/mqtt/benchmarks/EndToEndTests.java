@@ -29,6 +29,23 @@ class EndToEndTests {
 	}
 
 	@Test
+	void aFleetThatSendsAtOnceCostsAPeerRowsUnlessItsWindowIsWide() throws Exception {
+		assertThat(run("parts=at-once", "scale=0.1", "patience=1", "contenders=hivemq"))
+			.contains("| `hivemq` | default | 300 | 0 | 0 | 0 |", "| `hivemq` | 60,000 (best) | 3,000 | 0 | 0 | 0 |")
+			.containsPattern("\\| `hivemq` \\| default \\| 3,000 \\| [1-9]");
+	}
+
+	@Test
+	void theDefaultWindowSetsNoKeyOfAPresetAndLeavesThePeersTheirs() {
+		EndToEndOptions options = options("rows.receive-maximum=default");
+		assertThat(options.forRates(Setup.PRESET)).isEqualTo(Setup.PRESET.withRaisedQueue());
+		assertThat(options.forRates(Setup.REPLICATED)).isEqualTo(Setup.REPLICATED.withRaisedQueue());
+		assertThat(options.forRates(Setup.HIVEMQ).properties()).containsExactly("peer.receive-maximum=10000");
+		assertThat(options("rows.receive-maximum=192").forRates(Setup.PRESET).properties())
+			.contains("gobridge.mqtt.session.receive-maximum=192");
+	}
+
+	@Test
 	void ratesAndBacklogAreMeasured() throws Exception {
 		String tables = run("parts=rates,backlog", "runs=1", "seconds=0", "warmup=0", "backlog.seconds=0.4",
 				"contenders=spring-integration,gobridge-inbox*,jdbc*");
