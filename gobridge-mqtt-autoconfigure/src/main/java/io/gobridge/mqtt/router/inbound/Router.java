@@ -162,7 +162,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		this.inboxes = (directory, executor) -> new InboxRouting(this.context, directory, executor, deadLetters,
 				batches, log.limit(), this.discarded, this.failover);
 		this.scaleIn = new ScaleInDrain(loop, this::activity, ports.replies());
-		this.surplus = new Surplus(settings, loop, clock, ports.recovery());
+		this.surplus = new Surplus(settings, loop, clock, ports.recovery(), this.routes::inbox);
 		this.watch = new HandlerWatch(this.context, this.dispatcher::running, this::connection, this.routes::inbox,
 				this.redeliveries);
 		this.skipper = new MessageSkipper(this.context, deadLetters, this.redeliveries, this.watch::withdrawn);

@@ -4,16 +4,19 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.router.inbox.InboxRouting;
 import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.RecoveryRequests;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,9 +25,12 @@ import org.slf4j.LoggerFactory;
  * it counts messages, MQTT 3.1.1 has none, and Mosquitto 2.0 exceeds it by thousands when
  * it resumes a session.
  * <p>
- * A durable session leaves the first message over the bound, and all behind it, to the
- * broker, and reconnects when most of what it holds is handled. It keeps reading, because
- * a handler may wait for a packet further down the stream.
+ * At the bound, the reader waits as long as an inbox makes room by storing messages. A
+ * reconnect would lose the QoS 0 messages that are published meanwhile.
+ * <p>
+ * Otherwise, a durable session leaves the first message over the bound, and all behind
+ * it, to the broker, and reconnects when most of what it holds is handled. It keeps
+ * reading, because a handler may wait for a packet further down the stream.
  * <p>
  * A reconnect would lose the messages of an ephemeral session, and may bring all retained
  * messages once more. For these the reader waits for room, for a limited time.
@@ -53,13 +59,17 @@ final class Surplus {
 
 	private final RecoveryRequests recovery;
 
+	private final Supplier<@Nullable InboxRouting> inbox;
+
 	private final AtomicBoolean paused = new AtomicBoolean();
 
-	Surplus(RouterSettings settings, SessionLoop loop, SessionClock clock, RecoveryRequests recovery) {
+	Surplus(RouterSettings settings, SessionLoop loop, SessionClock clock, RecoveryRequests recovery,
+			Supplier<@Nullable InboxRouting> inbox) {
 		this.settings = settings;
 		this.loop = loop;
 		this.clock = clock;
 		this.recovery = recovery;
+		this.inbox = inbox;
 	}
 
 	boolean pollPaused() {
@@ -106,7 +116,7 @@ final class Surplus {
 			}
 			RouterSettings settings = Surplus.this.settings;
 			boolean mayWait = !this.handlersStalled && (!settings.durable() || delivery.retained());
-			boolean room = mayWait ? await(this::renewCredit) : renewCredit();
+			boolean room = (mayWait ? await(this::renewCredit) : renewCredit()) || awaitInbox();
 			this.handlersStalled = !room;
 			if (!room && settings.durable()) {
 				this.exceeded = true;
@@ -114,11 +124,39 @@ final class Surplus {
 						"Session '{}': {} unacknowledged messages (Receive Maximum: {}) hold about {} KiB, "
 								+ "and no more is taken on this connection: the rest stays with the broker, and "
 								+ "comes on a new connection when most of what is held has been handled. {}",
-						settings.session(), this.owed.unreleased(), settings.receiveMaximum(),
-						this.owed.unsettledBytes() >> 10, Runbook.RECEIVE_MAXIMUM_EXCEEDED);
+						settings.session(), this.owed.unreleased(), settings.receiveMaximum(), heldBytes() >> 10,
+						Runbook.RECEIVE_MAXIMUM_EXCEEDED);
 				watch();
 			}
 			return room;
+		}
+
+		/**
+		 * Returns whether the inbox has made room. A full inbox is not waited for: it
+		 * needs the handlers, which may wait for a packet further down the stream.
+		 */
+		private boolean awaitInbox() {
+			InboxRouting inbox = Surplus.this.inbox.get();
+			if (inbox == null) {
+				return false;
+			}
+			boolean progress;
+			do {
+				long before = inbox.unstoredBytes();
+				await(() -> inbox.unstoredBytes() < before || inbox.isStored() || inbox.isBlocked());
+				progress = inbox.unstoredBytes() < before;
+			}
+			while (!renewCredit() && progress);
+			return this.credit > 0;
+		}
+
+		private long heldBytes() {
+			return Math.max(this.owed.unsettledBytes(), unstoredBytes());
+		}
+
+		private long unstoredBytes() {
+			InboxRouting inbox = Surplus.this.inbox.get();
+			return (inbox != null) ? inbox.unstoredBytes() : 0;
 		}
 
 		private boolean renewCredit() {
@@ -126,7 +164,7 @@ final class Surplus {
 			long beyondWindow = Math.min(settings.maxHeldBytes(), settings.memory().unacknowledgedLimit());
 			long limit = (settings.durable() && this.owed.unreleased() > settings.receiveMaximum()) ? beyondWindow
 					: settings.memory().unacknowledgedLimit();
-			long room = limit - this.owed.unsettledBytes();
+			long room = limit - heldBytes();
 			this.credit = Math.min(room, Math.max(1, beyondWindow / STEPS));
 			this.owed.compactSettled(room - this.credit);
 			return room > 0;
@@ -159,7 +197,8 @@ final class Surplus {
 			if (this.owed.epoch().isRetired()) {
 				return;
 			}
-			if (this.owed.unreleased() > Surplus.this.settings.receiveMaximum() / 2
+			// A message that the inbox stores during the reconnect could come twice.
+			if (unstoredBytes() > 0 || this.owed.unreleased() > Surplus.this.settings.receiveMaximum() / 2
 					|| this.owed.unsettledBytes() > Surplus.this.settings.memory().unacknowledgedLimit() / 2) {
 				watch();
 				return;

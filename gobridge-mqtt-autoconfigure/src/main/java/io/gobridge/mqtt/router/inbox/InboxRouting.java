@@ -96,6 +96,8 @@ public final class InboxRouting {
 	/** The bytes that the routes may still take to keep track of held messages. */
 	private final AtomicLong holdPool;
 
+	private final AtomicLong unstoredBytes = new AtomicLong();
+
 	private final Qos0Intake qos0;
 
 	private final BacklogControl control;
@@ -395,7 +397,8 @@ public final class InboxRouting {
 	private void append(MqttDelivery delivery, @Nullable Receipt receipt, int[] identifiers, List<QueueKey> keys,
 			List<LongConsumer> arrivals) {
 		if (receipt != null) {
-			this.inbox.append(delivery, identifiers, keys, new BrokerIntake(receipt, keys.size(), arrivals));
+			this.inbox.append(delivery, identifiers, keys, new BrokerIntake(receipt, keys.size(), arrivals,
+					InboundMemory.weight(delivery), this.unstoredBytes));
 		}
 		else {
 			this.qos0.append(delivery, identifiers, keys, arrivals);
@@ -564,6 +567,14 @@ public final class InboxRouting {
 	/** Whether its disk hangs, so that no lane can begin a call. */
 	public boolean isStalled() {
 		return this.inbox.isStalled();
+	}
+
+	/**
+	 * The heap of the QoS 1 and QoS 2 messages that wait for the disk. While the disk
+	 * hangs, these include the messages of connections that have ended.
+	 */
+	public long unstoredBytes() {
+		return this.unstoredBytes.get();
 	}
 
 	/** Whether no message waits for the disk to be acknowledged. */

@@ -103,6 +103,8 @@ public abstract class RouterFixture {
 
 	public long maxHeldBytes = Long.MAX_VALUE;
 
+	public InboundMemory memory = new InboundMemory();
+
 	public RouterSettings.Inbox inbox = RouterSettings.Inbox.OFF;
 
 	public Router router = router(AckOrder.RECEIVED, 8);
@@ -118,7 +120,7 @@ public abstract class RouterFixture {
 		return new RouterContext(
 				new RouterSettings("test", this.durable, receiveMaximum, this.maxHeldBytes, order, OnFailure.DROP,
 						GRACE, new RouterSettings.Retry(2, this.retryInterval, 1.0, this.retryInterval),
-						this.maxRedeliveries, this.stuckAfter, false, false, new InboundMemory(), this.inbox,
+						this.maxRedeliveries, this.stuckAfter, false, false, this.memory, this.inbox,
 						RouterSettings.Outages.DEFAULT),
 				new RouterPorts(this::recover, (topic, identifiers) -> this.orphans.add(topic),
 						ReceiveObservations.NONE, this.deadLetters, this.reserve, this.deadLettered::add,
