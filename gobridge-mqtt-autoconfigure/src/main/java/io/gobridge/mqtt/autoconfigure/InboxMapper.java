@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.autoconfigure;
 
 import java.util.Locale;
+import java.util.Objects;
 
 import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
 import io.gobridge.mqtt.autoconfigure.properties.PresetKeys;
@@ -21,8 +22,11 @@ final class InboxMapper {
 	/**
 	 * Creates the settings.
 	 * @param bypassed see {@link io.gobridge.mqtt.engine.InboxBypass}
+	 * @param narrowWindow the Receive Maximum that the session would have without an
+	 * inbox
 	 */
-	static RouterSettings.Inbox map(ConnectionProperties properties, SessionMode mode, boolean bypassed) {
+	static RouterSettings.Inbox map(ConnectionProperties properties, SessionMode mode, boolean bypassed,
+			int narrowWindow) {
 		PresetKeys keys = PresetKeys.of(properties);
 		long maxSize = properties.getInbox().getMaxSize().toBytes();
 		if (keys.minQos() != 0 && keys.minQos() != 1) {
@@ -49,13 +53,11 @@ final class InboxMapper {
 		if (exclusive) {
 			throw exclusive(!properties.getInbox().isEnabled());
 		}
-		return bypassed ? new RouterSettings.Inbox(false, maxSize, true) : new RouterSettings.Inbox(true, maxSize,
-				false, keys.minQos(), keys.isolateFailures(), keys.keepReceiving(), replicas.isReplicated(),
-				// A customizer may have changed the Receive Maximum, which it then
-				// follows.
-				(properties.getInbox().getRouteWindow() == null && replicas.routeWindow() == replicas.receiveMaximum())
-						? null : replicas.routeWindow(),
-				false, (failoverBuffer != null) ? failoverBuffer.toBytes() : null);
+		return bypassed ? new RouterSettings.Inbox(false, maxSize, true)
+				: new RouterSettings.Inbox(true, maxSize, false, keys.minQos(), keys.isolateFailures(),
+						keys.keepReceiving(), replicas.isReplicated(),
+						Objects.requireNonNullElse(replicas.routeWindow(), narrowWindow), false,
+						(failoverBuffer != null) ? failoverBuffer.toBytes() : null);
 	}
 
 	private static void checkReplicated(ConnectionProperties properties, PresetKeys keys, SessionMode mode) {

@@ -76,6 +76,13 @@ final class PropertiesMapper {
 	/** Enough to make a new connection worthwhile. */
 	private static final long LEAST_HELD_BYTES = 16L << 20;
 
+	/**
+	 * The default Receive Maximum of a durable session with an inbox. Mosquitto keeps
+	 * this window plus its queue of 1,000, and drops the rest of a burst. Both together
+	 * stay below the 65,535 packet identifiers.
+	 */
+	private static final int WIDE_WINDOW = 60_000;
+
 	private final String session;
 
 	private final ConnectionProperties properties;
@@ -125,13 +132,21 @@ final class PropertiesMapper {
 			SessionSettings.Builder builder = SessionSettings.builder(this.session);
 			SessionSettings settings = session(builder, details, customizers);
 			boolean durable = settings.mode().isDurable();
+			int narrowWindow = settings.receiveMaximum();
+			RouterSettings.Inbox inbox = InboxMapper.map(this.properties, settings.mode(), this.bypassesInbox,
+					narrowWindow);
+			// After the customizers, which may set the mode or the Receive Maximum.
+			if (durable && inbox.enabled() && !builder.isReceiveMaximumSet()) {
+				settings = builder.receiveMaximum(WIDE_WINDOW).build();
+			}
 			NetworkSettings network = details.isStandIn() ? NetworkSettings.DIRECT
 					: NetworkMapper.map(this.properties.getProxy(), this.properties.getSsl(), settings);
 			new ConnectTextCheck(SessionSettings.prefix(this.session), settings.protocol()).checkProxy(network.proxy());
-			return new EngineSettings(settings, network, router(settings, durable), reconcile(durable), publish(),
-					replyTopic(settings), this.properties.getRoute().isErrorReplies(), lanes(settings, handlers),
-					declared(), this.properties.getSession().isNoLocal(), stores(settings, builder.clusterId()),
-					outbox(), retries(), needOfMqtt5(settings), exclusive(settings), ownConnection());
+			return new EngineSettings(settings, network, router(settings, durable, inbox), reconcile(durable),
+					publish(), replyTopic(settings), this.properties.getRoute().isErrorReplies(),
+					lanes(settings, handlers), declared(), this.properties.getSession().isNoLocal(),
+					stores(settings, builder.clusterId()), outbox(), retries(), needOfMqtt5(settings),
+					exclusive(settings), ownConnection(), narrowWindow);
 		}
 		catch (InvalidSettingException ex) {
 			throw new MqttConfigurationException(this.session, ex);
@@ -180,13 +195,16 @@ final class PropertiesMapper {
 			.onLoss(session.getOnLoss())
 			.keepAlive(session.getKeepAlive())
 			.connectTimeout(session.getConnectTimeout())
-			.receiveMaximum(ReplicaKeys.of(this.properties).receiveMaximum())
 			.maxPayloadSize(maxPayloadSize())
 			.will(will(session.getWill()))
 			.reconnect(new ReconnectSettings(reconnect.getInitialDelay(), reconnect.configuredMaxDelay(),
 					reconnect.getMultiplier()))
 			.drainTimeout(this.properties.getShutdown().getDrainTimeout())
 			.failFast(session.isFailFast());
+		Integer receiveMaximum = ReplicaKeys.of(this.properties).receiveMaximum();
+		if (receiveMaximum != null) {
+			builder.receiveMaximum(receiveMaximum);
+		}
 		customizers.forEach((customizer) -> customizer.customize(this.session, builder));
 		// Checked after the customizers: what counts is the address that is used, not the
 		// configured one.
@@ -254,7 +272,7 @@ final class PropertiesMapper {
 		return new LaneSettings(handlers, settings.receiveMaximum(), route.getQueueCapacity(), route.getConcurrency());
 	}
 
-	private RouterSettings router(SessionSettings settings, boolean durable) {
+	private RouterSettings router(SessionSettings settings, boolean durable, RouterSettings.Inbox inbox) {
 		RouteProperties route = this.properties.getRoute();
 		InvalidSettingException.checkPositive("route.deduplication-retention", route.getDeduplicationRetention());
 		if (route.getMaxLag() != null) {
@@ -263,8 +281,7 @@ final class PropertiesMapper {
 		return new RouterSettings(this.session, durable, settings.receiveMaximum(), maxHeldBytes(settings),
 				this.properties.getSession().getAckOrder(), route.getOnFailure(),
 				this.properties.getRouter().getUnmatchedGrace(), RetryMapper.map(route.getRetry()),
-				route.getMaxRedeliveries(), route.getStuckAfter(), false, route.isAwaitCompletion(), this.memory,
-				InboxMapper.map(this.properties, settings.mode(), this.bypassesInbox),
+				route.getMaxRedeliveries(), route.getStuckAfter(), false, route.isAwaitCompletion(), this.memory, inbox,
 				new RouterSettings.Outages(Objects.requireNonNullElse(route.getOnOutage(), OnOutage.DEFAULT),
 						RetryMapper.exceptions("route.outage-exceptions", route.getOutageExceptions()),
 						route.getOutageTimeout(), route.getOutageTestInterval(),

@@ -40,12 +40,14 @@ import org.jspecify.annotations.Nullable;
  * @param needOfMqtt5 what MQTT 3.1.1 cannot keep of it, or {@code null}
  * @param exclusive how instances take turns, or {@code null} if they do not
  * @param ownConnection whether the template publishes over a connection of its own
+ * @param narrowWindow the Receive Maximum that the session would have without an inbox,
+ * which its second connection and its retired sessions announce
  */
 public record EngineSettings(SessionSettings session, NetworkSettings network, RouterSettings router,
 		ReconcileSettings reconcile, PublishSettings publish, ReplyTopic replyTopic, boolean errorReplies,
 		LaneSettings lanes, List<Demand> declared, boolean noLocal, StoreSettings stores, OutboxChoice outbox,
 		@Nullable RetryChoice retries, @Nullable InvalidSettingException needOfMqtt5,
-		@Nullable ExclusiveSettings exclusive, boolean ownConnection) {
+		@Nullable ExclusiveSettings exclusive, boolean ownConnection, int narrowWindow) {
 
 	/** Connects to the same broker in the same way, without the will. */
 	SessionSettings.Builder connection(String name, String clientId) {
@@ -63,7 +65,7 @@ public record EngineSettings(SessionSettings session, NetworkSettings network, R
 			.expiry(used.expiry())
 			.keepAlive(used.keepAlive())
 			.connectTimeout(used.connectTimeout())
-			.receiveMaximum(used.receiveMaximum())
+			.receiveMaximum(this.narrowWindow)
 			.maxPayloadSize(used.maxPayloadSize())
 			.reconnect(used.reconnect())
 			.drainTimeout(used.drainTimeout());
@@ -93,7 +95,7 @@ public record EngineSettings(SessionSettings session, NetworkSettings network, R
 						reconcile.unmatchedGrace(), reconcile.orphanUnsubscribeTimeout(),
 						reconcile.qosRecheckInterval(), emptying != null, broker),
 				publish, replyTopic, false, this.lanes, List.of(), false, stores, OutboxChoice.NONE, null,
-				(emptying != null) ? null : this.needOfMqtt5, null, false);
+				(emptying != null) ? null : this.needOfMqtt5, null, false, session.receiveMaximum());
 	}
 
 	/** Names the broker, however its addresses are spelled. */

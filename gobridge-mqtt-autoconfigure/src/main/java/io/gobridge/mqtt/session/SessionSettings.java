@@ -249,6 +249,8 @@ public record SessionSettings(String name, SessionMode mode, SessionProtocol pro
 
 		private int receiveMaximum = 192;
 
+		private boolean receiveMaximumSet;
+
 		private int maxPayloadSize = 256 * 1024;
 
 		private ConnectRequest.@Nullable Will will;
@@ -398,7 +400,16 @@ public record SessionSettings(String name, SessionMode mode, SessionProtocol pro
 		/** Sets how many QoS 1 and QoS 2 deliveries may be unacknowledged, 1 to 65535. */
 		public Builder receiveMaximum(int receiveMaximum) {
 			this.receiveMaximum = receiveMaximum;
+			this.receiveMaximumSet = true;
 			return this;
+		}
+
+		/**
+		 * Returns whether a key, a preset or a customizer has set the Receive Maximum. If
+		 * none does, a durable session with an inbox gets 60,000, and any other 192.
+		 */
+		public boolean isReceiveMaximumSet() {
+			return this.receiveMaximumSet;
 		}
 
 		/** Sets the largest payload that is handed to handlers, in bytes. */

@@ -43,7 +43,7 @@ class PresetTests {
 	void withoutItTheDefaultsAreTheReleasedOnes() {
 		assertThat(PresetKeys.of(bind())).isEqualTo(RELEASED);
 		assertThat(map(bind("inbox.enabled=true")).router().inbox())
-			.isEqualTo(new RouterSettings.Inbox(true, 1 << 30, false, 1, false, false));
+			.isEqualTo(new RouterSettings.Inbox(true, 1 << 30, false, 1, false, false, false, 192, false, null));
 	}
 
 	@Test
@@ -51,7 +51,8 @@ class PresetTests {
 		MqttProperties properties = bind("preset=resilient");
 		assertThat(PresetKeys.of(properties)).isEqualTo(RESILIENT);
 		EngineSettings settings = map(properties);
-		assertThat(settings.router().inbox()).isEqualTo(new RouterSettings.Inbox(true, 1 << 30, false, 0, true, true));
+		assertThat(settings.router().inbox())
+			.isEqualTo(new RouterSettings.Inbox(true, 1 << 30, false, 0, true, true, false, 192, false, null));
 		assertThat(settings.router().outages().http()).isTrue();
 		assertThat(settings.stores().onLocked()).isEqualTo(OnLocked.WAIT);
 	}
@@ -141,8 +142,8 @@ class PresetTests {
 		assertThat(ReplicaKeys
 			.of(bind("preset=replicated", "inbox.store=embedded", "ledger.store=embedded", "dead-letter.store=embedded",
 					"session.receive-maximum=192", "publish.own-connection=false", "route.transaction-idle-timeout=0")))
-			.isEqualTo(ReplicaKeys.of(bind()))
-			.isEqualTo(ReplicaKeys.of(bind("preset=resilient")));
+			.isEqualTo(ReplicaKeys.of(bind("session.receive-maximum=192")))
+			.isEqualTo(ReplicaKeys.of(bind("preset=resilient", "session.receive-maximum=192")));
 	}
 
 	@ParameterizedTest
@@ -162,7 +163,7 @@ class PresetTests {
 		assertThat(refused.action()).contains(remedy);
 	}
 
-	private static MqttProperties bind(String... keys) {
+	static MqttProperties bind(String... keys) {
 		MockEnvironment environment = new MockEnvironment();
 		TestPropertyValues.of(List.of(keys).stream().map("gobridge.mqtt."::concat)).applyTo(environment);
 		return Binder.get(environment)
@@ -170,9 +171,11 @@ class PresetTests {
 					new SessionInheritance().apply(BindHandler.DEFAULT));
 	}
 
-	private static EngineSettings map(ConnectionProperties session) {
-		return new PropertiesMapper("default", session, "app").map(new PropertiesMqttConnectionDetails("default",
-				session, new DefaultListableBeanFactory().getBeanProvider(SslBundles.class)), List.of(), Runnable::run);
+	static EngineSettings map(ConnectionProperties session, MqttSessionCustomizer... customizers) {
+		return new PropertiesMapper("default", session, "app").map(
+				new PropertiesMqttConnectionDetails("default", session,
+						new DefaultListableBeanFactory().getBeanProvider(SslBundles.class)),
+				List.of(customizers), Runnable::run);
 	}
 
 }

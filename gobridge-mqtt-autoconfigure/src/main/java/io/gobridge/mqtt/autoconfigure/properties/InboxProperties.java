@@ -37,7 +37,7 @@ public final class InboxProperties {
 
 	/**
 	 * Maximum number of messages from the inbox that a route has in memory. If not set,
-	 * session.receive-maximum.
+	 * the value that session.receive-maximum is set to, or else 192.
 	 */
 	private @Nullable Integer routeWindow;
 

@@ -5,6 +5,7 @@ import java.util.Objects;
 
 import io.gobridge.mqtt.engine.DeadLetterStorage;
 import io.gobridge.mqtt.engine.LedgerStorage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys that {@link Preset#REPLICATED} supplies beyond the {@link PresetKeys}: as the
@@ -13,24 +14,30 @@ import io.gobridge.mqtt.engine.LedgerStorage;
  * @param inboxStore {@code inbox.store}
  * @param ledgerStore {@code ledger.store}
  * @param deadLetterStore {@code dead-letter.store}
- * @param receiveMaximum {@code session.receive-maximum}
- * @param routeWindow {@code inbox.route-window}
+ * @param receiveMaximum {@code session.receive-maximum}, if the user or the preset sets
+ * it
+ * @param routeWindow {@code inbox.route-window}, or {@code null} to follow the Receive
+ * Maximum that a key or a customizer sets
  * @param ownConnection {@code publish.own-connection}
  * @param transactionIdleTimeout {@code route.transaction-idle-timeout}; zero for none
  */
 public record ReplicaKeys(InboxStorage inboxStore, LedgerStorage ledgerStore, DeadLetterStorage deadLetterStore,
-		int receiveMaximum, int routeWindow, boolean ownConnection, Duration transactionIdleTimeout) {
+		@Nullable Integer receiveMaximum, @Nullable Integer routeWindow, boolean ownConnection,
+		Duration transactionIdleTimeout) {
 
 	public static ReplicaKeys of(ConnectionProperties session) {
 		boolean replicated = session.getPreset() == Preset.REPLICATED;
 		InboxProperties inbox = session.getInbox();
-		int receiveMaximum = session.getSession().receiveMaximumOr(replicated ? 60_000 : null);
+		Integer receiveMaximum = session.getSession().receiveMaximumOr(replicated ? 60_000 : null);
+		Integer routeWindow = inbox.getRouteWindow();
+		if (routeWindow == null && replicated && !Objects.equals(receiveMaximum, 192)) {
+			routeWindow = 192;
+		}
 		return new ReplicaKeys(
 				Objects.requireNonNullElse(inbox.getStore(), replicated ? InboxStorage.JDBC : InboxStorage.EMBEDDED),
 				session.getLedger().storeOr(replicated ? LedgerStorage.JDBC : null),
 				session.getDeadLetter().storeOr(replicated ? DeadLetterStorage.JDBC : null), receiveMaximum,
-				Objects.requireNonNullElse(inbox.getRouteWindow(), replicated ? 192 : receiveMaximum),
-				Objects.requireNonNullElse(session.getPublish().getOwnConnection(), replicated),
+				routeWindow, Objects.requireNonNullElse(session.getPublish().getOwnConnection(), replicated),
 				Objects.requireNonNullElse(session.getRoute().getTransactionIdleTimeout(),
 						Duration.ofSeconds(replicated ? 30 : 0)));
 	}

@@ -69,7 +69,9 @@ public final class SessionProperties {
 	private boolean failFast;
 
 	/**
-	 * Maximum number of unacknowledged QoS 1 and 2 messages that the broker may send.
+	 * Maximum number of unacknowledged QoS 1 and 2 messages that the broker may send. If
+	 * not set, a durable session with an inbox asks for 60000, so that a burst does not
+	 * overflow the broker's queue.
 	 */
 	private int receiveMaximum = 192;
 
@@ -193,8 +195,8 @@ public final class SessionProperties {
 	}
 
 	/** The value if it was set, otherwise that of the preset, if that has one. */
-	int receiveMaximumOr(@Nullable Integer preset) {
-		return (this.receiveMaximumIsSet || preset == null) ? this.receiveMaximum : preset;
+	@Nullable Integer receiveMaximumOr(@Nullable Integer preset) {
+		return this.receiveMaximumIsSet ? Integer.valueOf(this.receiveMaximum) : preset;
 	}
 
 	public DataSize getMaxPayloadSize() {

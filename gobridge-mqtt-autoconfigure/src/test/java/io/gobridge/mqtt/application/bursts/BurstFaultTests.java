@@ -1,0 +1,63 @@
+package io.gobridge.mqtt.application.bursts;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+import io.gobridge.mqtt.application.bursts.BurstSite.Tally;
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.TestBroker;
+import io.gobridge.mqtt.store.EnabledIfPostgreSql;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Bursts that meet faults, with the default Receive Maximum and with 192. */
+@Tag("slow")
+@Timeout(600)
+@EnabledIfMosquitto
+@EnabledIfPostgreSql
+class BurstFaultTests {
+
+	@TempDir
+	Path folder;
+
+	/** The queue is raised, since no window helps while the session is disconnected. */
+	@ParameterizedTest
+	@EnumSource(names = { "QOS_0_AND_1", "QOS_2", "FULL_DISK_WITH_LARGE_PAYLOADS", "HANGING_DISK_WITH_LARGE_PAYLOADS",
+			"KILL", "DEPLOYMENT", "CUT_CONNECTION" })
+	void aFaultDuringABurstLosesNothingThatTheBrokerCanQueue(BurstEvent event) throws IOException {
+		Tally tally = run(event, MosquittoBroker.builder().config("max_queued_messages 1000000").start(), false);
+		assertThat(tally.lost()).isZero();
+		if (event != BurstEvent.KILL && event != BurstEvent.CUT_CONNECTION) {
+			assertThat(tally.doubled()).isZero();
+		}
+	}
+
+	/** Needs an idle machine, since the losses of both windows depend on timing. */
+	@ParameterizedTest
+	@EnumSource
+	@EnabledIfSystemProperty(named = "burst.compare", matches = "true")
+	void theDefaultWindowLosesNoMoreThanANarrowOne(BurstEvent event) throws IOException {
+		Tally narrow = run(event, MosquittoBroker.run(), true);
+		Tally wide = run(event, MosquittoBroker.run(), false);
+		System.out.printf("Compared %s: with 192 %s, by default %s%n", event, narrow, wide);
+		assertThat(wide.lost()).isLessThanOrEqualTo(narrow.lost());
+	}
+
+	private Tally run(BurstEvent event, TestBroker broker, boolean narrow) throws IOException {
+		try (BurstSite site = new BurstSite(broker, this.folder, "resilient")) {
+			if (narrow) {
+				site.set("gobridge.mqtt.session.receive-maximum=192");
+			}
+			event.run(site);
+			return site.tally();
+		}
+	}
+
+}

@@ -1,0 +1,184 @@
+package io.gobridge.mqtt.application.bursts;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntUnaryOperator;
+
+import io.gobridge.mqtt.broker.Fleet;
+import io.gobridge.mqtt.broker.TcpTap;
+import io.gobridge.mqtt.broker.TestBroker;
+import io.gobridge.mqtt.store.ChildProcess;
+import io.gobridge.mqtt.store.PostgreSql;
+import org.awaitility.Awaitility;
+import org.postgresql.ds.PGSimpleDataSource;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * A broker with 100 devices, a table in PostgreSQL, and the processes of a
+ * {@link BurstApplication}, each with a heap of 128 MB.
+ */
+final class BurstSite implements AutoCloseable {
+
+	private static final int DEVICES = 100;
+
+	private final PostgreSql database = PostgreSql.shared();
+
+	private final JdbcTemplate sql = new JdbcTemplate(this.database.dataSource());
+
+	private final List<ChildProcess> processes = new ArrayList<>();
+
+	private final List<String> options = new ArrayList<>(
+			List.of("-Xmx128m", "-XX:+ExitOnOutOfMemoryError", "-cp", System.getProperty("java.class.path")));
+
+	private final TestBroker broker;
+
+	private final Fleet fleet;
+
+	private final TcpTap tap;
+
+	private final Path log;
+
+	private int sent;
+
+	private int marker;
+
+	/** Closes the broker when it is closed itself. */
+	BurstSite(TestBroker broker, Path parent, String preset) throws IOException {
+		Path folder = Files.createTempDirectory(parent, "site");
+		this.broker = broker;
+		this.fleet = Fleet.connect(broker.port(), DEVICES);
+		this.tap = TcpTap.unrecorded(broker.port());
+		this.log = Files.createFile(folder.resolve("log"));
+		this.sql.execute("create table reading (id int)");
+		set("spring.application.name=bursts");
+		set("spring.datasource.username=app");
+		set("spring.datasource.url=" + ((PGSimpleDataSource) this.database.dataSource()).getUrl());
+		set("gobridge.mqtt.url=" + broker.url());
+		set("gobridge.mqtt.store.path=" + Files.createDirectory(folder.resolve("store")));
+		set("gobridge.mqtt.jdbc.initialize-schema=always");
+		set("gobridge.mqtt.preset=" + preset);
+	}
+
+	/** Sets a property of the processes that start from now on. */
+	void set(String property) {
+		this.options.add("-D" + property);
+	}
+
+	/** Has the processes that start from now on connect through a tap. */
+	TcpTap tap() {
+		set("gobridge.mqtt.url=" + this.tap.url());
+		return this.tap;
+	}
+
+	ChildProcess start(String expectedState) {
+		ChildProcess process = ChildProcess.start(List.of(), this.options,
+				ProcessBuilder.Redirect.appendTo(this.log.toFile()), BurstApplication.class);
+		this.processes.add(process);
+		awaitState(process, expectedState);
+		return process;
+	}
+
+	void awaitState(ChildProcess process, String state) {
+		await(() -> ask(process, "state").equals(state));
+	}
+
+	String ask(ChildProcess process, String command) {
+		process.say(command);
+		String state = process.line();
+		assertThat(state).as("the answer of process %d", process.pid()).isNotNull();
+		return state;
+	}
+
+	/** Sends messages of 128 bytes at QoS 1. */
+	CompletableFuture<Void> burst(int messages) {
+		return burst(messages, 128, (id) -> 1, false);
+	}
+
+	/** Each device has a topic, and so has each retained message. */
+	CompletableFuture<Void> burst(int messages, int bytes, IntUnaryOperator qosById, boolean retained) {
+		int first = this.sent;
+		this.sent += messages;
+		return this.fleet.burst(messages / DEVICES, (device, number) -> {
+			int id = first + number * DEVICES + device;
+			String text = Integer.toString(id);
+			return new Fleet.Message("readings/" + device + (retained ? "/" + number : ""), qosById.applyAsInt(id),
+					retained, text + " ".repeat(bytes - text.length()));
+		});
+	}
+
+	void awaitFirstRow() {
+		await(() -> count("*", "id >= 0") > 0);
+	}
+
+	/**
+	 * Counts the rows once none has arrived between two markers. One marker would not do,
+	 * since it can overtake queued messages.
+	 */
+	Tally tally() {
+		int before;
+		int rows = -1;
+		do {
+			before = rows;
+			awaitMarker();
+			rows = count("*", "id >= 0");
+		}
+		while (rows != before);
+		int distinct = count("distinct id", "id >= 0");
+		return new Tally(this.sent - distinct, rows - distinct);
+	}
+
+	/** Repeats the marker, since a full queue drops it. */
+	private void awaitMarker() {
+		String id = Integer.toString(--this.marker);
+		try (Fleet sender = Fleet.connect(this.broker.port(), 1)) {
+			await(() -> {
+				assertThat(this.processes).anyMatch(ChildProcess::isAlive);
+				sender.burst(1, (device, number) -> new Fleet.Message("readings/marker", 1, false, id)).join();
+				return count("*", "id = " + id) > 0;
+			});
+		}
+	}
+
+	private int count(String what, String condition) {
+		return this.sql.queryForObject("select count(" + what + ") from reading where " + condition, Integer.class);
+	}
+
+	String log() throws IOException {
+		return Files.readString(this.log);
+	}
+
+	private static void await(Callable<Boolean> condition) {
+		Awaitility.await()
+			.atMost(Duration.ofMinutes(1))
+			.pollDelay(Duration.ZERO)
+			.pollInterval(Duration.ofMillis(100))
+			.until(condition);
+	}
+
+	@Override
+	public void close() throws IOException {
+		this.processes.forEach(ChildProcess::close);
+		System.out.println(log());
+		this.fleet.close();
+		this.tap.close();
+		this.broker.close();
+		this.database.close();
+	}
+
+	/** How many messages have no row, and how many rows are repetitions. */
+	record Tally(int lost, int doubled) {
+
+		static final Tally EXACT = new Tally(0, 0);
+
+	}
+
+}

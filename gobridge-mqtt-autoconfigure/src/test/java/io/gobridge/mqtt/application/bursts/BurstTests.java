@@ -1,0 +1,66 @@
+package io.gobridge.mqtt.application.bursts;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+import io.gobridge.mqtt.application.bursts.BurstSite.Tally;
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.store.EnabledIfPostgreSql;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** An application with only a preset, on a Mosquitto with its default settings. */
+@Tag("slow")
+@Timeout(300)
+@EnabledIfMosquitto
+@EnabledIfPostgreSql
+class BurstTests {
+
+	@TempDir
+	Path folder;
+
+	@Test
+	@Tag("promise")
+	void aHundredDevicesThatSendThirtyMessagesAtOnceLoseNone() throws IOException {
+		everyMessageOfABurstBecomesOneRow("resilient", 3_000);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "resilient, 30000", "replicated, 3000", "replicated, 30000" })
+	void everyMessageOfABurstBecomesOneRow(String preset, int messages) throws IOException {
+		try (BurstSite site = new BurstSite(MosquittoBroker.run(), this.folder, preset)) {
+			site.start("ACTIVE");
+			site.burst(messages).join();
+			assertThat(site.tally()).isEqualTo(Tally.EXACT);
+		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "resilient", "replicated" })
+	void everyRetainedMessageOfAFirstSubscriptionBecomesOneRow(String preset) throws IOException {
+		try (BurstSite site = new BurstSite(MosquittoBroker.run(), this.folder, preset)) {
+			site.burst(20_000, 128, (id) -> 1, true).join();
+			site.start("ACTIVE");
+			assertThat(site.tally()).isEqualTo(Tally.EXACT);
+		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "resilient", "replicated" })
+	void aBurstThatIsLargerThanTheHeapCostsNoReconnect(String preset) throws IOException {
+		try (BurstSite site = new BurstSite(MosquittoBroker.run(), this.folder, preset)) {
+			BurstEvent.LARGE_PAYLOADS.run(site);
+			assertThat(site.tally()).isEqualTo(Tally.EXACT);
+			assertThat(site.log()).doesNotContain("no more is taken on this connection");
+		}
+	}
+
+}
