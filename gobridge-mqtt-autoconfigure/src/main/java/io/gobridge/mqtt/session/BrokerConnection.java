@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Port to the wire: one connection, from the attempt to its end. Any thread may call
  * every method, and none waits for the socket: packets go into a buffer that one writer
@@ -89,6 +91,11 @@ public interface BrokerConnection {
 	 */
 	default CompletableFuture<Void> ping() {
 		return CompletableFuture.completedFuture(null);
+	}
+
+	/** The limits in its CONNECT, or {@code null} if that was not one of MQTT 5. */
+	default @Nullable AnnouncedLimits announcedLimits() {
+		return null;
 	}
 
 	/** Whether it has ended. It says so before the listener or any future hears of it. */

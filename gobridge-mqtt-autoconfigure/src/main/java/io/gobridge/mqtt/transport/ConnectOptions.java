@@ -3,8 +3,10 @@ package io.gobridge.mqtt.transport;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 
+import io.gobridge.mqtt.session.AnnouncedLimits;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.MqttCredentials;
@@ -70,6 +72,12 @@ final class ConnectOptions {
 		}
 		assertInvariants(options);
 		return options;
+	}
+
+	/** A CONNECT without a Receive Maximum allows 65,535 messages. */
+	static AnnouncedLimits limits(MqttConnectionOptions options) {
+		return new AnnouncedLimits(Objects.requireNonNullElse(options.getReceiveMaximum(), 65535),
+				options.getMaximumPacketSize());
 	}
 
 	static void setCredentials(MqttConnectionOptions options, MqttCredentials credentials) {

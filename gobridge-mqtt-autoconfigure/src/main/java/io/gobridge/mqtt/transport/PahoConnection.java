@@ -11,6 +11,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.session.AnnouncedLimits;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.BrokerConnection;
 import io.gobridge.mqtt.session.ConnAck;
@@ -103,6 +104,8 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 
 	private volatile int keepAliveSeconds;
 
+	private volatile @Nullable AnnouncedLimits announcedLimits;
+
 	private volatile @Nullable ProxyServer proxy;
 
 	private volatile boolean tunnelOpen;
@@ -157,6 +160,9 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 		this.keepAliveSeconds = options.getKeepAliveInterval();
 		this.identification.sent(options.getAuthMethod());
 		PacketFrames frames = PacketFrames.of(this.request, options.getMaximumPacketSize(), breaches);
+		if (this.encoder == PacketEncoder.MQTT_5) {
+			this.announcedLimits = ConnectOptions.limits(options);
+		}
 		PublishDecoder decoder = new PublishDecoder(session, this.request.protocol(), this.request.maxPayloadSize(),
 				this.listener, breaches);
 		InboundPackets packets = new InboundPackets(this, frames, decoder, this.listener, breaches);
@@ -379,6 +385,11 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 	@Override
 	public boolean isOver() {
 		return this.end.isCut();
+	}
+
+	@Override
+	public @Nullable AnnouncedLimits announcedLimits() {
+		return this.announcedLimits;
 	}
 
 	void pingAnswered() {
