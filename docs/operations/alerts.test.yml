@@ -152,6 +152,8 @@ tests:
         values: 1.5x40
       - series: gobridge_mqtt_losses_total{instance="timed-out", kind="publish-failed"}
         values: 0x25 20x15
+      - series: gobridge_mqtt_losses_total{instance="overflowed", kind="broker-dropped"}
+        values: 0x25 20x15
       - series: gobridge_mqtt_losses_total{instance="dropped", kind="failure-dropped"}
         values: 0x25 1x15
       - series: gobridge_mqtt_losses_total{instance="unpaused", kind="pause-ended"}
@@ -198,6 +200,7 @@ tests:
           - { labels: '{instance="lost", alertname="MqttSessionLost"}', value: 1 }
           - { labels: '{instance="overrun", alertname="MqttReceiveMaximumExceeded"}', value: 1 }
           - { labels: '{instance="timed-out", alertname="MqttPublishFailed"}', value: 1 }
+          - { labels: '{instance="overflowed", alertname="MqttBrokerDropped"}', value: 1 }
           - { labels: '{instance="dropped", alertname="MqttMessagesDropped"}', value: 1 }
           - { labels: '{instance="unpaused", alertname="MqttPauseEnded"}', value: 1 }
 
@@ -229,6 +232,8 @@ tests:
       - series: gobridge_mqtt_publish_results_total{instance="publish", outcome="refused"}
         values: _x100 1x100
       - series: gobridge_mqtt_losses_total{instance="timed-out", kind="publish-failed"}
+        values: _x100 20x100
+      - series: gobridge_mqtt_losses_total{instance="overflowed", kind="broker-dropped"}
         values: _x100 20x100
       - series: gobridge_mqtt_losses_total{instance="dropped", kind="closing"}
         values: _x100 1x100
@@ -277,6 +282,7 @@ tests:
           - { labels: '{instance="cut", alertname="MqttSessionTakenOver"}', value: 1 }
           - { labels: '{instance="publish", alertname="MqttPublishRefused"}', value: 1 }
           - { labels: '{instance="timed-out", alertname="MqttPublishFailed"}', value: 1 }
+          - { labels: '{instance="overflowed", alertname="MqttBrokerDropped"}', value: 1 }
           - { labels: '{instance="dropped", alertname="MqttMessagesDropped"}', value: 1 }
           - { labels: '{instance="unpaused", alertname="MqttPauseEnded"}', value: 1 }
           - { labels: '{instance="dropping", alertname="MqttInboxDropping"}', value: 1 }

@@ -141,15 +141,31 @@ groups:
           summary: "Publishes of session {{ $labels.session }} of {{ $labels.instance }} fail, and are lost unless the application repeats them"
           runbook_url: docs/operations/runbooks.md#publish-failed
 
+      # Needs session.broker-type=mosquitto.
+      - alert: MqttBrokerDropped
+        expr: |
+          (
+            gobridge_mqtt_losses_total{kind="broker-dropped"} > 0 unless (
+              last_over_time(gobridge_mqtt_losses_total{kind="broker-dropped"}[1h] offset 15m)
+              unless on (job, instance) time() - process_start_time_seconds < 900
+            )
+            or increase(gobridge_mqtt_losses_total{kind="broker-dropped"}[15m])
+          ) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "The broker has dropped messages for session {{ $labels.session }} of {{ $labels.instance }}: its queue was full, or they had expired"
+          runbook_url: docs/operations/runbooks.md#broker-dropped
+
       # Every kind of loss that has no alert of its own.
       - alert: MqttMessagesDropped
         expr: |
           (
-            gobridge_mqtt_losses_total{kind!~"session-lost|publish-failed|inbox-.*|poison|orphan|pause-.*|lease-went-back|failover"} > 0 unless (
-              last_over_time(gobridge_mqtt_losses_total{kind!~"session-lost|publish-failed|inbox-.*|poison|orphan|pause-.*|lease-went-back|failover"}[1h] offset 15m)
+            gobridge_mqtt_losses_total{kind!~"session-lost|broker-dropped|publish-failed|inbox-.*|poison|orphan|pause-.*|lease-went-back|failover"} > 0 unless (
+              last_over_time(gobridge_mqtt_losses_total{kind!~"session-lost|broker-dropped|publish-failed|inbox-.*|poison|orphan|pause-.*|lease-went-back|failover"}[1h] offset 15m)
               unless on (job, instance) time() - process_start_time_seconds < 900
             )
-            or increase(gobridge_mqtt_losses_total{kind!~"session-lost|publish-failed|inbox-.*|poison|orphan|pause-.*|lease-went-back|failover"}[15m])
+            or increase(gobridge_mqtt_losses_total{kind!~"session-lost|broker-dropped|publish-failed|inbox-.*|poison|orphan|pause-.*|lease-went-back|failover"}[15m])
           ) > 0
         labels:
           severity: warning

@@ -105,7 +105,10 @@ public enum Runbook {
 	OTHER_BROKER,
 
 	/** No instance of a service is left. Only an alert can tell. */
-	SERVICE_GONE;
+	SERVICE_GONE,
+
+	/** Mosquitto has dropped messages instead of delivering them. */
+	BROKER_DROPPED;
 
 	private final String address = "docs/operations/runbooks.md#" + name().toLowerCase(Locale.ROOT).replace('_', '-');
 

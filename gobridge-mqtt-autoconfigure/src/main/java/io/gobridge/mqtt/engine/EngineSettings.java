@@ -85,6 +85,10 @@ public record EngineSettings(SessionSettings session, NetworkSettings network, R
 		// The setting says nothing about a broker at another address.
 		BrokerType broker = this.session.addresses().containsAll(session.addresses()) ? reconcile.brokerType()
 				: BrokerType.AUTO;
+		if (broker == BrokerType.MOSQUITTO) {
+			// Only the session that has the key counts drops.
+			broker = BrokerType.OTHER;
+		}
 		return new EngineSettings(session, this.network,
 				new RouterSettings(session.name(), durable, session.receiveMaximum(), router.maxHeldBytes(),
 						router.ackOrder(), (emptying != null) ? OnFailure.DEAD_LETTER : OnFailure.DROP,

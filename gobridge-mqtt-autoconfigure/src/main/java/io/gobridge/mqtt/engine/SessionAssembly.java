@@ -25,6 +25,7 @@ import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.publish.OutboundMessages;
 import io.gobridge.mqtt.publish.PublishSettings;
 import io.gobridge.mqtt.publish.RequestFlow;
+import io.gobridge.mqtt.reconcile.BrokerType;
 import io.gobridge.mqtt.reconcile.FilterReconciler;
 import io.gobridge.mqtt.reconcile.ReconcilePorts;
 import io.gobridge.mqtt.reconcile.RecordedHistory;
@@ -249,7 +250,8 @@ final class SessionAssembly {
 				application.receiveObservations(), this.deadLetters, this.store.reserve(), this::deadLettered,
 				this.workProblems, this.callers, this.replies, errorReplies, this.store.retries(),
 				() -> this.handle.isOurs() && this.pauses.areRestored(), application.failures());
-		return new Router(this.settings.router(), this.settings.lanes(), this.loop, application.clock(), ports, losses);
+		return new Router(this.settings.router(), this.settings.lanes(), this.loop, application.clock(), ports, losses,
+				this.settings.reconcile().brokerType() == BrokerType.MOSQUITTO);
 	}
 
 	private @Nullable RecordedHistory createHistory(boolean exclusive) {

@@ -12,6 +12,13 @@ public enum BrokerType {
 	ARTEMIS,
 
 	/** Any broker but Artemis. */
-	OTHER
+	OTHER,
+
+	/**
+	 * Mosquitto, whose packet identifiers show how many messages it has dropped. They are
+	 * reported as the loss {@code broker-dropped}. No other session inherits this value,
+	 * since the reports would be false on another broker.
+	 */
+	MOSQUITTO
 
 }

@@ -148,7 +148,7 @@ final class FilterUpkeep {
 		this.deletesBacklog = switch (this.ports.settings().brokerType()) {
 			case AUTO -> BrokerQuirks.looksLikeArtemis(epoch.connAck());
 			case ARTEMIS -> true;
-			case OTHER -> false;
+			case OTHER, MOSQUITTO -> false;
 		};
 		this.probe = (this.deletesBacklog && this.drainReconnects > 0) ? new BacklogProbe(this.ports, epoch) : null;
 		if (this.probe != null) {

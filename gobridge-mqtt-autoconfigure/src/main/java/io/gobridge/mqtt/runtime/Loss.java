@@ -14,6 +14,12 @@ public enum Loss implements TagValue {
 	SESSION_DISCARDED("Sessions that a clean start has discarded, with their queued messages",
 			"Remove session.clean-start to keep them at the next start.", Runbook.MESSAGES_DROPPED),
 
+	BROKER_DROPPED(
+			"Messages that the broker has dropped because its queue was full or they had expired (a lower bound)",
+			"Recover the messages from their source. Raise Mosquitto's max_queued_messages and any "
+					+ "max_queued_bytes, or the publishers' message expiry.",
+			Runbook.BROKER_DROPPED),
+
 	PUBLISH_FAILED("Failed publishes",
 			"They may be lost unless the application repeats them. To outlast an outage, publish durably: set "
 					+ "publish.outbox.store, and call publishDurably or set publish.outbox.default-durable=true. "

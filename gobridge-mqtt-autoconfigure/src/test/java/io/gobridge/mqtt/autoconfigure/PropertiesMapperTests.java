@@ -62,6 +62,14 @@ class PropertiesMapperTests {
 	}
 
 	@Test
+	void aRetiredSessionDoesNotInheritMosquitto() {
+		EngineSettings used = map("default", "orders", "session.broker-type=mosquitto");
+		assertThat(EmptyingSettings.engine(used, EmptyingSettings.connection(used, "old"), List.of())
+			.reconcile()
+			.brokerType()).isEqualTo(BrokerType.OTHER);
+	}
+
+	@Test
 	void mapsTheDefaults() {
 		EngineSettings settings = map("default", "orders");
 		assertThat(settings.session().clientId()).isEqualTo("orders");

@@ -9,12 +9,15 @@ import io.gobridge.mqtt.application.Analyses;
 import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.reconcile.BrokerType;
 import io.gobridge.mqtt.session.MqttCredentials;
 import io.gobridge.mqtt.session.MqttCredentialsProvider;
 import io.gobridge.mqtt.session.SessionSettings;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -71,6 +74,22 @@ class SeveralSessionsTests {
 				assertThat(properties.getLedger().getBaseline()).isEmpty();
 				assertThat(properties.getPublish().getOutbox().getName()).isNull();
 				assertThat(settings(context, "default").receiveMaximum()).isEqualTo(9);
+			});
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "MOSQUITTO, AUTO", "ARTEMIS, ARTEMIS", "OTHER, OTHER" })
+	void everyBrokerTypeButMosquittoIsInherited(BrokerType common, BrokerType inherited) {
+		this.runner
+			.withPropertyValues("gobridge.mqtt.session.broker-type=" + common,
+					"gobridge.mqtt.sessions.plant.url=" + NOWHERE, "gobridge.mqtt.sessions.yard.url=" + NOWHERE,
+					"gobridge.mqtt.sessions.yard.session.broker-type=mosquitto")
+			.run((context) -> {
+				MqttProperties properties = context.getBean(MqttProperties.class);
+				assertThat(properties.getSession().getBrokerType()).isEqualTo(common);
+				assertThat(properties.getSessions().get("plant").getSession().getBrokerType()).isEqualTo(inherited);
+				assertThat(properties.getSessions().get("yard").getSession().getBrokerType())
+					.isEqualTo(BrokerType.MOSQUITTO);
 			});
 	}
 

@@ -29,8 +29,10 @@ public final class SessionProperties {
 	private String protocol = "5";
 
 	/**
-	 * Whether the broker is Artemis, which deletes the backlog of a removed filter. By
-	 * default it is recognized by the limits in its CONNACK, which takes MQTT 5.
+	 * Which product the broker is. Artemis deletes the backlog of a removed filter, and
+	 * by default is recognized by the limits in its CONNACK, which takes MQTT 5. With
+	 * "mosquitto", the session reports messages that the broker has dropped. Named
+	 * sessions do not inherit that value.
 	 */
 	private BrokerType brokerType = BrokerType.AUTO;
 
@@ -151,6 +153,10 @@ public final class SessionProperties {
 	 */
 	void inherited() {
 		this.ownExpiry &= !this.protocol.equals("5");
+		if (this.brokerType == BrokerType.MOSQUITTO) {
+			// On another broker, it would report drops that never happened.
+			this.brokerType = BrokerType.AUTO;
+		}
 	}
 
 	public boolean isCleanStart() {

@@ -39,6 +39,8 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 
 	private final ReplyIntake replies;
 
+	private final @Nullable BrokerDropWatch drops;
+
 	private final long bufferLimit;
 
 	private final boolean durable;
@@ -46,7 +48,9 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 	private final boolean rewritesDots;
 
 	InboundPacketHandler(RouterContext context, AcknowledgmentTracker tracker, InboundMessageDispatcher dispatcher,
-			Surplus surplus, PoisonMessages poisons, ScaleInDrain scaleIn, Consumer<AcknowledgmentTracker> ended) {
+			Surplus surplus, PoisonMessages poisons, ScaleInDrain scaleIn, Consumer<AcknowledgmentTracker> ended,
+			@Nullable BrokerDropWatch drops) {
+		this.drops = drops;
 		this.ended = ended;
 		this.tracker = tracker;
 		this.dispatcher = dispatcher;
@@ -72,6 +76,21 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 	@Override
 	@RunsOn(RunsOn.Kind.WIRE)
 	public void accept(MqttDelivery received, int packetId, int[] named) {
+		try {
+			take(received, packetId, named);
+		}
+		finally {
+			watchForDrops(received, packetId);
+		}
+	}
+
+	private void watchForDrops(MqttDelivery delivery, int packetId) {
+		if (this.drops != null) {
+			this.drops.arrived(delivery, packetId);
+		}
+	}
+
+	private void take(MqttDelivery received, int packetId, int[] named) {
 		MqttDelivery delivery = this.dispatcher.restoreTopic(received, this.rewritesDots);
 		// RabbitMQ sends one copy, and omits the identifier of a filter with dots.
 		int[] identifiers = (delivery == received) ? named : NO_IDENTIFIERS;
@@ -136,6 +155,15 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 	@Override
 	@RunsOn(RunsOn.Kind.WIRE)
 	public void poison(PoisonMessage message) {
+		try {
+			takePoison(message);
+		}
+		finally {
+			watchForDrops(message.delivery(), message.packetId());
+		}
+	}
+
+	private void takePoison(PoisonMessage message) {
 		MqttDelivery delivery = message.delivery();
 		if (ArrivalLog.isEnabled()) {
 			ArrivalLog.refused(delivery, message.payloadSize(), message.problem());
@@ -195,6 +223,9 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 	@Override
 	public void released(int packetId) {
 		this.tracker.released(packetId);
+		if (this.drops != null) {
+			this.drops.released();
+		}
 	}
 
 	@Override

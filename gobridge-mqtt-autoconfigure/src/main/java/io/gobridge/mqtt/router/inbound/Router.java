@@ -106,6 +106,8 @@ public final class Router implements InboundFlow, ContinuedIntake {
 
 	private final Losses losses;
 
+	private final boolean countsBrokerDrops;
+
 	/** Only a leader has one. */
 	private volatile @Nullable FailoverBuffer failover;
 
@@ -130,6 +132,12 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		this(settings, lanes, loop, clock, ports, Losses.unobserved());
 	}
 
+	/** Creates a router that does not count what the broker drops. */
+	public Router(RouterSettings settings, LaneSettings lanes, SessionLoop loop, SessionClock clock, RouterPorts ports,
+			Losses losses) {
+		this(settings, lanes, loop, clock, ports, losses, false);
+	}
+
 	/**
 	 * Creates a router without routes.
 	 * @param settings how to route and settle
@@ -138,11 +146,13 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	 * @param clock the time
 	 * @param ports what it is connected to
 	 * @param losses is told of what is lost
+	 * @param countsBrokerDrops whether the broker is Mosquitto, whose drops can be seen
 	 */
 	public Router(RouterSettings settings, LaneSettings lanes, SessionLoop loop, SessionClock clock, RouterPorts ports,
-			Losses losses) {
+			Losses losses, boolean countsBrokerDrops) {
 		this.context = new RouterContext(settings, ports, new RouterStatistics(losses), loop, clock);
 		this.losses = losses;
+		this.countsBrokerDrops = countsBrokerDrops;
 		FailureLog log = new FailureLog(settings.session(), settings.inbox().exclusive(),
 				new LogLimit(clock, loop::scheduleAtLatestOnClose));
 		DeadLetterStore store = ports.deadLetters();
@@ -379,7 +389,8 @@ public final class Router implements InboundFlow, ContinuedIntake {
 			this.retries.begin();
 		}
 		InboundPacketHandler packets = new InboundPacketHandler(this.context, tracker, this.dispatcher, this.surplus,
-				this.poisons, this.scaleIn, this::reportUnacknowledged);
+				this.poisons, this.scaleIn, this::reportUnacknowledged,
+				this.countsBrokerDrops ? BrokerDropWatch.of(this.context, tracker, this.losses) : null);
 		if (!keepsReceiving()) {
 			return packets;
 		}

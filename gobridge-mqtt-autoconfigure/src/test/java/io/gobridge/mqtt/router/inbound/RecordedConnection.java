@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
+import io.gobridge.mqtt.session.AnnouncedLimits;
 import io.gobridge.mqtt.session.BareConnection;
 import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.ConnectionEpoch;
@@ -36,6 +37,11 @@ public final class RecordedConnection implements BareConnection {
 	public volatile @Nullable Error failure;
 
 	public volatile boolean up = true;
+
+	volatile boolean over;
+
+	/** Those that have no answer, the oldest first. */
+	final Deque<CompletableFuture<Void>> pings = new ArrayDeque<>();
 
 	/** Runs where the writing thread may lose its processor to another. */
 	public volatile Runnable beforeWrite = () -> {
@@ -104,6 +110,25 @@ public final class RecordedConnection implements BareConnection {
 	public void answer(Integer... codes) {
 		this.asked.remove();
 		this.answers.remove().complete(new SubscriptionAck(List.of(codes), null));
+	}
+
+	@Override
+	public CompletableFuture<Void> ping() {
+		if (!this.up) {
+			return CompletableFuture.completedFuture(null);
+		}
+		this.pings.add(new CompletableFuture<>());
+		return this.pings.getLast();
+	}
+
+	@Override
+	public AnnouncedLimits announcedLimits() {
+		return new AnnouncedLimits(8, null);
+	}
+
+	@Override
+	public boolean isOver() {
+		return this.over;
 	}
 
 	@Override

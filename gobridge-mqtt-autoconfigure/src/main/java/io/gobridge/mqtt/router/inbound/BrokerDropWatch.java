@@ -1,0 +1,150 @@
+package io.gobridge.mqtt.router.inbound;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
+import io.gobridge.mqtt.router.settlement.Receipt;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.runtime.LogLimit;
+import io.gobridge.mqtt.runtime.Loss;
+import io.gobridge.mqtt.runtime.Losses;
+import io.gobridge.mqtt.session.AnnouncedLimits;
+import io.gobridge.mqtt.session.BrokerConnection;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports what Mosquitto has dropped on one connection. Runs the checks that
+ * {@link IdentifierGaps} needs on the session's thread, one at a time.
+ */
+final class BrokerDropWatch {
+
+	/** How often a check looks at the acknowledgements. No result depends on it. */
+	static final Duration PERIOD = Duration.ofMillis(100);
+
+	private static final Logger logger = LoggerFactory.getLogger(BrokerDropWatch.class);
+
+	private final RouterContext context;
+
+	private final AcknowledgmentTracker tracker;
+
+	private final BrokerConnection connection;
+
+	private final IdentifierGaps gaps;
+
+	private final Losses losses;
+
+	private final LogLimit log;
+
+	/** Stays set once the connection allows no further check. */
+	private final AtomicBoolean busy = new AtomicBoolean();
+
+	private BrokerDropWatch(RouterContext context, AcknowledgmentTracker tracker, int window, Losses losses) {
+		this.context = context;
+		this.tracker = tracker;
+		this.connection = tracker.epoch().connection();
+		this.gaps = new IdentifierGaps(window);
+		this.losses = losses;
+		this.log = new LogLimit(context.clock(), context.loop()::scheduleAtLatestOnClose);
+	}
+
+	/**
+	 * Returns {@code null} where Mosquitto also skips identifiers for other reasons: over
+	 * MQTT 3.1.1, and with a Maximum Packet Size.
+	 */
+	static @Nullable BrokerDropWatch of(RouterContext context, AcknowledgmentTracker tracker, Losses losses) {
+		AnnouncedLimits limits = tracker.epoch().connection().announcedLimits();
+		return (limits != null && limits.maximumPacketSize() == null)
+				? new BrokerDropWatch(context, tracker, limits.receiveMaximum(), losses) : null;
+	}
+
+	/** Call it after the tracker has the packet, so that a check waits for it. */
+	@RunsOn(RunsOn.Kind.WIRE)
+	void arrived(MqttDelivery delivery, int packetId) {
+		if (delivery.qos() > 0 && this.gaps.arrived(packetId, delivery.duplicate())) {
+			scheduleCheck();
+		}
+	}
+
+	@RunsOn(RunsOn.Kind.WIRE)
+	void released() {
+		if (this.gaps.released()) {
+			scheduleCheck();
+		}
+	}
+
+	private void scheduleCheck() {
+		if (this.busy.compareAndSet(false, true)) {
+			this.context.loop().schedule(this::beginCheck, PERIOD);
+		}
+	}
+
+	private void beginCheck() {
+		this.gaps.beginCheck();
+		Deque<Receipt> open = new ArrayDeque<>();
+		this.tracker.forEachUnreleased(open::add);
+		awaitAcknowledgements(open);
+	}
+
+	private void awaitAcknowledgements(Deque<Receipt> open) {
+		while (!open.isEmpty() && open.element().isAcknowledged()) {
+			open.remove();
+		}
+		if (open.isEmpty()) {
+			// QoS 2 frees its place only with the PUBCOMP, which is a round trip later.
+			afterRoundTrip(() -> afterRoundTrip(this::endCheck));
+		}
+		else if (canCheck()) {
+			this.context.loop().schedule(() -> awaitAcknowledgements(open), PERIOD);
+		}
+	}
+
+	private void afterRoundTrip(Runnable next) {
+		if (!canCheck()) {
+			return;
+		}
+		CompletableFuture<Void> answer = this.connection.ping();
+		if (answer.isDone()) {
+			// A connection that is closing returns this without having sent anything.
+			this.context.loop().schedule(() -> afterRoundTrip(next), PERIOD);
+		}
+		else {
+			answer.thenRunAsync(next, this.context.loop());
+		}
+	}
+
+	private void endCheck() {
+		if (!canCheck()) {
+			return;
+		}
+		int dropped = this.gaps.endCheck();
+		if (dropped > 0) {
+			this.losses.add(Loss.BROKER_DROPPED, dropped);
+			this.log.log(Loss.BROKER_DROPPED, (first) -> warn(), (omitted) -> warn());
+		}
+		this.busy.set(false);
+		if (this.gaps.needsCheck()) {
+			scheduleCheck();
+		}
+	}
+
+	/** A message that stays unacknowledged may keep others in the broker's queue. */
+	private boolean canCheck() {
+		return !this.connection.isOver() && !this.tracker.isEnding() && !this.tracker.hasLeftAny()
+				&& this.tracker.refused() == 0;
+	}
+
+	private void warn() {
+		Loss kind = Loss.BROKER_DROPPED;
+		logger.warn("Session '{}': {}. That is the total of this process. {}", this.context.settings().session(),
+				kind.problem(this.losses.count(kind)), this.losses.remedy(kind));
+	}
+
+}

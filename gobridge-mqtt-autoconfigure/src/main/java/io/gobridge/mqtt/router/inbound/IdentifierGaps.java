@@ -1,0 +1,161 @@
+package io.gobridge.mqtt.router.inbound;
+
+/**
+ * Counts the packet identifiers that Mosquitto has left out on one connection, by the
+ * rule in docs/adr/0024-gaps-count-what-mosquitto-drops.md. It measures from a
+ * <em>base</em>: an identifier after which none was sent on an earlier connection.
+ * Thread-safe.
+ */
+final class IdentifierGaps {
+
+	/** They run from 1 to this number, and then begin again. */
+	private static final int IDENTIFIERS = 65535;
+
+	private final int window;
+
+	/** An identifier that is further ahead of the base may as well be behind it. */
+	private final int horizon;
+
+	private State state = State.NEW;
+
+	private int base;
+
+	/** How far the newest identifier is ahead of the base. */
+	private int reach;
+
+	/** How many identifiers within that reach have not arrived. */
+	private int missing;
+
+	/** Whether a check is under way that no arrival has refuted. */
+	private boolean checking;
+
+	private int checkedReach;
+
+	private int checkedMissing;
+
+	private long arrivalsInCheck;
+
+	/**
+	 * Begins with a connection.
+	 * @param window the Receive Maximum of its CONNECT
+	 */
+	IdentifierGaps(int window) {
+		this.window = window;
+		this.horizon = Math.max(IDENTIFIERS / 2, window);
+	}
+
+	/**
+	 * Notes a PUBLISH at QoS 1 or 2.
+	 * @param packetId 0 if it is unreadable
+	 * @return whether a check is needed
+	 */
+	synchronized boolean arrived(int packetId, boolean duplicate) {
+		this.arrivalsInCheck++;
+		if (duplicate || packetId == 0) {
+			loseBase();
+		}
+		else if (this.state == State.COUNTING) {
+			count(Math.floorMod(packetId - this.base, IDENTIFIERS));
+		}
+		else if (this.state != State.UNSURE) {
+			this.state = State.COUNTING;
+			this.base = packetId;
+		}
+		return needsCheck();
+	}
+
+	/**
+	 * Notes a PUBREL. Before any PUBLISH, it continues an earlier connection's exchange.
+	 * @return whether a check is needed
+	 */
+	synchronized boolean released() {
+		if (this.state == State.NEW) {
+			loseBase();
+		}
+		return needsCheck();
+	}
+
+	private void count(int distance) {
+		if (distance == 0 || distance > this.horizon) {
+			loseBase();
+			return;
+		}
+		if (distance > this.reach) {
+			this.missing += distance - this.reach - 1;
+			this.reach = distance;
+		}
+		else {
+			// It was overtaken, and others of its gap may still be queued.
+			this.missing--;
+			this.checking &= distance > this.checkedReach;
+		}
+		if (this.missing == 0) {
+			advanceBase(this.reach);
+		}
+	}
+
+	private void advanceBase(int distance) {
+		this.base = (this.base + distance) % IDENTIFIERS;
+		this.reach -= distance;
+		this.checking = false;
+	}
+
+	private void loseBase() {
+		this.state = State.UNSURE;
+		this.reach = 0;
+		this.missing = 0;
+		this.checking = false;
+	}
+
+	synchronized boolean needsCheck() {
+		return this.state == State.UNSURE || this.missing > 0;
+	}
+
+	/** Begins a check of what has arrived so far. */
+	synchronized void beginCheck() {
+		this.checking = needsCheck();
+		this.checkedReach = this.reach;
+		this.checkedMissing = this.missing;
+		this.arrivalsInCheck = 0;
+	}
+
+	/**
+	 * Ends the check. The broker must have read the acknowledgements of all that arrived
+	 * before it began, and what the broker sent in return must have arrived.
+	 * @return how many messages will never come
+	 */
+	synchronized int endCheck() {
+		if (!this.checking) {
+			return 0;
+		}
+		this.checking = false;
+		if (this.state == State.UNSURE) {
+			// A queue would have refilled the whole window, except for the few places
+			// whose acknowledgements were just being written.
+			if (2 * this.arrivalsInCheck < this.window) {
+				this.state = State.DRAINED;
+			}
+			return 0;
+		}
+		this.missing -= this.checkedMissing;
+		advanceBase(this.checkedReach);
+		return this.checkedMissing;
+	}
+
+	private enum State {
+
+		/** Nothing has arrived. The first message is the base, unless it is a repeat. */
+		NEW,
+
+		/** There is no base until the broker's queue has been empty. */
+		UNSURE,
+
+		/** The queue has been empty, so the next message is the base. */
+		DRAINED,
+
+		/** There is a base. */
+		COUNTING
+
+	}
+
+}
