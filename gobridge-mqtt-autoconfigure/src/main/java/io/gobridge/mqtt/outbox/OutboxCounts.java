@@ -22,6 +22,9 @@ final class OutboxCounts {
 
 	private static final Logger logger = LoggerFactory.getLogger(OutboxCounts.class);
 
+	/** EMQX delivers such a message later, and finds its subscribers only then. */
+	private static final String DELAYED = "$delayed/";
+
 	private final String session;
 
 	/** Whether that was logged on this connection. */
@@ -49,9 +52,10 @@ final class OutboxCounts {
 		this.unheard.set(false);
 	}
 
-	void confirmed(PublishResult result) {
+	void confirmed(PublishResult result, boolean retained) {
 		add(OutboxStatistics.Outcome.CONFIRMED);
-		if (!result.matchedSubscribers() && this.unheard.compareAndSet(false, true)) {
+		boolean keptForLater = retained || result.topic().startsWith(DELAYED);
+		if (!result.matchedSubscribers() && !keptForLater && this.unheard.compareAndSet(false, true)) {
 			logger.warn("Session '{}': nobody is subscribed to {}, so the broker has confirmed a durable message "
 					+ "and discarded it. If it must arrive, have its receiver subscribe in a durable "
 					+ "session first, and publish it again. Further ones on this connection are only counted, in "

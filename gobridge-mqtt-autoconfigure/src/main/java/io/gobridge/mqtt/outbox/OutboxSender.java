@@ -492,7 +492,7 @@ final class OutboxSender {
 		@Override
 		public void succeeded(PublishResult result) {
 			OutboxSender sender = OutboxSender.this;
-			sender.counts.confirmed(result);
+			sender.counts.confirmed(result, this.publish.retain());
 			sender.callers.end(this.entry.record().id(), (caller) -> caller.result.succeed(result));
 			ended(() -> {
 				forget(this.entry.key());
