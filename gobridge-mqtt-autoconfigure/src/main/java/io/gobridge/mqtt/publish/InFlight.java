@@ -10,8 +10,12 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.session.BrokerConnection;
+import io.gobridge.mqtt.session.ConnAck;
+import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.OutboundPublish;
 import io.gobridge.mqtt.session.PacketIdentifiers;
+import io.gobridge.mqtt.session.ProtocolVersion;
+import io.gobridge.mqtt.session.ReasonCodes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +31,13 @@ final class InFlight {
 
 	/** Leaves packet identifiers for SUBSCRIBE and UNSUBSCRIBE. */
 	static final int MAX_WINDOW = 65_000;
+
+	/**
+	 * While 100 messages await their PUBREL, EMQX ends the connection at any QoS 2
+	 * PUBLISH, whatever its Receive Maximum. That includes a resend, so it would be too
+	 * late to learn this limit from the broker.
+	 */
+	static final int MAX_UNANSWERED_QOS_2 = 99;
 
 	/**
 	 * A message that was unanswered when two connections ended may be the cause, for
@@ -53,12 +64,15 @@ final class InFlight {
 
 	private final OpenExchanges open;
 
-	private boolean neverConnected = true;
+	/** Whether another process may have used the session since this one did. */
+	private boolean usedByOthers = true;
 
 	private int limit;
 
 	/** Unanswered PUBLISH packets on this connection. */
 	private int unanswered;
+
+	private int unansweredQos2;
 
 	private @Nullable PendingPublish suspect;
 
@@ -128,8 +142,10 @@ final class InFlight {
 	 * @return the messages that are given up instead
 	 */
 	List<PendingPublish> resume(BrokerConnection connection, int receiveMaximum) {
-		if (this.neverConnected) {
+		if (this.usedByOthers) {
 			this.open.inheritAll();
+			stream().filter((pending) -> pending.qos() == 2 && pending.begun)
+				.forEach((pending) -> this.open.used(pending.packetId));
 		}
 		begin(receiveMaximum);
 		this.open.resume(connection);
@@ -148,13 +164,13 @@ final class InFlight {
 	}
 
 	/**
-	 * The session is new: the broker knows none of the identifiers.
+	 * The session is new, or comes from another instance: no exchange continues.
 	 * @param complete receives the messages that the broker had confirmed with PUBREC,
 	 * and so has accepted
 	 * @return all others, in the old order and without identifiers
 	 */
-	List<PendingPublish> restart(int receiveMaximum, Consumer<PendingPublish> complete) {
-		begin(receiveMaximum);
+	List<PendingPublish> restart(ConnAck broker, Consumer<PendingPublish> complete) {
+		begin(broker.receiveMaximum());
 		this.received.values().forEach((pending) -> {
 			release(pending);
 			complete.accept(pending);
@@ -165,22 +181,52 @@ final class InFlight {
 		this.sent.clear();
 		this.bytes = 0;
 		this.open.forget();
+		if (broker.sessionPresent()) {
+			this.open.inheritAll();
+		}
 		return unfinished;
 	}
 
 	private void begin(int receiveMaximum) {
 		suspend();
-		this.neverConnected = false;
+		this.usedByOthers = false;
 		this.limit = Math.min(receiveMaximum, MAX_WINDOW);
 	}
 
 	/**
 	 * The connection has ended.
 	 */
-	void suspend() {
+	void disconnected(ConnectionEpoch epoch) {
+		this.usedByOthers |= epoch.disconnectCode() == ReasonCodes.SESSION_TAKEN_OVER;
+		if (epoch.disconnectCode() == ReasonCodes.RECEIVE_MAXIMUM_EXCEEDED && epoch.connAck().maximumQos() == 2) {
+			this.open.crowdedOut();
+			// No answer before the DISCONNECT is lost. So the broker has not got as far
+			// as
+			// an unanswered PUBREL, or the PUBLISH behind it.
+			this.sent.values()
+				.stream()
+				.filter((pending) -> pending.onWire && !pending.mistakable && this.open.isDoubtful(pending.packetId))
+				.forEach(this::startOver);
+		}
+		else if (epoch.connAck().protocol() == ProtocolVersion.MQTT_3_1_1 && this.suspect != null
+				&& this.suspect.qos() == 2 && this.open.answersReleases()) {
+			// There a broker cannot say why it ends one connection after the other.
+			this.open.crowdedOut();
+		}
+		suspend();
+	}
+
+	/** The next PUBLISH of the message begins a new exchange, behind a PUBREL. */
+	private void startOver(PendingPublish pending) {
+		this.open.inherit(pending.packetId);
+		pending.begun = false;
+	}
+
+	private void suspend() {
 		this.sent.values().forEach((pending) -> pending.onWire = false);
 		stream().forEach((pending) -> pending.overdue = 0);
 		this.unanswered = 0;
+		this.unansweredQos2 = 0;
 		this.suspect = null;
 		this.resend.clear();
 		this.open.suspend();
@@ -235,6 +281,7 @@ final class InFlight {
 	 */
 	void clear() {
 		suspend();
+		this.usedByOthers = true;
 		stream().forEach(this::leave);
 		this.bytes = 0;
 		this.sent.clear();
@@ -251,7 +298,8 @@ final class InFlight {
 		}
 		// Messages with more connections come first, so nothing is on the wire before a
 		// suspect, and only the messages behind it have to wait.
-		if (this.unanswered + this.received.size() >= this.limit || this.suspect != null) {
+		if (this.unanswered + this.received.size() >= this.limit || this.suspect != null
+				|| (pending.qos() == 2 && this.unansweredQos2 >= MAX_UNANSWERED_QOS_2)) {
 			return false;
 		}
 		if (pending.packetId == 0 && this.bytes < this.maxBytes) {
@@ -274,20 +322,25 @@ final class InFlight {
 		if (pending.qos() == 0) {
 			return connection.publish(packet, 0, false);
 		}
-		boolean duplicate = this.sent.containsKey(packetId);
-		if (pending.qos() == 2) {
-			this.open.beforeUse(packetId, connection);
+		boolean again = this.sent.containsKey(packetId);
+		if (pending.kept != null && this.open.isDoubtful(packetId) && this.open.mayRelease()) {
+			// A durable message may arrive twice, but must not be overtaken or lost.
+			startOver(pending);
 		}
-		if (!connection.publish(packet, packetId, duplicate)) {
-			if (!duplicate) {
+		pending.mistakable = pending.qos() == 2 && !this.open.beforeUse(packetId, connection);
+		if (!connection.publish(packet, packetId, pending.begun)) {
+			if (!again) {
 				release(pending);
 			}
 			return false;
 		}
 		if (pending.qos() == 2) {
 			this.open.used(packetId);
+			this.unansweredQos2++;
 		}
-		if (duplicate) {
+		pending.repeated = pending.begun;
+		pending.begun = true;
+		if (again) {
 			this.resend.remove(pending);
 		}
 		else {
@@ -316,10 +369,13 @@ final class InFlight {
 
 	/**
 	 * Handles a PUBREC with an error: the exchange is over, without a PUBREL.
-	 * @return the message that it completes, or {@code null}
+	 * @param held whether the broker may hold the identifier all the same
 	 */
-	@Nullable PendingPublish refused(int packetId) {
-		return ended(packetId, 2);
+	void refused(PendingPublish pending, boolean held) {
+		if (held) {
+			this.open.inherit(pending.packetId);
+		}
+		ended(pending.packetId, 2);
 	}
 
 	private @Nullable PendingPublish ended(int packetId, int qos) {
@@ -339,20 +395,34 @@ final class InFlight {
 		this.open.crowded(connection);
 	}
 
+	boolean awaitsCompletion(int packetId) {
+		return this.received.containsKey(packetId);
+	}
+
 	/**
-	 * Handles a PUBREC without an error, which may arrive more than once.
-	 * @return whether to send a PUBREL
+	 * Handles a PUBREC that may have meant another message, by sending this one anew.
 	 */
-	boolean received(int packetId, int reasonCode, @Nullable String reasonString) {
-		PendingPublish pending = onWire(packetId, 2);
-		if (pending == null) {
-			return this.received.containsKey(packetId);
-		}
+	void sendAnew(PendingPublish pending, BrokerConnection connection) {
+		takeOffWire(pending);
+		// This attempt has cost no connection.
+		pending.recoveries++;
+		startOver(pending);
+		this.resend.clear();
+		this.sent.values().stream().filter((other) -> !other.onWire).forEach(this.resend::add);
+		this.open.releaseAfter(pending.packetId, connection);
+	}
+
+	/**
+	 * Handles a PUBREC that asks for a PUBREL, and sends that.
+	 */
+	void received(PendingPublish pending, int reasonCode, @Nullable String reasonString, BrokerConnection connection) {
+		int packetId = pending.packetId;
 		answered(pending);
 		pending.receivedCode = reasonCode;
 		pending.receivedReason = reasonString;
 		this.received.put(packetId, pending);
-		return true;
+		connection.pubRel(packetId);
+		this.open.releaseAfter(packetId, connection);
 	}
 
 	/**
@@ -373,16 +443,23 @@ final class InFlight {
 	 * Ignores answers of the wrong kind, and those to packets that were not sent on this
 	 * connection.
 	 */
-	private @Nullable PendingPublish onWire(int packetId, int qos) {
+	@Nullable PendingPublish onWire(int packetId, int qos) {
 		PendingPublish pending = this.sent.get(packetId);
 		return (pending != null && pending.onWire && pending.qos() == qos) ? pending : null;
 	}
 
 	private void answered(PendingPublish pending) {
 		this.sent.remove(pending.packetId);
+		takeOffWire(pending);
+	}
+
+	private void takeOffWire(PendingPublish pending) {
 		pending.onWire = false;
 		pending.overdue = 0;
 		this.unanswered--;
+		if (pending.qos() == 2) {
+			this.unansweredQos2--;
+		}
 		this.answers++;
 		this.lastAnswered = Math.max(this.lastAnswered, pending.sequence);
 		if (this.suspect == pending) {
@@ -391,7 +468,11 @@ final class InFlight {
 	}
 
 	private void release(PendingPublish pending) {
+		if (this.open.isDoubtful(pending.packetId)) {
+			this.open.inherit(pending.packetId);
+		}
 		this.identifiers.release(pending.packetId);
+		pending.begun = false;
 		pending.packetId = 0;
 	}
 

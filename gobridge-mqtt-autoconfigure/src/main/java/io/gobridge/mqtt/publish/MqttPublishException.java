@@ -42,7 +42,8 @@ public final class MqttPublishException extends RuntimeException {
 		this.outcomeUnknown = outcomeUnknown;
 	}
 
-	private MqttPublishException(String topic, int reasonCode, @Nullable String reasonString, String advice) {
+	private MqttPublishException(String topic, int reasonCode, @Nullable String reasonString, String advice,
+			boolean resent) {
 		super("The broker refused the publish to '" + LogText.escaped(topic) + "' with "
 				+ ReasonCodes.describe(reasonCode)
 				+ ((reasonString != null) ? " (" + TopicNames.printable(reasonString) + ")" : "") + advice);
@@ -50,7 +51,7 @@ public final class MqttPublishException extends RuntimeException {
 		this.topic = topic;
 		this.reasonCode = reasonCode;
 		this.reasonString = reasonString;
-		this.outcomeUnknown = false;
+		this.outcomeUnknown = resent;
 	}
 
 	/**
@@ -89,11 +90,12 @@ public final class MqttPublishException extends RuntimeException {
 	 * @return the failure
 	 */
 	public static MqttPublishException refused(String topic, int reasonCode, @Nullable String reasonString) {
-		return refused(topic, reasonCode, reasonString, "");
+		return refused(topic, reasonCode, reasonString, "", false);
 	}
 
-	static MqttPublishException refused(String topic, int reasonCode, @Nullable String reasonString, String advice) {
-		MqttPublishException refusal = new MqttPublishException(topic, reasonCode, reasonString, advice);
+	static MqttPublishException refused(String topic, int reasonCode, @Nullable String reasonString, String advice,
+			boolean resent) {
+		MqttPublishException refusal = new MqttPublishException(topic, reasonCode, reasonString, advice, resent);
 		// A broker that validates payloads may quote them.
 		return (reasonString != null) ? refusal : ValueFreeText.mark(refusal);
 	}
@@ -172,8 +174,9 @@ public final class MqttPublishException extends RuntimeException {
 
 		/**
 		 * Whether the broker has the message is unknown, and it is not sent again. Either
-		 * several connections in a row ended before the broker answered, or the database
-		 * of the outbox has lost it.
+		 * several connections in a row ended before the broker answered, or its answer at
+		 * QoS 2 may have meant an earlier message, or the database of the outbox has lost
+		 * it.
 		 */
 		UNCERTAIN,
 

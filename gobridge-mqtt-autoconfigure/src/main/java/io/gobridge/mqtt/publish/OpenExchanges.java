@@ -13,6 +13,7 @@ import io.gobridge.mqtt.session.PacketIdentifiers;
  * <p>
  * Mosquitto counts them towards its Receive Maximum on later connections too (against
  * MQTT 5, section 4.9). Left by a killed process, they can keep it from taking anything.
+ * EMQX takes no QoS 2 message while 100 are open.
  */
 final class OpenExchanges {
 
@@ -20,6 +21,9 @@ final class OpenExchanges {
 
 	/** A connection may also end by chance before the answer comes. */
 	private static final int IGNORED_AFTER = 2;
+
+	/** Enough for a PUBCOMP to arrive before a message takes its identifier. */
+	private static final int AHEAD = 2 * InFlight.MAX_UNANSWERED_QOS_2;
 
 	private final PacketIdentifiers identifiers;
 
@@ -29,11 +33,22 @@ final class OpenExchanges {
 	 */
 	private final BitSet abandoned = new BitSet();
 
-	/** That an earlier process, or an expired message, may have left. */
+	/** That another process, or an expired or refused message, may have left. */
 	private final BitSet inherited = new BitSet();
 
 	/** That were released all at once on this connection, and have no PUBCOMP yet. */
 	private final BitSet releasing = new BitSet();
+
+	/** That were released ahead of their use, and have no PUBCOMP yet. */
+	private final BitSet releasingAhead = new BitSet();
+
+	/**
+	 * That a message has taken, although no PUBCOMP has shown them to be free yet. Once
+	 * the connection has ended, the broker may hold either the old exchange or the new.
+	 */
+	private final BitSet doubtful = new BitSet();
+
+	private boolean answersReleases;
 
 	private long released;
 
@@ -54,10 +69,26 @@ final class OpenExchanges {
 	}
 
 	void inherit(int packetId) {
+		this.doubtful.clear(packetId);
 		this.inherited.set(packetId);
 	}
 
+	boolean isDoubtful(int packetId) {
+		return this.doubtful.get(packetId);
+	}
+
+	/** Whether the broker has ever answered a PUBREL. */
+	boolean answersReleases() {
+		return this.answersReleases;
+	}
+
+	/** Whether a PUBREL is still worth sending. */
+	boolean mayRelease() {
+		return this.ignored < IGNORED_AFTER;
+	}
+
 	void abandon(int packetId) {
+		this.doubtful.clear(packetId);
 		this.abandoned.set(packetId);
 	}
 
@@ -83,6 +114,11 @@ final class OpenExchanges {
 		}
 	}
 
+	/** The broker has ended the connection for want of room. */
+	void crowdedOut() {
+		this.crowded = true;
+	}
+
 	private void completeAll(BrokerConnection connection) {
 		this.inherited.stream().forEach(connection::pubRel);
 		this.abandoned.stream().forEach(connection::pubRel);
@@ -101,23 +137,49 @@ final class OpenExchanges {
 	/**
 	 * Completes what may be open under an identifier before a message takes it. The
 	 * PUBCOMP arrives before the PUBREC of the message.
+	 * @return whether the broker cannot take the message for another one
 	 */
-	void beforeUse(int packetId, BrokerConnection connection) {
-		if (this.inherited.get(packetId) && this.ignored < IGNORED_AFTER) {
+	boolean beforeUse(int packetId, BrokerConnection connection) {
+		if (this.inherited.get(packetId) && mayRelease()) {
 			this.asked = true;
 			connection.pubRel(packetId);
+			return true;
 		}
+		return !this.inherited.get(packetId) && !isDoubtful(packetId);
 	}
 
 	void used(int packetId) {
+		if (this.inherited.get(packetId) || this.releasing.get(packetId) || this.releasingAhead.get(packetId)) {
+			this.doubtful.set(packetId);
+		}
 		this.inherited.clear(packetId);
 		this.releasing.clear(packetId);
+		this.releasingAhead.clear(packetId);
+	}
+
+	/**
+	 * A PUBREC has shown that the broker has QoS 2. Releases the identifiers that come
+	 * next, so that their messages are never in doubt.
+	 */
+	void releaseAfter(int packetId, BrokerConnection connection) {
+		this.ignored = 0;
+		for (int i = 0; i < AHEAD && !this.inherited.isEmpty(); i++) {
+			int next = (packetId + i) % LAST_IDENTIFIER + 1;
+			if (this.inherited.get(next) && !this.abandoned.get(next)) {
+				this.inherited.clear(next);
+				this.releasingAhead.set(next);
+				connection.pubRel(next);
+			}
+		}
 	}
 
 	/** The broker answers a PUBREL. */
 	void answered(int packetId) {
 		this.asked = false;
 		this.ignored = 0;
+		this.answersReleases = true;
+		this.doubtful.clear(packetId);
+		this.releasingAhead.clear(packetId);
 		if (this.releasing.get(packetId)) {
 			this.releasing.clear(packetId);
 			this.released++;
@@ -141,6 +203,8 @@ final class OpenExchanges {
 		this.releasing.andNot(this.abandoned);
 		this.inherited.or(this.releasing);
 		this.releasing.clear();
+		this.inherited.or(this.releasingAhead);
+		this.releasingAhead.clear();
 		if (this.asked) {
 			this.asked = false;
 			this.ignored++;

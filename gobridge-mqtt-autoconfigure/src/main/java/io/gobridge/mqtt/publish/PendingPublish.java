@@ -79,6 +79,15 @@ final class PendingPublish {
 	/** Whether it was sent on the current connection and is unanswered. */
 	boolean onWire;
 
+	/** Whether the broker may have it under its packet identifier. */
+	boolean begun;
+
+	/** Whether its last PUBLISH repeated an earlier one, with DUP. */
+	boolean repeated;
+
+	/** Whether the broker may take its last PUBLISH for another message's. */
+	boolean mistakable;
+
 	/** Whether its future has been, or is about to be, completed by us. */
 	boolean ended;
 

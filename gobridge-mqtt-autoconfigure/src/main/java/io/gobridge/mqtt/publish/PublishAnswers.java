@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.publish;
 
+import io.gobridge.mqtt.publish.MqttPublishException.Kind;
+import io.gobridge.mqtt.session.BrokerConnection;
 import io.gobridge.mqtt.session.ConnectionListener.PublishAnswer;
 import io.gobridge.mqtt.session.ReasonCodes;
 import org.jspecify.annotations.Nullable;
@@ -37,14 +39,40 @@ final class PublishAnswers {
 
 	private void receive(int packetId, int reasonCode, @Nullable String reasonString,
 			@Nullable BrokerLimits connected) {
-		if (ReasonCodes.isError(reasonCode)) {
-			end(this.inFlight.refused(packetId), PublishAnswer.PUBREC, packetId, reasonCode, reasonString);
+		PendingPublish pending = this.inFlight.onWire(packetId, 2);
+		if (connected != null && pending != null) {
+			receive(pending, reasonCode, reasonString, connected.connection());
 		}
-		else if (!this.inFlight.received(packetId, reasonCode, reasonString)) {
+		else if (connected != null && !ReasonCodes.isError(reasonCode) && this.inFlight.awaitsCompletion(packetId)) {
+			connected.connection().pubRel(packetId);
+		}
+		else {
 			unexpected(PublishAnswer.PUBREC, packetId);
 		}
-		else if (connected != null) {
-			connected.connection().pubRel(packetId);
+	}
+
+	/**
+	 * A broker that already holds the identifier drops the PUBLISH. Most answer with
+	 * success, and EMQX 5 with "in use". Neither says which message it holds.
+	 */
+	private void receive(PendingPublish pending, int reasonCode, @Nullable String reasonString,
+			BrokerConnection connection) {
+		boolean inUse = reasonCode == ReasonCodes.PACKET_IDENTIFIER_IN_USE;
+		if (ReasonCodes.isError(reasonCode) && !(inUse && pending.repeated)) {
+			this.inFlight.refused(pending, inUse || pending.repeated);
+			this.results.refused(pending, reasonCode, reasonString);
+		}
+		else if (pending.mistakable && pending.kept != null) {
+			this.inFlight.sendAnew(pending, connection);
+		}
+		else {
+			this.inFlight.received(pending, inUse ? ReasonCodes.SUCCESS : reasonCode, inUse ? null : reasonString,
+					connection);
+			if (pending.mistakable) {
+				this.results.fail(pending, Kind.UNCERTAIN,
+						"a connection has ended, and the broker may have taken it for an earlier message with "
+								+ "the same packet identifier. Publish it again, or durably, if it must arrive");
+			}
 		}
 	}
 

@@ -78,7 +78,7 @@ final class PublishResults {
 		boolean mayBeAccess = reasonCode == ReasonCodes.NOT_AUTHORIZED || reasonCode == ReasonCodes.UNSPECIFIED_ERROR
 				|| reasonCode == ReasonCodes.IMPLEMENTATION_SPECIFIC_ERROR;
 		fail(pending, MqttPublishException.refused(pending.topic(), reasonCode, reasonString,
-				mayBeAccess ? this.accessAdvice : ""));
+				mayBeAccess ? this.accessAdvice : "", pending.connections > 1));
 	}
 
 	/** Each connection on which it was sent has ended without an answer. */

@@ -56,12 +56,12 @@ final class SendingLine {
 		BrokerLimits limits = new BrokerLimits(epoch.connection(), epoch.connAck());
 		this.connected = limits;
 		this.blocked = false;
-		int receiveMaximum = epoch.connAck().receiveMaximum();
 		if (epoch.isResumed()) {
-			this.inFlight.resume(limits.connection(), receiveMaximum).forEach(this.results::unanswered);
+			this.inFlight.resume(limits.connection(), epoch.connAck().receiveMaximum())
+				.forEach(this.results::unanswered);
 		}
 		else {
-			requeue(this.inFlight.restart(receiveMaximum,
+			requeue(this.inFlight.restart(epoch.connAck(),
 					(pending) -> this.results.succeed(pending, pending.receivedCode, pending.receivedReason)));
 		}
 		this.birth.announce(this.queue, this.clock.nanoTime());
@@ -98,7 +98,7 @@ final class SendingLine {
 	void retire(ConnectionEpoch epoch) {
 		if (this.connected != null && this.connected.connection() == epoch.connection()) {
 			this.connected = null;
-			this.inFlight.suspend();
+			this.inFlight.disconnected(epoch);
 		}
 	}
 

@@ -25,6 +25,8 @@ public final class ConnectionEpoch {
 
 	private volatile boolean retired;
 
+	private volatile int disconnectCode = -1;
+
 	/**
 	 * Opens an epoch that also ends with a tenure; see {@link #isResumed()}.
 	 * @param number counts the connections of a session object, from 1
@@ -96,6 +98,24 @@ public final class ConnectionEpoch {
 	 */
 	public void retire() {
 		this.retired = true;
+	}
+
+	/**
+	 * Notes why the connection has ended, before publishing is told of the end.
+	 * @param reason what the connection has reported
+	 */
+	public void endedBy(Disconnection reason) {
+		if (reason.kind() == Disconnection.Kind.SERVER_DISCONNECT) {
+			this.disconnectCode = reason.reasonCode();
+		}
+	}
+
+	/**
+	 * Why the broker has ended the connection.
+	 * @return the reason code of its DISCONNECT, or -1 if it has sent none
+	 */
+	public int disconnectCode() {
+		return this.disconnectCode;
 	}
 
 	@Override

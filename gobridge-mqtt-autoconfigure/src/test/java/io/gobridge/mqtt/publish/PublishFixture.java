@@ -14,6 +14,7 @@ import io.gobridge.mqtt.session.BrokerConnection;
 import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.ConnectionListener.PublishAnswer;
+import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.OutboundPublish;
 import io.gobridge.mqtt.session.PacketIdentifiers;
 import io.gobridge.mqtt.session.ProtocolVersion;
@@ -101,6 +102,12 @@ final class PublishFixture {
 	/** A connection comes and goes before anybody looks at it. */
 	void skipConnection() {
 		this.epochs++;
+	}
+
+	/** The broker sends a DISCONNECT. */
+	void disconnect(int reasonCode) {
+		this.epoch.endedBy(new Disconnection(Disconnection.Kind.SERVER_DISCONNECT, reasonCode, "disconnected", null));
+		disconnect();
 	}
 
 	void disconnect() {

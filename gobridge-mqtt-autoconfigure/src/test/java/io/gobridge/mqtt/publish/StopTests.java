@@ -46,7 +46,7 @@ class StopTests {
 		this.fixture.publish("next", 2);
 		// The broker may hold 1 to 3, and would take a new message under one of them for
 		// the old one.
-		assertThat(this.fixture.connection.sent()).containsExactly("PUBLISH next q2 #4");
+		assertThat(this.fixture.connection.sent()).containsExactly("PUBREL #4", "PUBLISH next q2 #4");
 		stopAndStart();
 		this.fixture.connect(false, 100);
 		assertThat(this.fixture.identifiers.inUse()).isZero();

@@ -317,6 +317,10 @@ final class ConnectionCycle implements Attempt.Handlers {
 			return;
 		}
 		Disconnection reason = explained(reported);
+		ConnectionEpoch epoch = attempt.epoch();
+		if (epoch != null) {
+			epoch.endedBy(reported);
+		}
 		boolean wasUp = this.up;
 		retire(attempt);
 		Runnable stopping = this.stopping;

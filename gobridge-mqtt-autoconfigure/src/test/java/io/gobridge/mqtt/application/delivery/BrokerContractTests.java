@@ -462,6 +462,25 @@ class BrokerContractTests {
 		}
 	}
 
+	/** The broker gets a PUBREL for many identifiers that it does not know. */
+	@Test
+	void aBurstAtQos2ArrivesOnceAfterARestart() {
+		assumeTrue(!this.kind.has(Difference.GRANTS_QOS_1), "It has no QoS 2");
+		List<String> received = new CopyOnWriteArrayList<>();
+		MqttRouteDefinition route = route("burst/#", (delivery) -> received.add(text(delivery.payload())));
+		engine("burst", route).close();
+		try (Engines engine = engine("burst", route)) {
+			PublishOptions options = PublishOptions.builder().qos(2).timeout(REDELIVERY).build();
+			List<String> sent = numbers(300);
+			sent.stream()
+				.map((text) -> engine.template().publish("burst/x", text, options))
+				.toList()
+				.forEach((result) -> assertThat(result).succeedsWithin(REDELIVERY));
+			await().untilAsserted(() -> assertThat(received).containsExactlyInAnyOrderElementsOf(sent));
+			assertThat(engine.session().snapshot().epoch()).isOne();
+		}
+	}
+
 	@Test
 	void aRemovedRouteGetsNothingMoreAndTheOthersContinue() {
 		List<String> removed = new CopyOnWriteArrayList<>();
