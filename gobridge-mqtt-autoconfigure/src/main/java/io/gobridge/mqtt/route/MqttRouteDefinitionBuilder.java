@@ -553,7 +553,20 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 			logger.warn("MQTT route {}: retainHandling {} is set on a shared subscription, for which brokers"
 					+ " need not send retained messages at all", describe(), this.retainHandling);
 		}
+		templates.forEach((template) -> warnOfStrippedPrefix(template.filter()));
 		return templates;
+	}
+
+	/** Only a warning, since these are ordinary topics on other brokers. */
+	private void warnOfStrippedPrefix(TopicFilter filter) {
+		for (String prefix : List.of("$q/", "$stream/", "$s/")) {
+			if (filter.value().startsWith(prefix)) {
+				logger
+					.warn("MQTT route {}: the filter '{}' begins with '{}'. EMQX 6 delivers the messages of its queues and "
+							+ "streams without that prefix, so they do not match this route, and are dropped as orphans. "
+							+ "On EMQX, subscribe to the topics themselves", describe(), filter, prefix);
+			}
+		}
 	}
 
 	List<TopicTemplate> templates() {
