@@ -178,7 +178,10 @@ final class SessionAssembly {
 
 		this.deadLetters = store.deadLetters().create(this.sessionTemplate);
 		this.router = createRouter(ports, losses);
-		this.router.watch().brokerQueue().enable();
+		if (shared == null) {
+			// The second connection has no routes for which a broker would queue.
+			this.router.watch().brokerQueue().enable();
+		}
 		this.history = createHistory(election != null || leadership != null);
 		ReconcilerAdapter adapter = new ReconcilerAdapter(this.handle, this.router, this.replies,
 				this.deadLetters != null);

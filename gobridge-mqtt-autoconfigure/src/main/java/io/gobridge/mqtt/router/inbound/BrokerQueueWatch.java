@@ -14,10 +14,12 @@ import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
+import io.gobridge.mqtt.router.support.BrokerQuirks;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.UnsettledDelivery;
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.Remedies;
+import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +30,8 @@ import org.slf4j.LoggerFactory;
  * Warns when messages of a session have queued for five seconds. Its window may then be
  * full, and a broker silently drops what exceeds its own queue.
  * <p>
- * A broker does not disclose its window, so this watches the queues on our side: that of
- * each lane, and that of the connection as a whole. With an inbox, lanes hold up no
+ * Few brokers disclose their window, so this watches the queues on our side: that of each
+ * lane, and that of the connection as a whole. With an inbox, lanes hold up no
  * acknowledgement, and the queue in front of its disk takes their place.
  * <p>
  * A window in which the number of messages still reaches new highs is not full. That
@@ -66,6 +68,8 @@ public final class BrokerQueueWatch {
 
 	/** Set while the session is assembled, before another thread knows of it. */
 	private boolean enabled;
+
+	private boolean warnedOfEmqx;
 
 	private @Nullable Path inbox;
 
@@ -114,7 +118,25 @@ public final class BrokerQueueWatch {
 	/** Watches a new connection until it ends. */
 	void begin(AcknowledgmentTracker connection) {
 		if (this.enabled) {
-			this.context.loop().execute(() -> update(connection, Map.of()));
+			this.context.loop().execute(() -> {
+				warnOfEmqxDefaults(connection.epoch().connAck());
+				update(connection, Map.of());
+			});
+		}
+	}
+
+	/**
+	 * So small a window lets the broker's queue overflow without any queue on our side.
+	 */
+	private void warnOfEmqxDefaults(ConnAck broker) {
+		int asked = this.context.settings().receiveMaximum();
+		if (!this.warnedOfEmqx && BrokerQuirks.hasEmqxDefaults(broker, asked)) {
+			this.warnedOfEmqx = true;
+			logger.warn("Session '{}': the broker announces the default limits of EMQX. With its defaults, EMQX sends "
+					+ "{} unacknowledged messages, queues 1,000 more, and then drops the oldest, even while the "
+					+ "application runs. Raising only its queue can lose the whole session, so use all settings of "
+					+ "docs/brokers.md#emqx", this.context.settings().session(),
+					BrokerQuirks.likelyWindow(broker, asked));
 		}
 	}
 

@@ -14,6 +14,7 @@ import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.router.AckOrder;
+import io.gobridge.mqtt.router.support.BrokerQuirks;
 import io.gobridge.mqtt.router.support.InboundActivity;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouteActivity;
@@ -272,7 +273,9 @@ public final class AcknowledgmentTracker {
 	/** The same in words that complete "the window is". */
 	public String windowUse() {
 		int used = windowUsed();
-		int size = this.settings.receiveMaximum();
+		int asked = this.settings.receiveMaximum();
+		int likely = BrokerQuirks.likelyWindow(this.epoch.connAck(), asked);
+		int size = (used <= likely) ? likely : asked;
 		return Math.round(100.0 * used / size) + " % used (" + used + " of " + size + ")";
 	}
 

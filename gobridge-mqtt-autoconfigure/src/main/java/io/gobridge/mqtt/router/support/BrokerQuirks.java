@@ -11,6 +11,13 @@ public final class BrokerQuirks {
 
 	private static final long MAX_REMAINING_LENGTH = 268_435_455;
 
+	private static final long EMQX_PACKET_SIZE = 1_048_576;
+
+	private static final int EMQX_WINDOW = 32;
+
+	/** What an absent Receive Maximum stands for. */
+	private static final int UNANNOUNCED = 65_535;
+
 	private BrokerQuirks() {
 	}
 
@@ -29,6 +36,32 @@ public final class BrokerQuirks {
 	public static boolean looksLikeArtemis(ConnAck broker) {
 		Long size = broker.maximumPacketSize();
 		return broker.topicAliasMaximum() == MAX_TOPIC_ALIAS && size != null && size == MAX_REMAINING_LENGTH;
+	}
+
+	/**
+	 * Whether the broker announces the limits that EMQX has by default over MQTT 5.
+	 * @param asked our Receive Maximum
+	 */
+	public static boolean hasEmqxDefaults(ConnAck broker, int asked) {
+		return looksLikeEmqx(broker) && likelyWindow(broker, asked) == Math.min(asked, EMQX_WINDOW);
+	}
+
+	/**
+	 * How many unacknowledged messages the broker sends at most. This is a guess, so use
+	 * it only in texts. The Receive Maximum of EMQX applies in both directions; before
+	 * version 5.6 it announces none.
+	 * @param asked our Receive Maximum
+	 */
+	public static int likelyWindow(ConnAck broker, int asked) {
+		if (!looksLikeEmqx(broker)) {
+			return asked;
+		}
+		return Math.min(asked, (broker.receiveMaximum() != UNANNOUNCED) ? broker.receiveMaximum() : EMQX_WINDOW);
+	}
+
+	private static boolean looksLikeEmqx(ConnAck broker) {
+		Long size = broker.maximumPacketSize();
+		return broker.topicAliasMaximum() == MAX_TOPIC_ALIAS && size != null && size == EMQX_PACKET_SIZE;
 	}
 
 }
