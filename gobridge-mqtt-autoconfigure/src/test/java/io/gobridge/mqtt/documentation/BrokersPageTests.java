@@ -26,7 +26,7 @@ class BrokersPageTests {
 
 	private static final String END = "<!-- End of what is generated -->\n";
 
-	/** Nobody has run EMQX here yet. */
+	/** The tests of the matrix have not run on EMQX. */
 	private static final List<BrokerKind> BROKERS = Stream.of(BrokerKind.values())
 		.filter((kind) -> kind != BrokerKind.EMQX)
 		.toList();
