@@ -10,6 +10,7 @@ import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
 import io.gobridge.mqtt.router.settlement.Receipt;
+import io.gobridge.mqtt.router.support.BrokerQuirks;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.Loss;
@@ -21,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports what Mosquitto has dropped on one connection. Runs the checks that
- * {@link IdentifierGaps} needs on the session's thread, one at a time.
+ * Follows Mosquitto's packet identifiers on one connection. {@link UnsentMessages} fetches
+ * the skipped messages that the broker still has, and this class reports the others. It
+ * runs the checks that {@link IdentifierGaps} needs on the session's thread, one at a time.
  */
 final class BrokerDropWatch {
 
@@ -39,6 +41,10 @@ final class BrokerDropWatch {
 
 	private final IdentifierGaps gaps;
 
+	private final UnsentMessages.OfEpoch unsent;
+
+	private final boolean counts;
+
 	private final Losses losses;
 
 	private final LogLimit log;
@@ -46,36 +52,42 @@ final class BrokerDropWatch {
 	/** Stays set once the connection allows no further check. */
 	private final AtomicBoolean busy = new AtomicBoolean();
 
-	private BrokerDropWatch(RouterContext context, AcknowledgmentTracker tracker, int window, Losses losses) {
+	private BrokerDropWatch(RouterContext context, AcknowledgmentTracker tracker, int window, UnsentMessages unsent, Losses losses, boolean counts) {
 		this.context = context;
 		this.tracker = tracker;
 		this.connection = tracker.epoch().connection();
 		this.gaps = new IdentifierGaps(window);
 		this.losses = losses;
+		this.counts = counts;
 		this.log = new LogLimit(context.clock(), context.loop()::scheduleAtLatestOnClose);
+		this.unsent = unsent.of(tracker, window, this::report);
 	}
 
 	/**
-	 * Returns {@code null} where Mosquitto also skips identifiers for other reasons: over
+	 * Returns {@code null} for other brokers, and where Mosquitto also skips identifiers for other reasons: over
 	 * MQTT 3.1.1, and with a Maximum Packet Size.
+	 * @param counts whether the user has said that the broker is Mosquitto. A guess is
+	 * enough for a reconnect, but not for the report of a loss
 	 */
-	static @Nullable BrokerDropWatch of(RouterContext context, AcknowledgmentTracker tracker, Losses losses) {
+	static @Nullable BrokerDropWatch of(RouterContext context, AcknowledgmentTracker tracker, UnsentMessages unsent, Losses losses, boolean counts) {
+		boolean mosquitto = counts || BrokerQuirks.looksLikeMosquitto(tracker.epoch().connAck());
 		AnnouncedLimits limits = tracker.epoch().connection().announcedLimits();
-		return (limits != null && limits.maximumPacketSize() == null)
-				? new BrokerDropWatch(context, tracker, limits.receiveMaximum(), losses) : null;
+		return (mosquitto && limits != null && limits.maximumPacketSize() == null)
+				? new BrokerDropWatch(context, tracker, limits.receiveMaximum(), unsent, losses, counts) : null;
 	}
 
 	/** Call it after the tracker has the packet, so that a check waits for it. */
 	@RunsOn(RunsOn.Kind.WIRE)
 	void arrived(MqttDelivery delivery, int packetId) {
-		if (delivery.qos() > 0 && this.gaps.arrived(packetId, delivery.duplicate())) {
+		this.unsent.arrived(delivery, packetId);
+		if (this.counts && delivery.qos() > 0 && this.gaps.arrived(packetId, delivery.duplicate())) {
 			scheduleCheck();
 		}
 	}
 
 	@RunsOn(RunsOn.Kind.WIRE)
 	void released() {
-		if (this.gaps.released()) {
+		if (this.counts && this.gaps.released()) {
 			scheduleCheck();
 		}
 	}
@@ -124,11 +136,7 @@ final class BrokerDropWatch {
 		if (!canCheck()) {
 			return;
 		}
-		int dropped = this.gaps.endCheck();
-		if (dropped > 0) {
-			this.losses.add(Loss.BROKER_DROPPED, dropped);
-			this.log.log(Loss.BROKER_DROPPED, (first) -> warn(), (omitted) -> warn());
-		}
+		this.unsent.gapFound(this.gaps.endCheck());
 		this.busy.set(false);
 		if (this.gaps.needsCheck()) {
 			scheduleCheck();
@@ -139,6 +147,11 @@ final class BrokerDropWatch {
 	private boolean canCheck() {
 		return !this.connection.isOver() && !this.tracker.isEnding() && !this.tracker.hasLeftAny()
 				&& this.tracker.refused() == 0;
+	}
+
+	private void report(int dropped) {
+		this.losses.add(Loss.BROKER_DROPPED, dropped);
+		this.log.log(Loss.BROKER_DROPPED, (first) -> warn(), (omitted) -> warn());
 	}
 
 	private void warn() {

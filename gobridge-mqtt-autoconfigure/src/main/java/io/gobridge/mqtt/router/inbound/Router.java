@@ -61,6 +61,7 @@ import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.ContinuedIntake;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.InboundFlow;
+import io.gobridge.mqtt.topic.RetainHandling;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,6 +88,8 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	private final InboundMessageDispatcher dispatcher;
 
 	private final Surplus surplus;
+
+	private final UnsentMessages unsent;
 
 	private final PoisonMessages poisons;
 
@@ -173,6 +176,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 				batches, log.limit(), this.discarded, this.failover);
 		this.scaleIn = new ScaleInDrain(loop, this::activity, ports.replies());
 		this.surplus = new Surplus(settings, loop, clock, ports.recovery(), this.routes::inbox);
+		this.unsent = new UnsentMessages(this.context, this::repeatsRetained, log.limit());
 		this.watch = new HandlerWatch(this.context, this.dispatcher::running, this::connection, this.routes::inbox,
 				this.redeliveries);
 		this.skipper = new MessageSkipper(this.context, deadLetters, this.redeliveries, this.watch::withdrawn);
@@ -185,6 +189,12 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	 */
 	public boolean pollReaderPaused() {
 		return this.surplus.pollPaused();
+	}
+
+	private boolean repeatsRetained() {
+		return this.dispatcher.running()
+			.stream()
+			.anyMatch((dispatch) -> dispatch.route().registration().definition().retainHandling() == RetainHandling.SEND);
 	}
 
 	InboundMessageDispatcher dispatcher() {
@@ -390,7 +400,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		}
 		InboundPacketHandler packets = new InboundPacketHandler(this.context, tracker, this.dispatcher, this.surplus,
 				this.poisons, this.scaleIn, this::reportUnacknowledged,
-				this.countsBrokerDrops ? BrokerDropWatch.of(this.context, tracker, this.losses) : null);
+				BrokerDropWatch.of(this.context, tracker, this.unsent, this.losses, this.countsBrokerDrops));
 		if (!keepsReceiving()) {
 			return packets;
 		}

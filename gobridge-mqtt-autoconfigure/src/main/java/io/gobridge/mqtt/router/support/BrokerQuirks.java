@@ -18,6 +18,8 @@ public final class BrokerQuirks {
 	/** What an absent Receive Maximum stands for. */
 	private static final int UNANNOUNCED = 65_535;
 
+	private static final int MOSQUITTO_TOPIC_ALIASES = 10;
+
 	private BrokerQuirks() {
 	}
 
@@ -57,6 +59,14 @@ public final class BrokerQuirks {
 			return asked;
 		}
 		return Math.min(asked, (broker.receiveMaximum() != UNANNOUNCED) ? broker.receiveMaximum() : EMQX_WINDOW);
+	}
+
+	/**
+	 * Whether the broker announces the limits that Mosquitto has by default over MQTT 5.
+	 * Its Receive Maximum is ignored, since many installations change that.
+	 */
+	public static boolean looksLikeMosquitto(ConnAck broker) {
+		return broker.topicAliasMaximum() == MOSQUITTO_TOPIC_ALIASES && broker.maximumQos() == 2;
 	}
 
 	private static boolean looksLikeEmqx(ConnAck broker) {

@@ -119,6 +119,12 @@ final class BurstSite implements AutoCloseable {
 		await(() -> count("*", "id >= 0") > 0);
 	}
 
+	/** Begins with a marker, which shows the session any messages that were skipped. */
+	void awaitAllRows() {
+		awaitMarker();
+		await(() -> count("*", "id >= 0") >= this.sent);
+	}
+
 	/**
 	 * Counts the rows once none has arrived between two markers. One marker would not do,
 	 * since it can overtake queued messages.

@@ -6,6 +6,8 @@ import java.nio.file.Path;
 import io.gobridge.mqtt.application.bursts.BurstSite.Tally;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.TcpTap;
+import io.gobridge.mqtt.broker.TcpTap.Direction;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,6 +41,7 @@ class BurstTests {
 		try (BurstSite site = new BurstSite(MosquittoBroker.run(), this.folder, preset)) {
 			site.start("ACTIVE");
 			site.burst(messages).join();
+			site.awaitAllRows();
 			assertThat(site.tally()).isEqualTo(Tally.EXACT);
 		}
 	}
@@ -49,7 +52,24 @@ class BurstTests {
 		try (BurstSite site = new BurstSite(MosquittoBroker.run(), this.folder, preset)) {
 			site.burst(20_000, 128, (id) -> 1, true).join();
 			site.start("ACTIVE");
+			site.awaitAllRows();
 			assertThat(site.tally()).isEqualTo(Tally.EXACT);
+		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "auto", "mosquitto" })
+	void aBurstThatOutrunsTheNetworkIsFetchedAndNotReportedAsDropped(String brokerType) throws IOException {
+		try (BurstSite site = new BurstSite(MosquittoBroker.run(), this.folder, "resilient")) {
+			site.set("gobridge.mqtt.session.broker-type=" + brokerType);
+			TcpTap tap = site.tap();
+			site.start("ACTIVE");
+			tap.hold(Direction.TO_CLIENT);
+			site.burst(4_000, 10_000, (id) -> 1, false).join();
+			tap.release(Direction.TO_CLIENT);
+			site.awaitAllRows();
+			assertThat(site.tally()).isEqualTo(Tally.EXACT);
+			assertThat(site.log()).contains("reconnects to fetch").doesNotContain("#broker-dropped");
 		}
 	}
 

@@ -1,0 +1,220 @@
+package io.gobridge.mqtt.router.inbound;
+
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
+
+import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.runtime.LogLimit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fetches the messages that Mosquitto counts as sent, but has never written. It discards a
+ * packet if {@code max_queued_messages} others wait for the socket, which a wide window
+ * allows. The message stays in the session, and comes only on the next connection.
+ * <p>
+ * Such a message leaves a gap in the packet identifiers, as a dropped one does. Only a
+ * reconnect tells the two apart. See docs/adr/0025-a-wide-window-takes-bursts.md.
+ * <p>
+ * A session has one instance, whose monitor also guards the state of its connections.
+ */
+final class UnsentMessages {
+
+	/** Mosquitto's default for {@code max_queued_messages}. */
+	static final int PACKET_QUEUE = 1000;
+
+	/** How long the gaps must stay unchanged, so that no reconnect falls into a burst. */
+	static final Duration CALM = Duration.ofSeconds(1);
+
+	private static final int IDENTIFIERS = 65535;
+
+	private static final Logger logger = LoggerFactory.getLogger(UnsentMessages.class);
+
+	private final RouterContext context;
+
+	private final BooleanSupplier repeatsRetained;
+
+	private final LogLimit log;
+
+	/** The skipped identifiers whose messages the broker may still have. */
+	private final BitSet skipped = new BitSet();
+
+	/** How many messages count as dropped, unless a later connection brings them. */
+	private int doubtfulDrops;
+
+	private boolean reconnectRequested;
+
+	/**
+	 * Creates the record of a session.
+	 * @param repeatsRetained whether a route gets its retained messages on every connection
+	 */
+	UnsentMessages(RouterContext context, BooleanSupplier repeatsRetained, LogLimit log) {
+		this.context = context;
+		this.repeatsRetained = repeatsRetained;
+		this.log = log;
+	}
+
+	/**
+	 * Begins to watch a connection.
+	 * @param window the Receive Maximum of its CONNECT
+	 * @param drops gets the number of messages that are certainly dropped
+	 */
+	synchronized OfEpoch of(AcknowledgmentTracker tracker, int window, IntConsumer drops) {
+		if (!tracker.epoch().isResumed()) {
+			// Another process may have received the messages.
+			this.skipped.clear();
+			this.doubtfulDrops = 0;
+			this.reconnectRequested = false;
+		}
+		OfEpoch epoch = new OfEpoch(tracker, window, drops, this.reconnectRequested);
+		this.reconnectRequested = false;
+		return epoch;
+	}
+
+	/** The arrivals on one connection. */
+	final class OfEpoch {
+
+		private final AcknowledgmentTracker tracker;
+
+		private final int window;
+
+		private final IntConsumer drops;
+
+		/** Whether this connection was made to fetch messages, and none has come yet. */
+		private boolean fruitless;
+
+		/** A resumed session begins with the messages that count as sent. */
+		private boolean repeating = true;
+
+		private long qos0Messages;
+
+		private long numberedMessages;
+
+		private int lastId;
+
+		private boolean gapsChanged;
+
+		private boolean watching;
+
+		private OfEpoch(AcknowledgmentTracker tracker, int window, IntConsumer drops, boolean fetching) {
+			this.tracker = tracker;
+			this.window = window;
+			this.drops = drops;
+			this.fruitless = fetching;
+		}
+
+		/** Notes a PUBLISH, whose packet identifier is 0 at QoS 0. */
+		@RunsOn(RunsOn.Kind.WIRE)
+		void arrived(MqttDelivery delivery, int packetId) {
+			synchronized (UnsentMessages.this) {
+				boolean mayFollowDiscards = mayHaveDiscarded();
+				if (packetId == 0) {
+					this.qos0Messages++;
+				}
+				else {
+					this.numberedMessages++;
+					note(packetId, delivery.duplicate(), mayFollowDiscards);
+				}
+				if (this.repeating && !delivery.duplicate()) {
+					this.repeating = false;
+					if (!mayFollowDiscards || this.fruitless) {
+						// The broker has repeated all that it had.
+						UnsentMessages.this.skipped.clear();
+						gapFound(0);
+					}
+				}
+				if (!this.watching && this.window > PACKET_QUEUE && mayHaveDiscarded()
+						&& !UnsentMessages.this.skipped.isEmpty()) {
+					this.watching = true;
+					checkLater();
+				}
+			}
+		}
+
+		/** Whether enough packets can have waited for the socket at the same time. */
+		private boolean mayHaveDiscarded() {
+			return UnsentMessages.this.context.settings().durable()
+					&& this.qos0Messages + Math.min(this.numberedMessages, this.window) > PACKET_QUEUE;
+		}
+
+		private void note(int packetId, boolean duplicate, boolean mayFollowDiscards) {
+			BitSet skipped = UnsentMessages.this.skipped;
+			if (skipped.get(packetId)) {
+				skipped.clear(packetId);
+				this.gapsChanged = true;
+				if (!duplicate) {
+					// A newer message has overtaken this one.
+					return;
+				}
+				this.fruitless = false;
+				UnsentMessages.this.doubtfulDrops = Math.max(0, UnsentMessages.this.doubtfulDrops - 1);
+			}
+			int expected = this.lastId % IDENTIFIERS + 1;
+			if (mayFollowDiscards && this.lastId != 0 && packetId != expected) {
+				boolean wraps = packetId < expected;
+				skipped.set(expected, wraps ? IDENTIFIERS + 1 : packetId);
+				skipped.set(1, wraps ? packetId : 1);
+				this.gapsChanged = true;
+			}
+			this.lastId = packetId;
+		}
+
+		/**
+		 * Takes messages that will not come on this connection. They are reported as dropped
+		 * once no later connection can bring them.
+		 */
+		void gapFound(int messages) {
+			synchronized (UnsentMessages.this) {
+				int total = UnsentMessages.this.doubtfulDrops + messages;
+				boolean certain = UnsentMessages.this.skipped.isEmpty();
+				UnsentMessages.this.doubtfulDrops = certain ? 0 : total;
+				if (certain && total > 0) {
+					UnsentMessages.this.context.loop().execute(() -> this.drops.accept(total));
+				}
+			}
+		}
+
+		private void checkLater() {
+			this.gapsChanged = false;
+			UnsentMessages.this.context.loop().schedule(this::check, CALM);
+		}
+
+		@RunsOn(RunsOn.Kind.SESSION)
+		private void check() {
+			// Each reconnect would add all retained messages, and cause the next one.
+			boolean reconnects = !UnsentMessages.this.repeatsRetained.getAsBoolean();
+			int count;
+			synchronized (UnsentMessages.this) {
+				count = UnsentMessages.this.skipped.cardinality();
+				if (count == 0 || this.tracker.isEnding()) {
+					this.watching = false;
+					return;
+				}
+				// Unacknowledged messages would be repeated first, and fill the queue again.
+				if (this.gapsChanged || this.tracker.windowUsed() >= PACKET_QUEUE) {
+					checkLater();
+					return;
+				}
+				UnsentMessages.this.reconnectRequested = reconnects;
+			}
+			RouterContext context = UnsentMessages.this.context;
+			UnsentMessages.this.log.logFirst(UnsentMessages.class, () -> logger.warn(
+					"Session '{}': the broker has skipped up to {} messages, as Mosquitto does when a burst outruns the "
+							+ "connection. {} Raise max_queued_messages. See docs/brokers.md#mosquitto",
+					context.settings().session(), count,
+					reconnects ? "The session reconnects to fetch those that the broker still has."
+							: "They can come only on the next connection, which the session does not make by itself "
+									+ "while a route has retainHandling SEND."));
+			if (reconnects) {
+				context.ports().recovery().request(this.tracker.epoch(), Duration.ZERO);
+			}
+		}
+
+	}
+
+}

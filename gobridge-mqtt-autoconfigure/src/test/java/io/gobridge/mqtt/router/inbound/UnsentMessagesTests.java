@@ -1,0 +1,182 @@
+package io.gobridge.mqtt.router.inbound;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.router.AckOrder;
+import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
+import io.gobridge.mqtt.router.settlement.Qos2Exchanges;
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.runtime.LogLimit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** When skipped packet identifiers cost a reconnect, and when they count as dropped. */
+class UnsentMessagesTests extends RouterFixture {
+
+	private static final int WIDE = 60_000;
+
+	private final RouterContext context = context(AckOrder.RECEIVED, WIDE);
+
+	private final MqttDelivery fresh = delivered("a", "text", 1);
+
+	private final MqttDelivery repeat = new Delivered("a", "text", 1, true);
+
+	private final List<Integer> drops = new ArrayList<>();
+
+	private boolean repeatsRetained;
+
+	private final UnsentMessages unsent = new UnsentMessages(this.context, () -> this.repeatsRetained,
+			new LogLimit(this.clock, this.loop::schedule));
+
+	private AcknowledgmentTracker tracker;
+
+	private UnsentMessages.OfEpoch watch;
+
+	@BeforeEach
+	void connect() {
+		connect(WIDE, true);
+	}
+
+	@Test
+	void aGapBehindAFullQueueIsADropAndCostsNoReconnect() {
+		skip(1000, 2000);
+		assertThat(this.drops).containsExactly(2000);
+		assertThat(this.recoveries).isEmpty();
+	}
+
+	@Test
+	void reconnectsUntilAllHaveComeWithoutNeedingAFurtherMessage() {
+		skip(1500, 2000);
+		assertThat(this.recoveries).hasSize(1);
+		connect();
+		arrive(this.repeat, 1501, 3000);
+		calm();
+		assertThat(this.recoveries).hasSize(2);
+		connect();
+		arrive(this.repeat, 3001, 3500);
+		arrive(this.fresh, 3502, 6000);
+		calm();
+		assertThat(this.recoveries).hasSize(2);
+		assertThat(this.drops).isEmpty();
+	}
+
+	@Test
+	void onlyMessagesThatTheReconnectDoesNotBringAreDropped() {
+		skip(1500, 2000);
+		assertThat(this.drops).isEmpty();
+		connect();
+		arrive(this.repeat, 1501, 1800);
+		arrive(this.fresh, 3502, 3502);
+		calm();
+		assertThat(this.drops).containsExactly(1700);
+	}
+
+	@Test
+	void aReconnectThatFetchesNothingIsTheLastEvenIfItCausesAGap() {
+		skip(1500, 2000);
+		connect();
+		arrive(this.repeat, 3502, 6000);
+		arrive(this.fresh, 6100, 9000);
+		calm();
+		assertThat(this.recoveries).hasSize(1);
+	}
+
+	@Test
+	void messagesThatAnotherProcessMayHaveReceivedAreNotDropped() {
+		skip(1500, 2000);
+		connect(WIDE, false);
+		arrive(this.fresh, 3502, 3502);
+		calm();
+		assertThat(this.drops).isEmpty();
+	}
+
+	@Test
+	void repeatsThatEndEarlyAreFetchedAlsoAcrossTheWrap() {
+		arrive(this.repeat, 63_000, 65_000);
+		arrive(this.fresh, 10, 10);
+		calm();
+		assertThat(this.recoveries).hasSize(1);
+	}
+
+	@Test
+	void neitherTheWrapNorOvertakenMessagesCostAReconnect() {
+		arrive(this.fresh, 63_000, 65_535);
+		arrive(this.fresh, 1, 10);
+		arrive(this.fresh, 20, 20);
+		arrive(this.fresh, 11, 19);
+		arrive(this.fresh, 21, 21);
+		calm();
+		assertThat(this.recoveries).isEmpty();
+	}
+
+	@Test
+	void theReconnectWaitsForTheEndOfTheBurst() {
+		arrive(this.fresh, 1, 1500);
+		arrive(this.fresh, 2000, 2000);
+		arrive(this.fresh, 3000, 3000);
+		this.loop.advance(UnsentMessages.CALM);
+		assertThat(this.recoveries).isEmpty();
+		calm();
+		assertThat(this.recoveries).hasSize(1);
+	}
+
+	@Test
+	void aConnectionWithManyUnacknowledgedMessagesIsKept() {
+		for (int id = 1; id <= 1500; id++) {
+			this.tracker.addQos1(this.fresh, id);
+		}
+		skip(1500, 2000);
+		assertThat(this.recoveries).isEmpty();
+	}
+
+	@Test
+	void aNarrowWindowNeverReconnectsAndDoubtsOnlyGapsBehindQos0Messages() {
+		connect(192, true);
+		skip(1500, 2000);
+		assertThat(this.drops).containsExactly(2000);
+		connect(192, true);
+		for (int i = 0; i < 1000; i++) {
+			this.watch.arrived(delivered("a", "text", 0), 0);
+		}
+		skip(10, 50);
+		assertThat(this.drops).containsExactly(2000);
+		assertThat(this.recoveries).isEmpty();
+	}
+
+	@Test
+	void noReconnectIsMadeThatWouldRepeatAllRetainedMessages() {
+		this.repeatsRetained = true;
+		skip(1500, 2000);
+		assertThat(this.recoveries).isEmpty();
+	}
+
+	private void connect(int window, boolean resumed) {
+		this.tracker = new AcknowledgmentTracker(this.context, this.connection.epoch(1, resumed), new Qos2Exchanges(),
+				() -> false);
+		this.watch = this.unsent.of(this.tracker, window, this.drops::add);
+	}
+
+	/** Some messages arrive, and then one behind a gap. */
+	private void skip(int before, int gap) {
+		arrive(this.fresh, 1, before);
+		this.watch.arrived(this.fresh, before + gap + 1);
+		this.watch.gapFound(gap);
+		calm();
+	}
+
+	private void arrive(MqttDelivery delivery, int firstId, int lastId) {
+		for (int id = firstId; id <= lastId; id++) {
+			this.watch.arrived(delivery, id);
+		}
+	}
+
+	private void calm() {
+		this.loop.advance(UnsentMessages.CALM);
+		this.loop.advance(UnsentMessages.CALM);
+	}
+
+}
