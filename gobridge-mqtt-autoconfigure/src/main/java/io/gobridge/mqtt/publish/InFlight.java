@@ -200,9 +200,8 @@ final class InFlight {
 		this.usedByOthers |= epoch.disconnectCode() == ReasonCodes.SESSION_TAKEN_OVER;
 		if (epoch.disconnectCode() == ReasonCodes.RECEIVE_MAXIMUM_EXCEEDED && epoch.connAck().maximumQos() == 2) {
 			this.open.crowdedOut();
-			// No answer before the DISCONNECT is lost. So the broker has not got as far
-			// as
-			// an unanswered PUBREL, or the PUBLISH behind it.
+			// No answer before the DISCONNECT is lost. So the broker has read neither
+			// an unanswered PUBREL nor the PUBLISH behind it.
 			this.sent.values()
 				.stream()
 				.filter((pending) -> pending.onWire && !pending.mistakable && this.open.isDoubtful(pending.packetId))

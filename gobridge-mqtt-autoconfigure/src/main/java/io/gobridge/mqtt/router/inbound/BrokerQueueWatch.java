@@ -119,7 +119,7 @@ public final class BrokerQueueWatch {
 	void begin(AcknowledgmentTracker connection) {
 		if (this.enabled) {
 			this.context.loop().execute(() -> {
-				warnOfEmqxDefaults(connection.epoch().connAck());
+				warnOfEmqxDefaults(connection.epoch().connAck(), connection.receiveMaximum());
 				update(connection, Map.of());
 			});
 		}
@@ -128,8 +128,7 @@ public final class BrokerQueueWatch {
 	/**
 	 * So small a window lets the broker's queue overflow without any queue on our side.
 	 */
-	private void warnOfEmqxDefaults(ConnAck broker) {
-		int asked = this.context.settings().receiveMaximum();
+	private void warnOfEmqxDefaults(ConnAck broker, int asked) {
 		if (!this.warnedOfEmqx && BrokerQuirks.hasEmqxDefaults(broker, asked)) {
 			this.warnedOfEmqx = true;
 			logger.warn("Session '{}': the broker announces the default limits of EMQX. With its defaults, EMQX sends "
@@ -192,7 +191,7 @@ public final class BrokerQueueWatch {
 
 	/** Messages that are turned away have met the limit of memory. */
 	private boolean isShortOfRoom(AcknowledgmentTracker connection) {
-		return 2 * this.peak > this.context.settings().receiveMaximum() || connection.refused() > 0;
+		return 2 * this.peak > connection.receiveMaximum() || connection.refused() > 0;
 	}
 
 	/**

@@ -386,7 +386,7 @@ public final class HandlerWatch {
 		}
 		this.troubles.begin(Degradation.Reason.WINDOW_FULL, "",
 				(epoch.isFull()
-						? "the broker sends no more: " + this.settings.receiveMaximum()
+						? "the broker sends no more: " + epoch.receiveMaximum()
 								+ " messages are unacknowledged, which is the Receive Maximum"
 						: "unacknowledged messages hold up the session: the window is " + epoch.windowUse())
 						+ ", and none was acknowledged for " + seconds(this.settings.stuckAfter()),

@@ -24,6 +24,7 @@ import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.router.support.RouterSnapshot;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.router.support.RouterStatistics.Event;
+import io.gobridge.mqtt.session.AnnouncedLimits;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.PoisonMessage;
 import io.gobridge.mqtt.session.ReasonCodes;
@@ -50,6 +51,8 @@ public final class AcknowledgmentTracker {
 	private final ConnectionEpoch epoch;
 
 	private final RouterSettings settings;
+
+	private final int receiveMaximum;
 
 	private final RouterStatistics statistics;
 
@@ -90,8 +93,10 @@ public final class AcknowledgmentTracker {
 		this.ports = context.ports();
 		this.exchanges = exchanges;
 		this.stopping = stopping;
-		this.monitor = new InboundActivityMonitor(this.settings.receiveMaximum(), context.clock());
-		this.leftBehind = new LeftBehind(this.settings.receiveMaximum(), context.loop(), this.monitor, FULL_SPACING,
+		AnnouncedLimits announced = epoch.connection().announcedLimits();
+		this.receiveMaximum = (announced != null) ? announced.receiveMaximum() : this.settings.receiveMaximum();
+		this.monitor = new InboundActivityMonitor(this.receiveMaximum, context.clock());
+		this.leftBehind = new LeftBehind(this.receiveMaximum, context.loop(), this.monitor, FULL_SPACING,
 				() -> this.ports.recovery().request(epoch, FULL_SPACING));
 		this.qos1 = line(1);
 		this.qos2 = line(2);
@@ -105,6 +110,11 @@ public final class AcknowledgmentTracker {
 
 	public ConnectionEpoch epoch() {
 		return this.epoch;
+	}
+
+	/** The Receive Maximum of the CONNECT, which a customizer may have changed. */
+	public int receiveMaximum() {
+		return this.receiveMaximum;
 	}
 
 	boolean isDurable() {
@@ -273,9 +283,8 @@ public final class AcknowledgmentTracker {
 	/** The same in words that complete "the window is". */
 	public String windowUse() {
 		int used = windowUsed();
-		int asked = this.settings.receiveMaximum();
-		int likely = BrokerQuirks.likelyWindow(this.epoch.connAck(), asked);
-		int size = (used <= likely) ? likely : asked;
+		int likely = BrokerQuirks.likelyWindow(this.epoch.connAck(), this.receiveMaximum);
+		int size = (used <= likely) ? likely : this.receiveMaximum;
 		return Math.round(100.0 * used / size) + " % used (" + used + " of " + size + ")";
 	}
 
@@ -351,7 +360,7 @@ public final class AcknowledgmentTracker {
 	 * (MQTT 5, section 4.9), and a refused one until the connection ends.
 	 */
 	public InboundActivity activity() {
-		int refused = (this.intake != Intake.OPEN) ? this.settings.receiveMaximum() : 0;
+		int refused = (this.intake != Intake.OPEN) ? this.receiveMaximum : 0;
 		return this.monitor.sample(refused + this.qos1.unreleased() + this.qos1.passedOver()
 				+ Math.max(this.exchanges.onTheirWay(), this.qos2.unreleased() + this.qos2.passedOver()));
 	}
@@ -417,7 +426,7 @@ public final class AcknowledgmentTracker {
 		int unsettled = unsettled();
 		return new RouterSnapshot(idle.pending(), idle.graceRemaining(), unsettled,
 				RouteActivity.older(received(this.qos1), received(this.qos2)),
-				(double) unsettled / this.settings.receiveMaximum());
+				(double) unsettled / this.receiveMaximum);
 	}
 
 	/** How many packets are unacknowledged, including those left to the broker. */
@@ -436,7 +445,7 @@ public final class AcknowledgmentTracker {
 
 	/** Whether our Receive Maximum is used up. */
 	public boolean isFull() {
-		return unsettled() >= this.settings.receiveMaximum();
+		return unsettled() >= this.receiveMaximum;
 	}
 
 	/**
@@ -446,7 +455,7 @@ public final class AcknowledgmentTracker {
 	@RunsOn(RunsOn.Kind.SESSION)
 	public boolean pollFull() {
 		// A batch or a burst also fills it again and again, but empties it in between.
-		boolean full = isFull() || (this.window == Window.REFILLED && 2 * unsettled() > this.settings.receiveMaximum());
+		boolean full = isFull() || (this.window == Window.REFILLED && 2 * unsettled() > this.receiveMaximum);
 		this.window = full ? Window.FULL : Window.OPEN;
 		return full;
 	}

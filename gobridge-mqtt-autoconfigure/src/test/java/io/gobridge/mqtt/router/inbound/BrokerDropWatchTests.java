@@ -8,6 +8,7 @@ import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.runtime.Loss;
 import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.session.ConnectionListener.Poison;
+import io.gobridge.mqtt.session.AnnouncedLimits;
 import io.gobridge.mqtt.session.InboundFlow;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,6 +24,7 @@ class BrokerDropWatchTests extends RouterFixture {
 
 	@BeforeEach
 	void connect() {
+		this.connection.limits = new AnnouncedLimits(8, null);
 		RouterContext context = context(AckOrder.RECEIVED, 8);
 		this.router = new Router(context.settings(), new LaneSettings(this.executor, 8, 4, 1), this.loop, this.clock,
 				context.ports(), this.losses, true);

@@ -40,6 +40,8 @@ public final class RecordedConnection implements BareConnection {
 
 	volatile boolean over;
 
+	@Nullable AnnouncedLimits limits;
+
 	/** Those that have no answer, the oldest first. */
 	final Deque<CompletableFuture<Void>> pings = new ArrayDeque<>();
 
@@ -122,8 +124,8 @@ public final class RecordedConnection implements BareConnection {
 	}
 
 	@Override
-	public AnnouncedLimits announcedLimits() {
-		return new AnnouncedLimits(8, null);
+	public @Nullable AnnouncedLimits announcedLimits() {
+		return this.limits;
 	}
 
 	@Override
