@@ -22,9 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows Mosquitto's packet identifiers on one connection. {@link UnsentMessages} fetches
- * the skipped messages that the broker still has, and this class reports the others. It
- * runs the checks that {@link IdentifierGaps} needs on the session's thread, one at a time.
+ * Follows Mosquitto's packet identifiers on one connection. {@link UnsentMessages}
+ * fetches the skipped messages that the broker still has, and this class reports the
+ * others. It runs the checks that {@link IdentifierGaps} needs on the session's thread,
+ * one at a time.
  */
 final class BrokerDropWatch {
 
@@ -52,7 +53,8 @@ final class BrokerDropWatch {
 	/** Stays set once the connection allows no further check. */
 	private final AtomicBoolean busy = new AtomicBoolean();
 
-	private BrokerDropWatch(RouterContext context, AcknowledgmentTracker tracker, int window, UnsentMessages unsent, Losses losses, boolean counts) {
+	private BrokerDropWatch(RouterContext context, AcknowledgmentTracker tracker, int window, UnsentMessages unsent,
+			Losses losses, boolean counts) {
 		this.context = context;
 		this.tracker = tracker;
 		this.connection = tracker.epoch().connection();
@@ -64,12 +66,13 @@ final class BrokerDropWatch {
 	}
 
 	/**
-	 * Returns {@code null} for other brokers, and where Mosquitto also skips identifiers for other reasons: over
-	 * MQTT 3.1.1, and with a Maximum Packet Size.
+	 * Returns {@code null} for other brokers, and where Mosquitto also skips identifiers
+	 * for other reasons: over MQTT 3.1.1, and with a Maximum Packet Size.
 	 * @param counts whether the user has said that the broker is Mosquitto. A guess is
 	 * enough for a reconnect, but not for the report of a loss
 	 */
-	static @Nullable BrokerDropWatch of(RouterContext context, AcknowledgmentTracker tracker, UnsentMessages unsent, Losses losses, boolean counts) {
+	static @Nullable BrokerDropWatch of(RouterContext context, AcknowledgmentTracker tracker, UnsentMessages unsent,
+			Losses losses, boolean counts) {
 		boolean mosquitto = counts || BrokerQuirks.looksLikeMosquitto(tracker.epoch().connAck());
 		AnnouncedLimits limits = tracker.epoch().connection().announcedLimits();
 		return (mosquitto && limits != null && limits.maximumPacketSize() == null)

@@ -194,7 +194,8 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	private boolean repeatsRetained() {
 		return this.dispatcher.running()
 			.stream()
-			.anyMatch((dispatch) -> dispatch.route().registration().definition().retainHandling() == RetainHandling.SEND);
+			.anyMatch(
+					(dispatch) -> dispatch.route().registration().definition().retainHandling() == RetainHandling.SEND);
 	}
 
 	InboundMessageDispatcher dispatcher() {

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches the messages that Mosquitto counts as sent, but has never written. It discards a
- * packet if {@code max_queued_messages} others wait for the socket, which a wide window
+ * Fetches the messages that Mosquitto counts as sent, but has never written. It discards
+ * a packet if {@code max_queued_messages} others wait for the socket, which a wide window
  * allows. The message stays in the session, and comes only on the next connection.
  * <p>
  * Such a message leaves a gap in the packet identifiers, as a dropped one does. Only a
@@ -51,7 +51,8 @@ final class UnsentMessages {
 
 	/**
 	 * Creates the record of a session.
-	 * @param repeatsRetained whether a route gets its retained messages on every connection
+	 * @param repeatsRetained whether a route gets its retained messages on every
+	 * connection
 	 */
 	UnsentMessages(RouterContext context, BooleanSupplier repeatsRetained, LogLimit log) {
 		this.context = context;
@@ -165,8 +166,8 @@ final class UnsentMessages {
 		}
 
 		/**
-		 * Takes messages that will not come on this connection. They are reported as dropped
-		 * once no later connection can bring them.
+		 * Takes messages that will not come on this connection. They are reported as
+		 * dropped once no later connection can bring them.
 		 */
 		void gapFound(int messages) {
 			synchronized (UnsentMessages.this) {
@@ -195,7 +196,8 @@ final class UnsentMessages {
 					this.watching = false;
 					return;
 				}
-				// Unacknowledged messages would be repeated first, and fill the queue again.
+				// Unacknowledged messages would be repeated first, and fill the queue
+				// again.
 				if (this.gapsChanged || this.tracker.windowUsed() >= PACKET_QUEUE) {
 					checkLater();
 					return;

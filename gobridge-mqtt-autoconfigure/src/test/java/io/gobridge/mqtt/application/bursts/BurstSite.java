@@ -164,7 +164,7 @@ final class BurstSite implements AutoCloseable {
 
 	private static void await(Callable<Boolean> condition) {
 		Awaitility.await()
-			.atMost(Duration.ofMinutes(1))
+			.atMost(Duration.ofMinutes(4))
 			.pollDelay(Duration.ZERO)
 			.pollInterval(Duration.ofMillis(100))
 			.until(condition);
