@@ -134,6 +134,7 @@ class ChaosTests {
 			world.start();
 			Faults faults = new Faults(world, random, FAULTS, this.folder.resolve("store"), database);
 			long end = System.nanoTime() + (long) (MINUTES * TimeUnit.MINUTES.toNanos(1));
+			int injected = 0;
 			while (System.nanoTime() < end) {
 				world.changeGuests();
 				world.flow();
@@ -145,8 +146,11 @@ class ChaosTests {
 				}
 				faults.end();
 				world.awaitSettled(count + " faults");
+				injected += count;
+				assertThat(world.reportedDrops()).isEmpty();
 			}
-			System.out.println("chaos: " + world.summary());
+			System.out.println(
+					"chaos: %d faults, %d bursts, %s".formatted(injected, world.traffic.bursts(), world.summary()));
 			assertThat(world.verdict().disorder()).isEmpty();
 			assertThat(world.verdict().repeated()).isEmpty();
 		}

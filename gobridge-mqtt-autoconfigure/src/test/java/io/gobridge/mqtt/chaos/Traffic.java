@@ -14,12 +14,14 @@ import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
+import io.gobridge.mqtt.broker.Fleet;
 import io.gobridge.mqtt.broker.TestClient;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes numbers straight to the broker, and receives what the application publishes.
- * What counts is what the broker has confirmed.
+ * What counts is what the broker has confirmed. The pace is even, except for bursts in
+ * which each topic has a connection of its own.
  */
 public final class Traffic implements AutoCloseable {
 
@@ -27,7 +29,14 @@ public final class Traffic implements AutoCloseable {
 
 	private static final int MOST_UNDER_WAY = 1_000;
 
+	/** More than a window of 192 and Mosquitto's default queue hold together. */
+	private static final int BURST_SIZE = 1_500;
+
+	private static final int TICKS_BETWEEN_BURSTS = 20 * TICKS_PER_SECOND;
+
 	private final int port;
+
+	private final int devices;
 
 	private final int perTick;
 
@@ -53,6 +62,8 @@ public final class Traffic implements AutoCloseable {
 
 	private final AtomicInteger underWay = new AtomicInteger();
 
+	private final AtomicInteger bursts = new AtomicInteger();
+
 	private volatile boolean paused = true;
 
 	private volatile @Nullable String guest;
@@ -63,11 +74,17 @@ public final class Traffic implements AutoCloseable {
 
 	private int number;
 
-	/** Begins paused. The functions take the number of a message. */
-	public Traffic(int port, int rate, IntFunction<String> topicOf, IntUnaryOperator qosOf) {
+	private int ticksUntilBurst = 5 * TICKS_PER_SECOND;
+
+	/**
+	 * Begins paused. The functions take the number of a message.
+	 * @param devices after how many numbers the topics repeat
+	 */
+	public Traffic(int port, int rate, int devices, IntFunction<String> topicOf, IntUnaryOperator qosOf) {
 		this.topicOf = topicOf;
 		this.qosOf = qosOf;
 		this.port = port;
+		this.devices = devices;
 		this.perTick = Math.max(1, rate / TICKS_PER_SECOND);
 		consume();
 		this.thread.scheduleWithFixedDelay(this::tick, 0, 1000 / TICKS_PER_SECOND, TimeUnit.MILLISECONDS);
@@ -119,6 +136,11 @@ public final class Traffic implements AutoCloseable {
 			if (this.paused || this.underWay.get() > MOST_UNDER_WAY) {
 				return;
 			}
+			if (--this.ticksUntilBurst == 0) {
+				this.ticksUntilBurst = TICKS_BETWEEN_BURSTS;
+				burst();
+				return;
+			}
 			for (int i = 0; i < this.perTick; i++) {
 				this.number++;
 				publish(this.publisher, this.number, this.topicOf.apply(this.number));
@@ -132,6 +154,35 @@ public final class Traffic implements AutoCloseable {
 		catch (RuntimeException ex) {
 			// The broker is away.
 		}
+	}
+
+	/** A burst that the broker's end interrupts promises nothing. */
+	private void burst() {
+		int first = this.number + 1;
+		this.number += BURST_SIZE;
+		this.underWay.incrementAndGet();
+		try (Fleet fleet = Fleet.connect(this.port, this.devices)) {
+			Map<Integer, String> confirmed = new ConcurrentHashMap<>();
+			fleet.burst(BURST_SIZE / this.devices, (device, index) -> {
+				int next = first + index * this.devices + device;
+				String topic = this.topicOf.apply(next);
+				this.topics.put(next, topic);
+				if (qos(next) > 0) {
+					confirmed.put(next, topic);
+				}
+				return new Fleet.Message(topic, qos(next), false, Integer.toString(next));
+			}).join();
+			this.promised.putAll(confirmed);
+			this.bursts.incrementAndGet();
+		}
+		finally {
+			this.underWay.decrementAndGet();
+		}
+	}
+
+	/** How many bursts the broker has confirmed. */
+	public int bursts() {
+		return this.bursts.get();
 	}
 
 	int qos(int number) {

@@ -19,6 +19,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
+import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.broker.BrokerKind;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TcpTap;
@@ -89,12 +90,25 @@ public final class World implements AutoCloseable {
 		this.database = database;
 		this.kind = kind;
 		this.protocol = protocol;
-		this.broker = kind.start();
+		this.broker = (kind == BrokerKind.MOSQUITTO || kind == BrokerKind.MOSQUITTO_311) ? startMosquitto()
+				: kind.start();
 		this.tap = TcpTap.noisy(this.broker.port());
-		this.traffic = new Traffic(this.broker.port(), rate, Kind::topic,
+		this.traffic = new Traffic(this.broker.port(), rate, Kind.TOPICS, Kind::topic,
 				(mode == Mode.PRESET) ? Kind::mixedQos : Kind::qos);
 		this.disk = mount(store());
 		setClock("+0");
+	}
+
+	/**
+	 * Its queue has no limit, since drops beyond one are a stated limit. It saves as by
+	 * default, every half hour and when it stops: if it saved at each change, it would
+	 * never catch up with a burst.
+	 */
+	public static MosquittoBroker startMosquitto() {
+		return MosquittoBroker.builder()
+			.persistent()
+			.config("max_queued_messages 0", "autosave_on_changes false", "autosave_interval 1800")
+			.start();
 	}
 
 	void start() {
@@ -160,6 +174,9 @@ public final class World implements AutoCloseable {
 			// Once a window was full, it may keep the rest of a backlog until the next
 			// connection (docs/brokers.md).
 			properties.add("--gobridge.mqtt.session.receive-maximum=20000");
+		}
+		if (this.broker instanceof MosquittoBroker) {
+			properties.add("--gobridge.mqtt.session.broker-type=mosquitto");
 		}
 		String store = "embedded";
 		if (this.database != null) {
@@ -393,11 +410,20 @@ public final class World implements AutoCloseable {
 				applicationLog(), threads);
 	}
 
+	/** The drops that any process has reported, although the queue has no limit. */
+	List<String> reportedDrops() {
+		return loggedLines().stream().filter((line) -> line.contains(Runbook.BROKER_DROPPED.toString())).toList();
+	}
+
 	/** Its last lines. */
 	private String applicationLog() {
+		List<String> lines = loggedLines();
+		return String.join("\n", lines.subList(Math.max(0, lines.size() - 60), lines.size()));
+	}
+
+	private List<String> loggedLines() {
 		try {
-			List<String> lines = Files.readAllLines(this.folder.resolve("application.log"));
-			return String.join("\n", lines.subList(Math.max(0, lines.size() - 60), lines.size()));
+			return Files.readAllLines(this.folder.resolve("application.log"));
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);

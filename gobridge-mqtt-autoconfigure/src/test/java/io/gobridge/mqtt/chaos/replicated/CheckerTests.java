@@ -17,6 +17,7 @@ import io.gobridge.mqtt.chaos.replicated.History.Report;
 import io.gobridge.mqtt.chaos.replicated.History.Request;
 import io.gobridge.mqtt.chaos.replicated.History.Row;
 import io.gobridge.mqtt.chaos.replicated.History.Span;
+import io.gobridge.mqtt.runtime.Loss;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -158,9 +159,15 @@ class CheckerTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "PUBLISH_FAILED", "FAILOVER", "LEASE_WENT_BACK", "SESSION_LOST" })
+	@ValueSource(strings = { "PUBLISH_FAILED", "FAILOVER", "LEASE_WENT_BACK", "SESSION_LOST", "BROKER_DROPPED" })
 	void aLossThatDidNotHappen(String kind) {
 		this.losses.add(new Report(20_000, "default", kind, 1));
+		assertRejected("Rule 5, untrue losses");
+	}
+
+	@Test
+	void aDropThatIsOnlyLogged() {
+		this.warnings.add(Loss.BROKER_DROPPED.remedy());
 		assertRejected("Rule 5, untrue losses");
 	}
 

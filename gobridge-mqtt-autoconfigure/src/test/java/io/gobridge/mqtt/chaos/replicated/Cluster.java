@@ -18,10 +18,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.application.replicas.ClassPaths;
 import io.gobridge.mqtt.application.replicas.Machine;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.Noise;
 import io.gobridge.mqtt.broker.TcpTap;
+import io.gobridge.mqtt.chaos.World;
 import io.gobridge.mqtt.chaos.replicated.History.LeaseChange;
 import io.gobridge.mqtt.chaos.replicated.History.LeaseState;
 import io.gobridge.mqtt.chaos.replicated.Step.Role;
@@ -64,12 +66,7 @@ final class Cluster implements AutoCloseable {
 	Cluster(Schedule schedule, Path logs) {
 		this.setup = schedule.setup();
 		this.logs = logs;
-		// Beyond its queue a broker drops messages, which is a stated limit. It saves as
-		// by default: every half hour, and when it stops.
-		this.broker = MosquittoBroker.builder()
-			.persistent()
-			.config("max_queued_messages 0", "autosave_on_changes false", "autosave_interval 1800")
-			.start();
+		this.broker = World.startMosquitto();
 		boolean one = this.setup.databases() == 1;
 		Set<Server> failing = schedule.steps()
 			.stream()
@@ -118,7 +115,7 @@ final class Cluster implements AutoCloseable {
 				"--server.address=127.0.0.1", "--management.endpoints.web.exposure.include=health,mqtt,mqttdeadletters",
 				"--management.endpoint.health.show-details=always",
 				"--management.endpoint.mqttdeadletters.show-values=always"));
-		keys(toBroker, toInbox).forEach((key) -> arguments.add("--gobridge.mqtt." + key));
+		keys(toBroker, toInbox, classPath).forEach((key) -> arguments.add("--gobridge.mqtt." + key));
 		ReplicaProcess replica = new ReplicaProcess(name,
 				Map.of(Server.BROKER, toBroker, Server.DATABASE, toApplication, Server.INBOX, toInbox),
 				new Machine(this.logs.resolve(name), name, classPath, MeterApplication.class, arguments));
@@ -126,7 +123,7 @@ final class Cluster implements AutoCloseable {
 		return replica;
 	}
 
-	private List<String> keys(Link toBroker, Link toInbox) {
+	private List<String> keys(Link toBroker, Link toInbox, String classPath) {
 		List<String> keys = new ArrayList<>(List.of("jdbc.initialize-schema=always", "publish.outbox.store=jdbc"));
 		if (this.inbox != this.application) {
 			keys.add("jdbc.url=" + this.inbox.url(toInbox));
@@ -137,6 +134,10 @@ final class Cluster implements AutoCloseable {
 			keys.add(prefix + "client-id=" + Setup.clientId(session));
 			// Each link gives the one broker another address.
 			keys.add(prefix + "cluster-id=broker");
+			// An earlier release may not know this value.
+			if (classPath.equals(ClassPaths.BUILD)) {
+				keys.add(prefix + "session.broker-type=mosquitto");
+			}
 			String route = "routes." + session + ".";
 			keys.add(route + "concurrency=" + this.setup.concurrency());
 			if (this.setup.deduplicate()) {

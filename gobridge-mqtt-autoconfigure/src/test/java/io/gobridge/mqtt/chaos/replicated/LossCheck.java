@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.chaos.replicated.History.Failover;
 import io.gobridge.mqtt.chaos.replicated.History.Replica;
 import io.gobridge.mqtt.chaos.replicated.History.Report;
@@ -32,6 +33,12 @@ record LossCheck(History history, Limits limits, Verdict verdict) {
 				.stream()
 				.filter((line) -> line.contains(BLAMES_BUFFER))
 				.forEach((line) -> untrue.add(replica.name() + " blames the buffer: " + line));
+			// The broker's queue has no limit. A killed replica may have had time only to
+			// log.
+			replica.warnings()
+				.stream()
+				.filter((line) -> line.contains(Runbook.BROKER_DROPPED.toString()))
+				.forEach((line) -> untrue.add(replica.name() + " blames the broker: " + line));
 		}
 		this.verdict.reject(5, "untrue losses", untrue);
 		this.verdict.reject(5, "losses without a report", unreported(missing));

@@ -100,7 +100,8 @@ public final class Round {
 	private List<String> judge(Totals totals) {
 		Setup setup = this.schedule.setup();
 		try (Cluster cluster = new Cluster(this.schedule, this.logs);
-				Traffic traffic = new Traffic(cluster.broker.port(), Setup.RATE, setup::topic, Setup::qos)) {
+				Traffic traffic = new Traffic(cluster.broker.port(), Setup.RATE, Setup.DEVICES, setup::topic,
+						Setup::qos)) {
 			IntStream.range(0, setup.replicas()).forEach((index) -> cluster.start(this.firstClassPath));
 			require(RECOVERY.multipliedBy(2), () -> healthProblems(cluster));
 			require(RECOVERY, () -> cluster.serving().stream().anyMatch(cluster::leads) ? List.of()
@@ -120,7 +121,7 @@ public final class Round {
 					injector.failovers.stream().sorted(Comparator.comparing(History.Failover::cutAt)).toList(),
 					List.copyOf(cluster.leaseChanges), List.copyOf(injector.requests.sent), unhealthy);
 			Verdict verdict = Checker.check(history);
-			log(this.name + ": " + totals.add(history, injector.injected, verdict));
+			log(this.name + ": " + totals.add(history, injector.injected, traffic.bursts(), verdict));
 			if (!verdict.violations().isEmpty()) {
 				cluster.packets.write(this.logs.resolve("packets.log"));
 				write("rows.log", history.rows());

@@ -12,7 +12,7 @@ public final class Totals {
 	private final Map<String, Long> counts = new LinkedHashMap<>();
 
 	/** Adds a round, and returns its own counts. */
-	Map<String, Long> add(History history, List<Step> injected, Verdict verdict) {
+	Map<String, Long> add(History history, List<Step> injected, int bursts, Verdict verdict) {
 		List<Action> faults = injected.stream().map(Step::action).filter((action) -> action != Action.BURST).toList();
 		Map<String, Long> round = new LinkedHashMap<>();
 		round.put("rounds", 1L);
@@ -22,6 +22,7 @@ public final class Totals {
 		round.put("failovers", faults.stream().filter(Action::isFailover).count());
 		round.put("onMariaDb", history.setup().isPostgreSql() ? 0L : faults.size());
 		round.put("messages", (long) history.confirmed().size());
+		round.put("deviceBursts", (long) bursts);
 		round.put("publishes", (long) history.rows().size());
 		verdict.excuses().forEach((excuse, count) -> round.put(excuse.name(), (long) count));
 		round.forEach((name, count) -> this.counts.merge(name, count, Long::sum));
