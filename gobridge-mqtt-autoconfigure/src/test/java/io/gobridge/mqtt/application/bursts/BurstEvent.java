@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.application.bursts;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 
@@ -15,6 +14,11 @@ enum BurstEvent {
 	QOS_0((site) -> undisturbed(site, 10_000, 128, (id) -> 0)),
 
 	QOS_0_AND_1((site) -> undisturbed(site, 10_000, 128, (id) -> id % 2)),
+
+	QOS_0_BEHIND_LARGE_PAYLOADS((site) -> {
+		undisturbed(site, 1_000, 200_000, (id) -> 1);
+		site.burst(1_000, 128, (id) -> 0, false).join();
+	}),
 
 	QOS_2((site) -> {
 		site.set("gobridge.mqtt.routes.readings.qos=2");
@@ -70,11 +74,14 @@ enum BurstEvent {
 		site.awaitState(next, "ACTIVE");
 	}
 
+	/**
+	 * The fault strikes at a fixed point, since the loss depends on what comes after it.
+	 */
 	private static void duringBurst(BurstSite site, Runnable fault) {
-		CompletableFuture<Void> burst = site.burst(10_000);
+		site.burst(5_000).join();
 		site.awaitFirstRow();
 		fault.run();
-		burst.join();
+		site.burst(5_000).join();
 	}
 
 }

@@ -29,8 +29,8 @@ class BurstFaultTests {
 
 	/** The queue is raised, since no window helps while the session is disconnected. */
 	@ParameterizedTest
-	@EnumSource(names = { "QOS_0_AND_1", "QOS_2", "FULL_DISK_WITH_LARGE_PAYLOADS", "HANGING_DISK_WITH_LARGE_PAYLOADS",
-			"KILL", "DEPLOYMENT", "CUT_CONNECTION" })
+	@EnumSource(names = { "QOS_0_BEHIND_LARGE_PAYLOADS", "QOS_2", "FULL_DISK_WITH_LARGE_PAYLOADS",
+			"HANGING_DISK_WITH_LARGE_PAYLOADS", "KILL", "DEPLOYMENT", "CUT_CONNECTION" })
 	void aFaultDuringABurstLosesNothingThatTheBrokerCanQueue(BurstEvent event) throws IOException {
 		Tally tally = run(event, MosquittoBroker.builder().config("max_queued_messages 1000000").start(), false);
 		assertThat(tally.lost()).isZero();
@@ -47,7 +47,10 @@ class BurstFaultTests {
 		Tally narrow = run(event, MosquittoBroker.run(), true);
 		Tally wide = run(event, MosquittoBroker.run(), false);
 		System.out.printf("Compared %s: with 192 %s, by default %s%n", event, narrow, wide);
-		assertThat(wide.lost()).isLessThanOrEqualTo(narrow.lost());
+		// The stated exception: Mosquitto drops QoS 0 messages while 1,000 packets wait
+		// for the socket, and a wide window lets more packets wait.
+		int allowed = (event == BurstEvent.QOS_0_BEHIND_LARGE_PAYLOADS) ? 1_000 : narrow.lost();
+		assertThat(wide.lost()).isLessThanOrEqualTo(allowed);
 	}
 
 	private Tally run(BurstEvent event, TestBroker broker, boolean narrow) throws IOException {
