@@ -11,6 +11,12 @@ final class IdentifierGaps {
 	/** They run from 1 to this number, and then begin again. */
 	private static final int IDENTIFIERS = 65535;
 
+	/**
+	 * Mosquitto's default window. Fewer repeats show that an earlier connection's window
+	 * was not full, so that there was no queue for a message to overtake.
+	 */
+	private static final int SMALLEST_WINDOW = 20;
+
 	private final int window;
 
 	/** An identifier that is further ahead of the base may as well be behind it. */
@@ -19,6 +25,8 @@ final class IdentifierGaps {
 	private State state = State.NEW;
 
 	private int base;
+
+	private int repeats;
 
 	/** How far the newest identifier is ahead of the base. */
 	private int reach;
@@ -51,8 +59,11 @@ final class IdentifierGaps {
 	 */
 	synchronized boolean arrived(int packetId, boolean duplicate) {
 		this.arrivalsInCheck++;
-		if (duplicate || packetId == 0) {
+		if (packetId == 0 || (this.state == State.REPEATING && packetId != this.base % IDENTIFIERS + 1)) {
 			loseBase();
+		}
+		else if (duplicate) {
+			repeated(packetId);
 		}
 		else if (this.state == State.COUNTING) {
 			count(Math.floorMod(packetId - this.base, IDENTIFIERS));
@@ -65,14 +76,29 @@ final class IdentifierGaps {
 	}
 
 	/**
-	 * Notes a PUBREL. Before any PUBLISH, it continues an earlier connection's exchange.
+	 * Notes a PUBREL. Before any new PUBLISH, it may continue an earlier connection's
+	 * exchange.
 	 * @return whether a check is needed
 	 */
 	synchronized boolean released() {
-		if (this.state == State.NEW) {
+		if (isOpening()) {
 			loseBase();
 		}
 		return needsCheck();
+	}
+
+	private boolean isOpening() {
+		return this.state == State.NEW || this.state == State.REPEATING;
+	}
+
+	private void repeated(int packetId) {
+		if (isOpening() && ++this.repeats < Math.min(this.window, SMALLEST_WINDOW)) {
+			this.state = State.REPEATING;
+			this.base = packetId;
+		}
+		else {
+			loseBase();
+		}
 	}
 
 	private void count(int distance) {
@@ -146,6 +172,9 @@ final class IdentifierGaps {
 
 		/** Nothing has arrived. The first message is the base, unless it is a repeat. */
 		NEW,
+
+		/** Only a few repeats have arrived. A message right behind them is the base. */
+		REPEATING,
 
 		/** There is no base until the broker's queue has been empty. */
 		UNSURE,

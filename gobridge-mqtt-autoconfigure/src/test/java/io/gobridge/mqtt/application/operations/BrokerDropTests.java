@@ -91,6 +91,25 @@ class BrokerDropTests {
 		}
 	}
 
+	@Test
+	void aDowntimeThatBeginsWithUnacknowledgedMessagesIsReported() {
+		try (OperatedApplication application = start("preset=resilient")) {
+			this.tap.hold(Direction.TO_CLIENT);
+			send("readings", 3);
+			this.tap.refuse();
+			this.tap.cutAll();
+			this.tap.release(Direction.TO_CLIENT);
+			application.reach("RECONNECTING");
+		}
+		send("readings", 2997);
+		this.tap.welcome();
+		try (OperatedApplication application = start("preset=resilient")) {
+			await().until(() -> application.handled.size() == QUEUE);
+			send("readings", 1);
+			assertDropped(application, 2000);
+		}
+	}
+
 	private void assertDowntimeIsReported(int qos, CapturedOutput log, String... keys) {
 		start(keys).close();
 		awaitDisconnect();

@@ -2,6 +2,8 @@ package io.gobridge.mqtt.router.inbound;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -102,6 +104,26 @@ class IdentifierGapsTests {
 		arrive(this.window + 40);
 		arrive(this.window + 44);
 		assertThat(check()).isEqualTo(3);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1, 2000", "19, 2000", "20, 0" })
+	void aFewRepeatsWithoutAGapDoNotPreventTheCount(int repeats, int dropped) {
+		for (int id = 1; id <= repeats; id++) {
+			this.gaps.arrived(id, true);
+		}
+		arrive(repeats + 1, 1000);
+		arrive(3001);
+		assertThat(check()).isEqualTo(dropped);
+	}
+
+	@Test
+	void aGapAmongTheRepeatsPreventsTheCount() {
+		this.gaps.arrived(1, true);
+		this.gaps.arrived(3, true);
+		arrive(4, 1000);
+		arrive(3001);
+		assertThat(check()).isZero();
 	}
 
 	@Test
