@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows Mosquitto's packet identifiers on one connection. {@link UnsentMessages}
+ * Follows Mosquitto's packet identifiers on one connection. {@link SkippedMessages}
  * fetches the skipped messages that the broker still has, and this class reports the
  * others. It runs the checks that {@link IdentifierGaps} needs on the session's thread,
  * one at a time.
@@ -42,7 +42,7 @@ final class BrokerDropWatch {
 
 	private final IdentifierGaps gaps;
 
-	private final UnsentMessages.OfEpoch unsent;
+	private final SkippedMessages.OfEpoch skipped;
 
 	private final boolean counts;
 
@@ -53,7 +53,7 @@ final class BrokerDropWatch {
 	/** Stays set once the connection allows no further check. */
 	private final AtomicBoolean busy = new AtomicBoolean();
 
-	private BrokerDropWatch(RouterContext context, AcknowledgmentTracker tracker, int window, UnsentMessages unsent,
+	private BrokerDropWatch(RouterContext context, AcknowledgmentTracker tracker, int window, SkippedMessages skipped,
 			Losses losses, boolean counts) {
 		this.context = context;
 		this.tracker = tracker;
@@ -62,7 +62,7 @@ final class BrokerDropWatch {
 		this.losses = losses;
 		this.counts = counts;
 		this.log = new LogLimit(context.clock(), context.loop()::scheduleAtLatestOnClose);
-		this.unsent = unsent.of(tracker, window, this::report);
+		this.skipped = skipped.of(tracker, window, this::report);
 	}
 
 	/**
@@ -71,18 +71,18 @@ final class BrokerDropWatch {
 	 * @param counts whether the user has said that the broker is Mosquitto. A guess is
 	 * enough for a reconnect, but not for the report of a loss
 	 */
-	static @Nullable BrokerDropWatch of(RouterContext context, AcknowledgmentTracker tracker, UnsentMessages unsent,
+	static @Nullable BrokerDropWatch of(RouterContext context, AcknowledgmentTracker tracker, SkippedMessages skipped,
 			Losses losses, boolean counts) {
 		boolean mosquitto = counts || BrokerQuirks.looksLikeMosquitto(tracker.epoch().connAck());
 		AnnouncedLimits limits = tracker.epoch().connection().announcedLimits();
 		return (mosquitto && limits != null && limits.maximumPacketSize() == null)
-				? new BrokerDropWatch(context, tracker, limits.receiveMaximum(), unsent, losses, counts) : null;
+				? new BrokerDropWatch(context, tracker, limits.receiveMaximum(), skipped, losses, counts) : null;
 	}
 
 	/** Call it after the tracker has the packet, so that a check waits for it. */
 	@RunsOn(RunsOn.Kind.WIRE)
 	void arrived(MqttDelivery delivery, int packetId) {
-		this.unsent.arrived(delivery, packetId);
+		this.skipped.arrived(delivery, packetId);
 		if (this.counts && delivery.qos() > 0 && this.gaps.arrived(packetId, delivery.duplicate())) {
 			scheduleCheck();
 		}
@@ -139,7 +139,7 @@ final class BrokerDropWatch {
 		if (!canCheck()) {
 			return;
 		}
-		this.unsent.gapFound(this.gaps.endCheck());
+		this.skipped.gapFound(this.gaps.endCheck());
 		this.busy.set(false);
 		if (this.gaps.needsCheck()) {
 			scheduleCheck();

@@ -89,7 +89,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 
 	private final Surplus surplus;
 
-	private final UnsentMessages unsent;
+	private final SkippedMessages skipped;
 
 	private final PoisonMessages poisons;
 
@@ -176,7 +176,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 				batches, log.limit(), this.discarded, this.failover);
 		this.scaleIn = new ScaleInDrain(loop, this::activity, ports.replies());
 		this.surplus = new Surplus(settings, loop, clock, ports.recovery(), this.routes::inbox);
-		this.unsent = new UnsentMessages(this.context, this::repeatsRetained, log.limit());
+		this.skipped = new SkippedMessages(this.context, this::repeatsRetained, log.limit());
 		this.watch = new HandlerWatch(this.context, this.dispatcher::running, this::connection, this.routes::inbox,
 				this.redeliveries);
 		this.skipper = new MessageSkipper(this.context, deadLetters, this.redeliveries, this.watch::withdrawn);
@@ -401,7 +401,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		}
 		InboundPacketHandler packets = new InboundPacketHandler(this.context, tracker, this.dispatcher, this.surplus,
 				this.poisons, this.scaleIn, this::reportUnacknowledged,
-				BrokerDropWatch.of(this.context, tracker, this.unsent, this.losses, this.countsBrokerDrops));
+				BrokerDropWatch.of(this.context, tracker, this.skipped, this.losses, this.countsBrokerDrops));
 		if (!keepsReceiving()) {
 			return packets;
 		}

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <p>
  * A session has one instance, whose monitor also guards the state of its connections.
  */
-final class UnsentMessages {
+final class SkippedMessages {
 
 	/** Mosquitto's default for {@code max_queued_messages}. */
 	static final int PACKET_QUEUE = 1000;
@@ -33,7 +33,7 @@ final class UnsentMessages {
 
 	private static final int IDENTIFIERS = 65535;
 
-	private static final Logger logger = LoggerFactory.getLogger(UnsentMessages.class);
+	private static final Logger logger = LoggerFactory.getLogger(SkippedMessages.class);
 
 	private final RouterContext context;
 
@@ -54,7 +54,7 @@ final class UnsentMessages {
 	 * @param repeatsRetained whether a route gets its retained messages on every
 	 * connection
 	 */
-	UnsentMessages(RouterContext context, BooleanSupplier repeatsRetained, LogLimit log) {
+	SkippedMessages(RouterContext context, BooleanSupplier repeatsRetained, LogLimit log) {
 		this.context = context;
 		this.repeatsRetained = repeatsRetained;
 		this.log = log;
@@ -112,7 +112,7 @@ final class UnsentMessages {
 		/** Notes a PUBLISH, whose packet identifier is 0 at QoS 0. */
 		@RunsOn(RunsOn.Kind.WIRE)
 		void arrived(MqttDelivery delivery, int packetId) {
-			synchronized (UnsentMessages.this) {
+			synchronized (SkippedMessages.this) {
 				boolean mayFollowDiscards = mayHaveDiscarded();
 				if (packetId == 0) {
 					this.qos0Messages++;
@@ -125,12 +125,12 @@ final class UnsentMessages {
 					this.repeating = false;
 					if (!mayFollowDiscards || this.fruitless) {
 						// The broker has repeated all that it had.
-						UnsentMessages.this.skipped.clear();
+						SkippedMessages.this.skipped.clear();
 						gapFound(0);
 					}
 				}
 				if (!this.watching && this.window > PACKET_QUEUE && mayHaveDiscarded()
-						&& !UnsentMessages.this.skipped.isEmpty()) {
+						&& !SkippedMessages.this.skipped.isEmpty()) {
 					this.watching = true;
 					checkLater();
 				}
@@ -139,12 +139,12 @@ final class UnsentMessages {
 
 		/** Whether enough packets can have waited for the socket at the same time. */
 		private boolean mayHaveDiscarded() {
-			return UnsentMessages.this.context.settings().durable()
+			return SkippedMessages.this.context.settings().durable()
 					&& this.qos0Messages + Math.min(this.numberedMessages, this.window) > PACKET_QUEUE;
 		}
 
 		private void note(int packetId, boolean duplicate, boolean mayFollowDiscards) {
-			BitSet skipped = UnsentMessages.this.skipped;
+			BitSet skipped = SkippedMessages.this.skipped;
 			if (skipped.get(packetId)) {
 				skipped.clear(packetId);
 				this.gapsChanged = true;
@@ -153,7 +153,7 @@ final class UnsentMessages {
 					return;
 				}
 				this.fruitless = false;
-				UnsentMessages.this.doubtfulDrops = Math.max(0, UnsentMessages.this.doubtfulDrops - 1);
+				SkippedMessages.this.doubtfulDrops = Math.max(0, SkippedMessages.this.doubtfulDrops - 1);
 			}
 			int expected = this.lastId % IDENTIFIERS + 1;
 			if (mayFollowDiscards && this.lastId != 0 && packetId != expected) {
@@ -170,28 +170,28 @@ final class UnsentMessages {
 		 * dropped once no later connection can bring them.
 		 */
 		void gapFound(int messages) {
-			synchronized (UnsentMessages.this) {
-				int total = UnsentMessages.this.doubtfulDrops + messages;
-				boolean certain = UnsentMessages.this.skipped.isEmpty();
-				UnsentMessages.this.doubtfulDrops = certain ? 0 : total;
+			synchronized (SkippedMessages.this) {
+				int total = SkippedMessages.this.doubtfulDrops + messages;
+				boolean certain = SkippedMessages.this.skipped.isEmpty();
+				SkippedMessages.this.doubtfulDrops = certain ? 0 : total;
 				if (certain && total > 0) {
-					UnsentMessages.this.context.loop().execute(() -> this.drops.accept(total));
+					SkippedMessages.this.context.loop().execute(() -> this.drops.accept(total));
 				}
 			}
 		}
 
 		private void checkLater() {
 			this.gapsChanged = false;
-			UnsentMessages.this.context.loop().schedule(this::check, CALM);
+			SkippedMessages.this.context.loop().schedule(this::check, CALM);
 		}
 
 		@RunsOn(RunsOn.Kind.SESSION)
 		private void check() {
 			// Each reconnect would add all retained messages, and cause the next one.
-			boolean reconnects = !UnsentMessages.this.repeatsRetained.getAsBoolean();
+			boolean reconnects = !SkippedMessages.this.repeatsRetained.getAsBoolean();
 			int count;
-			synchronized (UnsentMessages.this) {
-				count = UnsentMessages.this.skipped.cardinality();
+			synchronized (SkippedMessages.this) {
+				count = SkippedMessages.this.skipped.cardinality();
 				if (count == 0 || this.tracker.isEnding()) {
 					this.watching = false;
 					return;
@@ -202,14 +202,16 @@ final class UnsentMessages {
 					checkLater();
 					return;
 				}
-				UnsentMessages.this.reconnectRequested = reconnects;
+				SkippedMessages.this.reconnectRequested = reconnects;
 			}
-			RouterContext context = UnsentMessages.this.context;
-			UnsentMessages.this.log.logFirst(UnsentMessages.class, () -> logger.warn(
+			RouterContext context = SkippedMessages.this.context;
+			SkippedMessages.this.log.logFirst(SkippedMessages.class, () -> logger.warn(
 					"Session '{}': the broker has skipped up to {} messages, as Mosquitto does when a burst outruns the "
 							+ "connection. {} Raise max_queued_messages. See docs/brokers.md#mosquitto",
 					context.settings().session(), count,
-					reconnects ? "The session reconnects to fetch those that the broker still has."
+					reconnects
+							? "The session reconnects to fetch those that the broker still has. Messages that "
+									+ "are published during the reconnect can be lost."
 							: "They can come only on the next connection, which the session does not make by itself "
 									+ "while a route has retainHandling SEND."));
 			if (reconnects) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** When skipped packet identifiers cost a reconnect, and when they count as dropped. */
-class UnsentMessagesTests extends RouterFixture {
+class SkippedMessagesTests extends RouterFixture {
 
 	private static final int WIDE = 60_000;
 
@@ -29,12 +29,12 @@ class UnsentMessagesTests extends RouterFixture {
 
 	private boolean repeatsRetained;
 
-	private final UnsentMessages unsent = new UnsentMessages(this.context, () -> this.repeatsRetained,
+	private final SkippedMessages skipped = new SkippedMessages(this.context, () -> this.repeatsRetained,
 			new LogLimit(this.clock, this.loop::schedule));
 
 	private AcknowledgmentTracker tracker;
 
-	private UnsentMessages.OfEpoch watch;
+	private SkippedMessages.OfEpoch watch;
 
 	@BeforeEach
 	void connect() {
@@ -118,7 +118,7 @@ class UnsentMessagesTests extends RouterFixture {
 		arrive(this.fresh, 1, 1500);
 		arrive(this.fresh, 2000, 2000);
 		arrive(this.fresh, 3000, 3000);
-		this.loop.advance(UnsentMessages.CALM);
+		this.loop.advance(SkippedMessages.CALM);
 		assertThat(this.recoveries).isEmpty();
 		calm();
 		assertThat(this.recoveries).hasSize(1);
@@ -157,7 +157,7 @@ class UnsentMessagesTests extends RouterFixture {
 	private void connect(int window, boolean resumed) {
 		this.tracker = new AcknowledgmentTracker(this.context, this.connection.epoch(1, resumed), new Qos2Exchanges(),
 				() -> false);
-		this.watch = this.unsent.of(this.tracker, window, this.drops::add);
+		this.watch = this.skipped.of(this.tracker, window, this.drops::add);
 	}
 
 	/** Some messages arrive, and then one behind a gap. */
@@ -175,8 +175,8 @@ class UnsentMessagesTests extends RouterFixture {
 	}
 
 	private void calm() {
-		this.loop.advance(UnsentMessages.CALM);
-		this.loop.advance(UnsentMessages.CALM);
+		this.loop.advance(SkippedMessages.CALM);
+		this.loop.advance(SkippedMessages.CALM);
 	}
 
 }
