@@ -196,8 +196,7 @@ final class SkippedMessages {
 					this.watching = false;
 					return;
 				}
-				// Unacknowledged messages would be repeated first, and fill the queue
-				// again.
+				// Unacknowledged messages would come first again, and fill the queue.
 				if (this.gapsChanged || this.tracker.windowUsed() >= PACKET_QUEUE) {
 					checkLater();
 					return;
