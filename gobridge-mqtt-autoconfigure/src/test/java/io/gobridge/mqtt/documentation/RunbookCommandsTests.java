@@ -224,17 +224,20 @@ class RunbookCommandsTests {
 			.contains("OUTAGE", "RETRY", "poison"));
 	}
 
-	private void askEachInstance() throws IOException {
+	private void askEachInstance() {
 		List<String> perInstance = this.commands.stream().filter((command) -> command.contains(EACH)).toList();
 		this.commands.removeAll(perInstance);
 		StringBuilder all = new StringBuilder();
 		for (String command : perInstance) {
-			String output = run(command, this.balancer.address());
-			for (int i = 0; i < 3; i++) {
-				assertThat(output).contains(run(command, address(i)));
-			}
-			assertThat(output.lines().filter((line) -> line.matches("[\\[{].*"))).as(output).hasSize(3);
-			all.append(output);
+			// Compares again if the leader's problems have changed between the requests.
+			await().untilAsserted(() -> {
+				String output = run(command, this.balancer.address());
+				for (int i = 0; i < 3; i++) {
+					assertThat(output).contains(run(command, address(i)));
+				}
+				assertThat(output.lines().filter((line) -> line.matches("[\\[{].*"))).as(output).hasSize(3);
+				all.append(output);
+			});
 		}
 		assertThat(all).contains("STANDBY", "STUCK_HANDLER", "poison");
 	}
