@@ -17,8 +17,6 @@ import io.gobridge.mqtt.session.PacketIdentifiers;
  */
 final class OpenExchanges {
 
-	private static final int LAST_IDENTIFIER = 65535;
-
 	/** A connection may also end by chance before the answer comes. */
 	private static final int IGNORED_AFTER = 2;
 
@@ -65,7 +63,7 @@ final class OpenExchanges {
 	}
 
 	void inheritAll() {
-		this.inherited.set(1, LAST_IDENTIFIER + 1);
+		this.inherited.set(1, PacketIdentifiers.LAST + 1);
 	}
 
 	void inherit(int packetId) {
@@ -164,7 +162,7 @@ final class OpenExchanges {
 	void releaseAfter(int packetId, BrokerConnection connection) {
 		this.ignored = 0;
 		for (int i = 0; i < AHEAD && !this.inherited.isEmpty(); i++) {
-			int next = (packetId + i) % LAST_IDENTIFIER + 1;
+			int next = PacketIdentifiers.after(packetId + i);
 			if (this.inherited.get(next) && !this.abandoned.get(next)) {
 				this.inherited.clear(next);
 				this.releasingAhead.set(next);

@@ -10,11 +10,17 @@ import java.util.BitSet;
  */
 public final class PacketIdentifiers {
 
-	private static final int LAST = 65535;
+	/** The highest packet identifier, and so also their number. */
+	public static final int LAST = 65535;
 
 	private final BitSet taken = new BitSet(LAST + 1);
 
 	private int previous;
+
+	/** Returns the identifier that follows another. After the highest comes 1. */
+	public static int after(int identifier) {
+		return identifier % LAST + 1;
+	}
 
 	/**
 	 * Takes an identifier that is not in use. Identifiers are handed out in rotation, so

@@ -114,7 +114,7 @@ final class InboxProcess {
 		}, this.degradations, Runnable::run, ReplyIntake.NONE, ErrorReplies.NONE, null, () -> true);
 		Executor executor = this.preset ? this.threads : this.lanes::add;
 		this.router = new Router(settings, new LaneSettings(executor, window, 4, 1), this.loop,
-				new SleeplessClock(clock, this), ports, this.losses);
+				new SleeplessClock(clock, this), ports, this.losses, false);
 	}
 
 	/**

@@ -30,6 +30,7 @@ public record ReplicaKeys(InboxStorage inboxStore, LedgerStorage ledgerStore, De
 		InboxProperties inbox = session.getInbox();
 		Integer receiveMaximum = session.getSession().receiveMaximumOr(replicated ? 60_000 : null);
 		Integer routeWindow = inbox.getRouteWindow();
+		// As released: if the key is 192, a replica's routes follow a customizer.
 		if (routeWindow == null && replicated && !Objects.equals(receiveMaximum, 192)) {
 			routeWindow = 192;
 		}

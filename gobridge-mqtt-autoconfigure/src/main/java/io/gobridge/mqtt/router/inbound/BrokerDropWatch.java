@@ -53,30 +53,32 @@ final class BrokerDropWatch {
 	/** Stays set once the connection allows no further check. */
 	private final AtomicBoolean busy = new AtomicBoolean();
 
-	private BrokerDropWatch(RouterContext context, AcknowledgmentTracker tracker, int window, SkippedMessages skipped,
+	private BrokerDropWatch(RouterContext context, AcknowledgmentTracker tracker, SkippedMessages skipped,
 			Losses losses, boolean counts) {
 		this.context = context;
 		this.tracker = tracker;
 		this.connection = tracker.epoch().connection();
-		this.gaps = new IdentifierGaps(window);
+		this.gaps = new IdentifierGaps(tracker.receiveMaximum());
 		this.losses = losses;
 		this.counts = counts;
 		this.log = new LogLimit(context.clock(), context.loop()::scheduleAtLatestOnClose);
-		this.skipped = skipped.of(tracker, window, this::report);
+		this.skipped = skipped.of(tracker, this::report);
 	}
 
 	/**
-	 * Returns {@code null} for other brokers, and where Mosquitto also skips identifiers
-	 * for other reasons: over MQTT 3.1.1, and with a Maximum Packet Size.
+	 * Returns {@code null} if there is nothing to count or fetch, and where Mosquitto
+	 * also skips identifiers for other reasons: over MQTT 3.1.1, and with a Maximum
+	 * Packet Size.
 	 * @param counts whether the user has said that the broker is Mosquitto. A guess is
 	 * enough for a reconnect, but not for the report of a loss
 	 */
 	static @Nullable BrokerDropWatch of(RouterContext context, AcknowledgmentTracker tracker, SkippedMessages skipped,
 			Losses losses, boolean counts) {
-		boolean mosquitto = counts || BrokerQuirks.looksLikeMosquitto(tracker.epoch().connAck());
+		boolean needed = counts
+				|| (skipped.canFetch(tracker) && BrokerQuirks.looksLikeMosquitto(tracker.epoch().connAck()));
 		AnnouncedLimits limits = tracker.epoch().connection().announcedLimits();
-		return (mosquitto && limits != null && limits.maximumPacketSize() == null)
-				? new BrokerDropWatch(context, tracker, limits.receiveMaximum(), skipped, losses, counts) : null;
+		return (needed && limits != null && limits.maximumPacketSize() == null)
+				? new BrokerDropWatch(context, tracker, skipped, losses, counts) : null;
 	}
 
 	/** Call it after the tracker has the packet, so that a check waits for it. */

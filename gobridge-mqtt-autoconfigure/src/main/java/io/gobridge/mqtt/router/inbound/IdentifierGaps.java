@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.router.inbound;
 
+import io.gobridge.mqtt.session.PacketIdentifiers;
+
 /**
  * Counts the packet identifiers that Mosquitto has left out on one connection, by the
  * rule in docs/adr/0024-gaps-count-what-mosquitto-drops.md. It measures from a
@@ -7,9 +9,6 @@ package io.gobridge.mqtt.router.inbound;
  * Thread-safe.
  */
 final class IdentifierGaps {
-
-	/** They run from 1 to this number, and then begin again. */
-	private static final int IDENTIFIERS = 65535;
 
 	/**
 	 * Mosquitto's default window. Fewer repeats show that an earlier connection's window
@@ -49,7 +48,7 @@ final class IdentifierGaps {
 	 */
 	IdentifierGaps(int window) {
 		this.window = window;
-		this.horizon = Math.max(IDENTIFIERS / 2, window);
+		this.horizon = Math.max(PacketIdentifiers.LAST / 2, window);
 	}
 
 	/**
@@ -59,14 +58,14 @@ final class IdentifierGaps {
 	 */
 	synchronized boolean arrived(int packetId, boolean duplicate) {
 		this.arrivalsInCheck++;
-		if (packetId == 0 || (this.state == State.REPEATING && packetId != this.base % IDENTIFIERS + 1)) {
+		if (packetId == 0 || (this.state == State.REPEATING && packetId != PacketIdentifiers.after(this.base))) {
 			loseBase();
 		}
 		else if (duplicate) {
 			repeated(packetId);
 		}
 		else if (this.state == State.COUNTING) {
-			count(Math.floorMod(packetId - this.base, IDENTIFIERS));
+			count(Math.floorMod(packetId - this.base, PacketIdentifiers.LAST));
 		}
 		else if (this.state != State.UNSURE) {
 			this.state = State.COUNTING;
@@ -121,7 +120,7 @@ final class IdentifierGaps {
 	}
 
 	private void advanceBase(int distance) {
-		this.base = (this.base + distance) % IDENTIFIERS;
+		this.base = (this.base + distance) % PacketIdentifiers.LAST;
 		this.reach -= distance;
 		this.checking = false;
 	}

@@ -132,13 +132,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	/** Creates a router whose losses nobody observes. */
 	public Router(RouterSettings settings, LaneSettings lanes, SessionLoop loop, SessionClock clock,
 			RouterPorts ports) {
-		this(settings, lanes, loop, clock, ports, Losses.unobserved());
-	}
-
-	/** Creates a router that does not count what the broker drops. */
-	public Router(RouterSettings settings, LaneSettings lanes, SessionLoop loop, SessionClock clock, RouterPorts ports,
-			Losses losses) {
-		this(settings, lanes, loop, clock, ports, losses, false);
+		this(settings, lanes, loop, clock, ports, Losses.unobserved(), false);
 	}
 
 	/**

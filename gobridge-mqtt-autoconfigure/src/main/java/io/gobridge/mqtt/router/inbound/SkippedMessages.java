@@ -10,6 +10,7 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.runtime.LogLimit;
+import io.gobridge.mqtt.session.PacketIdentifiers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,8 +31,6 @@ final class SkippedMessages {
 
 	/** How long the gaps must stay unchanged, so that no reconnect falls into a burst. */
 	static final Duration CALM = Duration.ofSeconds(1);
-
-	private static final int IDENTIFIERS = 65535;
 
 	private static final Logger logger = LoggerFactory.getLogger(SkippedMessages.class);
 
@@ -60,19 +59,23 @@ final class SkippedMessages {
 		this.log = log;
 	}
 
+	/** Whether a gap on this connection can lead to a reconnect. */
+	boolean canFetch(AcknowledgmentTracker tracker) {
+		return this.context.settings().durable() && tracker.receiveMaximum() > PACKET_QUEUE;
+	}
+
 	/**
 	 * Begins to watch a connection.
-	 * @param window the Receive Maximum of its CONNECT
 	 * @param drops gets the number of messages that are certainly dropped
 	 */
-	synchronized OfEpoch of(AcknowledgmentTracker tracker, int window, IntConsumer drops) {
+	synchronized OfEpoch of(AcknowledgmentTracker tracker, IntConsumer drops) {
 		if (!tracker.epoch().isResumed()) {
 			// Another process may have received the messages.
 			this.skipped.clear();
 			this.doubtfulDrops = 0;
 			this.reconnectRequested = false;
 		}
-		OfEpoch epoch = new OfEpoch(tracker, window, drops, this.reconnectRequested);
+		OfEpoch epoch = new OfEpoch(tracker, drops, this.reconnectRequested);
 		this.reconnectRequested = false;
 		return epoch;
 	}
@@ -81,8 +84,6 @@ final class SkippedMessages {
 	final class OfEpoch {
 
 		private final AcknowledgmentTracker tracker;
-
-		private final int window;
 
 		private final IntConsumer drops;
 
@@ -102,9 +103,8 @@ final class SkippedMessages {
 
 		private boolean watching;
 
-		private OfEpoch(AcknowledgmentTracker tracker, int window, IntConsumer drops, boolean fetching) {
+		private OfEpoch(AcknowledgmentTracker tracker, IntConsumer drops, boolean fetching) {
 			this.tracker = tracker;
-			this.window = window;
 			this.drops = drops;
 			this.fruitless = fetching;
 		}
@@ -129,7 +129,7 @@ final class SkippedMessages {
 						gapFound(0);
 					}
 				}
-				if (!this.watching && this.window > PACKET_QUEUE && mayHaveDiscarded()
+				if (!this.watching && canFetch(this.tracker) && mayHaveDiscarded()
 						&& !SkippedMessages.this.skipped.isEmpty()) {
 					this.watching = true;
 					checkLater();
@@ -139,8 +139,8 @@ final class SkippedMessages {
 
 		/** Whether enough packets can have waited for the socket at the same time. */
 		private boolean mayHaveDiscarded() {
-			return SkippedMessages.this.context.settings().durable()
-					&& this.qos0Messages + Math.min(this.numberedMessages, this.window) > PACKET_QUEUE;
+			return SkippedMessages.this.context.settings().durable() && this.qos0Messages
+					+ Math.min(this.numberedMessages, this.tracker.receiveMaximum()) > PACKET_QUEUE;
 		}
 
 		private void note(int packetId, boolean duplicate, boolean mayFollowDiscards) {
@@ -155,10 +155,10 @@ final class SkippedMessages {
 				this.fruitless = false;
 				SkippedMessages.this.doubtfulDrops = Math.max(0, SkippedMessages.this.doubtfulDrops - 1);
 			}
-			int expected = this.lastId % IDENTIFIERS + 1;
+			int expected = PacketIdentifiers.after(this.lastId);
 			if (mayFollowDiscards && this.lastId != 0 && packetId != expected) {
 				boolean wraps = packetId < expected;
-				skipped.set(expected, wraps ? IDENTIFIERS + 1 : packetId);
+				skipped.set(expected, wraps ? PacketIdentifiers.LAST + 1 : packetId);
 				skipped.set(1, wraps ? packetId : 1);
 				this.gapsChanged = true;
 			}

@@ -20,6 +20,7 @@ import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.router.support.RouterStatistics.Event;
 import io.gobridge.mqtt.router.support.WaitingTopic;
+import io.gobridge.mqtt.session.PacketIdentifiers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,8 +30,6 @@ import org.jspecify.annotations.Nullable;
  * would hold up everything behind it forever. Guarded by the lock of the dispatcher.
  */
 final class UnmatchedDeliveries {
-
-	private static final int PACKET_IDENTIFIERS = 65535;
 
 	private final RouterSettings settings;
 
@@ -78,14 +77,14 @@ final class UnmatchedDeliveries {
 	void take(PendingBuffer.Entry entry, boolean paused) {
 		if (this.coverage.covers(entry.topic())) {
 			if (paused || !holdInInbox(entry, true)) {
-				hold(entry, PACKET_IDENTIFIERS);
+				hold(entry, PacketIdentifiers.LAST);
 			}
 		}
 		else if (this.ports.replies().ignore(entry.delivery)) {
 			Receipt.settle(entry.receipt);
 		}
 		else if (isDisplaced(entry)) {
-			hold(entry, PACKET_IDENTIFIERS);
+			hold(entry, PacketIdentifiers.LAST);
 			giveUp(entry, displacedBy(entry));
 		}
 		else if (this.grace.isOpen() && !this.coverage.isRemoved(entry.topic()) && displacedBy(entry) == null) {
@@ -143,7 +142,7 @@ final class UnmatchedDeliveries {
 	 * kept, which may be more.
 	 */
 	private int uncoveredLimit(PendingBuffer.Entry entry) {
-		return (entry.receipt != null && entry.receipt.isOfPresentSession()) ? PACKET_IDENTIFIERS
+		return (entry.receipt != null && entry.receipt.isOfPresentSession()) ? PacketIdentifiers.LAST
 				: this.settings.receiveMaximum();
 	}
 

@@ -133,7 +133,7 @@ abstract class IsolatingRouterFixture extends InboxRouterFixture {
 		RouterContext context = context(order, RECEIVE_MAXIMUM);
 		return new Router(context.settings(),
 				new LaneSettings((lane) -> this.executor.execute(lane), RECEIVE_MAXIMUM, 4, 1), this.loop,
-				new ProbeClock(Thread.currentThread()), context.ports(), this.losses);
+				new ProbeClock(Thread.currentThread()), context.ports(), this.losses, false);
 	}
 
 	@Override

@@ -9,6 +9,7 @@ import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
 import io.gobridge.mqtt.router.settlement.Qos2Exchanges;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.runtime.LogLimit;
+import io.gobridge.mqtt.session.AnnouncedLimits;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -155,9 +156,10 @@ class SkippedMessagesTests extends RouterFixture {
 	}
 
 	private void connect(int window, boolean resumed) {
+		this.connection.limits = new AnnouncedLimits(window, null);
 		this.tracker = new AcknowledgmentTracker(this.context, this.connection.epoch(1, resumed), new Qos2Exchanges(),
 				() -> false);
-		this.watch = this.skipped.of(this.tracker, window, this.drops::add);
+		this.watch = this.skipped.of(this.tracker, this.drops::add);
 	}
 
 	/** Some messages arrive, and then one behind a gap. */
