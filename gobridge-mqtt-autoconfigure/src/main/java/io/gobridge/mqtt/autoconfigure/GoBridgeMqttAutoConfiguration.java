@@ -52,7 +52,7 @@ import io.gobridge.mqtt.router.ReceiveObservations;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.topic.TopicFilter;
-import io.gobridge.mqtt.transaction.ReadOnlyConnections;
+import io.gobridge.mqtt.transaction.ApplicationPools;
 import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
 import io.gobridge.mqtt.transport.PahoHints;
 
@@ -200,7 +200,7 @@ public final class GoBridgeMqttAutoConfiguration {
 				mqttPayloadConverters.format());
 		Map<String, SessionEngine> engines = new LinkedHashMap<>();
 		Set<String> automatic = new LinkedHashSet<>();
-		ReadOnlyConnections readOnly = new ReadOnlyConnections(() -> dataSources(beanFactory), SessionClock.SYSTEM);
+		ApplicationPools pools = new ApplicationPools(() -> dataSources(beanFactory));
 		for (EngineSettings each : settings) {
 			String name = each.session().name();
 			SessionStore store = mqttSessionStores.of(each).decorate(name, outboxDecorator.getIfAvailable());
@@ -211,7 +211,7 @@ public final class GoBridgeMqttAutoConfiguration {
 			EnginePorts ports = new EnginePorts(mqttRouteRegistry, mqttPayloadConverters.outbound(), replies::read,
 					options, receiveObservations.getIfAvailable(() -> ReceiveObservations.NONE),
 					publishObservations.getIfAvailable(() -> PublishObservations.NONE), events::publishEvent,
-					connector.getIfAvailable(), SessionClock.SYSTEM, readOnly);
+					connector.getIfAvailable(), SessionClock.SYSTEM, pools);
 			SessionEngine engine = new SessionEngine(each, store, SessionElections.of(each, elections.getIfAvailable()),
 					ports);
 			if (!autoStartup) {

@@ -84,6 +84,9 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 			if (client.sql(EXISTS).param(deadLetter.id()).query(Long.class).single() == 0) {
 				insert(template, deadLetter, this.table.recordsApplication(template));
 			}
+			else {
+				JdbcStatements.rewrite(template, "GOBRIDGE_DEAD_LETTER", "QOS", "ID", deadLetter.id());
+			}
 		});
 	}
 

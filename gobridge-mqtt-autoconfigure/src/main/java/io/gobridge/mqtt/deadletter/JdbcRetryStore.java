@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.store.JdbcStatements;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.JdbcText;
 import io.gobridge.mqtt.store.PacketLimit;
@@ -95,6 +96,9 @@ public final class JdbcRetryStore implements RetryStore {
 				template.update(INSERT, message.id(), this.owner,
 						JdbcText.of("GOBRIDGE_RETRY", "TOPIC", message.metadata().topic()), due.toEpochMilli(),
 						content);
+			}
+			else {
+				JdbcStatements.rewrite(template, "GOBRIDGE_RETRY", "RETRIES", "ID", message.id());
 			}
 		})
 			.whenComplete((none, thrown) -> this.added.incrementAndGet())

@@ -1,17 +1,13 @@
 package io.gobridge.mqtt.deduplication;
 
-import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 
+import io.gobridge.mqtt.runtime.Mutex;
+import io.gobridge.mqtt.transaction.StatementCancel;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
-
-import io.gobridge.mqtt.runtime.Mutex;
 
 /**
  * Lets another thread roll back a handler's transaction, by aborting its connection.
@@ -19,11 +15,6 @@ import io.gobridge.mqtt.runtime.Mutex;
  * transaction would wait for their own rows and keys.
  */
 final class ConnectionAbort {
-
-	/** Its abort only closes the socket, which a statement that waits does not notice. */
-	static final String POSTGRESQL_CONNECTION = "org.postgresql.PGConnection";
-
-	static final String CANCEL = "cancelQuery";
 
 	private static final Logger logger = LoggerFactory.getLogger(ConnectionAbort.class);
 
@@ -58,29 +49,18 @@ final class ConnectionAbort {
 
 	private static void abort(Connection connection) {
 		try {
-			try {
-				cancelStatement(connection);
+			// PostgreSQL's driver only closes the socket, which a waiting statement does
+			// not notice.
+			StatementCancel cancel = StatementCancel.of(connection);
+			if (cancel != null && cancel.outlivesConnection()) {
+				cancel.send();
 			}
-			finally {
-				connection.abort(Runnable::run);
-			}
+			connection.abort(Runnable::run);
 		}
 		catch (SQLException | RuntimeException ex) {
 			logger.warn(
 					"The transaction of a handler that hangs cannot be aborted. It rolls back when the handler ends",
 					ex);
-		}
-	}
-
-	/** By reflection, since the driver is no dependency. */
-	private static void cancelStatement(Connection connection) throws SQLException {
-		ClassLoader loader = ConnectionAbort.class.getClassLoader();
-		if (ClassUtils.isPresent(POSTGRESQL_CONNECTION, loader)) {
-			Class<?> type = ClassUtils.resolveClassName(POSTGRESQL_CONNECTION, loader);
-			Method cancel = ClassUtils.getMethodIfAvailable(type, CANCEL);
-			if (cancel != null && connection.isWrapperFor(type)) {
-				ReflectionUtils.invokeMethod(cancel, connection.unwrap(type));
-			}
 		}
 	}
 

@@ -228,9 +228,6 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 			hints.reflection()
 				.registerType(AbstractRoutingDataSource.class,
 						(hint) -> hint.withMethod(KeyDatabases.DETERMINE_TARGET, List.of(), ExecutableMode.INVOKE));
-			hints.reflection()
-				.registerTypeIfPresent(classLoader, ConnectionAbort.POSTGRESQL_CONNECTION,
-						(hint) -> hint.withMethod(ConnectionAbort.CANCEL, List.of(), ExecutableMode.INVOKE));
 			for (String type : List.of("org.springframework.jdbc.datasource.DataSourceTransactionManager",
 					"org.springframework.orm.jpa.JpaTransactionManager",
 					"org.springframework.orm.jpa.hibernate.HibernateTransactionManager")) {

@@ -61,6 +61,9 @@ final class KeyClaim {
 		else {
 			Map<ByteBuffer, KeyTable.Row> rows = findReplacingPending(keys, distinct);
 			verdicts = keys.stream().map((key) -> judge(key, first.get(key.value()) == key, rows)).toList();
+			if (this.written.isEmpty()) {
+				this.table.awaitStandbyFor(keys.get(0));
+			}
 		}
 		// Runs after the application's before-commit callbacks, which may catch errors
 		// too.

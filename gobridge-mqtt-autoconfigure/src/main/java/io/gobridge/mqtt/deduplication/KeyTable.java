@@ -166,6 +166,19 @@ final class KeyTable {
 		return find(keys.stream().flatMap((key) -> Stream.of(key.value(), key.withPayload().value())).toList());
 	}
 
+	/**
+	 * Makes a PostgreSQL transaction that writes no key wait until the synchronous
+	 * standby has a known one, which may come from a cancelled commit. The weakest row
+	 * lock counts as a write there, and blocks no other copy of the message.
+	 */
+	void awaitStandbyFor(StoredKey known) {
+		if (this.schema.database().tables().bulkWrite() == BulkWrite.ARRAYS) {
+			// No parameter, for the same reason as in find.
+			this.jdbc.execute(COLUMNS + "KEY_DIGEST = DECODE('" + HexFormat.of().formatHex(known.value())
+					+ "', 'hex') FOR KEY SHARE");
+		}
+	}
+
 	/** Whether ordinary statements, such as DDL, commit a transaction that is open. */
 	boolean commitsImplicitly() {
 		return this.schema.database().transactions().commitImplicitly();

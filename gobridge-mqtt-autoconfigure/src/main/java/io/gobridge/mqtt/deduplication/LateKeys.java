@@ -50,7 +50,10 @@ record LateKeys(KeyTable table, List<StoredKey> keys, List<Verdict> verdicts) {
 			.mapToObj(this.keys::get)
 			.sorted(Comparator.comparing(StoredKey::value, Arrays::compareUnsigned))
 			.toList();
-		if (!fresh.isEmpty() && this.table.insert(fresh, KeyClaims.newFinal(), expiresAt) != fresh.size()) {
+		if (fresh.isEmpty()) {
+			this.table.awaitStandbyFor(this.keys.get(0));
+		}
+		else if (this.table.insert(fresh, KeyClaims.newFinal(), expiresAt) != fresh.size()) {
 			throw new ConcurrencyFailureException("Another transaction has handled a message of this one meanwhile");
 		}
 	}

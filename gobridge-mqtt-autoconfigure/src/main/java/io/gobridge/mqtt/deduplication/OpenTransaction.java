@@ -9,12 +9,17 @@ import java.util.function.Consumer;
 import io.gobridge.mqtt.route.TransactionalHandler;
 import io.gobridge.mqtt.route.key.SharingObstacle;
 import io.gobridge.mqtt.runtime.AbandonableCall;
+import io.gobridge.mqtt.transaction.ApplicationTransaction;
+import io.gobridge.mqtt.transaction.ApplicationTransaction.Outcome;
+import io.gobridge.mqtt.transaction.BlockedStatementException;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
+import io.gobridge.mqtt.transaction.TransactionTracker;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -49,6 +54,9 @@ final class OpenTransaction {
 	/** Why the commit was prevented. A rollback that fails would replace it. */
 	private @Nullable RuntimeException veto;
 
+	/** Whether a commit that Spring reports as a success may still be lost. */
+	private boolean unconfirmed;
+
 	OpenTransaction(PlatformTransactionManager manager, TransactionStatus status, @Nullable Connection connection,
 			@Nullable HandlerIdleTimeout idleTimeout) {
 		this.idleTimeout = new PendingIdleTimeout(connection, idleTimeout);
@@ -57,6 +65,10 @@ final class OpenTransaction {
 		this.status = status;
 		this.connection = connection;
 		this.abort = new ConnectionAbort(connection);
+		ApplicationTransaction transaction = TransactionTracker.current();
+		if (transaction != null) {
+			transaction.enlist((outcome) -> this.unconfirmed = outcome == Outcome.UNKNOWN);
+		}
 	}
 
 	/** The one whose work the calling thread runs. */
@@ -151,6 +163,9 @@ final class OpenTransaction {
 				throw ex;
 			}
 		}
+		if (this.unconfirmed) {
+			throw new TransactionSystemException("The commit is not confirmed", new BlockedStatementException(null));
+		}
 	}
 
 	/** After {@link #prepare()} has passed, nothing is left to do here. */
@@ -195,7 +210,11 @@ final class OpenTransaction {
 
 	void containAfterCommitFailures(Runnable committed) {
 		if (TransactionSynchronizationManager.isSynchronizationActive()) {
-			this.shield = new AfterCommitShield(committed);
+			this.shield = new AfterCommitShield(() -> {
+				if (!this.unconfirmed) {
+					committed.run();
+				}
+			});
 			TransactionSynchronizationManager.registerSynchronization(this.shield);
 		}
 	}
@@ -243,7 +262,7 @@ final class OpenTransaction {
 		/** Also reached if an after-commit callback makes the commit throw. */
 		@Override
 		public void afterCompletion(int status) {
-			if (status == STATUS_COMMITTED) {
+			if (status == STATUS_COMMITTED && !OpenTransaction.this.unconfirmed) {
 				TransactionalHandler.committed();
 			}
 		}

@@ -10,6 +10,7 @@ import io.gobridge.mqtt.router.ReceiveObservations;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.event.MqttSessionEvent;
+import io.gobridge.mqtt.transaction.ApplicationPools;
 import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,12 +30,12 @@ import org.springframework.messaging.converter.StringMessageConverter;
  * @param connector replaces the network connector, or {@code null}
  * @param clock times the windows of the router and the reconciler. The session and its
  * connections keep the system clock
- * @param failures is told of each failed call of a handler
+ * @param pools the connection pools that handlers may use
  */
 public record EnginePorts(DefaultMqttRouteRegistry registry, MessageConverter converter, ReplyConverter replyConverter,
 		List<MqttConnectionOptionsCustomizer> customizers, ReceiveObservations receiveObservations,
 		PublishObservations publishObservations, Consumer<MqttSessionEvent> events, @Nullable BrokerConnector connector,
-		SessionClock clock, Consumer<Throwable> failures) {
+		SessionClock clock, ApplicationPools pools) {
 
 	/** For an engine whose handlers use no pool. */
 	public EnginePorts(DefaultMqttRouteRegistry registry, MessageConverter converter, ReplyConverter replyConverter,
@@ -42,8 +43,7 @@ public record EnginePorts(DefaultMqttRouteRegistry registry, MessageConverter co
 			PublishObservations publishObservations, Consumer<MqttSessionEvent> events,
 			@Nullable BrokerConnector connector, SessionClock clock) {
 		this(registry, converter, replyConverter, customizers, receiveObservations, publishObservations, events,
-				connector, clock, (failure) -> {
-				});
+				connector, clock, ApplicationPools.NONE);
 	}
 
 	/** For an engine with a registry of its own, which makes no requests. */

@@ -252,7 +252,7 @@ final class SessionAssembly {
 				(topic, identifiers) -> this.reconciler.orphans().orphaned(topic, identifiers),
 				application.receiveObservations(), this.deadLetters, this.store.reserve(), this::deadLettered,
 				this.workProblems, this.callers, this.replies, errorReplies, this.store.retries(),
-				() -> this.handle.isOurs() && this.pauses.areRestored(), application.failures());
+				() -> this.handle.isOurs() && this.pauses.areRestored(), application.pools());
 		return new Router(this.settings.router(), this.settings.lanes(), this.loop, application.clock(), ports, losses,
 				this.settings.reconcile().brokerType() == BrokerType.MOSQUITTO);
 	}

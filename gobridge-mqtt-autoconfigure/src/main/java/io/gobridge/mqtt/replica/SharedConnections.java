@@ -59,7 +59,7 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 	/** Never a stepped one, since the waits for a connection take real time. */
 	private static final SessionClock CLOCK = SessionClock.SYSTEM;
 
-	private final DataSource source;
+	final DataSource source;
 
 	private final Semaphore lendable = new Semaphore(LENT_PER_SESSION[0], true);
 

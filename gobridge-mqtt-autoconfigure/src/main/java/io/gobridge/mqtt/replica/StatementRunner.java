@@ -15,6 +15,7 @@ import io.gobridge.mqtt.runtime.ClassNames;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.store.JdbcStatements;
 import io.gobridge.mqtt.store.JdbcStatements.Reader;
+import io.gobridge.mqtt.store.StatementDeadline;
 import io.gobridge.mqtt.transaction.Database;
 import io.gobridge.mqtt.transaction.SqlError;
 import org.jspecify.annotations.Nullable;
@@ -81,11 +82,11 @@ public final class StatementRunner implements AutoCloseable {
 		return run((own) -> {
 			String sql = statement.read(own.jdbc);
 			if (own.isolate()) {
-				return JdbcStatements.prepare(own.jdbc, sql, arguments, PreparedStatement::executeUpdate);
+				return execute(own, sql, arguments, true, PreparedStatement::executeUpdate);
 			}
 			// Sent as one request, so a process that freezes leaves no transaction open.
 			String transaction = "BEGIN ISOLATION LEVEL READ COMMITTED; " + sql + "; COMMIT";
-			return JdbcStatements.prepare(own.jdbc, transaction, arguments, (all) -> {
+			return execute(own, transaction, arguments, true, (all) -> {
 				all.execute();
 				all.getMoreResults();
 				return all.getUpdateCount();
@@ -94,7 +95,27 @@ public final class StatementRunner implements AutoCloseable {
 	}
 
 	public <T> List<T> query(String sql, Reader<ResultSet, T> reader, Object... arguments) throws SQLException {
-		return run((own) -> JdbcStatements.query(own.jdbc, sql, reader, arguments));
+		return run((own) -> execute(own, sql, arguments, false, (query) -> JdbcStatements.rows(query, reader)));
+	}
+
+	private <T> T execute(PhysicalConnection own, String sql, @Nullable Object[] arguments, boolean writes,
+			Reader<PreparedStatement, T> execution) throws SQLException {
+		try (StatementDeadline deadline = new StatementDeadline(own.jdbc, this.connections.source)) {
+			return JdbcStatements.prepare(own.jdbc, sql, arguments, (statement) -> {
+				deadline.start(statement);
+				T result;
+				try {
+					result = execution.read(statement);
+				}
+				catch (SQLException ex) {
+					throw deadline.explain(ex);
+				}
+				if (writes) {
+					deadline.confirmCommit(statement);
+				}
+				return result;
+			});
+		}
 	}
 
 	/** Sends no request. */

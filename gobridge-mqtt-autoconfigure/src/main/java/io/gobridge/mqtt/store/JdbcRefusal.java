@@ -3,9 +3,9 @@ package io.gobridge.mqtt.store;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 
-import org.jspecify.annotations.Nullable;
-
+import io.gobridge.mqtt.transaction.BlockedStatementException;
 import io.gobridge.mqtt.transaction.SqlError;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Why a database that can be reached does not serve us. Internal.
@@ -21,6 +21,9 @@ public enum JdbcRefusal {
 	/** It does not exist, or the user may not connect to it. */
 	NO_ACCESS("Check that the database exists, and that the user has the privilege to connect to it."),
 
+	/** It has kept a statement waiting until that was cancelled. */
+	BLOCKED("Look in the database for a lock on the GOBRIDGE_* tables, or for a synchronous standby that is down."),
+
 	/** InnoDB cannot log a write under READ COMMITTED as a statement. */
 	BINARY_LOG("Set the server's binlog_format to MIXED or ROW, which applies to new connections.");
 
@@ -35,6 +38,9 @@ public enum JdbcRefusal {
 
 	/** Returns {@code null} for any other failure. */
 	public static @Nullable JdbcRefusal of(SQLException failure) {
+		if (failure instanceof BlockedStatementException) {
+			return BLOCKED;
+		}
 		String state = String.valueOf(failure.getSQLState());
 		// The second is what PostgreSQL's driver reports when it has no password.
 		if (state.startsWith("28")

@@ -14,6 +14,7 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.transaction.Database;
+import io.gobridge.mqtt.transaction.StatementCancel;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,6 +83,7 @@ public final class JdbcSchemaMigrator {
 		boolean autoCommit = connection.getAutoCommit();
 		// Holding the locks of several tables could deadlock with running instances.
 		connection.setAutoCommit(true);
+		StatementCancel cancel = StatementCancel.of(connection);
 		try (Statement statement = connection.createStatement()) {
 			if (!Database.ofPlatform(this.platform).tables().alteredByCopy()) {
 				return applyPending(statement);
@@ -93,6 +95,10 @@ public final class JdbcSchemaMigrator {
 		finally {
 			if (!connection.isClosed()) {
 				connection.setAutoCommit(autoCommit);
+			}
+			else if (cancel != null && cancel.outlivesConnection()) {
+				// After a socket timeout, the statement still waits in the server.
+				cancel.send();
 			}
 		}
 	}

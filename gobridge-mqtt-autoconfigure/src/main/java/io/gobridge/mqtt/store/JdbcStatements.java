@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.SqlValue;
 
 /**
@@ -32,15 +33,18 @@ public final class JdbcStatements {
 	/** Runs a prepared query, and reads each of its rows. */
 	public static <T> List<T> query(Connection connection, String sql, Reader<ResultSet, T> reader, Object... arguments)
 			throws SQLException {
-		return prepare(connection, sql, arguments, (statement) -> {
-			List<T> rows = new ArrayList<>();
-			try (ResultSet result = statement.executeQuery()) {
-				while (result.next()) {
-					rows.add(reader.read(result));
-				}
+		return prepare(connection, sql, arguments, (statement) -> rows(statement, reader));
+	}
+
+	/** Runs a query whose arguments are set, and reads each of its rows. */
+	public static <T> List<T> rows(PreparedStatement query, Reader<ResultSet, T> reader) throws SQLException {
+		List<T> rows = new ArrayList<>();
+		try (ResultSet result = query.executeQuery()) {
+			while (result.next()) {
+				rows.add(reader.read(result));
 			}
-			return rows;
-		});
+		}
+		return rows;
 	}
 
 	/**
@@ -59,6 +63,19 @@ public final class JdbcStatements {
 			}
 			return execution.read(statement);
 		}
+	}
+
+	/**
+	 * Makes the current transaction's commit wait until the synchronous standby has a row
+	 * that it has found. That row may come from a cancelled commit, and a transaction
+	 * that only reads does not wait.
+	 * @param number a numeric column, which is changed and restored, since MySQL does not
+	 * replicate an update without effect
+	 */
+	public static void rewrite(JdbcTemplate template, String table, String number, String keyColumn, String key) {
+		String change = "UPDATE " + table + " SET " + number + " = " + number + " + ? WHERE " + keyColumn + " = ?";
+		template.update(change, 1, key);
+		template.update(change, -1, key);
 	}
 
 	/** An IN list of this many parameters. */

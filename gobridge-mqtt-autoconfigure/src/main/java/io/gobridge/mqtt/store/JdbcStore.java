@@ -1,6 +1,8 @@
 package io.gobridge.mqtt.store;
 
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -11,6 +13,8 @@ import java.util.function.Supplier;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.transaction.BlockedStatementException;
+import io.gobridge.mqtt.transaction.CancelledCommits;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +73,17 @@ public final class JdbcStore {
 	 */
 	public JdbcStore(DataSource dataSource, Executor executor, BooleanSupplier selfCommitting) {
 		this.selfCommitting = selfCommitting;
-		this.single = new JdbcTemplate(dataSource, true);
+		this.single = new JdbcTemplate(dataSource, true) {
+
+			/** The query timeout also cancels a statement's wait for the standby. */
+			@Override
+			protected void handleWarnings(Statement statement) throws SQLException {
+				if (CancelledCommits.isReportedBy(statement.getWarnings())) {
+					throw new BlockedStatementException(null);
+				}
+			}
+
+		};
 		this.single.setQueryTimeout(STATEMENT_SECONDS);
 		this.transactions = new JdbcTransactions(dataSource);
 		this.executor = executor;

@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 import javax.sql.DataSource;
@@ -25,7 +26,6 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.support.DefaultTransactionStatus;
-import org.springframework.transaction.support.TransactionCallback;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -116,10 +116,7 @@ public final class JdbcTransactions {
 		Object hidden = (holder != null && !holder.isSynchronizedWithTransaction())
 				? TransactionSynchronizationManager.unbindResource(this.dataSource) : null;
 		try {
-			return execute(this.separate, (status) -> {
-				isolate((JdbcTransactionObjectSupport) ((DefaultTransactionStatus) status).getTransaction());
-				return operation.apply(this.template);
-			});
+			return execute(this.separate, this.dataSource, this::isolate, operation);
 		}
 		finally {
 			if (hidden != null) {
@@ -129,13 +126,19 @@ public final class JdbcTransactions {
 	}
 
 	/** Throws what the operation threw, since a failed rollback looks like an outage. */
-	private static <T extends @Nullable Object> T execute(TransactionTemplate transaction,
-			TransactionCallback<T> operation) {
+	private <T extends @Nullable Object> T execute(TransactionTemplate transaction, DataSource source,
+			Consumer<JdbcTransactionObjectSupport> first, Function<JdbcTemplate, T> operation) {
 		AtomicReference<@Nullable RuntimeException> thrown = new AtomicReference<>();
 		try {
 			return transaction.execute((status) -> {
 				try {
-					return operation.doInTransaction(status);
+					JdbcTransactionObjectSupport begun = (JdbcTransactionObjectSupport) ((DefaultTransactionStatus) status)
+						.getTransaction();
+					first.accept(begun);
+					DeadlineTemplate template = new DeadlineTemplate(source,
+							begun.getConnectionHolder().getConnection(), this.dataSource);
+					TransactionSynchronizationManager.registerSynchronization(template);
+					return operation.apply(template);
 				}
 				catch (RuntimeException ex) {
 					thrown.set(ex);
@@ -166,7 +169,7 @@ public final class JdbcTransactions {
 		});
 	}
 
-	private static <T extends @Nullable Object> T executeOn(Connection connection, Function<JdbcTemplate, T> operation)
+	private <T extends @Nullable Object> T executeOn(Connection connection, Function<JdbcTemplate, T> operation)
 			throws SQLException {
 		boolean readOnly = connection.isReadOnly();
 		if (readOnly) {
@@ -177,8 +180,8 @@ public final class JdbcTransactions {
 		}
 		try {
 			DataSource single = new SingleConnectionDataSource(connection, true);
-			return execute(newTransaction(new JdbcTransactionManager(single)),
-					(status) -> operation.apply(new JdbcTemplate(single, true)));
+			return execute(newTransaction(new JdbcTransactionManager(single)), single, (begun) -> {
+			}, operation);
 		}
 		finally {
 			if (readOnly) {

@@ -1,14 +1,11 @@
 package io.gobridge.mqtt.transaction;
 
-import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.List;
 
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.aot.hint.ExecutableMode;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.jdbc.datasource.ConnectionHolder;
@@ -20,26 +17,10 @@ import org.springframework.util.ClassUtils;
  */
 public final class AbortedTransactions {
 
-	private static final boolean JDBC_PRESENT = ClassUtils
-		.isPresent("org.springframework.jdbc.datasource.ConnectionHolder", AbortedTransactions.class.getClassLoader());
-
-	/** Internal to the driver, whose API does not have the state. */
-	private static final String DRIVER_CONNECTION = "org.postgresql.core.BaseConnection";
-
-	private static final String GET_STATE = "getTransactionState";
-
-	private static final @Nullable Method STATE = findState();
+	static final boolean JDBC_PRESENT = ClassUtils.isPresent("org.springframework.jdbc.datasource.ConnectionHolder",
+			AbortedTransactions.class.getClassLoader());
 
 	private AbortedTransactions() {
-	}
-
-	private static @Nullable Method findState() {
-		try {
-			return Class.forName(DRIVER_CONNECTION).getMethod(GET_STATE);
-		}
-		catch (ReflectiveOperationException | LinkageError ex) {
-			return null;
-		}
 	}
 
 	/**
@@ -78,10 +59,9 @@ public final class AbortedTransactions {
 	/** PostgreSQL ends each answer with the state of the transaction. */
 	private static @Nullable String stateOf(Connection connection) {
 		try {
-			return (STATE != null && connection.isWrapperFor(STATE.getDeclaringClass()))
-					? String.valueOf(STATE.invoke(connection.unwrap(STATE.getDeclaringClass()))) : null;
+			return String.valueOf(DriverMethod.POSTGRESQL_TRANSACTION_STATE.callOn(connection));
 		}
-		catch (SQLException | ReflectiveOperationException | RuntimeException ex) {
+		catch (SQLException | RuntimeException ex) {
 			// Some pools and proxies do not support unwrapping.
 			return null;
 		}
@@ -106,9 +86,7 @@ public final class AbortedTransactions {
 
 		@Override
 		public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
-			hints.reflection()
-				.registerTypeIfPresent(classLoader, DRIVER_CONNECTION,
-						(hint) -> hint.withMethod(GET_STATE, List.of(), ExecutableMode.INVOKE));
+			DriverMethod.registerHints(hints, classLoader);
 		}
 
 	}

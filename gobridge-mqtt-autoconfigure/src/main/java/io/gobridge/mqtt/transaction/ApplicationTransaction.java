@@ -14,6 +14,7 @@ import org.slf4j.LoggerFactory;
 
 import org.springframework.core.PriorityOrdered;
 import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * A transaction of the application, with the acknowledgements and durable publishes that
@@ -176,6 +177,11 @@ public final class ApplicationTransaction implements TransactionSynchronization,
 	@Override
 	public void afterCommit() {
 		this.participantsAtCommit = this.participants.size();
+		if (this.participantsAtCommit > 0) {
+			for (Object resource : TransactionSynchronizationManager.getResourceMap().values()) {
+				this.doubtful |= CancelledCommits.takeReportOfResource(resource);
+			}
+		}
 		if (this.tracked) {
 			afterCompletion(STATUS_COMMITTED);
 		}

@@ -44,7 +44,11 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 				new Tables(/* alteredByCopy= */ false, /* keepQueryTimeout= */ false, Encoding.OF_DATABASE,
 						BulkWrite.ARRAYS, "SELECT CURRENT_USER, current_setting('search_path')"),
 				new Sql((count) -> "ARRAY_TO_STRING((STRING_TO_ARRAY(TOPIC, '/'))[1:" + count + "], '/')", "TOPIC",
-						"SET LOCAL enable_sort = off", "", Database::renewalBySubquery));
+						"SET LOCAL enable_sort = off", "", Database::renewalBySubquery, null,
+						"SELECT pid, CAST(EXTRACT(EPOCH FROM clock_timestamp() - query_start) * 1000 AS BIGINT) "
+								+ "FROM pg_stat_activity WHERE state = 'active' AND pid <> pg_backend_pid() "
+								+ "AND datname = current_database() AND usename = SESSION_USER "
+								+ "AND application_name = current_setting('application_name')"));
 	}
 
 	/**
@@ -74,7 +78,11 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 				// Grouping by the topic would ignore trailing spaces, and the end of a
 				// long one.
 				new Sql((count) -> "SUBSTRING_INDEX(TOPIC, '/', " + count + ")", "UNHEX(SHA2(TOPIC, 256))", null,
-						" FORCE INDEX (PRIMARY)", renewal));
+						" FORCE INDEX (PRIMARY)", renewal,
+						"SELECT TIME * 1000 FROM information_schema.PROCESSLIST WHERE STATE LIKE 'Waiting for semi-sync ACK%'",
+						"SELECT ID, TIME * 1000 FROM information_schema.PROCESSLIST "
+								+ "WHERE COMMAND <> 'Sleep' AND ID <> CONNECTION_ID() AND DB <=> DATABASE() "
+								+ "AND USER = SUBSTRING_INDEX(USER(), '@', 1)"));
 	}
 
 	/** H2, and every unknown database. They differ only in their migrations. */
@@ -85,7 +93,7 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 				new Tables(/* alteredByCopy= */ h2, /* keepQueryTimeout= */ h2, Encoding.UNICODE, BulkWrite.ROW_BY_ROW,
 						null),
 				new Sql((count) -> "REGEXP_SUBSTR(TOPIC, '^[^/]*(/[^/]*){0," + (count - 1) + "}')", null, null, "",
-						Database::renewalBySubquery));
+						Database::renewalBySubquery, null, null));
 	}
 
 	private static String renewalBySubquery(DatabaseMetaData server, String table, String query, int most) {
@@ -190,9 +198,14 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 	 * t}, or is empty. Without it, InnoDB scans and locks a whole table to change a large
 	 * share of it
 	 * @param leaseRenewal renews the leases of replicas
+	 * @param semiSyncWaits lists the ages, in milliseconds, of the commits that wait for
+	 * a semi-synchronous standby, or {@code null} if there is no such replication
+	 * @param runningStatements lists this user's other running statements, each with the
+	 * number of its connection and its age in milliseconds, or {@code null}
 	 */
 	public record Sql(IntFunction<String> firstLevels, @Nullable String topicKey, @Nullable String avoidSorting,
-			String primaryKeyHint, LeaseRenewal leaseRenewal) {
+			String primaryKeyHint, LeaseRenewal leaseRenewal, @Nullable String semiSyncWaits,
+			@Nullable String runningStatements) {
 	}
 
 	/** What limits the characters of a text column. */

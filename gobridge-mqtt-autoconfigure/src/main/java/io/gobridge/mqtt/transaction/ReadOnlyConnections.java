@@ -80,7 +80,8 @@ public final class ReadOnlyConnections implements Consumer<Throwable> {
 		this.sources.get().stream().flatMap(ReadOnlyConnections::targets).distinct().forEach(Hikari::evict);
 	}
 
-	private static Stream<DataSource> targets(DataSource source) {
+	/** The pools behind a proxy or a routing data source. */
+	static Stream<DataSource> targets(DataSource source) {
 		return SPRING_JDBC ? Spring.targets(source) : Stream.of(source);
 	}
 

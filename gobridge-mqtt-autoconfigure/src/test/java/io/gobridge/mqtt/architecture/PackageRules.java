@@ -75,7 +75,8 @@ final class PackageRules {
 				"publish", "session", "store", "message", "topic"));
 		edges.put("engine",
 				List.of("actuate", "pause", "retire", "reconcile", "router", "inbox", "deadletter", "outbox", "route",
-						"publish", "transport", "session", "ledger", "replica", "store", "plan", "message", "topic"));
+						"publish", "transport", "session", "ledger", "replica", "store", "transaction", "plan",
+						"message", "topic"));
 		edges.put("docker.compose", List.of("autoconfigure"));
 		edges.put("testcontainers", List.of("autoconfigure"));
 		return edges;

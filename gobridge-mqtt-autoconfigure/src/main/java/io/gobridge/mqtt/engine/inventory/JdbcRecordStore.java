@@ -34,6 +34,7 @@ import io.gobridge.mqtt.replica.volume.InboxCatalog;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.BrokerSchema;
 import io.gobridge.mqtt.store.JdbcFailures;
+import io.gobridge.mqtt.store.JdbcStatements;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.JdbcText;
 import io.gobridge.mqtt.store.StoreException;
@@ -240,9 +241,15 @@ public final class JdbcRecordStore implements RecordStore {
 
 	@Override
 	public Set<String> outboxIds(String name) {
-		return this.store
-			.call((template) -> new HashSet<>(template.query("SELECT MESSAGE FROM GOBRIDGE_OUTBOX WHERE OUTBOX = ?",
-					(row, number) -> row.getString(1), JdbcText.of("GOBRIDGE_OUTBOX", "OUTBOX", name))));
+		return this.store.call((template) -> {
+			List<String> ids = template.query("SELECT MESSAGE FROM GOBRIDGE_OUTBOX WHERE OUTBOX = ?",
+					(row, number) -> row.getString(1), JdbcText.of("GOBRIDGE_OUTBOX", "OUTBOX", name));
+			if (!ids.isEmpty()) {
+				// An import deletes the originals of these messages.
+				JdbcStatements.rewrite(template, "GOBRIDGE_OUTBOX", "STORED_AT", "MESSAGE", ids.get(ids.size() - 1));
+			}
+			return new HashSet<>(ids);
+		});
 	}
 
 	@Override

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.replica.lease;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.OptionalInt;
 
 import io.gobridge.mqtt.replica.SharedConnections;
 import io.gobridge.mqtt.replica.StatementRunner;
@@ -34,11 +35,24 @@ public abstract class FencedTable implements AutoCloseable {
 	/** Runs an insert into the inbox, whose row all later statements then require. */
 	protected final void insertFenced(String statement, long file, long at, byte[] content) throws IOException {
 		// The lock makes a takeover wait for the commit, so the next leader sees the row.
-		// If the key exists, an earlier attempt was committed and its answer was lost.
-		fenced((fence) -> this.connection
-			.insert(statement + fence.condition() + " FOR UPDATE", fence.arguments(file, at, content))
-			.orElse(1) > 0);
+		fenced((fence) -> {
+			OptionalInt rows = this.connection.insert(statement + fence.condition() + " FOR UPDATE",
+					fence.arguments(file, at, content));
+			return rows.isPresent() ? rows.getAsInt() > 0 : confirmRow(fence.withRow(file, at));
+		});
 		this.lease.wrote(file, at);
+	}
+
+	/**
+	 * Confirms the row of an earlier attempt, whose answer was lost or whose commit was
+	 * cancelled. Only a later commit proves that the synchronous standby has that row.
+	 */
+	private boolean confirmRow(Fence withRow) throws SQLException {
+		boolean passed = new LeaseTable(this.connection, this.lease.identity).renew(withRow);
+		if (passed) {
+			this.lease.changed(withRow);
+		}
+		return passed;
 	}
 
 	/** Assigns to columns of the lease's row. */

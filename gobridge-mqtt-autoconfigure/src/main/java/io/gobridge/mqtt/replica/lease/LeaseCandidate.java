@@ -14,6 +14,7 @@ import io.gobridge.mqtt.replica.SharedConnections;
 import io.gobridge.mqtt.replica.StatementRunner;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.JdbcRefusal;
+import io.gobridge.mqtt.transaction.DatabaseFailures;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +50,13 @@ public final class LeaseCandidate implements AutoCloseable {
 	private long highestNumber;
 
 	private boolean withLedger;
+
+	/**
+	 * Whether the last write was cancelled or got no answer. The lease may then show
+	 * cancelled commits, whose absence after a failover would be reported as a loss. So
+	 * it is not read until a write succeeds.
+	 */
+	private boolean writesBlocked;
 
 	/**
 	 * Creates one that shares nothing with others. Opens no connection yet.
@@ -119,13 +127,19 @@ public final class LeaseCandidate implements AutoCloseable {
 		boolean over;
 		try {
 			this.table.retain();
+			if (this.writesBlocked) {
+				tryWrite();
+			}
 			row = this.group.look(this.table);
 			this.group.connections.hold();
 			over = this.watch.saw(row, this.group.clock.nanoTime());
 			if (this.watch.isNewlyOverdue()) {
-				// Fails while the database only reads, which restarts the count: the
+				// Fails while the database takes no writes, which restarts the count: the
 				// leader cannot renew then, and needs time to recover afterwards.
-				this.table.tryWrite();
+				tryWrite();
+			}
+			if (over && row.holder() != null) {
+				this.table.checkSemiSync();
 			}
 		}
 		catch (SQLException ex) {
@@ -141,6 +155,17 @@ public final class LeaseCandidate implements AutoCloseable {
 			this.free = row;
 		}
 		return row;
+	}
+
+	private void tryWrite() throws SQLException {
+		try {
+			this.table.tryWrite();
+			this.writesBlocked = false;
+		}
+		catch (SQLException ex) {
+			this.writesBlocked = DatabaseFailures.isUnavailable(ex);
+			throw ex;
+		}
 	}
 
 	/** Whether the last look allows taking the lease. */
@@ -193,6 +218,7 @@ public final class LeaseCandidate implements AutoCloseable {
 		catch (SQLException ex) {
 			// A database that only reads has kept the leader from renewing, too.
 			this.watch.failed();
+			this.writesBlocked = DatabaseFailures.isUnavailable(ex);
 			throw ex;
 		}
 		remember(new LeaseRow(fence.number(), fence.beat(), holder(), null));

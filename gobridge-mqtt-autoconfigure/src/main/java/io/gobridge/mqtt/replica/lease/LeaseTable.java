@@ -13,6 +13,7 @@ import io.gobridge.mqtt.replica.SharedConnections.Use;
 import io.gobridge.mqtt.replica.StatementRunner;
 import io.gobridge.mqtt.store.JdbcStatements;
 import io.gobridge.mqtt.store.JdbcText;
+import io.gobridge.mqtt.transaction.BlockedStatementException;
 
 /** The statements on the lease of one client identifier. For one thread at a time. */
 final class LeaseTable implements AutoCloseable {
@@ -83,9 +84,21 @@ final class LeaseTable implements AutoCloseable {
 				read.beat()) == 1;
 	}
 
-	/** Fails if the database only reads. */
+	/** Fails if the database only reads, or blocks writes to the lease. */
 	void tryWrite() throws SQLException {
-		this.connection.update(TrialWrites.LEASE);
+		this.connection.update("UPDATE GOBRIDGE_SESSION_LEASE SET BEAT = BEAT WHERE INBOX_ID = ?", inbox());
+	}
+
+	/**
+	 * Fails if a commit has waited for a semi-synchronous standby through most of a lease
+	 * time. {@link #tryWrite} changes nothing, and so does not wait there.
+	 */
+	void checkSemiSync() throws SQLException {
+		String waits = this.connection.database().sql().semiSyncWaits();
+		if (waits != null && this.connection.query(waits, (row) -> row.getLong(1) > Lease.DURATION.toMillis() / 2)
+			.contains(true)) {
+			throw new BlockedStatementException(null);
+		}
 	}
 
 	boolean renew(Fence fence) throws SQLException {

@@ -14,7 +14,7 @@ import io.gobridge.mqtt.store.JdbcStore;
  */
 final class TrialWrites {
 
-	static final String LEASE = "UPDATE GOBRIDGE_SESSION_LEASE SET BEAT = 0 WHERE 1 = 0";
+	private static final String LEASE = "UPDATE GOBRIDGE_SESSION_LEASE SET BEAT = 0 WHERE 1 = 0";
 
 	private static final String APPEND = "INSERT INTO GOBRIDGE_INBOX (INBOX_ID, FILE_ID, START_AT, CONTENT) "
 			+ "SELECT INBOX_ID, FILE_ID, START_AT, CONTENT FROM GOBRIDGE_INBOX WHERE 1 = 0";

@@ -339,7 +339,7 @@ public final class CallRunner {
 
 	private void tell(@Nullable Throwable failure) {
 		if (failure != null) {
-			this.context.ports().failures().accept(failure);
+			this.context.ports().pools().failed(failure);
 		}
 	}
 
@@ -356,6 +356,12 @@ public final class CallRunner {
 	}
 
 	private @Nullable CompletionStage<?> intercepted(List<RoutedDelivery> deliveries,
+			Callable<@Nullable CompletionStage<?>> work) throws Exception {
+		// Outside the interceptors, whose transactions may time out too.
+		return this.context.ports().pools().call(this.route.id(), () -> betweenInterceptors(deliveries, work));
+	}
+
+	private @Nullable CompletionStage<?> betweenInterceptors(List<RoutedDelivery> deliveries,
 			Callable<@Nullable CompletionStage<?>> work) throws Exception {
 		Interception interception = deliveries.get(0).interception();
 		if (interception == Interception.NONE) {

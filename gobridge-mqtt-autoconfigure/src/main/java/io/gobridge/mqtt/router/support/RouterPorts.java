@@ -2,12 +2,12 @@ package io.gobridge.mqtt.router.support;
 
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.router.ReceiveObservations;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.RecoveryRequests;
+import io.gobridge.mqtt.transaction.ApplicationPools;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,22 +27,20 @@ import org.jspecify.annotations.Nullable;
  * @param retryLater keeps what is to be handled again later, or {@code null} if that is
  * not possible
  * @param ours whether this instance may use the session
- * @param failures is told of each failed call of a handler
+ * @param pools the connection pools that handlers may use
  */
 public record RouterPorts(RecoveryRequests recovery, OrphanListener orphans, ReceiveObservations observations,
 		@Nullable DeadLetterStore deadLetters, @Nullable DeadLetterStore reserveDeadLetters,
 		DeadLetterListener deadLetterListener, Degradations degradations, Executor callers, ReplyIntake replies,
-		ErrorReplies errorReplies, @Nullable RetryLater retryLater, BooleanSupplier ours,
-		Consumer<Throwable> failures) {
+		ErrorReplies errorReplies, @Nullable RetryLater retryLater, BooleanSupplier ours, ApplicationPools pools) {
 
-	/** For a router whose failures nobody watches. */
+	/** For a router whose handlers use no pool. */
 	public RouterPorts(RecoveryRequests recovery, OrphanListener orphans, ReceiveObservations observations,
 			@Nullable DeadLetterStore deadLetters, @Nullable DeadLetterStore reserveDeadLetters,
 			DeadLetterListener deadLetterListener, Degradations degradations, Executor callers, ReplyIntake replies,
 			ErrorReplies errorReplies, @Nullable RetryLater retryLater, BooleanSupplier ours) {
 		this(recovery, orphans, observations, deadLetters, reserveDeadLetters, deadLetterListener, degradations,
-				callers, replies, errorReplies, retryLater, ours, (failure) -> {
-				});
+				callers, replies, errorReplies, retryLater, ours, ApplicationPools.NONE);
 	}
 
 }

@@ -91,7 +91,12 @@ final class Service implements AutoCloseable {
 
 	/** Lets the machines that start from now on reach the database through a proxy. */
 	void connectThrough(int port, String urlParameters) {
-		this.url = url(port) + urlParameters;
+		connectTo(url(port) + urlParameters);
+	}
+
+	/** Gives the machines that start from now on this JDBC URL. */
+	void connectTo(String url) {
+		this.url = url;
 	}
 
 	void connectDirectly() {

@@ -1,0 +1,63 @@
+package io.gobridge.mqtt.store;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+
+import javax.sql.DataSource;
+
+import org.springframework.dao.TransientDataAccessResourceException;
+import org.springframework.jdbc.CannotGetJdbcConnectionException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.support.TransactionSynchronization;
+
+/**
+ * The template of one transaction of a store. As a synchronization of that transaction,
+ * it gives each statement and the commit a {@link StatementDeadline}.
+ */
+final class DeadlineTemplate extends JdbcTemplate implements TransactionSynchronization {
+
+	private final StatementDeadline deadline;
+
+	/**
+	 * Sends no request.
+	 * @param bound has the transaction, and perhaps no other connection
+	 * @param dataSource has other connections to the same database
+	 */
+	DeadlineTemplate(DataSource bound, Connection connection, DataSource dataSource) {
+		super(bound, true);
+		try {
+			this.deadline = new StatementDeadline(connection, dataSource);
+		}
+		catch (SQLException ex) {
+			throw new CannotGetJdbcConnectionException("The connection is closed", ex);
+		}
+	}
+
+	@Override
+	protected void applyStatementSettings(Statement statement) throws SQLException {
+		super.applyStatementSettings(statement);
+		this.deadline.start(statement);
+	}
+
+	@Override
+	public void beforeCommit(boolean readOnly) {
+		this.deadline.start(null);
+	}
+
+	@Override
+	public void afterCommit() {
+		try {
+			this.deadline.confirmCommit(null);
+		}
+		catch (SQLException ex) {
+			throw new TransientDataAccessResourceException("The commit is not confirmed", ex);
+		}
+	}
+
+	@Override
+	public void afterCompletion(int status) {
+		this.deadline.close();
+	}
+
+}

@@ -1,0 +1,174 @@
+package io.gobridge.mqtt.store;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+import javax.sql.DataSource;
+
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.transaction.BlockedStatementException;
+import io.gobridge.mqtt.transaction.CancelledCommits;
+import io.gobridge.mqtt.transaction.Database;
+import io.gobridge.mqtt.transaction.SqlError;
+import io.gobridge.mqtt.transaction.StatementCancel;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/**
+ * Cancels a statement or commit shortly before its connection's network timeout. That
+ * timeout only closes the socket, so each blocked statement would keep one of the
+ * server's connections until the block ends.
+ * <p>
+ * The cancel comes first because PgBouncer ignores that of a client that has gone. It is
+ * sent from a thread of its own, while JDBC's query timeout would make the caller wait
+ * for a silent server a second time.
+ * <p>
+ * For one thread, while it has the connection. Internal.
+ */
+public final class StatementDeadline implements AutoCloseable {
+
+	private static final Logger logger = LoggerFactory.getLogger(StatementDeadline.class);
+
+	/** The time that a cancel has to reach the server. */
+	private static final int LEAD_MILLIS = 500;
+
+	private final Connection connection;
+
+	private final @Nullable StatementCancel cancel;
+
+	private final DataSource source;
+
+	private final @Nullable String semiSyncWaits;
+
+	private final int timeoutMillis;
+
+	/** Completes with whether the current statement has missed its deadline. */
+	private CompletableFuture<Boolean> timer = CompletableFuture.completedFuture(false);
+
+	private boolean expired;
+
+	/**
+	 * Sends no request, and starts no timer.
+	 * @param source has further connections to the same database
+	 */
+	public StatementDeadline(Connection connection, DataSource source) throws SQLException {
+		this.source = source;
+		this.semiSyncWaits = Database.of(connection).sql().semiSyncWaits();
+		this.connection = connection;
+		this.cancel = StatementCancel.of(connection);
+		this.timeoutMillis = networkTimeout(connection);
+	}
+
+	private static int networkTimeout(Connection connection) {
+		try {
+			return connection.getNetworkTimeout();
+		}
+		catch (SQLException | UnsupportedOperationException | AbstractMethodError ex) {
+			return 0;
+		}
+	}
+
+	/** Starts the time of the next statement, or with {@code null} that of the commit. */
+	public void start(@Nullable Statement statement) {
+		stop();
+		if (this.timeoutMillis > 0) {
+			long millis = Math.max(this.timeoutMillis - LEAD_MILLIS, this.timeoutMillis / 2);
+			this.timer = new CompletableFuture<Boolean>().completeOnTimeout(true, millis, TimeUnit.MILLISECONDS);
+			this.timer.thenAccept((due) -> {
+				if (due) {
+					cancelInBackground(statement);
+				}
+			});
+		}
+	}
+
+	/** Returns whether any deadline has passed. */
+	private boolean stop() {
+		this.timer.complete(false);
+		this.expired |= this.timer.join();
+		return this.expired;
+	}
+
+	private void cancelInBackground(@Nullable Statement statement) {
+		Threads.daemon("gobridge-mqtt-jdbc-cancel", null, () -> {
+			try {
+				if (mayBeOldestSemiSyncWait()) {
+					return;
+				}
+				if (this.cancel != null) {
+					this.cancel.send();
+				}
+				else if (statement != null) {
+					statement.cancel();
+				}
+			}
+			catch (SQLException | RuntimeException ex) {
+				logger.debug("A statement could not be cancelled", ex);
+			}
+		}).start();
+	}
+
+	/**
+	 * MySQL and MariaDB continue without their standby once a commit has waited for their
+	 * own timeout. If every wait were cancelled earlier, writes would stay blocked.
+	 */
+	private boolean mayBeOldestSemiSyncWait() {
+		if (this.semiSyncWaits == null) {
+			return false;
+		}
+		long askedAt = SessionClock.SYSTEM.nanoTime();
+		List<Long> ages = new JdbcTemplate(this.source).query(this.semiSyncWaits, (row, number) -> row.getLong(1));
+		long ownAge = this.timeoutMillis + TimeUnit.NANOSECONDS.toMillis(SessionClock.SYSTEM.nanoTime() - askedAt);
+		return !ages.isEmpty() && Collections.max(ages) <= ownAge;
+	}
+
+	/**
+	 * Fails if anybody has cancelled a commit that was reported as a success.
+	 * @param statement one that has committed by itself, or {@code null} for the commit
+	 * of a transaction
+	 */
+	public void confirmCommit(@Nullable Statement statement) throws SQLException {
+		if (stop() || ((statement != null) ? CancelledCommits.isReportedBy(statement.getWarnings())
+				: CancelledCommits.takeReport(this.connection))) {
+			throw new BlockedStatementException(null);
+		}
+	}
+
+	/** Tells a server that has answered the cancel from one that is silent. */
+	public SQLException explain(SQLException failure) throws SQLException {
+		boolean answered = stop() && !this.connection.isClosed();
+		// A slow write must be able to find its own row, or it would be repeated forever.
+		return (answered && !SqlError.DUPLICATE_KEY.is(failure)) ? new BlockedStatementException(failure) : failure;
+	}
+
+	/** Has to be called before the connection goes to its next user. */
+	@Override
+	public void close() {
+		boolean cancelled = stop();
+		try {
+			if (this.connection.isClosed()) {
+				// It may have been cut or aborted before the deadline.
+				if (this.cancel != null && this.cancel.outlivesConnection()) {
+					cancelInBackground(null);
+				}
+			}
+			else if (cancelled) {
+				// A cancel that is still under way would hit the next user's statement.
+				this.connection.abort(Runnable::run);
+			}
+		}
+		catch (SQLException | RuntimeException ex) {
+			logger.debug("A connection could not be aborted after a cancel", ex);
+		}
+	}
+
+}

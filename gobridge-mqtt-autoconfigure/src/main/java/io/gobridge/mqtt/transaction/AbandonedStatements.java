@@ -1,0 +1,127 @@
+package io.gobridge.mqtt.transaction;
+
+import java.net.SocketTimeoutException;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+import javax.sql.DataSource;
+
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.Threads;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Waits for the statements that a handler's call has left running in a database. A socket
+ * timeout ends only the client's wait, so each retry would take one more of the server's
+ * connections for as long as writes are blocked.
+ * <p>
+ * The statements are not cancelled. They are known only by their user and their age, so
+ * one may belong to other code. And a cancelled commit shows its rows before the standby
+ * has them, which an idempotent handler would take for success.
+ */
+final class AbandonedStatements {
+
+	private static final Logger logger = LoggerFactory.getLogger(AbandonedStatements.class);
+
+	/** A database that takes longer counts as silent, so its outage is not hidden. */
+	private static final Duration FIRST_ANSWER = Duration.ofSeconds(3);
+
+	private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+	/** MySQL gives the age of a statement in whole seconds. */
+	private static final long PRECISION_MILLIS = 1000;
+
+	/** Never a stepped one, since its times are compared with the database's. */
+	private static final SessionClock CLOCK = SessionClock.SYSTEM;
+
+	private final long calledAt;
+
+	private final long failedAt = CLOCK.nanoTime();
+
+	/** Takes the monotonic time at which the call began. */
+	AbandonedStatements(long calledAt) {
+		this.calledAt = calledAt;
+	}
+
+	/** Whether a driver has stopped waiting for an answer. */
+	static boolean mayRemainAfter(Throwable failure) {
+		return DatabaseFailures.has(failure, (cause) -> cause instanceof SQLException
+				&& DatabaseFailures.has(cause, SocketTimeoutException.class::isInstance));
+	}
+
+	/** Returns when they have ended, or when their database no longer answers. */
+	void await(String route, List<DataSource> pools) throws InterruptedException {
+		for (Map.Entry<DataSource, Map<Long, Long>> pool : findInAll(pools).entrySet()) {
+			Map<Long, Long> waiting = pool.getValue();
+			if (!waiting.isEmpty()) {
+				logger.warn("MQTT route '{}': a statement has exceeded the socket timeout, but still runs in the "
+						+ "database's connections {}. The handler is called again once it has ended. Look there for "
+						+ "a lock, or for a synchronous standby that is down", route, waiting.keySet());
+			}
+			while (!waiting.isEmpty()) {
+				CLOCK.await(new CountDownLatch(1), INTERVAL);
+				Map<Long, Long> running = find(pool.getKey(), false);
+				// A younger statement is another one on the same connection.
+				waiting.entrySet().removeIf((first) -> running.getOrDefault(first.getKey(), -1L) < first.getValue());
+			}
+		}
+	}
+
+	/** Asks all pools at once, since a failure does not name its pool. */
+	private Map<DataSource, Map<Long, Long>> findInAll(List<DataSource> pools) throws InterruptedException {
+		Map<DataSource, Map<Long, Long>> found = new ConcurrentHashMap<>();
+		CountDownLatch answers = new CountDownLatch(pools.size());
+		for (DataSource pool : pools) {
+			Threads.daemon("gobridge-mqtt-jdbc-activity", null, () -> {
+				found.put(pool, find(pool, true));
+				answers.countDown();
+			}).start();
+		}
+		CLOCK.await(answers, FIRST_ANSWER);
+		return found;
+	}
+
+	/**
+	 * Returns the ages of running statements in milliseconds, by their connection.
+	 * @param ofCall whether to list only those that can have timed out during the call
+	 */
+	private Map<Long, Long> find(DataSource pool, boolean ofCall) {
+		Map<Long, Long> ages = new HashMap<>();
+		try (Connection connection = pool.getConnection(); Statement statement = connection.createStatement()) {
+			String query = Database.of(connection).sql().runningStatements();
+			int timeout = connection.getNetworkTimeout();
+			if (query == null || timeout == 0) {
+				return ages;
+			}
+			long youngest = millisSince(this.failedAt) + timeout - PRECISION_MILLIS;
+			try (ResultSet rows = statement.executeQuery(query)) {
+				long oldest = millisSince(this.calledAt) + PRECISION_MILLIS;
+				while (rows.next()) {
+					long age = rows.getLong(2);
+					if (!ofCall || (age >= youngest && age <= oldest)) {
+						ages.put(rows.getLong(1), age);
+					}
+				}
+			}
+		}
+		catch (SQLException | RuntimeException ex) {
+			logger.debug("The running statements of a database cannot be listed: {}", ex.getClass().getName());
+		}
+		return ages;
+	}
+
+	private static long millisSince(long nanoTime) {
+		return TimeUnit.NANOSECONDS.toMillis(CLOCK.nanoTime() - nanoTime);
+	}
+
+}

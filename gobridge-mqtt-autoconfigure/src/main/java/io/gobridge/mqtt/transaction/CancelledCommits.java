@@ -1,0 +1,54 @@
+package io.gobridge.mqtt.transaction;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLWarning;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.jdbc.datasource.ConnectionHolder;
+
+/**
+ * Detects PostgreSQL commits whose wait for the synchronous standby was cancelled. The
+ * server reports success with a warning, although a failover would lose them. Internal.
+ */
+public final class CancelledCommits {
+
+	/** The server's function that warns. The text depends on the server's language. */
+	private static final String ROUTINE = "SyncRepWaitForLSN";
+
+	private CancelledCommits() {
+	}
+
+	/** Whether a chain of warnings reports such a commit. */
+	public static boolean isReportedBy(@Nullable SQLWarning warnings) throws SQLException {
+		for (SQLWarning warning = warnings; warning != null; warning = warning.getNextWarning()) {
+			if (ROUTINE.equals(DriverMethod.POSTGRESQL_ROUTINE.call(DriverMethod.POSTGRESQL_WARNING.call(warning)))) {
+				return true;
+			}
+		}
+		return false;
+	}
+
+	/** Whether the last commit was one. Clears its warning, which a pool may not do. */
+	public static boolean takeReport(Connection connection) throws SQLException {
+		boolean reported = isReportedBy(connection.getWarnings());
+		if (reported) {
+			connection.clearWarnings();
+		}
+		return reported;
+	}
+
+	/** The same for any resource that a transaction manager has bound to the thread. */
+	static boolean takeReportOfResource(Object resource) {
+		try {
+			return AbortedTransactions.JDBC_PRESENT && resource instanceof ConnectionHolder holder
+					&& takeReport(holder.getConnection());
+		}
+		catch (SQLException | RuntimeException ex) {
+			// The connection has been released, and its warnings with it.
+			return false;
+		}
+	}
+
+}

@@ -1,0 +1,84 @@
+package io.gobridge.mqtt.transaction;
+
+import java.lang.reflect.Method;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.aot.hint.ExecutableMode;
+import org.springframework.aot.hint.RuntimeHints;
+
+/**
+ * Methods of JDBC drivers that the standard lacks. They are called by reflection, since
+ * no driver is a dependency.
+ */
+enum DriverMethod {
+
+	POSTGRESQL_TRANSACTION_STATE("org.postgresql.core.BaseConnection", "getTransactionState"),
+
+	POSTGRESQL_EXECUTOR("org.postgresql.core.BaseConnection", "getQueryExecutor"),
+
+	/** Unlike {@code cancelQuery}, it works after the connection is closed. */
+	POSTGRESQL_CANCEL("org.postgresql.core.QueryExecutor", "sendQueryCancel"),
+
+	POSTGRESQL_WARNING("org.postgresql.util.PSQLWarning", "getServerErrorMessage"),
+
+	POSTGRESQL_ROUTINE("org.postgresql.util.ServerErrorMessage", "getRoutine"),
+
+	MARIADB_CANCEL("org.mariadb.jdbc.Connection", "cancelCurrentQuery");
+
+	private final String typeName;
+
+	private final String methodName;
+
+	private final @Nullable Method method;
+
+	DriverMethod(String typeName, String methodName) {
+		this.typeName = typeName;
+		this.methodName = methodName;
+		this.method = find(typeName, methodName);
+	}
+
+	private static @Nullable Method find(String typeName, String methodName) {
+		try {
+			return Class.forName(typeName, false, DriverMethod.class.getClassLoader()).getMethod(methodName);
+		}
+		catch (ReflectiveOperationException | LinkageError ex) {
+			return null;
+		}
+	}
+
+	/** Returns the driver's own connection, or {@code null} if that lacks this method. */
+	@Nullable Object unwrap(Connection connection) throws SQLException {
+		return (this.method != null && connection.isWrapperFor(this.method.getDeclaringClass()))
+				? connection.unwrap(this.method.getDeclaringClass()) : null;
+	}
+
+	/** Calls the method on the driver's own connection. */
+	@Nullable Object callOn(Connection connection) throws SQLException {
+		return call(unwrap(connection));
+	}
+
+	/** Returns the result, or {@code null} if the target lacks this method. */
+	@Nullable Object call(@Nullable Object target) throws SQLException {
+		try {
+			return (this.method != null && this.method.getDeclaringClass().isInstance(target))
+					? this.method.invoke(target) : null;
+		}
+		catch (ReflectiveOperationException ex) {
+			throw new SQLException("The driver's " + this.methodName + " has failed", ex);
+		}
+	}
+
+	/** Registers all methods for a native image. */
+	static void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
+		for (DriverMethod each : values()) {
+			hints.reflection()
+				.registerTypeIfPresent(classLoader, each.typeName,
+						(hint) -> hint.withMethod(each.methodName, List.of(), ExecutableMode.INVOKE));
+		}
+	}
+
+}

@@ -1,0 +1,61 @@
+package io.gobridge.mqtt.transaction;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks the server to end the current statement or commit of one connection. Closing the
+ * socket does not do that: a server that waits for a lock or for its standby does not
+ * read from it. JDBC itself cannot cancel a commit. Internal.
+ */
+public final class StatementCancel {
+
+	private static final Logger logger = LoggerFactory.getLogger(StatementCancel.class);
+
+	private final DriverMethod method;
+
+	private final Object target;
+
+	private StatementCancel(DriverMethod method, Object target) {
+		this.method = method;
+		this.target = target;
+	}
+
+	/** Returns {@code null} for another driver, or if a pool hides the driver. */
+	public static @Nullable StatementCancel of(Connection connection) {
+		try {
+			Object executor = DriverMethod.POSTGRESQL_EXECUTOR.callOn(connection);
+			if (executor != null) {
+				return new StatementCancel(DriverMethod.POSTGRESQL_CANCEL, executor);
+			}
+			Object mariaDb = DriverMethod.MARIADB_CANCEL.unwrap(connection);
+			return (mariaDb != null) ? new StatementCancel(DriverMethod.MARIADB_CANCEL, mariaDb) : null;
+		}
+		catch (SQLException | RuntimeException ex) {
+			return null;
+		}
+	}
+
+	/**
+	 * Whether it may be sent after the connection has broken. PostgreSQL checks a secret
+	 * key, while a MariaDB that has restarted gives the same number to another client.
+	 */
+	public boolean outlivesConnection() {
+		return this.method == DriverMethod.POSTGRESQL_CANCEL;
+	}
+
+	/** Sends the request over a new socket, and so blocks while the server is silent. */
+	public void send() {
+		try {
+			this.method.call(this.target);
+		}
+		catch (SQLException ex) {
+			logger.debug("A statement could not be cancelled", ex);
+		}
+	}
+
+}
