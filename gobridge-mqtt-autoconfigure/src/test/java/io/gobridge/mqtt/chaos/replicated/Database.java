@@ -3,6 +3,7 @@ package io.gobridge.mqtt.chaos.replicated;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,11 +15,13 @@ import java.util.stream.Stream;
 
 import io.gobridge.mqtt.application.replicas.StreamingPostgreSql;
 import io.gobridge.mqtt.broker.TcpTap;
+import io.gobridge.mqtt.chaos.World;
 import io.gobridge.mqtt.chaos.replicated.History.LeaseState;
 import io.gobridge.mqtt.chaos.replicated.History.Row;
 import io.gobridge.mqtt.replica.ReplicaIdentity;
 import io.gobridge.mqtt.store.MariaDb;
 import io.gobridge.mqtt.store.PostgreSql;
+import io.gobridge.mqtt.store.WriteBlock;
 import org.awaitility.Awaitility;
 
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -31,6 +34,8 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 final class Database implements AutoCloseable {
 
 	private static final Duration SLOWNESS = Duration.ofMillis(15);
+
+	private static final int POOL_SIZE = 10;
 
 	private final Setup setup;
 
@@ -106,6 +111,27 @@ final class Database implements AutoCloseable {
 
 	private static void restart(Runnable... steps) {
 		Stream.of(steps).forEach(Runnable::run);
+	}
+
+	/**
+	 * Blocks writes, as an absent synchronous standby or a forgotten transaction does.
+	 * @return the highest number of connections in that time
+	 */
+	synchronized int blockWrites(Duration time) {
+		String table = this.hasInbox ? "GOBRIDGE_SESSION_LEASE" : "reading";
+		try (WriteBlock block = this.setup.isPostgreSql() ? WriteBlock.byAbsentStandby(this.primary)
+				: WriteBlock.byLock(this.primary, "select count(*) from " + table + " for update")) {
+			int most = 0;
+			for (Instant end = Instant.now().plus(time); Instant.now().isBefore(end); World.pause(200)) {
+				most = Math.max(most, block.connections().size());
+			}
+			return most;
+		}
+	}
+
+	/** The size of a replica's pool, plus the connections that it holds beside it. */
+	int connectionsOfReplica() {
+		return POOL_SIZE + (this.hasInbox ? 1 + 2 * this.setup.sessions() : 0);
 	}
 
 	/**

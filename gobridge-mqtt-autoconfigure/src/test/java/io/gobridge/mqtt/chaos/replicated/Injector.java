@@ -18,6 +18,7 @@ import io.gobridge.mqtt.chaos.replicated.History.Span;
 import io.gobridge.mqtt.chaos.replicated.Step.Action;
 import io.gobridge.mqtt.chaos.replicated.Step.Role;
 import io.gobridge.mqtt.chaos.replicated.Step.Server;
+import io.gobridge.mqtt.store.WriteBlock;
 import org.awaitility.Awaitility;
 
 import org.springframework.dao.DataAccessException;
@@ -34,6 +35,9 @@ final class Injector {
 
 	/** How many publishes were in the outbox when each deployed replica was stopped. */
 	final List<Integer> unsentAtStops = new CopyOnWriteArrayList<>();
+
+	/** The blocks of writes during which a database had too many connections. */
+	final List<String> crowdedBlocks = new CopyOnWriteArrayList<>();
 
 	private final Cluster cluster;
 
@@ -92,6 +96,7 @@ final class Injector {
 			case SLOW -> hinder(step, replica, link::slow);
 			case RESTART, CRASH -> restart(step);
 			case FAILOVER, SILENT_FAILOVER, ZONE -> failOver(step);
+			case BLOCK -> block(step);
 			case BURST -> during(step, (begins) -> replica.order(begins ? "burst" : "steady"));
 			case DEPLOY -> {
 				return deploy(replica);
@@ -170,6 +175,24 @@ final class Injector {
 		this.cluster.database(step.server()).restart(step.action() == Action.CRASH, () -> last(step.seconds()));
 		Span down = new Span(began, System.currentTimeMillis());
 		this.cluster.replicas.forEach((replica) -> replica.wasHindered(down));
+	}
+
+	private void block(Step step) {
+		Database database = this.cluster.database(step.server());
+		long began = System.currentTimeMillis();
+		long ended = this.cluster.replicas.stream().filter((replica) -> !replica.isAlive()).count();
+		int most = database.blockWrites(Duration.ofMillis((long) (step.seconds() * 1000)));
+		Span blocked = new Span(began, System.currentTimeMillis());
+		this.cluster.replicas.forEach((replica) -> replica.wasHindered(blocked));
+		// The statements of a replica that is killed meanwhile keep waiting. One more
+		// connection watches the leases.
+		long allowed = 1
+				+ (this.cluster.replicas.size() - ended) * (database.connectionsOfReplica() + WriteBlock.ALLOWANCE);
+		String result = step + " had " + most + " connections of " + allowed + " allowed";
+		this.log.accept(result);
+		if (most > allowed) {
+			this.crowdedBlocks.add(result);
+		}
 	}
 
 	private void failOver(Step step) {

@@ -17,7 +17,7 @@ final class RandomSchedule {
 	private static final int EPISODES = 4;
 
 	private static final List<Action> MAIN = List.of(Action.KILL, Action.KILL, Action.FREEZE, Action.DEPLOY, Action.CUT,
-			Action.CUT, Action.SILENCE, Action.RESTART, Action.CRASH);
+			Action.CUT, Action.SILENCE, Action.RESTART, Action.CRASH, Action.BLOCK, Action.BLOCK);
 
 	private static final List<Action> FAILOVERS = List.of(Action.FAILOVER, Action.FAILOVER, Action.SILENT_FAILOVER,
 			Action.ZONE);
@@ -91,10 +91,12 @@ final class RandomSchedule {
 	/** Returns how long it lasts. */
 	private double addAny(double at, Action action, Role replica, double longest) {
 		Server server = pick(
-				(action == Action.CRASH) ? List.of(Server.DATABASE, Server.INBOX) : List.of(Server.values()));
+				action.needsDatabase() ? List.of(Server.DATABASE, Server.INBOX) : List.of(Server.values()));
 		double seconds = switch (action) {
 			case DEPLOY, REDRIVE -> 0;
 			case KILL, RESTART, CRASH -> between(0, 4);
+			// Long enough for leaked connections to exceed the allowance.
+			case BLOCK -> between(25, 40);
 			default -> between(1, longest);
 		};
 		add(at, action, replica, server, seconds);

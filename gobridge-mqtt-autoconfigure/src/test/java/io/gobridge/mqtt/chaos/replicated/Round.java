@@ -121,6 +121,7 @@ public final class Round {
 					injector.failovers.stream().sorted(Comparator.comparing(History.Failover::cutAt)).toList(),
 					List.copyOf(cluster.leaseChanges), List.copyOf(injector.requests.sent), unhealthy);
 			Verdict verdict = Checker.check(history);
+			verdict.reject(7, "blocks of writes with too many connections", injector.crowdedBlocks);
 			log(this.name + ": " + totals.add(history, injector.injected, traffic.bursts(), verdict));
 			if (!verdict.violations().isEmpty()) {
 				cluster.packets.write(this.logs.resolve("packets.log"));

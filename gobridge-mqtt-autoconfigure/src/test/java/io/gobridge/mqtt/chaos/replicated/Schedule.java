@@ -14,7 +14,7 @@ record Schedule(Setup setup, List<Step> steps) {
 		for (Step step : steps) {
 			boolean failover = step.action().isFailover();
 			Assert.isTrue(!failover || setup.isPostgreSql(), () -> "'" + step + "' needs platform=postgresql");
-			Assert.isTrue(step.server() != Step.Server.BROKER || !(failover || step.action() == Step.Action.CRASH),
+			Assert.isTrue(step.server() != Step.Server.BROKER || !step.action().needsDatabase(),
 					() -> "'" + step + "' needs the server database or inbox");
 		}
 		steps = steps.stream().sorted(Comparator.comparingDouble(Step::at)).toList();

@@ -75,6 +75,9 @@ record Step(double at, Action action, Role replica, Server server, double second
 		/** Only for a database. */
 		CRASH(false, true),
 
+		/** Blocks a database's writes, and counts its connections. */
+		BLOCK(false, true),
+
 		/** Promotes a lagging standby, and resets the old connections. */
 		FAILOVER(false, true),
 
@@ -104,6 +107,10 @@ record Step(double at, Action action, Role replica, Server server, double second
 		String usage() {
 			return "<second> " + word(this) + (this.takesReplica ? " <replica>" : "")
 					+ (this.takesServer ? " <server>" : "") + " <duration>";
+		}
+
+		boolean needsDatabase() {
+			return this == CRASH || this == BLOCK || isFailover();
 		}
 
 		boolean isFailover() {
