@@ -15,6 +15,7 @@ import io.gobridge.mqtt.autoconfigure.stores.StoreDatabase;
 import io.gobridge.mqtt.autoconfigure.stores.UnpooledDataSource;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.engine.TrainingRun;
 import io.gobridge.mqtt.engine.inventory.JdbcRecordStore;
 import io.gobridge.mqtt.engine.inventory.ReplicaImports;
 import io.gobridge.mqtt.engine.inventory.StoreImporter;
@@ -109,6 +110,9 @@ final class StoreInventoryConfiguration {
 			}
 		};
 		return () -> {
+			if (TrainingRun.isActive()) {
+				return;
+			}
 			List<SessionEngine> now = new ArrayList<>();
 			for (SessionEngine engine : mqttSessionEngines.all()) {
 				if (!engine.takeover().defer(importer)) {

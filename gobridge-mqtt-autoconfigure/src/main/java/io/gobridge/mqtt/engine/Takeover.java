@@ -46,7 +46,8 @@ public final class Takeover {
 
 	/**
 	 * Gives the sessions of a directory their owner, and a takeover if one of them waits
-	 * for the directory. Begins to open the stores of those that start with the context.
+	 * for the directory. Begins to open the stores of those that start with the context,
+	 * except in a {@link TrainingRun}.
 	 */
 	public static void arrange(EmbeddedStores.Use directory, StoreOwner owner, List<SessionEngine> sessions,
 			Predicate<SessionEngine> automatic) {
@@ -59,7 +60,10 @@ public final class Takeover {
 			.orElse(null);
 		sessions.forEach((engine) -> engine.join(owner, takeover));
 		List<SessionEngine> starting = sessions.stream().filter(automatic).toList();
-		if (takeover != null && !starting.isEmpty() && !takeover.claimEarly()) {
+		if (TrainingRun.isActive()) {
+			sessions.forEach(SessionEngine::holdDurableWrites);
+		}
+		else if (takeover != null && !starting.isEmpty() && !takeover.claimEarly()) {
 			starting.forEach(SessionEngine::holdDurableWrites);
 			starting.forEach((engine) -> WarmUp.begin(engine.settings()));
 		}
