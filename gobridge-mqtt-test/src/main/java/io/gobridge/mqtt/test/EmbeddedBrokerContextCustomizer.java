@@ -25,8 +25,12 @@ record EmbeddedBrokerContextCustomizer(int port) implements ContextCustomizer {
 		context.getBeanFactory().addBeanPostProcessor(new PrivateLeases());
 		TestBeans beans = new TestBeans(context);
 		beans.register(BROKER, MqttTestBroker.class, () -> MqttTestBroker.run(this.port)).setDestroyMethodName("close");
-		beans.registerSessions(TemporaryStore.contributeTo(context.getEnvironment()), BROKER,
-				() -> context.getBean(BROKER, MqttTestBroker.class).url());
+		beans.register("mqttTestDatabaseWarning", ExternalDatabaseWarning.class,
+				() -> new ExternalDatabaseWarning(context));
+		TemporaryStore store = TemporaryStore.contributeTo(context.getEnvironment());
+		context.addBeanFactoryPostProcessor(new StoreOverrides(context.getEnvironment(),
+				new TestOwnedProperties(context, configuration), store.folder()));
+		beans.registerSessions(store, BROKER, () -> context.getBean(BROKER, MqttTestBroker.class).url());
 	}
 
 }

@@ -30,12 +30,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * The annotation may be on a superclass, on an enclosing class unless
  * {@code @NestedTestConfiguration} says otherwise, or on an annotation of your own.
  * <p>
- * What the sessions keep across restarts (ledger and dead letters) is in a temporary
- * folder that is removed with the context, unless the application sets
- * {@code gobridge.mqtt.store.path}. Stores in a database stay there: use a database that
- * no running application uses, or the test will take over messages waiting in it. A
- * replicated session has a lease and an inbox of its own in each context, so it always
- * leads.
+ * What the sessions keep across restarts (such as inbox and dead letters) is in a
+ * temporary folder that is removed with the context, unless the test itself or its test
+ * resources set {@code gobridge.mqtt.store.path}. Only they can set
+ * {@code store.import-from}. Stores in a database stay there, with a warning unless it is
+ * in memory: use a database that no running application uses, or the test will take over
+ * messages waiting in it. A replicated session has a lease and an inbox of its own in
+ * each context, so it always leads.
  */
 @Documented
 @Inherited

@@ -3,7 +3,9 @@ package io.gobridge.mqtt.test;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
@@ -16,9 +18,8 @@ import org.springframework.util.FileSystemUtils;
 
 /**
  * A folder for what the sessions of one application context keep across restarts: since
- * the broker forgets everything with the context, they must too. A path configured by the
- * application wins. The folder is created when something is stored, and removed with the
- * context.
+ * the broker forgets everything with the context, they must too. The folder is created
+ * when something is stored, and removed with the context.
  */
 final class TemporaryStore implements AutoCloseable {
 
@@ -39,18 +40,23 @@ final class TemporaryStore implements AutoCloseable {
 	}
 
 	/**
-	 * Contributes a folder to the configured sessions.
+	 * Contributes a folder to the sessions that have none.
 	 */
 	static TemporaryStore contributeTo(ConfigurableEnvironment environment) {
 		TemporaryStore store = create();
-		Path folder = store.folder;
 		Map<String, Object> properties = new LinkedHashMap<>();
-		properties.put("gobridge.mqtt.store.path", folder.toString());
-		for (EntryName session : MapEntries.names(MapEntries.of(environment), MapEntries.SESSIONS)) {
-			properties.put("gobridge.mqtt.sessions" + session + ".store.path", folder.toString());
-		}
+		prefixes(environment).forEach((prefix) -> properties.put(prefix + "path", store.folder.toString()));
 		environment.getPropertySources().addLast(new MapPropertySource(PROPERTY_SOURCE, properties));
 		return store;
+	}
+
+	/** What the keys of each session's store begin with. */
+	static List<String> prefixes(ConfigurableEnvironment environment) {
+		List<String> prefixes = new ArrayList<>(List.of("gobridge.mqtt.store."));
+		for (EntryName session : MapEntries.names(MapEntries.of(environment), MapEntries.SESSIONS)) {
+			prefixes.add("gobridge.mqtt.sessions" + session + ".store.");
+		}
+		return prefixes;
 	}
 
 	Path folder() {

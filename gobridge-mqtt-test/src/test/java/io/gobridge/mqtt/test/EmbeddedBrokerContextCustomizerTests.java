@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.mockito.Mockito;
 
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -33,13 +32,15 @@ class EmbeddedBrokerContextCustomizerTests {
 
 	private final EmbeddedBrokerContextCustomizerFactory factory = new EmbeddedBrokerContextCustomizerFactory();
 
+	private final MergedContextConfiguration configuration = new MergedContextConfiguration(First.class, null, null,
+			null, null);
+
 	@Test
 	void brokerEndsAfterWhatIsConnectedToIt() {
 		AtomicReference<Boolean> runningWhenClientEnds = new AtomicReference<>();
 		MqttTestBroker broker;
 		try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
-			new EmbeddedBrokerContextCustomizer(0).customizeContext(context,
-					Mockito.mock(MergedContextConfiguration.class));
+			new EmbeddedBrokerContextCustomizer(0).customizeContext(context, this.configuration);
 			context.registerBean(Client.class,
 					() -> new Client(context.getBean(MqttConnectionDetails.class), runningWhenClientEnds, context));
 			context.registerBean("other", MqttConnectionDetails.class, () -> () -> List.of("mqtt://elsewhere"));
@@ -52,15 +53,14 @@ class EmbeddedBrokerContextCustomizerTests {
 	}
 
 	@Test
-	void whatIsKeptIsTemporaryUnlessTheApplicationSaysWhere(@TempDir Path own) throws IOException {
+	void whatIsKeptIsTemporaryUnlessTheTestSaysWhere(@TempDir Path own) throws IOException {
 		Path folder;
 		try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
 			TestPropertyValues
 				.of("gobridge.mqtt.sessions.plant.url=mqtt://elsewhere",
 						"gobridge.mqtt.sessions.other.store.path=" + own)
 				.applyTo(context);
-			new EmbeddedBrokerContextCustomizer(0).customizeContext(context,
-					Mockito.mock(MergedContextConfiguration.class));
+			new EmbeddedBrokerContextCustomizer(0).customizeContext(context, this.configuration);
 			context.refresh();
 			folder = Path.of(context.getEnvironment().getRequiredProperty("gobridge.mqtt.store.path"));
 			assertThat(context.getEnvironment().getProperty("gobridge.mqtt.sessions.plant.store.path"))
@@ -79,8 +79,7 @@ class EmbeddedBrokerContextCustomizerTests {
 		try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
 			context.setClassLoader(new FilteredClassLoader("com.hivemq"));
 			assertThatIllegalStateException()
-				.isThrownBy(() -> new EmbeddedBrokerContextCustomizer(0).customizeContext(context,
-						Mockito.mock(MergedContextConfiguration.class)))
+				.isThrownBy(() -> new EmbeddedBrokerContextCustomizer(0).customizeContext(context, this.configuration))
 				.withMessageContainingAll("com.hivemq:hivemq-community-edition-embedded", "Remove its exclusion");
 		}
 	}

@@ -9,7 +9,6 @@ import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.mockito.Mockito;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -27,7 +26,7 @@ class SeveralSessionsTests {
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
 		.withInitializer((context) -> new EmbeddedBrokerContextCustomizer(0).customizeContext(context,
-				Mockito.mock(MergedContextConfiguration.class)))
+				new MergedContextConfiguration(SeveralSessionsTests.class, null, null, null, null)))
 		.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
 		.withPropertyValues("gobridge.mqtt.sessions.plant.url=mqtts://plant.invalid",
 				"gobridge.mqtt.sessions.plant.client-id=gateway", "gobridge.mqtt.sessions.plant.password=hush");
@@ -64,7 +63,8 @@ class SeveralSessionsTests {
 					.getPropertySources()
 					.addLast(new SystemEnvironmentPropertySource("systemEnvironment",
 							Map.of("GOBRIDGE_MQTT_SESSIONS_PLANT_A_CLIENTID", "gateway")));
-				customizer.customizeContext(context, Mockito.mock(MergedContextConfiguration.class));
+				customizer.customizeContext(context,
+						new MergedContextConfiguration(SeveralSessionsTests.class, null, null, null, null));
 			})
 				.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
 				.withPropertyValues("gobridge.mqtt.sessions.plantA.url=mqtt://127.0.0.1:9")
