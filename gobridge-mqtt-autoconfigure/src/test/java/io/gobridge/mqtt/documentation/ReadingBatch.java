@@ -27,8 +27,8 @@ class ReadingBatch {
 			rows.add(new Object[] { site.get(i), readings.get(i).number(), readings.get(i).celsius() });
 		}
 		// A message may come twice, and so may a batch.
-		this.jdbc.batchUpdate("insert into reading (site, number, celsius) values (?, ?, ?) on conflict do nothing",
-				rows);
+		this.jdbc.batchUpdate("insert into reading (site, number, celsius) values (?, ?, ?) "
+				+ "on conflict (site, number) do nothing", rows);
 	}
 
 	record Reading(long number, double celsius) {

@@ -2,20 +2,30 @@ package io.gobridge.mqtt.sample.kafkabridge;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.gobridge.mqtt.sample.kafkabridge.demo.EmbeddedKafka;
 import io.gobridge.mqtt.test.EmbeddedMqttBroker;
 import io.gobridge.mqtt.test.MqttTestBroker;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.ExtendWith;
 
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.kafka.autoconfigure.DefaultKafkaConsumerFactoryCustomizer;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.boot.test.context.TestConfiguration;
@@ -35,10 +45,12 @@ import static org.awaitility.Awaitility.await;
 
 /**
  * What a worker makes of good and bad payloads, on PostgreSQL. A bridge in the same
- * context creates the topics and fills them.
+ * context creates the topics and fills them. The pool gives up sooner than by default, so
+ * that a refused login shows within seconds.
  */
 @SpringBootTest(webEnvironment = WebEnvironment.NONE,
-		properties = { "gobridge.mqtt.enabled=true", "spring.autoconfigure.exclude=", "spring.sql.init.mode=always" })
+		properties = { "gobridge.mqtt.enabled=true", "spring.autoconfigure.exclude=", "spring.sql.init.mode=always",
+				"spring.datasource.hikari.connection-timeout=5000" })
 @ActiveProfiles({ "bridge", "worker" })
 @EmbeddedMqttBroker
 @DirtiesContext
@@ -46,6 +58,9 @@ import static org.awaitility.Awaitility.await;
 @EnabledIf(value = "hasPostgreSql", disabledReason = "Debian's postgresql is not installed")
 @Tag("slow")
 class WorkerTests {
+
+	/** Makes the next poll fail as it does when Kafka refuses the worker's login. */
+	private static final AtomicBoolean refuseLogin = new AtomicBoolean();
 
 	private static PostgreSqlServer postgres;
 
@@ -112,6 +127,47 @@ class WorkerTests {
 		assertThat(deadLetters("sensors/waiting")).isEmpty();
 	}
 
+	@Test
+	void aRecordWaitsWhileItsGeneratedIdIsTaken(CapturedOutput output) {
+		// As after logical replication, which copies the rows but not the sequence.
+		this.jdbc
+			.execute("insert into reading overriding system value select last_value + n, 'sensors/copied', n, 0, '' "
+					+ "from reading_id_seq, generate_series(0, 10000) as n on conflict (id) do nothing");
+		try {
+			Stream.of(1, 2).forEach((number) -> this.broker.publish("sensors/moved", reading(number)));
+			await().atMost(Child.PATIENCE).until(() -> output.getAll().contains("reading_pkey"));
+		}
+		finally {
+			this.jdbc.execute("select setval('reading_id_seq', max(id)) from reading");
+		}
+		assertThat(awaitRow("sensors/moved", 2)).containsExactly(1L, 2L);
+		assertThat(deadLetters("sensors/moved")).isEmpty();
+	}
+
+	@Test
+	void aWorkerContinuesAfterTheDatabaseHasRefusedItsLogin(@Autowired HikariDataSource pool, CapturedOutput output)
+			throws SQLException {
+		try (Connection connection = DriverManager.getConnection(pool.getJdbcUrl());
+				Statement admin = connection.createStatement()) {
+			admin.execute("alter role admin nologin");
+			pool.getHikariPoolMXBean().softEvictConnections();
+			this.broker.publish("sensors/database-login", reading(1));
+			await().atMost(Child.PATIENCE)
+				.untilAsserted(() -> assertThat(output).containsPattern("waits: .*not permitted to log in"));
+			admin.execute("alter role admin login");
+		}
+		await().atMost(Child.PATIENCE).ignoreExceptions().untilAsserted(() -> this.jdbc.execute("select 1"));
+		assertThat(awaitRow("sensors/database-login", 1)).containsExactly(1L);
+	}
+
+	@Test
+	void aWorkerContinuesAfterKafkaHasRefusedItsLogin() {
+		refuseLogin.set(true);
+		await().atMost(Child.PATIENCE).untilFalse(refuseLogin);
+		this.broker.publish("sensors/kafka-login", reading(1));
+		assertThat(awaitRow("sensors/kafka-login", 1)).containsExactly(1L);
+	}
+
 	private static String reading(int number) {
 		return "{\"number\": " + number + ", \"celsius\": 21.5}";
 	}
@@ -137,6 +193,23 @@ class WorkerTests {
 		@Bean
 		EmbeddedKafka kafka() throws IOException {
 			return new EmbeddedKafka();
+		}
+
+		@Bean
+		DefaultKafkaConsumerFactoryCustomizer refusableLogins() {
+			return (factory) -> factory.addPostProcessor(Kafka::refusable);
+		}
+
+		@SuppressWarnings("unchecked")
+		private static <T> T refusable(T consumer) {
+			ProxyFactory proxy = new ProxyFactory(consumer);
+			proxy.addAdvice((MethodInterceptor) (call) -> {
+				if (call.getMethod().getName().equals("poll") && refuseLogin.getAndSet(false)) {
+					throw new SaslAuthenticationException("Authentication failed");
+				}
+				return call.proceed();
+			});
+			return (T) proxy.getProxy();
 		}
 
 	}

@@ -8,6 +8,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Profile;
+import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.kafka.support.converter.ConversionException;
 import org.springframework.stereotype.Component;
@@ -22,8 +23,13 @@ import org.springframework.transaction.annotation.Transactional;
 @Profile("worker")
 class ReadingTable {
 
+	/** It names the key, since a conflict on {@code id} is not a copy. */
 	private static final String INSERT = "insert into reading (device, number, celsius, worker) values (?, ?, ?, ?) "
-			+ "on conflict do nothing";
+			+ "on conflict (device, number) do nothing";
+
+	/** For the demo: H2 cannot name a key in "on conflict". A copy overwrites its row. */
+	private static final String H2_INSERT = "merge into reading (device, number, celsius, worker) key (device, number) "
+			+ "values (?, ?, ?, ?)";
 
 	private final JdbcTemplate jdbc;
 
@@ -43,7 +49,9 @@ class ReadingTable {
 	 */
 	@Transactional
 	void insert(List<ConsumerRecord<String, byte[]>> records) {
-		this.jdbc.batchUpdate(INSERT, records, records.size(), (statement, record) -> {
+		ConnectionCallback<String> product = (connection) -> connection.getMetaData().getDatabaseProductName();
+		String sql = "H2".equals(this.jdbc.execute(product)) ? H2_INSERT : INSERT;
+		this.jdbc.batchUpdate(sql, records, records.size(), (statement, record) -> {
 			Reading reading = read(record);
 			statement.setString(1, record.key());
 			statement.setLong(2, reading.number());

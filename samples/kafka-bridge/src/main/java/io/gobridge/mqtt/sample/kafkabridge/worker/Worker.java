@@ -11,6 +11,7 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Profile;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.dao.DataIntegrityViolationException;
+import org.springframework.dao.DuplicateKeyException;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.listener.BatchListenerFailedException;
 import org.springframework.kafka.listener.DeadLetterPublishingRecoverer;
@@ -65,6 +66,12 @@ class Worker {
 	private void storeOrDeadLetter(ConsumerRecord<String, byte[]> record) {
 		try {
 			this.table.insert(List.of(record));
+		}
+		catch (DuplicateKeyException ex) {
+			// A copy causes no error, so the table is at fault, and the record waits.
+			logger.warn("A generated id seems to be taken. If the table was copied without its sequence, run: "
+					+ "select setval('reading_id_seq', max(id)) from reading");
+			throw ex;
 		}
 		catch (ConversionException | DataIntegrityViolationException ex) {
 			this.deadLetters.accept(record, ex);
