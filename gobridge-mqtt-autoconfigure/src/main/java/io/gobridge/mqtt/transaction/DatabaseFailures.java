@@ -132,12 +132,14 @@ public final class DatabaseFailures {
 
 	/**
 	 * Whether data has broken a constraint of the database or of Bean Validation, or does
-	 * not fit its column (SQL state classes 23 and 22).
+	 * not fit its column (SQL state classes 23 and 22). A missing partition and a used-up
+	 * sequence have such states too, but can hit any data.
 	 * @param failure any exception
 	 * @return whether the data is at fault, and no dependency
 	 */
 	public static boolean isConstraintViolation(Throwable failure) {
-		return has(failure, CONSTRAINT);
+		return has(failure, CONSTRAINT) && !has(failure, SqlError.NO_PARTITION::is)
+				&& !has(failure, SqlError.SEQUENCE_USED_UP::is);
 	}
 
 	/**

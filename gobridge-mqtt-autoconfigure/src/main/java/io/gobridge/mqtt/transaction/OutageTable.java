@@ -226,7 +226,7 @@ public final class OutageTable {
 		return (failure) -> Arrays.asList(codes).contains(errorCode(failure));
 	}
 
-	private static Predicate<Throwable> message(String regex) {
+	static Predicate<Throwable> message(String regex) {
 		Pattern pattern = Pattern.compile(regex);
 		return (failure) -> pattern.matcher(String.valueOf(failure.getMessage())).find();
 	}

@@ -5,6 +5,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 import static io.gobridge.mqtt.transaction.OutageTable.code;
+import static io.gobridge.mqtt.transaction.OutageTable.message;
 import static io.gobridge.mqtt.transaction.OutageTable.state;
 
 /**
@@ -19,6 +20,19 @@ public enum SqlError {
 
 	/** MySQL reports it with the general state HY000. */
 	CHECK_VIOLATED(code(3819)),
+
+	/**
+	 * No partition takes the row. PostgreSQL reports that with the state of a violated
+	 * check; the code is MySQL's and MariaDB's.
+	 */
+	NO_PARTITION(state("23514").and(ServerRoutine.is("ExecFindPartition")).or(state("HY000").and(code(1526)))),
+
+	/**
+	 * A sequence or an auto-increment column is used up: the standard's state, and
+	 * MariaDB's code. MySQL repeats the largest INT, signed or not, as a duplicate key.
+	 */
+	SEQUENCE_USED_UP(
+			state("2200H").or(state("22003").and(code(167))).or(code(1062).and(message("'(2147483647|4294967295)'")))),
 
 	/**
 	 * The standard's state; PostgreSQL's deadlock and lock timeout; H2's timeout and
