@@ -40,9 +40,10 @@ public final class DeadLetterProperties {
 	private @Nullable Duration retention;
 
 	/**
-	 * Number of dead letters that a topic gets for the messages that arrive in one hour.
-	 * Its further failed messages are dropped and reported as a loss, as long as its
-	 * route handles other topics. By default nothing is dropped.
+	 * Number of dead letters with one cause that a topic gets for the messages that
+	 * arrive in one hour. Its further messages that fail with that cause are dropped and
+	 * reported as a loss, as long as its route handles other topics. By default nothing
+	 * is dropped.
 	 */
 	private @Nullable Integer hourlyLimitPerTopic;
 

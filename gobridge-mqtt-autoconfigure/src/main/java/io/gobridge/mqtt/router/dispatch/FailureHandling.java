@@ -3,6 +3,7 @@ package io.gobridge.mqtt.router.dispatch;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
+import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttFailureDecision;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,7 @@ public interface FailureHandling extends Recovery {
 	 * Counts a message that is about to become a dead letter.
 	 * @return whether {@code dead-letter.hourly-limit-per-topic} drops it instead
 	 */
-	boolean exceedsHourlyLimit(MqttDelivery message, @Nullable Throwable failure);
+	boolean exceedsHourlyLimit(MqttDelivery message, DeadLetterCode code, @Nullable Throwable failure);
 
 	/**
 	 * The session stops before the next attempt. The broker keeps what has not been

@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
+import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
@@ -94,8 +95,8 @@ public final class FailurePolicy implements FailureHandling {
 	}
 
 	@Override
-	public boolean exceedsHourlyLimit(MqttDelivery message, @Nullable Throwable failure) {
-		return (failure == null || !blamesDependency(failure)) && this.hourlyLimit.drops(message);
+	public boolean exceedsHourlyLimit(MqttDelivery message, DeadLetterCode code, @Nullable Throwable failure) {
+		return (failure == null || !blamesDependency(failure)) && this.hourlyLimit.drops(message, code, failure);
 	}
 
 	/**
@@ -104,7 +105,7 @@ public final class FailurePolicy implements FailureHandling {
 	 * inbox.
 	 */
 	boolean isFlood(RoutedDelivery delivery, Throwable failure) {
-		return this.hourlyLimit.isFlood(delivery.delivery()) && !blamesDependency(failure);
+		return this.hourlyLimit.isFlood(delivery.delivery(), failure) && !blamesDependency(failure);
 	}
 
 	/** Such a failure is not the device's, and the outage's timeout may have ended it. */
@@ -116,7 +117,9 @@ public final class FailurePolicy implements FailureHandling {
 			MqttFailureDecision decision) {
 		boolean kept = FailureHistory.of(delivery).wouldHaveWaited();
 		return this.recoverer.recover(delivery,
-				failure.limitedBy(() -> !kept && exceedsHourlyLimit(delivery.delivery(), failure.cause())), decision);
+				failure
+					.limitedBy(() -> !kept && exceedsHourlyLimit(delivery.delivery(), failure.code(), failure.cause())),
+				decision);
 	}
 
 	/**

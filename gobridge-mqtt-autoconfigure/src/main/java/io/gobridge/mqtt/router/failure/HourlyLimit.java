@@ -3,6 +3,8 @@ package io.gobridge.mqtt.router.failure;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -11,7 +13,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
+import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.router.support.FailureCause;
 import io.gobridge.mqtt.runtime.Mutex;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * the route still works. It has handled a message since a topic last began to fail, and
  * among the topics of the last hour, those that fail have no {@link FailureEvidence
  * majority}. A topic beyond its limit counts as failing, whatever its last outcome.
+ * <p>
+ * Only a cause that has exceeded the limit by itself is dropped, so that a good message
+ * within a flood survives a passing failure.
  */
 final class HourlyLimit {
 
@@ -32,6 +39,9 @@ final class HourlyLimit {
 
 	/** Several hours of a topic are in use at once, since stored retries fail late. */
 	private static final int HOURS_KEPT = 8;
+
+	/** Bounds the memory of one topic and hour. */
+	private static final int CAUSES_KEPT = 16;
 
 	private final @Nullable Integer limit;
 
@@ -74,26 +84,48 @@ final class HourlyLimit {
 	}
 
 	/** Counts a message that is about to become a dead letter. */
-	boolean drops(MqttDelivery message) {
-		return this.limit != null && this.lock.get(() -> {
+	boolean drops(MqttDelivery message, DeadLetterCode code, @Nullable Throwable failure) {
+		if (this.limit == null) {
+			return false;
+		}
+		String cause = causeOf(code, failure);
+		return this.lock.get(() -> {
 			Topic topic = noteFailure(message);
-			topic.count(message);
-			return isFlood(topic, message);
+			topic.count(message, cause);
+			return isFlood(topic, message, cause);
 		});
 	}
 
-	/** Whether earlier messages of the same topic and hour are being dropped. */
-	boolean isFlood(MqttDelivery message) {
-		return this.limit != null && this.lock.get(() -> isFlood(noteFailure(message), message));
+	/** Whether earlier messages of the same topic, hour and cause are being dropped. */
+	boolean isFlood(MqttDelivery message, Throwable failure) {
+		if (this.limit == null) {
+			return false;
+		}
+		String cause = causeOf(HandlingFailure.of(failure).code(), failure);
+		return this.lock.get(() -> isFlood(noteFailure(message), message, cause));
 	}
 
-	private boolean isFlood(Topic topic, MqttDelivery message) {
-		return isExceeded(topic, message) && this.handledSinceNewFailure && this.healthy > 0
+	/**
+	 * Takes no text, which may differ for each message. The chain of exceptions counts,
+	 * since one wrapper at one line can stand for bad data as well as for a timeout.
+	 */
+	private static String causeOf(DeadLetterCode code, @Nullable Throwable failure) {
+		return (code == DeadLetterCode.HANDLER_FAILED && failure != null)
+				? KeyLog.id(FailureCause.of(failure) + " " + OutageFailures.describeWithoutText(failure)) : code.name();
+	}
+
+	private boolean isFlood(Topic topic, MqttDelivery message, String cause) {
+		return this.limit != null && topic.countsAt(message).getOrDefault(cause, 0L) > this.limit
+				&& this.handledSinceNewFailure && this.healthy > 0
 				&& !FailureEvidence.isMajority(this.topics.size() - this.healthy, this.healthy);
 	}
 
 	private boolean isExceeded(Topic topic, MqttDelivery message) {
-		return this.limit != null && topic.countAt(message) > this.limit;
+		long total = 0;
+		for (long count : topic.countsAt(message).values()) {
+			total += count;
+		}
+		return this.limit != null && total > this.limit;
 	}
 
 	private Topic noteFailure(MqttDelivery message) {
@@ -132,9 +164,9 @@ final class HourlyLimit {
 
 		/**
 		 * How many messages would have become dead letters, by the start of the hour in
-		 * which they arrived. So a backlog is judged like live traffic.
+		 * which they arrived, and by cause. So a backlog is judged like live traffic.
 		 */
-		private final NavigableMap<Instant, Long> counts = new TreeMap<>();
+		private final NavigableMap<Instant, Map<String, Long>> counts = new TreeMap<>();
 
 		private long seen;
 
@@ -143,16 +175,20 @@ final class HourlyLimit {
 
 		private boolean healthy;
 
-		long countAt(MqttDelivery message) {
-			return this.counts.isEmpty() ? 0 : this.counts.getOrDefault(hourOf(message), 0L);
+		Map<String, Long> countsAt(MqttDelivery message) {
+			return this.counts.isEmpty() ? Map.of() : this.counts.getOrDefault(hourOf(message), Map.of());
 		}
 
-		void count(MqttDelivery message) {
+		void count(MqttDelivery message, String cause) {
 			Instant hour = hourOf(message);
 			if (this.counts.size() == HOURS_KEPT && !this.counts.containsKey(hour)) {
 				this.counts.pollFirstEntry();
 			}
-			this.counts.merge(hour, 1L, Long::sum);
+			Map<String, Long> causes = this.counts.computeIfAbsent(hour, (start) -> new HashMap<>(2));
+			if (causes.size() == CAUSES_KEPT && !causes.containsKey(cause)) {
+				causes.values().remove(Collections.min(causes.values()));
+			}
+			causes.merge(cause, 1L, Long::sum);
 		}
 
 		/** An hour begins with the first message that is in no other. */

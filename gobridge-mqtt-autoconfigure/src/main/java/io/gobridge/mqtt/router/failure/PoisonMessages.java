@@ -99,7 +99,7 @@ public final class PoisonMessages {
 		List<RouteDispatch> routes = this.routes.get().matching(delivery.topic());
 		boolean drops = !routes.isEmpty();
 		for (RouteDispatch route : routes) {
-			drops &= route.failures().exceedsHourlyLimit(delivery, null);
+			drops &= route.failures().exceedsHourlyLimit(delivery, code(message), null);
 		}
 		if (drops) {
 			this.statistics.overHourlyLimit(null, delivery.topic());
@@ -138,10 +138,12 @@ public final class PoisonMessages {
 		});
 	}
 
+	private static DeadLetterCode code(PoisonMessage message) {
+		return (message.kind() == Poison.MALFORMED) ? DeadLetterCode.MALFORMED : DeadLetterCode.OVER_LIMIT;
+	}
+
 	private DeadLetter letter(PoisonMessage message) {
-		boolean malformed = message.kind() == Poison.MALFORMED;
-		return DeadLetter
-			.of(message.delivery(), malformed ? DeadLetterCode.MALFORMED : DeadLetterCode.OVER_LIMIT, this.clock.now())
+		return DeadLetter.of(message.delivery(), code(message), this.clock.now())
 			.payloadSize(message.payloadSize())
 			.reason(message.problem())
 			.build();

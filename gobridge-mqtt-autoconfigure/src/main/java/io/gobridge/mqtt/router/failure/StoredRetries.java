@@ -430,7 +430,7 @@ public final class StoredRetries {
 
 	private void giveUp(StoredRetry message, DeadLetter failed, RouteDispatch dispatch, HandlingFailure failure) {
 		Route route = dispatch.route();
-		if (dispatch.failures().exceedsHourlyLimit(failed.delivery(), failure.cause())) {
+		if (dispatch.failures().exceedsHourlyLimit(failed.delivery(), failure.code(), failure.cause())) {
 			this.statistics.overHourlyLimit(route.id(), failed.delivery().topic());
 			answer(failed, route, failure);
 			remove(message);

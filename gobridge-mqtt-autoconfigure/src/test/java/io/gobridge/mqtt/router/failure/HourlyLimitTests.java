@@ -2,11 +2,14 @@ package io.gobridge.mqtt.router.failure;
 
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.message.AckMode;
+import io.gobridge.mqtt.route.MqttConversionException;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.support.RetryLater;
@@ -58,6 +61,53 @@ class HourlyLimitTests extends IsolatingRouterFixture {
 		assertThat(this.routes.get(0).snapshot().dropped()).isEqualTo(dropped());
 		assertThat(this.router.statistics().failureCount("readings", RouterStatistics.FailureOutcome.DROPPED))
 			.isEqualTo(dropped());
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void aFailureWithAnotherCauseThanTheFloodGetsItsRetries(Style style) {
+		deploy(readings(style));
+		flood(1, 10);
+		Set<Reading> failed = new HashSet<>();
+		this.fault = (reading) -> (reading.device() == FLOODER && reading.number() % 2 == 1 && failed.add(reading))
+				? own() : null;
+		flood(1, 20);
+		pass(Duration.ofSeconds(20));
+		assertThat(this.stored.get(FLOODER)).hasSize(20);
+		assertThat(dropped()).isEqualTo(10 - LIMIT);
+	}
+
+	@Test
+	void eachCauseKeepsItsFirstDeadLettersWhateverItsTextsAre() {
+		deploy(readings(Style.PLAIN));
+		for (String state : List.of("23503", "22003")) {
+			this.fault = (reading) -> (reading.device() == FLOODER)
+					? new IllegalStateException(new SQLException("Refused " + reading, state)) : null;
+			flood(1, 100);
+		}
+		assertThat(this.letters).hasSize(2 * LIMIT);
+		assertThat(dropped()).isEqualTo(2 * (100 - LIMIT));
+	}
+
+	@Test
+	void allUnreadablePayloadsHaveOneCause() {
+		deploy(readings(Style.PLAIN));
+		this.fault = (reading) -> (reading.device() == FLOODER) ? new MqttConversionException("Not " + reading,
+				(reading.number() % 2 == 0) ? new NumberFormatException() : null) : null;
+		flood(1, 20);
+		assertThat(this.letters).hasSize(LIMIT);
+	}
+
+	@Test
+	void manyRareCausesDoNotEndTheLimitOfAFlood() {
+		deploy(readings(Style.PLAIN));
+		flood(1, 10);
+		this.fault = (reading) -> (reading.device() == FLOODER) ? new SQLException("No", "230" + reading.number())
+				: null;
+		flood(1, 60);
+		this.fault = (reading) -> (reading.device() == FLOODER) ? unreadable() : null;
+		flood(1, 10);
+		assertThat(this.letters).hasSize(LIMIT + 60);
 	}
 
 	@Test
