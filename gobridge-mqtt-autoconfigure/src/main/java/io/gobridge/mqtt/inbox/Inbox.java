@@ -2,6 +2,7 @@ package io.gobridge.mqtt.inbox;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -149,6 +150,9 @@ public final class Inbox {
 	private boolean busy;
 
 	private boolean reserveDue;
+
+	/** Whether a commit has checked the directory since the timer last ran. */
+	private boolean directoryChecked;
 
 	private Inbox(InboxSettings settings, Executor executor, SessionLoop loop, Degradations degradations,
 			Runnable changed) {
@@ -409,6 +413,7 @@ public final class Inbox {
 
 	private void closeNow() {
 		try {
+			checkDirectory();
 			this.operator.close();
 			this.failed.clear();
 			attempt(WRITTEN, this::writeQos0);
@@ -417,7 +422,9 @@ public final class Inbox {
 				this.failed.clear();
 				attemptLastCheckpoint();
 			}
-			this.qos0Mark.set(this.qos0Mark.isSet() && this.queues.hasBacklog());
+			if (!this.health.isGone()) {
+				this.qos0Mark.set(this.qos0Mark.isSet() && this.queues.hasBacklog());
+			}
 			holdReserve();
 		}
 		finally {
@@ -580,11 +587,22 @@ public final class Inbox {
 		}
 	}
 
+	private void checkDirectory() {
+		this.health.checkDirectory(!this.appender.isEmpty() || this.queues.hasBacklog());
+	}
+
 	private boolean commit() {
+		// An idle inbox has no timer, and a dead letter is logged as kept. Other commits
+		// leave the check to the timer, and so cost no further system call.
+		if (!this.directoryChecked || this.appender.hasDeadLetters()) {
+			this.directoryChecked = true;
+			checkDirectory();
+		}
 		boolean more = attempt(WRITTEN, this::writePending) && !this.appender.isEmpty();
 		// A dead letter has settled its message, whose lane may be busy for long.
 		this.journal.flushWithoutQueueing();
-		this.blocked = !this.appender.isEmpty() && (this.appender.isFull() || this.failed.contains(WRITTEN));
+		this.blocked = !this.appender.isEmpty()
+				&& (this.appender.isFull() || this.failed.contains(WRITTEN) || this.health.isGone());
 		if (this.appender.isFull() && this.log.space().isLimitedByVolume()) {
 			this.health.volumeFull();
 		}
@@ -596,7 +614,7 @@ public final class Inbox {
 	}
 
 	private boolean holdReserve() {
-		return this.log.space().holdReserve(this.log.unfinishedBytes((queue) -> true));
+		return !this.health.isGone() && this.log.space().holdReserve(this.log.unfinishedBytes((queue) -> true));
 	}
 
 	private boolean writePending() throws IOException {
@@ -613,6 +631,8 @@ public final class Inbox {
 	}
 
 	private void maintain() {
+		checkDirectory();
+		this.directoryChecked = false;
 		this.failed.clear();
 		this.readErrors.elapse(CHECKPOINT_INTERVAL);
 		this.reserveDue = true;
@@ -647,6 +667,9 @@ public final class Inbox {
 	}
 
 	private boolean checkpoint() throws IOException {
+		if (this.health.isGone()) {
+			throw new NoSuchFileException(this.log.path().toString());
+		}
 		// It may delete a segment that was chosen.
 		this.sparse = List.of();
 		try {
@@ -738,7 +761,8 @@ public final class Inbox {
 
 	/** A kind of work that fails is reported and waits; the other kinds continue. */
 	private boolean attempt(String action, Work work) {
-		if (this.failed.contains(action)) {
+		// The path of a directory that is gone may be another process's by now.
+		if (this.failed.contains(action) || this.health.isGone()) {
 			return false;
 		}
 		try {

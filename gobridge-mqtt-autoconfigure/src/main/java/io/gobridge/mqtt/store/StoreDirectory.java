@@ -6,6 +6,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import io.gobridge.mqtt.Runbook;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +24,10 @@ public final class StoreDirectory {
 	/** Frees it for other processes. */
 	private final Runnable release;
 
-	private StoreDirectory(StoreFailures failures, Runnable release) {
+	private final BooleanSupplier gone;
+
+	private StoreDirectory(StoreFailures failures, Runnable release, BooleanSupplier gone) {
+		this.gone = gone;
 		this.failures = failures;
 		this.release = release;
 	}
@@ -38,9 +43,12 @@ public final class StoreDirectory {
 	public static StoreDirectory lock(Path directory, String keys) {
 		StoreFailures failures = new StoreFailures(directory, keys);
 		SharedVolume shared = SharedVolume.of(directory);
+		if (shared != null) {
+			return new StoreDirectory(failures, shared::flush, () -> false);
+		}
 		try {
-			return new StoreDirectory(failures,
-					(shared != null) ? shared::flush : StoreLock.acquire(directory, failures)::release);
+			StoreLock lock = StoreLock.acquire(directory, failures);
+			return new StoreDirectory(failures, lock::release, lock::isGone);
 		}
 		catch (IOException ex) {
 			throw failures.io("opened", ex);
@@ -58,6 +66,20 @@ public final class StoreDirectory {
 	/** Its volume if replicas share it, or {@code null} on a disk. */
 	public @Nullable SharedVolume shared() {
 		return SharedVolume.of(path());
+	}
+
+	/** Asks the disk whether it was deleted, moved or replaced since it was locked. */
+	public boolean isGone() {
+		return this.gone.getAsBoolean();
+	}
+
+	/** Says what it means that a directory {@link #isGone is gone}, and what to do. */
+	public static StoreException explainGone(Path directory) {
+		return new StoreException(StoreException.Kind.IO, directory.toString(),
+				"is gone: the directory or its files were deleted, moved or replaced while in use",
+				"Restart the application. If the directory was only moved, put it back before the start; otherwise what "
+						+ "it held is lost, and the session may need a ledger.baseline. " + Runbook.STORE_DAMAGED,
+				null);
 	}
 
 	/** Where it is. */

@@ -5,9 +5,12 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -44,10 +47,14 @@ final class StoreLock {
 
 	private final FileChannel channel;
 
+	/** No other file gets it while the channel is open. Windows has none. */
+	private final @Nullable Object fileKey;
+
 	/** Whom the file named when {@link #acquire} overwrote it, until it names another. */
 	private volatile @Nullable StoreOwner previous;
 
-	private StoreLock(Path directory, FileChannel channel) {
+	private StoreLock(Path directory, FileChannel channel) throws IOException {
+		this.fileKey = fileKeyIn(directory);
 		this.directory = directory;
 		this.channel = channel;
 	}
@@ -137,13 +144,13 @@ final class StoreLock {
 	private static Attempt lock(Path directory) throws IOException {
 		FileChannel channel = FileChannel.open(directory.resolve(NAME), StandardOpenOption.CREATE,
 				StandardOpenOption.READ, StandardOpenOption.WRITE);
-		boolean locked = false;
+		StoreLock lock = null;
 		try {
-			locked = isLocked(channel);
-			return new Attempt(locked ? new StoreLock(directory, channel) : null, read(channel));
+			lock = isLocked(channel) ? new StoreLock(directory, channel) : null;
+			return new Attempt(lock, read(channel));
 		}
 		finally {
-			if (!locked) {
+			if (lock == null) {
 				channel.close();
 			}
 		}
@@ -166,6 +173,42 @@ final class StoreLock {
 		}
 		catch (IOException ex) {
 			return LockHolder.UNKNOWN;
+		}
+	}
+
+	/**
+	 * Whether the directory no longer has the locked file, even if another process has
+	 * created a new one. Nothing else shows that: writes to deleted files succeed.
+	 */
+	boolean isGone() {
+		try {
+			return (this.fileKey != null) ? !this.fileKey.equals(fileKeyIn(this.directory)) : !overlapsOwnLock();
+		}
+		catch (NoSuchFileException ex) {
+			return true;
+		}
+		catch (IOException ex) {
+			// Windows may keep the name of a deleted file that is open, and deny access.
+			// Any other error is left for the writes to report.
+			return this.fileKey == null && ex instanceof AccessDeniedException;
+		}
+	}
+
+	private static @Nullable Object fileKeyIn(Path directory) throws IOException {
+		return Files.readAttributes(directory.resolve(NAME), BasicFileAttributes.class).fileKey();
+	}
+
+	/**
+	 * The JVM knows its locks by the identity of their files. This is only for Windows,
+	 * where closing a second channel does not release the lock.
+	 */
+	private boolean overlapsOwnLock() throws IOException {
+		try (FileChannel named = FileChannel.open(this.directory.resolve(NAME), StandardOpenOption.READ)) {
+			named.tryLock(LOCKED_BYTE, 1, true);
+			return false;
+		}
+		catch (OverlappingFileLockException ex) {
+			return true;
 		}
 	}
 

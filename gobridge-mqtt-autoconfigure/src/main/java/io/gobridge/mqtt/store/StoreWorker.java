@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.store;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 import io.gobridge.mqtt.runtime.Threads;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +51,10 @@ final class StoreWorker {
 
 	private volatile @Nullable StoreOwner owner;
 
-	private boolean locked;
+	private @Nullable StoreLock held;
+
+	/** Whether the current group has found the file in its place. */
+	private boolean inPlace;
 
 	private @Nullable StoreFile file;
 
@@ -193,11 +198,12 @@ final class StoreWorker {
 			return first.last;
 		}
 		long bytes = 0;
+		this.inPlace = false;
 		try {
 			StoreFile open = open();
 			Request<?> next = first;
 			while (next != null) {
-				bytes += next.run(open);
+				bytes += next.run(open, this::refusalOfChanges);
 				next = (group.size() < MAX_GROUP && bytes < MAX_GROUP_BYTES) ? pollOperation() : null;
 				if (next != null) {
 					group.add(next);
@@ -221,6 +227,16 @@ final class StoreWorker {
 		return false;
 	}
 
+	/** A deleted file stays open for reading, so that its records can be exported. */
+	private @Nullable StoreException refusalOfChanges() {
+		this.inPlace = this.inPlace || !isGone();
+		return this.inPlace ? null : StoreDirectory.explainGone(this.directory);
+	}
+
+	private boolean isGone() {
+		return (this.held != null && this.held.isGone()) || Files.notExists(this.directory.resolve(StoreFile.NAME));
+	}
+
 	/** A request to close begins a group of its own. */
 	private @Nullable Request<?> pollOperation() {
 		Request<?> next = this.requests.peek();
@@ -239,8 +255,12 @@ final class StoreWorker {
 		StoreFile open = this.file;
 		if (open == null) {
 			StoreLock acquired = this.directoryLock.tryAcquire().orThrow(this.failures);
-			this.locked = true;
+			this.held = acquired;
 			try {
+				// A claim may have kept the lock while the file was closed.
+				if (acquired.isGone()) {
+					throw StoreDirectory.explainGone(this.directory);
+				}
 				acquired.sign(this.owner);
 				open = StoreFile.open(this.directory, this.failures);
 			}
@@ -259,7 +279,8 @@ final class StoreWorker {
 	 */
 	private void compactIfWorthwhile() {
 		StoreFile open = this.file;
-		if (open == null || open.length() < this.compactAt || open.length() < 2 * open.index().liveBytes()) {
+		if (open == null || open.length() < this.compactAt || open.length() < 2 * open.index().liveBytes()
+				|| isGone()) {
 			return;
 		}
 		try {
@@ -299,8 +320,8 @@ final class StoreWorker {
 	}
 
 	private void releaseLock() {
-		if (this.locked) {
-			this.locked = false;
+		if (this.held != null) {
+			this.held = null;
 			this.directoryLock.release();
 		}
 	}
@@ -330,7 +351,7 @@ final class StoreWorker {
 		 * Runs the operation.
 		 * @return how many bytes it adds to the batch
 		 */
-		long run(StoreFile file) {
+		long run(StoreFile file, Supplier<@Nullable StoreException> refusalOfChanges) {
 			if (this.operation == null) {
 				return 0;
 			}
@@ -343,6 +364,11 @@ final class StoreWorker {
 				// Its own failure, which does not affect the rest of the group.
 				this.completion = () -> this.result.completeExceptionally(ex);
 				this.sawDamage = isDamage(ex);
+				return 0;
+			}
+			StoreException refusal = transaction.changes().isEmpty() ? null : refusalOfChanges.get();
+			if (refusal != null) {
+				this.completion = () -> fail(refusal);
 				return 0;
 			}
 			file.apply(transaction.changes());

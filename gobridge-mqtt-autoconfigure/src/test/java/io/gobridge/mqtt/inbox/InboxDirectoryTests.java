@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.store.PowerLossDisk;
@@ -97,6 +98,65 @@ class InboxDirectoryTests {
 		this.inbox.appendAll(0, 2, 10, "route");
 		this.inbox.advance(SECOND);
 		assertDrains("route", 2);
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void directoryThatIsDeletedWhileIdleTakesNoMessage(boolean lockedByAnother) throws IOException {
+		this.inbox.appendAll(0, 5, 10, "route");
+		this.inbox.drain("route");
+		this.inbox.advance(SECOND.multipliedBy(5));
+		List<Path> files = removeFiles(lockedByAnother);
+		this.inbox.appendAll(5, 7, 10, "route");
+		assertGoneAndUntouched(files);
+	}
+
+	@Test
+	void directoryThatIsDeletedWithABacklogIsReportedWithoutAFurtherMessage() throws IOException {
+		this.inbox.appendAll(0, 5, 10, "route");
+		assertGoneAndUntouched(removeFiles(true));
+	}
+
+	@Test
+	void commitsBetweenTwoCheckpointsDoNotLookAtTheDirectory() throws IOException {
+		this.inbox.appendAll(0, 5, 10, "route");
+		removeFiles(false);
+		this.inbox.appendAll(5, 7, 10, "route");
+		assertThat(this.inbox.problems()).isEmpty();
+		this.inbox.advance(Inbox.CHECKPOINT_INTERVAL);
+		assertThat(this.inbox.problems()).containsExactly(Reason.INBOX_BLOCKED);
+		this.inbox.close();
+	}
+
+	/** Moves them, since Windows may keep the name of a deleted file while it is open. */
+	private List<Path> removeFiles(boolean lockedByAnother) throws IOException {
+		List<Path> files = listFiles();
+		Path bin = Files.createDirectory(this.root.resolve("bin"));
+		for (Path file : files) {
+			Files.move(file, bin.resolve(file.getFileName()));
+		}
+		if (lockedByAnother) {
+			Files.createFile(this.root.resolve("gobridge.lock"));
+		}
+		return listFiles();
+	}
+
+	private List<Path> listFiles() throws IOException {
+		try (Stream<Path> files = Files.list(this.root)) {
+			return files.sorted().toList();
+		}
+	}
+
+	private void assertGoneAndUntouched(List<Path> files) throws IOException {
+		this.inbox.advance(SECOND.multipliedBy(5));
+		assertThat(this.inbox.stored).hasSize(5);
+		assertThat(this.inbox.degradations.current()).singleElement().satisfies((problem) -> {
+			assertThat(problem.problem()).contains("is gone");
+			assertThat(problem.remedy()).contains("Restart the application");
+		});
+		this.inbox.drain("route");
+		this.inbox.close();
+		assertThat(listFiles()).isEqualTo(files);
 	}
 
 	private void assertDrains(String route, int count) {

@@ -36,6 +36,8 @@ public final class InboxHealth {
 	/** Stands in for a whole inbox that was gone at a start. */
 	private static final String LOST = "directory" + DAMAGED;
 
+	private static final String GONE = "gone";
+
 	private static final double FILLING = 0.8;
 
 	private final String session;
@@ -58,6 +60,8 @@ public final class InboxHealth {
 	private boolean mostlyDeadLetters;
 
 	private boolean filling;
+
+	private boolean gone;
 
 	/** Many readers may fail at once, for one reason. */
 	private @Nullable Throwable lastLogged;
@@ -258,6 +262,10 @@ public final class InboxHealth {
 			logger.debug("Session '{}': the inbox could not be {}", this.session, action, failure);
 			return;
 		}
+		checkDirectory(true);
+		if (this.gone) {
+			return;
+		}
 		if (this.failures.add(action) && failure != this.lastLogged) {
 			this.lastLogged = failure;
 			logger.error("Session '{}': the inbox could not be {}", this.session, action, failure);
@@ -267,6 +275,34 @@ public final class InboxHealth {
 		this.degradations.begin(Reason.INBOX_BLOCKED, action,
 				"the inbox fails, and acknowledges only what it can store. " + explained.getProblem(),
 				explained.getRemedy().replace(" " + Runbook.STORE_FULL, "") + " " + Runbook.INBOX_FULL);
+	}
+
+	/**
+	 * Asks the disk whether the directory is gone, and reports that in place of the
+	 * failures that follow from it.
+	 * @param needed whether messages depend on it; a drained inbox that is switched off
+	 * may be deleted
+	 */
+	public void checkDirectory(boolean needed) {
+		this.gone = this.directory.isGone();
+		if (!this.gone) {
+			succeeded(GONE);
+		}
+		else if (needed && !this.failures.contains(GONE)) {
+			StoreException explained = StoreDirectory.explainGone(this.directory.path());
+			logger.error("Session '{}': {}", this.session, explained.getMessage());
+			this.degradations.begin(Reason.INBOX_BLOCKED, GONE,
+					"no message is acknowledged, and the broker may drop what exceeds its queue. "
+							+ explained.getProblem(),
+					explained.getRemedy());
+			List.copyOf(this.failures).forEach(this::succeeded);
+			this.failures.add(GONE);
+		}
+	}
+
+	/** What the last {@link #checkDirectory} has found. */
+	public boolean isGone() {
+		return this.gone;
 	}
 
 	public void succeeded(String action) {

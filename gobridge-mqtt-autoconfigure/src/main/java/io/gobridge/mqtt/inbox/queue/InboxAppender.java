@@ -127,6 +127,10 @@ public final class InboxAppender {
 		return this.pending.isEmpty() && this.deadLetters.isEmpty();
 	}
 
+	public boolean hasDeadLetters() {
+		return !this.deadLetters.isEmpty();
+	}
+
 	/** Whether a message found no room, and not all have been stored since. */
 	public boolean isFull() {
 		return this.full;
