@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.autoconfigure;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -9,6 +11,7 @@ import io.gobridge.mqtt.engine.EngineSettings;
 import io.gobridge.mqtt.runtime.HostName;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.session.SessionSettings;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,7 +19,10 @@ import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
+import org.springframework.core.env.PropertySource;
+import org.springframework.util.PropertyPlaceholderHelper;
 
 /**
  * Warns of a client identifier that the next container will not have, where messages wait
@@ -37,12 +43,31 @@ record IdentityWarnings(Environment environment) {
 					+ "as in a StatefulSet, set {}assert-stable-identity=true", session.name(), clientId, prefix,
 					prefix);
 		}
-		if (settings.router().inbox().enabled() && !settings.isReplicated()
-				&& (ClientIdentifier.isRandom(properties) || hasRandomPlaceholder(prefix))) {
+		String key = (properties.getClientId() != null) ? prefix + "client-id" : "spring.application.name";
+		if (ClientIdentifier.isRandom(properties) || hasRandomPlaceholder(key)) {
+			warnOfRandom(settings, clientId, prefix);
+		}
+	}
+
+	private static void warnOfRandom(EngineSettings settings, String clientId, String prefix) {
+		SessionSettings session = settings.session();
+		if (settings.isReplicated()) {
+			logger
+				.warn("Session '{}': the client id '{}' is random, but it names the lease and the inbox that replicas "
+						+ "share. So each replica leads and handles every message, and a restart leaves its backlog "
+						+ "behind. Set {}client-id to one fixed name for all replicas", session.name(), clientId,
+						prefix);
+		}
+		else if (settings.router().inbox().enabled()) {
 			logger.warn("Session '{}': the client id '{}' is random, and its inbox is in {}. Acknowledged messages are "
 					+ "lost unless the next instance gets that directory, and the broker keeps none for it. For "
 					+ "instances without a volume, set {}preset=replicated and one client-id for all, without a suffix "
 					+ "or session.mode", session.name(), clientId, settings.stores().path(), prefix);
+		}
+		else if (session.mode().isDurable()) {
+			logger.warn("Session '{}': the client id '{}' is random, so each restart leaves a session behind, whose "
+					+ "messages nobody gets. Set a fixed {}client-id. If those messages may be lost, set "
+					+ "session.mode=ephemeral", session.name(), clientId, prefix);
 		}
 	}
 
@@ -61,15 +86,38 @@ record IdentityWarnings(Environment environment) {
 				HostName.ofKernel());
 	}
 
-	private boolean hasRandomPlaceholder(String prefix) {
-		ConfigurationPropertyName key = ConfigurationPropertyName.adapt(prefix + "client-id", '.');
+	private boolean hasRandomPlaceholder(String name) {
+		ConfigurationPropertyName key = ConfigurationPropertyName.adapt(name, '.');
 		for (ConfigurationPropertySource source : ConfigurationPropertySources.get(this.environment)) {
 			ConfigurationProperty property = source.getConfigurationProperty(key);
 			if (property != null) {
-				return property.getValue().toString().contains("${random.");
+				return resolvesToRandom(property.getValue().toString());
 			}
 		}
 		return false;
+	}
+
+	/** Follows placeholders, since the random one may be in another property. */
+	private boolean resolvesToRandom(String text) {
+		List<String> used = new ArrayList<>();
+		new PropertyPlaceholderHelper("${", "}", ":", '\\', true).replacePlaceholders(text, (name) -> {
+			used.add(name);
+			return unresolved(name);
+		});
+		return used.stream().anyMatch((name) -> name.startsWith("random."));
+	}
+
+	/** What a placeholder stands for, with the placeholders in that left as they are. */
+	private @Nullable String unresolved(String placeholder) {
+		if (this.environment instanceof ConfigurableEnvironment configurable) {
+			for (PropertySource<?> source : configurable.getPropertySources()) {
+				Object value = source.getProperty(placeholder);
+				if (value != null) {
+					return value.toString();
+				}
+			}
+		}
+		return null;
 	}
 
 }

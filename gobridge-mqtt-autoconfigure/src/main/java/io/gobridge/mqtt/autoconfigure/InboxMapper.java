@@ -73,7 +73,8 @@ final class InboxMapper {
 		}
 		if (!keys.inbox()) {
 			throw new InvalidSettingException(key, value + ", but the session has no inbox, which holds the lease",
-					"Set inbox.enabled=true, or " + without + " for this session.");
+					(byPreset ? "Remove inbox.enabled=false" : "Set preset=replicated (without inbox.enabled=false)")
+							+ ", or " + without + " for this session.");
 		}
 		if (properties.getSession().isCleanStart()) {
 			throw new InvalidSettingException("session.clean-start",

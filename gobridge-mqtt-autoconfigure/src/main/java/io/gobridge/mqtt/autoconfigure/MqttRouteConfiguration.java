@@ -170,7 +170,7 @@ final class MqttRouteConfiguration implements RouteConfiguration, SmartInitializ
 		Integer minQos = Objects.requireNonNull(this.overrides.get(configured)).inboxMinQos();
 		if (minQos != null && minQos == 0 && !PresetKeys.of(this.properties.connection(session)).inbox()) {
 			throw new MqttConfigurationException(keys(configured) + ".inbox-min-qos",
-					"is 0, but the session '" + session + "' has no inbox: inbox.enabled is false",
+					"is 0, but the session '" + session + "' has no inbox",
 					"Set " + Remedies.inbox(SessionSettings.prefix(session),
 							this.properties.connection(session).getSession().getMode() == SessionMode.EXCLUSIVE)
 							+ ", or remove the key.");

@@ -43,7 +43,7 @@ public enum Loss implements TagValue {
 			"The log has the exception. Check dead-letter.store.", Runbook.MESSAGES_DROPPED),
 
 	NO_ROOM("Messages that were dropped for lack of room in memory",
-			"Resume or speed up their route, or let them wait on disk with inbox.enabled=true and inbox.min-qos=0.",
+			"Resume or speed up their route, or let them wait on disk with " + Remedies.QOS0_INBOX + ".",
 			Runbook.MESSAGES_DROPPED),
 
 	NO_ROUTE("Messages of a subscribed filter that were dropped while no running route took them",
@@ -51,7 +51,7 @@ public enum Loss implements TagValue {
 
 	CLOSING("QoS 0 messages that were dropped because their connection or session ended",
 			"Use QoS 1, since a stop or takeover can drop QoS 0 messages even with an inbox. If they do not go "
-					+ "through an inbox yet, you lose fewer with inbox.enabled=true and inbox.min-qos=0.",
+					+ "through an inbox yet, you lose fewer with " + Remedies.QOS0_INBOX + ".",
 			Runbook.MESSAGES_DROPPED),
 
 	INBOX_DROPPED("QoS 0 messages that the inbox could not take", "Reduce the backlog, and check the disk.",
@@ -110,8 +110,7 @@ public enum Loss implements TagValue {
 
 	/** The same for a session that may be exclusive, and then refuses an inbox. */
 	String remedy(boolean exclusive) {
-		return exclusive ? this.remedy.replace("inbox.enabled=true and inbox.min-qos=0", Remedies.REPLICATED)
-				: this.remedy;
+		return exclusive ? this.remedy.replace(Remedies.QOS0_INBOX, Remedies.REPLICATED) : this.remedy;
 	}
 
 }

@@ -16,6 +16,11 @@ public final class Remedies {
 	/** What gives an exclusive session an inbox. */
 	public static final String REPLICATED = "preset=replicated instead of session.mode=exclusive";
 
+	private static final String PRESETS = "preset=resilient or preset=replicated";
+
+	/** What takes QoS 0 messages through an inbox, unless the session is exclusive. */
+	public static final String QOS0_INBOX = PRESETS + " (which set inbox.min-qos=0)";
+
 	private Remedies() {
 	}
 
@@ -24,7 +29,7 @@ public final class Remedies {
 	 * @param prefix that of its keys, or empty
 	 */
 	public static String inbox(String prefix, boolean exclusive) {
-		return prefix + (exclusive ? REPLICATED : "inbox.enabled=true");
+		return prefix + (exclusive ? REPLICATED : PRESETS + " (without inbox.enabled=false)");
 	}
 
 	/**

@@ -101,9 +101,9 @@ class PresetTests {
 
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', textBlock = """
-			inbox.min-qos           | 0    | inbox.enabled=true
-			route.isolate-failures  | true | inbox.enabled=true
-			shutdown.keep-receiving | true | inbox.enabled=true
+			inbox.min-qos           | 0    | preset=resilient
+			route.isolate-failures  | true | preset=resilient
+			shutdown.keep-receiving | true | preset=resilient
 			inbox.min-qos           | 2    | Set it to 0
 			inbox.min-qos           | -1   | Set it to 0
 			""")
@@ -150,7 +150,7 @@ class PresetTests {
 	@CsvSource(delimiter = '|', textBlock = """
 			session.mode=exclusive   | preset              | Remove session.mode
 			session.mode=ephemeral   | preset              | preset=none
-			inbox.enabled=false      | preset              | inbox.enabled=true
+			inbox.enabled=false      | preset              | Remove inbox.enabled=false
 			client-id-suffix=random  | client-id-suffix    | its own client-id
 			session.clean-start=true | session.clean-start | Remove it
 			session.no-local=true    | session.no-local    | publish.own-connection=false

@@ -3,11 +3,15 @@ package io.gobridge.mqtt.autoconfigure;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
+import javax.sql.DataSource;
+
 import io.gobridge.mqtt.broker.Ports;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.runtime.Loss;
 import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.store.DatabaseKind;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +50,7 @@ class ReplicaAdviceTests {
 			client-id=fleet-7d4b9                                           | contains the host name
 			preset=resilient session.mode=ephemeral client-id-suffix=random | is random
 			preset=resilient client-id=${random.uuid}                       | is random
+			preset=resilient client-id=${POD:${random.uuid}}                | is random
 			""")
 	void anIdentifierThatChangesIsWarnedOf(String keys, String warning, CapturedOutput output) {
 		application(keys).run((context) -> assertThat(context).hasNotFailed());
@@ -54,9 +59,33 @@ class ReplicaAdviceTests {
 	}
 
 	@ParameterizedTest
+	@ValueSource(strings = { "gobridge.mqtt.client-id=service-${random.uuid}", "gobridge.mqtt.client-id=${instance}",
+			"spring.application.name=service-${random.int}" })
+	void aRandomIdentifierOfReplicasIsWarnedOf(String key, CapturedOutput output) {
+		application("preset=replicated").withConfiguration(AutoConfigurations.of(MqttJdbcAutoConfiguration.class))
+			.withBean(DataSource.class, DatabaseKind.H2::create)
+			.withPropertyValues("instance=${random.uuid}", key)
+			.run((context) -> assertThat(context).hasNotFailed());
+		assertThat(output).containsOnlyOnce("is random").contains("each replica leads", "gobridge.mqtt.client-id");
+	}
+
+	@Test
+	void aRandomIdentifierOfADurableSessionWithoutAnInboxIsWarnedOf(CapturedOutput output) {
+		application("client-id=${random.uuid}").run((context) -> assertThat(context).hasNotFailed());
+		assertThat(output).containsOnlyOnce("is random").contains("Set a fixed gobridge.mqtt.client-id");
+	}
+
+	@ParameterizedTest
+	@EnumSource(names = { "NO_ROOM", "CLOSING" })
+	void theRemedyOfALossAdvisesAPreset(Loss loss) {
+		assertThat(Losses.unobserved().remedy(loss)).contains("preset=resilient").doesNotContain("inbox.enabled");
+	}
+
+	@ParameterizedTest
 	@ValueSource(strings = { "preset=resilient", "client-id=fleet-7d4b99",
 			"client-id=${HOSTNAME} assert-stable-identity=true", "client-id=${HOSTNAME} session.mode=ephemeral",
-			"session.mode=ephemeral client-id-suffix=random" })
+			"session.mode=ephemeral client-id-suffix=random",
+			"preset=resilient client-id=${spring.application.name:${random.uuid}}" })
 	void othersAreNot(String keys, CapturedOutput output) {
 		application(keys).run((context) -> assertThat(context).hasNotFailed());
 

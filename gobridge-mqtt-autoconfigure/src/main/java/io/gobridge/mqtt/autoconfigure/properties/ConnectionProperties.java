@@ -30,6 +30,8 @@ public class ConnectionProperties {
 	 */
 	private Preset preset = Preset.NONE;
 
+	private boolean presetIsSet;
+
 	/**
 	 * Declares that all addresses share their sessions, so that a durable session may
 	 * list several. A name of your choice, by which the ledger knows the broker.
@@ -140,6 +142,11 @@ public class ConnectionProperties {
 
 	public void setPreset(Preset preset) {
 		this.preset = preset;
+		this.presetIsSet = true;
+	}
+
+	boolean presetIsSet() {
+		return this.presetIsSet;
 	}
 
 	public @Nullable String getClusterId() {

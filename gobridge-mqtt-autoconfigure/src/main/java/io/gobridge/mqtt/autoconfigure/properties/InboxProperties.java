@@ -57,6 +57,10 @@ public final class InboxProperties {
 		this.enabledIsSet = true;
 	}
 
+	boolean enabledIsSet() {
+		return this.enabledIsSet;
+	}
+
 	/** The value of {@code enabled} if it was set, otherwise that of the preset. */
 	boolean enabledOr(boolean preset) {
 		return this.enabledIsSet ? this.enabled : preset;

@@ -34,4 +34,9 @@ public record PresetKeys(boolean inbox, int minQos, boolean isolateFailures, boo
 				Objects.requireNonNullElse(route.getHttpOutages(), resilient));
 	}
 
+	/** Whether a session has no inbox only because neither of its two keys is set. */
+	public static boolean lacksInboxByDefault(ConnectionProperties session) {
+		return !session.presetIsSet() && !session.getInbox().enabledIsSet();
+	}
+
 }

@@ -186,10 +186,8 @@ public final class FailureLog {
 						+ "To keep them on disk, set {}. Otherwise raise {}route.queue-capacity or the concurrency "
 						+ "of the route. Large messages may need a larger heap",
 				this.session, route.id(),
-				this.exclusive ? Remedies.inbox(prefix, true)
-						: (route.registration().inboxMinQos() != null)
-								? "gobridge.mqtt.routes[" + route.id() + "].inbox-min-qos=0"
-								: prefix + "inbox.min-qos=0, with " + prefix + "inbox.enabled=true",
+				this.exclusive ? Remedies.inbox(prefix, true) : (route.registration().inboxMinQos() != null)
+						? "gobridge.mqtt.routes[" + route.id() + "].inbox-min-qos=0" : prefix + Remedies.QOS0_INBOX,
 				prefix),
 				(rest) -> logger.warn("Session '{}', route '{}': {} QoS 0 messages were dropped in the last {} s",
 						this.session, route.id(), rest + LogLimit.LINES, LogLimit.WINDOW.toSeconds()));
@@ -207,7 +205,8 @@ public final class FailureLog {
 								+ "{}session.receive-maximum, which is how many may wait if the heap allows. "
 								+ "With {}{} they wait on disk",
 						this.session, room, TopicNames.printable(topic), SessionSettings.prefix(this.session),
-						SessionSettings.prefix(this.session), this.exclusive ? Remedies.REPLICATED : "inbox.min-qos=0"),
+						SessionSettings.prefix(this.session),
+						this.exclusive ? Remedies.REPLICATED : Remedies.QOS0_INBOX),
 				(rest) -> logger.warn(
 						"Session '{}': {} QoS 0 messages that waited for a route were dropped in the last {} s",
 						this.session, rest + LogLimit.LINES, LogLimit.WINDOW.toSeconds()));

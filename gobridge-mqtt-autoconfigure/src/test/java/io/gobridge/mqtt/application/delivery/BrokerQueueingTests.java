@@ -109,7 +109,7 @@ class BrokerQueueingTests {
 						assertThat(slow.getStatus()).isEqualTo(Status.UP);
 						assertThat(slow.getDetails()).containsEntry("state", "ACTIVE");
 						assertThat((String) slow.getDetails().get("brokerQueueing")).contains("[fiveslow]",
-								"queue limit", "concurrency", "inbox.enabled");
+								"queue limit", "concurrency", "preset=resilient");
 					}
 					finally {
 						publisher.shutdownNow();

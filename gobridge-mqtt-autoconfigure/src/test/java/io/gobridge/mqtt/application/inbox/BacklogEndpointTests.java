@@ -220,7 +220,7 @@ class BacklogEndpointTests {
 		for (HttpAnswer answer : List.of(get("mqtt/plain/routes/plain/backlog"),
 				post("mqtt/plain/routes/plain/discard", "{}"))) {
 			assertThat(answer.status()).isEqualTo(409);
-			assertThat(answer.body()).contains("gobridge.mqtt.sessions.plain.inbox.enabled");
+			assertThat(answer.body()).contains("gobridge.mqtt.sessions.plain.preset=resilient");
 		}
 	}
 

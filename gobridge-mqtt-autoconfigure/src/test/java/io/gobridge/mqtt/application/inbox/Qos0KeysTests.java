@@ -97,7 +97,7 @@ class Qos0KeysTests {
 	void zeroWithoutAnInboxFailsTheStartAndOneDoesNot() {
 		application("routes.readings.inbox-min-qos=0").run((context) -> assertThat(context).getFailure()
 			.hasStackTraceContaining("gobridge.mqtt.routes[readings].inbox-min-qos")
-			.hasStackTraceContaining("has no inbox: inbox.enabled is false"));
+			.hasStackTraceContaining("has no inbox"));
 		application("routes.readings.inbox-min-qos=1").run((context) -> assertThat(context).hasNotFailed());
 	}
 

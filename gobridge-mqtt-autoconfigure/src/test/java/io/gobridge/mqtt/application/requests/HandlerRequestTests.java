@@ -131,7 +131,7 @@ class HandlerRequestTests {
 			assertThat(output.getAll().lines()).filteredOn((line) -> line.contains("route 'orders' has no reply yet"))
 				.singleElement()
 				.asString()
-				.contains("gobridge.mqtt.inbox.enabled=true", "gobridge.mqtt.sessions.asking.url");
+				.contains("gobridge.mqtt.preset=resilient", "gobridge.mqtt.sessions.asking.url");
 		});
 	}
 
