@@ -346,6 +346,29 @@
 			<artifactId>amqp-client</artifactId>
 			<scope>test</scope>
 		</dependency>
+		<!-- Other JSON libraries, whose trees and annotations appear in payloads. -->
+		<dependency>
+			<groupId>com.fasterxml.jackson.core</groupId>
+			<artifactId>jackson-databind</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>com.google.code.gson</groupId>
+			<artifactId>gson</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>com.alibaba</groupId>
+			<artifactId>fastjson</artifactId>
+			<version>1.2.83</version>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>com.alibaba.fastjson2</groupId>
+			<artifactId>fastjson2</artifactId>
+			<version>2.0.60</version>
+			<scope>test</scope>
+		</dependency>
 		<!-- Annotations that retry a handler within its transaction. -->
 		<dependency>
 			<groupId>io.github.resilience4j</groupId>

@@ -6,6 +6,7 @@ import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.route.json.CborPayloadFormat;
 import io.gobridge.mqtt.route.json.JsonPayloadFormat;
+import io.gobridge.mqtt.route.json.JsonPayloadWriter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +19,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.messaging.converter.JacksonJsonMessageConverter;
 
 /**
  * JSON and CBOR payloads with Jackson 3 and the application's mapper: the configured one,
@@ -37,8 +37,7 @@ class JacksonPayloadConfiguration {
 	PayloadCodec mqttPayloadCodec(ListableBeanFactory beanFactory, ObjectProvider<JsonMapper> mapper,
 			ObjectProvider<CborPayloadFormat> cbor, MqttProperties properties) {
 		JsonMapper json = mapper(beanFactory, mapper, properties.getJsonMapper());
-		return new PayloadCodec(new JsonPayloadFormat(json, cbor.getIfAvailable()),
-				new JacksonJsonMessageConverter(json));
+		return new PayloadCodec(new JsonPayloadFormat(json, cbor.getIfAvailable()), new JsonPayloadWriter(json));
 	}
 
 	private static JsonMapper mapper(ListableBeanFactory beanFactory, ObjectProvider<JsonMapper> mapper,

@@ -145,6 +145,10 @@ final class JsonFailures {
 			// The name of the limit and two numbers, nothing of the payload.
 			return message.contains("exceeds the maximum allowed") ? message : "it exceeds a limit of Jackson";
 		}
+		String foreignTree = ForeignTrees.explain(failure);
+		if (foreignTree != null) {
+			return foreignTree;
+		}
 		if (failure instanceof MismatchedInputException mismatch && isMissingPrimitive(mismatch, message)) {
 			return missingPrimitive(mismatch.getTargetType());
 		}

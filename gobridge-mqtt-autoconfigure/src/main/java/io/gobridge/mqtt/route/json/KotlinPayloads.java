@@ -1,20 +1,14 @@
 package io.gobridge.mqtt.route.json;
 
 import java.lang.reflect.Constructor;
-import java.lang.reflect.Modifier;
-import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.core.KotlinDetector;
-import org.springframework.core.ResolvableType;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Warns of payload types that Jackson misreads without its Kotlin module.
@@ -43,33 +37,18 @@ final class KotlinPayloads {
 	}
 
 	private static List<String> affected(Type type) {
-		Set<Class<?>> classes = new HashSet<>();
 		try {
-			collect(ResolvableType.forType(type), classes);
-			return classes.stream().filter(KotlinPayloads::needsModule).map(Class::getName).sorted().toList();
+			return PayloadClasses.of(type)
+				.stream()
+				.filter(KotlinPayloads::needsModule)
+				.map(Class::getName)
+				.sorted()
+				.toList();
 		}
 		catch (RuntimeException | LinkageError ex) {
-			// A field may name a class of a library that is absent.
+			// A constructor may name a class of a library that is absent.
 			logger.debug("The payload type {} cannot be inspected", type, ex);
 			return List.of();
-		}
-	}
-
-	private static void collect(ResolvableType type, Set<Class<?>> classes) {
-		Class<?> raw = type.toClass();
-		if (type.isArray()) {
-			collect(type.getComponentType(), classes);
-		}
-		else if (raw.getName().startsWith("java.") || classes.add(raw)) {
-			// Only declared arguments: a bound such as E extends Enum<E> never ends.
-			if (type.getType() instanceof ParameterizedType) {
-				List.of(type.getGenerics()).forEach((argument) -> collect(argument, classes));
-			}
-			if (!raw.getName().startsWith("java.") && !raw.isEnum()) {
-				ReflectionUtils.doWithFields(raw, (field) -> collect(ResolvableType.forField(field), classes),
-						(field) -> !Modifier.isStatic(field.getModifiers())
-								&& !Modifier.isTransient(field.getModifiers()));
-			}
 		}
 	}
 

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.route.json;
 
 import java.lang.reflect.Type;
 
+import io.gobridge.mqtt.route.payload.Guess;
 import io.gobridge.mqtt.route.payload.Place;
 import io.gobridge.mqtt.route.payload.RouteWarnings;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,7 @@ final class WatchedReader {
 	private final UnmatchedMembers members;
 
 	/**
-	 * Creates the reader.
+	 * Creates the reader, and announces the annotations that Jackson ignores.
 	 * @param mapper a {@link #watchable} mapper
 	 */
 	WatchedReader(ObjectMapper mapper, Type type, RouteWarnings warnings) {
@@ -44,6 +45,10 @@ final class WatchedReader {
 		this.warnings = warnings;
 		this.payload = Place.payload(type);
 		this.members = new UnmatchedMembers(this.reader, warnings);
+		String ignored = IgnoredAnnotations.describe(PayloadClasses.of(type));
+		if (ignored != null) {
+			warnings.announce(Guess.IGNORED_ANNOTATION, this.payload, ignored, IgnoredAnnotations.REMEDY);
+		}
 	}
 
 	/**
@@ -98,7 +103,10 @@ final class WatchedReader {
 		return deserializer.getClass().getName().startsWith("tools.jackson.databind.");
 	}
 
-	/** Puts the watches around Jackson's own deserializers of enums and times. */
+	/**
+	 * Puts the watches around Jackson's own deserializers of enums, times and foreign
+	 * trees.
+	 */
 	private static final class Modifier extends ValueDeserializerModifier {
 
 		private static final long serialVersionUID = 1L;
@@ -122,6 +130,9 @@ final class WatchedReader {
 			Class<?> type = description.getBeanClass();
 			if (!isJacksons(deserializer)) {
 				return deserializer;
+			}
+			if (ForeignTrees.isReadAsBean(deserializer)) {
+				return new ForeignTrees.ObjectRefusal(deserializer);
 			}
 			ValueDeserializer<?> watched = TimeWatch.appliesTo(type) ? new TimeWatch(deserializer, null, null)
 					: deserializer;

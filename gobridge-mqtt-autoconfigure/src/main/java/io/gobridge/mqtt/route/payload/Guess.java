@@ -34,6 +34,9 @@ public enum Guess {
 	DATE_ORDER,
 
 	/** A converter from text got a JSON document that Jackson had refused. */
-	REFUSED_JSON
+	REFUSED_JSON,
+
+	/** A type was read without the mapping annotations of another JSON library. */
+	IGNORED_ANNOTATION
 
 }

@@ -1,0 +1,98 @@
+package io.gobridge.mqtt.route.json;
+
+import java.util.Map;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.deser.bean.BeanDeserializerBase;
+import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.exc.InvalidDefinitionException;
+import tools.jackson.databind.exc.MismatchedInputException;
+import tools.jackson.databind.ser.Serializers;
+
+/**
+ * The trees of other JSON libraries, which Jackson 3 would treat as beans. They are known
+ * by name, since the libraries are no dependencies. The trees of fastjson are maps and
+ * lists, and need no help.
+ */
+final class ForeignTrees {
+
+	/** By base class. */
+	private static final Map<String, String> LIBRARIES = Map.of("com.fasterxml.jackson.databind.JsonNode", "Jackson 2",
+			"com.google.gson.JsonElement", "Gson", "org.json.JSONObject", "org.json", "org.json.JSONArray", "org.json");
+
+	private ForeignTrees() {
+	}
+
+	private static @Nullable String libraryOf(@Nullable Class<?> type) {
+		if (type == null) {
+			return null;
+		}
+		String library = LIBRARIES.get(type.getName());
+		return (library != null) ? library : libraryOf(type.getSuperclass());
+	}
+
+	/** Returns the cause and the remedy if Jackson has failed to read such a tree. */
+	static @Nullable String explain(JacksonException failure) {
+		Class<?> type = (failure instanceof MismatchedInputException mismatch) ? mismatch.getTargetType() : null;
+		if (failure instanceof InvalidDefinitionException definition && definition.getType() != null) {
+			type = definition.getType().getRawClass();
+		}
+		String library = libraryOf(type);
+		return (library != null) ? "Jackson 3 cannot read a tree of " + library
+				+ ". Declare a tools.jackson.databind.JsonNode, or add a MessageConverter bean that uses " + library
+				: null;
+	}
+
+	/** Whether a deserializer would skip every member, and return an empty tree. */
+	static boolean isReadAsBean(ValueDeserializer<?> deserializer) {
+		return deserializer instanceof BeanDeserializerBase bean && libraryOf(bean.handledType()) != null
+				&& !bean.hasAnySetter() && !bean.getValueInstantiator().canCreateUsingDelegate();
+	}
+
+	/**
+	 * Refuses to read an object as a bean. A constructor may still take a single value.
+	 */
+	static final class ObjectRefusal extends DelegatingDeserializer {
+
+		ObjectRefusal(ValueDeserializer<?> bean) {
+			super(bean);
+		}
+
+		@Override
+		protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> bean) {
+			return new ObjectRefusal(bean);
+		}
+
+		@Override
+		public Object deserialize(JsonParser parser, DeserializationContext context) {
+			if (!parser.currentToken().isScalarValue()) {
+				throw MismatchedInputException.from(parser, handledType(),
+						"A tree of another JSON library is not a bean");
+			}
+			return super.deserialize(parser, context);
+		}
+
+	}
+
+	/** Finds the serializers of these trees. */
+	static final class TreeSerializers extends Serializers.Base {
+
+		@Override
+		public @Nullable ValueSerializer<?> findSerializer(SerializationConfig config, JavaType type,
+				BeanDescription.Supplier description, JsonFormat.@Nullable Value format) {
+			String library = libraryOf(type.getRawClass());
+			return (library != null) ? new ForeignTreeSerializer(library) : null;
+		}
+
+	}
+
+}

@@ -1,0 +1,87 @@
+package io.gobridge.mqtt.route.json;
+
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.ser.ValueSerializerModifier;
+
+import org.springframework.messaging.Message;
+import org.springframework.messaging.MessageHeaders;
+import org.springframework.messaging.converter.JacksonJsonMessageConverter;
+import org.springframework.messaging.converter.MessageConverter;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Writes payloads as the application's mapper does, except for the types of other JSON
+ * libraries: their trees become JSON, and their annotations cause a warning. Thread-safe.
+ */
+public final class JsonPayloadWriter implements MessageConverter {
+
+	private static final Logger logger = LoggerFactory.getLogger(JsonPayloadWriter.class);
+
+	private final SingletonSupplier<MessageConverter> converter;
+
+	/** Leaves the mapper unchanged, and copies it for the first payload. */
+	public JsonPayloadWriter(JsonMapper mapper) {
+		this.converter = SingletonSupplier
+			.of(() -> new JacksonJsonMessageConverter(overridesWriting(mapper) ? mapper : extend(mapper)));
+	}
+
+	/** A copy has the settings of a subclass, but not its methods. */
+	private static boolean overridesWriting(JsonMapper mapper) {
+		return Stream.of(mapper.getClass().getMethods())
+			.anyMatch((method) -> !method.getDeclaringClass().isAssignableFrom(JsonMapper.class)
+					&& Set.of("writeValue", "createGenerator").contains(method.getName()));
+	}
+
+	private static JsonMapper extend(JsonMapper mapper) {
+		JsonMapper.Builder builder = mapper.rebuild();
+		// Not a module, so that the serializers of the application's modules come first.
+		return builder
+			.serializerFactory(builder.serializerFactory()
+				.withAdditionalSerializers(new ForeignTrees.TreeSerializers())
+				.withSerializerModifier(new AnnotationWatch()))
+			.build();
+	}
+
+	@Override
+	public @Nullable Message<?> toMessage(Object payload, @Nullable MessageHeaders headers) {
+		return this.converter.obtain().toMessage(payload, headers);
+	}
+
+	/** Reads nothing, which is the job of {@link JsonPayloadFormat}. */
+	@Override
+	public @Nullable Object fromMessage(Message<?> message, Class<?> type) {
+		return null;
+	}
+
+	/** Sees each class when Jackson creates its serializer. */
+	private static final class AnnotationWatch extends ValueSerializerModifier {
+
+		private static final long serialVersionUID = 1L;
+
+		private final transient Set<Class<?>> seen = ConcurrentHashMap.newKeySet();
+
+		@Override
+		public ValueSerializer<?> modifySerializer(SerializationConfig config, BeanDescription.Supplier description,
+				ValueSerializer<?> serializer) {
+			Class<?> type = description.getBeanClass();
+			String ignored = this.seen.add(type) ? IgnoredAnnotations.describe(Set.of(type)) : null;
+			if (ignored != null) {
+				logger.warn("A published {} may have other names or values than its receiver expects: {}. {}",
+						type.getName(), ignored, IgnoredAnnotations.REMEDY);
+			}
+			return serializer;
+		}
+
+	}
+
+}
