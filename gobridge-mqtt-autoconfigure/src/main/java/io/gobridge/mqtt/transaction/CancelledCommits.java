@@ -3,6 +3,7 @@ package io.gobridge.mqtt.transaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
+import java.util.function.Predicate;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,16 +15,15 @@ import org.springframework.jdbc.datasource.ConnectionHolder;
  */
 public final class CancelledCommits {
 
-	/** The server's function that warns. The text depends on the server's language. */
-	private static final String ROUTINE = "SyncRepWaitForLSN";
+	private static final Predicate<Throwable> WARNING = ServerRoutine.is("SyncRepWaitForLSN");
 
 	private CancelledCommits() {
 	}
 
 	/** Whether a chain of warnings reports such a commit. */
-	public static boolean isReportedBy(@Nullable SQLWarning warnings) throws SQLException {
+	public static boolean isReportedBy(@Nullable SQLWarning warnings) {
 		for (SQLWarning warning = warnings; warning != null; warning = warning.getNextWarning()) {
-			if (ROUTINE.equals(DriverMethod.POSTGRESQL_ROUTINE.call(DriverMethod.POSTGRESQL_WARNING.call(warning)))) {
+			if (WARNING.test(warning)) {
 				return true;
 			}
 		}

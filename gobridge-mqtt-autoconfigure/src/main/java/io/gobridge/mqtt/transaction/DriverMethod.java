@@ -11,7 +11,7 @@ import org.springframework.aot.hint.ExecutableMode;
 import org.springframework.aot.hint.RuntimeHints;
 
 /**
- * Methods of JDBC drivers that the standard lacks. They are called by reflection, since
+ * Methods of database drivers that the standards lack. They are called by reflection, since
  * no driver is a dependency.
  */
 enum DriverMethod {
@@ -23,9 +23,15 @@ enum DriverMethod {
 	/** Unlike {@code cancelQuery}, it works after the connection is closed. */
 	POSTGRESQL_CANCEL("org.postgresql.core.QueryExecutor", "sendQueryCancel"),
 
+	POSTGRESQL_ERROR("org.postgresql.util.PSQLException", "getServerErrorMessage"),
+
 	POSTGRESQL_WARNING("org.postgresql.util.PSQLWarning", "getServerErrorMessage"),
 
 	POSTGRESQL_ROUTINE("org.postgresql.util.ServerErrorMessage", "getRoutine"),
+
+	R2DBC_ERROR("io.r2dbc.postgresql.api.PostgresqlException", "getErrorDetails"),
+
+	R2DBC_ROUTINE("io.r2dbc.postgresql.api.ErrorDetails", "getRoutine"),
 
 	MARIADB_CANCEL("org.mariadb.jdbc.Connection", "cancelCurrentQuery");
 
