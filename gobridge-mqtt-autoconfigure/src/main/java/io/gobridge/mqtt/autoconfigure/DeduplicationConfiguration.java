@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.autoconfigure;
 
 import java.sql.Connection;
-import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -13,6 +12,7 @@ import io.gobridge.mqtt.deduplication.JdbcDeduplication;
 import io.gobridge.mqtt.engine.OldestArrival;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.store.ExpiryHold;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -58,10 +58,11 @@ final class DeduplicationConfiguration {
 	}
 
 	/** Never creates the engines: routes are registered before they exist. */
-	private static Supplier<@Nullable Instant> oldestWaiting(ConfigurableListableBeanFactory beanFactory) {
-		OldestArrival oldest = new OldestArrival();
+	private static Supplier<@Nullable ExpiryHold> oldestWaiting(ConfigurableListableBeanFactory beanFactory) {
+		OldestArrival oldest = new OldestArrival(SessionClock.SYSTEM);
 		return () -> beanFactory.containsSingleton(SessionBeans.ENGINES)
-				? oldest.find(beanFactory.getBean(SessionBeans.ENGINES, SessionEngines.class)) : OldestArrival.UNKNOWN;
+				? oldest.find(beanFactory.getBean(SessionBeans.ENGINES, SessionEngines.class))
+				: ExpiryHold.ofAll("the sessions do not exist yet. Check what delays the application's start");
 	}
 
 	private static boolean isEmbedded(Connection connection) {

@@ -6,9 +6,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
 
-import org.jspecify.annotations.Nullable;
-
 import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.store.ExpiryHold;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells up to which expiry keys may be deleted: not beyond the arrival of a message that
@@ -23,7 +23,7 @@ final class ExpiryCutoff {
 
 	private final SessionClock clock;
 
-	private final Supplier<@Nullable Instant> oldestWaiting;
+	private final Supplier<@Nullable ExpiryHold> oldestWaiting;
 
 	private Duration retention = Duration.ZERO;
 
@@ -34,7 +34,7 @@ final class ExpiryCutoff {
 
 	private Instant earliestOriginOfLastPeriod;
 
-	ExpiryCutoff(SessionClock clock, Supplier<@Nullable Instant> oldestWaiting) {
+	ExpiryCutoff(SessionClock clock, Supplier<@Nullable ExpiryHold> oldestWaiting) {
 		this.clock = clock;
 		this.oldestWaiting = oldestWaiting;
 		this.periodStart = clock.nanoTime();
@@ -47,14 +47,22 @@ final class ExpiryCutoff {
 		this.retention = Collections.max(List.of(this.retention, retention));
 	}
 
-	/** The latest expiry to delete, in epoch milliseconds. May block. */
-	long next() {
+	/** May block. */
+	Round next() {
 		// The time first: a message that arrives meanwhile is younger.
 		long nanos = this.clock.nanoTime();
 		Instant now = this.clock.now();
-		Instant waiting = this.oldestWaiting.get();
-		Instant cutoff = (waiting != null) ? earlier(waiting, now) : now;
-		return cutoff.minus(skipped(nanos, now, Duration.between(cutoff, now))).toEpochMilli();
+		ExpiryHold hold = this.oldestWaiting.get();
+		Instant cutoff = (hold != null) ? earlier(hold.since(), now) : now;
+		Duration waited = Duration.between(cutoff, now);
+		Duration skipped = skipped(nanos, now, waited);
+		String cause = (hold != null && waited.compareTo(skipped) >= 0) ? hold.cause()
+				: "the clock has stepped forward. Check the clock; the delay ends by itself within two retentions";
+		return new Round(cutoff.minus(skipped).toEpochMilli(), now.minus(retention()).toEpochMilli(), cause, nanos);
+	}
+
+	private synchronized Duration retention() {
+		return this.retention;
 	}
 
 	private synchronized Duration skipped(long nanos, Instant now, Duration longestWait) {
@@ -70,6 +78,17 @@ final class ExpiryCutoff {
 
 	private static Instant earlier(Instant one, Instant other) {
 		return one.isBefore(other) ? one : other;
+	}
+
+	/**
+	 * The bounds of one round of deletions, in epoch milliseconds.
+	 *
+	 * @param expiredBy the latest expiry to delete
+	 * @param overdueBy keys up to this expiry have been kept for one retention too long
+	 * @param cause why later keys stay, with the remedy
+	 * @param nanoTime when the round began, in monotonic time
+	 */
+	record Round(long expiredBy, long overdueBy, String cause, long nanoTime) {
 	}
 
 }

@@ -4,7 +4,6 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.sql.Connection;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
@@ -20,6 +19,15 @@ import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.route.DeduplicationKeys;
+import io.gobridge.mqtt.route.MqttAttempt;
+import io.gobridge.mqtt.route.MqttHandlerInterceptor;
+import io.gobridge.mqtt.route.key.MessageKeys;
+import io.gobridge.mqtt.route.key.RouteTransaction;
+import io.gobridge.mqtt.route.method.InvalidHandlerException;
+import io.gobridge.mqtt.route.method.MethodTarget;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.store.ExpiryHold;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,15 +40,6 @@ import org.springframework.core.NestedExceptionUtils;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.util.ClassUtils;
-
-import io.gobridge.mqtt.route.DeduplicationKeys;
-import io.gobridge.mqtt.route.MqttAttempt;
-import io.gobridge.mqtt.route.MqttHandlerInterceptor;
-import io.gobridge.mqtt.route.key.MessageKeys;
-import io.gobridge.mqtt.route.key.RouteTransaction;
-import io.gobridge.mqtt.route.method.InvalidHandlerException;
-import io.gobridge.mqtt.route.method.MethodTarget;
-import io.gobridge.mqtt.runtime.SessionClock;
 
 /**
  * The message keys of an application, each in the database of its handler's transaction
@@ -91,7 +90,7 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 	 */
 	public JdbcDeduplication(ListableBeanFactory beans, String application, Function<String, Duration> retention,
 			Function<String, DeduplicationKeys> kind, Function<String, Duration> idleTimeout,
-			Predicate<Connection> creates, SessionClock clock, Supplier<@Nullable Instant> oldestWaiting) {
+			Predicate<Connection> creates, SessionClock clock, Supplier<@Nullable ExpiryHold> oldestWaiting) {
 		this.beans = beans;
 		this.application = application;
 		this.retention = retention;

@@ -12,13 +12,12 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
-
 import io.gobridge.mqtt.deduplication.KeyDatabases.Target;
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Deletes the expired keys, whoever wrote them. Each database has its own task, so that
@@ -69,9 +68,9 @@ final class KeyCleaner implements AutoCloseable {
 
 	CompletableFuture<Void> deleteExpired() {
 		try {
-			long expiredBy = this.cutoff.next();
+			ExpiryCutoff.Round round = this.cutoff.next();
 			return inEach(this.sources.stream().flatMap((source) -> source.all().stream()).toList(),
-					(database) -> deleteExpired(database, expiredBy));
+					(database) -> deleteExpired(database, round));
 		}
 		catch (RuntimeException ex) {
 			// An exception would end the schedule.
@@ -91,14 +90,15 @@ final class KeyCleaner implements AutoCloseable {
 			.toArray(CompletableFuture<?>[]::new));
 	}
 
-	private void deleteExpired(Target database, long expiredBy) {
+	private void deleteExpired(Target database, ExpiryCutoff.Round round) {
 		try {
 			if (this.timer.isShutdown()) {
 				return;
 			}
 			database.direct.schema().prepare();
 			try {
-				database.sweep.run(expiredBy, this.timer::isShutdown);
+				database.sweep.run(round.expiredBy(), this.timer::isShutdown);
+				database.overdue.check(database.direct, database.name, round);
 			}
 			finally {
 				// Otherwise a failing deletion would hide the other kind of key.

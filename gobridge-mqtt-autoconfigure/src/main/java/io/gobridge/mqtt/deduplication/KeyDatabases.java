@@ -138,6 +138,8 @@ final class KeyDatabases {
 		/** For the cleaner's task. */
 		final ExpirySweep sweep;
 
+		final OverdueKeys overdue = new OverdueKeys();
+
 		/** Whether a task of the cleaner is queued or running for it. */
 		final AtomicBoolean busy = new AtomicBoolean();
 

@@ -1,43 +1,155 @@
 package io.gobridge.mqtt.engine;
 
+import java.sql.SQLException;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
-import org.jspecify.annotations.Nullable;
-
 import io.gobridge.mqtt.inbox.Inbox;
+import io.gobridge.mqtt.replica.ReplicaIdentity;
+import io.gobridge.mqtt.replica.lease.ArrivalTable;
+import io.gobridge.mqtt.replica.lease.ArrivalTable.Arrival;
+import io.gobridge.mqtt.replica.lease.LeaseCandidate;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.store.ExpiryHold;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Finds when the oldest message arrived that may still reach a handler, in any session.
- * Errs towards the past.
+ * Finds when the oldest message arrived that may still reach a handler, in any session
+ * and on any replica. Records that time for the sessions that this replica leads. Errs
+ * towards the past.
  */
 public final class OldestArrival {
 
-	/** The answer while messages may wait that cannot be seen. */
-	public static final Instant UNKNOWN = Instant.EPOCH;
+	private static final Logger logger = LoggerFactory.getLogger(OldestArrival.class);
 
-	private Optional<Instant> previous = Optional.empty();
+	private final SessionClock clock;
+
+	/** One reading can miss the records that an inbox is moving to another segment. */
+	private Map<SessionEngine, Reading> previous = Map.of();
+
+	private @Nullable ArrivalTable table;
+
+	public OldestArrival(SessionClock clock) {
+		this.clock = clock;
+	}
 
 	/**
 	 * Reads the sessions, and may wait for their stores.
-	 * @return the time, or {@code null} if no message waits
+	 * @return {@code null} if no message waits
 	 */
-	public synchronized @Nullable Instant find(SessionEngines engines) {
-		Optional<Instant> current = engines.isAwaitingStart() ? Optional.of(UNKNOWN)
-				: engines.all().stream().flatMap((engine) -> of(engine).stream()).min(Instant::compareTo);
-		// One reading can miss the records that an inbox is moving to another segment.
-		Optional<Instant> oldest = Stream.concat(current.stream(), this.previous.stream()).min(Instant::compareTo);
-		this.previous = current;
-		return oldest.orElse(null);
+	public synchronized @Nullable ExpiryHold find(SessionEngines engines) {
+		Map<SessionEngine, Reading> readings = new HashMap<>();
+		Map<SessionEngine, LeaseCandidate> replicated = new HashMap<>();
+		for (SessionEngine engine : engines.all()) {
+			readings.put(engine, read(engine, engines.isAwaitingStart(engine)));
+			LeaseCandidate candidate = engine.assembly().store.lease();
+			if (candidate != null) {
+				replicated.put(engine, candidate);
+			}
+		}
+		List<ExpiryHold> holds = new ArrayList<>();
+		Stream.concat(readings.values().stream(), this.previous.values().stream())
+			.forEach((reading) -> reading.hold().ifPresent(holds::add));
+		try {
+			holds.addAll(replicated.isEmpty() ? List.of() : exchange(replicated, readings));
+		}
+		catch (SQLException ex) {
+			logger.debug("The backlogs of the replicas cannot be recorded or read", ex);
+			holds.add(ExpiryHold.ofAll("the backlogs of the replicas cannot be recorded or read: "
+					+ LeaseCandidate.describe(ex) + ". Check the database of the inbox"));
+		}
+		this.previous = readings;
+		return holds.stream().min(Comparator.comparing(ExpiryHold::since)).orElse(null);
 	}
 
-	private static Optional<Instant> of(SessionEngine engine) {
-		boolean unopened = engine.router().inbox() == null
-				&& Inbox.hasSegments(engine.settings().stores().inbox(engine.session().name()));
-		// The active instance may have a backlog, which needs its keys.
-		boolean standby = engine.isStandingBy() || engine.storeRefusal() != null;
-		return (unopened || standby) ? Optional.of(UNKNOWN) : engine.router().oldestArrival();
+	/**
+	 * Records the sessions that this replica leads, and reads the records of the rest.
+	 */
+	private List<ExpiryHold> exchange(Map<SessionEngine, LeaseCandidate> replicated,
+			Map<SessionEngine, Reading> readings) throws SQLException {
+		// All replicated sessions have the same database and application.
+		LeaseCandidate any = replicated.values().iterator().next();
+		ArrivalTable records = (this.table != null) ? this.table : new ArrivalTable(any.group.connections);
+		this.table = records;
+		RecordedBacklogs backlogs = new RecordedBacklogs(records.read(), this.clock.now());
+		List<ExpiryHold> holds = new ArrayList<>();
+		Set<String> clientIds = new HashSet<>();
+		for (Map.Entry<SessionEngine, LeaseCandidate> session : replicated.entrySet()) {
+			SessionEngine engine = session.getKey();
+			ReplicaIdentity identity = session.getValue().identity;
+			clientIds.add(identity.clientId());
+			Reading last = Objects.requireNonNull(readings.get(engine));
+			Reading before = this.previous.get(engine);
+			if (before != null && last.tenure() != 0 && last.tenure() == before.tenure()) {
+				records.write(identity, new Arrival(last.tenure(), before.at(),
+						Collections.min(List.of(before.at(), before.oldest(), last.oldest()))));
+			}
+			else {
+				backlogs.of(engine.session().name(), identity.clientId(), engine.state() == EngineState.STOPPED)
+					.ifPresent(holds::add);
+			}
+		}
+		holds.addAll(backlogs.ofOthers(any.identity.application(), clientIds));
+		return holds;
+	}
+
+	private Reading read(SessionEngine engine, boolean awaitingStart) {
+		// The time first: a message that arrives meanwhile is younger.
+		Instant now = this.clock.now();
+		long tenure = tenure(engine);
+		Optional<ExpiryHold> hold = hold(engine, awaitingStart);
+		return new Reading(now, (tenure == tenure(engine)) ? tenure : 0, hold);
+	}
+
+	private static long tenure(SessionEngine engine) {
+		return (engine.grant() instanceof LeaseGrant held && engine.state() == EngineState.ACTIVE && !held.isOver())
+				? held.lease().number() : 0;
+	}
+
+	private static Optional<ExpiryHold> hold(SessionEngine engine, boolean awaitingStart) {
+		String name = engine.session().name();
+		if (engine.isStandingBy() || engine.storeRefusal() != null) {
+			// The active instance may have a backlog, which only a replica records.
+			return (engine.leadership() != null) ? Optional.empty() : Optional.of(ExpiryHold.ofAll("session '" + name
+					+ "' stands by. See the log of the process that has its directory, and let one process run all sessions"));
+		}
+		if (awaitingStart
+				|| (engine.router().inbox() == null && Inbox.hasSegments(engine.settings().stores().inbox(name)))) {
+			return Optional
+				.of(ExpiryHold.ofAll("session '" + name + "' may have a backlog, and does not run. Start it"));
+		}
+		return engine.router()
+			.oldestArrival()
+			.map((since) -> Instant.EPOCH.equals(since)
+					? ExpiryHold.ofAll("the stored retries of session '" + name + "' cannot be read. Check their store")
+					: new ExpiryHold(since, "an older message waits in session '" + name
+							+ "'. Resume or repair its route, or discard the backlog"));
+	}
+
+	/**
+	 * What this process knows of a session.
+	 *
+	 * @param tenure the number of its lease, if it led throughout the reading; otherwise
+	 * 0
+	 */
+	private record Reading(Instant at, long tenure, Optional<ExpiryHold> hold) {
+
+		Instant oldest() {
+			return this.hold.map(ExpiryHold::since).orElse(this.at);
+		}
+
 	}
 
 }

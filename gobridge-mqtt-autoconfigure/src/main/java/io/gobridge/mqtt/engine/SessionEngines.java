@@ -56,9 +56,9 @@ public final class SessionEngines implements AutoCloseable {
 		return !this.automatic.isEmpty();
 	}
 
-	/** Whether one that starts with the context has yet to open its stores. */
-	boolean isAwaitingStart() {
-		return !this.automatic.stream().allMatch(SessionEngine::wasStarted);
+	/** Whether a session starts with the context, and has yet to open its stores. */
+	boolean isAwaitingStart(SessionEngine engine) {
+		return this.automatic.contains(engine) && !engine.wasStarted();
 	}
 
 	/**

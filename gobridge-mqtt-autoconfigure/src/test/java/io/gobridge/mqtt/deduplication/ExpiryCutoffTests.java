@@ -3,10 +3,10 @@ package io.gobridge.mqtt.deduplication;
 import java.time.Duration;
 import java.time.Instant;
 
+import io.gobridge.mqtt.session.SteppedClock;
+import io.gobridge.mqtt.store.ExpiryHold;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-
-import io.gobridge.mqtt.session.SteppedClock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,7 +22,7 @@ class ExpiryCutoffTests {
 
 	private Instant waiting;
 
-	private final ExpiryCutoff cutoff = new ExpiryCutoff(this.clock, () -> this.waiting);
+	private final ExpiryCutoff cutoff = new ExpiryCutoff(this.clock, () -> (this.waiting != null) ? new ExpiryHold(this.waiting, "a backlog") : null);
 
 	@BeforeEach
 	void retain() {
@@ -67,9 +67,20 @@ class ExpiryCutoffTests {
 		assertThat(after(Duration.ZERO)).isEqualTo(this.start.minus(STEP));
 	}
 
+	@Test
+	void namesWhatDelaysTheExpiryMost() {
+		this.waiting = this.start;
+		this.clock.advance(STEP);
+		assertThat(this.cutoff.next().cause()).isEqualTo("a backlog");
+		assertThat(this.cutoff.next().overdueBy()).isEqualTo(this.clock.now().minus(RETENTION).toEpochMilli());
+		this.clock.setWrong(STEP);
+		this.waiting = this.clock.now();
+		assertThat(this.cutoff.next().cause()).startsWith("the clock has stepped forward");
+	}
+
 	private Instant after(Duration duration) {
 		this.clock.advance(duration);
-		return Instant.ofEpochMilli(this.cutoff.next());
+		return Instant.ofEpochMilli(this.cutoff.next().expiredBy());
 	}
 
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -111,7 +112,7 @@ class StandbyTests {
 		assertThat(standby.health().getStatus()).isEqualTo(Status.UP);
 		assertThat(standby.health().getDetails().get("standby")).asString().contains("process " + holder.pid());
 		assertThat(standby.engine().isConsuming()).isTrue();
-		assertThat(new OldestArrival().find(standby.bean(SessionEngines.class))).isEqualTo(OldestArrival.UNKNOWN);
+		assertThat(new OldestArrival(SessionClock.SYSTEM).find(standby.bean(SessionEngines.class)).since()).isEqualTo(Instant.EPOCH);
 		assertStoreIsUnavailable(standby);
 		try (Stream<Path> files = Files.list(this.store)) {
 			assertThat(files).containsExactly(this.store.resolve("gobridge.lock"));

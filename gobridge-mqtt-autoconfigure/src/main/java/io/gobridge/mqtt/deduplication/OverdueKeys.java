@@ -1,0 +1,39 @@
+package io.gobridge.mqtt.deduplication;
+
+import java.time.Duration;
+
+import io.gobridge.mqtt.chaos.replicated.Round;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Warns while a table has keys that expired more than one retention ago and must stay.
+ * The table tells that, so a restart hides nothing, and a standby is quiet while another
+ * process deletes. For one thread at a time.
+ */
+final class OverdueKeys {
+
+	private static final Logger logger = LoggerFactory.getLogger(JdbcDeduplication.class);
+
+	private static final Duration REMINDER = Duration.ofHours(1);
+
+	private boolean delayed;
+
+	private ExpiryCutoff.@Nullable Round warned;
+
+	void check(KeyTable table, String database, ExpiryCutoff.Round round) {
+		// The first round of a new leader is always delayed.
+		boolean before = this.delayed;
+		this.delayed = round.expiredBy() < round.overdueBy();
+		ExpiryCutoff.Round last = this.warned;
+		boolean known = last != null && last.cause().equals(round.cause())
+				&& round.nanoTime() - last.nanoTime() < REMINDER.toNanos();
+		if (before && this.delayed && !known && !table.findExpired(round.expiredBy() + 1, round.overdueBy(), 1).isEmpty()) {
+			this.warned = round;
+			logger.warn("GOBRIDGE_MESSAGE_KEY grows in {}: keys that expired more than one "
+					+ "route.deduplication-retention ago are kept, because {}", database, round.cause());
+		}
+	}
+
+}

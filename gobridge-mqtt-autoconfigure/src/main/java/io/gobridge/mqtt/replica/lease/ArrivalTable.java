@@ -1,0 +1,115 @@
+package io.gobridge.mqtt.replica.lease;
+
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import javax.sql.DataSource;
+
+import io.gobridge.mqtt.replica.ReplicaIdentity;
+import io.gobridge.mqtt.replica.StatementRunner;
+import io.gobridge.mqtt.store.BrokerSchema;
+import io.gobridge.mqtt.store.JdbcStatements;
+import io.gobridge.mqtt.store.JdbcText;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Where each leader tells the other replicas when its oldest waiting message arrived.
+ * The records are rows of the outboxes' leases, so they need no migration. A record
+ * names its tenure, so it needs no fence: a late write counts as missing. For one thread
+ * at a time.
+ */
+public final class ArrivalTable {
+
+	private static final Logger logger = LoggerFactory.getLogger(ArrivalTable.class);
+
+	/** Has the number of the format, and is followed by the key of the lease. */
+	private static final String PREFIX = "gobridge:arrival-1:";
+
+	private static final String LEASES = "SELECT " + LeaseRow.COLUMNS
+			+ ", CLIENT_ID, APPLICATION_NAME FROM GOBRIDGE_SESSION_LEASE";
+
+	private static final String READ = "SELECT OUTBOX, HOLDER, RENEWAL FROM GOBRIDGE_OUTBOX_LEASE WHERE OUTBOX LIKE '"
+			+ PREFIX + "%' AND HOLDER IS NOT NULL";
+
+	private static final String CHANGE = "UPDATE GOBRIDGE_OUTBOX_LEASE SET HOLDER = ?, RENEWAL = ? WHERE OUTBOX = ?";
+
+	private static final String CREATE = "INSERT INTO GOBRIDGE_OUTBOX_LEASE (HOLDER, RENEWAL, OUTBOX) VALUES (?, ?, ?)";
+
+	private final DataSource source;
+
+	/** Lasts until the next start, since each failed statement costs a connection. */
+	private boolean forbidden;
+
+	public ArrivalTable(DataSource source) {
+		this.source = source;
+	}
+
+	/** Replaces the record of a lease. */
+	public void write(ReplicaIdentity identity, Arrival arrival) throws SQLException {
+		Object[] values = { arrival.tenure() + " " + arrival.readAt().toEpochMilli(), arrival.oldest().toEpochMilli(),
+				PREFIX + identity.inbox() };
+		unlessForbidden((runner) -> runner.update(CHANGE, values) > 0 || runner.insert(CREATE, values).isPresent(), false);
+	}
+
+	/** Reads the leases of all applications, with their records. */
+	public List<Entry> read() throws SQLException {
+		Map<String, Arrival> arrivals = new HashMap<>();
+		List<Map.Entry<String, Arrival>> records = unlessForbidden(
+				(runner) -> runner.query(READ, (row) -> Map.entry(row.getString("OUTBOX"), arrival(row))), List.of());
+		records.forEach((record) -> arrivals.put(record.getKey(), record.getValue()));
+		return StatementRunner.once(this.source, (runner) -> runner.query(LEASES, (row) -> {
+			ReplicaIdentity identity = new ReplicaIdentity(JdbcText.read(row, "CLIENT_ID"),
+					JdbcText.read(row, "APPLICATION_NAME"));
+			return new Entry(identity, LeaseRow.of(row), arrivals.get(PREFIX + identity.inbox()));
+		}));
+	}
+
+	private static Arrival arrival(ResultSet row) throws SQLException {
+		String[] fields = row.getString("HOLDER").split(" ");
+		return new Arrival(Long.parseLong(fields[0]), Instant.ofEpochMilli(Long.parseLong(fields[1])),
+				Instant.ofEpochMilli(row.getLong("RENEWAL")));
+	}
+
+	private <T> T unlessForbidden(JdbcStatements.Reader<StatementRunner, T> statements, T otherwise) throws SQLException {
+		try {
+			return this.forbidden ? otherwise : StatementRunner.once(this.source, statements);
+		}
+		catch (SQLException ex) {
+			if (!BrokerSchema.isMissingOrForbidden(ex)) {
+				throw ex;
+			}
+			this.forbidden = true;
+			logger.warn("Replicas cannot tell each other of their backlogs (SQLState {}), so de-duplication keys expire "
+					+ "only while one replica leads all sessions. Grant access to GOBRIDGE_OUTBOX_LEASE, and restart",
+					ex.getSQLState());
+			return otherwise;
+		}
+	}
+
+	/**
+	 * What a leader has found. It stays true throughout the tenure, since later messages
+	 * are younger. Another tenure may import older ones.
+	 *
+	 * @param tenure the number of the lease
+	 * @param readAt when the leader looked
+	 * @param oldest the arrival of the oldest waiting message, or {@code readAt} if none waited
+	 */
+	public record Arrival(long tenure, Instant readAt, Instant oldest) {
+
+		public boolean hasBacklog() {
+			return this.oldest.isBefore(this.readAt);
+		}
+
+	}
+
+	/** A lease, and the last record of any of its tenures. */
+	public record Entry(ReplicaIdentity identity, LeaseRow lease, @Nullable Arrival arrival) {
+	}
+
+}
