@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.JdbcText;
 import io.gobridge.mqtt.store.JointPoll;
+import io.gobridge.mqtt.store.PollPace;
 
 /**
  * Finds out with one statement whether other instances have added to the empty retry
@@ -25,6 +26,8 @@ public final class RetryWatch {
 
 	private final JointPoll<JdbcText, List<JdbcText>> poll;
 
+	private final PollPace pace;
+
 	/**
 	 * Opens no connection.
 	 * @param store the way to the database for the next statement
@@ -32,24 +35,29 @@ public final class RetryWatch {
 	public RetryWatch(Supplier<JdbcStore> store, LongSupplier nanoTime) {
 		this.store = store;
 		this.poll = new JointPoll<>(nanoTime);
+		this.pace = new PollPace("GOBRIDGE_RETRY", INTERVAL,
+				"Retries that other instances have left may wait as long. " + PollPace.OLD_SNAPSHOT, nanoTime);
 	}
 
 	void add(JdbcText owner) {
 		this.poll.join(owner);
 	}
 
-	/** Whether an owner had messages recently. */
+	/** Whether an owner had messages recently; {@code false} while a slow poll rests. */
 	CompletableFuture<Boolean> hasMessages(JdbcText owner) {
 		return this.poll.next(owner, INTERVAL, this::withMessages).thenApply((found) -> found.contains(owner));
 	}
 
 	private CompletableFuture<List<JdbcText>> withMessages(List<JdbcText> owners) {
+		if (this.pace.isResting()) {
+			return CompletableFuture.completedFuture(List.of());
+		}
 		String query = IntStream.range(0, owners.size())
 			.mapToObj((index) -> "SELECT " + index + " FROM GOBRIDGE_RETRY WHERE OWNER = ?")
 			.collect(Collectors.joining(" UNION "));
 		return this.store.get()
 			.submitStatements(
-					(template) -> template.query(query, (row, number) -> owners.get(row.getInt(1)), owners.toArray()));
+					(template) -> this.pace.run(template::execute, () -> template.query(query, (row, number) -> owners.get(row.getInt(1)), owners.toArray())));
 	}
 
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.gobridge.mqtt.publish.MqttPublishException;
@@ -65,7 +66,7 @@ public final class JdbcOutbox implements Outbox {
 	private static final String COUNT = "SELECT COUNT(*), MIN(STORED_AT) FROM GOBRIDGE_OUTBOX "
 			+ "WHERE OUTBOX = ? AND STATE = 0";
 
-	private static final String WAITING_SIZES = "SELECT MESSAGE, OCTET_LENGTH(CONTENT) FROM GOBRIDGE_OUTBOX "
+	private static final String WAITING_SIZES = "SELECT MESSAGE, OCTET_LENGTH(CONTENT), ID FROM GOBRIDGE_OUTBOX "
 			+ "WHERE OUTBOX = ? AND STATE = 0 ORDER BY ID LIMIT ?";
 
 	private static final String READ = "SELECT MESSAGE, CONTENT FROM GOBRIDGE_OUTBOX "
@@ -111,8 +112,17 @@ public final class JdbcOutbox implements Outbox {
 	/** The time of the oldest receipt. */
 	private volatile @Nullable Instant oldestReceipt;
 
-	/** Whether the last read has found something, or the last count has failed. */
+	/** Whether a poll or the last read suggests that the next read finds something. */
 	private volatile boolean busy = true;
+
+	/** Whether a count has failed since the last read. */
+	private final AtomicBoolean uncounted = new AtomicBoolean();
+
+	/**
+	 * That of the last message read, or 0. Only for peeks: every read begins at the
+	 * start.
+	 */
+	private volatile long lastPosition;
 
 	/** Whether the last question for outcomes found a sender that leaves no receipts. */
 	private volatile boolean withoutReceipts;
@@ -211,9 +221,12 @@ public final class JdbcOutbox implements Outbox {
 	private CompletableFuture<Boolean> take() {
 		return this.store.submit((template) -> {
 			if (!this.lease.hold(template)) {
+				this.lastPosition = 0;
 				return false;
 			}
 			template.update(DELETE_OLD, this.name, this.clock.now().toEpochMilli() - KEPT_MILLIS);
+			// Otherwise each renewal would delete again, until the next count.
+			this.oldestReceipt = null;
 			return true;
 		});
 	}
@@ -234,6 +247,7 @@ public final class JdbcOutbox implements Outbox {
 	@Override
 	public CompletableFuture<Void> release() {
 		this.releases.incrementAndGet();
+		this.lastPosition = 0;
 		return this.store.update(this.lease::release);
 	}
 
@@ -241,11 +255,19 @@ public final class JdbcOutbox implements Outbox {
 	public CompletableFuture<List<Entry>> read(Set<String> except, int limit) {
 		return this.store.submit((template) -> {
 			JdbcClient client = JdbcClient.create(template);
+			// First, so that what a poll finds meanwhile is not forgotten.
+			this.busy = false;
+			long begun = this.clock.nanoTime();
 			List<String> wanted = client.sql(WAITING_SIZES)
 				.param(this.name)
 				.param(except.size() + limit)
 				.query((ResultSetExtractor<List<String>>) (rows) -> page(rows, except, limit));
-			this.busy = !wanted.isEmpty();
+			if (this.uncounted.getAndSet(false)) {
+				this.watch.charge(this.clock.nanoTime() - begun);
+			}
+			if (!wanted.isEmpty() && !this.watch.isResting()) {
+				this.busy = true;
+			}
 			List<Entry> entries = new ArrayList<>(wanted.size());
 			for (List<String> part : JdbcStatements.parts(wanted, PART)) {
 				entries.addAll(client.sql(READ).param("ids", part).query((row, number) -> entry(row)).list());
@@ -257,13 +279,14 @@ public final class JdbcOutbox implements Outbox {
 	/**
 	 * Chooses the rows before their content is queried: drivers load a whole result.
 	 */
-	private static List<String> page(ResultSet rows, Set<String> except, int limit) throws SQLException {
+	private List<String> page(ResultSet rows, Set<String> except, int limit) throws SQLException {
 		List<String> keys = new ArrayList<>();
 		long bytes = 0;
 		while (keys.size() < limit && bytes < PAGE_BYTES && rows.next()) {
 			String key = rows.getString(1);
 			if (!except.contains(key)) {
 				keys.add(key);
+				this.lastPosition = rows.getLong(3);
 				bytes += rows.getLong(2);
 			}
 		}
@@ -363,6 +386,7 @@ public final class JdbcOutbox implements Outbox {
 		return this.watch.count(this).whenComplete((told, failure) -> {
 			if (failure != null) {
 				// The failure of a read is reported.
+				this.uncounted.set(true);
 				this.busy = true;
 			}
 		}).thenApply((told) -> this.counted);
@@ -372,11 +396,34 @@ public final class JdbcOutbox implements Outbox {
 		this.records.set(waiting.records());
 		this.counted = waiting;
 		this.oldestReceipt = receipts.oldest();
+		if (waiting.records() > 0) {
+			found();
+		}
+	}
+
+	/** A poll has seen a waiting message. */
+	void found() {
+		this.busy = true;
+	}
+
+	long lastPosition() {
+		return this.lastPosition;
+	}
+
+	/**
+	 * Whether publishes have used half of the room that the last count left. Only a count
+	 * shows that another instance has sent them, so without one the outbox would seem
+	 * full.
+	 */
+	boolean needsCount() {
+		long known = this.counted.records();
+		long added = this.records.get() - known;
+		return added > 0 && 2 * added >= this.maxRecords - known;
 	}
 
 	@Override
 	public boolean isWorthReading() {
-		return this.busy || this.counted.records() > 0;
+		return this.busy || (this.counted.records() > 0 && !this.watch.isResting());
 	}
 
 	private static Size size(ResultSet row) throws SQLException {

@@ -10,11 +10,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.JdbcLease;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.JointPoll;
+import io.gobridge.mqtt.store.PollPace;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -22,11 +24,17 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /**
  * Does what the outboxes of one database need while they are idle, with one statement for
  * all: it counts their messages, and renews their leases. Thread-safe.
+ * <p>
+ * A count passes all deleted rows that the database still keeps. While a slow count
+ * rests, a peek looks only behind the last message that was read. It misses a position
+ * that commits late or repeats after a failover, which the next count or read finds.
  */
 public final class OutboxWatch {
 
 	private static final String COUNT = "SELECT %d, STATE, COUNT(*), MIN(STORED_AT) FROM GOBRIDGE_OUTBOX "
 			+ "WHERE OUTBOX = ? GROUP BY STATE";
+
+	private static final String PEEK = "SELECT %d, COUNT(*) FROM GOBRIDGE_OUTBOX WHERE OUTBOX = ? AND STATE = 0 AND ID > ?";
 
 	/** A renewal is due 5 s before its tenure ends, and waits this long for others. */
 	private static final Duration BETWEEN_RENEWALS = Duration.ofSeconds(2);
@@ -39,6 +47,10 @@ public final class OutboxWatch {
 	private final SessionClock clock;
 
 	private final JointPoll<JdbcOutbox, Boolean> counts;
+
+	private final PollPace countPace;
+
+	private final PollPace peekPace;
 
 	/** The renewal that has not begun yet. */
 	private @Nullable Renewal next;
@@ -53,23 +65,62 @@ public final class OutboxWatch {
 		this.store = store;
 		this.clock = clock;
 		this.counts = new JointPoll<>(clock::nanoTime);
+		String advice = "Durable messages of other instances may wait as long. " + PollPace.OLD_SNAPSHOT;
+		this.countPace = new PollPace("GOBRIDGE_OUTBOX", DurableOutbox.LOOK_INTERVAL, advice, clock::nanoTime);
+		this.peekPace = new PollPace("GOBRIDGE_OUTBOX", DurableOutbox.LOOK_INTERVAL, advice, clock::nanoTime);
 		this.renewedAt = clock.nanoTime() - BETWEEN_RENEWALS.toNanos();
 	}
 
-	/** Completes when the outbox has been told a recent count. */
+	/** Completes when the outbox has been told a recent count, unless the count rests. */
 	CompletableFuture<Boolean> count(JdbcOutbox outbox) {
-		return this.counts.next(outbox, DurableOutbox.LOOK_INTERVAL,
-				(all) -> this.store.get().submitStatements((template) -> count(template, all)));
+		return this.counts.next(outbox, DurableOutbox.LOOK_INTERVAL, this::poll);
+	}
+
+	boolean isResting() {
+		return this.countPace.isResting();
+	}
+
+	/** A read has taken this long, in the place of a count that failed. */
+	void charge(long nanos) {
+		this.countPace.charge(nanos);
+	}
+
+	private CompletableFuture<Boolean> poll(List<JdbcOutbox> all) {
+		if (!isResting() || all.stream().anyMatch(JdbcOutbox::needsCount)) {
+			return this.store.get()
+				.submitStatements((template) -> this.countPace.run(template::execute, () -> count(template, all)));
+		}
+		List<JdbcOutbox> senders = all.stream().filter((outbox) -> outbox.lastPosition() > 0).toList();
+		if (senders.isEmpty() || this.peekPace.isResting()) {
+			return CompletableFuture.completedFuture(false);
+		}
+		// Only a count's failure leads to a read, whose wait would lengthen the rest.
+		return this.store.get()
+			.<Boolean>submitStatements(
+					(template) -> this.peekPace.run(template::execute, () -> peek(template, senders)))
+			.exceptionally((failure) -> false);
+	}
+
+	private static boolean peek(JdbcTemplate template, List<JdbcOutbox> senders) {
+		template.query(union(PEEK, senders.size()), (row) -> {
+			if (row.getLong(2) > 0) {
+				senders.get(row.getInt(1)).found();
+			}
+		}, senders.stream().flatMap((outbox) -> Stream.of(outbox.name(), outbox.lastPosition())).toArray());
+		return false;
+	}
+
+	private static String union(String query, int outboxes) {
+		return IntStream.range(0, outboxes)
+			.mapToObj((index) -> query.replace("%d", Integer.toString(index)))
+			.collect(Collectors.joining(" UNION ALL "));
 	}
 
 	private static boolean count(JdbcTemplate template, List<JdbcOutbox> all) {
 		Outbox.Size[] waiting = new Outbox.Size[all.size()];
 		Arrays.fill(waiting, Outbox.Size.EMPTY);
 		Outbox.Size[] receipts = waiting.clone();
-		String query = IntStream.range(0, all.size())
-			.mapToObj((index) -> COUNT.replace("%d", Integer.toString(index)))
-			.collect(Collectors.joining(" UNION ALL "));
-		template.query(query, (row) -> {
+		template.query(union(COUNT, all.size()), (row) -> {
 			Outbox.Size[] sizes = (row.getInt(2) == JdbcOutbox.WAITING) ? waiting : receipts;
 			sizes[row.getInt(1)] = new Outbox.Size(row.getLong(3), Instant.ofEpochMilli(row.getLong(4)));
 		}, all.stream().map(JdbcOutbox::name).toArray());
