@@ -2,14 +2,13 @@ package io.gobridge.mqtt.actuate;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
-import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.deadletter.JdbcDeadLetterGauge;
 import io.gobridge.mqtt.deadletter.TopicDeadLetterStore;
 import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class DeadLetterLevel {
 
 	/** How old an answer may be. */
-	static final Duration AGE = Duration.ofSeconds(10);
+	static final Duration AGE = JdbcDeadLetterGauge.INTERVAL;
 
 	private static final Logger logger = LoggerFactory.getLogger(DeadLetterLevel.class);
 
@@ -94,8 +93,8 @@ public final class DeadLetterLevel {
 	private void look() {
 		Level known = this.level;
 		try {
-			List<DeadLetterMetadata> oldest = this.store.list(null, 1);
-			known = new Level(this.store.count(), oldest.isEmpty() ? null : oldest.get(0).failedAt(), 0);
+			JdbcDeadLetterGauge.Reading reading = JdbcDeadLetterGauge.read(this.store);
+			known = new Level(reading.stored(), reading.oldest(), 0);
 		}
 		catch (RuntimeException ex) {
 			// Failing writes report this in more detail.

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.deadletter;
 
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
@@ -136,6 +137,11 @@ public final class DeadLetter {
 						known.exceptionClass(), known.exceptionMessage(), known.attempts(), known.receivedAt(),
 						known.failedAt(), known.direction()),
 				StoredDelivery.of(this.delivery).withCorrection(correction), this.causes);
+	}
+
+	/** Sorts behind the identifiers of all records that had failed by a time. */
+	static String idAfter(Instant time) {
+		return HexFormat.of().toHexDigits((time.toEpochMilli() + 1) << 16);
 	}
 
 	/** The size of the parts that MQTT does not limit to 64 KiB. */

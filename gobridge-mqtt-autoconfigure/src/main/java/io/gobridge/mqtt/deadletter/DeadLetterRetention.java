@@ -3,11 +3,14 @@ package io.gobridge.mqtt.deadletter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 import io.gobridge.mqtt.runtime.ClockSteps;
@@ -15,6 +18,7 @@ import io.gobridge.mqtt.runtime.Loss;
 import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.store.PollPace;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,7 +39,7 @@ public final class DeadLetterRetention implements SmartLifecycle {
 
 	private static final Logger logger = LoggerFactory.getLogger(DeadLetterRetention.class);
 
-	private static final Duration MAX_INTERVAL = Duration.ofMinutes(1);
+	private static final Duration USUAL_INTERVAL = Duration.ofMinutes(1);
 
 	private static final int PAGE = DeadLetterCatalog.PAGE;
 
@@ -141,6 +145,9 @@ public final class DeadLetterRetention implements SmartLifecycle {
 
 		private boolean failing;
 
+		/** The nanoseconds of this sweep in slices that had nothing to delete. */
+		private long wasted;
+
 		SessionSweep(Rule rule, long now) {
 			this.rule = rule;
 			this.dueAt = now;
@@ -148,6 +155,7 @@ public final class DeadLetterRetention implements SmartLifecycle {
 
 		void run(BooleanSupplier stopped) {
 			long before = this.expired.get();
+			this.wasted = 0;
 			RuntimeException failure = null;
 			for (DeadLetterStore store : DeadLetterRetention.this.stores) {
 				try {
@@ -162,7 +170,9 @@ public final class DeadLetterRetention implements SmartLifecycle {
 			}
 			report(this.expired.get() - before, stopped.getAsBoolean() ? null : failure);
 			Duration tenth = this.rule.retention.dividedBy(10);
-			Duration interval = (tenth.compareTo(MAX_INTERVAL) < 0) ? tenth : MAX_INTERVAL;
+			// The old rows of other sessions and applications are read each time.
+			Duration rest = Collections.max(List.of(USUAL_INTERVAL, Duration.ofNanos(PollPace.restAfter(this.wasted))));
+			Duration interval = Collections.min(List.of(tenth, rest));
 			this.dueAt = DeadLetterRetention.this.clock.nanoTime() + interval.toNanos();
 		}
 
@@ -171,18 +181,40 @@ public final class DeadLetterRetention implements SmartLifecycle {
 			if (this.rule.retention.compareTo(Duration.between(Instant.EPOCH, now)) > 0) {
 				return;
 			}
-			DeadLetterFilter old = DeadLetterFilter.ALL.withUntil(now.minus(this.rule.retention));
+			Instant until = now.minus(this.rule.retention);
+			DeadLetterFilter old = DeadLetterFilter.ALL.withUntil(until);
+			if (store instanceof JdbcDeadLetterStore database) {
+				sweepSlices(database, old, DeadLetter.idAfter(until), stopped);
+			}
+			else {
+				deleteOwn(store, old, (query) -> DeadLetterCatalog.search(store, query, (topic) -> true), stopped);
+			}
+		}
+
+		/** Deletes as it goes, and ends where the identifiers are too young. */
+		private void sweepSlices(JdbcDeadLetterStore store, DeadLetterFilter old, String end, BooleanSupplier stopped) {
+			SessionClock clock = DeadLetterRetention.this.clock;
+			Iterator<JdbcSlice> slices = store.search(DeadLetterQuery.ALL).slices(null).iterator();
+			String last = "";
+			while (last != null && last.compareTo(end) < 0 && !stopped.getAsBoolean()) {
+				long begun = clock.nanoTime();
+				long before = this.expired.get();
+				JdbcSlice slice = slices.next();
+				deleteOwn(store, old, (query) -> store.search(query).within(slice), stopped);
+				this.wasted += (this.expired.get() == before) ? clock.nanoTime() - begun : 0;
+				last = slice.last();
+			}
+		}
+
+		private void deleteOwn(DeadLetterStore store, DeadLetterFilter old,
+				Function<DeadLetterQuery, DeadLetterSearch> search, BooleanSupplier stopped) {
 			// The summary also names the ended sessions that belonged to this one.
-			search(store, old).groups()
+			search.apply(DeadLetterQuery.of(old)).groups()
 				.stream()
 				.map(DeadLetterGroup::session)
 				.distinct()
 				.filter((session) -> DeadLetterRedriver.configuredSession(session).equals(this.rule.session))
-				.forEach((session) -> delete(store, search(store, old.withSession(session)), stopped));
-		}
-
-		private DeadLetterSearch search(DeadLetterStore store, DeadLetterFilter filter) {
-			return DeadLetterCatalog.search(store, DeadLetterQuery.of(filter), (topic) -> true);
+				.forEach((session) -> delete(store, search.apply(DeadLetterQuery.of(old.withSession(session))), stopped));
 		}
 
 		private void delete(DeadLetterStore store, DeadLetterSearch candidates, BooleanSupplier stopped) {

@@ -4,18 +4,22 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.deadletter.DeadLetterTopics.Count;
 import io.gobridge.mqtt.store.JdbcStatements;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.JdbcText;
+import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +29,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.util.StringUtils;
 
 /**
- * Lets the database select, count and group dead letters. Reads no payloads.
+ * Lets the database select, count and group dead letters, one {@link JdbcSlice} at a time. Reads no payloads.
  */
 final class JdbcDeadLetterSearch implements DeadLetterSearch {
 
@@ -35,12 +39,20 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 
 	private static final int ROWS_PER_STATEMENT = 500;
 
+	/** Topics up to this length are read for a whole slice at once. */
+	private static final int SHORT_TOPIC = 200;
+
 	/** Beyond the times that a long can hold in milliseconds. */
 	private static final long MAX_SECONDS = Long.MAX_VALUE / 1000 - 1;
 
 	private final JdbcStore store;
 
 	private final JdbcDeadLetterTable table;
+
+	private final DeadLetterQuery query;
+
+	/** All that is searched, or {@code null} for the whole table. */
+	private final @Nullable JdbcSlice only;
 
 	private final StringBuilder conditions = new StringBuilder("1 = 1");
 
@@ -50,6 +62,12 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 	private @Nullable String firstLevels;
 
 	JdbcDeadLetterSearch(JdbcStore store, JdbcDeadLetterTable table, DeadLetterQuery query) {
+		this(store, table, query, null);
+	}
+
+	private JdbcDeadLetterSearch(JdbcStore store, JdbcDeadLetterTable table, DeadLetterQuery query, @Nullable JdbcSlice only) {
+		this.query = query;
+		this.only = only;
 		this.store = store;
 		this.table = table;
 		DeadLetterFilter filter = query.filter();
@@ -126,43 +144,59 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 		}
 	}
 
-	private JdbcClient.StatementSpec select(JdbcTemplate template, String columns, String rest) {
+	private JdbcClient.StatementSpec select(JdbcTemplate template, JdbcSlice slice, String columns, String rest) {
+		String where = slice.condition() + " AND " + this.conditions;
+		List<Object> values = new ArrayList<>(this.parameters);
 		String pattern = this.firstLevels;
-		if (pattern == null) {
-			return this.table.ownRows(template, "SELECT " + columns, this.conditions + rest).params(this.parameters);
+		if (pattern != null) {
+			int count = StringUtils.countOccurrencesOf(pattern, "/") + 1;
+			where += " AND " + JdbcDeadLetterTable.sql(template).firstLevels().apply(count) + " LIKE ? ESCAPE '!'";
+			values.add(topic(pattern));
 		}
-		int count = StringUtils.countOccurrencesOf(pattern, "/") + 1;
-		String levels = JdbcDeadLetterTable.sql(template).firstLevels().apply(count);
-		return this.table
-			.ownRows(template, "SELECT " + columns, this.conditions + " AND " + levels + " LIKE ? ESCAPE '!'" + rest)
-			.params(this.parameters)
-			.param(topic(pattern));
+		return this.table.ownRows(template, "SELECT " + columns, where + rest).params(slice.arguments()).params(values);
+	}
+
+	Stream<JdbcSlice> slices(@Nullable String after) {
+		JdbcSlice slice = this.only;
+		String start = (after != null) ? JdbcDeadLetterTable.comparable(after) : (slice != null) ? slice.after() : "";
+		return (slice != null) ? Stream.of(new JdbcSlice(start, slice.last())) : JdbcSlice.all(this.store, start);
 	}
 
 	@Override
 	public List<DeadLetterMetadata> list(@Nullable String after, int limit) {
-		if (limit <= 0) {
-			return List.of();
+		List<DeadLetterMetadata> found = new ArrayList<>();
+		Iterator<JdbcSlice> slices = slices(after).iterator();
+		while (found.size() < limit && slices.hasNext()) {
+			JdbcSlice slice = slices.next();
+			found.addAll(this.store.<List<DeadLetterMetadata>>call(
+					(template) -> select(template, slice, JdbcDeadLetterTable.METADATA, " ORDER BY ID LIMIT ?")
+						.param(limit - found.size())
+						.query((row, number) -> JdbcDeadLetterTable.metadata(row))
+						.list()));
 		}
-		return this.store
-			.call((template) -> select(template, JdbcDeadLetterTable.METADATA, " AND ID > ? ORDER BY ID LIMIT ?")
-				.param((after != null) ? JdbcDeadLetterTable.comparable(after) : "")
-				.param(limit)
-				.query((row, number) -> JdbcDeadLetterTable.metadata(row))
-				.list());
+		return found;
 	}
 
 	@Override
 	public long count() {
-		return this.store.<Long>call((template) -> select(template, "COUNT(*)", "").query(Long.class).single());
+		return slices(null)
+			.mapToLong((slice) -> this.store.<Long>call((template) -> select(template, slice, "COUNT(*)", "").query(Long.class).single()))
+			.sum();
 	}
 
 	@Override
 	public List<DeadLetterGroup> groups() {
-		return this.store.call(this::groups);
+		GroupTally tally = new GroupTally();
+		slices(null).forEach((slice) -> this.store.call((template) -> groups(template, slice)).forEach(tally::add));
+		return tally.groups();
 	}
 
-	private List<DeadLetterGroup> groups(JdbcTemplate template) {
+	/** The same search in one slice. */
+	DeadLetterSearch within(JdbcSlice slice) {
+		return new JdbcDeadLetterSearch(this.store, this.table, this.query, slice);
+	}
+
+	private List<DeadLetterGroup> groups(JdbcTemplate template, JdbcSlice slice) {
 		GroupTally tally = new GroupTally();
 		Set<Long> redriveTimes = new TreeSet<>();
 		String latest = this.table.recordsRedrives(template) ? "MAX(REDRIVE_AT)" : "NULL";
@@ -172,13 +206,13 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 				redriveTimes.add(row.getLong("LATEST_REDRIVE"));
 			}
 		};
-		select(template, GROUP + ", COUNT(*) AS RECORDS, MIN(FAILED_AT) AS FIRST_AT, MAX(FAILED_AT) AS LAST_AT, "
+		select(template, slice, GROUP + ", COUNT(*) AS RECORDS, MIN(FAILED_AT) AS FIRST_AT, MAX(FAILED_AT) AS LAST_AT, "
 				+ latest + " AS LATEST_REDRIVE", " GROUP BY " + GROUP)
 			.query(add);
-		// One more pass for all groups; a statement per group would scan the table each.
+		// One more pass for all groups; a statement per group would scan the slice each.
 		RowCallbackHandler addRedrive = (row) -> tally.addRedrive(group(row, JdbcDeadLetterTable.redrive(row)));
 		for (List<Long> part : JdbcStatements.parts(List.copyOf(redriveTimes), ROWS_PER_STATEMENT)) {
-			select(template, SINGLE_ROW + ", " + JdbcDeadLetterTable.REDRIVE,
+			select(template, slice, SINGLE_ROW + ", " + JdbcDeadLetterTable.REDRIVE,
 					" AND REDRIVE_AT " + JdbcStatements.in(part.size()))
 				.params(part)
 				.query(addRedrive);
@@ -192,7 +226,16 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 		if (key == null) {
 			return DeadLetterSearch.super.topics(limit);
 		}
-		return TopicTally.largest(this.store.call((template) -> topics(template, key, limit)), limit, count());
+		List<Count> largest;
+		try {
+			largest = this.store.call((template) -> topics(template, key, limit));
+		}
+		catch (StoreException ex) {
+			// An exact ranking needs one statement, which may time out. Any other failure
+			// recurs in the first slice.
+			return DeadLetterSearch.super.topics(limit);
+		}
+		return TopicTally.largest(largest, limit, count());
 	}
 
 	/**
@@ -201,7 +244,7 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 	private List<Count> topics(JdbcTemplate template, String key, int limit) {
 		Map<String, Long> counts = new LinkedHashMap<>();
 		RowCallbackHandler add = (row) -> counts.put(row.getString("NEWEST"), row.getLong("RECORDS"));
-		select(template, "MAX(ID) AS NEWEST, COUNT(*) AS RECORDS",
+		select(template, new JdbcSlice("", null), "MAX(ID) AS NEWEST, COUNT(*) AS RECORDS",
 				" GROUP BY " + key + " ORDER BY RECORDS DESC, NEWEST LIMIT ?")
 			.param(Math.max(0, limit))
 			.query(add);
@@ -219,6 +262,27 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 			chars += page.stream().mapToLong((count) -> count.topic().length()).sum();
 		}
 		return topics;
+	}
+
+	@Override
+	public void forEachTopic(Consumer<String> visitor) {
+		String columns = "ID, CASE WHEN CHAR_LENGTH(TOPIC) <= " + SHORT_TOPIC + " THEN TOPIC END AS TOPIC";
+		slices(null).forEach((slice) -> {
+			List<String> longOnes = new ArrayList<>();
+			// The visitor stays outside the transaction, which may be run again.
+			this.store.call((template) -> select(template, slice, columns, "")
+				.query((row, number) -> Map.entry(row.getString("ID"), Optional.ofNullable(JdbcText.readOptional(row, "TOPIC"))))
+				.list())
+				.forEach((row) -> row.getValue().ifPresentOrElse(visitor, () -> longOnes.add(row.getKey())));
+			JdbcStatements.parts(longOnes, DeadLetterCatalog.PAGE).forEach((ids) -> topicsOf(ids).forEach(visitor));
+		});
+	}
+
+	private List<String> topicsOf(List<String> ids) {
+		return this.store.call((template) -> this.table.ownRows(template, "SELECT TOPIC", "ID " + JdbcStatements.in(ids.size()))
+			.params(ids)
+			.query((row, number) -> JdbcText.read(row, "TOPIC"))
+			.list());
 	}
 
 	private static DeadLetterGroup group(ResultSet row, @Nullable FailedRedrive redrive) throws SQLException {

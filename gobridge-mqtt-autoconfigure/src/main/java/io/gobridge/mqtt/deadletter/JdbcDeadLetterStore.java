@@ -44,6 +44,8 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 
 	private final JdbcDeadLetterTable table;
 
+	final JdbcDeadLetterGauge gauge;
+
 	/**
 	 * Creates a store.
 	 * @param store the database
@@ -65,6 +67,7 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 		this.table = new JdbcDeadLetterTable(application, includeUnowned);
 		this.store = store;
 		this.lease = new JdbcLease(LEASE, nanoTime);
+		this.gauge = new JdbcDeadLetterGauge(store, nanoTime);
 	}
 
 	/**
@@ -136,7 +139,7 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 		return search(DeadLetterQuery.of(filter)).list(after, limit);
 	}
 
-	DeadLetterSearch search(DeadLetterQuery query) {
+	JdbcDeadLetterSearch search(DeadLetterQuery query) {
 		return new JdbcDeadLetterSearch(this.store, this.table, query);
 	}
 

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,6 +23,7 @@ import javax.sql.DataSource;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.deadletter.JdbcDeadLetterStore;
 import io.gobridge.mqtt.deadletter.JdbcRetryStore;
+import io.gobridge.mqtt.deadletter.JdbcSlice;
 import io.gobridge.mqtt.deadletter.RetryStore;
 import io.gobridge.mqtt.deadletter.WriteFailure;
 import io.gobridge.mqtt.ledger.JdbcSubscriptionLedger;
@@ -77,10 +79,7 @@ public final class JdbcRecordStore implements RecordStore {
 	@Override
 	public List<RecordGroup> groups() {
 		List<RecordGroup> groups = new ArrayList<>();
-		ifTableExists("GOBRIDGE_DEAD_LETTER", () -> {
-			String columns = hasApplicationColumn() ? "SESSION_NAME, APPLICATION_NAME" : "SESSION_NAME";
-			groups.addAll(count(RecordGroup.Type.DEAD_LETTERS, columns, "GOBRIDGE_DEAD_LETTER"));
-		});
+		ifTableExists("GOBRIDGE_DEAD_LETTER", () -> groups.addAll(countDeadLetters()));
 		ifTableExists("GOBRIDGE_RETRY",
 				() -> groups.addAll(count(RecordGroup.Type.RETRIES, "OWNER", "GOBRIDGE_RETRY")));
 		ifTableExists("GOBRIDGE_OUTBOX",
@@ -88,12 +87,31 @@ public final class JdbcRecordStore implements RecordStore {
 		return groups;
 	}
 
-	private List<RecordGroup> count(RecordGroup.Type type, String columns, String from) {
+	private Collection<RecordGroup> countDeadLetters() {
+		String columns = hasApplicationColumn() ? "SESSION_NAME, APPLICATION_NAME" : "SESSION_NAME";
+		Map<RecordGroup, RecordGroup> sums = new LinkedHashMap<>();
+		JdbcSlice.all(this.store, "")
+			.flatMap((slice) -> count(RecordGroup.Type.DEAD_LETTERS, columns,
+					"GOBRIDGE_DEAD_LETTER WHERE " + slice.condition(), slice.arguments())
+				.stream())
+			.forEach((part) -> sums.merge(withCount(part, 0), part,
+					(sum, more) -> withCount(sum, sum.count() + more.count())));
+		return sums.values();
+	}
+
+	private static RecordGroup withCount(RecordGroup group, long count) {
+		return new RecordGroup(group.type(), group.key(), group.application(), count);
+	}
+
+	private List<RecordGroup> count(RecordGroup.Type type, String columns, String from, Object... arguments) {
 		String key = columns.split(",")[0];
 		return this.store.call((template) -> template.query(
-				"SELECT COUNT(*), " + columns + " FROM " + from + " GROUP BY " + columns,
-				(row, number) -> new RecordGroup(type, JdbcText.read(row, key), (row.getMetaData().getColumnCount() > 2)
-						? JdbcText.readOptional(row, "APPLICATION_NAME") : null, row.getLong(1))));
+				"SELECT COUNT(*), " + columns + " FROM " + from + " GROUP BY " + columns, (row,
+						number) -> new RecordGroup(type, JdbcText.read(row, key),
+								(row.getMetaData().getColumnCount() > 2)
+										? JdbcText.readOptional(row, "APPLICATION_NAME") : null,
+								row.getLong(1)),
+				arguments));
 	}
 
 	private boolean hasApplicationColumn() {

@@ -5,7 +5,7 @@
 import { access, loadAccess } from "./access.js";
 import { explainMissingCauses, showCauses, showCausesUnavailable } from "./causes.js";
 import { reportFailure, reportIfOverdue, reportService, reportSuccess } from "./connection.js";
-import { get } from "./http.js";
+import { getCounted } from "./http.js";
 import { askLeaders } from "./leaders.js";
 import { showLimits } from "./limits.js";
 import { routesOf } from "./model.js";
@@ -46,7 +46,7 @@ async function updateSessions() {
 }
 
 async function updateDeadLetters() {
-	const summary = await get(`${access.mqttdeadletters.path}/summary`);
+	const summary = await getCounted(`${access.mqttdeadletters.path}/summary`);
 	access.mqttdeadletters.values = summary.values;
 	showDeadLetterTotal(summary);
 	const isRunning = showRun(summary);

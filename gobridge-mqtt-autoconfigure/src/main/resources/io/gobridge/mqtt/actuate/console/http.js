@@ -4,6 +4,8 @@
 
 const READ_TIMEOUT = 30_000;
 
+const SEARCH_TIMEOUT = 120_000;
+
 /** Without the credentials that a bookmark may have, which fetch refuses. */
 const PAGE = location.origin + location.pathname;
 
@@ -118,8 +120,8 @@ async function request(url, options) {
 	return answer;
 }
 
-function read(url, headers) {
-	return request(url, { headers, signal: AbortSignal.timeout(READ_TIMEOUT) });
+function read(url, headers, timeout = READ_TIMEOUT) {
+	return request(url, { headers, signal: AbortSignal.timeout(timeout) });
 }
 
 function tokenHeader() {
@@ -133,9 +135,14 @@ async function awaitRenewal() {
 	}
 }
 
-export async function get(path, parameters) {
+export async function get(path, parameters, timeout) {
 	await awaitRenewal();
-	return read(urlOf(path, parameters));
+	return read(urlOf(path, parameters), undefined, timeout);
+}
+
+/** For a request that counts dead letters, which may be millions. Giving up would not end the database's work. */
+export function getCounted(path, parameters) {
+	return get(path, parameters, SEARCH_TIMEOUT);
 }
 
 /** Also takes the new token. Its csrf.sent tells what became of the earlier one. */

@@ -5,7 +5,7 @@
 import { access, mayWrite } from "./access.js";
 import { button, element } from "./dom.js";
 import { NONE, abridge, ago, count, plural, shorten, time } from "./format.js";
-import { get } from "./http.js";
+import { getCounted } from "./http.js";
 import { openLetter } from "./letter.js";
 import { Listing } from "./listing.js";
 import { askToDelete, askToRedrive } from "./runs.js";
@@ -27,7 +27,7 @@ function isLiteral(topic) {
 /** Asks about the part of a group that a list selects, as it is now. */
 async function askAboutListed(group, listing, ask) {
 	const { topicFilter } = listing;
-	const { groups: [part] } = await get(`${access.mqttdeadletters.path}/summary`, { ...group.filter, topicFilter });
+	const { groups: [part] } = await getCounted(`${access.mqttdeadletters.path}/summary`, { ...group.filter, topicFilter });
 	if (!part) {
 		await listing.reload();
 		return false;
@@ -43,7 +43,7 @@ function letterListing(dialog, group) {
 		columns: COLUMNS,
 		exported: { path, parameters: group.filter, name: `dead-letters-${group.code.toLowerCase()}` },
 		async fetchPage(range) {
-			const page = await get(path, { ...group.filter, ...range });
+			const page = await getCounted(path, { ...group.filter, ...range });
 			return { ...page, items: page.deadLetters, total: page.matching };
 		},
 		keyOf: ({ id, lastRedrive }) => `${id} ${lastRedrive?.at}`,
@@ -67,7 +67,7 @@ function topicListing(dialog, group, letters) {
 		noun: "topics",
 		columns: TOPIC_COLUMNS,
 		async fetchPage({ topicFilter }) {
-			const { topics, others } = await get(`${access.mqttdeadletters.path}/topics`,
+			const { topics, others } = await getCounted(`${access.mqttdeadletters.path}/topics`,
 				{ ...group.filter, topicFilter, limit: MOST_TOPICS });
 			return { items: topics, notice: (others > 0) ? `Topics that are not listed have ${plural(others, "dead letter")}.` : null };
 		},

@@ -6,7 +6,7 @@ import { access } from "./access.js";
 import { Dialog, field, input, select } from "./dialog.js";
 import { element, setTone } from "./dom.js";
 import { count, plural } from "./format.js";
-import { exportUrl, get, send } from "./http.js";
+import { exportUrl, getCounted, send } from "./http.js";
 import { isRouteMissing, routeIds } from "./model.js";
 
 /**
@@ -54,7 +54,7 @@ function boundedFilter({ filter, last }) {
 }
 
 async function countMatching(filter) {
-	return (await get(access.mqttdeadletters.path, { ...filter, limit: 1 })).matching;
+	return (await getCounted(access.mqttdeadletters.path, { ...filter, limit: 1 })).matching;
 }
 
 /** Resolves to whether the run was started. */

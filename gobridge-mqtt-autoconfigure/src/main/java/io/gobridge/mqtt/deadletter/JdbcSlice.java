@@ -1,0 +1,50 @@
+package io.gobridge.mqtt.deadletter;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import io.gobridge.mqtt.store.JdbcStore;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A range of identifiers in the table of dead letters. Its only index is that of the
+ * identifiers, so a search runs slice by slice, and no transaction times out because the
+ * table is large. Internal.
+ *
+ * @param after the identifier before the first
+ * @param last the last identifier, or {@code null} for the rest of the table
+ */
+public record JdbcSlice(String after, @Nullable String last) {
+
+	/** Small, since a page of a list usually needs no more. */
+	private static final int FIRST_ROWS = 1_000;
+
+	private static final int ROWS = 10_000;
+
+	/** Divides the rows behind an identifier. Each slice is looked up when it is needed. */
+	public static Stream<JdbcSlice> all(JdbcStore store, String after) {
+		return Stream
+			.iterate(Optional.of(next(store, after, FIRST_ROWS)), Optional::isPresent,
+					(slice) -> slice.map(JdbcSlice::last).map((last) -> next(store, last, ROWS)))
+			.map(Optional::orElseThrow);
+	}
+
+	private static JdbcSlice next(JdbcStore store, String after, int rows) {
+		List<String> last = store.call((template) -> template.query(
+				"SELECT ID FROM GOBRIDGE_DEAD_LETTER WHERE ID > ? ORDER BY ID LIMIT 1 OFFSET " + (rows - 1),
+				(row, number) -> row.getString(1), after));
+		return new JdbcSlice(after, last.isEmpty() ? null : last.get(0));
+	}
+
+	/** Selects its rows. Takes the {@link #arguments}. */
+	public String condition() {
+		return (this.last != null) ? "ID > ? AND ID <= ?" : "ID > ?";
+	}
+
+	/** The bounds, for the {@link #condition}. */
+	public Object[] arguments() {
+		return (this.last != null) ? new Object[] { this.after, this.last } : new Object[] { this.after };
+	}
+
+}
