@@ -88,11 +88,6 @@ final class StoreFailures {
 					"The replica that leads next continues from what is stored.", ex);
 		}
 		String text = (ex.getMessage() != null) ? ex.getMessage().toLowerCase(Locale.ROOT) : "";
-		if (text.contains("no space left") || text.contains("quota exceeded") || text.contains("not enough space")
-				|| text.contains("file too large")) {
-			return failure(Kind.FULL, "could not be " + action + ": the disk or the quota is full",
-					"Make room; no restart is needed. " + Runbook.STORE_FULL, ex);
-		}
 		if (ex instanceof AccessDeniedException || text.contains("permission denied")
 				|| text.contains("read-only file system")) {
 			return failure(Kind.ACCESS_DENIED, "could not be " + action + ": permission denied",
@@ -103,6 +98,10 @@ final class StoreFailures {
 			return failure(Kind.ACCESS_DENIED,
 					"could not be " + action + ": there is a file where the directory should be",
 					"Move the file away, " + this.elsewhere + ".", ex);
+		}
+		if (FullDisk.SYSTEM.explains(ex, this.directory)) {
+			return failure(Kind.FULL, "could not be " + action + ": the disk or the quota is full",
+					"Make room; no restart is needed. " + Runbook.STORE_FULL, ex);
 		}
 		String reason = (ex instanceof FileSystemException failed && failed.getReason() != null) ? failed.getReason()
 				: ex.toString();

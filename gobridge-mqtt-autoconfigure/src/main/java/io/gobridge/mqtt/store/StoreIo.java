@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoreIo {
 
-	private static final int PIECE = 1 << 20;
+	/** The most bytes of one read or write. */
+	static final int PIECE = 1 << 20;
 
 	private static final List<String> UNSUPPORTED_SYNC = List.of("Invalid argument", "not supported", "not implemented",
 			"Bad file descriptor", "Is a directory");

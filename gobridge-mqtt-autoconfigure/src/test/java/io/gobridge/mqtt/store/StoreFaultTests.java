@@ -72,6 +72,20 @@ class StoreFaultTests {
 	}
 
 	@Test
+	void aFullFileSystemIsRecognizedWhenTheSystemSpeaksGerman() throws Exception {
+		assumeThat(Path.of("/usr/share/locale/de/LC_MESSAGES/libc.mo")).as("libc-l10n is installed").exists();
+		Path disk = Files.createDirectory(this.directory.resolve("disk"));
+		assumeThat(canMount(disk)).as("a file system of its own can be mounted").isTrue();
+		try (ChildProcess child = ChildProcess.start(List.of("/usr/bin/env", "LC_ALL=C.UTF-8", "LANGUAGE=de"),
+				System.getProperty("java.class.path"), Client.class, disk.toString())) {
+			assertThat(ask(child, "put large 300000")).startsWith("FULL The store " + disk);
+		}
+		finally {
+			run("/usr/bin/umount", disk.toString());
+		}
+	}
+
+	@Test
 	void aDirectoryWithoutPermissionIsNamed() throws Exception {
 		if (!"root".equals(System.getProperty("user.name"))) {
 			try (EmbeddedStore store = new EmbeddedStore(this.directory.resolve("below/store"))) {
@@ -142,7 +156,7 @@ class StoreFaultTests {
 			}
 		}
 		catch (IOException ex) {
-			assertThat(ex).hasMessageContaining("No space left");
+			assertThat(Files.getFileStore(file).getUsableSpace()).as("the room after %s", ex).isZero();
 		}
 	}
 
