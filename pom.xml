@@ -59,7 +59,7 @@
 		<!-- The virtual machine that runs the tests; by default the one that runs Maven. -->
 		<test.jvm>${java.home}/bin/java</test.jvm>
 		<test.jvm.args />
-		<!-- Verifying classes slows the start of each context. It finds references to missing classes, so "full" and the other Boot lines keep it. -->
+		<!-- Verifying classes slows the start of each context. It finds references to missing classes, so "promises", "full" and the other Boot lines keep it. -->
 		<test.verification>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.verification>
 		<!-- One after the other: the samples have one store each. -->
 		<test.forks>1</test.forks>
@@ -275,7 +275,8 @@
 						</statelessTestsetInfoReporter>
 						<!-- On Java 24 and later Netty frees the buffers of Artemis's journal only if it may use Unsafe. -->
 						<!-- What runs for seconds is not worth the second compiler, or a concurrent collector. -->
-						<argLine>-Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading -Dio.netty.noUnsafe=false ${test.verification} ${test.jvm.args}</argLine>
+						<!-- Fixtures format ports and expected texts with the default locale. -->
+						<argLine>-Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading -Dio.netty.noUnsafe=false -Duser.language=en -Duser.country=US ${test.verification} ${test.jvm.args}</argLine>
 						<includes>
 							<include>**/*Tests.java</include>
 						</includes>
@@ -302,7 +303,8 @@
 									<arg>-XDstringConcat=inline</arg>
 									<arg>-XDcompilePolicy=simple</arg>
 									<arg>--should-stop=ifError=FLOW</arg>
-									<arg>-Xplugin:ErrorProne -XepDisableAllChecks -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+									<!-- Besides nullness: no text may depend on the machine's locale or charset. -->
+									<arg>-Xplugin:ErrorProne -XepDisableAllChecks -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:DefaultCharset:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
 								</compilerArgs>
 							</configuration>
 						</execution>
@@ -527,6 +529,7 @@
 			<id>promises</id>
 			<properties>
 				<test.excluded>!slow | smoke | !promise</test.excluded>
+				<test.verification/>
 				<test.quiet>false</test.quiet>
 			</properties>
 		</profile>

@@ -4,6 +4,7 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -85,8 +86,10 @@ final class EventComparison {
 							Fleet.healthy(Ingest.ROW, 0), this::outage));
 		}
 		if (parts.contains(Part.KILLS)) {
-			deploy(KILLED, (all) -> measure(all, "%d kills, 200 messages/s".formatted(this.testbed.options().kills()),
-					READINGS, this::kills));
+			deploy(KILLED,
+					(all) -> measure(all,
+							String.format(Locale.ROOT, "%d kills, 200 messages/s", this.testbed.options().kills()),
+							READINGS, this::kills));
 		}
 	}
 

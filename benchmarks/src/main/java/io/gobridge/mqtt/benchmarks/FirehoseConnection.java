@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -112,8 +113,10 @@ final class FirehoseConnection {
 			Order unfinished = this.order;
 			if (unfinished != null) {
 				unfinished.result()
-					.completeExceptionally(new IOException("After %d of %d messages (%d acknowledged): %s".formatted(
-							unfinished.total() - this.left, unfinished.total(), this.window.acknowledged(), ex), ex));
+					.completeExceptionally(new IOException(
+							String.format(Locale.ROOT, "After %d of %d messages (%d acknowledged): %s",
+									unfinished.total() - this.left, unfinished.total(), this.window.acknowledged(), ex),
+							ex));
 			}
 			throw ex;
 		}
@@ -178,14 +181,16 @@ final class FirehoseConnection {
 		for (String topic : this.workload.topics()) {
 			int granted = this.peer.grantedQos(topic);
 			if (granted < this.workload.qos()) {
-				throw new ProtocolException("The subscription to %s has QoS %d, but %d is to be sent".formatted(topic,
-						granted, this.workload.qos()));
+				throw new ProtocolException(
+						String.format(Locale.ROOT, "The subscription to %s has QoS %d, but %d is to be sent", topic,
+								granted, this.workload.qos()));
 			}
 		}
 		PublishImage prepared = PublishImage.of(this.workload, slots, this.peer::identifiers);
 		if (prepared.largestPacket() > this.peer.maximumPacketSize()) {
-			throw new ProtocolException("The client takes packets of %d bytes at most, but %d are to be sent"
-				.formatted(this.peer.maximumPacketSize(), prepared.largestPacket()));
+			throw new ProtocolException(
+					String.format(Locale.ROOT, "The client takes packets of %d bytes at most, but %d are to be sent",
+							this.peer.maximumPacketSize(), prepared.largestPacket()));
 		}
 		this.image = prepared;
 		this.window = new SendWindow(this.peer.receiveMaximum(), prepared.slots());

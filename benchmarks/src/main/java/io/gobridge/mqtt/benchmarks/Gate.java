@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.benchmarks;
 
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -66,7 +67,8 @@ final class Gate {
 	/** Wait until everything is done. */
 	void awaitAll(Duration timeout) throws InterruptedException, TimeoutException {
 		if (!awaitOpen(0, timeout)) {
-			throw new TimeoutException("%d messages are not done".formatted(this.issued.get() - this.done.get()));
+			throw new TimeoutException(
+					String.format(Locale.ROOT, "%d messages are not done", this.issued.get() - this.done.get()));
 		}
 	}
 

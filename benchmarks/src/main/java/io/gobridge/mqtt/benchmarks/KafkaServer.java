@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
 
@@ -32,7 +33,7 @@ final class KafkaServer implements AutoCloseable {
 	private final KafkaConsumer<byte[], byte[]> offsets;
 
 	KafkaServer(Path folder, List<String> jvmArguments) throws IOException {
-		String settings = Files.writeString(folder.resolve("server.properties"), """
+		String settings = Files.writeString(folder.resolve("server.properties"), String.format(Locale.ROOT, """
 				process.roles=broker,controller
 				node.id=1
 				listeners=PLAINTEXT://%1$s,CONTROLLER://127.0.0.1:%2$d
@@ -40,7 +41,7 @@ final class KafkaServer implements AutoCloseable {
 				controller.quorum.voters=1@127.0.0.1:%2$d
 				offsets.topic.replication.factor=1
 				log.dirs=%3$s
-				""".formatted(this.address, JavaProcess.freePort(), folder.resolve("data"))).toString();
+				""", this.address, JavaProcess.freePort(), folder.resolve("data"))).toString();
 		new JavaProcess(folder.resolve("format.log"), jvmArguments, JavaProcess.mainClass("kafka.tools.StorageTool",
 				"format", "--cluster-id=" + Uuid.randomUuid(), "--config=" + settings))
 			.awaitSuccess();

@@ -119,7 +119,8 @@ final class LatencyComparison {
 		Histogram syncs = new Histogram(3);
 		for (int run = 1; run <= this.options.runs(); run++) {
 			for (Timed next : order) {
-				this.progress.printf("%d %%, run %d of %d: %s%n", percent, run, this.options.runs(), next.track.id());
+				this.progress.printf(Locale.ROOT, "%d %%, run %d of %d: %s%n", percent, run, this.options.runs(),
+						next.track.id());
 				System.gc();
 				next.latencies.add(next.track.time(messages, perSecond, next.lateness));
 			}

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.benchmarks;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -93,7 +94,8 @@ final class PublishingTrack extends Track {
 				throw new ExecutionException(trouble);
 			}
 			if (System.nanoTime() - deadline > 0) {
-				throw new TimeoutException("%d messages have not come".formatted(messages - this.drain.received()));
+				throw new TimeoutException(
+						String.format(Locale.ROOT, "%d messages have not come", messages - this.drain.received()));
 			}
 			LockSupport.parkNanos(POLL_NANOS);
 		}

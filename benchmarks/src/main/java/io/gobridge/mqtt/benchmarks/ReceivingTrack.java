@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.benchmarks;
 
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -66,7 +67,7 @@ final class ReceivingTrack extends Track {
 		}
 		if (handled == 0 || this.workload.qos() > 0 && handled < burst.sent()) {
 			throw new IllegalStateException(
-					"Only %d of %d messages reached the handler".formatted(handled, burst.sent()));
+					String.format(Locale.ROOT, "Only %d of %d messages reached the handler", handled, burst.sent()));
 		}
 		double seconds = (end - burst.startNanos()) / 1e9;
 		sentPerSecond(messages / seconds);

@@ -60,7 +60,8 @@ final class RolloutComparison {
 			repeat(Setup.PRESET.with("group=readings"),
 					new Rollout("one of two members", Deployment::startThenStop, times, 2));
 		}
-		print("**%d deployments in a row, 500 messages/s per instance** (target: gaps under %d ms)".formatted(times,
+		print(String.format(Locale.ROOT,
+				"**%d deployments in a row, 500 messages/s per instance** (target: gaps under %d ms)", times,
 				TARGET_MILLIS));
 	}
 

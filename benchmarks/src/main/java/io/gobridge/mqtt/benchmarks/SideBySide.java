@@ -7,6 +7,7 @@ import java.security.CodeSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
@@ -55,9 +56,10 @@ final class SideBySide {
 	boolean run() throws InterruptedException {
 		// Paho logs here, two lines for every QoS 2 message at the default level.
 		Logger.getLogger("").setLevel(Level.WARNING);
-		this.out.printf("Java %s (%s), %s, %d processors%n", Runtime.version(), System.getProperty("java.vm.name"),
-				System.getProperty("os.name"), Runtime.getRuntime().availableProcessors());
-		this.out.printf("%s, %s, %s, %s%n", jar(MqttAsyncClient.class),
+		this.out.printf(Locale.ROOT, "Java %s (%s), %s, %d processors%n", Runtime.version(),
+				System.getProperty("java.vm.name"), System.getProperty("os.name"),
+				Runtime.getRuntime().availableProcessors());
+		this.out.printf(Locale.ROOT, "%s, %s, %s, %s%n", jar(MqttAsyncClient.class),
 				jar(Mqttv5PahoMessageDrivenChannelAdapter.class), jar(MqttClient.class), jar(SpringApplication.class));
 		boolean complete = true;
 		for (int qos : this.options.qos()) {
@@ -81,8 +83,8 @@ final class SideBySide {
 
 	private boolean receive(Workload workload) throws InterruptedException {
 		return run("QoS " + workload.qos(), tracks(workload, 1),
-				"%d bytes, %d topic(s), Receive Maximum %d".formatted(this.options.payloadSize(), this.options.topics(),
-						this.options.receiveMaximum()),
+				String.format(Locale.ROOT, "%d bytes, %d topic(s), Receive Maximum %d", this.options.payloadSize(),
+						this.options.topics(), this.options.receiveMaximum()),
 				new Yardstick(Contenders.SPRING_INTEGRATION_MANUAL, "x SI manual"),
 				new Yardstick(Contenders.HIVEMQ, "x HiveMQ"));
 	}
@@ -104,8 +106,9 @@ final class SideBySide {
 	}
 
 	private boolean publish(Workload workload, int threads) throws InterruptedException {
-		return run("Publishing at QoS %d, %d thread(s)".formatted(workload.qos(), threads), tracks(workload, threads),
-				this.options.payloadSize() + " bytes", new Yardstick(Publishers.SPRING_INTEGRATION_ASYNC, "x SI async"),
+		return run(String.format(Locale.ROOT, "Publishing at QoS %d, %d thread(s)", workload.qos(), threads),
+				tracks(workload, threads), this.options.payloadSize() + " bytes",
+				new Yardstick(Publishers.SPRING_INTEGRATION_ASYNC, "x SI async"),
 				new Yardstick(Publishers.HIVEMQ, "x HiveMQ"));
 	}
 
@@ -124,8 +127,8 @@ final class SideBySide {
 				track.stop();
 			}
 		}
-		this.out.printf("%n%s, %s, median (smallest - largest) of %d runs%n%n%s", title, what, this.options.runs(),
-				new ResultTable(results, first, second));
+		this.out.printf(Locale.ROOT, "%n%s, %s, median (smallest - largest) of %d runs%n%n%s", title, what,
+				this.options.runs(), new ResultTable(results, first, second));
 		this.out.flush();
 		return results.stream().allMatch(Result::complete);
 	}
@@ -136,7 +139,7 @@ final class SideBySide {
 		Duration half = this.options.warmup().dividedBy(2);
 		for (int i = 0; i < 2 && !half.isZero(); i++) {
 			for (Track track : tracks) {
-				this.progress.printf("%s, warm-up: %s%n", title, track.id());
+				this.progress.printf(Locale.ROOT, "%s, warm-up: %s%n", title, track.id());
 				track.warmUp(half);
 			}
 		}
@@ -148,8 +151,8 @@ final class SideBySide {
 			for (Track track : tracks) {
 				int messages = this.options.messages();
 				messages = (messages > 0) ? messages : track.messagesIn(this.options.runTime());
-				this.progress.printf("%s, run %d of %d: %s, %,d messages%n", title, run, this.options.runs(),
-						track.id(), messages);
+				this.progress.printf(Locale.ROOT, "%s, run %d of %d: %s, %,d messages%n", title, run,
+						this.options.runs(), track.id(), messages);
 				System.gc();
 				track.measure(messages);
 			}

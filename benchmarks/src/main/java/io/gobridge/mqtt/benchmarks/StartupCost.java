@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.ToLongFunction;
@@ -68,15 +69,16 @@ public final class StartupCost {
 				}
 			}
 		}
-		System.out.printf("Start of a context, medians of %d new processes each%n%n", RUNS);
+		System.out.printf(Locale.ROOT, "Start of a context, medians of %d new processes each%n%n", RUNS);
 		System.out.println("| application | context ms | over the row before, round by round: median (quartiles) |"
 				+ " of its main thread, CPU ms | of its process, CPU ms |");
 		System.out.println("|---|---|---|---|---|");
 		List<Start> before = List.of();
 		for (Map.Entry<Kind, List<Start>> entry : starts.entrySet()) {
 			List<Start> of = entry.getValue();
-			System.out.printf("| %s | %d | %s | %d | %d |%n", entry.getKey().description, median(of, Start::millis),
-					over(before, of), median(of, Start::threadMillis), median(of, Start::processMillis));
+			System.out.printf(Locale.ROOT, "| %s | %d | %s | %d | %d |%n", entry.getKey().description,
+					median(of, Start::millis), over(before, of), median(of, Start::threadMillis),
+					median(of, Start::processMillis));
 			before = of;
 		}
 	}
@@ -94,7 +96,8 @@ public final class StartupCost {
 		}
 		Arrays.sort(differences);
 		int runs = differences.length;
-		return "%+d (%+d, %+d)".formatted(differences[runs / 2], differences[runs / 4], differences[3 * runs / 4]);
+		return String.format(Locale.ROOT, "%+d (%+d, %+d)", differences[runs / 2], differences[runs / 4],
+				differences[3 * runs / 4]);
 	}
 
 	private static Start start(Kind kind) throws IOException {

@@ -9,6 +9,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Objects;
 
 import org.postgresql.PGConnection;
@@ -76,12 +77,11 @@ final class StoredKeys {
 			connection.setAutoCommit(false);
 			statement.execute("create schema %s; create table %s (like %s)".formatted(this.schema, table, TABLE));
 			copy(connection, table);
-			statement.execute("""
+			statement.execute(String.format(Locale.ROOT, """
 					set local maintenance_work_mem = '512MB';
 					alter table %1$s add constraint %2$s primary key (key_digest) with (fillfactor = %3$d);
 					alter index %4$s.%2$s reset (fillfactor);
-					create index %4$s_expiry on %1$s (expires_at)""".formatted(table, this.schema + "_pk", fill,
-					this.schema));
+					create index %4$s_expiry on %1$s (expires_at)""", table, this.schema + "_pk", fill, this.schema));
 			connection.commit();
 		}
 		if (this.size > 0) {

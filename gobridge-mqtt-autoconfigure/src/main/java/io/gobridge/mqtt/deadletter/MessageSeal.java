@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.deadletter;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import java.util.zip.CRC32;
 
 import io.gobridge.mqtt.runtime.ValueFreeText;
@@ -36,7 +37,7 @@ final class MessageSeal {
 	static String of(String message) {
 		CRC32 checksum = new CRC32();
 		checksum.update(message.getBytes(StandardCharsets.UTF_8));
-		return "%c%08x".formatted(BEGINNING, checksum.getValue());
+		return String.format(Locale.ROOT, "%c%08x", BEGINNING, checksum.getValue());
 	}
 
 }

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.runtime;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +48,7 @@ public final class LogText {
 			if (Character.isISOControl(c) || c == 0x2028 || c == 0x2029
 					|| (c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE)) {
 				escaped = (escaped != null) ? escaped : new StringBuilder().append(text, 0, i);
-				escaped.append(String.format("\\u%04X", c));
+				escaped.append(String.format(Locale.ROOT, "\\u%04X", c));
 			}
 			else if (escaped != null) {
 				escaped.appendCodePoint(c);

@@ -7,6 +7,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -109,7 +110,7 @@ final class HiveMqLauncher {
 	private static EmbeddedHiveMQBuilder builder(Path home, int port, @Nullable ExtensionMain extension)
 			throws IOException {
 		Path conf = Files.createDirectories(home.resolve("conf"));
-		Files.writeString(conf.resolve("config.xml"), """
+		Files.writeString(conf.resolve("config.xml"), String.format(Locale.ROOT, """
 				<?xml version="1.0"?>
 				<hivemq>
 					<listeners>
@@ -121,7 +122,7 @@ final class HiveMqLauncher {
 					<persistence><mode>file</mode></persistence>
 					<anonymous-usage-statistics><enabled>false</enabled></anonymous-usage-statistics>
 				</hivemq>
-				""".formatted(port, LOOPBACK));
+				""", port, LOOPBACK));
 		EmbeddedHiveMQBuilder builder = EmbeddedHiveMQ.builder()
 			.withConfigurationFolder(conf)
 			.withDataFolder(Files.createDirectories(home.resolve("data")))

@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
@@ -76,6 +77,22 @@ class EmbeddedHiveMqTests {
 			awake.disconnect();
 		}
 		assertThat(folder).doesNotExist();
+	}
+
+	@Test
+	void startsAndRestartsInALocaleWithOtherDigits() {
+		Locale before = Locale.getDefault();
+		Locale.setDefault(Locale.forLanguageTag("ar-EG"));
+		try (EmbeddedHiveMq broker = new EmbeddedHiveMq()) {
+			broker.start();
+			publish(broker.port(), "a", "first", true);
+			broker.stop();
+			broker.start();
+			publish(broker.port(), "a", "second", true);
+		}
+		finally {
+			Locale.setDefault(before);
+		}
 	}
 
 	@Test

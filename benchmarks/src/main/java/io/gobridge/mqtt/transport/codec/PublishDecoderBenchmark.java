@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.transport.codec;
 
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 import io.gobridge.mqtt.message.MqttDelivery;
@@ -165,7 +166,7 @@ public class PublishDecoderBenchmark {
 	}
 
 	private static String topic(int number) {
-		return "site/" + String.format("%06d", number) + "/device/temperature";
+		return "site/" + String.format(Locale.ROOT, "%06d", number) + "/device/temperature";
 	}
 
 	/**
