@@ -29,6 +29,7 @@ import static org.awaitility.Awaitility.await;
 class FleetApplicationTests {
 
 	@Test
+	@Tag("smoke")
 	void oneReplicaHandlesBothTopics(@Autowired FleetController controller) {
 		await().atMost(Duration.ofSeconds(60))
 			.untilAsserted(() -> assertThat(controller.fleet().shares()).extracting(Messages.Share::topic)

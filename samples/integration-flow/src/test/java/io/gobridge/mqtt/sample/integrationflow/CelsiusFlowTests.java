@@ -53,6 +53,7 @@ class CelsiusFlowTests {
 	}
 
 	@Test
+	@Tag("smoke")
 	void whatComesInFahrenheitGoesOutInCelsiusInOrder() {
 		this.broker.publish("sensors/attic/fahrenheit", "212");
 		this.broker.publish("sensors/fahrenheit/fahrenheit", "50");
