@@ -5,6 +5,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -120,7 +121,7 @@ class MqttJdbcAutoConfigurationTests {
 			.run((context) -> assertThat(tables(context)).containsExactlyInAnyOrder(TABLES));
 		// Not embedded: somebody else is in charge of its tables.
 		JdbcDataSource file = new JdbcDataSource();
-		file.setURL("jdbc:h2:" + this.temporary.resolve("file"));
+		file.setURL("jdbc:h2:nioMemFS:" + UUID.randomUUID());
 		ApplicationContextRunner notEmbedded = this.jdbc.withBean(DataSource.class, () -> file);
 		notEmbedded.run((context) -> assertThat(tables(context)).isEmpty());
 		notEmbedded.withPropertyValues("gobridge.mqtt.jdbc.initialize-schema=always")

@@ -157,7 +157,7 @@ class PropertiesMapperTests {
 				"ledger.baseline=a/#,$share/g/b/+", "ledger.unknown-history=clean", "dead-letter.store=topic",
 				"dead-letter.topic=dead/{clientId}/kept", "dead-letter.max-records=7")
 			.stores();
-		assertThat(set).isEqualTo(new StoreSettings(Path.of("/var/lib/orders"), LedgerStorage.JDBC,
+		assertThat(set).isEqualTo(new StoreSettings(Path.of("/var/lib/orders").toAbsolutePath(), LedgerStorage.JDBC,
 				List.of(TopicFilter.of("a/#"), TopicFilter.of("$share/g/b/+")), UnknownHistory.CLEAN,
 				DeadLetterStorage.TOPIC, "dead/orders/kept", 7, null));
 	}

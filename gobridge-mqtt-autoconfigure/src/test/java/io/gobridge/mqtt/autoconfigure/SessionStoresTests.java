@@ -21,6 +21,7 @@ import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.store.ChildProcess;
+import io.gobridge.mqtt.store.FileAssumptions;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -86,7 +87,7 @@ class SessionStoresTests {
 	@Test
 	void severalContextsOfOneProcessShareADirectory() throws IOException {
 		Path path = path("store");
-		Path link = Files.createSymbolicLink(path("link"), Files.createDirectories(path));
+		Path link = FileAssumptions.symbolicLink(path("link"), Files.createDirectories(path));
 		runner(path).run((first) -> {
 			runner(link)
 				.withPropertyValues("gobridge.mqtt.sessions.other.url=mqtt://127.0.0.1:9",

@@ -1,9 +1,11 @@
 package io.gobridge.mqtt.documentation;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -54,11 +56,14 @@ final class PublicSources {
 		List<Path> files = new ArrayList<>();
 		for (String module : MODULES) {
 			try (Stream<Path> sources = Files.walk(Path.of("..", module, "src", "main", "java"))) {
-				sources.filter((file) -> file.toString().endsWith(".java")).sorted().forEach(files::add);
+				// By URI, since Windows compares paths without regard to case.
+				sources.filter((file) -> file.toString().endsWith(".java"))
+					.sorted(Comparator.comparing(Path::toUri))
+					.forEach(files::add);
 			}
 		}
 		JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-		try (StandardJavaFileManager manager = compiler.getStandardFileManager(null, null, null)) {
+		try (StandardJavaFileManager manager = compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
 			JavacTask task = (JavacTask) compiler.getTask(null, manager, null, List.of("-proc:none"), null,
 					manager.getJavaFileObjectsFromPaths(files));
 			PublicSources sources = new PublicSources(DocTrees.instance(task));

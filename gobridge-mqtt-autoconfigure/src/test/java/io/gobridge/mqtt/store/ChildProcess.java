@@ -3,12 +3,15 @@ package io.gobridge.mqtt.store;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.condition.OS;
 
 /**
  * A process of its own that runs a main class of the tests and tells on its standard
@@ -70,14 +73,23 @@ public final class ChildProcess implements AutoCloseable {
 		List<String> command = new ArrayList<>();
 		command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
 		command.add("-XX:TieredStopAtLevel=1");
-		// Verifying takes a quarter of an application's start. With another class path it
-		// stays on, since it finds references to missing classes.
-		if (options.contains(System.getProperty("java.class.path"))) {
-			command.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"));
-		}
-		command.addAll(options);
+		command.addAll(OS.WINDOWS.isCurrentOs() ? List.of("@" + argumentFile(options)) : options);
 		command.add(main);
 		return command;
+	}
+
+	/** Windows limits a command to 32,767 characters, which the class path can exceed. */
+	private static Path argumentFile(List<String> options) {
+		try {
+			Path file = Files.createTempFile("java", ".arguments");
+			file.toFile().deleteOnExit();
+			return Files.write(file,
+					options.stream().map((option) -> '"' + option.replace("\\", "\\\\") + '"').toList(),
+					Charset.forName(System.getProperty("native.encoding")));
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
 	}
 
 	/**

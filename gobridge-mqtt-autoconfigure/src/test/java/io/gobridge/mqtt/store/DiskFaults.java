@@ -30,6 +30,8 @@ public final class DiskFaults {
 
 	private final Path root;
 
+	private final FileKeys keys;
+
 	private final List<BadRange> badRanges = new CopyOnWriteArrayList<>();
 
 	private final AtomicLong bytesRead = new AtomicLong();
@@ -56,8 +58,9 @@ public final class DiskFaults {
 
 	private volatile Hang hang;
 
-	DiskFaults(Path root) {
+	DiskFaults(Path root, FileKeys keys) {
 		this.root = root;
+		this.keys = keys;
 	}
 
 	/** Makes it a volume of this size. Files take whole blocks of 4 KB. */
@@ -94,7 +97,7 @@ public final class DiskFaults {
 
 				@Override
 				public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-					sizes.put(attributes.fileKey(), wholeBlocks(attributes.size()));
+					sizes.put(DiskFaults.this.keys.of(file), wholeBlocks(attributes.size()));
 					return FileVisitResult.CONTINUE;
 				}
 
@@ -115,7 +118,7 @@ public final class DiskFaults {
 
 	/** Reads that touch these bytes fail, until the file is deleted or replaced. */
 	public void failReads(Path file, long from, long length) {
-		this.badRanges.add(new BadRange(PowerLossDisk.key(file), from, from + length));
+		this.badRanges.add(new BadRange(this.keys.of(file), from, from + length));
 	}
 
 	/** Every read of a file's content fails, while writes succeed. */
@@ -200,7 +203,7 @@ public final class DiskFaults {
 		this.bytesRead.addAndGet(length);
 	}
 
-	/** A new file may get the key of one that is gone. */
+	/** Ends the bad ranges of a file that is deleted or replaced. */
 	void forget(Object file) {
 		this.badRanges.removeIf((range) -> range.file().equals(file));
 	}

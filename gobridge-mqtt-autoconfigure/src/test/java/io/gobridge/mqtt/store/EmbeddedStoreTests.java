@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 class EmbeddedStoreTests {
 
@@ -193,7 +193,7 @@ class EmbeddedStoreTests {
 	@Test
 	void aSymbolicLinkToADirectoryWillDo() throws IOException {
 		Path target = Files.createDirectory(this.directory.resolve("target"));
-		Path link = Files.createSymbolicLink(this.directory.resolve("link"), target);
+		Path link = FileAssumptions.symbolicLink(this.directory.resolve("link"), target);
 		try (EmbeddedStore store = new EmbeddedStore(link)) {
 			put(store, "key", "value");
 		}
@@ -282,7 +282,8 @@ class EmbeddedStoreTests {
 		try (EmbeddedStore store = new EmbeddedStore(this.directory)) {
 			put(store, "key", "value");
 		}
-		assumeThat(Files.getFileStore(file).supportsFileAttributeView("posix")).isTrue();
+		assumeTrue(Files.getFileStore(file).supportsFileAttributeView("posix"),
+				"A rule of Windows: files have no POSIX permissions");
 		assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file))).isEqualTo("rw-------");
 	}
 

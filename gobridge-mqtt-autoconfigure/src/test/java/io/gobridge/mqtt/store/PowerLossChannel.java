@@ -7,7 +7,6 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 import io.gobridge.mqtt.store.DiskFaults.Operation;
@@ -25,30 +24,31 @@ final class PowerLossChannel extends FileChannel {
 	/** The file keeps it when it gets another name. */
 	private final Object file;
 
+	/** Null for a directory, which can only be synced. */
 	private final FileChannel delegate;
 
 	PowerLossChannel(PowerLossDisk disk, Path path, FileChannel delegate) {
 		this.disk = disk;
 		this.path = path;
-		this.file = PowerLossDisk.key(path);
+		this.file = disk.key(path);
 		this.delegate = delegate;
 	}
 
 	@Override
 	public void force(boolean metaData) throws IOException {
 		this.disk.faults().before(Operation.SYNC);
-		boolean directory = Files.isDirectory(this.path);
+		boolean directory = this.delegate == null;
 		if (directory) {
 			this.disk.faults().beforeDirectorySync();
 		}
 		if (!this.disk.losesPower()) {
 			return;
 		}
-		this.delegate.force(metaData);
 		if (directory) {
 			this.disk.forced(this.path);
 			return;
 		}
+		this.delegate.force(metaData);
 		ByteBuffer content = ByteBuffer.allocate((int) this.delegate.size());
 		StoreIo.read(this.delegate, content, 0);
 		this.disk.forced(this.file, content.array());
@@ -98,7 +98,9 @@ final class PowerLossChannel extends FileChannel {
 
 	@Override
 	protected void implCloseChannel() throws IOException {
-		this.delegate.close();
+		if (this.delegate != null) {
+			this.delegate.close();
+		}
 	}
 
 	@Override

@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.store;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.net.URI;
@@ -16,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.FileAttributeView;
@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.store.DiskFaults.Operation;
@@ -48,6 +47,8 @@ public final class PowerLossDisk extends FileSystemProvider {
 
 	private final Runnable moment;
 
+	private final FileKeys keys = new FileKeys();
+
 	private final DiskFaults faults;
 
 	private volatile boolean full;
@@ -68,7 +69,7 @@ public final class PowerLossDisk extends FileSystemProvider {
 		this.root = root;
 		this.moment = moment;
 		this.fileSystem = new PowerLossFileSystem(this, root.getFileSystem());
-		this.faults = new DiskFaults(root);
+		this.faults = new DiskFaults(root, this.keys);
 	}
 
 	/**
@@ -128,13 +129,8 @@ public final class PowerLossDisk extends FileSystemProvider {
 		this.moment.run();
 	}
 
-	static Object key(Path file) {
-		try {
-			return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
+	Object key(Path file) {
+		return this.keys.of(file);
 	}
 
 	Path wrap(Path path) {
@@ -177,35 +173,27 @@ public final class PowerLossDisk extends FileSystemProvider {
 			throws IOException {
 		this.faults.before(Operation.OPEN);
 		Path real = unwrap(path);
-		return new PowerLossChannel(this, real, provider().newFileChannel(real, options, attributes));
+		// Windows opens no directory, but this disk syncs one on every system.
+		boolean toSync = Files.isDirectory(real) && !options.contains(StandardOpenOption.WRITE);
+		return new PowerLossChannel(this, real, toSync ? null : provider().newFileChannel(real, options, attributes));
 	}
 
 	@Override
 	public void move(Path source, Path target, CopyOption... options) throws IOException {
 		this.faults.before(Operation.RENAME);
-		pin(unwrap(target));
+		this.faults.forget(key(unwrap(target)));
 		provider().move(unwrap(source), unwrap(target), options);
+		this.keys.moved(unwrap(source), unwrap(target));
 		this.moment.run();
 	}
 
 	@Override
 	public void delete(Path path) throws IOException {
 		this.faults.before(Operation.DELETE);
-		pin(unwrap(path));
+		this.faults.forget(key(unwrap(path)));
 		provider().delete(unwrap(path));
+		this.keys.deleted(unwrap(path));
 		this.moment.run();
-	}
-
-	/** Keeps a file's key from being given to another file. */
-	private void pin(Path file) throws IOException {
-		if (!Files.isRegularFile(file)) {
-			return;
-		}
-		this.faults.forget(key(file));
-		if (losesPower()) {
-			Path pinned = Files.createDirectories(this.root.resolveSibling(this.root.getFileName() + "-deleted"));
-			Files.createLink(pinned.resolve(UUID.randomUUID().toString()), file);
-		}
 	}
 
 	/** From now on no file can grow, or again. */
@@ -227,6 +215,7 @@ public final class PowerLossDisk extends FileSystemProvider {
 	public void createLink(Path link, Path existing) throws IOException {
 		this.faults.before(Operation.RENAME);
 		provider().createLink(unwrap(link), unwrap(existing));
+		this.keys.linked(unwrap(link), unwrap(existing));
 	}
 
 	@Override

@@ -67,13 +67,13 @@ class StorePowerLossTests {
 	void nothingIsLostByMakingTheFileSmaller() throws IOException {
 		try (EmbeddedStore store = new EmbeddedStore(this.disk.directory())) {
 			put(store, "kept", 100);
-			Object before = PowerLossDisk.key(file());
+			Object before = this.disk.key(file());
 			for (int i = 0; i < 5; i++) {
 				put(store, "often", MEBIBYTE);
 			}
 			// Behind the last of the five, and so behind the copy that follows it.
 			put(store, "later", 100);
-			assertThat(PowerLossDisk.key(file())).isNotEqualTo(before);
+			assertThat(this.disk.key(file())).isNotEqualTo(before);
 			remember();
 		}
 		verify();

@@ -1,15 +1,18 @@
 package io.gobridge.mqtt.transport.socket;
 
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 
 import io.gobridge.mqtt.runtime.SessionClock;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 /**
  * Tests for {@link HostAddresses}.
@@ -19,6 +22,16 @@ class HostAddressesTests {
 	private final HostAddresses addresses = new HostAddresses(
 			(host) -> new InetAddress[] { InetAddress.getByName("127.0.0.2"), InetAddress.getByName("127.0.0.1") },
 			SessionClock.SYSTEM);
+
+	@BeforeEach
+	void requireASecondLoopbackAddress() throws IOException {
+		try {
+			new ServerSocket(0, 1, InetAddress.getByName("127.0.0.2")).close();
+		}
+		catch (BindException ex) {
+			abort("127.0.0.2 is not a loopback address here (macOS: sudo ifconfig lo0 alias 127.0.0.2)");
+		}
+	}
 
 	@Test
 	void aDeadAddressIsFollowedByTheNext() throws IOException {
