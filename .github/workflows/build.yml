@@ -1,4 +1,4 @@
-# The same as on your own machine: .ci/run does all of it.
+# .ci/run on Debian, and the README's test command on Windows and macOS.
 name: build
 on:
   push:
@@ -12,21 +12,29 @@ concurrency:
 jobs:
   build:
     runs-on: ubuntu-latest
-    container: debian:12
-    timeout-minutes: 95
+    container:
+      image: debian:12
+      # Reaps the servers that tests kill.
+      options: --init
+    env:
+      LANG: C.UTF-8
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-      # The last one compiles; the other runs the tests on Spring Boot 4.2.
+      # Installs the JDK, Maven and the servers that it needs.
+      - run: bash .ci/run
+  quick-tests:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-latest, macos-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
-          java-version: |
-            25
-            17
-      - run: mkdir -p /usr/lib/jvm && ln -s "$JAVA_HOME_25_X64" /usr/lib/jvm/25
-      # For RabbitMQ 4 and Gradle.
-      - run: apt-get update && apt-get install -y ca-certificates
-      - uses: mamba-org/setup-micromamba@v2
-        with:
-          init-shell: none
-      - run: bash .ci/run
+          java-version: 17
+          cache: maven
+      - run: mvn -B verify
