@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -323,7 +324,7 @@ public final class DeadLetter {
 		 * @return a new record
 		 */
 		public DeadLetter build() {
-			String id = "%016x%012x".formatted(position(Math.max(0, this.failedAt.toEpochMilli())),
+			String id = String.format(Locale.ROOT, "%016x%012x", position(Math.max(0, this.failedAt.toEpochMilli())),
 					UUID.randomUUID().getLeastSignificantBits() & 0xFFFF_FFFF_FFFFL);
 			if (this.message != null && MessageSeal.applies(this.code, this.source)) {
 				id += MessageSeal.of(this.message);

@@ -78,7 +78,8 @@ class InboxDirectoryTests {
 	@Test
 	void segmentThatIsDeletedWhileInUseIsReportedAndNotAppendedTo() throws IOException {
 		this.inbox.appendAll(0, 5, 10, "route");
-		Files.delete(this.root.resolve("0000000000000000001.inbox"));
+		// Wine keeps the name of a deleted file while it is open.
+		Files.move(this.root.resolve("0000000000000000001.inbox"), this.root.resolve("gone"));
 		this.inbox.advance(SECOND);
 		assertThat(this.inbox.problems()).containsExactly(Reason.INBOX_DAMAGED);
 		this.inbox.appendAll(5, 7, 10, "route");
