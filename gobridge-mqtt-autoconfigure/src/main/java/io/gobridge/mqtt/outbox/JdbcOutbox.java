@@ -115,6 +115,9 @@ public final class JdbcOutbox implements Outbox {
 	/** Whether a poll or the last read suggests that the next read finds something. */
 	private volatile boolean busy = true;
 
+	/** Whether the last read has failed, which only a further read shows to be over. */
+	private volatile boolean unread;
+
 	/** Whether a count has failed since the last read. */
 	private final AtomicBoolean uncounted = new AtomicBoolean();
 
@@ -253,7 +256,7 @@ public final class JdbcOutbox implements Outbox {
 
 	@Override
 	public CompletableFuture<List<Entry>> read(Set<String> except, int limit) {
-		return this.store.submit((template) -> {
+		return this.store.<List<Entry>>submit((template) -> {
 			JdbcClient client = JdbcClient.create(template);
 			// First, so that what a poll finds meanwhile is not forgotten.
 			this.busy = false;
@@ -273,7 +276,7 @@ public final class JdbcOutbox implements Outbox {
 				entries.addAll(client.sql(READ).param("ids", part).query((row, number) -> entry(row)).list());
 			}
 			return entries;
-		});
+		}).whenComplete((entries, failure) -> this.unread = failure != null);
 	}
 
 	/**
@@ -423,7 +426,7 @@ public final class JdbcOutbox implements Outbox {
 
 	@Override
 	public boolean isWorthReading() {
-		return this.busy || (this.counted.records() > 0 && !this.watch.isResting());
+		return this.busy || ((this.unread || this.counted.records() > 0) && !this.watch.isResting());
 	}
 
 	private static Size size(ResultSet row) throws SQLException {

@@ -14,6 +14,7 @@ import io.gobridge.mqtt.deadletter.RetryWatch;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.store.DatabaseKind;
+import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.MeteredDatabase;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -90,6 +92,21 @@ class OldSnapshotTests {
 		assertThat(output).contains("A poll of GOBRIDGE_RETRY takes");
 	}
 
+	/** Only a read that succeeds ends the session's problem. */
+	@Test
+	void aFailedReadOfAnEmptyOutboxIsRepeated() {
+		JdbcTemplate jdbc = new JdbcTemplate(DatabaseKind.H2.create());
+		JdbcOutbox empty = new JdbcOutbox(new JdbcStore(jdbc.getDataSource(), Runnable::run), "app", 10, "",
+				this.waited);
+		jdbc.execute("ALTER TABLE GOBRIDGE_OUTBOX RENAME TO AWAY");
+		assertThat(empty.read(Set.of(), 1)).isCompletedExceptionally();
+		jdbc.execute("ALTER TABLE AWAY RENAME TO GOBRIDGE_OUTBOX");
+		empty.recentSize().join();
+		assertThat(empty.isWorthReading()).isTrue();
+		empty.read(Set.of(), 1).join();
+		assertThat(empty.isWorthReading()).isFalse();
+	}
+
 	@Test
 	void theMessagesOfAnotherInstanceAreFoundByTheNextPoll() throws SQLException {
 		openOutbox();
@@ -122,7 +139,8 @@ class OldSnapshotTests {
 	void anOutboxThatAnotherInstanceEmptiesDoesNotSeemFull() throws SQLException {
 		openOutbox();
 		for (int number = 0; number < 12; number++) {
-			assertThat(this.outbox.store(new OutboxRecord("own", Instant.EPOCH, OutboxContractTests.message("t")))).isCompleted();
+			assertThat(this.outbox.store(new OutboxRecord("own", Instant.EPOCH, OutboxContractTests.message("t"))))
+				.isCompleted();
 			this.database.sql.update("DELETE FROM GOBRIDGE_OUTBOX WHERE MESSAGE = 'own'");
 			poll();
 		}
@@ -134,7 +152,8 @@ class OldSnapshotTests {
 		this.report.setAutoCommit(false);
 		this.report.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
 		this.report.createStatement().execute("SELECT 1");
-		this.database.sql.update("INSERT INTO " + table + " SELECT " + values + " FROM generate_series(1, ?) n", DELETED);
+		this.database.sql.update("INSERT INTO " + table + " SELECT " + values + " FROM generate_series(1, ?) n",
+				DELETED);
 		this.database.sql.update("DELETE FROM " + table);
 		this.database.sql.execute("VACUUM ANALYZE " + table);
 	}
