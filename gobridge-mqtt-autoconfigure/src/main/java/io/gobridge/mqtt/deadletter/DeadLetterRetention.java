@@ -209,12 +209,14 @@ public final class DeadLetterRetention implements SmartLifecycle {
 		private void deleteOwn(DeadLetterStore store, DeadLetterFilter old,
 				Function<DeadLetterQuery, DeadLetterSearch> search, BooleanSupplier stopped) {
 			// The summary also names the ended sessions that belonged to this one.
-			search.apply(DeadLetterQuery.of(old)).groups()
+			search.apply(DeadLetterQuery.of(old))
+				.groups()
 				.stream()
 				.map(DeadLetterGroup::session)
 				.distinct()
 				.filter((session) -> DeadLetterRedriver.configuredSession(session).equals(this.rule.session))
-				.forEach((session) -> delete(store, search.apply(DeadLetterQuery.of(old.withSession(session))), stopped));
+				.forEach((session) -> delete(store, search.apply(DeadLetterQuery.of(old.withSession(session))),
+						stopped));
 		}
 
 		private void delete(DeadLetterStore store, DeadLetterSearch candidates, BooleanSupplier stopped) {

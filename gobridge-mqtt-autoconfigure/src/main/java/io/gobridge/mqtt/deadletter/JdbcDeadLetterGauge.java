@@ -29,8 +29,10 @@ public final class JdbcDeadLetterGauge {
 
 	JdbcDeadLetterGauge(JdbcStore database, LongSupplier nanoTime) {
 		this.database = database;
-		this.pace = new PollPace("GOBRIDGE_DEAD_LETTER", INTERVAL, "The gauges of dead letters lag by as much. "
-				+ "The table is probably large: redrive or delete dead letters, or set dead-letter.retention", nanoTime);
+		this.pace = new PollPace("GOBRIDGE_DEAD_LETTER", INTERVAL,
+				"The gauges of dead letters lag by as much. "
+						+ "The table is probably large: redrive or delete dead letters, or set dead-letter.retention",
+				nanoTime);
 	}
 
 	/** Reads any store. Blocks. */

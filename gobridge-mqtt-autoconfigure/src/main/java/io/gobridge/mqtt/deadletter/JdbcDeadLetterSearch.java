@@ -29,7 +29,8 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.util.StringUtils;
 
 /**
- * Lets the database select, count and group dead letters, one {@link JdbcSlice} at a time. Reads no payloads.
+ * Lets the database select, count and group dead letters, one {@link JdbcSlice} at a
+ * time. Reads no payloads.
  */
 final class JdbcDeadLetterSearch implements DeadLetterSearch {
 
@@ -65,7 +66,8 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 		this(store, table, query, null);
 	}
 
-	private JdbcDeadLetterSearch(JdbcStore store, JdbcDeadLetterTable table, DeadLetterQuery query, @Nullable JdbcSlice only) {
+	private JdbcDeadLetterSearch(JdbcStore store, JdbcDeadLetterTable table, DeadLetterQuery query,
+			@Nullable JdbcSlice only) {
 		this.query = query;
 		this.only = only;
 		this.store = store;
@@ -180,7 +182,8 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 	@Override
 	public long count() {
 		return slices(null)
-			.mapToLong((slice) -> this.store.<Long>call((template) -> select(template, slice, "COUNT(*)", "").query(Long.class).single()))
+			.mapToLong((slice) -> this.store
+				.<Long>call((template) -> select(template, slice, "COUNT(*)", "").query(Long.class).single()))
 			.sum();
 	}
 
@@ -270,19 +273,20 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 		slices(null).forEach((slice) -> {
 			List<String> longOnes = new ArrayList<>();
 			// The visitor stays outside the transaction, which may be run again.
-			this.store.call((template) -> select(template, slice, columns, "")
-				.query((row, number) -> Map.entry(row.getString("ID"), Optional.ofNullable(JdbcText.readOptional(row, "TOPIC"))))
-				.list())
+			this.store
+				.call((template) -> select(template, slice, columns, "").query((row, number) -> Map
+					.entry(row.getString("ID"), Optional.ofNullable(JdbcText.readOptional(row, "TOPIC")))).list())
 				.forEach((row) -> row.getValue().ifPresentOrElse(visitor, () -> longOnes.add(row.getKey())));
 			JdbcStatements.parts(longOnes, DeadLetterCatalog.PAGE).forEach((ids) -> topicsOf(ids).forEach(visitor));
 		});
 	}
 
 	private List<String> topicsOf(List<String> ids) {
-		return this.store.call((template) -> this.table.ownRows(template, "SELECT TOPIC", "ID " + JdbcStatements.in(ids.size()))
-			.params(ids)
-			.query((row, number) -> JdbcText.read(row, "TOPIC"))
-			.list());
+		return this.store
+			.call((template) -> this.table.ownRows(template, "SELECT TOPIC", "ID " + JdbcStatements.in(ids.size()))
+				.params(ids)
+				.query((row, number) -> JdbcText.read(row, "TOPIC"))
+				.list());
 	}
 
 	private static DeadLetterGroup group(ResultSet row, @Nullable FailedRedrive redrive) throws SQLException {

@@ -22,7 +22,9 @@ public record JdbcSlice(String after, @Nullable String last) {
 
 	private static final int ROWS = 10_000;
 
-	/** Divides the rows behind an identifier. Each slice is looked up when it is needed. */
+	/**
+	 * Divides the rows behind an identifier. Each slice is looked up when it is needed.
+	 */
 	public static Stream<JdbcSlice> all(JdbcStore store, String after) {
 		return Stream
 			.iterate(Optional.of(next(store, after, FIRST_ROWS)), Optional::isPresent,

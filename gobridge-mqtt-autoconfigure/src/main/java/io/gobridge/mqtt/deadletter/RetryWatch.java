@@ -56,8 +56,8 @@ public final class RetryWatch {
 			.mapToObj((index) -> "SELECT " + index + " FROM GOBRIDGE_RETRY WHERE OWNER = ?")
 			.collect(Collectors.joining(" UNION "));
 		return this.store.get()
-			.submitStatements(
-					(template) -> this.pace.run(template::execute, () -> template.query(query, (row, number) -> owners.get(row.getInt(1)), owners.toArray())));
+			.submitStatements((template) -> this.pace.run(template::execute,
+					() -> template.query(query, (row, number) -> owners.get(row.getInt(1)), owners.toArray())));
 	}
 
 }

@@ -29,7 +29,8 @@ final class OverdueKeys {
 		ExpiryCutoff.Round last = this.warned;
 		boolean known = last != null && last.cause().equals(round.cause())
 				&& round.nanoTime() - last.nanoTime() < REMINDER.toNanos();
-		if (before && this.delayed && !known && !table.findExpired(round.expiredBy() + 1, round.overdueBy(), 1).isEmpty()) {
+		if (before && this.delayed && !known
+				&& !table.findExpired(round.expiredBy() + 1, round.overdueBy(), 1).isEmpty()) {
 			this.warned = round;
 			logger.warn("GOBRIDGE_MESSAGE_KEY grows in {}: keys that expired more than one "
 					+ "route.deduplication-retention ago are kept, because {}", database, round.cause());

@@ -11,8 +11,8 @@ import org.springframework.aot.hint.ExecutableMode;
 import org.springframework.aot.hint.RuntimeHints;
 
 /**
- * Methods of database drivers that the standards lack. They are called by reflection, since
- * no driver is a dependency.
+ * Methods of database drivers that the standards lack. They are called by reflection,
+ * since no driver is a dependency.
  */
 enum DriverMethod {
 

@@ -18,9 +18,10 @@ final class ServerRoutine {
 	static Predicate<Throwable> is(String name) {
 		return (report) -> {
 			try {
-				DriverMethod details = (report instanceof SQLWarning) ? DriverMethod.POSTGRESQL_WARNING : DriverMethod.POSTGRESQL_ERROR;
-				return name.equals(DriverMethod.POSTGRESQL_ROUTINE.call(details.call(report)))
-					|| Optional.of(name).equals(DriverMethod.R2DBC_ROUTINE.call(DriverMethod.R2DBC_ERROR.call(report)));
+				DriverMethod details = (report instanceof SQLWarning) ? DriverMethod.POSTGRESQL_WARNING
+						: DriverMethod.POSTGRESQL_ERROR;
+				return name.equals(DriverMethod.POSTGRESQL_ROUTINE.call(details.call(report))) || Optional.of(name)
+					.equals(DriverMethod.R2DBC_ROUTINE.call(DriverMethod.R2DBC_ERROR.call(report)));
 			}
 			catch (SQLException ex) {
 				return false;

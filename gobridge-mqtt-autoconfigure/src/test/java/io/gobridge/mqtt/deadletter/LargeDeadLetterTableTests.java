@@ -102,8 +102,9 @@ class LargeDeadLetterTableTests {
 	@Test
 	void theGaugesOfAllSessionsShareASlowCount() throws SQLException {
 		fill(DatabaseKind.POSTGRESQL);
-		Runnable gauge = () -> assertThat(ReflectionTestUtils.<Long>invokeMethod(
-				new DeadLetterLevel(this.store, () -> true, Runnable::run, this.clock), "stored")).isEqualTo(ROWS);
+		Runnable gauge = () -> assertThat(ReflectionTestUtils
+			.<Long>invokeMethod(new DeadLetterLevel(this.store, () -> true, Runnable::run, this.clock), "stored"))
+			.isEqualTo(ROWS);
 		gauge.run();
 		gauge.run();
 		this.clock.advance(Duration.ofMinutes(1));

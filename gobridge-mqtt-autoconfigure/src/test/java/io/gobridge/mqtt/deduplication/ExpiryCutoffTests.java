@@ -22,7 +22,8 @@ class ExpiryCutoffTests {
 
 	private Instant waiting;
 
-	private final ExpiryCutoff cutoff = new ExpiryCutoff(this.clock, () -> (this.waiting != null) ? new ExpiryHold(this.waiting, "a backlog") : null);
+	private final ExpiryCutoff cutoff = new ExpiryCutoff(this.clock,
+			() -> (this.waiting != null) ? new ExpiryHold(this.waiting, "a backlog") : null);
 
 	@BeforeEach
 	void retain() {

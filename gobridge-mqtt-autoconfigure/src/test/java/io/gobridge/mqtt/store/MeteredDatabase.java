@@ -52,7 +52,8 @@ public final class MeteredDatabase implements AutoCloseable {
 		}
 		Connection metered = (Connection) Proxy.newProxyInstance(getClass().getClassLoader(),
 				new Class<?>[] { Connection.class }, (proxy, method, arguments) -> {
-					if (this.timingOut != null && method.getName().equals("prepareStatement") && ((String) arguments[0]).contains(this.timingOut)) {
+					if (this.timingOut != null && method.getName().equals("prepareStatement")
+							&& ((String) arguments[0]).contains(this.timingOut)) {
 						throw new SQLTimeoutException();
 					}
 					if (method.getName().equals("commit")) {

@@ -19,10 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where each leader tells the other replicas when its oldest waiting message arrived.
- * The records are rows of the outboxes' leases, so they need no migration. A record
- * names its tenure, so it needs no fence: a late write counts as missing. For one thread
- * at a time.
+ * Where each leader tells the other replicas when its oldest waiting message arrived. The
+ * records are rows of the outboxes' leases, so they need no migration. A record names its
+ * tenure, so it needs no fence: a late write counts as missing. For one thread at a time.
  */
 public final class ArrivalTable {
 
@@ -54,7 +53,8 @@ public final class ArrivalTable {
 	public void write(ReplicaIdentity identity, Arrival arrival) throws SQLException {
 		Object[] values = { arrival.tenure() + " " + arrival.readAt().toEpochMilli(), arrival.oldest().toEpochMilli(),
 				PREFIX + identity.inbox() };
-		unlessForbidden((runner) -> runner.update(CHANGE, values) > 0 || runner.insert(CREATE, values).isPresent(), false);
+		unlessForbidden((runner) -> runner.update(CHANGE, values) > 0 || runner.insert(CREATE, values).isPresent(),
+				false);
 	}
 
 	/** Reads the leases of all applications, with their records. */
@@ -76,7 +76,8 @@ public final class ArrivalTable {
 				Instant.ofEpochMilli(row.getLong("RENEWAL")));
 	}
 
-	private <T> T unlessForbidden(JdbcStatements.Reader<StatementRunner, T> statements, T otherwise) throws SQLException {
+	private <T> T unlessForbidden(JdbcStatements.Reader<StatementRunner, T> statements, T otherwise)
+			throws SQLException {
 		try {
 			return this.forbidden ? otherwise : StatementRunner.once(this.source, statements);
 		}
@@ -85,9 +86,10 @@ public final class ArrivalTable {
 				throw ex;
 			}
 			this.forbidden = true;
-			logger.warn("Replicas cannot tell each other of their backlogs (SQLState {}), so de-duplication keys expire "
-					+ "only while one replica leads all sessions. Grant access to GOBRIDGE_OUTBOX_LEASE, and restart",
-					ex.getSQLState());
+			logger
+				.warn("Replicas cannot tell each other of their backlogs (SQLState {}), so de-duplication keys expire "
+						+ "only while one replica leads all sessions. Grant access to GOBRIDGE_OUTBOX_LEASE, and restart",
+						ex.getSQLState());
 			return otherwise;
 		}
 	}
@@ -98,7 +100,8 @@ public final class ArrivalTable {
 	 *
 	 * @param tenure the number of the lease
 	 * @param readAt when the leader looked
-	 * @param oldest the arrival of the oldest waiting message, or {@code readAt} if none waited
+	 * @param oldest the arrival of the oldest waiting message, or {@code readAt} if none
+	 * waited
 	 */
 	public record Arrival(long tenure, Instant readAt, Instant oldest) {
 

@@ -71,7 +71,8 @@ class KeyExpiryTests extends ResourceFixture {
 		this.site = open(new Site(DatabaseKind.POSTGRESQL.create(), this.directory));
 		Replica leader = replica(DEDUPLICATE).awaitLeading();
 		awaitRecord();
-		this.site.replica(open(MosquittoBroker.run()).url(), DEDUPLICATE, RETENTION, "client-id=another").awaitLeading();
+		this.site.replica(open(MosquittoBroker.run()).url(), DEDUPLICATE, RETENTION, "client-id=another")
+			.awaitLeading();
 		assertBacklogKeepsKeys(leader, output);
 	}
 
