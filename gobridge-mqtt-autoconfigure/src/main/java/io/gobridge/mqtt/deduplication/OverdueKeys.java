@@ -2,7 +2,6 @@ package io.gobridge.mqtt.deduplication;
 
 import java.time.Duration;
 
-import io.gobridge.mqtt.chaos.replicated.Round;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
