@@ -52,6 +52,10 @@ final class KeyTable {
 
 	private static final String COLUMNS = "SELECT KEY_DIGEST, PAYLOAD_DIGEST, CLAIM FROM GOBRIDGE_MESSAGE_KEY WHERE ";
 
+	/** A row lock needs a privilege that de-duplication can otherwise do without. */
+	private static final String CAN_AWAIT_STANDBY = "SELECT current_setting('synchronous_standby_names', true) <> '' "
+			+ "AND has_any_column_privilege('gobridge_message_key', 'UPDATE')";
+
 	private final JdbcTemplate jdbc;
 
 	private final JdbcTransactions transactions;
@@ -172,7 +176,8 @@ final class KeyTable {
 	 * lock counts as a write there, and blocks no other copy of the message.
 	 */
 	void awaitStandbyFor(StoredKey known) {
-		if (this.schema.database().tables().bulkWrite() == BulkWrite.ARRAYS) {
+		if (this.schema.database().tables().bulkWrite() == BulkWrite.ARRAYS
+				&& Boolean.TRUE.equals(this.jdbc.queryForObject(CAN_AWAIT_STANDBY, Boolean.class))) {
 			// No parameter, for the same reason as in find.
 			this.jdbc.execute(COLUMNS + "KEY_DIGEST = DECODE('" + HexFormat.of().formatHex(known.value())
 					+ "', 'hex') FOR KEY SHARE");
