@@ -1,8 +1,6 @@
 package io.gobridge.mqtt.store;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,10 +10,7 @@ import org.junit.jupiter.api.condition.OS;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/**
- * Skips a test that needs what the file system cannot do. Each method tries that out, so
- * a quirk of Wine skips nothing on Windows.
- */
+/** Skips a test that needs what the file system cannot do, after trying it out. */
 public final class FileAssumptions {
 
 	private FileAssumptions() {
@@ -32,21 +27,6 @@ public final class FileAssumptions {
 		}
 		assumeTrue(Files.isSymbolicLink(link), "A quirk of Wine: it reports success, but creates no symbolic link");
 		return link;
-	}
-
-	public static void assumeOpenFilesCanBeDeleted() {
-		try {
-			Path file = Files.createTempFile("open", null);
-			FileChannel channel = FileChannel.open(file);
-			try (channel) {
-				Files.delete(file);
-				assumeTrue(Files.notExists(file),
-						"A quirk of Wine, and of Windows before version 1903: a deleted file stays while it is open");
-			}
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
 	}
 
 }
