@@ -354,6 +354,7 @@ public final class HandlerWatch {
 				: ". If that is a service that is down, restore the service. Give each call a timeout, such as "
 						+ "socketTimeout in a JDBC URL. With manual acknowledgement, the handler may have forgotten "
 						+ "to acknowledge";
+		likelyCause += ". If the log says that a statement still runs, end the block in the database instead";
 		this.troubles.begin(Degradation.Reason.STUCK_HANDLER, route,
 				"route '" + route + "' has not settled a message on " + TopicNames.printable(message.topic())
 						+ message.name() + " that its handler began more than " + seconds(this.settings.stuckAfter())
