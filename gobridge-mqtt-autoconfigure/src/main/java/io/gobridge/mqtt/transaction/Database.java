@@ -45,10 +45,10 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 						BulkWrite.ARRAYS, "SELECT CURRENT_USER, current_setting('search_path')"),
 				new Sql((count) -> "ARRAY_TO_STRING((STRING_TO_ARRAY(TOPIC, '/'))[1:" + count + "], '/')", "TOPIC",
 						"SET LOCAL enable_sort = off", "", Database::renewalBySubquery, null,
+						// Not by application_name, which PgBouncer sometimes drops.
 						"SELECT pid, CAST(EXTRACT(EPOCH FROM clock_timestamp() - query_start) * 1000 AS BIGINT) "
 								+ "FROM pg_stat_activity WHERE state = 'active' AND pid <> pg_backend_pid() "
-								+ "AND datname = current_database() AND usename = SESSION_USER "
-								+ "AND application_name = current_setting('application_name')"));
+								+ "AND datname = current_database() AND usename = SESSION_USER"));
 	}
 
 	/**

@@ -240,7 +240,8 @@ public final class BrokerQueueWatch {
 		}
 		if (this.inbox != null) {
 			return new Cause(
-					". They wait for the disk of the inbox " + this.inbox + ", which is slow, hangs, is full or is gone",
+					". They wait for the disk of the inbox " + this.inbox
+							+ ", which is slow, hangs, is full or is gone",
 					"Check that disk and the session's problems, or raise the broker's queue limit (1,000 by default on Mosquitto and HiveMQ CE). ");
 		}
 		UnsettledDelivery oldest = this.oldest.get();
