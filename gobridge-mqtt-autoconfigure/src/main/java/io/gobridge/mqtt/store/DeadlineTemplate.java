@@ -37,7 +37,7 @@ final class DeadlineTemplate extends JdbcTemplate implements TransactionSynchron
 	@Override
 	protected void applyStatementSettings(Statement statement) throws SQLException {
 		super.applyStatementSettings(statement);
-		this.deadline.start(statement);
+		this.deadline.startInTransaction(statement);
 	}
 
 	@Override

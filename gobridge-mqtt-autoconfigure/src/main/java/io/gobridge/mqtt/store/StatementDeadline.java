@@ -79,13 +79,22 @@ public final class StatementDeadline implements AutoCloseable {
 
 	/** Starts the time of the next statement, or with {@code null} that of the commit. */
 	public void start(@Nullable Statement statement) {
+		start(statement, true);
+	}
+
+	/** The same for a statement that does not commit, and so waits for no standby. */
+	void startInTransaction(Statement statement) {
+		start(statement, false);
+	}
+
+	private void start(@Nullable Statement statement, boolean commits) {
 		stop();
 		if (this.timeoutMillis > 0) {
 			long millis = Math.max(this.timeoutMillis - LEAD_MILLIS, this.timeoutMillis / 2);
 			this.timer = new CompletableFuture<Boolean>().completeOnTimeout(true, millis, TimeUnit.MILLISECONDS);
 			this.timer.thenAccept((due) -> {
 				if (due) {
-					cancelInBackground(statement);
+					cancelInBackground(statement, commits);
 				}
 			});
 		}
@@ -98,10 +107,10 @@ public final class StatementDeadline implements AutoCloseable {
 		return this.expired;
 	}
 
-	private void cancelInBackground(@Nullable Statement statement) {
+	private void cancelInBackground(@Nullable Statement statement, boolean commits) {
 		Threads.daemon("gobridge-mqtt-jdbc-cancel", null, () -> {
 			try {
-				if (mayBeOldestSemiSyncWait()) {
+				if (commits && mayBeOldestSemiSyncWait()) {
 					return;
 				}
 				if (this.cancel != null) {
@@ -158,7 +167,7 @@ public final class StatementDeadline implements AutoCloseable {
 			if (this.connection.isClosed()) {
 				// It may have been cut or aborted before the deadline.
 				if (this.cancel != null && this.cancel.outlivesConnection()) {
-					cancelInBackground(null);
+					cancelInBackground(null, true);
 				}
 			}
 			else if (cancelled) {
