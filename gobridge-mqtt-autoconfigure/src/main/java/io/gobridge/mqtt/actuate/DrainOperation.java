@@ -61,7 +61,7 @@ record DrainOperation(MqttSessionParts parts) {
 		return this.parts.registry()
 			.routes(this.parts.name())
 			.stream()
-			.flatMap((route) -> route.definition().filters().stream())
+			.flatMap((route) -> route.routedFilters().stream())
 			.filter((filter) -> !filter.isShared())
 			.map(TopicFilter::value)
 			.distinct()

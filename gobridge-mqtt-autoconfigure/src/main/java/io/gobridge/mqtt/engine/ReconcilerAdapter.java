@@ -14,6 +14,7 @@ import io.gobridge.mqtt.session.MigrationRequired;
 import io.gobridge.mqtt.session.event.MqttOrphanDetectedEvent;
 import io.gobridge.mqtt.session.event.MqttSubscriptionRefusedEvent;
 import io.gobridge.mqtt.session.lifecycle.SessionHandle;
+import io.gobridge.mqtt.topic.TopicFilter;
 
 /**
  * Connects the reconciler to the rest of a session: passes on its notices, and tells it
@@ -65,6 +66,11 @@ record ReconcilerAdapter(SessionHandle session, Router router, RequestReplies re
 	@Override
 	public void answered(WantedSubscription subscription, boolean asAsked, boolean before) {
 		this.router.answered(subscription, asAsked, before);
+	}
+
+	@Override
+	public void subscriptionChanged(TopicFilter filter, boolean subscribed) {
+		this.router.subscriptionChanged(filter, subscribed);
 	}
 
 	@Override

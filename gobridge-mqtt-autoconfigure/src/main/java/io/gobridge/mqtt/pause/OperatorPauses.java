@@ -195,7 +195,7 @@ public final class OperatorPauses implements RouteHold {
 	@Override
 	public boolean holds(RouteRegistration route) {
 		Temporary earlier = this.temporary.get(route.id());
-		if (earlier != null && earlier.route != route) {
+		if (earlier != null && !earlier.route.isVersionOf(route)) {
 			ended(route.id(), "the application has registered it again");
 		}
 		route.formerly().forEach((former) -> inherit(route, former));

@@ -1,8 +1,10 @@
 package io.gobridge.mqtt.plan;
 
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.topic.TopicFilter;
@@ -29,11 +31,19 @@ public final class Coverage {
 
 	private final @Nullable DottedFilters dottedHeld;
 
+	/** The held and the displaced filters. */
+	private final Set<TopicFilter> subscriptions;
+
+	/** Those that overlap another. Built at the first delivery, which may never come. */
+	private volatile @Nullable TopicTrie<TopicFilter> overlapping;
+
 	private Coverage(Collection<TopicFilter> held, Collection<TopicFilter> removed,
 			Map<TopicFilter, Integer> displaced) {
 		this.dotted = DottedFilters
 			.of(Stream.of(held, removed, displaced.keySet()).flatMap(Collection::stream).toList());
 		this.dottedHeld = (removed.isEmpty() && displaced.isEmpty()) ? null : DottedFilters.of(List.copyOf(held));
+		this.subscriptions = new HashSet<>(held);
+		this.subscriptions.addAll(displaced.keySet());
 		this.held = trie(held);
 		this.removed = trie(removed);
 		TopicTrie.Builder<Displaced> builder = TopicTrie.builder();
@@ -130,6 +140,37 @@ public final class Coverage {
 	 */
 	public boolean isRemoved(String topic) {
 		return this.removed.matchesAny(topic);
+	}
+
+	/**
+	 * Whether a filter is held or displaced, so that the broker may have it.
+	 * @param filter the filter
+	 * @return whether it may deliver
+	 */
+	public boolean hasSubscription(TopicFilter filter) {
+		return this.subscriptions.contains(filter);
+	}
+
+	/**
+	 * The subscriptions for which a broker may send copies of one message.
+	 * @param topic the topic name
+	 * @return the held and displaced filters that match it, if there are several
+	 */
+	public List<TopicFilter> overlappingOn(String topic) {
+		TopicTrie<TopicFilter> known = this.overlapping;
+		if (known == null) {
+			TopicTrie.Builder<TopicFilter> builder = TopicTrie.builder();
+			this.subscriptions.stream().filter(this::overlapsAnother).forEach((filter) -> builder.add(filter, filter));
+			known = builder.build();
+			this.overlapping = known;
+		}
+		List<TopicFilter> matching = known.match(topic);
+		return (matching.size() > 1) ? matching : List.of();
+	}
+
+	private boolean overlapsAnother(TopicFilter filter) {
+		return this.held.anyIntersecting(filter, (other) -> !other.equals(filter.value()))
+				|| this.displaced.anyIntersecting(filter, (other) -> !other.filter.equals(filter.value()));
 	}
 
 	private record Displaced(String filter, int identifier) {

@@ -25,12 +25,32 @@ public final class SubscriptionPlan {
 	/** The largest variable byte integer. */
 	private static final int MAX_IDENTIFIER = 268_435_455;
 
-	private static final SubscriptionPlan EMPTY = new SubscriptionPlan(Map.of());
+	private static final SubscriptionPlan EMPTY = new SubscriptionPlan(Map.of(), AwaitedRoutes.NONE);
 
 	private final Map<String, WantedSubscription> byFilter;
 
-	private SubscriptionPlan(Map<String, WantedSubscription> byFilter) {
+	private final AwaitedRoutes awaited;
+
+	private SubscriptionPlan(Map<String, WantedSubscription> byFilter, AwaitedRoutes awaited) {
 		this.byFilter = byFilter;
+		this.awaited = awaited;
+	}
+
+	/**
+	 * Returns the same plan, which may lack the filters of some provided routes.
+	 * @param routes those routes
+	 * @return the plan
+	 */
+	public SubscriptionPlan awaiting(AwaitedRoutes routes) {
+		return new SubscriptionPlan(this.byFilter, routes);
+	}
+
+	/**
+	 * The provided routes whose filters the plan may lack.
+	 * @return the routes
+	 */
+	public AwaitedRoutes awaited() {
+		return this.awaited;
 	}
 
 	/**
@@ -58,7 +78,7 @@ public final class SubscriptionPlan {
 		Set<Integer> identifiers = new HashSet<>();
 		Map<String, WantedSubscription> byFilter = new LinkedHashMap<>();
 		grouped.forEach((filter, group) -> byFilter.put(filter, merge(group, identifier(filter, identifiers))));
-		return new SubscriptionPlan(byFilter);
+		return new SubscriptionPlan(byFilter, AwaitedRoutes.NONE);
 	}
 
 	/**

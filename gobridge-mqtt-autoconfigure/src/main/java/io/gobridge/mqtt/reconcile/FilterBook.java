@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.ledger.LedgerEntry;
 import io.gobridge.mqtt.ledger.LedgerHistory;
+import io.gobridge.mqtt.plan.AwaitedRoutes;
 import io.gobridge.mqtt.plan.Coverage;
 import io.gobridge.mqtt.plan.DottedFilters;
 import io.gobridge.mqtt.plan.SubscriptionPlan;
@@ -56,6 +57,8 @@ final class FilterBook {
 	/** Without a plan it is unknown what is wanted, so everything is covered. */
 	private boolean planned;
 
+	private AwaitedRoutes awaited = AwaitedRoutes.NONE;
+
 	FilterBook(ReconcilePorts ports, FilterNotices notices, Runnable changed) {
 		this.ports = ports;
 		this.notices = notices;
@@ -90,7 +93,12 @@ final class FilterBook {
 		return this.filters.size();
 	}
 
+	AwaitedRoutes awaited() {
+		return this.awaited;
+	}
+
 	void plan(SubscriptionPlan plan) {
+		this.awaited = plan.awaited();
 		this.planned = true;
 		for (ManagedFilter filter : all()) {
 			if (filter.wanted() != null && plan.get(filter.filter().value()) == null) {

@@ -108,7 +108,7 @@ final class FilterUpkeep {
 
 	NextSteps steps() {
 		return new NextSteps(this.ports.history() != null, this.ports.displaced().areKept(),
-				this.ports.settings().emptying(), this.releaseAt,
+				this.ports.settings().emptying(), this.releaseAt, this.book.awaited(),
 				this.book.all().stream().anyMatch(ManagedFilter::awaitsConnection), this.ports.clock().nanoTime());
 	}
 

@@ -5,6 +5,7 @@ import java.util.function.Predicate;
 
 import io.gobridge.mqtt.ledger.FilterOrigin;
 import io.gobridge.mqtt.ledger.LedgerEntry;
+import io.gobridge.mqtt.plan.AwaitedRoutes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,12 +18,13 @@ import org.jspecify.annotations.Nullable;
  * may be nobody else in the group, and then the broker drops it with the subscription
  * @param releaseAt when to give up filters that were registered at run time and are no
  * longer; {@code null} while the application is not ready
+ * @param awaited the provided routes that may still want an inherited filter
  * @param renewing whether a removal waits for a new connection, which restarts the
  * windows of all others
  * @param now the current time
  */
-record NextSteps(boolean remembers, boolean letters, boolean emptying, @Nullable Long releaseAt, boolean renewing,
-		long now) {
+record NextSteps(boolean remembers, boolean letters, boolean emptying, @Nullable Long releaseAt, AwaitedRoutes awaited,
+		boolean renewing, long now) {
 
 	/**
 	 * The next step for a filter.
@@ -69,7 +71,11 @@ record NextSteps(boolean remembers, boolean letters, boolean emptying, @Nullable
 	 * registered at run time may be registered again.
 	 */
 	private @Nullable Long release(LedgerEntry entry) {
-		return (entry.origin() == FilterOrigin.DECLARED) ? Long.valueOf(this.now) : this.releaseAt;
+		if (entry.origin() == FilterOrigin.DECLARED) {
+			// This version may have moved the route from an annotation to a provider.
+			return this.awaited.all() ? null : Long.valueOf(this.now);
+		}
+		return this.awaited.any() ? null : this.releaseAt;
 	}
 
 	/**

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.reconcile;
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.plan.WantedSubscription;
 import io.gobridge.mqtt.session.MigrationRequired;
+import io.gobridge.mqtt.topic.TopicFilter;
 
 /**
  * Port to the session, for requests and notices from reconciling.
@@ -47,6 +48,16 @@ public interface ReconcileListener {
 	 */
 	@RunsOn(RunsOn.Kind.SESSION)
 	void orphanDetected(Orphan orphan);
+
+	/**
+	 * The broker has answered the first SUBSCRIBE of a filter, or an UNSUBSCRIBE. Called
+	 * before the packet behind that answer is routed.
+	 * @param filter the filter
+	 * @param subscribed whether it was a SUBSCRIBE
+	 */
+	@RunsOn({ RunsOn.Kind.WIRE, RunsOn.Kind.SESSION })
+	default void subscriptionChanged(TopicFilter filter, boolean subscribed) {
+	}
 
 	/**
 	 * The broker has answered for a wanted subscription.

@@ -22,6 +22,7 @@ import io.gobridge.mqtt.session.BrokerConnection;
 import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.ProtocolVersion;
+import io.gobridge.mqtt.session.ReasonCodes;
 import io.gobridge.mqtt.session.Reconciler.Outcome;
 import io.gobridge.mqtt.session.SubscriptionAck;
 import io.gobridge.mqtt.session.SubscriptionRequest;
@@ -151,12 +152,30 @@ final class ReconcileRun {
 			if (!packet.filters().isEmpty()) {
 				this.unanswered.add(packet);
 				InboundActivity before = this.ports.displaced().activity();
-				send(packet).whenComplete(
-						(ack, failure) -> this.ports.loop().execute(() -> answered(packet, before, ack, failure)));
+				send(packet).whenComplete((ack, failure) -> {
+					if (ack != null) {
+						announce(packet, ack);
+					}
+					this.ports.loop().execute(() -> answered(packet, before, ack, failure));
+				});
 			}
 		}
 		if (this.unanswered.isEmpty() && goesOn()) {
 			this.then.run();
+		}
+	}
+
+	@RunsOn({ RunsOn.Kind.WIRE, RunsOn.Kind.SESSION })
+	private void announce(Packet packet, SubscriptionAck ack) {
+		for (int i = 0; i < packet.filters().size(); i++) {
+			ManagedFilter filter = packet.filters().get(i);
+			boolean repeated = packet.subscribe() && switch (filter.broker()) {
+				case UNKNOWN, INHERITED, GRANTED -> true;
+				default -> false;
+			};
+			if (!repeated && !ReasonCodes.isError(ack.reasonCode(i))) {
+				this.ports.listener().subscriptionChanged(filter.filter(), packet.subscribe());
+			}
 		}
 	}
 

@@ -3,23 +3,23 @@ package io.gobridge.mqtt.route;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import io.gobridge.mqtt.plan.ConflictingDemandsException;
 import io.gobridge.mqtt.plan.Demand;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.Mutex;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the routes and notifies the listener of each session of changes. Until a listener
@@ -29,25 +29,14 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 
 	private static final Logger logger = LoggerFactory.getLogger(DefaultMqttRouteRegistry.class);
 
-	private final List<String> sessions;
+	private final RegistrationFactory factory;
 
-	private final String defaultSession;
-
-	private final Supplier<HandlerMethodSettings> settings;
-
-	private final RouteConfiguration configuration;
+	private final ProvidedRoutes provided;
 
 	// Held while a listener is notified, so that it learns of changes in order.
 	private final Mutex lock = new Mutex();
 
-	private final Map<String, RouteRegistration> routes = new LinkedHashMap<>();
-
-	// By their earlier ids, so that a new route is not checked against all.
-	private final Map<String, List<RouteRegistration>> successors = new HashMap<>();
-
-	private final Map<String, SessionDemands> demands = new HashMap<>();
-
-	private final Map<String, List<RouteLimit>> limits = new HashMap<>();
+	private final RouteBook book = new RouteBook();
 
 	private final Map<String, RouteRegistryListener> listeners = new HashMap<>();
 
@@ -57,6 +46,9 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 
 	// Futures of routes that no listener knows of yet.
 	private final Map<String, CompletableFuture<Void>> collected = new HashMap<>();
+
+	private volatile Consumer<String> localChange = (session) -> {
+	};
 
 	/**
 	 * Creates a registry of routes whose handlers need no conversion.
@@ -89,15 +81,32 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	 */
 	public DefaultMqttRouteRegistry(Collection<String> sessions, String defaultSession,
 			Supplier<HandlerMethodSettings> settings, RouteConfiguration configuration) {
-		this.settings = settings;
-		this.configuration = configuration;
-		this.sessions = List.copyOf(sessions);
-		this.defaultSession = defaultSession;
+		this.factory = new RegistrationFactory(List.copyOf(sessions), defaultSession, settings, configuration);
+		this.provided = new ProvidedRoutes(this, this.lock, this.book, this.factory);
+	}
+
+	/**
+	 * Returns the access of the topology providers.
+	 * @return always the same object
+	 */
+	public ProvidedRoutes provided() {
+		return this.provided;
+	}
+
+	/**
+	 * Sets who is told when the application changes a route on this instance only.
+	 * @param listener gets the name of the route's session, on the calling thread
+	 */
+	public void onLocalChange(Consumer<String> listener) {
+		this.localChange = listener;
 	}
 
 	@Override
 	public CompletableFuture<Void> register(MqttRouteDefinition definition) {
-		return register(definition.configured(this.configuration).bind(this.settings), false);
+		RouteRegistration route = this.factory.create(definition.configured(this.factory.configuration()),
+				RouteOrigin.REGISTERED);
+		this.localChange.accept(route.session());
+		return register(route);
 	}
 
 	/**
@@ -107,40 +116,18 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	 * @return as {@link #register(MqttRouteDefinition)}
 	 */
 	public CompletableFuture<Void> declare(MqttRouteDefinition definition) {
-		return register(definition, true);
+		return register(this.factory.create(definition, RouteOrigin.DECLARED));
 	}
 
-	private CompletableFuture<Void> register(MqttRouteDefinition definition, boolean declared) {
-		String session = definition.session().isEmpty() ? this.defaultSession
-				: this.configuration.session(definition.session());
-		if (!this.sessions.contains(session)) {
-			throw new UnknownSessionException(definition.description(), session, this.sessions);
-		}
-		// Outside the lock, since it creates beans and reaches the database.
-
-		TransactionalHandler transactional = TransactionalHandler.of(definition, session, this.configuration,
-				this.settings);
-		if (definition.handler() instanceof StagedHandler handler) {
-			handler.methods()
-				.forEach((transactional != null) ? HandlerMethod::warnIfRetryCommits
-						: HandlerMethod::warnIfFailureCommits);
-		}
-		CompletableFuture<Void> registered = register(definition, session, declared, transactional);
-		changed(session, definition.id());
+	private CompletableFuture<Void> register(RouteRegistration route) {
+		CompletableFuture<Void> registered = enter(route);
+		changed(route.session(), route.id());
 		return registered;
 	}
 
-	private CompletableFuture<Void> register(MqttRouteDefinition definition, String session, boolean declared,
-			@Nullable TransactionalHandler transactional) {
+	private CompletableFuture<Void> enter(RouteRegistration route) {
 		return this.lock.get(() -> {
-			RouteRegistration existing = this.routes.get(definition.id());
-			if (existing != null) {
-				throw new DuplicateRouteException(definition.id(), existing.definition().description(),
-						definition.description());
-			}
-			RouteRegistration route = new RouteRegistration(definition, session, declared, this.configuration,
-					transactional);
-			RouteRegistryListener listener = this.listeners.get(session);
+			RouteRegistryListener listener = this.listeners.get(route.session());
 			if (listener == null) {
 				add(route);
 				return collect(route);
@@ -150,12 +137,7 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	}
 
 	private void add(RouteRegistration route) {
-		check(route);
-		FormerIdCheck.check(route, this.routes, this.successors.getOrDefault(route.id(), List.of()));
-		demands(route.session()).add(route);
-		this.routes.put(route.id(), route);
-		route.formerly()
-			.forEach((id) -> this.successors.computeIfAbsent(id, (absent) -> new ArrayList<>(1)).add(route));
+		this.book.add(route);
 		route.hold(isHeld(route));
 	}
 
@@ -172,15 +154,13 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 		}
 		catch (RuntimeException ex) {
 			// All or nothing: a route that the listener refuses was never registered.
-			forget(route);
+			this.book.remove(route);
 			throw ex;
 		}
 	}
 
 	private CompletableFuture<Void> collect(RouteRegistration route) {
-		CompletableFuture<Void> future = new CompletableFuture<>();
-		this.collected.put(route.id(), future);
-		return future.copy();
+		return this.collected.computeIfAbsent(route.id(), (id) -> new CompletableFuture<>()).copy();
 	}
 
 	/**
@@ -201,15 +181,9 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 		CompletableFuture<Void> gone;
 		this.lock.lock();
 		try {
-			route = route(id);
-			if (route.isHeld()) {
-				logger.warn(
-						"Route '{}' is unregistered while an operator has it paused. It handles the messages that "
-								+ "it has already taken, and is paused again when it is registered",
-						LogText.escaped(id));
-			}
-			route.moveTo(RouteState.STOPPED);
-			forget(route);
+			route = changeable(id);
+			stop(route);
+			this.book.remove(route);
 			CompletableFuture<Void> registration = this.collected.remove(id);
 			if (registration != null) {
 				registration.cancel(false);
@@ -222,7 +196,107 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 		changed(route.session(), id);
 		// Its last handlers may have finished in the meantime.
 		gone.whenComplete((none, failure) -> changed(route.session(), id));
+		this.localChange.accept(route.session());
 		return gone;
+	}
+
+	/** The next answer of the providers would undo a change to one of their routes. */
+	private RouteRegistration changeable(String id) {
+		RouteRegistration route = this.book.get(id);
+		if (route.isProvided()) {
+			throw new InvalidRouteException(route.definition().description(), "it comes from an MqttTopologyProvider",
+					"Change the provider's data, and call MqttTopologyManager.refresh().", null);
+		}
+		return route;
+	}
+
+	private static void stop(RouteRegistration route) {
+		if (route.isHeld()) {
+			logger.warn(
+					"Route '{}' is unregistered while an operator has it paused. It handles the messages that "
+							+ "it has already taken, and is paused again when it is registered",
+					LogText.escaped(route.id()));
+		}
+		route.moveTo(RouteState.STOPPED);
+	}
+
+	@Override
+	public CompletableFuture<Void> replace(MqttRouteDefinition definition) {
+		MqttRouteDefinition edited = definition.configured(this.factory.configuration());
+		RouteRegistration known = this.lock.get(() -> changeable(edited.id()));
+		this.localChange.accept(known.session());
+		if (known.values().hasSameValues(edited.values())) {
+			known.definition().reference().swap(edited.values());
+			return CompletableFuture.completedFuture(null);
+		}
+		RouteRegistration next = this.factory.nextVersion(known, edited);
+		Map<String, RouteExchange> exchanges = new HashMap<>();
+		CompletableFuture<Void> replaced = this.lock.get(() -> {
+			RouteRegistration previous = changeable(next.id());
+			this.book.replace(List.of(next));
+			exchange(previous, next, exchanges);
+			CompletableFuture<Void> told = tell(exchanges);
+			return this.listeners.containsKey(next.session()) ? told : collect(next);
+		});
+		notifyWatchers(exchanges, replaced);
+		return replaced;
+	}
+
+	/**
+	 * Gives the routes of a change in the book their states, and adds them to the
+	 * exchanges of their sessions.
+	 * @param previous {@code null} for an addition
+	 * @param next {@code null} for a removal
+	 */
+	void exchange(@Nullable RouteRegistration previous, @Nullable RouteRegistration next,
+			Map<String, RouteExchange> exchanges) {
+		Function<String, RouteExchange> empty = (session) -> new RouteExchange(this.provided.awaitedBy(session));
+		if (previous != null) {
+			if (next != null && next.session().equals(previous.session())) {
+				succeed(previous, next);
+			}
+			else {
+				stop(previous);
+			}
+			exchanges.computeIfAbsent(previous.session(), empty).removed().add(previous);
+		}
+		if (next != null) {
+			next.hold(isHeld(next));
+			exchanges.computeIfAbsent(next.session(), empty).added().add(next);
+		}
+	}
+
+	private void succeed(RouteRegistration previous, RouteRegistration next) {
+		next.succeed(previous);
+		RouteHold hold = this.holds.get(next.session());
+		if (hold != null && previous.state() == RouteState.PAUSED && next.state() == RouteState.RUNNING) {
+			hold.resumed(next);
+		}
+	}
+
+	CompletableFuture<Void> tell(Map<String, RouteExchange> exchanges) {
+		List<CompletableFuture<Void>> told = new ArrayList<>();
+		exchanges.forEach((session, exchange) -> told.add(tell(session, exchange)));
+		return CompletableFuture.allOf(told.toArray(CompletableFuture[]::new));
+	}
+
+	CompletableFuture<Void> tell(String session, RouteExchange exchange) {
+		RouteRegistryListener listener = this.listeners.get(session);
+		if (listener != null) {
+			return listener.exchanged(exchange);
+		}
+		exchange.routed().complete(null);
+		return exchange.routed();
+	}
+
+	/** The last calls of a removed route may create meters, so it is announced twice. */
+	void notifyWatchers(Map<String, RouteExchange> exchanges, CompletableFuture<Void> carriedOut) {
+		exchanges.forEach((session, exchange) -> {
+			Runnable removals = () -> exchange.removed().forEach((route) -> changed(session, route.id()));
+			removals.run();
+			exchange.added().forEach((route) -> changed(session, route.id()));
+			carriedOut.whenComplete((none, failure) -> removals.run());
+		});
 	}
 
 	/**
@@ -233,14 +307,14 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	 * unsubscribed
 	 */
 	public CompletableFuture<Void> narrow(MqttRouteDefinition narrowed) {
-		MqttRouteDefinition definition = narrowed.configured(this.configuration).bind(this.settings);
+		MqttRouteDefinition definition = narrowed.configured(this.factory.configuration());
 		String id = definition.id();
-		String session = this.lock.get(() -> route(id).session());
+		String session = this.lock.get(() -> this.book.get(id).session());
 		CompletableFuture<Void> unsubscribed = this.lock.get(() -> {
-			RouteRegistration route = route(id);
-			demands(session).remove(route);
+			RouteRegistration route = this.book.get(id);
+			this.book.demands(session).remove(route);
 			route.narrow(definition);
-			demands(session).add(route);
+			this.book.demands(session).add(route);
 			return tell(route, RouteRegistryListener::narrowed);
 		});
 		changed(session, id);
@@ -250,7 +324,7 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	@Override
 	public CompletableFuture<Void> pause(String id) {
 		return this.lock.get(() -> {
-			RouteRegistration route = route(id);
+			RouteRegistration route = this.book.get(id);
 			return change(route, () -> route.moveTo(RouteState.PAUSED));
 		});
 	}
@@ -258,7 +332,7 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	@Override
 	public CompletableFuture<Void> resume(String id) {
 		return this.lock.get(() -> {
-			RouteRegistration route = route(id);
+			RouteRegistration route = this.book.get(id);
 			RouteHold hold = this.holds.get(route.session());
 			if (hold != null) {
 				hold.resumed(route);
@@ -310,7 +384,12 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	 * @param held whether it must not run
 	 */
 	public void hold(RouteRegistration route, boolean held) {
-		this.lock.run(() -> change(route, () -> route.hold(held)));
+		this.lock.run(() -> {
+			// The route may have been edited since the caller has found it.
+			RouteRegistration newest = this.book.find(route.id());
+			RouteRegistration target = (newest != null && newest.isVersionOf(route)) ? newest : route;
+			change(target, () -> target.hold(held));
+		});
 	}
 
 	/**
@@ -319,27 +398,6 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	 */
 	public void atomically(Runnable changes) {
 		this.lock.run(changes);
-	}
-
-	private void forget(RouteRegistration route) {
-		this.routes.remove(route.id());
-		for (String formerId : route.formerly()) {
-			this.successors.computeIfPresent(formerId,
-					(id, routes) -> (routes.remove(route) && routes.isEmpty()) ? null : routes);
-		}
-		demands(route.session()).remove(route);
-	}
-
-	private SessionDemands demands(String session) {
-		return this.demands.computeIfAbsent(session, (name) -> new SessionDemands());
-	}
-
-	private RouteRegistration route(String id) {
-		RouteRegistration route = this.routes.get(id);
-		if (route == null) {
-			throw new UnknownRouteException(id);
-		}
-		return route;
 	}
 
 	private CompletableFuture<Void> tell(RouteRegistration route,
@@ -351,7 +409,7 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 
 	@Override
 	public List<MqttRouteSnapshot> routes() {
-		return this.lock.get(() -> this.routes.values().stream().map(RouteRegistration::snapshot).toList());
+		return this.lock.get(() -> this.book.all().stream().map(RouteRegistration::snapshot).toList());
 	}
 
 	/**
@@ -360,7 +418,7 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	 * @return the route, or {@code null} if it is not registered
 	 */
 	public @Nullable RouteRegistration find(String id) {
-		return this.lock.get(() -> this.routes.get(id));
+		return this.lock.get(() -> this.book.find(id));
 	}
 
 	/**
@@ -370,7 +428,7 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	 */
 	public List<RouteRegistration> routes(String session) {
 		return this.lock
-			.get(() -> this.routes.values().stream().filter((route) -> route.session().equals(session)).toList());
+			.get(() -> this.book.all().stream().filter((route) -> route.session().equals(session)).toList());
 	}
 
 	/**
@@ -383,7 +441,7 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	 * conflicts with the declared filters
 	 */
 	public void configure(String session, List<Demand> declared, boolean noLocal) {
-		this.lock.run(() -> demands(session).configure(declared, noLocal, routes(session)));
+		this.lock.run(() -> this.book.demands(session).configure(declared, noLocal, routes(session)));
 	}
 
 	/**
@@ -394,19 +452,7 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	 * @throws InvalidRouteException if a registered route is refused
 	 */
 	public void limit(String session, RouteLimit limit) {
-		this.lock.run(() -> {
-			this.limits.computeIfAbsent(session, (name) -> new ArrayList<>()).add(limit);
-			routes(session).forEach(this::check);
-		});
-	}
-
-	private void check(RouteRegistration route) {
-		for (RouteLimit limit : this.limits.getOrDefault(route.session(), List.of())) {
-			InvalidRouteException refusal = limit.refusal(route.definition());
-			if (refusal != null) {
-				throw refusal;
-			}
-		}
+		this.lock.run(() -> this.book.limit(session, limit));
 	}
 
 	/**
@@ -418,13 +464,14 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	 * @throws IllegalStateException if the session already has a listener
 	 */
 	public void attach(String session, RouteRegistryListener listener) {
-		if (!this.sessions.contains(session)) {
-			throw new IllegalArgumentException("Session '" + session + "' is not one of " + this.sessions);
+		if (!this.factory.sessions().contains(session)) {
+			throw new IllegalArgumentException("Session '" + session + "' is not one of " + this.factory.sessions());
 		}
 		this.lock.run(() -> {
 			if (this.listeners.putIfAbsent(session, listener) != null) {
 				throw new IllegalStateException("Session '" + session + "' already has a listener");
 			}
+			this.provided.beginLead(session);
 			for (RouteRegistration route : routes(session)) {
 				CompletableFuture<Void> registration = listener.registered(route);
 				CompletableFuture<Void> waiting = this.collected.remove(route.id());

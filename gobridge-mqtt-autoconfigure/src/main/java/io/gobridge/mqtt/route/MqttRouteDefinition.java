@@ -36,8 +36,10 @@ public final class MqttRouteDefinition {
 
 	private final @Nullable HandlerSource source;
 
+	private final HandlerReference reference;
+
 	MqttRouteDefinition(MqttRouteDefinitionBuilder origin, List<TopicTemplate> templates, RouteOrder order,
-			MqttRouteHandler handler, @Nullable HandlerSource source) {
+			MqttRouteHandler handler, @Nullable HandlerSource source, HandlerReference reference) {
 		this.origin = origin;
 		this.description = origin.describe();
 		this.topics = List.copyOf(origin.topics);
@@ -46,6 +48,7 @@ public final class MqttRouteDefinition {
 		this.content = origin.content();
 		this.handler = handler;
 		this.source = source;
+		this.reference = reference;
 	}
 
 	/**
@@ -59,7 +62,7 @@ public final class MqttRouteDefinition {
 	}
 
 	/**
-	 * Creates the handler if it needs converters.
+	 * Creates the handler of one registration.
 	 * @param settings the converters
 	 * @return this, or the same definition with its handler
 	 * @throws InvalidRouteException if the handler cannot be created
@@ -70,8 +73,26 @@ public final class MqttRouteDefinition {
 			return this;
 		}
 		MqttRouteDefinitionBuilder origin = this.origin.withoutWarnings();
-		MqttRouteDefinition unbound = new MqttRouteDefinition(origin, this.templates, this.order, this.handler, source);
-		return new MqttRouteDefinition(origin, this.templates, this.order, source.create(settings, unbound), null);
+		HandlerReference own = new HandlerReference(origin);
+		MqttRouteDefinition unbound = new MqttRouteDefinition(origin, this.templates, this.order, this.handler, source,
+				own);
+		return new MqttRouteDefinition(origin, this.templates, this.order, source.create(settings, unbound), null, own);
+	}
+
+	/** The same route, whose handler can also read the topics of earlier versions. */
+	MqttRouteDefinition alsoReading(List<TopicTemplate> dropped) {
+		MqttRouteDefinitionBuilder builder = this.origin.copy();
+		builder.dropped = dropped;
+		return builder.build();
+	}
+
+	/** The values from which it was built. The caller must not change them. */
+	MqttRouteDefinitionBuilder values() {
+		return this.origin;
+	}
+
+	HandlerReference reference() {
+		return this.reference;
 	}
 
 	/**
@@ -241,7 +262,7 @@ public final class MqttRouteDefinition {
 	 * @return the handler of this route, or {@code null} for that of the application
 	 */
 	public @Nullable MqttFailureHandler failureHandler() {
-		return this.origin.failureHandler;
+		return this.reference.failureHandler();
 	}
 
 	/**

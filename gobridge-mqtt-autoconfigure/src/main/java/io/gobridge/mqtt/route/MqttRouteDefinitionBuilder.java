@@ -2,9 +2,12 @@ package io.gobridge.mqtt.route;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.message.AckMode;
+import io.gobridge.mqtt.route.MqttRouteDefinition.AcknowledgingHandler;
 import io.gobridge.mqtt.route.payload.ContentEncoding;
 import io.gobridge.mqtt.route.payload.ContentTypes;
 import io.gobridge.mqtt.route.payload.PayloadRemedies;
@@ -17,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.util.Assert;
 import org.springframework.util.unit.DataSize;
@@ -87,6 +91,18 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	private boolean settles;
 
 	private @Nullable HandlerSource source;
+
+	/** Whether the handler exists only once the registry has given it converters. */
+	private boolean converts;
+
+	/** The lambda, or the object whose method is the handler. */
+	@Nullable Object function;
+
+	/** Equal for functions that can take each other's place. */
+	List<Object> signature = List.of();
+
+	/** The topics of earlier versions, which the handler has to be able to read. */
+	List<TopicTemplate> dropped = List.of();
 
 	/** Shared by the definition and its handler, which may be created first. */
 	private RouteWarnings warnings;
@@ -397,6 +413,19 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 		return this.configuredBy != null;
 	}
 
+	/** Whether two routes differ at most in the instances of their handlers. */
+	boolean hasSameValues(MqttRouteDefinitionBuilder other) {
+		return Arrays.equals(values(), other.values());
+	}
+
+	private @Nullable Object[] values() {
+		return new @Nullable Object[] { this.id, this.topics, this.description, this.session, this.qos, this.group,
+				this.noLocal, this.retainAsPublished, this.retainHandling, this.concurrency, this.awaitCompletion,
+				this.ackMode, this.onFailure, this.onOutage, this.deduplicateBy, this.transactionSize, this.autoStartup,
+				this.batch, this.retry, this.orderBy, this.contentType, this.contentEncoding, this.maxInflatedSize,
+				this.settles, this.signature };
+	}
+
 	/** Clones, so that fields added later are copied too. */
 	MqttRouteDefinitionBuilder copy() {
 		try {
@@ -415,7 +444,7 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	 * @return this
 	 */
 	public MqttRouteDefinitionBuilder handler(MqttRouteDefinition.DeliveryHandler handler) {
-		asyncHandler(new StagedHandler.Unconverted((delivery, acknowledgment) -> handler.handle(delivery)));
+		handler((delivery, acknowledgment) -> handler.handle(delivery));
 		this.settles = false;
 		return this;
 	}
@@ -426,7 +455,11 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	 * @return this
 	 */
 	public MqttRouteDefinitionBuilder handler(MqttRouteDefinition.AcknowledgingHandler handler) {
-		return asyncHandler(new StagedHandler.Unconverted(handler));
+		asyncHandler(new StagedHandler.Unconverted(handler));
+		return swappable(handler, List.of(AcknowledgingHandler.class), (settings,
+				definition) -> new StagedHandler.Unconverted((delivery, acknowledgment) -> definition.reference()
+					.<AcknowledgingHandler>function()
+					.handle(delivery, acknowledgment)));
 	}
 
 	/**
@@ -438,7 +471,23 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	public MqttRouteDefinitionBuilder asyncHandler(MqttRouteHandler handler) {
 		this.handler = handler;
 		this.settles = true;
-		this.source = null;
+		this.converts = false;
+		if (handler instanceof StagedHandler || handler instanceof BatchRouteHandler) {
+			// The engine calls more of their methods than a wrapper would have.
+			return swappable(handler, List.of(handler), null);
+		}
+		return swappable(handler, List.of(MqttRouteHandler.class),
+				(settings,
+						definition) -> (delivery, acknowledgment) -> definition.reference()
+							.<MqttRouteHandler>function()
+							.handle(delivery, acknowledgment));
+	}
+
+	private MqttRouteDefinitionBuilder swappable(Object function, List<Object> signature,
+			@Nullable HandlerSource source) {
+		this.function = function;
+		this.signature = signature;
+		this.source = source;
 		return this;
 	}
 
@@ -452,7 +501,8 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	 * @return this
 	 */
 	public <T> MqttRouteDefinitionBuilder handler(Class<T> type, MqttRouteDefinition.PayloadHandler<T> handler) {
-		return bound(PayloadHandlers.single(type, null, handler));
+		return bound(handler, List.of(MqttRouteDefinition.PayloadHandler.class, type),
+				PayloadHandlers.single(type, null));
 	}
 
 	/**
@@ -465,7 +515,8 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	 */
 	public <T> MqttRouteDefinitionBuilder handler(ParameterizedTypeReference<T> type,
 			MqttRouteDefinition.PayloadHandler<T> handler) {
-		return bound(PayloadHandlers.single(type.getType(), type, handler));
+		return bound(handler, List.of(MqttRouteDefinition.PayloadHandler.class, type),
+				PayloadHandlers.single(type.getType(), type));
 	}
 
 	/**
@@ -479,7 +530,7 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	 */
 	public <T> MqttRouteDefinitionBuilder batchHandler(Class<T> type, MqttRouteDefinition.BatchHandler<T> handler) {
 		this.batch = (this.batch != null) ? this.batch : MqttBatch.DEFAULT;
-		return bound(PayloadHandlers.batch(type, handler));
+		return bound(handler, List.of(MqttRouteDefinition.BatchHandler.class, type), PayloadHandlers.batch(type));
 	}
 
 	/**
@@ -490,15 +541,16 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	 * @return this
 	 */
 	public MqttRouteDefinitionBuilder handler(Object bean, String method) {
-		return bound((settings, definition) -> RouteMethods.handler(bean, method, settings.get(), definition));
+		return bound(bean, List.of(bean.getClass(), AopProxyUtils.ultimateTargetClass(bean), method),
+				(settings, definition) -> RouteMethods.handler(bean, method, settings.get(), definition));
 	}
 
-	private MqttRouteDefinitionBuilder bound(HandlerSource source) {
+	private MqttRouteDefinitionBuilder bound(Object function, List<Object> signature, HandlerSource source) {
 		asyncHandler((delivery, acknowledgment) -> {
 			throw new IllegalStateException("The handler is created when its route is registered");
 		});
-		this.source = source;
-		return this;
+		this.converts = true;
+		return swappable(function, signature, source);
 	}
 
 	/**
@@ -510,10 +562,10 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	 */
 	public MqttRouteDefinition build() {
 		MqttRouteHandler handler = checkedHandler();
-		List<TopicTemplate> templates = checkedTemplates();
+		List<TopicTemplate> templates = Stream.concat(checkedTemplates().stream(), this.dropped.stream()).toList();
 		try {
 			return new MqttRouteDefinition(copy(), templates, RouteOrder.by(this.orderBy, templates), handler,
-					this.source);
+					this.source, new HandlerReference(this));
 		}
 		catch (IllegalArgumentException ex) {
 			throw invalid(String.valueOf(ex.getMessage()), ex);
@@ -534,7 +586,7 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 		require(this.ackMode != AckMode.MANUAL || this.settles,
 				"ackMode is MANUAL, but the handler gets no Acknowledgment to settle with, so nothing would ever be"
 						+ " acknowledged");
-		require(this.source != null || (this.batch != null) == handler instanceof BatchRouteHandler,
+		require(this.converts || (this.batch != null) == handler instanceof BatchRouteHandler,
 				"it must have a batch size if its handler takes batches, and none otherwise");
 		require(this.batch == null || this.ackMode != AckMode.MANUAL,
 				"ackMode is MANUAL, but a batch is settled when its handler has finished");

@@ -37,12 +37,35 @@ public interface MqttRouteRegistry {
 	CompletableFuture<Void> register(MqttRouteDefinition definition);
 
 	/**
+	 * Gives a route a new handler or new settings, on this instance only. Unlike
+	 * {@link #unregister} and {@link #register}, it loses no message: the filters that
+	 * remain stay subscribed, and the route keeps its backlog, order, pause and counts.
+	 * Calls that are running end first.
+	 * @param definition the new version of the route with its id
+	 * @return completes after the broker has answered and the calls of the previous
+	 * version have returned, so a handler must not wait for its own replacement. If only
+	 * the handler is new, it is complete at once, and a running call is not awaited
+	 * @throws UnknownRouteException if there is no such route
+	 * @throws UnknownSessionException if the session is not configured
+	 * @throws InvalidRouteException if the definition is refused, or the route comes from
+	 * a topology provider. The previous version then stays
+	 * @throws io.gobridge.mqtt.plan.ConflictingDemandsException if the options of a
+	 * filter conflict with those of another route
+	 * @throws UnsupportedOperationException if the application has implemented the
+	 * registry without this method
+	 */
+	default CompletableFuture<Void> replace(MqttRouteDefinition definition) {
+		throw new UnsupportedOperationException(getClass().getName() + " does not implement replace");
+	}
+
+	/**
 	 * Removes a route. Deliveries that it has already taken are still handled. Filters
 	 * that no other route wants are unsubscribed.
 	 * @param id the id of the route
 	 * @return completes after the broker has answered and the handlers of the route have
 	 * returned; a handler that waits for the removal of its own route deadlocks
 	 * @throws UnknownRouteException if there is no such route
+	 * @throws InvalidRouteException if the route comes from a topology provider
 	 */
 	CompletableFuture<Void> unregister(String id);
 

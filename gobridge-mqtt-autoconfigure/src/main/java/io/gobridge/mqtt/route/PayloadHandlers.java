@@ -69,18 +69,19 @@ final class PayloadHandlers<T> {
 	 * Adapts a handler of single payloads.
 	 * @param hint additional information for converters, or {@code null}
 	 */
-	static <T> HandlerSource single(Type type, @Nullable Object hint, MqttRouteDefinition.PayloadHandler<T> handler) {
+	static HandlerSource single(Type type, @Nullable Object hint) {
 		return (settings, definition) -> {
 			if (definition.batch() != null) {
 				logger.warn("MQTT route {} has a batch size or timeout to no effect: its handler takes single messages",
 						definition.description());
 			}
-			return new Single<>(new PayloadHandlers<>(type, hint, settings, definition), handler);
+			return new Single<>(new PayloadHandlers<>(type, hint, settings, definition), definition.reference());
 		};
 	}
 
-	static <T> HandlerSource batch(Class<T> type, MqttRouteDefinition.BatchHandler<T> handler) {
-		return (settings, definition) -> new Batch<>(new PayloadHandlers<>(type, null, settings, definition), handler);
+	static HandlerSource batch(Class<?> type) {
+		return (settings, definition) -> new Batch<>(new PayloadHandlers<>(type, null, settings, definition),
+				definition.reference());
 	}
 
 	private T payload(MqttDelivery delivery, Acknowledgment acknowledgment) throws Exception {
@@ -93,7 +94,7 @@ final class PayloadHandlers<T> {
 	}
 
 	private record Single<T>(PayloadHandlers<T> reader,
-			MqttRouteDefinition.PayloadHandler<T> handler) implements MqttRouteHandler, StagedHandler {
+			HandlerReference handler) implements MqttRouteHandler, StagedHandler {
 
 		@Override
 		public @Nullable CompletionStage<?> handle(MqttDelivery delivery, Acknowledgment acknowledgment)
@@ -114,14 +115,15 @@ final class PayloadHandlers<T> {
 
 		private @Nullable CompletionStage<?> call(T payload, MqttDelivery delivery, Acknowledgment acknowledgment)
 				throws Exception {
-			this.handler.handle(payload, this.reader.new Context(delivery, acknowledgment));
+			this.handler.<MqttRouteDefinition.PayloadHandler<T>>function()
+				.handle(payload, this.reader.new Context(delivery, acknowledgment));
 			return null;
 		}
 
 	}
 
 	private record Batch<T>(PayloadHandlers<T> reader,
-			MqttRouteDefinition.BatchHandler<T> handler) implements BatchRouteHandler, StagedHandler {
+			HandlerReference handler) implements BatchRouteHandler, StagedHandler {
 
 		@Override
 		public Class<?> payloadType() {
@@ -153,7 +155,8 @@ final class PayloadHandlers<T> {
 				payloads.add(element.payload);
 				contexts.add(element.context);
 			}
-			this.handler.handle(Collections.unmodifiableList(payloads), Collections.unmodifiableList(contexts));
+			this.handler.<MqttRouteDefinition.BatchHandler<T>>function()
+				.handle(Collections.unmodifiableList(payloads), Collections.unmodifiableList(contexts));
 			return null;
 		}
 

@@ -137,7 +137,9 @@ final class RouteMethods {
 		}
 		Method method = methods.get(0);
 		String description = definition.description() + ", method " + describe(method, type);
-		return HandlerMethodRouteHandler.create(target(method, new Bean(instance, definition.id(), type), description),
+		return HandlerMethodRouteHandler.create(
+				target(method, new Bean(instance, definition.id(), type), description)
+					.on(definition.reference()::function),
 				definition.ackMode(), settings, new RouteTemplates(definition.templates()), definition.content(),
 				definition.batch() != null);
 	}

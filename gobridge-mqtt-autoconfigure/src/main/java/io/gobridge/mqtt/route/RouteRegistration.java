@@ -24,7 +24,7 @@ public final class RouteRegistration {
 
 	private final String session;
 
-	private final boolean declared;
+	private final RouteOrigin origin;
 
 	private final RouteConfiguration configuration;
 
@@ -36,23 +36,10 @@ public final class RouteRegistration {
 
 	private final @Nullable Duration maxLag;
 
-	private final LongAdder handled = new LongAdder();
-
-	private final LongAdder duplicates = new LongAdder();
-
-	private final LongAdder skipped = new LongAdder();
-
-	private final LongAdder failed = new LongAdder();
-
-	private final LongAdder deadLettered = new LongAdder();
-
-	private final LongAdder dropped = new LongAdder();
-
-	private final LongAdder redelivered = new LongAdder();
-
-	private final LongAdder storedForLater = new LongAdder();
-
-	private final LongAdder expired = new LongAdder();
+	/**
+	 * Shared by all versions of the route. Fixed before anybody else sees this version.
+	 */
+	private Counts counts = new Counts();
 
 	private volatile RouteState state;
 
@@ -63,7 +50,7 @@ public final class RouteRegistration {
 
 	private volatile List<TopicFilter> routed;
 
-	RouteRegistration(MqttRouteDefinition definition, String session, boolean declared,
+	RouteRegistration(MqttRouteDefinition definition, String session, RouteOrigin origin,
 			RouteConfiguration configuration, @Nullable TransactionalHandler transactional) {
 		this.transactional = transactional;
 
@@ -71,7 +58,7 @@ public final class RouteRegistration {
 		this.wanted = definition;
 		this.routed = definition.filters();
 		this.session = session;
-		this.declared = declared;
+		this.origin = origin;
 		this.configuration = configuration;
 		this.formerly = configuration.formerly(definition.id());
 		this.inboxMinQos = configuration.inboxMinQos(definition.id(), session);
@@ -188,7 +175,7 @@ public final class RouteRegistration {
 			.stream()
 			.map((filter) -> new Demand(id(), filter, definition.qos(),
 					definition.noLocal() || (noLocal && !filter.isShared()), definition.retainAsPublished(),
-					definition.retainHandling(), this.declared ? DemandOrigin.DECLARED : DemandOrigin.REGISTERED))
+					definition.retainHandling(), isDeclared() ? DemandOrigin.DECLARED : DemandOrigin.REGISTERED))
 			.toList();
 	}
 
@@ -232,6 +219,15 @@ public final class RouteRegistration {
 	}
 
 	/**
+	 * The filters whose stored messages the route can take. They include those that an
+	 * edit has dropped.
+	 * @return the filters
+	 */
+	public List<TopicFilter> backlogFilters() {
+		return this.definition.values().dropped.isEmpty() ? this.routed : this.definition.filters();
+	}
+
+	/**
 	 * The filters that the route has given up, and whose messages it still gets.
 	 * @return the filters
 	 */
@@ -257,14 +253,14 @@ public final class RouteRegistration {
 	 * Counts a delivery that was handled.
 	 */
 	public void countHandled() {
-		this.handled.increment();
+		this.counts.handled.increment();
 	}
 
 	/**
 	 * Counts a delivery that was settled as a copy of one that was handled.
 	 */
 	public void countDuplicate() {
-		this.duplicates.increment();
+		this.counts.duplicates.increment();
 	}
 
 	/**
@@ -272,7 +268,7 @@ public final class RouteRegistration {
 	 * @return their number in this process
 	 */
 	public long duplicates() {
-		return this.duplicates.sum();
+		return this.counts.duplicates.sum();
 	}
 
 	/**
@@ -280,7 +276,7 @@ public final class RouteRegistration {
 	 * it.
 	 */
 	public void countSkipped() {
-		this.skipped.increment();
+		this.counts.skipped.increment();
 	}
 
 	/**
@@ -288,49 +284,49 @@ public final class RouteRegistration {
 	 * @return their number in this process
 	 */
 	public long skipped() {
-		return this.skipped.sum();
+		return this.counts.skipped.sum();
 	}
 
 	/**
 	 * Counts a delivery whose handler failed for good.
 	 */
 	public void countFailed() {
-		this.failed.increment();
+		this.counts.failed.increment();
 	}
 
 	/**
 	 * Counts a failed delivery that was written to the dead-letter store.
 	 */
 	public void countDeadLettered() {
-		this.deadLettered.increment();
+		this.counts.deadLettered.increment();
 	}
 
 	/**
 	 * Counts a failed delivery that was acknowledged and dropped.
 	 */
 	public void countDropped() {
-		this.dropped.increment();
+		this.counts.dropped.increment();
 	}
 
 	/**
 	 * Counts a failed delivery that was left to the broker.
 	 */
 	public void countRedelivered() {
-		this.redelivered.increment();
+		this.counts.redelivered.increment();
 	}
 
 	/**
 	 * Counts a failed delivery that was stored to be handled again later.
 	 */
 	public void countStoredForLater() {
-		this.storedForLater.increment();
+		this.counts.storedForLater.increment();
 	}
 
 	/**
 	 * Counts a message that expired in the inbox.
 	 */
 	public void countExpired() {
-		this.expired.increment();
+		this.counts.expired.increment();
 	}
 
 	/**
@@ -338,7 +334,7 @@ public final class RouteRegistration {
 	 * @return the count
 	 */
 	public long expired() {
-		return this.expired.sum();
+		return this.counts.expired.sum();
 	}
 
 	/**
@@ -346,7 +342,48 @@ public final class RouteRegistration {
 	 * @return whether it is declared
 	 */
 	public boolean isDeclared() {
-		return this.declared;
+		return this.origin == RouteOrigin.DECLARED;
+	}
+
+	/**
+	 * Whether the route comes from a topology provider.
+	 * @return whether it is provided
+	 */
+	public boolean isProvided() {
+		return this.origin == RouteOrigin.PROVIDED;
+	}
+
+	RouteOrigin origin() {
+		return this.origin;
+	}
+
+	/** What the application has asked for, to compare it with an edit. */
+	MqttRouteDefinitionBuilder values() {
+		return this.wanted.values();
+	}
+
+	/** Takes over the counts and the pause of the version that this one replaces. */
+	void succeed(RouteRegistration previous) {
+		this.counts = previous.counts;
+		this.held = previous.held;
+		if (this.definition.autoStartup() == previous.definition.autoStartup()) {
+			this.state = previous.state;
+		}
+		MqttRouteDefinitionBuilder before = previous.values();
+		if (before.signature.equals(values().signature) && before.ackMode == values().ackMode
+				&& values().topics.containsAll(before.topics)) {
+			// For the messages that the previous version has begun, and has to finish.
+			previous.definition.reference().swap(values());
+		}
+	}
+
+	/**
+	 * Whether two registrations are the same route, before and after any edits.
+	 * @param other another registration
+	 * @return {@code false} for a route that was removed and registered again
+	 */
+	public boolean isVersionOf(RouteRegistration other) {
+		return this.counts == other.counts;
 	}
 
 	/**
@@ -355,14 +392,36 @@ public final class RouteRegistration {
 	 */
 	public MqttRouteSnapshot snapshot() {
 		return new MqttRouteSnapshot(id(), this.session, this.wanted.topics(),
-				this.wanted.filters().stream().map(TopicFilter::value).toList(), state(), this.handled.sum(),
-				this.failed.sum(), this.deadLettered.sum(), this.dropped.sum(), this.redelivered.sum(),
-				this.storedForLater.sum());
+				this.wanted.filters().stream().map(TopicFilter::value).toList(), state(), this.counts.handled.sum(),
+				this.counts.failed.sum(), this.counts.deadLettered.sum(), this.counts.dropped.sum(),
+				this.counts.redelivered.sum(), this.counts.storedForLater.sum());
 	}
 
 	@Override
 	public String toString() {
 		return this.definition.toString();
+	}
+
+	private static final class Counts {
+
+		private final LongAdder handled = new LongAdder();
+
+		private final LongAdder duplicates = new LongAdder();
+
+		private final LongAdder skipped = new LongAdder();
+
+		private final LongAdder failed = new LongAdder();
+
+		private final LongAdder deadLettered = new LongAdder();
+
+		private final LongAdder dropped = new LongAdder();
+
+		private final LongAdder redelivered = new LongAdder();
+
+		private final LongAdder storedForLater = new LongAdder();
+
+		private final LongAdder expired = new LongAdder();
+
 	}
 
 }

@@ -36,6 +36,14 @@ public interface RouteRegistryListener {
 	}
 
 	/**
+	 * Routes were added, edited and removed together.
+	 * @param exchange the changes
+	 * @return completes after the broker has answered, and the handlers of the removed
+	 * versions have returned
+	 */
+	CompletableFuture<Void> exchanged(RouteExchange exchange);
+
+	/**
 	 * A route was paused.
 	 * @param route the route
 	 * @return completes when it takes no more deliveries

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 
 import io.gobridge.mqtt.ledger.LedgerEntry;
+import io.gobridge.mqtt.plan.AwaitedRoutes;
 import io.gobridge.mqtt.plan.Demand;
 import io.gobridge.mqtt.plan.DemandOrigin;
 import io.gobridge.mqtt.plan.SubscriptionPlan;
@@ -679,7 +680,7 @@ class LedgerReconcileTests {
 	}
 
 	private List<ManagedFilter> unsubscribedLater(List<ManagedFilter> filters) {
-		NextSteps steps = new NextSteps(true, true, false, null,
+		NextSteps steps = new NextSteps(true, true, false, null, AwaitedRoutes.NONE,
 				filters.stream().anyMatch(ManagedFilter::awaitsConnection), Duration.ofDays(1).toNanos());
 		List<ManagedFilter> due = filters.stream()
 			.filter((filter) -> steps.isDue(filter, NextSteps.Step.Kind.UNSUBSCRIBE))

@@ -263,6 +263,11 @@ class DefaultMqttRouteRegistryTests {
 		}
 
 		@Override
+		public CompletableFuture<Void> exchanged(RouteExchange exchange) {
+			return record("exchanged", exchange.added().get(0));
+		}
+
+		@Override
 		public CompletableFuture<Void> paused(RouteRegistration route) {
 			return record("paused", route);
 		}

@@ -72,6 +72,27 @@ public final class RouteHistory {
 		}
 	}
 
+	/** Records that a route gets new messages through only some filters of its key. */
+	public synchronized void narrow(QueueKey route, List<String> filters) {
+		Registration before = this.running.get(route);
+		if (before != null && !before.route.filters.equals(filters)) {
+			put(before, this.tick++);
+			Registration after = new Registration(new RouteIdentity(route.route(), filters, route.isDeclared()),
+					this.tick, Set.of(), false);
+			put(after, PRESENT);
+			this.running.put(route, after);
+		}
+	}
+
+	/** The routes that ran when the inbox was last used. Ask before any route begins. */
+	public synchronized List<QueueKey> routesOfPreviousRun() {
+		endRecovery();
+		return this.resumable.keySet()
+			.stream()
+			.map((route) -> QueueKey.ofRoute(route.id, route.filters, route.declared))
+			.toList();
+	}
+
 	/**
 	 * Records a takeover, and returns the key under which the route gets the records. It
 	 * keeps their age, so that a later heir is judged by the same routes.

@@ -5,6 +5,7 @@ import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
@@ -27,17 +28,31 @@ import org.springframework.util.ClassUtils;
 /**
  * A handler method and the bean to call it on.
  *
- * @param bean the bean, or its proxy
+ * @param instance gives the bean or its proxy, which an edit of the route may swap
  * @param declared the method as written by the user, with the annotations
  * @param invocable the method to call on the bean
  * @param type the class of the bean without proxies
  * @param description describes bean and method
  */
-public record MethodTarget(Object bean, Method declared, Method invocable, Class<?> type, String description) {
+public record MethodTarget(Supplier<Object> instance, Method declared, Method invocable, Class<?> type,
+		String description) {
 
 	/** By name: except for the first, their libraries may be missing. */
 	private static final List<String> ASYNCHRONOUS = List.of("org.springframework.scheduling.annotation.Async",
 			"jakarta.ejb.Asynchronous", "jakarta.enterprise.concurrent.Asynchronous");
+
+	public MethodTarget(Object bean, Method declared, Method invocable, Class<?> type, String description) {
+		this(() -> bean, declared, invocable, type, description);
+	}
+
+	public Object bean() {
+		return this.instance.get();
+	}
+
+	/** The same method, called on whichever object of its class a supplier gives. */
+	public MethodTarget on(Supplier<Object> instance) {
+		return new MethodTarget(instance, this.declared, this.invocable, this.type, this.description);
+	}
 
 	public boolean isSuspending() {
 		return KotlinDetector.isSuspendingFunction(this.declared);

@@ -21,6 +21,7 @@ import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.router.traffic.Arrival;
 import io.gobridge.mqtt.router.traffic.RouteTraffic;
+import io.gobridge.mqtt.runtime.Mutex;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,11 @@ public final class RouteDispatch {
 	private final RouteTraffic traffic;
 
 	private final Consumer<RoutedDelivery> turn = this::begin;
+
+	/** Keeps a live message from passing those that move to the successor. */
+	private final Mutex handOver = new Mutex();
+
+	private volatile @Nullable RouteDispatch successor;
 
 	public RouteDispatch(RouterContext context, Route route, HandlerLife life, FailureHandling failures,
 			ReplyHandling replies, AnsweredRequests answered, BatchTiming timing, RouteTraffic traffic) {
@@ -170,12 +176,43 @@ public final class RouteDispatch {
 		for (int i = 0; i < routes.size(); i++) {
 			RouteDispatch route = routes.get(i);
 			Arrival arrival = route.traffic.arrived(delivery);
-			if (!route.offer(delivery, settlement, arrival)) {
+			if (!route.offerLive(delivery, settlement, arrival)) {
 				arrival.givenBack();
 				gone++;
 			}
 		}
 		return gone;
+	}
+
+	private boolean offerLive(MqttDelivery delivery, @Nullable Settlement settlement, Arrival arrival) {
+		this.handOver.lock();
+		try {
+			RouteDispatch next = this.successor;
+			return (next != null) ? next.offerLive(delivery, settlement, arrival)
+					: offer(delivery, settlement, arrival);
+		}
+		finally {
+			this.handOver.unlock();
+		}
+	}
+
+	/**
+	 * Gives the live messages that wait in the lanes to the route's next version, and
+	 * also those that the reader still brings by an outdated table.
+	 */
+	public void handOverTo(RouteDispatch next) {
+		this.handOver.run(() -> {
+			this.successor = next;
+			this.route.allLanes()
+				.flatMap((lane) -> lane.take((task) -> task instanceof RoutedDelivery waiting && waiting.isLive())
+					.stream())
+				.forEach((task) -> ((RoutedDelivery) task).moveTo(next));
+		});
+	}
+
+	/** The next version of the route, or {@code null} unless it was edited. */
+	public @Nullable RouteDispatch successor() {
+		return this.successor;
 	}
 
 	/**

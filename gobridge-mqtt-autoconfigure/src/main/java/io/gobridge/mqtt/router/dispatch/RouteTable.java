@@ -5,12 +5,14 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.plan.AwaitedRoutes;
 import io.gobridge.mqtt.plan.DemandOrigin;
 import io.gobridge.mqtt.plan.SubscriptionPlan;
 import io.gobridge.mqtt.plan.WantedSubscription;
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class RouteTable {
 
 	private static final RouteTable EMPTY = new RouteTable(TopicTrie.<RouteDispatch>builder().build(),
-			new OfFilters(Map.of()), Set.of(), Naming.UNKNOWN);
+			new OfFilters(Map.of(), Map.of(), SubscriptionPlan.empty()), Set.of(), Naming.UNKNOWN);
 
 	private final TopicTrie<RouteDispatch> byTopic;
 
@@ -78,7 +80,32 @@ public final class RouteTable {
 				byIdentifier.putIfAbsent(identifier, new OfFilter(before.subscription, false, List.copyOf(owners)));
 			}
 		});
-		return new RouteTable(byTopic.build(), new OfFilters(byIdentifier), Set.of(), this.naming);
+		return new RouteTable(byTopic.build(), new OfFilters(byIdentifier, byFilter, plan), Set.of(), this.naming);
+	}
+
+	/** The provided routes that the table may lack. */
+	public AwaitedRoutes awaited() {
+		return this.filters.plan.awaited();
+	}
+
+	/** Whether a filter has a route, or is declared without one. */
+	public boolean knows(String filter) {
+		return this.filters.routes.containsKey(filter) || this.filters.plan.get(filter) != null;
+	}
+
+	/**
+	 * Whether the copies of a message for these filters could reach the same route. The
+	 * copy for a filter without a route goes to every route that matches its topic.
+	 */
+	public boolean mayRepeat(List<TopicFilter> subscriptions) {
+		Set<String> ids = new HashSet<>();
+		for (TopicFilter filter : subscriptions) {
+			List<RouteDispatch> routes = this.filters.routes.get(filter.value());
+			if (routes == null || !routes.stream().allMatch((route) -> ids.add(route.route().id()))) {
+				return true;
+			}
+		}
+		return false;
 	}
 
 	/**
@@ -96,18 +123,6 @@ public final class RouteTable {
 	}
 
 	/**
-	 * The routes that get a delivery now. If all of them are paused, none does: it waits
-	 * with the deliveries that have no route. If one is running, it does not wait for the
-	 * others, whose lanes hold their share.
-	 * @param delivery the delivery
-	 * @param identifiers the subscription identifiers of the delivery
-	 * @return each route once; empty if the delivery has to wait
-	 */
-	public List<RouteDispatch> takers(MqttDelivery delivery, int[] identifiers) {
-		return running(wanting(delivery, identifiers));
-	}
-
-	/**
 	 * The routes that want a delivery, whether or not they are paused.
 	 */
 	public List<RouteDispatch> wanting(MqttDelivery delivery, int[] identifiers) {
@@ -117,9 +132,9 @@ public final class RouteTable {
 	}
 
 	/**
-	 * The same, when the identifiers alone decide. If filters overlap, and it is not
-	 * known yet that the broker names all of them, no route gets the delivery without a
-	 * second look.
+	 * The routes that get a delivery now, when its identifiers alone decide. If filters
+	 * overlap, and it is not known yet that the broker names all of them, no route gets
+	 * the delivery without a second look.
 	 * @return each route once; empty if the delivery has to wait or is to be looked at
 	 */
 	public List<RouteDispatch> certainTakers(MqttDelivery delivery, int[] identifiers) {
@@ -141,7 +156,12 @@ public final class RouteTable {
 		return !this.paused.isEmpty() && !Collections.disjoint(this.paused, routes);
 	}
 
-	private List<RouteDispatch> running(List<RouteDispatch> routes) {
+	/**
+	 * The routes that get a delivery now. If all of them are paused, none does: it waits
+	 * with the deliveries that have no route. If one is running, it does not wait for the
+	 * others, whose lanes hold their share.
+	 */
+	public List<RouteDispatch> running(List<RouteDispatch> routes) {
 		return (this.paused.isEmpty() || !this.paused.containsAll(routes)) ? routes : List.of();
 	}
 
@@ -287,10 +307,16 @@ public final class RouteTable {
 
 		private final Map<Integer, OfFilter> byIdentifier;
 
+		private final Map<String, List<RouteDispatch>> routes;
+
+		private final SubscriptionPlan plan;
+
 		/** Built when it is needed: many a table is replaced before that. */
 		private volatile @Nullable TopicTrie<OfFilter> byTopic;
 
-		OfFilters(Map<Integer, OfFilter> byIdentifier) {
+		OfFilters(Map<Integer, OfFilter> byIdentifier, Map<String, List<RouteDispatch>> routes, SubscriptionPlan plan) {
+			this.routes = routes;
+			this.plan = plan;
 			this.byIdentifier = byIdentifier;
 		}
 

@@ -22,6 +22,7 @@ import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.settlement.DeferredAcknowledgment;
 import io.gobridge.mqtt.router.settlement.DeliveryProgress;
 import io.gobridge.mqtt.router.settlement.DeliveryState;
+import io.gobridge.mqtt.router.settlement.Receipt;
 import io.gobridge.mqtt.router.settlement.Settlement;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterStatistics;
@@ -342,6 +343,22 @@ public final class RoutedDelivery implements LaneTask, DeferredAcknowledgment.Ta
 		}
 	}
 
+	/**
+	 * Whether it has come straight from the broker, and not from the inbox or a store.
+	 */
+	public boolean isLive() {
+		return this.settlement == null || this.settlement instanceof Receipt;
+	}
+
+	/** Gives a live message that has not begun to the next version of its route. */
+	void moveTo(RouteDispatch successor) {
+		releaseCharge();
+		withdraw(false);
+		if (!successor.offer(this.delivery, this.settlement, this.arrival)) {
+			discarded();
+		}
+	}
+
 	public boolean isWithdrawn() {
 		return this.progress.state() == DeliveryState.WITHDRAWN;
 	}
@@ -386,7 +403,7 @@ public final class RoutedDelivery implements LaneTask, DeferredAcknowledgment.Ta
 
 	@Override
 	public Object orderKey() {
-		return List.of(route(), route().orderKey(this.delivery.topic()));
+		return List.of(routeId(), route().orderKey(this.delivery.topic()));
 	}
 
 	@Override

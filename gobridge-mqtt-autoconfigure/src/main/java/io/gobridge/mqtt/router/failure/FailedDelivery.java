@@ -259,12 +259,21 @@ final class FailedDelivery {
 	/** Returns whether the handler is to be called again. */
 	private boolean awaitRetry(Duration delay) {
 		// Returns at once if the session is stopping.
-		if (!this.policy.life.waitBeforeRetry(delay, this.delivery.withdrawal())) {
+		if (!isForNextVersion() && !this.policy.life.waitBeforeRetry(delay, this.delivery.withdrawal())) {
 			this.policy.leave(this.delivery, this.failure);
+			return false;
+		}
+		if (isForNextVersion()) {
+			this.policy.leave(this.delivery, this.failure, "its route was edited");
 			return false;
 		}
 		// Settled by hand in the meantime: the handler does not begin again.
 		return !this.delivery.isSettled();
+	}
+
+	/** Whether the route was edited, and its next version reads the message again. */
+	private boolean isForNextVersion() {
+		return this.delivery.route().isReplaced() && !this.delivery.isLive();
 	}
 
 	private void failedAfterSettling() {

@@ -130,7 +130,7 @@ public final class FailurePolicy implements FailureHandling {
 			this.abandoned = failure;
 		}
 		if (this.route.isRemoved() && !delivery.isAtMostOnce()) {
-			leave(delivery, failure, "its route was removed");
+			leave(delivery, failure, this.route.isReplaced() ? "its route was edited" : "its route was removed");
 		}
 		else {
 			leave(delivery, failure);

@@ -313,6 +313,9 @@ public final class StoredRetries {
 		if (this.stopped) {
 			release(message, Duration.ZERO);
 		}
+		else if (route == null && table.awaited().includes(String.valueOf(id))) {
+			release(message, LONGEST_WAIT);
+		}
 		else if (route == null) {
 			this.log.unclaimed(metadata.route(), metadata.topic());
 			later(message, message.message());

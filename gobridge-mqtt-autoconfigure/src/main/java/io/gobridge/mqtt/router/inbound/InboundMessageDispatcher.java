@@ -30,6 +30,7 @@ import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.router.support.RouterStatistics.Event;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionLoop;
+import io.gobridge.mqtt.topic.TopicFilter;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,6 +67,8 @@ final class InboundMessageDispatcher {
 	private final NamingEvidence evidence;
 
 	private final MissedRetained retained;
+
+	private final MessageCopies copies = new MessageCopies();
 
 	/** What arrives while the inbox is opened again. */
 	private final PendingBuffer postponed;
@@ -134,6 +137,7 @@ final class InboundMessageDispatcher {
 	/** Gives the routes another inbox, and that the messages which have waited. */
 	void continueWith(InboxRouting inbox) {
 		this.lock.run(() -> {
+			inbox.awaited().update(this.plan.awaited(), this.routes.registrations());
 			this.routes.restart(inbox);
 			this.unmatched.waitIn(inbox);
 			swap(this.routes.table(this.table, this.plan));
@@ -168,7 +172,12 @@ final class InboundMessageDispatcher {
 			this.retained.planned(routes, plan, this.connection != null);
 			// A route is owed the postponed messages, so it leaves only after them.
 			Set<RouteRegistration> next = new LinkedHashSet<>(this.suspended ? this.routes.registrations() : List.of());
+			next.removeAll(RouteVersions.successors(next, routes).keySet());
 			next.addAll(routes);
+			InboxRouting inbox = this.routes.inbox();
+			if (inbox != null) {
+				inbox.awaited().update(plan.awaited(), next);
+			}
 			boolean removed = this.routes.update(next);
 			swap(this.routes.table(this.table, plan));
 			if (removed && this.connection != null) {
@@ -177,6 +186,10 @@ final class InboundMessageDispatcher {
 			}
 			sortInbox();
 		});
+	}
+
+	SubscriptionPlan plan() {
+		return this.lock.get(() -> this.plan);
 	}
 
 	void pause(RouteRegistration route) {
@@ -239,6 +252,11 @@ final class InboundMessageDispatcher {
 	void coverage(Coverage coverage) {
 		this.coverage = coverage;
 		this.lock.run(() -> {
+			this.copies.coverageChanged(coverage);
+			if (this.table.awaited().any()) {
+				// Messages may have waited because of a filter that is gone now.
+				swap(this.table);
+			}
 			this.unmatched.coverage(coverage);
 			sortInbox();
 		});
@@ -290,8 +308,7 @@ final class InboundMessageDispatcher {
 	 * that what waited stays ahead of what comes.
 	 */
 	private void swap(RouteTable next) {
-		handOver(next,
-				this.unmatched.anyMatch((entry) -> next.isAnyPaused(next.takers(entry.delivery, entry.identifiers))));
+		handOver(next, this.unmatched.anyMatch((entry) -> next.isAnyPaused(takers(next, entry, false))));
 		this.table = next;
 	}
 
@@ -303,12 +320,51 @@ final class InboundMessageDispatcher {
 	 */
 	private void handOver(RouteTable to, boolean toPaused) {
 		for (PendingBuffer.Entry entry : this.unmatched.takeIf((entry) -> !takers(to, entry, toPaused).isEmpty())) {
-			place(to, entry.delivery, entry.receipt, entry.identifiers, takers(to, entry, toPaused));
+			place(to, entry, takers(to, entry, toPaused), 0);
 		}
 	}
 
-	private static List<RouteDispatch> takers(RouteTable to, PendingBuffer.Entry entry, boolean toPaused) {
-		return toPaused ? to.wanting(entry.delivery, entry.identifiers) : to.takers(entry.delivery, entry.identifiers);
+	private List<RouteDispatch> takers(RouteTable to, PendingBuffer.Entry entry, boolean toPaused) {
+		List<RouteDispatch> wanting = entry.unserved(wanting(to, entry));
+		return toPaused ? wanting : to.running(wanting);
+	}
+
+	/**
+	 * Without an inbox, a message cannot be kept for only some of its routes. So none
+	 * gets it while it matches an inherited filter whose route is awaited.
+	 */
+	private List<RouteDispatch> wanting(RouteTable by, PendingBuffer.Entry entry) {
+		boolean waits = by.awaited().any() && entry.receipt != null && inboxFor(entry) == null
+				&& !this.coverage.coveredBy(entry.topic()).stream().allMatch(by::knows);
+		return waits ? List.of() : by.wanting(entry.delivery, entry.identifiers);
+	}
+
+	/** The inbox, if a message can wait there for its route. */
+	private @Nullable InboxRouting inboxFor(PendingBuffer.Entry entry) {
+		InboxRouting inbox = this.routes.inbox();
+		return (inbox != null && inbox.holds(entry.delivery.qos())) ? inbox : null;
+	}
+
+	/** Finds the routes that still need a packet, and records that they get it. */
+	private Recipients recipients(PendingBuffer.Entry packet) {
+		boolean oneCopy = this.evidence.naming() == Naming.PARTIAL;
+		InboxRouting inbox = inboxFor(packet);
+		return Recipients.of(packet,
+				this.copies.arrived(packet.delivery, packet.identifiers,
+						oneCopy ? List.of() : this.coverage.overlappingOn(packet.topic())),
+				wanting(this.table, packet), (inbox != null) ? inbox.awaited().matching(packet.topic()) : List.of());
+	}
+
+	/** Whether a packet may be for other routes than the table says. */
+	private boolean needsRecipients(RouteTable table, String topic) {
+		List<TopicFilter> overlapping = this.coverage.overlappingOn(topic);
+		return table.awaited().any()
+				|| (!overlapping.isEmpty() && (this.copies.isExpecting() || table.mayRepeat(overlapping)));
+	}
+
+	/** See {@link MessageCopies#subscriptionChanged}. */
+	void subscriptionChanged(TopicFilter filter, boolean subscribed) {
+		this.lock.run(() -> this.copies.subscriptionChanged(filter, subscribed));
 	}
 
 	/** Hands a delivery to its routes, or lets it wait for one. */
@@ -339,7 +395,7 @@ final class InboundMessageDispatcher {
 		if (routes.isEmpty() && taken) {
 			Receipt.settle(receipt);
 		}
-		else if (routes.isEmpty() || table.isAnyPaused(routes)) {
+		else if (routes.isEmpty() || table.isAnyPaused(routes) || needsRecipients(table, delivery.topic())) {
 			decide(delivery, receipt, identifiers);
 		}
 		else {
@@ -359,11 +415,12 @@ final class InboundMessageDispatcher {
 	}
 
 	private boolean storesForAll(InboxRouting inbox, MqttDelivery delivery, int[] identifiers) {
-		List<RouteDispatch> routes = withoutAskers(delivery, this.table.wanting(delivery, identifiers));
-		if (routes.isEmpty()) {
-			return !this.replies.isReply(delivery)
-					&& this.unmatched.holdWantedInInbox(new PendingBuffer.Entry(delivery, null, identifiers));
+		Recipients to = recipients(new PendingBuffer.Entry(delivery, null, identifiers));
+		if (to.waits()) {
+			return !this.replies.isReply(delivery) && this.unmatched.holdWantedInInbox(to.packet());
 		}
+		storeForAwaited(to);
+		List<RouteDispatch> routes = withoutAskers(delivery, to.routes());
 		List<RouteDispatch> stored = routes.stream().filter(inbox::storesQos0).toList();
 		return inbox.offer(stored, delivery, null, identifiers) == 0 && stored.size() == routes.size();
 	}
@@ -387,28 +444,41 @@ final class InboundMessageDispatcher {
 					&& this.evidence.isProofOfAll(this.table, delivery, identifiers)) {
 				everyFilterIsNamed();
 			}
+			Recipients to = recipients(new PendingBuffer.Entry(delivery, receipt, identifiers));
 			// The inbox holds the backlog of a paused route like that of any other.
-			List<RouteDispatch> wanting = this.table.wanting(delivery, identifiers);
-			List<RouteDispatch> routes = (inboxOf(wanting, receipt) != null) ? wanting
-					: this.table.takers(delivery, identifiers);
-			if (routes.isEmpty()) {
-				this.unmatched.take(new PendingBuffer.Entry(delivery, receipt, identifiers), !wanting.isEmpty());
+			boolean paused = !to.routes().isEmpty() && to.awaited().isEmpty() && inboxOf(to.routes(), receipt) == null
+					&& this.table.running(to.routes()).isEmpty();
+			if (to.waits() || paused) {
+				this.unmatched.take(to.packet(), paused);
 				return;
 			}
-			if (this.table.isAnyPaused(routes)) {
+			if (this.table.isAnyPaused(to.routes())) {
 				handOver(this.table, true);
 			}
-			place(this.table, delivery, receipt, identifiers, routes);
+			place(this.table, to.packet(), to.routes(), to.awaited().size());
+			storeForAwaited(to);
 		}
 		finally {
 			this.lock.unlock();
 		}
 	}
 
-	private void place(RouteTable by, MqttDelivery delivery, @Nullable Receipt receipt, int[] identifiers,
-			List<RouteDispatch> routes) {
-		List<WantedSubscription> missed = this.evidence.missed(by, delivery, identifiers);
-		offer(delivery, receipt, identifiers, routes, missed.isEmpty() ? 0 : 1);
+	private void storeForAwaited(Recipients to) {
+		if (!to.awaited().isEmpty()) {
+			PendingBuffer.Entry packet = to.packet();
+			Objects.requireNonNull(this.routes.inbox())
+				.storeForAwaited(to.awaited(), packet.delivery, packet.receipt, packet.identifiers);
+		}
+	}
+
+	private void place(RouteTable by, PendingBuffer.Entry packet, List<RouteDispatch> routes, int awaited) {
+		MqttDelivery delivery = packet.delivery;
+		Receipt receipt = packet.receipt;
+		int[] identifiers = packet.identifiers;
+		// A later copy need not wait for the others, which may have come before it.
+		List<WantedSubscription> missed = packet.served.isEmpty() ? this.evidence.missed(by, delivery, identifiers)
+				: List.of();
+		offer(delivery, receipt, identifiers, routes, awaited + (missed.isEmpty() ? 0 : 1));
 		if (!missed.isEmpty()) {
 			this.evidence.hold(delivery, receipt, identifiers, routes, missed);
 			if (this.evidence.isFull()) {
@@ -554,6 +624,7 @@ final class InboundMessageDispatcher {
 	void connected(AcknowledgmentTracker connection) {
 		this.lock.run(() -> {
 			this.connection = connection;
+			this.copies.clear();
 			this.evidence.connected(connection.epoch().connAck().sessionPresent());
 			this.retained.connected(connection.epoch().connAck().protocol());
 			this.table = this.table.withNaming(this.evidence.naming());

@@ -4,10 +4,12 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.router.settlement.Receipt;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import org.jspecify.annotations.Nullable;
@@ -142,6 +144,9 @@ final class PendingBuffer {
 
 		final int[] identifiers;
 
+		/** The ids of the routes that have another copy of the message. */
+		final Set<String> served;
+
 		/** Whether it was counted as one that waits past the grace window. */
 		private boolean retained;
 
@@ -150,9 +155,20 @@ final class PendingBuffer {
 		private int charge;
 
 		Entry(MqttDelivery delivery, @Nullable Receipt receipt, int[] identifiers) {
+			this(delivery, receipt, identifiers, Set.of());
+		}
+
+		Entry(MqttDelivery delivery, @Nullable Receipt receipt, int[] identifiers, Set<String> served) {
+			this.served = served;
 			this.delivery = delivery;
 			this.receipt = receipt;
 			this.identifiers = identifiers;
+		}
+
+		/** Those of the routes that have no other copy. */
+		List<RouteDispatch> unserved(List<RouteDispatch> routes) {
+			return this.served.isEmpty() ? routes
+					: routes.stream().filter((route) -> !this.served.contains(route.route().id())).toList();
 		}
 
 		String topic() {

@@ -15,8 +15,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.plan.AwaitedRoutes;
 import io.gobridge.mqtt.plan.Demand;
 import io.gobridge.mqtt.plan.SubscriptionPlan;
+import io.gobridge.mqtt.route.RouteExchange;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.route.RouteRegistryListener;
 import io.gobridge.mqtt.runtime.Futures;
@@ -53,7 +55,7 @@ public final class RoutePlanner implements RouteRegistryListener {
 
 	private final Mutex lock = new Mutex();
 
-	/** Guarded by the lock, like the five fields below it. */
+	/** Guarded by the lock, like the fields down to {@link #subscribing}. */
 	private final Set<RouteRegistration> routes = new LinkedHashSet<>();
 
 	private @Nullable Demand replies;
@@ -64,6 +66,14 @@ public final class RoutePlanner implements RouteRegistryListener {
 	private final Set<CompletableFuture<Void>> unfinished = new HashSet<>();
 
 	private boolean started;
+
+	/** Whether the starting thread still uses what belongs to the session's thread. */
+	private boolean starting;
+
+	private AwaitedRoutes awaited = AwaitedRoutes.NONE;
+
+	/** They complete when the scheduled change is in the table. */
+	private final List<CompletableFuture<Void>> unrouted = new ArrayList<>();
 
 	private Consumer<CompletableFuture<?>> subscribing = (answered) -> {
 	};
@@ -116,23 +126,61 @@ public final class RoutePlanner implements RouteRegistryListener {
 	public void start() {
 		this.scaleIn.plannedBy(() -> change(() -> {
 		}));
-		List<RouteRegistration> current = this.lock.get(() -> {
+		Wanted wanted = this.lock.get(() -> {
 			this.started = true;
+			this.starting = true;
 			track(this.first);
-			return List.copyOf(this.routes);
+			return takeWanted();
 		});
+		try {
+			start(wanted);
+		}
+		finally {
+			wanted.unrouted().forEach((routed) -> complete(routed, null));
+			this.lock.run(() -> {
+				this.starting = false;
+				submit();
+			});
+		}
+	}
+
+	private Wanted takeWanted() {
+		Wanted wanted = new Wanted(List.copyOf(this.routes), this.awaited, List.copyOf(this.unrouted));
+		this.unrouted.clear();
+		this.scheduled = null;
+		return wanted;
+	}
+
+	private void start(Wanted wanted) {
+		List<RouteRegistration> current = wanted.routes();
 		leaving(current).forEach(RouteRegistration::unroute);
-		SubscriptionPlan plan = plan(current);
+		SubscriptionPlan plan = plan(wanted);
 		this.routed.clear();
 		this.routed.addAll(current);
 		this.dispatcher.routes(current, plan);
 		this.target.plan(plan)
-			.whenComplete((done, failure) -> answered(new LinkedHashSet<>(), Map.of(), plan, this.first, failure));
+			.whenComplete((done, failure) -> answered(new LinkedHashSet<>(), Map.of(), this.first, failure));
 	}
 
 	@Override
 	public CompletableFuture<Void> registered(RouteRegistration route) {
-		CompletableFuture<Void> answered = change(() -> this.routes.add(route));
+		return subscribing(change(() -> this.routes.add(route)));
+	}
+
+	@Override
+	public CompletableFuture<Void> exchanged(RouteExchange exchange) {
+		CompletableFuture<Void> answered = change(() -> {
+			exchange.removed().forEach(this.routes::remove);
+			this.routes.addAll(exchange.added());
+			this.awaited = exchange.awaited();
+			this.unrouted.add(exchange.routed());
+		});
+		// Otherwise it also waits for handlers, which may wait for their own publishes.
+		boolean onlyAdds = exchange.removed().isEmpty() && !exchange.added().isEmpty();
+		return onlyAdds ? subscribing(answered) : answered;
+	}
+
+	private CompletableFuture<Void> subscribing(CompletableFuture<Void> answered) {
 		if (answered != this.first) {
 			this.lock.get(() -> this.subscribing).accept(answered);
 		}
@@ -188,8 +236,15 @@ public final class RoutePlanner implements RouteRegistryListener {
 		CompletableFuture<Void> next = new CompletableFuture<>();
 		this.scheduled = next;
 		track(next);
-		this.loop.execute(() -> apply(next));
+		submit();
 		return next;
+	}
+
+	private void submit() {
+		CompletableFuture<Void> next = this.scheduled;
+		if (next != null && !this.starting) {
+			this.loop.execute(() -> apply(next));
+		}
 	}
 
 	private void track(CompletableFuture<Void> future) {
@@ -208,23 +263,29 @@ public final class RoutePlanner implements RouteRegistryListener {
 	 */
 	@RunsOn(RunsOn.Kind.SESSION)
 	private void apply(CompletableFuture<Void> future) {
-		List<RouteRegistration> current = this.lock.get(() -> {
-			this.scheduled = null;
-			return List.copyOf(this.routes);
-		});
+		Wanted wanted = this.lock.get(this::takeWanted);
+		List<RouteRegistration> current = wanted.routes();
 		try {
 			// Before the plan, which must not have any of these filters.
 			Map<RouteRegistration, List<TopicFilter>> leaving = leaving(current);
-			SubscriptionPlan plan = plan(current);
+			SubscriptionPlan plan = plan(wanted);
 			Set<RouteRegistration> removed = new LinkedHashSet<>(this.routed);
 			current.forEach(removed::remove);
+			Set<RouteRegistration> replaced = new LinkedHashSet<>(RouteVersions.successors(removed, current).keySet());
+			this.routed.removeAll(replaced);
 			this.routed.addAll(current);
 			this.dispatcher.routes(this.routed, plan);
+			// Their successors begin when they have ended, which needs no broker.
+			whenDrained(replaced, () -> {
+			});
 			this.target.plan(subscribed(plan))
-				.whenComplete((done, failure) -> answered(removed, leaving, plan, future, failure));
+				.whenComplete((done, failure) -> answered(removed, leaving, future, failure));
 		}
 		catch (RuntimeException ex) {
 			complete(future, ex);
+		}
+		finally {
+			wanted.unrouted().forEach((routed) -> complete(routed, null));
 		}
 	}
 
@@ -249,33 +310,33 @@ public final class RoutePlanner implements RouteRegistryListener {
 	}
 
 	private void answered(Set<RouteRegistration> removed, Map<RouteRegistration, List<TopicFilter>> leaving,
-			SubscriptionPlan plan, CompletableFuture<Void> future, @Nullable Throwable failure) {
+			CompletableFuture<Void> future, @Nullable Throwable failure) {
 		if (failure != null) {
 			// The session was stopped, and its loop takes no tasks any more.
 			complete(future, failure);
 			return;
 		}
 		this.loop.execute(() -> {
-			if (!removed.isEmpty() || !leaving.isEmpty()) {
+			if (this.routed.removeAll(removed) || !leaving.isEmpty()) {
 				leaving.forEach(RouteRegistration::unroute);
-				this.routed.removeAll(removed);
-				this.dispatcher.routes(this.routed, plan);
+				// A newer plan may have followed the one that the broker has answered.
+				this.dispatcher.routes(this.routed, this.dispatcher.plan());
 			}
-			drained(removed, future);
+			whenDrained(removed, () -> complete(future, null));
 		});
 	}
 
 	/**
-	 * Completes the change when the handlers of the removed routes have returned, so that
-	 * whoever waits for it can close what they use.
+	 * Continues when the handlers of the removed routes have returned, so that whoever
+	 * waits for the change can close what they use.
 	 */
-	private void drained(Set<RouteRegistration> removed, CompletableFuture<Void> future) {
+	private void whenDrained(Set<RouteRegistration> removed, Runnable then) {
 		removed.removeIf(this.dispatcher::isDrained);
 		if (removed.isEmpty()) {
-			complete(future, null);
+			then.run();
 		}
 		else {
-			this.loop.schedule(() -> drained(removed, future), DRAIN_CHECK);
+			this.loop.schedule(() -> whenDrained(removed, then), DRAIN_CHECK);
 		}
 	}
 
@@ -286,19 +347,24 @@ public final class RoutePlanner implements RouteRegistryListener {
 		List<CompletableFuture<Void>> unfinished = this.lock.get(() -> List.copyOf(this.unfinished));
 		ConnectionClosedException stopped = new ConnectionClosedException("The session was stopped");
 		unfinished.forEach((future) -> complete(future, stopped));
+		this.lock.get(() -> List.copyOf(this.unrouted)).forEach((routed) -> complete(routed, null));
 	}
 
 	private void complete(CompletableFuture<Void> future, @Nullable Throwable failure) {
 		Futures.completeOn(this.callers, ForkJoinPool.commonPool(), () -> Futures.complete(future, null, failure));
 	}
 
-	private SubscriptionPlan plan(List<RouteRegistration> current) {
+	private SubscriptionPlan plan(Wanted wanted) {
 		List<Demand> demands = new ArrayList<>(this.declared);
-		for (RouteRegistration route : current) {
+		for (RouteRegistration route : wanted.routes()) {
 			demands.addAll(route.demands(this.noLocal));
 		}
 		demands.addAll(replyDemands());
-		return SubscriptionPlan.of(demands);
+		return SubscriptionPlan.of(demands).awaiting(wanted.awaited());
+	}
+
+	private record Wanted(List<RouteRegistration> routes, AwaitedRoutes awaited,
+			List<CompletableFuture<Void>> unrouted) {
 	}
 
 	/**

@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
@@ -32,10 +32,12 @@ import io.gobridge.mqtt.router.failure.RouteScheduler;
 import io.gobridge.mqtt.router.failure.StoredRetries;
 import io.gobridge.mqtt.router.inbox.InboxRouting;
 import io.gobridge.mqtt.router.lane.HandlerLife;
+import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.settlement.AnsweredRequests;
 import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.router.traffic.RouteTraffic;
 import io.gobridge.mqtt.router.traffic.Traffic;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +72,9 @@ final class RouteSet {
 	private final Set<RouteDispatch> paused = new HashSet<>();
 
 	private final Map<RouteRegistration, RouteDispatch> draining = new HashMap<>();
+
+	/** The versions of edited routes whose previous version has not ended. */
+	private final Set<RouteDispatch> behindPrevious = new HashSet<>();
 
 	private volatile Life life;
 
@@ -123,6 +128,7 @@ final class RouteSet {
 		this.dispatches.clear();
 		this.paused.clear();
 		this.draining.clear();
+		this.behindPrevious.clear();
 		this.traffic.start();
 		this.life = newLife(inbox);
 	}
@@ -161,31 +167,49 @@ final class RouteSet {
 	 * @return whether one was removed
 	 */
 	boolean update(Collection<RouteRegistration> registrations) {
-		boolean removed = false;
-		for (Iterator<RouteDispatch> present = this.dispatches.values().iterator(); present.hasNext();) {
-			RouteDispatch dispatch = present.next();
-			Route route = dispatch.route();
-			if (!registrations.contains(route.registration())) {
-				present.remove();
-				removed = true;
-				// What it has taken is still handled, even if it was paused.
-				this.paused.remove(dispatch);
-				route.remove();
-				this.traffic.remove(route.id());
-				withInbox(InboxRouting::finish, dispatch);
-				route.resumeLanes();
-				dispatch.finish();
-				this.draining.put(route.registration(), dispatch);
-			}
-		}
+		List<RouteRegistration> gone = registrations().stream()
+			.filter((route) -> !registrations.contains(route))
+			.toList();
+		Map<RouteRegistration, RouteRegistration> successors = RouteVersions.successors(gone, registrations);
+		gone.forEach((route) -> retire(route, successors.containsKey(route)));
+		successors.forEach((previous, next) -> addVersion(Objects.requireNonNull(this.draining.get(previous)), next));
 		for (RouteRegistration registration : registrations) {
-			this.dispatches.computeIfAbsent(registration, this::add);
+			this.dispatches.computeIfAbsent(registration, (route) -> add(route, this.traffic.add(route.id())));
 		}
 		this.batches.of(all());
-		return removed;
+		return gone.size() > successors.size();
 	}
 
-	private RouteDispatch add(RouteRegistration registration) {
+	private void retire(RouteRegistration registration, boolean edited) {
+		RouteDispatch dispatch = Objects.requireNonNull(this.dispatches.remove(registration));
+		Route route = dispatch.route();
+		this.paused.remove(dispatch);
+		this.draining.put(registration, dispatch);
+		if (edited) {
+			route.replace();
+			withInbox(InboxRouting::finish, dispatch);
+			return;
+		}
+		// What it has taken is still handled, even if it was paused.
+		route.remove();
+		this.traffic.remove(route.id());
+		withInbox(InboxRouting::finish, dispatch);
+		route.resumeLanes();
+		dispatch.finish();
+	}
+
+	/** The new version's lanes wait for the calls of the previous one, for the order. */
+	private void addVersion(RouteDispatch previous, RouteRegistration registration) {
+		RouteDispatch next = add(registration, previous.traffic());
+		next.route().allLanes().forEach(Lane::hold);
+		this.dispatches.put(registration, next);
+		this.behindPrevious.add(next);
+		previous.handOverTo(next);
+		previous.purge();
+		previous.finish();
+	}
+
+	private RouteDispatch add(RouteRegistration registration, RouteTraffic traffic) {
 		Route route = new Route(registration, this.lanes, this.context.settings().memory());
 		FailureDecisions decisions = new FailureDecisions(route, this.context.settings(), this.log);
 		if (this.retries != null && decisions.end() == MqttFailureDecision.RETRY_LATER) {
@@ -200,7 +224,7 @@ final class RouteSet {
 				new FailurePolicy(route, decisions, outages, scheduler, this.recoverer, executor, life, this.log),
 				new ReplySender(this.context, route, decisions.retry(), outages, scheduler, life, executor,
 						this.deadLetters, this.log),
-				new AnsweredRequests(() -> this.sessionStart), this.batches, this.traffic.add(route.id()));
+				new AnsweredRequests(() -> this.sessionStart), this.batches, traffic);
 		if (registration.state() == RouteState.PAUSED) {
 			this.paused.add(dispatch);
 			route.pauseLanes();
@@ -267,13 +291,40 @@ final class RouteSet {
 		if (dispatch == null) {
 			return true;
 		}
+		RouteDispatch next = dispatch.successor();
+		if (next != null) {
+			followNewestVersion(dispatch);
+		}
 		InboxRouting inbox = inbox();
-		if ((inbox != null && !inbox.isFinished(dispatch)) || !dispatch.stopIfIdle()) {
+		if (this.behindPrevious.contains(dispatch) || (inbox != null && !inbox.isFinished(dispatch))
+				|| !dispatch.stopIfIdle()) {
 			return false;
 		}
 		this.draining.remove(registration);
 		withInbox(InboxRouting::remove, dispatch);
+		if (next != null && this.behindPrevious.remove(next)) {
+			next.route().allLanes().forEach(Lane::release);
+		}
 		return true;
+	}
+
+	/**
+	 * A previous version may still have messages, such as a batch that it had collected.
+	 */
+	private static void followNewestVersion(RouteDispatch previous) {
+		RouteDispatch newest = previous;
+		for (RouteDispatch next = previous.successor(); next != null; next = next.successor()) {
+			newest = next;
+		}
+		if (newest.route().isPaused() && previous.queued() + previous.active() > 0) {
+			previous.route().pauseLanes();
+		}
+		else {
+			previous.route().resumeLanes();
+		}
+		if (newest.route().isRemoved()) {
+			previous.route().remove();
+		}
 	}
 
 	/** All routes, including those that are only draining. */

@@ -62,6 +62,7 @@ import io.gobridge.mqtt.session.ContinuedIntake;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.InboundFlow;
 import io.gobridge.mqtt.topic.RetainHandling;
+import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,6 +122,9 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	private volatile @Nullable IntakeGate gate;
 
 	private volatile boolean intakeClosed;
+
+	private volatile Runnable elected = () -> {
+	};
 
 	/** Completes when the last stop has logged the backlog that it leaves. */
 	private final AtomicReference<CompletableFuture<Void>> reported = new AtomicReference<>(
@@ -379,6 +383,18 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		this.dispatcher.answered(subscription, asAsked, before);
 	}
 
+	/**
+	 * The broker has added or removed a subscription, at this point among its packets.
+	 */
+	public void subscriptionChanged(TopicFilter filter, boolean subscribed) {
+		this.dispatcher.subscriptionChanged(filter, subscribed);
+	}
+
+	/** Sets what runs when this instance is elected for an exclusive session. */
+	public void onElected(Runnable listener) {
+		this.elected = listener;
+	}
+
 	@Override
 	@RunsOn(RunsOn.Kind.WIRE)
 	public OfEpoch open(ConnectionEpoch epoch) {
@@ -407,6 +423,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	@Override
 	public void elected() {
 		this.traffic.elected();
+		this.elected.run();
 	}
 
 	private boolean isStopping() {

@@ -12,23 +12,23 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
-
 import io.gobridge.mqtt.inbox.queue.BacklogOrder;
 import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.inbox.queue.QueueKey.Kind;
 import io.gobridge.mqtt.inbox.queue.RecordSorter;
 import io.gobridge.mqtt.inbox.queue.RouteHistory;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.plan.AwaitedRoutes;
 import io.gobridge.mqtt.plan.Coverage;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.router.dispatch.RouteTable;
 import io.gobridge.mqtt.router.inbox.BacklogSuccession.Route;
 import io.gobridge.mqtt.router.inbox.BacklogSuccession.Routes;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Decides, for one state of the routes and the coverage, what becomes of the messages in
@@ -91,8 +91,8 @@ final class BacklogSorter implements RecordSorter {
 			}
 			else {
 				RouteRegistration route = feed.dispatch.route().registration();
-				routes.add(new Route(feed.key, route.routedFilters(), route.formerly(),
-						route.definition().deduplicateBy() != null));
+				routes.add(new Route(feed.key, route.backlogFilters(), route.formerly(),
+						route.definition().deduplicateBy() != null, route.isProvided()));
 			}
 		}
 		this.routes = new Routes(routes);
@@ -266,10 +266,13 @@ final class BacklogSorter implements RecordSorter {
 	 * What is known about the routes that are missing.
 	 *
 	 * @param awaited whether a route that is registered at run time may still appear
+	 * @param provided the routes that a provider may still bring, whatever they were
+	 * before
 	 * @param givenUp the ids whose stranded records are becoming dead letters
 	 * @param moves the stranded backlogs that an operator gives to a route
 	 */
-	record Expectations(Predicate<String> awaited, Set<String> givenUp, List<BacklogOrder> moves) {
+	record Expectations(Predicate<String> awaited, AwaitedRoutes provided, Set<String> givenUp,
+			List<BacklogOrder> moves) {
 
 		/** The id of the route that gets the backlog of another, if that is ordered. */
 		@Nullable String targetOf(String route) {
@@ -326,7 +329,8 @@ final class BacklogSorter implements RecordSorter {
 			this.succession = new BacklogSuccession(key, BacklogSorter.this.history, BacklogSorter.this.periods,
 					routes);
 			this.succession.candidates().forEach((route) -> this.takers.add(route.key()));
-			boolean ownerMayReturn = !key.isDeclared() && claimants.isEmpty() && expectations.awaited.test(key.route());
+			boolean ownerMayReturn = expectations.provided.includes(key.route())
+					|| (!key.isDeclared() && claimants.isEmpty() && expectations.awaited.test(key.route()));
 			this.mayInfer = target == null && !ownerMayReturn && !this.takers.isEmpty()
 					&& this.succession.absentRuntimePeers().noneMatch(expectations.awaited);
 			this.awaitsRoute = ownerMayReturn || (target == null && !this.mayInfer && !this.takers.isEmpty());

@@ -22,7 +22,8 @@ import io.gobridge.mqtt.topic.TopicFilter;
  * <li>the route with its id,
  * <li>the routes that name its id in {@code formerly}, or to which it is moved,
  * <li>the only new route with its filter or, if the owner was narrowed, with any filter.
- * Every peer must still subscribe, or the new route could be that peer under a new id.
+ * Every peer must still subscribe, or the new route could be that peer under a new id. A
+ * provided route never inherits in this way, since it may belong to another user.
  * </ol>
  * So if two routes exchange overlapping filters, what both got stays stranded. In a
  * merge, so do the topics that both got through different filters, from a broker that
@@ -54,7 +55,7 @@ final class BacklogSuccession {
 		this.candidates = Stream
 			.concat(named, routes.changedSince(this.peers.lastWithAllFilters(), this.filters, periods).stream())
 			.distinct()
-			.filter((route) -> route.claims(backlog) || !this.peers.isUnchangedPeer(route.key))
+			.filter((route) -> route.claims(backlog) || !(route.provided || this.peers.isUnchangedPeer(route.key)))
 			.filter((route) -> route.filters.stream().anyMatch(this::mayInherit))
 			.toList();
 	}
@@ -164,7 +165,8 @@ final class BacklogSuccession {
 	}
 
 	/** A route that is not being removed. */
-	record Route(QueueKey key, List<TopicFilter> filters, List<String> formerly, boolean deduplicates) {
+	record Route(QueueKey key, List<TopicFilter> filters, List<String> formerly, boolean deduplicates,
+			boolean provided) {
 
 		String id() {
 			return this.key.route();
@@ -224,7 +226,7 @@ final class BacklogSuccession {
 				if (known.id().equals(route) && !formerly.contains(formerId)) {
 					formerly.add(formerId);
 				}
-				routes.add(new Route(known.key, known.filters, formerly, known.deduplicates));
+				routes.add(new Route(known.key, known.filters, formerly, known.deduplicates, known.provided));
 			}
 			return new Routes(routes);
 		}

@@ -35,6 +35,7 @@ import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.inbox.queue.RecordSorter;
 import io.gobridge.mqtt.inbox.queue.RouteHistory;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.plan.AwaitedRoutes;
 import io.gobridge.mqtt.plan.Coverage;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.router.dispatch.BatchTiming;
@@ -102,6 +103,8 @@ public final class InboxRouting {
 
 	private final BacklogControl control;
 
+	private final AwaitedBacklogs awaited;
+
 	/** The routes that may still have QoS 0 messages from before the start. */
 	private final Set<RouteFeed> behindOnQos0 = ConcurrentHashMap.newKeySet();
 
@@ -152,6 +155,7 @@ public final class InboxRouting {
 				this.earlierRoutes.computeIfAbsent(filter, (absent) -> new HashSet<>(2)).add(period.id());
 			}
 		}
+		this.awaited = new AwaitedBacklogs(this.inbox.history());
 		this.qos0 = new Qos0Intake(context, this.inbox);
 		this.control = new BacklogControl(context, this.inbox, this.feeds.values(), this::sortAgain, discarded);
 		if (deadLetters != null) {
@@ -305,9 +309,14 @@ public final class InboxRouting {
 		feed(route).pump();
 	}
 
-	/** A route was removed; called while its lanes are still paused, if they were. */
+	/** A route was removed or edited. Its lanes are still paused, if they were. */
 	public void finish(RouteDispatch route) {
-		feed(route).finish();
+		if (route.route().isReplaced()) {
+			feed(route).yieldToNextVersion();
+		}
+		else {
+			feed(route).finish();
+		}
 		this.inbox.history().end(feed(route).key);
 		synchronized (this) {
 			if (!this.complete) {
@@ -341,9 +350,18 @@ public final class InboxRouting {
 		this.graceOver = graceOver;
 		this.leaving = null;
 		Map<RouteDispatch, RouteFeed> feeds = new HashMap<>(this.feeds);
-		this.sorter = () -> new BacklogSorter(table, feeds, coverage, graceOver, this.inbox.history(), expectations(),
-				this.waiting, this.deadLetters != null, orphans);
+		feeds.values().forEach(this::recordDroppedFilters);
+		this.sorter = () -> new BacklogSorter(table, feeds, coverage, graceOver, this.inbox.history(),
+				expectations(table.awaited()), this.waiting, this.deadLetters != null, orphans);
 		sortAgain();
+	}
+
+	/** The next leader must not store messages for filters that a route has given up. */
+	private void recordDroppedFilters(RouteFeed feed) {
+		List<TopicFilter> routed = feed.dispatch.route().registration().routedFilters();
+		if (routed.size() < feed.key.filters().size()) {
+			this.inbox.history().narrow(feed.key, routed.stream().map(TopicFilter::value).toList());
+		}
 	}
 
 	private synchronized void sortAgain() {
@@ -354,10 +372,11 @@ public final class InboxRouting {
 	}
 
 	/** Fixed for one sweep, which must not change its mind halfway. */
-	private BacklogSorter.Expectations expectations() {
+	private BacklogSorter.Expectations expectations(AwaitedRoutes provided) {
 		boolean complete = this.complete;
 		Set<String> unregistered = Set.copyOf(this.unregistered);
-		return new BacklogSorter.Expectations((id) -> !complete && !unregistered.contains(id),
+		return new BacklogSorter.Expectations(
+				(id) -> provided.includes(id) || (!complete && !unregistered.contains(id)), provided,
 				Set.copyOf(this.deadLetterFeeds.stream().map(DeadLetterFeed::route).toList()),
 				this.inbox.operator().running(BacklogOrder.Action.MOVE));
 	}
@@ -373,7 +392,7 @@ public final class InboxRouting {
 		List<LongConsumer> arrivals = new ArrayList<>(routes.size());
 		int gone = 0;
 		for (int i = 0; i < routes.size(); i++) {
-			RouteFeed feed = this.feeds.get(routes.get(i));
+			RouteFeed feed = currentFeed(routes.get(i));
 			if (feed == null || (receipt == null && !storesQos0(routes.get(i)))
 					|| (!this.enabled && feed.isBypassed(this.batches))) {
 				gone += RouteDispatch.offer(List.of(routes.get(i)), delivery, receipt);
@@ -392,6 +411,23 @@ public final class InboxRouting {
 			append(delivery, receipt, identifiers, keys, arrivals);
 		}
 		return gone;
+	}
+
+	/** The version that the reader has looked up may have ended since. */
+	private @Nullable RouteFeed currentFeed(RouteDispatch route) {
+		RouteFeed feed = this.feeds.get(route);
+		RouteDispatch next = route.successor();
+		return (next != null) ? currentFeed(next) : feed;
+	}
+
+	public AwaitedBacklogs awaited() {
+		return this.awaited;
+	}
+
+	/** Stores a message for awaited routes, and settles it once for each when synced. */
+	public void storeForAwaited(List<QueueKey> keys, MqttDelivery delivery, @Nullable Receipt receipt,
+			int[] identifiers) {
+		append(delivery, receipt, identifiers, keys, List.of());
 	}
 
 	private void append(MqttDelivery delivery, @Nullable Receipt receipt, int[] identifiers, List<QueueKey> keys,

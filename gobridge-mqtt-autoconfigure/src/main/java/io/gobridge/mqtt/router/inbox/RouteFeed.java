@@ -25,6 +25,7 @@ import io.gobridge.mqtt.router.dispatch.BatchTiming;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.inbox.InboxReceipt.State;
+import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
 import io.gobridge.mqtt.router.settlement.DeliveryProgress;
 import io.gobridge.mqtt.router.settlement.DeliveryState;
@@ -101,6 +102,12 @@ final class RouteFeed {
 
 	/** How many more messages a route that was removed still gets. */
 	private long allowance = Long.MAX_VALUE;
+
+	/**
+	 * Until then, an edit waits for manual acknowledgements. Without a limit, a handler
+	 * that collects messages before it acknowledges them would never get more.
+	 */
+	private @Nullable Long acknowledgementsDue;
 
 	/** Whether the window, or the bookkeeping of held messages, is at its bound. */
 	private volatile boolean full;
@@ -453,6 +460,20 @@ final class RouteFeed {
 		});
 	}
 
+	/**
+	 * The route was edited. No further call begins, since the next version reads on from
+	 * the first unsettled message.
+	 */
+	void yieldToNextVersion() {
+		this.lock.run(() -> this.acknowledgementsDue = this.context.clock().nanoTime()
+				+ this.context.settings().unmatchedGrace().toNanos());
+		stop();
+		if (this.context.settings().inbox().enabled() || this.dispatch.route().hasBacklog()) {
+			// Ends its waits for an outage, and leaves those messages to the inbox.
+			this.dispatch.route().remove();
+		}
+	}
+
 	/** Whether a removed route gets nothing more, and has written its dead letters. */
 	boolean isFinished(boolean blocked) {
 		return this.lock.get(() -> getsNothingMore(blocked) && !isSettling());
@@ -467,9 +488,12 @@ final class RouteFeed {
 
 	/** A successor would get such a message again, behind later ones of its key. */
 	private boolean isSettling() {
+		boolean awaitsHandler = this.acknowledgementsDue != null
+				&& this.acknowledgementsDue - this.context.clock().nanoTime() > 0;
 		return isOpen() && this.unsettled.values()
 			.stream()
-			.anyMatch((receipt) -> receipt.progress.state() == DeliveryState.SETTLING);
+			.anyMatch((receipt) -> receipt.progress.state() == DeliveryState.SETTLING || (awaitsHandler
+					&& receipt.state == State.CLAIMED && receipt.progress.state() != DeliveryState.QUEUED));
 	}
 
 	/** Whether live messages can go straight to the route without overtaking any. */
@@ -493,9 +517,10 @@ final class RouteFeed {
 		}
 	}
 
-	/** Whether the route was unregistered, even if the table still has it. */
+	/** Whether the route was unregistered or edited, even if the table still has it. */
 	boolean isLeaving() {
-		return this.dispatch.route().isRemoved() || this.dispatch.route().registration().state() == RouteState.STOPPED;
+		Route route = this.dispatch.route();
+		return route.isRemoved() || route.isReplaced() || route.registration().state() == RouteState.STOPPED;
 	}
 
 	/** No further handler begins; the backlog stays in the inbox. */

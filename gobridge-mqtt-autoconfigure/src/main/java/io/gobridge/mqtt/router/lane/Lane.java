@@ -248,9 +248,15 @@ public final class Lane {
 		return discard((task) -> task.redeliverableBytes() > 0 && total.addAndGet(task.redeliverableBytes()) > limit);
 	}
 
-	private int discard(Predicate<LaneTask> condition) {
+	/** Takes waiting tasks out of the lane, in their order. */
+	public List<LaneTask> take(Predicate<LaneTask> condition) {
 		List<LaneTask> removed = new ArrayList<>();
 		this.lock.run(() -> this.queue.removeIf((task) -> condition.test(task) && removed.add(task)));
+		return removed;
+	}
+
+	private int discard(Predicate<LaneTask> condition) {
+		List<LaneTask> removed = take(condition);
 		for (LaneTask task : removed) {
 			try {
 				task.discarded();

@@ -39,6 +39,8 @@ public final class Route {
 
 	private volatile boolean removed;
 
+	private volatile boolean replaced;
+
 	private volatile BooleanSupplier backlog = () -> false;
 
 	public Route(RouteRegistration registration, LaneSettings common, InboundMemory memory) {
@@ -74,6 +76,15 @@ public final class Route {
 	/** The route was unregistered, and only finishes what it has taken. */
 	public void remove() {
 		this.removed = true;
+	}
+
+	/** The route was edited, and this version only finishes what it has begun. */
+	public void replace() {
+		this.replaced = true;
+	}
+
+	public boolean isReplaced() {
+		return this.replaced;
 	}
 
 	public boolean isPaused() {

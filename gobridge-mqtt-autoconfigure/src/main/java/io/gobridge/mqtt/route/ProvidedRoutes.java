@@ -1,0 +1,250 @@
+package io.gobridge.mqtt.route;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+import io.gobridge.mqtt.plan.AwaitedRoutes;
+import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.runtime.Mutex;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the provided routes in the registry equal to an answer of the topology providers.
+ * Internal. The registry's lock guards its fields.
+ */
+public final class ProvidedRoutes {
+
+	private static final Logger logger = LoggerFactory.getLogger(ProvidedRoutes.class);
+
+	private final DefaultMqttRouteRegistry registry;
+
+	private final Mutex lock;
+
+	private final RouteBook book;
+
+	private final RegistrationFactory factory;
+
+	private final Map<String, AwaitedRoutes> awaited = new HashMap<>();
+
+	/** By session, the value of {@link #leads} when it last began to lead. */
+	private final Map<String, Long> leadingSince = new HashMap<>();
+
+	/** How often any session has begun to lead. */
+	private long leads;
+
+	private volatile @Nullable Runnable leadBegun;
+
+	ProvidedRoutes(DefaultMqttRouteRegistry registry, Mutex lock, RouteBook book, RegistrationFactory factory) {
+		this.registry = registry;
+		this.lock = lock;
+		this.book = book;
+		this.factory = factory;
+	}
+
+	/**
+	 * Announces that the application has providers. Call it before any session starts.
+	 * @param leadBegun has the providers asked, whenever a session begins to lead. It
+	 * must not block
+	 */
+	public void expect(Runnable leadBegun) {
+		this.leadBegun = leadBegun;
+	}
+
+	/**
+	 * A session begins to lead. The previous leader may have had a newer answer, so any
+	 * route may be missing until the providers have been asked again.
+	 * @param session the name of the session
+	 */
+	public void beginLead(String session) {
+		Runnable ask = this.leadBegun;
+		if (ask != null) {
+			this.lock.run(() -> {
+				this.leadingSince.put(session, ++this.leads);
+				this.awaited.put(session, AwaitedRoutes.ALL);
+				this.registry.tell(session, new RouteExchange(AwaitedRoutes.ALL));
+			});
+			ask.run();
+		}
+	}
+
+	AwaitedRoutes awaitedBy(String session) {
+		return this.awaited.getOrDefault(session, AwaitedRoutes.NONE);
+	}
+
+	/**
+	 * Marks the moment at which the providers are asked.
+	 * @return the mark for {@link #apply}
+	 */
+	public long mark() {
+		return this.lock.get(() -> this.leads);
+	}
+
+	/**
+	 * Applies a complete answer, as one plan for each session. For one thread at a time.
+	 * @param mark taken before the providers were asked
+	 * @param entries the routes by id. Only those that have changed are built
+	 * @param invalid the ids of entries that the caller has refused
+	 * @return what could not be applied
+	 */
+	public Outcome apply(long mark, Map<String, MqttRouteDefinitionBuilder> entries, Set<String> invalid) {
+		Answer answer = new Answer(mark, invalid);
+		answer.prepare(entries);
+		Outcome outcome = this.lock.get(answer::commit);
+		answer.announce();
+		return outcome;
+	}
+
+	/**
+	 * The result of applying an answer.
+	 *
+	 * @param refused why the registry has refused entries, by id
+	 * @param absent the refused and invalid entries that have no earlier version
+	 * @param outdated whether a session began to lead after the mark. Its routes were
+	 * neither edited nor removed, and the providers have to be asked again
+	 * @param routed completes when the running sessions route by this answer
+	 */
+	public record Outcome(Map<String, RuntimeException> refused, Set<String> absent, boolean outdated,
+			CompletableFuture<Void> routed) {
+	}
+
+	/** One answer on its way into the registry. */
+	private final class Answer {
+
+		private final long mark;
+
+		private final Set<String> invalid;
+
+		private final Map<String, RouteRegistration> running = new LinkedHashMap<>();
+
+		private final Map<String, RuntimeException> refused = new LinkedHashMap<>();
+
+		private final List<RouteRegistration> added = new ArrayList<>();
+
+		private final List<RouteRegistration> edited = new ArrayList<>();
+
+		private final List<RouteRegistration> removed = new ArrayList<>();
+
+		private final Map<String, RouteExchange> exchanges = new LinkedHashMap<>();
+
+		private CompletableFuture<Void> carriedOut = CompletableFuture.completedFuture(null);
+
+		Answer(long mark, Set<String> invalid) {
+			this.mark = mark;
+			this.invalid = new HashSet<>(invalid);
+			ProvidedRoutes.this.lock.get(() -> List.copyOf(ProvidedRoutes.this.book.all()))
+				.stream()
+				.filter(RouteRegistration::isProvided)
+				.forEach((route) -> this.running.put(route.id(), route));
+		}
+
+		/** Needs no lock, since nobody else changes provided routes. */
+		void prepare(Map<String, MqttRouteDefinitionBuilder> entries) {
+			RegistrationFactory factory = ProvidedRoutes.this.factory;
+			Map<String, MqttRouteDefinitionBuilder> valid = new LinkedHashMap<>();
+			entries.forEach((id, entry) -> {
+				if (!this.invalid.contains(id) && attempt(id, () -> entry.configure(factory.configuration()))) {
+					valid.put(id, entry);
+				}
+			});
+			Map<String, MqttRouteDefinitionBuilder> before = new LinkedHashMap<>();
+			this.running.forEach((id, route) -> before.put(id, route.values()));
+			RouteChanges changes = RouteChanges.between(before, valid, this.invalid);
+			for (String id : changes.unchanged()) {
+				running(id).definition().reference().swap(Objects.requireNonNull(valid.get(id)));
+			}
+			for (String id : changes.edited()) {
+				MqttRouteDefinitionBuilder entry = Objects.requireNonNull(valid.get(id));
+				attempt(id, () -> this.edited.add(factory.nextVersion(running(id), entry.build())));
+			}
+			for (String id : changes.added()) {
+				MqttRouteDefinitionBuilder entry = Objects.requireNonNull(valid.get(id));
+				attempt(id, () -> this.added.add(factory.create(entry.build(), RouteOrigin.PROVIDED)));
+			}
+			changes.removed().forEach((id) -> this.removed.add(running(id)));
+		}
+
+		private RouteRegistration running(String id) {
+			return Objects.requireNonNull(this.running.get(id));
+		}
+
+		/** Refuses the entry if the step fails, and returns whether it has succeeded. */
+		private boolean attempt(String id, Runnable step) {
+			try {
+				step.run();
+				return true;
+			}
+			catch (RuntimeException ex) {
+				this.refused.put(id, ex);
+				this.invalid.add(id);
+				return false;
+			}
+		}
+
+		Outcome commit() {
+			updateBook();
+			Set<String> absent = Set
+				.copyOf(this.invalid.stream().filter((id) -> !this.running.containsKey(id)).toList());
+			AwaitedRoutes awaited = new AwaitedRoutes(false, absent);
+			for (String session : ProvidedRoutes.this.factory.sessions()) {
+				if (!isOutdatedFor(session) && !awaited.equals(awaitedBy(session))) {
+					ProvidedRoutes.this.awaited.put(session, awaited);
+					this.exchanges.put(session, new RouteExchange(awaited));
+				}
+			}
+			DefaultMqttRouteRegistry registry = ProvidedRoutes.this.registry;
+			this.removed.forEach((route) -> registry.exchange(route, null, this.exchanges));
+			this.edited.forEach((route) -> registry.exchange(running(route.id()), route, this.exchanges));
+			this.added.forEach((route) -> registry.exchange(null, route, this.exchanges));
+			this.carriedOut = registry.tell(this.exchanges);
+			Stream<CompletableFuture<Void>> routed = this.exchanges.values().stream().map(RouteExchange::routed);
+			return new Outcome(this.refused, absent, ProvidedRoutes.this.leads > this.mark,
+					CompletableFuture.allOf(routed.toArray(CompletableFuture[]::new)));
+		}
+
+		private boolean isOutdatedFor(String session) {
+			return ProvidedRoutes.this.leadingSince.getOrDefault(session, 0L) > this.mark;
+		}
+
+		/** In this order, so that a new route never displaces one that runs. */
+		private void updateBook() {
+			RouteBook book = ProvidedRoutes.this.book;
+			this.removed.removeIf((route) -> isOutdatedFor(route.session()));
+			this.removed.forEach(book::remove);
+			this.edited.removeIf((route) -> isOutdatedFor(running(route.id()).session()));
+			try {
+				// Routes with the same filter can only change its options together.
+				book.replace(this.edited);
+			}
+			catch (RuntimeException ex) {
+				this.edited.removeIf((route) -> !attempt(route.id(), () -> book.replace(List.of(route))));
+			}
+			this.added.removeIf((route) -> !attempt(route.id(), () -> book.add(route)));
+		}
+
+		void announce() {
+			log("added", this.added);
+			log("changed", this.edited);
+			log("removed", this.removed);
+			ProvidedRoutes.this.registry.notifyWatchers(this.exchanges, this.carriedOut);
+		}
+
+		private static void log(String change, List<RouteRegistration> routes) {
+			if (!routes.isEmpty()) {
+				logger.info("The topology providers have {} the routes {}", change,
+						LogText.escaped(LogText.some(routes.stream().map(RouteRegistration::id).toList())));
+			}
+		}
+
+	}
+
+}

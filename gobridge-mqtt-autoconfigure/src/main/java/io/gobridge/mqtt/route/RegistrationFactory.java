@@ -1,0 +1,83 @@
+package io.gobridge.mqtt.route;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+
+import io.gobridge.mqtt.topic.TopicFilter;
+import io.gobridge.mqtt.topic.TopicTemplate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Turns configured definitions into registrations. That may create beans and reach the
+ * database, so it happens outside the lock of the registry.
+ */
+record RegistrationFactory(List<String> sessions, String defaultSession, Supplier<HandlerMethodSettings> settings,
+		RouteConfiguration configuration) {
+
+	/**
+	 * How many topics of still earlier versions an edited route can read, besides those
+	 * of the version that it replaces. Without a bound, they would pile up for months.
+	 */
+	private static final int MAX_OLDER_TOPICS = 8;
+
+	private static final Logger logger = LoggerFactory.getLogger(DefaultMqttRouteRegistry.class);
+
+	RouteRegistration create(MqttRouteDefinition unbound, RouteOrigin origin) {
+		MqttRouteDefinition definition = unbound.bind(this.settings);
+		String session = sessionOf(definition);
+		TransactionalHandler transactional = TransactionalHandler.of(definition, session, this.configuration,
+				this.settings);
+		if (definition.handler() instanceof StagedHandler handler) {
+			handler.methods()
+				.forEach((transactional != null) ? HandlerMethod::warnIfRetryCommits
+						: HandlerMethod::warnIfFailureCommits);
+		}
+		return new RouteRegistration(definition, session, origin, this.configuration, transactional);
+	}
+
+	private String sessionOf(MqttRouteDefinition definition) {
+		String session = definition.session().isEmpty() ? this.defaultSession
+				: this.configuration.session(definition.session());
+		if (!this.sessions.contains(session)) {
+			throw new UnknownSessionException(definition.description(), session, this.sessions);
+		}
+		return session;
+	}
+
+	/**
+	 * Creates the next version of a route. It can also read the topics that the edit
+	 * drops, whose last messages would otherwise be stranded by every edit under traffic.
+	 */
+	RouteRegistration nextVersion(RouteRegistration previous, MqttRouteDefinition edited) {
+		List<TopicTemplate> dropped = droppedTopics(previous, edited);
+		if (!dropped.isEmpty() && previous.session().equals(sessionOf(edited))) {
+			try {
+				RouteRegistration next = create(edited.alsoReading(dropped), previous.origin());
+				next.narrow(edited);
+				Set<TopicFilter> routed = new HashSet<>(previous.routedFilters());
+				next.unroute(next.leavingFilters().stream().filter((filter) -> !routed.contains(filter)).toList());
+				return next;
+			}
+			catch (InvalidRouteException ex) {
+				// For example, they lack the variable of the new orderBy.
+				logger.debug("The new version of {} cannot read the topics that it drops", previous, ex);
+			}
+		}
+		return create(edited, previous.origin());
+	}
+
+	/** The most recently dropped come first. */
+	private static List<TopicTemplate> droppedTopics(RouteRegistration previous, MqttRouteDefinition edited) {
+		List<TopicTemplate> readable = previous.definition().templates();
+		List<TopicTemplate> dropped = new ArrayList<>(readable.subList(0,
+				Math.min(readable.size(), previous.definition().topics().size() + MAX_OLDER_TOPICS)));
+		Set<TopicFilter> kept = new HashSet<>(edited.filters());
+		dropped.removeIf((template) -> kept.contains(template.filter()));
+		return dropped;
+	}
+
+}

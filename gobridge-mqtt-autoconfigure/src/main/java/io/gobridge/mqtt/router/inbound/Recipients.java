@@ -1,0 +1,51 @@
+package io.gobridge.mqtt.router.inbound;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import io.gobridge.mqtt.inbox.queue.QueueKey;
+import io.gobridge.mqtt.router.dispatch.RouteDispatch;
+
+/**
+ * Who gets a packet. If it has no recipient and does not wait, earlier copies of its
+ * message have served every route.
+ *
+ * @param routes the routes in the table that have no other copy
+ * @param awaited the backlogs of awaited routes that have no other copy
+ * @param waits whether it has to wait for a route
+ */
+record Recipients(PendingBuffer.Entry packet, List<RouteDispatch> routes, List<QueueKey> awaited, boolean waits) {
+
+	/**
+	 * Leaves out those that have a copy, and records in the message that the others do.
+	 */
+	static Recipients of(PendingBuffer.Entry packet, MessageCopies.Original message, List<RouteDispatch> wanting,
+			List<QueueKey> awaited) {
+		int qos = packet.delivery.qos();
+		if (wanting.isEmpty() && awaited.isEmpty()) {
+			// One copy waits for all, so it must not name a single subscription.
+			int[] identifiers = message.hasCopies() ? new int[0] : packet.identifiers;
+			return new Recipients(new PendingBuffer.Entry(packet.delivery, packet.receipt, identifiers), List.of(),
+					List.of(), message.assignToAll(qos));
+		}
+		// By id, since a route that is registered again is in the table twice.
+		Map<String, Boolean> needs = new HashMap<>();
+		Set<String> served = new HashSet<>();
+		for (RouteDispatch route : wanting) {
+			int wanted = Math.min(qos, route.route().definition().qos());
+			if (!needs.computeIfAbsent(route.route().id(), (id) -> message.assign(id, wanted))) {
+				served.add(route.route().id());
+			}
+		}
+		List<QueueKey> backlogs = new ArrayList<>(awaited);
+		backlogs.removeIf((key) -> !message.assign(key.route(), qos));
+		PendingBuffer.Entry assigned = new PendingBuffer.Entry(packet.delivery, packet.receipt, packet.identifiers,
+				served);
+		return new Recipients(assigned, assigned.unserved(wanting), backlogs, false);
+	}
+
+}

@@ -1,0 +1,35 @@
+package io.gobridge.mqtt.router.inbound;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+import io.gobridge.mqtt.route.RouteRegistration;
+
+/** Tells an edited route from a removed one. */
+final class RouteVersions {
+
+	private RouteVersions() {
+	}
+
+	/** Returns the new version of each earlier route that has been edited. */
+	static Map<RouteRegistration, RouteRegistration> successors(Collection<RouteRegistration> earlier,
+			Collection<RouteRegistration> current) {
+		if (earlier.isEmpty()) {
+			return Map.of();
+		}
+		// A route that is being removed precedes one that is registered with its id.
+		Map<String, RouteRegistration> newest = new HashMap<>();
+		current.forEach((route) -> newest.put(route.id(), route));
+		Map<RouteRegistration, RouteRegistration> successors = new LinkedHashMap<>();
+		for (RouteRegistration route : earlier) {
+			RouteRegistration next = newest.get(route.id());
+			if (next != null && next != route && next.isVersionOf(route)) {
+				successors.put(route, next);
+			}
+		}
+		return successors;
+	}
+
+}

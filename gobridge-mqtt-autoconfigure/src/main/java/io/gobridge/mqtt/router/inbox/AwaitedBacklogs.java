@@ -1,0 +1,82 @@
+package io.gobridge.mqtt.router.inbox;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import io.gobridge.mqtt.inbox.queue.QueueKey;
+import io.gobridge.mqtt.inbox.queue.RouteHistory;
+import io.gobridge.mqtt.plan.AwaitedRoutes;
+import io.gobridge.mqtt.route.RouteRegistration;
+import io.gobridge.mqtt.topic.TopicFilter;
+import io.gobridge.mqtt.topic.TopicTrie;
+
+/**
+ * Continues the backlogs of the previous leader's run-time routes until the providers
+ * have answered. Otherwise such a route would miss every message that a running route
+ * takes meanwhile. Guarded by the lock of the dispatcher.
+ */
+public final class AwaitedBacklogs {
+
+	private final RouteHistory history;
+
+	/** Before the first update, the history does not count these as running. */
+	private List<QueueKey> keys;
+
+	private boolean begun;
+
+	private TopicTrie<QueueKey> byTopic = TopicTrie.<QueueKey>builder().build();
+
+	AwaitedBacklogs(RouteHistory history) {
+		this.history = history;
+		this.keys = history.routesOfPreviousRun().stream().filter((key) -> !key.isDeclared()).toList();
+	}
+
+	/**
+	 * Ends the backlogs that are no longer awaited. Call it before the routes are added,
+	 * or a successor would seem to have run beside its predecessor.
+	 */
+	public void update(AwaitedRoutes awaited, Collection<RouteRegistration> routes) {
+		if (this.keys.isEmpty()) {
+			return;
+		}
+		Map<String, List<TopicFilter>> running = new HashMap<>();
+		Set<String> renamed = new HashSet<>();
+		for (RouteRegistration route : routes) {
+			running.put(route.id(), route.routedFilters());
+			renamed.addAll(route.formerly());
+		}
+		List<QueueKey> next = new ArrayList<>();
+		for (QueueKey key : this.keys) {
+			List<String> missing = new ArrayList<>(
+					(awaited.includes(key.route()) && !renamed.contains(key.route())) ? key.filters() : List.of());
+			// This process may have an older version of the route, with other filters.
+			missing.removeAll(running.getOrDefault(key.route(), List.of()).stream().map(TopicFilter::value).toList());
+			if (this.begun && missing.equals(key.filters())) {
+				next.add(key);
+				continue;
+			}
+			this.history.end(key);
+			if (!missing.isEmpty()) {
+				next.add(this.history.begin(key.route(), missing, false, (older) -> false));
+			}
+		}
+		this.keys = next;
+		this.begun = true;
+		TopicTrie.Builder<QueueKey> trie = TopicTrie.builder();
+		next.forEach((key) -> RoutePeers.parse(key.filters()).forEach((filter) -> trie.add(filter, key)));
+		this.byTopic = trie.build();
+	}
+
+	/**
+	 * The keys of the awaited routes that want a topic, once for each matching filter.
+	 */
+	public List<QueueKey> matching(String topic) {
+		return this.byTopic.match(topic);
+	}
+
+}
