@@ -10,10 +10,17 @@ public enum Preset {
 	/** The default of each single key. */
 	NONE,
 
-	/** Loses nothing to QoS 0 devices, bad devices, outages and deployments. */
+	/**
+	 * Keeps received messages in an inbox on disk, where they outlast failing handlers,
+	 * outages and deployments. QoS 0 messages can still be lost, as during a disconnect,
+	 * and so can messages that overflow the broker's queue.
+	 */
 	RESILIENT,
 
-	/** The same for identical replicas without a disk, any of which may vanish. */
+	/**
+	 * Like {@link #RESILIENT}, but with the inbox in a database, for identical replicas
+	 * without a disk, any of which may vanish.
+	 */
 	REPLICATED
 
 }
