@@ -1,0 +1,84 @@
+package io.gobridge.mqtt.documentation;
+
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.session.SessionState;
+import io.gobridge.mqtt.store.PostgreSql;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.test.util.ReflectionTestUtils;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+/** The answers that the page "Request and reply" matches by a payload field. */
+@EnabledIfMosquitto
+@Tag("slow")
+class DeviceAnswerRecipeTests {
+
+	@AutoClose
+	private final MosquittoBroker broker = MosquittoBroker.run();
+
+	@AutoClose
+	private final TestClient device = TestClient.connect(this.broker.port());
+
+	@TempDir
+	private Path folder;
+
+	@Test
+	void leaderAndStandbyEachGetTheAnswerToTheirOwnCommand() throws Exception {
+		assumeTrue(PostgreSql.isInstalled(), "PostgreSQL is not installed");
+		this.device.subscribe("devices/7/command", 1);
+		try (URLClassLoader recipe = Recipe.compile(this.folder,
+				Recipe.block("request-reply.md", "java", "class Commands"));
+				PostgreSql database = PostgreSql.shared();
+				RecipeService leader = start(database, recipe)) {
+			leader.awaitState(SessionState.ACTIVE);
+			try (RecipeService standby = start(database, recipe)) {
+				standby.awaitState(SessionState.STANDBY);
+				Duration patience = Duration.ofMinutes(1);
+				CompletableFuture<?> open = send(leader, "open", patience);
+				CompletableFuture<?> close = send(standby, "close", patience);
+				await().until(() -> this.device.count() == 2);
+
+				this.device.publish("devices/7/answer", 1, "{\"status\": \"no id\"}");
+				this.device.messages()
+					.forEach((command) -> this.device.publish("devices/7/answer", 1,
+							command.payload().replace("action", "status")));
+
+				assertThat(open.join()).asString().contains("status=open");
+				assertThat(close.join()).asString().contains("status=close");
+				assertThat(send(standby, "unanswered", Duration.ofMillis(100))).failsWithin(patience);
+				assertThat((Map<?, ?>) ReflectionTestUtils.getField(standby.context().getBean("commands"), "waiting"))
+					.isEmpty();
+			}
+		}
+	}
+
+	private RecipeService start(PostgreSql database, ClassLoader recipe) throws Exception {
+		return RecipeService.start(
+				RecipeService.replicated(database, recipe.loadClass(Recipe.PACKAGE + ".Commands"))
+					.properties(Recipe.properties("request-reply.md", "sessions.live"))
+					// The session "live" inherits these keys.
+					.properties("gobridge.mqtt.publish.outbox.store=jdbc",
+							"gobridge.mqtt.publish.outbox.default-durable=true", "gobridge.mqtt.session.expiry=3d"),
+				this.broker, this.folder);
+	}
+
+	private static CompletableFuture<?> send(RecipeService replica, String action, Duration timeout) {
+		replica.awaitActive("live");
+		return ReflectionTestUtils.invokeMethod(replica.context().getBean("commands"), "send", "7", action, timeout);
+	}
+
+}
