@@ -1,0 +1,132 @@
+package io.gobridge.mqtt.documentation;
+
+import java.nio.file.Path;
+import java.util.List;
+
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.deadletter.DeadLetterCode;
+import io.gobridge.mqtt.deadletter.DeadLetterFilter;
+import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.route.MqttRoute;
+import io.gobridge.mqtt.session.SessionState;
+import io.micrometer.core.instrument.MeterRegistry;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** The removed route and the counters of the page "Changing routes and sessions". */
+@EnabledIfMosquitto
+@Tag("slow")
+@ExtendWith(OutputCaptureExtension.class)
+class RemovedRouteRecipeTests {
+
+	@AutoClose
+	private final MosquittoBroker broker = MosquittoBroker.run();
+
+	@AutoClose
+	private final TestClient device = TestClient.connect(this.broker.port());
+
+	@TempDir
+	private Path folder;
+
+	@BeforeEach
+	void assumePrograms() throws Exception {
+		RecipeShell.assumeInstalled(this.folder, "curl", "jq");
+	}
+
+	@Test
+	void logAndEndpointShowARemovalAsThePagePrintsIt(CapturedOutput output) throws Exception {
+		try (RecipeService old = start(RecipeService.resilient(Sensors.class, Alarms.class))) {
+			old.awaitState(SessionState.ACTIVE);
+		}
+		List.of("fire", "flood", "frost").forEach((alarm) -> this.device.publish("alarms/" + alarm, 1, "on"));
+		List<String> states = printed("\"removing\"").lines().toList();
+
+		// This grace window outlasts the test, so the removal cannot end unseen.
+		try (RecipeService service = start(
+				RecipeService.resilient(Sensors.class).properties("gobridge.mqtt.router.unmatched-grace=1h"))) {
+			await().untilAsserted(() -> assertThat(ask(service, ".reconcile.removing")).isEqualTo(states.get(0)));
+			await().untilAsserted(() -> assertThat(output).contains("reconnects, so that"));
+			assertThat(ask(service, ".router")).isEqualTo(printed("\"pending\""));
+		}
+		try (RecipeService service = start(
+				RecipeService.resilient(Sensors.class).properties("gobridge.mqtt.router.unmatched-grace=1s"))) {
+			await().untilAsserted(() -> assertThat(ask(service, ".reconcile.removing")).isEqualTo(states.get(1)));
+			this.device.publish("alarms/fire", 1, "off");
+			this.device.publish("sensors/roof", 1, "behind the alarm");
+			await().until(() -> service.bean(Sensors.class).called);
+
+			await().untilAsserted(() -> assertThat(output)
+				.containsSubsequence(printed("no route has").replace("30 s", "3600 s").split("\n")));
+			assertThat(ask(service, ".router")).isEqualTo(printed("\"pending\""));
+			assertThat(service.bean(MqttDeadLetters.class).list(DeadLetterFilter.ALL, null, 10)).hasSize(3)
+				.allMatch((letter) -> letter.code() == DeadLetterCode.SUBSCRIPTION_REMOVED);
+		}
+	}
+
+	@Test
+	void aDeclaredFilterCountsAsCoveredAndAnUnknownOneAsUnmatched() {
+		try (TestClient tool = TestClient.connect(this.broker.port(), "telemetry",
+				(options) -> options.cleanStart(false).sessionExpiryInterval(3600))) {
+			tool.subscribe("debug/#", 1);
+		}
+		try (RecipeService service = start(RecipeService.resilient(Sensors.class)
+			.properties("gobridge.mqtt.ledger.baseline=sensors/#", "gobridge.mqtt.subscriptions[0].filter=alarms/#",
+					"gobridge.mqtt.router.unmatched-grace=1s"))) {
+			service.awaitState(SessionState.ACTIVE);
+			this.device.publish("alarms/fire", 1, "on");
+			this.device.publish("debug/roof", 1, "on");
+
+			await().untilAsserted(() -> assertThat(ask(service, ".router")).isEqualTo(
+					"{\"pending\":1,\"covered\":{\"retained\":1,\"dropped\":0},\"unmatched\":{\"dropped\":1},\"late\":0}"));
+			MeterRegistry meters = service.bean(MeterRegistry.class);
+			assertThat(meters.get("gobridge.mqtt.router.covered.retained").functionCounter().count()).isOne();
+			assertThat(meters.get("gobridge.mqtt.router.unmatched.dropped").functionCounter().count()).isOne();
+		}
+	}
+
+	private RecipeService start(SpringApplicationBuilder application) {
+		return RecipeService.start(application, this.broker, this.folder);
+	}
+
+	private String ask(RecipeService service, String marker) throws Exception {
+		return RecipeShell.run(this.folder,
+				Recipe.block("changes.md", "shell", marker).replace("localhost:8080", service.address()));
+	}
+
+	private static String printed(String marker) {
+		return Recipe.block("changes.md", "text", marker).strip();
+	}
+
+	static class Sensors {
+
+		volatile boolean called;
+
+		@MqttRoute(id = "sensors", topic = "sensors/#")
+		void handle(String payload) {
+			this.called = true;
+		}
+
+	}
+
+	static class Alarms {
+
+		@MqttRoute(id = "alarms", topic = "alarms/#")
+		void handle(String payload) {
+		}
+
+	}
+
+}
