@@ -108,7 +108,10 @@ public enum Runbook {
 	SERVICE_GONE,
 
 	/** Mosquitto has dropped messages instead of delivering them. */
-	BROKER_DROPPED;
+	BROKER_DROPPED,
+
+	/** A provider of routes does not answer, or one of its entries is refused. */
+	PROVIDED_ROUTES;
 
 	private final String address = "docs/operations/runbooks.md#" + name().toLowerCase(Locale.ROOT).replace('_', '-');
 

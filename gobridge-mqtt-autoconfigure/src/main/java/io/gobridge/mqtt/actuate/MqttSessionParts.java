@@ -27,6 +27,7 @@ import io.gobridge.mqtt.session.SessionSnapshot;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.gobridge.mqtt.store.StoreException;
+import io.gobridge.mqtt.topology.TopologyReport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,12 +49,13 @@ import org.jspecify.annotations.Nullable;
  * @param pauses the pauses that operators ask for
  * @param replica who leads, or {@code null} unless replicas share the session
  * @param publishing the problems of its connection for publishing
+ * @param topology what came of asking the providers of routes
  */
 public record MqttSessionParts(ManagedSession session, Router router, FilterReconciler reconciler,
 		PublishStatistics publish, RequestStatistics requests, DefaultMqttRouteRegistry registry,
 		@Nullable RecordedHistory ledger, @Nullable OutboxStatistics outbox, @Nullable DeadLetterLevel deadLetters,
 		Supplier<@Nullable StoreException> storeRefusal, Losses losses, OperatorPauses pauses,
-		@Nullable ReplicaStatus replica, Supplier<List<Degradation>> publishing) {
+		@Nullable ReplicaStatus replica, Supplier<List<Degradation>> publishing, TopologyReport topology) {
 
 	/** Whether instances elect the one that has the session. */
 	boolean hasLeader() {
@@ -103,6 +105,10 @@ public record MqttSessionParts(ManagedSession session, Router router, FilterReco
 		all.addAll(snapshot.degradations());
 		all.addAll(this.router.watch().troubles());
 		all.addAll(this.publishing.get());
+		Degradation unready = this.topology.unready();
+		if (unready != null) {
+			all.add(unready);
+		}
 		if (snapshot.state() == SessionState.RECONNECTING) {
 			// The state and the last error already say that the broker is away.
 			all.removeIf((problem) -> problem.reason() == Degradation.Reason.PUBLISH_CONNECTION);

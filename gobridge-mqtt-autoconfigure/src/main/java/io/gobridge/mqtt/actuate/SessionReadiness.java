@@ -73,7 +73,8 @@ public final class SessionReadiness implements SmartApplicationListener {
 		look();
 	}
 
-	private void look() {
+	/** Checks again, after a change that no event of a session tells of. */
+	public void look() {
 		if (this.due.getAndIncrement() != 0) {
 			return;
 		}

@@ -52,6 +52,7 @@ import io.gobridge.mqtt.router.ReceiveObservations;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.topic.TopicFilter;
+import io.gobridge.mqtt.topology.ProviderPoll;
 import io.gobridge.mqtt.transaction.ApplicationPools;
 import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
 import io.gobridge.mqtt.transport.PahoHints;
@@ -70,6 +71,7 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.core.env.Environment;
@@ -93,7 +95,7 @@ import org.springframework.validation.Validator;
 @Conditional(SpringBootVersionCondition.class)
 @EnableConfigurationProperties(MqttProperties.class)
 @Import({ DeduplicationConfiguration.class, JacksonPayloadConfiguration.class, LockElectionConfiguration.class,
-		StoreInventoryConfiguration.class, TransactionTrackingConfiguration.class })
+		StoreInventoryConfiguration.class, TopologyConfiguration.class, TransactionTrackingConfiguration.class })
 @ImportRuntimeHints({ PahoHints.class, StarterBuild.Hints.class })
 public final class GoBridgeMqttAutoConfiguration {
 
@@ -183,6 +185,7 @@ public final class GoBridgeMqttAutoConfiguration {
 	}
 
 	@Bean(SessionBeans.ENGINES)
+	@DependsOn(TopologyConfiguration.POLL)
 	SessionEngines mqttSessionEngines(MqttSessionNames mqttSessionNames, MqttProperties properties,
 			ConfigurableListableBeanFactory beanFactory, Environment environment,
 			DefaultMqttRouteRegistry mqttRouteRegistry, ObjectProvider<SslBundles> sslBundles,
@@ -312,9 +315,9 @@ public final class GoBridgeMqttAutoConfiguration {
 
 	@Bean
 	ApplicationReadiness mqttApplicationReadiness(SessionEngines mqttSessionEngines, JvmKeepAlive mqttJvmKeepAlive,
-			MqttRouteConfiguration mqttRouteConfiguration, MqttRouteRegistry mqttRouteRegistry) {
-		return new ApplicationReadiness(mqttSessionEngines, mqttJvmKeepAlive, () -> mqttRouteConfiguration
-			.warnOfUnused(mqttRouteRegistry.routes().stream().map(MqttRouteSnapshot::id).toList()));
+			MqttRouteConfiguration mqttRouteConfiguration, MqttRouteRegistry mqttRouteRegistry, ProviderPoll mqttProviderPoll) {
+		return new ApplicationReadiness(mqttSessionEngines, mqttJvmKeepAlive, () -> mqttProviderPoll.afterFirstAnswer(() -> mqttRouteConfiguration
+			.warnOfUnused(mqttRouteRegistry.routes().stream().map(MqttRouteSnapshot::id).toList())));
 	}
 
 }

@@ -28,6 +28,7 @@ import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.route.payload.ContentEncoding;
 import io.gobridge.mqtt.route.payload.ContentTypes;
 import io.gobridge.mqtt.route.payload.RouteContent;
+import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.SessionMode;
@@ -275,7 +276,7 @@ final class MqttRouteConfiguration implements RouteConfiguration, SmartInitializ
 						"{} is for a route that does not exist, and changes nothing unless one with this id is "
 								+ "registered later. {}",
 						keys(configured),
-						near.isEmpty() ? "There are " + ids : "Did you mean " + String.join(" or ", near) + "?");
+						near.isEmpty() ? "There are " + LogText.some(ids) : "Did you mean " + String.join(" or ", near) + "?");
 			}
 		}
 	}

@@ -56,6 +56,7 @@ import io.gobridge.mqtt.session.event.MqttDeadLetteredEvent;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.gobridge.mqtt.session.lifecycle.RecoveryReconnect;
 import io.gobridge.mqtt.session.lifecycle.SessionHandle;
+import io.gobridge.mqtt.topology.TopologyReport;
 import io.gobridge.mqtt.transport.PahoBrokerConnector;
 import org.jspecify.annotations.Nullable;
 
@@ -204,7 +205,8 @@ final class SessionAssembly {
 				(this.deadLetters != null) ? new DeadLetterLevel(this.deadLetters,
 						() -> this.session.isRunning() && (leadership != null || this.turn.refusal() == null),
 						this.callers, CLOCK) : null,
-				() -> this.turn.refusal(), losses, this.pauses, leadership, this::publishingProblems);
+				() -> this.turn.refusal(), losses, this.pauses, leadership, this::publishingProblems,
+				new TopologyReport(name, this.handle.degradations().ofProcess(), CLOCK));
 	}
 
 	private static MqttTemplate template(SessionAssembly sender, EnginePorts ports, DurablePublishing durable) {

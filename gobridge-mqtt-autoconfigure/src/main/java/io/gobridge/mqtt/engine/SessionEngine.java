@@ -26,9 +26,11 @@ import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.session.ConnectRequest;
+import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.Election;
 import io.gobridge.mqtt.session.ProtocolVersion;
+import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.gobridge.mqtt.store.ContainerLayer;
@@ -95,6 +97,7 @@ public final class SessionEngine implements AutoCloseable {
 		this.publisher = (assembly.publishing != null) ? new SessionEngine(assembly.publishing, true) : null;
 		this.takeover = new Takeover(assembly.turn, List.of(this), "gobridge-mqtt-" + this.name + "-standby",
 				new Mutex());
+		assembly.parts.topology().standsByWhile(this::waitsForAnother);
 		assembly.session.controlledBy(() -> inOrder(() -> {
 			start();
 			return CompletableFuture.completedFuture(null);
@@ -128,7 +131,7 @@ public final class SessionEngine implements AutoCloseable {
 
 	/** Whether it could not take over from the instance that it is to replace. */
 	boolean isUnproven() {
-		return !this.assembly.coordinator.isReady()
+		return !this.assembly.coordinator.isReady() || parts().topology().unready() != null
 				|| (this.assembly.leadership != null && this.assembly.leadership.isUnproven());
 	}
 
@@ -159,6 +162,12 @@ public final class SessionEngine implements AutoCloseable {
 		return state == EngineState.OPENING || (state != EngineState.STOPPED && this.grant == null);
 	}
 
+	/** Whether it waits for a directory, a lease or an election. */
+	private boolean waitsForAnother() {
+		return isStandingBy() || (state() == EngineState.ACTIVE && settings().session().mode() == SessionMode.EXCLUSIVE
+				&& !this.assembly.handle.isOurs());
+	}
+
 	Stream<RequestReplies> replies() {
 		return Stream.concat(Stream.of(this), publisher()).map((engine) -> engine.assembly.replies);
 	}
@@ -180,6 +189,10 @@ public final class SessionEngine implements AutoCloseable {
 	 */
 	public void applicationReady() {
 		this.applicationReady = true;
+		Degradation unready = parts().topology().unready();
+		if (unready != null) {
+			logger.info("Session '{}': {}", this.name, unready.problem());
+		}
 		publisher().forEach(SessionEngine::applicationReady);
 		if (this.planner != null) {
 			reconciler().applicationReady();
@@ -191,7 +204,7 @@ public final class SessionEngine implements AutoCloseable {
 	 */
 	public boolean isConsuming() {
 		return (wasStarted() || isStandingBy())
-				&& (!settings().declared().isEmpty() || !this.assembly.registry.routes(this.name).isEmpty());
+				&& (!settings().declared().isEmpty() || parts().topology().status() != null || !this.assembly.registry.routes(this.name).isEmpty());
 	}
 
 	boolean wasStarted() {

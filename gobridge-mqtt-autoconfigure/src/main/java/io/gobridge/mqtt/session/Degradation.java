@@ -107,7 +107,13 @@ public record Degradation(Reason reason, String subject, String problem, String 
 		IMPORT_PENDING,
 
 		/** A standby is set up for another broker than its leader uses. */
-		OTHER_BROKER;
+		OTHER_BROKER,
+
+		/** A provider of routes fails or hangs, or has yet to answer in a standby. */
+		TOPOLOGY_PROVIDER,
+
+		/** An entry in the providers' answer is refused. */
+		TOPOLOGY_ENTRY;
 
 		/**
 		 * The value of the {@code reason} tag of the meter.

@@ -16,6 +16,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
+
 import org.springframework.util.ClassUtils;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
@@ -71,10 +72,11 @@ final class PackageRules {
 		edges.put("integration", List.of("route", "publish", "session", "message", "topic"));
 		edges.put("retire", List.of("ledger", "store", "session", "message", "topic"));
 		edges.put("pause", List.of("route", "ledger", "store", "topic"));
-		edges.put("actuate", List.of("pause", "retire", "reconcile", "router", "inbox", "deadletter", "outbox", "route",
+		edges.put("topology", List.of("transaction", "route", "plan", "publish", "session"));
+		edges.put("actuate", List.of("topology", "pause", "retire", "reconcile", "router", "inbox", "deadletter", "outbox", "route",
 				"publish", "session", "store", "message", "topic"));
 		edges.put("engine",
-				List.of("actuate", "pause", "retire", "reconcile", "router", "inbox", "deadletter", "outbox", "route",
+				List.of("actuate", "topology", "pause", "retire", "reconcile", "router", "inbox", "deadletter", "outbox", "route",
 						"publish", "transport", "session", "ledger", "replica", "store", "transaction", "plan",
 						"message", "topic"));
 		edges.put("docker.compose", List.of("autoconfigure"));

@@ -61,6 +61,9 @@ public final class MqttProperties extends ConnectionProperties {
 	@NestedConfigurationProperty
 	private final LifecycleProperties lifecycle = new LifecycleProperties();
 
+	@NestedConfigurationProperty
+	private final TopologyProperties topology = new TopologyProperties();
+
 	public boolean isEnabled() {
 		return this.enabled;
 	}
@@ -87,6 +90,10 @@ public final class MqttProperties extends ConnectionProperties {
 
 	public LifecycleProperties getLifecycle() {
 		return this.lifecycle;
+	}
+
+	public TopologyProperties getTopology() {
+		return this.topology;
 	}
 
 	public List<RetiredProperties> getRetired() {

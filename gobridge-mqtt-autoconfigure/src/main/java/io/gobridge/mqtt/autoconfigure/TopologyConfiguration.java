@@ -1,0 +1,61 @@
+package io.gobridge.mqtt.autoconfigure;
+
+import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
+import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
+import io.gobridge.mqtt.route.RouteConfiguration;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.topology.DefaultMqttTopologyManager;
+import io.gobridge.mqtt.topology.MqttTopologyProvider;
+import io.gobridge.mqtt.topology.ProviderPoll;
+
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+
+/** The beans that ask the application's {@link MqttTopologyProvider providers}. */
+@Configuration(proxyBeanMethods = false)
+class TopologyConfiguration {
+
+	static final String POLL = "mqttProviderPoll";
+
+	/** Created before the sessions, since a bean may start one while it is initialized. */
+	@Bean(POLL)
+	ProviderPoll mqttProviderPoll(DefaultMqttRouteRegistry mqttRouteRegistry, MqttProperties properties,
+			ListableBeanFactory beanFactory, ObjectProvider<SessionClock> clock) {
+		properties.getTopology().validate();
+		ProviderPoll poll = new ProviderPoll(mqttRouteRegistry, properties.getTopology().getRefreshInterval(),
+				clock.getIfAvailable(() -> SessionClock.SYSTEM));
+		if (beanFactory.getBeanNamesForType(MqttTopologyProvider.class, true, false).length > 0) {
+			poll.enable();
+		}
+		return poll;
+	}
+
+	@Bean
+	DefaultMqttTopologyManager mqttTopologyManager(ProviderPoll mqttProviderPoll, SessionEngines mqttSessionEngines,
+			RouteConfiguration mqttRouteConfiguration) {
+		return new DefaultMqttTopologyManager(mqttProviderPoll,
+				(name) -> mqttSessionEngines.session(mqttRouteConfiguration.session(name)),
+				(name) -> mqttSessionEngines.template(mqttRouteConfiguration.session(name)));
+	}
+
+	@Bean
+	TopologyLifecycle mqttTopologyLifecycle(ProviderPoll mqttProviderPoll, SessionEngines mqttSessionEngines,
+			ConfigurableBeanFactory beanFactory, MqttProperties properties) {
+		return new TopologyLifecycle(mqttProviderPoll, mqttSessionEngines, beanFactory,
+				properties.getLifecycle().getConsumerPhase());
+	}
+
+	@Bean
+	@Lazy
+	@DependsOnDatabaseInitialization
+	TopologyLifecycle.Migrations mqttTopologyMigrations() {
+		return new TopologyLifecycle.Migrations();
+	}
+
+}

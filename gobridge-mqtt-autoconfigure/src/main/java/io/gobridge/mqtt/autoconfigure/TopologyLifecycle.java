@@ -1,0 +1,77 @@
+package io.gobridge.mqtt.autoconfigure;
+
+import java.util.List;
+
+import io.gobridge.mqtt.actuate.SessionReadiness;
+import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.topology.MqttTopologyProvider;
+import io.gobridge.mqtt.topology.ProviderPoll;
+
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * Has the providers asked from just before the sessions start until their handlers have
+ * ended, since a handler may wait for a refresh.
+ */
+final class TopologyLifecycle implements SmartLifecycle, SmartInitializingSingleton {
+
+	private final ProviderPoll poll;
+
+	private final SessionEngines engines;
+
+	private final ConfigurableBeanFactory beanFactory;
+
+	private final int consumerPhase;
+
+	private volatile List<MqttTopologyProvider> providers = List.of();
+
+	TopologyLifecycle(ProviderPoll poll, SessionEngines engines, ConfigurableBeanFactory beanFactory,
+			int consumerPhase) {
+		this.poll = poll;
+		this.engines = engines;
+		this.beanFactory = beanFactory;
+		this.consumerPhase = consumerPhase;
+	}
+
+	/** Finds the providers late, since they may depend on the manager or a template. */
+	@Override
+	public void afterSingletonsInstantiated() {
+		this.providers = this.beanFactory.getBeanProvider(MqttTopologyProvider.class).orderedStream().toList();
+		if (this.providers.isEmpty()) {
+			return;
+		}
+		this.beanFactory.getBean(Migrations.class);
+		// The declared type of a bean may not have shown that it is a provider.
+		this.poll.enable();
+		this.poll.reportTo((status) -> this.engines.parts().forEach((parts) -> parts.topology().show(status)),
+				this.beanFactory.getBean(SessionReadiness.class)::look);
+	}
+
+	@Override
+	public void start() {
+		this.poll.start(this.providers, this.beanFactory.getBeanClassLoader());
+	}
+
+	@Override
+	public void stop() {
+		this.poll.close();
+	}
+
+	@Override
+	public boolean isRunning() {
+		return this.poll.isRunning();
+	}
+
+	@Override
+	public int getPhase() {
+		return Math.max(this.consumerPhase, Integer.MIN_VALUE + 1) - 1;
+	}
+
+	/** A bean whose creation runs the database's migrations, even if they are lazy. */
+	static final class Migrations {
+
+	}
+
+}

@@ -1,0 +1,36 @@
+package io.gobridge.mqtt.autoconfigure.properties;
+
+import java.time.Duration;
+
+import io.gobridge.mqtt.engine.MqttConfigurationException;
+import io.gobridge.mqtt.session.InvalidSettingException;
+
+/**
+ * How the providers of routes are asked.
+ */
+public final class TopologyProperties {
+
+	/**
+	 * Time from one answer of the MqttTopologyProvider beans until they are asked again.
+	 * A change that was made through another instance takes this long to arrive.
+	 */
+	private Duration refreshInterval = Duration.ofSeconds(5);
+
+	public Duration getRefreshInterval() {
+		return this.refreshInterval;
+	}
+
+	public void setRefreshInterval(Duration refreshInterval) {
+		this.refreshInterval = refreshInterval;
+	}
+
+	public void validate() {
+		try {
+			InvalidSettingException.checkPositive("topology.refresh-interval", this.refreshInterval);
+		}
+		catch (InvalidSettingException ex) {
+			throw new MqttConfigurationException(MqttSessionNames.DEFAULT, ex);
+		}
+	}
+
+}

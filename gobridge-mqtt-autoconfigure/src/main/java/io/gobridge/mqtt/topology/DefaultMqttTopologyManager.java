@@ -1,0 +1,81 @@
+package io.gobridge.mqtt.topology;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+import io.gobridge.mqtt.publish.MqttTemplate;
+import io.gobridge.mqtt.session.MqttSession;
+import io.gobridge.mqtt.transaction.ApplicationTransaction;
+import io.gobridge.mqtt.transaction.TransactionSupport;
+import io.gobridge.mqtt.transaction.TransactionTracker;
+import org.jspecify.annotations.Nullable;
+
+/** Passes a refresh to the {@link ProviderPoll}, after the caller's commit. Internal. */
+public final class DefaultMqttTopologyManager implements MqttTopologyManager {
+
+	private final ProviderPoll poll;
+
+	private final Function<String, MqttSession> sessions;
+
+	private final Function<String, MqttTemplate> templates;
+
+	/** Creates it with the functions that find a session and a template by name. */
+	public DefaultMqttTopologyManager(ProviderPoll poll, Function<String, MqttSession> sessions,
+			Function<String, MqttTemplate> templates) {
+		this.poll = poll;
+		this.sessions = sessions;
+		this.templates = templates;
+	}
+
+	@Override
+	public CompletableFuture<Void> refresh() {
+		if (!this.poll.isEnabled()) {
+			return CompletableFuture.completedFuture(null);
+		}
+		CompletableFuture<Void> refresh = TransactionSupport.PRESENT ? AfterCommit.request(this.poll) : null;
+		if (refresh == null) {
+			refresh = new RefreshFuture<>(this.poll::deadlock);
+			this.poll.request(refresh);
+		}
+		return refresh;
+	}
+
+	@Override
+	public MqttSession session(String name) {
+		return this.sessions.apply(name);
+	}
+
+	@Override
+	public MqttTemplate template(String name) {
+		return this.templates.apply(name);
+	}
+
+	/** Loaded only if {@code spring-tx} is present. */
+	private static final class AfterCommit {
+
+		/** Returns {@code null} outside a transaction. */
+		static @Nullable CompletableFuture<Void> request(ProviderPoll poll) {
+			ApplicationTransaction transaction = TransactionTracker.current();
+			if (transaction == null || !transaction.isOpen()) {
+				return null;
+			}
+			Thread owner = Thread.currentThread();
+			CompletableFuture<Void> refresh = new RefreshFuture<>(
+					() -> (Thread.currentThread() == owner && transaction.isOpen())
+							? "refresh() takes effect after the commit, so its transaction cannot wait for it. "
+									+ "Wait after the transaction, or not at all"
+							: poll.deadlock());
+			transaction.enlist((outcome) -> {
+				if (outcome == ApplicationTransaction.Outcome.ROLLED_BACK) {
+					poll.refuse(refresh, "The providers were not asked, since the transaction was rolled back");
+				}
+				else {
+					poll.request(refresh);
+				}
+			});
+			return refresh;
+		}
+
+	}
+
+}

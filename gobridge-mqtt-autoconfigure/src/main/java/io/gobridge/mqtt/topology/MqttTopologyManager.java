@@ -1,0 +1,50 @@
+package io.gobridge.mqtt.topology;
+
+import java.util.concurrent.CompletableFuture;
+
+import io.gobridge.mqtt.publish.MqttTemplate;
+import io.gobridge.mqtt.session.MqttSession;
+
+/**
+ * The bean that asks the {@link MqttTopologyProvider providers} on demand, and finds
+ * sessions by name. Safe for any thread. Applications do not implement it.
+ */
+public interface MqttTopologyManager {
+
+	/**
+	 * Asks this instance's providers now, without blocking. Other instances ask at their
+	 * next interval.
+	 * <p>
+	 * The future does not wait for a broker or a leader, so <b>a new route may not be
+	 * subscribed yet</b> when it completes. It has no timeout, and a refused entry does
+	 * not fail it. Its callbacks may block.
+	 * <p>
+	 * Inside a transaction that is bound to the thread, the providers are asked after the
+	 * commit. Before the context has started, they are asked at its start. A
+	 * {@code join()} or {@code get()} that would block that commit or start throws an
+	 * {@link IllegalStateException}.
+	 * @return completes when this instance has applied an answer that began after this
+	 * call, or at once if there is no provider. Fails with what a provider throws. Fails
+	 * with an {@link IllegalStateException} after a rollback, if the context stops or has
+	 * stopped, or if the caller is a provider
+	 */
+	CompletableFuture<Void> refresh();
+
+	/**
+	 * Returns a session.
+	 * @param name its name, which is {@code default} for the keys directly under
+	 * {@code gobridge.mqtt}
+	 * @return the session, in any state
+	 * @throws IllegalArgumentException if there is no such session
+	 */
+	MqttSession session(String name);
+
+	/**
+	 * Returns the template that publishes through a session.
+	 * @param name the name of the session
+	 * @return the template
+	 * @throws IllegalArgumentException if there is no such session
+	 */
+	MqttTemplate template(String name);
+
+}

@@ -1,0 +1,27 @@
+package io.gobridge.mqtt.topology;
+
+/**
+ * A bean that declares routes from the application's data, such as the rows of a table.
+ * <p>
+ * Every instance asks all its providers, also a standby: at the start, after the
+ * database's migrations; after each {@code gobridge.mqtt.topology.refresh-interval}; at a
+ * takeover; and for {@link MqttTopologyManager#refresh()}. One thread calls them in their
+ * order, outside any transaction. Together, their entries are one answer.
+ */
+@FunctionalInterface
+public interface MqttTopologyProvider {
+
+	/**
+	 * Declares all routes that this provider wants now. A route that it no longer
+	 * declares is removed, so throw if the data cannot be read.
+	 * <p>
+	 * It may block. After 10 seconds, the sessions are {@code DEGRADED} until it returns.
+	 * A stop does not wait for the call, ignores its answer, and interrupts it once it
+	 * has taken that long.
+	 * @param topology takes the entries until this method returns
+	 * @throws Exception if there is no complete answer. The last complete one then stays
+	 * in force, and the sessions are {@code DEGRADED}
+	 */
+	void provide(MqttTopology topology) throws Exception;
+
+}

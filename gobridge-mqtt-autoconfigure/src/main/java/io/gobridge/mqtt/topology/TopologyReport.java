@@ -1,0 +1,114 @@
+package io.gobridge.mqtt.topology;
+
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+import io.gobridge.mqtt.Runbook;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.topology.TopologyStatus.Cause;
+import io.gobridge.mqtt.topology.TopologyStatus.Refusal;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.StringUtils;
+
+/** Turns the {@link TopologyStatus} into one session's problems. Internal, thread-safe. */
+public final class TopologyReport {
+
+	/** Further refusals share one problem. The endpoint lists them all. */
+	private static final int NAMED = 10;
+
+	private static final int LONGEST_ID = 200;
+
+	private final String session;
+
+	private final Degradations problems;
+
+	private final Instant created;
+
+	private Set<String> subjects = Set.of();
+
+	private volatile BooleanSupplier standby = () -> false;
+
+	private volatile @Nullable TopologyStatus status;
+
+	/** Creates the report of a session, which is empty until it is shown a status. */
+	public TopologyReport(String session, Degradations problems, SessionClock clock) {
+		this.session = session;
+		this.problems = problems;
+		this.created = clock.now();
+	}
+
+	/** Sets what tells whether the session waits to take over from another instance. */
+	public void standsByWhile(BooleanSupplier standby) {
+		this.standby = standby;
+	}
+
+	/** Returns what concerns this session, or {@code null} if there is no provider. */
+	public @Nullable TopologyStatus status() {
+		return this.status;
+	}
+
+	/**
+	 * Says why this instance is not ready, or returns {@code null}. Every standby begins
+	 * like this, so it is not among the problems that are logged as warnings.
+	 */
+	public @Nullable Degradation unready() {
+		TopologyStatus current = this.status;
+		if (current == null || current.answeredAt() != null || !this.standby.getAsBoolean()) {
+			return null;
+		}
+		return new Degradation(Degradation.Reason.TOPOLOGY_PROVIDER, "readiness",
+				"this instance is not ready, since it would take over without its provided routes: "
+						+ "its providers have not answered yet",
+				"Keep the running instance until they have. " + Runbook.PROVIDED_ROUTES, this.created);
+	}
+
+	/** Begins and ends the session's problems. Does not block. */
+	public synchronized void show(TopologyStatus all) {
+		TopologyStatus own = all.of(this.session);
+		this.status = own;
+		showRefusals(own.refused());
+		Cause failure = own.failure();
+		if (failure == null) {
+			this.problems.end(Degradation.Reason.TOPOLOGY_PROVIDER, "");
+			return;
+		}
+		this.problems.begin(Degradation.Reason.TOPOLOGY_PROVIDER, "",
+				((own.answeredAt() != null) ? "the provided routes stay as they were, since "
+						: "no provided route runs yet, since ") + failure.summary(),
+				"Restore what the provider reads, and give its queries a timeout. " + Runbook.PROVIDED_ROUTES,
+				failure.text());
+	}
+
+	private void showRefusals(List<Refusal> refused) {
+		Set<String> shown = new HashSet<>();
+		for (Refusal entry : refused.subList(0, Math.min(NAMED, refused.size()))) {
+			String subject = "route '" + StringUtils.truncate(entry.id(), LONGEST_ID) + "'";
+			shown.add(subject);
+			this.problems.begin(Degradation.Reason.TOPOLOGY_ENTRY, subject,
+					"the provided " + subject + " is refused: " + entry.cause().summary(),
+					((entry.runsIn() != null) ? "Its previous version runs"
+							: "It has no previous version, so its filters are unknown, and no inherited run-time "
+									+ "filter is removed")
+							+ " until you correct or remove the entry. " + Runbook.PROVIDED_ROUTES,
+					entry.cause().text());
+		}
+		if (refused.size() > NAMED) {
+			shown.add("");
+			this.problems.begin(Degradation.Reason.TOPOLOGY_ENTRY, "",
+					refused.size() + " provided routes are refused in all",
+					"The endpoint 'mqtt' lists each with its reason. While one has no previous version, no "
+							+ "inherited run-time filter is removed. " + Runbook.PROVIDED_ROUTES);
+		}
+		this.subjects.stream()
+			.filter((subject) -> !shown.contains(subject))
+			.forEach((subject) -> this.problems.end(Degradation.Reason.TOPOLOGY_ENTRY, subject));
+		this.subjects = shown;
+	}
+
+}

@@ -1,0 +1,82 @@
+package io.gobridge.mqtt.topology;
+
+import java.time.Instant;
+import java.util.List;
+
+import io.gobridge.mqtt.plan.ConflictingDemandsException;
+import io.gobridge.mqtt.route.DuplicateRouteException;
+import io.gobridge.mqtt.route.InvalidRouteException;
+import io.gobridge.mqtt.route.UnknownSessionException;
+import io.gobridge.mqtt.runtime.ValueFreeText;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.StringUtils;
+
+/**
+ * What came of asking the providers. Internal.
+ *
+ * @param answeredAt when the last answer was applied; {@code null} before the first
+ * @param failure why there is no newer answer, or {@code null}
+ * @param refused the refused entries of the last answer, ordered by id
+ */
+public record TopologyStatus(@Nullable Instant answeredAt, @Nullable Cause failure, List<Refusal> refused) {
+
+	static final TopologyStatus UNANSWERED = new TopologyStatus(null, null, List.of());
+
+	TopologyStatus failed(Cause cause) {
+		return new TopologyStatus(this.answeredAt, cause, this.refused);
+	}
+
+	/** An entry without a previous version holds back the removals of every session. */
+	TopologyStatus of(String session) {
+		return new TopologyStatus(this.answeredAt, this.failure,
+				this.refused.stream().filter((entry) -> entry.runsIn == null || entry.runsIn.equals(session)).toList());
+	}
+
+	/**
+	 * An entry that was refused.
+	 *
+	 * @param id the id of the route, or an empty text if it has none
+	 * @param cause why it was refused
+	 * @param runsIn the session of its previous version, or {@code null} if it has none
+	 */
+	public record Refusal(String id, Cause cause, @Nullable String runsIn) {
+	}
+
+	/**
+	 * Why a provider or an entry has failed.
+	 *
+	 * @param summary what everybody may see
+	 * @param text what an exception says, which may quote values; or {@code null}
+	 */
+	public record Cause(String summary, @Nullable String text) {
+
+		private static final int LONGEST_TEXT = 1000;
+
+		/** The engine's refusals quote only a route's settings, so they are not masked. */
+		static Cause of(String action, Throwable failure) {
+			String message = failure.getMessage();
+			if (failure instanceof InvalidRouteException invalid) {
+				return open(invalid.reason() + ". " + invalid.remedy());
+			}
+			if (failure instanceof DuplicateRouteException || failure instanceof UnknownSessionException
+					|| failure instanceof ConflictingDemandsException) {
+				return open(String.valueOf(message));
+			}
+			return thrown(action, failure);
+		}
+
+		static Cause thrown(String action, Throwable failure) {
+			String summary = action + " " + failure.getClass().getName();
+			String message = failure.getMessage();
+			return ValueFreeText.isMarked(failure) ? open(summary + ": " + message)
+					: new Cause(summary, (message != null) ? StringUtils.truncate(message, LONGEST_TEXT) : null);
+		}
+
+		private static Cause open(String text) {
+			return new Cause(StringUtils.truncate(StringUtils.trimTrailingCharacter(text, '.'), LONGEST_TEXT), null);
+		}
+
+	}
+
+}
