@@ -182,6 +182,7 @@ final class SessionAssembly {
 		if (shared == null) {
 			// The second connection has no routes for which a broker would queue.
 			this.router.watch().brokerQueue().enable();
+			this.router.onElected(() -> this.registry.provided().beginLead(name));
 		}
 		this.history = createHistory(election != null || leadership != null);
 		ReconcilerAdapter adapter = new ReconcilerAdapter(this.handle, this.router, this.replies,
