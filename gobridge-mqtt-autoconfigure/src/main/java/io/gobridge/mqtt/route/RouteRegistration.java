@@ -383,7 +383,15 @@ public final class RouteRegistration {
 	 * @return {@code false} for a route that was removed and registered again
 	 */
 	public boolean isVersionOf(RouteRegistration other) {
-		return this.counts == other.counts;
+		return identity() == other.identity();
+	}
+
+	/**
+	 * What all versions of the route have in common, and no other route has.
+	 * @return an object to compare
+	 */
+	public Object identity() {
+		return this.counts;
 	}
 
 	/**

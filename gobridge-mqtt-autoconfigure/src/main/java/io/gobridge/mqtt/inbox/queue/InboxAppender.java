@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -59,6 +60,8 @@ public final class InboxAppender {
 
 	private boolean dropping;
 
+	private @Nullable RecordSorter sorter;
+
 	public InboxAppender(InboxLog<InboxQueue> log, QueueTable queues, InboxReadScheduler scheduler, Linger linger,
 			@Nullable FailoverBuffer failover) {
 		this.failover = failover;
@@ -91,6 +94,13 @@ public final class InboxAppender {
 	}
 
 	public void add(PendingAppend append) {
+		for (int i = 0; this.sorter != null && i < append.keys.size(); i++) {
+			if (append.keys.get(i).ended) {
+				// The reader has looked up its routes just before they changed.
+				giveToHeirs(append, this.sorter);
+				break;
+			}
+		}
 		// Also here, since it may not reach the head of the line for long.
 		if (!dropsForRoom(append, 0)) {
 			lineOf(append).add(append);
@@ -277,8 +287,10 @@ public final class InboxAppender {
 
 	/** Sorts the messages without a route that are not on the disk yet. */
 	public void sort(RecordSorter sorter) {
+		this.sorter = sorter;
 		for (PendingAppend append : this.pending) {
 			if (append.keys.isEmpty() || append.keys.get(0).kind() == QueueKey.Kind.ROUTE) {
+				giveToHeirs(append, sorter);
 				continue;
 			}
 			List<QueueKey> keys = sorter.sort(append.keys.get(0), append.message);
@@ -289,6 +301,23 @@ public final class InboxAppender {
 				}
 			}
 		}
+	}
+
+	/**
+	 * A sweep sees only stored records. So a message whose route has changed meanwhile
+	 * would be stranded, and later messages would pass it.
+	 */
+	private static void giveToHeirs(PendingAppend append, RecordSorter sorter) {
+		List<QueueKey> unread = append.keys.stream().filter(sorter::concerns).toList();
+		if (unread.isEmpty()) {
+			return;
+		}
+		Map<String, QueueKey> byRoute = new LinkedHashMap<>();
+		for (QueueKey key : append.keys) {
+			List<QueueKey> heirs = unread.contains(key) ? sorter.sort(key, append.message, unread) : null;
+			((heirs != null) ? heirs : List.of(key)).forEach((owner) -> byRoute.putIfAbsent(owner.route(), owner));
+		}
+		append.reassign(List.copyOf(byRoute.values()));
 	}
 
 	/** Refuses all that has another copy, which leaves the QoS 0 messages. */

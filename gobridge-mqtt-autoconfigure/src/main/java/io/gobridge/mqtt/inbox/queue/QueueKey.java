@@ -27,6 +27,9 @@ public final class QueueKey {
 	/** How many messages wait to be appended. */
 	final AtomicInteger uncommitted = new AtomicInteger();
 
+	/** Whether its route gets no more new messages under this key. */
+	volatile boolean ended;
+
 	private final Kind kind;
 
 	private final String route;

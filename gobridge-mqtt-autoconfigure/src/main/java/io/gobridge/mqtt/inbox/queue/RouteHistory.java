@@ -64,6 +64,7 @@ public final class RouteHistory {
 
 	/** Records that a route gets no more new messages. May be called again. */
 	public synchronized void end(QueueKey route) {
+		route.ended = true;
 		Registration registration = this.running.remove(route);
 		if (registration != null) {
 			put(registration, this.tick);

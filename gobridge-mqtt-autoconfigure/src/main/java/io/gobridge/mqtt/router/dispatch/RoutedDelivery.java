@@ -403,7 +403,7 @@ public final class RoutedDelivery implements LaneTask, DeferredAcknowledgment.Ta
 
 	@Override
 	public Object orderKey() {
-		return List.of(routeId(), route().orderKey(this.delivery.topic()));
+		return List.of(route().registration().identity(), route().orderKey(this.delivery.topic()));
 	}
 
 	@Override

@@ -272,6 +272,7 @@ public final class RoutePlanner implements RouteRegistryListener {
 			Set<RouteRegistration> removed = new LinkedHashSet<>(this.routed);
 			current.forEach(removed::remove);
 			Set<RouteRegistration> replaced = new LinkedHashSet<>(RouteVersions.successors(removed, current).keySet());
+			replaced.addAll(RouteVersions.renamed(removed, current));
 			this.routed.removeAll(replaced);
 			this.routed.addAll(current);
 			this.dispatcher.routes(this.routed, plan);

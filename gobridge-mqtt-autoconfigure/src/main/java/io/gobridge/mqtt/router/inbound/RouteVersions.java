@@ -2,12 +2,15 @@ package io.gobridge.mqtt.router.inbound;
 
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 import io.gobridge.mqtt.route.RouteRegistration;
 
-/** Tells an edited route from a removed one. */
+/** Tells an edited or renamed route from a removed one. */
 final class RouteVersions {
 
 	private RouteVersions() {
@@ -30,6 +33,17 @@ final class RouteVersions {
 			}
 		}
 		return successors;
+	}
+
+	/**
+	 * Returns the removed routes that a provider has given a new id. Both ids would get
+	 * the messages until the broker has answered, if the old one stayed in the table.
+	 */
+	static List<RouteRegistration> renamed(Collection<RouteRegistration> removed,
+			Collection<RouteRegistration> current) {
+		Set<String> formerIds = new HashSet<>();
+		current.forEach((route) -> formerIds.addAll(route.formerly()));
+		return removed.stream().filter((route) -> route.isProvided() && formerIds.contains(route.id())).toList();
 	}
 
 }

@@ -182,6 +182,15 @@ public abstract class InboxRouterFixture extends RouterFixture {
 		applyRoutes();
 	}
 
+	/** Edits a route, and returns its previous version. */
+	public RouteRegistration replace(MqttRouteDefinitionBuilder edited) {
+		MqttRouteDefinition definition = edited.build();
+		RouteRegistration previous = this.registry.find(definition.id());
+		this.registry.replace(definition);
+		applyRoutes();
+		return previous;
+	}
+
 	/** The next deployment finds the files as they are now. */
 	public void crash() throws IOException {
 		Path running = inbox();
