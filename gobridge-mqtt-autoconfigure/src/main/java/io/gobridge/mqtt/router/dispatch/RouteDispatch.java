@@ -206,8 +206,16 @@ public final class RouteDispatch {
 			this.route.allLanes()
 				.flatMap((lane) -> lane.take((task) -> task instanceof RoutedDelivery waiting && waiting.isLive())
 					.stream())
-				.forEach((task) -> ((RoutedDelivery) task).moveTo(next));
+				.forEach((task) -> next.takeOver((RoutedDelivery) task));
 		});
+	}
+
+	private void takeOver(RoutedDelivery waiting) {
+		waiting.releaseCharge();
+		waiting.withdraw(false);
+		if (!offer(waiting.delivery(), waiting.settlement(), waiting.arrival())) {
+			waiting.discarded();
+		}
 	}
 
 	/** The next version of the route, or {@code null} unless it was edited. */

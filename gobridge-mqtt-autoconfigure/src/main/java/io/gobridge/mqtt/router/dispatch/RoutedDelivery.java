@@ -22,7 +22,6 @@ import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.settlement.DeferredAcknowledgment;
 import io.gobridge.mqtt.router.settlement.DeliveryProgress;
 import io.gobridge.mqtt.router.settlement.DeliveryState;
-import io.gobridge.mqtt.router.settlement.Receipt;
 import io.gobridge.mqtt.router.settlement.Settlement;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterStatistics;
@@ -347,16 +346,11 @@ public final class RoutedDelivery implements LaneTask, DeferredAcknowledgment.Ta
 	 * Whether it has come straight from the broker, and not from the inbox or a store.
 	 */
 	public boolean isLive() {
-		return this.settlement == null || this.settlement instanceof Receipt;
+		return this.settlement == null || this.settlement.isLive();
 	}
 
-	/** Gives a live message that has not begun to the next version of its route. */
-	void moveTo(RouteDispatch successor) {
-		releaseCharge();
-		withdraw(false);
-		if (!successor.offer(this.delivery, this.settlement, this.arrival)) {
-			discarded();
-		}
+	Arrival arrival() {
+		return this.arrival;
 	}
 
 	public boolean isWithdrawn() {

@@ -135,6 +135,11 @@ public class Receipt implements Settlement {
 	}
 
 	@Override
+	public final boolean isLive() {
+		return true;
+	}
+
+	@Override
 	public final boolean canRedeliver() {
 		return this.line.connection.isDurable();
 	}

@@ -34,6 +34,11 @@ public interface Settlement {
 	/** Names the source in log lines: "the broker" or "the inbox". */
 	String source();
 
+	/** Whether its source is the connection, and not the inbox or a store. */
+	default boolean isLive() {
+		return false;
+	}
+
 	/** The id by which an operator can skip it, if its source gives one. */
 	default @Nullable String id() {
 		return null;
