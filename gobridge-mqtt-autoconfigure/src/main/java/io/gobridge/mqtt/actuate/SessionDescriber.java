@@ -36,6 +36,7 @@ import io.gobridge.mqtt.session.MigrationRequired;
 import io.gobridge.mqtt.session.Reconciler;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionSnapshot;
+import io.gobridge.mqtt.topology.TopologyStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,7 +69,20 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock, MessageDes
 				settlement(parts),
 				parts.routes().stream().map((route) -> describe(route, parts, failures.get(route.id()))).toList(),
 				outbox(parts), new InboxDescriber(parts, this.clock.now()).describe(), deadLetterStore(parts),
-				parts.losses().all().stream().map((loss) -> describe(loss, parts.losses())).toList());
+				parts.losses().all().stream().map((loss) -> describe(loss, parts.losses())).toList(),
+				topology(parts, shown));
+	}
+
+	private SessionDescription.@Nullable Topology topology(MqttSessionParts parts, boolean shown) {
+		TopologyStatus status = parts.topology().status();
+		return (status != null) ? new SessionDescription.Topology(status.answeredAt(),
+				status.refused().stream().map((entry) -> describe(entry, shown)).toList()) : null;
+	}
+
+	private SessionDescription.RefusedEntry describe(TopologyStatus.Refusal entry, boolean shown) {
+		Object visible = this.messages.exceptionMessage(entry.cause().text(), shown);
+		return new SessionDescription.RefusedEntry(entry.id(),
+				entry.cause().summary() + ((visible != null) ? ": " + visible : ""), entry.runsIn() != null);
 	}
 
 	private static SessionDescription.LossDescription describe(Losses.Tally loss, Losses losses) {

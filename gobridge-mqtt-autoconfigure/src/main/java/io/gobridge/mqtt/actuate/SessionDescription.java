@@ -18,7 +18,15 @@ record SessionDescription(String state, @Nullable Boolean leader, @Nullable Stri
 		@Nullable String replicaName, List<DegradedDescription> degraded, String mode, String clientId, String broker,
 		Connection connection, Reconcile reconcile, Routing router, Settlement settlement,
 		List<RouteDescription> routes, @Nullable Outbox outbox, @Nullable Inbox inbox, String deadLetterStore,
-		List<LossDescription> losses) {
+		List<LossDescription> losses, @Nullable Topology topology) {
+
+	/** What the providers of routes have last answered. */
+	@JsonInclude(JsonInclude.Include.ALWAYS)
+	record Topology(@Nullable Instant answeredAt, List<RefusedEntry> refused) {
+	}
+
+	record RefusedEntry(String route, String reason, boolean previousVersionRuns) {
+	}
 
 	/** The losses of one kind since the process started. */
 	record LossDescription(String kind, long count, Instant first, Instant last, String problem, String remedy) {

@@ -3,7 +3,7 @@
  */
 
 import { $, button, element, keep, setNotice, setPill, setText, setVisible } from "./dom.js";
-import { bytes, count, plural, secondsSince, sentence, some, time, words } from "./format.js";
+import { ago, bytes, count, plural, secondsSince, sentence, some, time, words } from "./format.js";
 import { NOTABLE_LAG } from "./model.js";
 import { showProblems } from "./problems.js";
 
@@ -130,8 +130,25 @@ function reportedProblems({ reports, isStale }) {
 	];
 }
 
+/** The session's problems name only the first refused entries, so the whole list replaces them. */
+function withRefusedEntries({ degraded, topology }) {
+	const first = degraded.find(({ reason }) => reason === "TOPOLOGY_ENTRY");
+	if (!first || !topology) {
+		return degraded;
+	}
+	return [...degraded.filter(({ reason }) => reason !== first.reason),
+		...topology.refused.map(({ route, reason, previousVersionRuns }) => ({
+			reason: "REFUSED_ROUTE",
+			subject: route,
+			since: first.since,
+			problem: `The provided route '${route}' is refused: ${reason}`,
+			remedy: "Correct or remove the entry. " + (previousVersionRuns ? "Its previous version runs until then."
+				: "It has no previous version, so no inherited run-time filter is removed until then.")
+		}))];
+}
+
 function problemsOf(session) {
-	const own = [stateProblem(session), ...session.degraded, !session.isStale && waitingProblem(session),
+	const own = [stateProblem(session), ...withRefusedEntries(session), !session.isStale && waitingProblem(session),
 		...[...session.losses].sort(byNewest).map(lossProblem), changeProblem(session)].filter(Boolean);
 	const reported = reportedProblems(session);
 	if (!session.isStale) {
@@ -143,7 +160,7 @@ function problemsOf(session) {
 		.map((entry) => ({ ...entry, tone: "calm", since: null, skip: null, giveUp: null, when: entry.when ?? asOf }))];
 }
 
-function factsOf({ state, leaderName, isStale, lacksDatabase, broker, clientId, connection, inbox, outbox, settlement }) {
+function factsOf({ state, leaderName, isStale, lacksDatabase, broker, clientId, connection, inbox, outbox, settlement, topology }) {
 	if (state === "UNKNOWN") {
 		return [["Broker", broker], ["Client", clientId]];
 	}
@@ -156,7 +173,8 @@ function factsOf({ state, leaderName, isStale, lacksDatabase, broker, clientId, 
 		!lacksDatabase && ["Unsettled", count(settlement.unsettled)],
 		(inbox || state !== "STANDBY") && ["Inbox", inbox ? `${bytes(inbox.bytes)} of ${bytes(inbox.maxBytes)}` : "none"],
 		inbox?.unrouted > 0 && ["Unrouted", count(inbox.unrouted)],
-		outbox?.records > 0 && ["Outbox", count(outbox.records)]
+		outbox?.records > 0 && ["Outbox", count(outbox.records)],
+		topology && ["Providers answered", topology.answeredAt ? ago(topology.answeredAt) : "not yet"]
 	].filter(Boolean);
 }
 
