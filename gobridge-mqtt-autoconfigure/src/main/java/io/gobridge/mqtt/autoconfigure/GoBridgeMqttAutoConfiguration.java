@@ -52,6 +52,7 @@ import io.gobridge.mqtt.router.ReceiveObservations;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.topic.TopicFilter;
+import io.gobridge.mqtt.topology.LocalChangeWarning;
 import io.gobridge.mqtt.topology.ProviderPoll;
 import io.gobridge.mqtt.transaction.ApplicationPools;
 import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
@@ -146,9 +147,12 @@ public final class GoBridgeMqttAutoConfiguration {
 
 	@Bean
 	DefaultMqttRouteRegistry mqttRouteRegistry(MqttSessionNames mqttSessionNames,
-			ObjectProvider<HandlerMethodSettings> handlerMethodSettings, RouteConfiguration mqttRouteConfiguration) {
-		return new DefaultMqttRouteRegistry(mqttSessionNames.names(), mqttSessionNames.primary(),
-				handlerMethodSettings::getObject, mqttRouteConfiguration);
+			ObjectProvider<HandlerMethodSettings> handlerMethodSettings, RouteConfiguration mqttRouteConfiguration,
+			LocalChangeWarning mqttLocalChangeWarning) {
+		DefaultMqttRouteRegistry registry = new DefaultMqttRouteRegistry(mqttSessionNames.names(),
+				mqttSessionNames.primary(), handlerMethodSettings::getObject, mqttRouteConfiguration);
+		registry.onLocalChange(mqttLocalChangeWarning::changed);
+		return registry;
 	}
 
 	@Bean
@@ -194,7 +198,8 @@ public final class GoBridgeMqttAutoConfiguration {
 			ObjectProvider<ReceiveObservations> receiveObservations,
 			ObjectProvider<PublishObservations> publishObservations, ApplicationEventPublisher events,
 			SessionStores mqttSessionStores, ObjectProvider<BrokerConnector> connector,
-			ObjectProvider<SessionElections> elections, ObjectProvider<OutboxDecorator> outboxDecorator) {
+			ObjectProvider<SessionElections> elections, ObjectProvider<OutboxDecorator> outboxDecorator,
+			LocalChangeWarning mqttLocalChangeWarning) {
 		List<MqttSessionCustomizer> customizers = sessionCustomizers.orderedStream().toList();
 		List<MqttConnectionOptionsCustomizer> options = optionsCustomizers.orderedStream().toList();
 		List<EngineSettings> settings = new ConfiguredSessions(mqttSessionNames, properties, environment, beanFactory)
@@ -227,7 +232,9 @@ public final class GoBridgeMqttAutoConfiguration {
 		}
 		mqttSessionStores.share(engines.values(), (engine) -> automatic.contains(engine.session().name()),
 				new StoreOwners(properties, environment)::of);
-		return new SessionEngines(engines, automatic);
+		SessionEngines all = new SessionEngines(engines, automatic);
+		mqttLocalChangeWarning.sharedIf((name) -> all.get(name).mayRunElsewhere());
+		return all;
 	}
 
 	/**
@@ -315,9 +322,11 @@ public final class GoBridgeMqttAutoConfiguration {
 
 	@Bean
 	ApplicationReadiness mqttApplicationReadiness(SessionEngines mqttSessionEngines, JvmKeepAlive mqttJvmKeepAlive,
-			MqttRouteConfiguration mqttRouteConfiguration, MqttRouteRegistry mqttRouteRegistry, ProviderPoll mqttProviderPoll) {
-		return new ApplicationReadiness(mqttSessionEngines, mqttJvmKeepAlive, () -> mqttProviderPoll.afterFirstAnswer(() -> mqttRouteConfiguration
-			.warnOfUnused(mqttRouteRegistry.routes().stream().map(MqttRouteSnapshot::id).toList())));
+			MqttRouteConfiguration mqttRouteConfiguration, MqttRouteRegistry mqttRouteRegistry,
+			ProviderPoll mqttProviderPoll) {
+		return new ApplicationReadiness(mqttSessionEngines, mqttJvmKeepAlive,
+				() -> mqttProviderPoll.afterFirstAnswer(() -> mqttRouteConfiguration
+					.warnOfUnused(mqttRouteRegistry.routes().stream().map(MqttRouteSnapshot::id).toList())));
 	}
 
 }

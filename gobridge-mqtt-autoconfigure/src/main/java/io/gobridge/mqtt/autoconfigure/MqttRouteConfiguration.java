@@ -275,8 +275,8 @@ final class MqttRouteConfiguration implements RouteConfiguration, SmartInitializ
 				logger.warn(
 						"{} is for a route that does not exist, and changes nothing unless one with this id is "
 								+ "registered later. {}",
-						keys(configured),
-						near.isEmpty() ? "There are " + LogText.some(ids) : "Did you mean " + String.join(" or ", near) + "?");
+						keys(configured), near.isEmpty() ? "There are " + LogText.some(ids)
+								: "Did you mean " + String.join(" or ", near) + "?");
 			}
 		}
 	}

@@ -6,6 +6,7 @@ import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.RouteConfiguration;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.topology.DefaultMqttTopologyManager;
+import io.gobridge.mqtt.topology.LocalChangeWarning;
 import io.gobridge.mqtt.topology.MqttTopologyProvider;
 import io.gobridge.mqtt.topology.ProviderPoll;
 
@@ -23,7 +24,9 @@ class TopologyConfiguration {
 
 	static final String POLL = "mqttProviderPoll";
 
-	/** Created before the sessions, since a bean may start one while it is initialized. */
+	/**
+	 * Created before the sessions, since a bean may start one while it is initialized.
+	 */
 	@Bean(POLL)
 	ProviderPoll mqttProviderPoll(DefaultMqttRouteRegistry mqttRouteRegistry, MqttProperties properties,
 			ListableBeanFactory beanFactory, ObjectProvider<SessionClock> clock) {
@@ -49,6 +52,11 @@ class TopologyConfiguration {
 			ConfigurableBeanFactory beanFactory, MqttProperties properties) {
 		return new TopologyLifecycle(mqttProviderPoll, mqttSessionEngines, beanFactory,
 				properties.getLifecycle().getConsumerPhase());
+	}
+
+	@Bean
+	LocalChangeWarning mqttLocalChangeWarning() {
+		return new LocalChangeWarning();
 	}
 
 	@Bean

@@ -148,6 +148,11 @@ public final class SessionEngine implements AutoCloseable {
 		return this.assembly.turn.refusal();
 	}
 
+	/** Whether instances take turns with it, or another one has its directory. */
+	public boolean mayRunElsewhere() {
+		return settings().takesTurns() || storeRefusal() != null;
+	}
+
 	EngineState state() {
 		return Objects.requireNonNull(this.state.get());
 	}
@@ -203,8 +208,8 @@ public final class SessionEngine implements AutoCloseable {
 	 * Whether it was started and messages may arrive, including those for paused routes.
 	 */
 	public boolean isConsuming() {
-		return (wasStarted() || isStandingBy())
-				&& (!settings().declared().isEmpty() || parts().topology().status() != null || !this.assembly.registry.routes(this.name).isEmpty());
+		return (wasStarted() || isStandingBy()) && (!settings().declared().isEmpty()
+				|| parts().topology().status() != null || !this.assembly.registry.routes(this.name).isEmpty());
 	}
 
 	boolean wasStarted() {

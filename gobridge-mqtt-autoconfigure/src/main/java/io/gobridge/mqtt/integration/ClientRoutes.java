@@ -16,6 +16,7 @@ import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.topic.RetainHandling;
+import io.gobridge.mqtt.topology.LocalChangeWarning;
 import org.eclipse.paho.mqttv5.client.IMqttMessageListener;
 import org.eclipse.paho.mqttv5.common.MqttSubscription;
 import org.jspecify.annotations.Nullable;
@@ -141,7 +142,8 @@ final class ClientRoutes {
 	}
 
 	private CompletableFuture<Void> register(ClientRoute route) {
-		CompletableFuture<Void> registration = this.registry.register(definition(route));
+		CompletableFuture<Void> registration = LocalChangeWarning
+			.exempt(() -> this.registry.register(definition(route)));
 		if (registration.isCompletedExceptionally()) {
 			Futures.join(registration);
 		}
@@ -194,7 +196,7 @@ final class ClientRoutes {
 			this.routes.add(remaining);
 		}
 		this.routes.remove(route);
-		return this.registry.unregister(route.id);
+		return LocalChangeWarning.exempt(() -> this.registry.unregister(route.id));
 	}
 
 	void pause() {
@@ -213,7 +215,7 @@ final class ClientRoutes {
 
 	void close() {
 		this.lock.run(() -> {
-			this.routes.forEach((route) -> this.registry.unregister(route.id));
+			this.routes.forEach((route) -> LocalChangeWarning.exempt(() -> this.registry.unregister(route.id)));
 			this.routes.clear();
 		});
 	}

@@ -30,6 +30,7 @@ import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.ValueFreeText;
+import io.gobridge.mqtt.topology.LocalChangeWarning;
 
 /**
  * An inbound channel adapter that is a route: it sends the messages of the route to the
@@ -216,7 +217,7 @@ public class MqttRouteMessageProducer extends MessageProducerSupport {
 		this.settings.forEach((setting) -> setting.accept(route));
 		route.description("(inbound channel adapter " + this + ")").ackMode(this.ackMode).autoStartup(false);
 		MqttRouteDefinition definition = handledBy(route, id).build();
-		CompletableFuture<Void> registration = registry().register(definition);
+		CompletableFuture<Void> registration = LocalChangeWarning.exempt(() -> registry().register(definition));
 		if (registration.isCompletedExceptionally()) {
 			Futures.join(registration);
 		}
@@ -348,7 +349,7 @@ public class MqttRouteMessageProducer extends MessageProducerSupport {
 	public void destroy() {
 		super.destroy();
 		if (this.registered != null) {
-			registry().unregister(this.registered);
+			LocalChangeWarning.exempt(() -> registry().unregister(this.registered));
 			this.registered = null;
 		}
 	}

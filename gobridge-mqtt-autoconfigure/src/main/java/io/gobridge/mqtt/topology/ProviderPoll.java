@@ -2,6 +2,7 @@ package io.gobridge.mqtt.topology;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,8 @@ import io.gobridge.mqtt.topology.TopologyStatus.Refusal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import org.springframework.util.StringUtils;
 
 /**
  * Asks the providers on one thread, and gives each complete answer to the registry.
@@ -159,7 +162,7 @@ public final class ProviderPoll implements AutoCloseable {
 	}
 
 	/** Gives a future the result of a round that begins after this call. */
-	void request(CompletableFuture<Void> refresh) {
+	public void request(CompletableFuture<Void> refresh) {
 		this.lock.run(() -> {
 			String refusal = (this.starter != null) ? null : (this.run == null) ? STOPPED : deadlock();
 			if (refusal != null) {
@@ -217,6 +220,8 @@ public final class ProviderPoll implements AutoCloseable {
 		outcome.refused().forEach((id, failure) -> causes.putIfAbsent(id, Cause.of("its registration threw", failure)));
 		List<Refusal> refusals = new ArrayList<>();
 		causes.forEach((id, cause) -> {
+			logger.debug("The provided route '{}' is refused: {}", LogText.escaped(id),
+					LogText.sentences(cause.summary(), StringUtils.hasLength(cause.text()) ? cause.text() : null));
 			RouteRegistration previous = this.registry.find(id);
 			refusals
 				.add(new Refusal(id, cause, (previous != null && previous.isProvided()) ? previous.session() : null));
@@ -230,6 +235,9 @@ public final class ProviderPoll implements AutoCloseable {
 		private final List<MqttTopologyProvider> providers;
 
 		private final Thread thread;
+
+		/** The kinds of failure since the last answer. */
+		private final Set<String> logged = new HashSet<>();
 
 		/** Whom the round waits for, as the subject of a sentence. */
 		private volatile String callee = "";
@@ -340,6 +348,7 @@ public final class ProviderPoll implements AutoCloseable {
 		}
 
 		private void applied(Answer answer, ProvidedRoutes.Outcome outcome, List<CompletableFuture<Void>> refreshes) {
+			this.logged.clear();
 			TopologyStatus next = new TopologyStatus(ProviderPoll.this.clock.now(), null, refusals(answer, outcome));
 			if (ifCurrent(() -> publish(next)) && ProviderPoll.this.firstAnswer.complete(null)) {
 				logger.info("The providers have answered. Routes: {}, of which refused: {}",
@@ -358,8 +367,11 @@ public final class ProviderPoll implements AutoCloseable {
 
 		private void failed(Throwable failure, List<CompletableFuture<Void>> refreshes) {
 			try {
-				logger.debug("The providers have given no complete answer", failure);
 				Cause cause = Cause.thrown(this.callee + " threw", failure);
+				// A problem is logged only as it begins, which may have been as a hang.
+				if (isCurrent() && this.logged.add(cause.summary())) {
+					logger.warn("The providers have given no complete answer: {}", cause.summary(), failure);
+				}
 				ifCurrent(() -> publish(ProviderPoll.this.status.failed(cause)));
 			}
 			finally {

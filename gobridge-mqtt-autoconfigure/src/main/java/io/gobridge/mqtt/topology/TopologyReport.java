@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.StringUtils;
 
-/** Turns the {@link TopologyStatus} into one session's problems. Internal, thread-safe. */
+/**
+ * Turns the {@link TopologyStatus} into one session's problems. Internal, thread-safe.
+ */
 public final class TopologyReport {
 
 	/** Further refusals share one problem. The endpoint lists them all. */

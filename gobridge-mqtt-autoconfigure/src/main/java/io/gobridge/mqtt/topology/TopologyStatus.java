@@ -53,7 +53,9 @@ public record TopologyStatus(@Nullable Instant answeredAt, @Nullable Cause failu
 
 		private static final int LONGEST_TEXT = 1000;
 
-		/** The engine's refusals quote only a route's settings, so they are not masked. */
+		/**
+		 * The engine's refusals quote only a route's settings, so they are not masked.
+		 */
 		static Cause of(String action, Throwable failure) {
 			String message = failure.getMessage();
 			if (failure instanceof InvalidRouteException invalid) {

@@ -69,16 +69,16 @@ final class PackageRules {
 		edges.put("router", List.of("transaction", "route", "plan", "session", "inbox", "deadletter", "publish",
 				"message", "topic"));
 		edges.put("reconcile", List.of("plan", "ledger", "session", "router", "topic"));
-		edges.put("integration", List.of("route", "publish", "session", "message", "topic"));
+		edges.put("integration", List.of("topology", "route", "publish", "session", "message", "topic"));
 		edges.put("retire", List.of("ledger", "store", "session", "message", "topic"));
 		edges.put("pause", List.of("route", "ledger", "store", "topic"));
 		edges.put("topology", List.of("transaction", "route", "plan", "publish", "session"));
-		edges.put("actuate", List.of("topology", "pause", "retire", "reconcile", "router", "inbox", "deadletter", "outbox", "route",
-				"publish", "session", "store", "message", "topic"));
+		edges.put("actuate", List.of("topology", "pause", "retire", "reconcile", "router", "inbox", "deadletter",
+				"outbox", "route", "publish", "session", "store", "message", "topic"));
 		edges.put("engine",
-				List.of("actuate", "topology", "pause", "retire", "reconcile", "router", "inbox", "deadletter", "outbox", "route",
-						"publish", "transport", "session", "ledger", "replica", "store", "transaction", "plan",
-						"message", "topic"));
+				List.of("actuate", "topology", "pause", "retire", "reconcile", "router", "inbox", "deadletter",
+						"outbox", "route", "publish", "transport", "session", "ledger", "replica", "store",
+						"transaction", "plan", "message", "topic"));
 		edges.put("docker.compose", List.of("autoconfigure"));
 		edges.put("testcontainers", List.of("autoconfigure"));
 		return edges;

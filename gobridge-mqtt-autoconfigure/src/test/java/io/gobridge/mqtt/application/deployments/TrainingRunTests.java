@@ -9,6 +9,7 @@ import io.gobridge.mqtt.broker.Ports;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.store.ChildProcess;
+import io.gobridge.mqtt.topology.MqttTopologyProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +29,8 @@ class TrainingRunTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "none", "resilient", "replicated" })
-	void aTrainingRunCreatesNoFile(String preset, @TempDir Path image, @TempDir Path logs) throws Exception {
+	void aTrainingRunCreatesNoFileAndAsksNoProvider(String preset, @TempDir Path image, @TempDir Path logs)
+			throws Exception {
 		List<String> command = ChildProcess.command(List.of("-Dspring.context.exit=onRefresh",
 				"-Djava.io.tmpdir=" + image, "-cp", System.getProperty("java.class.path")), Service.class.getName());
 		command.addAll(List.of("--spring.application.name=trained", "--spring.main.web-application-type=none",
@@ -61,6 +63,11 @@ class TrainingRunTests {
 		@Bean
 		SmartInitializingSingleton greeting(MqttOperations mqtt) {
 			return () -> mqtt.publishDurably("services/trained", "started");
+		}
+
+		@Bean
+		MqttTopologyProvider provider() {
+			return (topology) -> Files.createFile(Path.of("asked"));
 		}
 
 		@MqttRoute(id = "readings", topic = "readings")

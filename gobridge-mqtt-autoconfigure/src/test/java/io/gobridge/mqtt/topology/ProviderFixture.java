@@ -1,0 +1,218 @@
+package io.gobridge.mqtt.topology;
+
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.gobridge.mqtt.actuate.MqttEndpoint;
+import io.gobridge.mqtt.actuate.MqttSessionHealthIndicator;
+import io.gobridge.mqtt.actuate.MqttSessionParts;
+import io.gobridge.mqtt.actuate.ReconcileJournal;
+import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.broker.Packets;
+import io.gobridge.mqtt.broker.ScriptedBroker;
+import io.gobridge.mqtt.broker.ScriptedConnection;
+import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.route.MqttRoute;
+import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
+import io.gobridge.mqtt.route.MqttRouteRegistry;
+import io.gobridge.mqtt.route.MqttRouteSnapshot;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.session.SessionState;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import org.springframework.boot.Banner;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.actuate.endpoint.Show;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.ApplicationContextInitializer;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
+
+import static org.awaitility.Awaitility.await;
+
+/** Starts applications whose provider a test can change, beside a scripted broker. */
+@ExtendWith(OutputCaptureExtension.class)
+@Timeout(180)
+abstract class ProviderFixture {
+
+	final ScriptedBroker broker = ScriptedBroker.run().autoRespond();
+
+	final List<String> handled = new CopyOnWriteArrayList<>();
+
+	final AtomicInteger calls = new AtomicInteger();
+
+	/** Blocks providers and callbacks, at most until the test has ended. */
+	final CompletableFuture<Void> gate = new CompletableFuture<>();
+
+	volatile MqttTopologyProvider answer = routes("a");
+
+	/** The store directory of the next application. */
+	String volume = "store";
+
+	@TempDir
+	Path directory;
+
+	private final Deque<Instance> instances = new ArrayDeque<>();
+
+	private int packetId;
+
+	@AfterEach
+	void close() {
+		this.gate.complete(null);
+		this.instances.forEach((instance) -> instance.context.close());
+		this.broker.close();
+	}
+
+	/** Each route takes the topics below its id. */
+	MqttTopologyProvider routes(String... ids) {
+		return (topology) -> Stream.of(ids).forEach((id) -> topology.route(id, on(id + "/#")));
+	}
+
+	Consumer<MqttRouteDefinitionBuilder> on(String filter) {
+		return (route) -> route.topic(filter).handler((delivery) -> this.handled.add(delivery.topic()));
+	}
+
+	/** Only a test that shortens the interval is asked because of it. */
+	SpringApplicationBuilder withoutProvider(Class<?>... beans) {
+		Path store = this.directory.resolve(this.volume);
+		return new SpringApplicationBuilder(Application.class).sources(beans)
+			.web(WebApplicationType.NONE)
+			.bannerMode(Banner.Mode.OFF)
+			.registerShutdownHook(false)
+			.properties("spring.application.name=panels", "gobridge.mqtt.preset=resilient",
+					"gobridge.mqtt.url=" + this.broker.url(), "gobridge.mqtt.topology.refresh-interval=1h")
+			.initializers((context) -> TestPropertyValues.of("gobridge.mqtt.store.path=" + store).applyTo(context));
+	}
+
+	SpringApplicationBuilder application(Class<?>... beans) {
+		return withoutProvider(beans).initializers(bean(MqttTopologyProvider.class, (topology) -> {
+			MqttTopologyProvider current = this.answer;
+			this.calls.incrementAndGet();
+			current.provide(topology);
+		}));
+	}
+
+	static <T> ApplicationContextInitializer<GenericApplicationContext> bean(Class<T> type, T bean) {
+		return (context) -> context.registerBean(type, () -> bean);
+	}
+
+	Instance start(String... keys) {
+		return start(application(), keys);
+	}
+
+	Instance start(SpringApplicationBuilder application, String... keys) {
+		this.instances.push(new Instance(
+				application.run(Stream.of(keys).map((key) -> "--gobridge.mqtt." + key).toArray(String[]::new))));
+		return this.instances.peek();
+	}
+
+	ScriptedConnection connection() {
+		List<ScriptedConnection> connections = this.broker.connections();
+		return connections.get(connections.size() - 1);
+	}
+
+	void deliver(String topic, String payload) {
+		connection().send(Packets.publish(topic).qos(1, ++this.packetId).payload(payload).build());
+	}
+
+	void assertHandles(String topic) {
+		deliver(topic, "1");
+		await().until(() -> this.handled.contains(topic));
+	}
+
+	static Set<Thread> threads(String prefix) {
+		return Thread.getAllStackTraces()
+			.keySet()
+			.stream()
+			.filter((thread) -> thread.getName().startsWith(prefix))
+			.collect(Collectors.toSet());
+	}
+
+	record Instance(ConfigurableApplicationContext context) {
+
+		<T> T bean(Class<T> type) {
+			return this.context.getBean(type);
+		}
+
+		CompletableFuture<Void> refresh() {
+			return bean(MqttTopologyManager.class).refresh();
+		}
+
+		/** Waits until the calls of the start are over, and their routes subscribed. */
+		Instance settled() {
+			refresh().join();
+			await().until(() -> parts().session().reconcile().handle((outcome, failure) -> failure == null).join());
+			return this;
+		}
+
+		Instance reach(SessionState state) {
+			await().until(parts().session()::state, state::equals);
+			return this;
+		}
+
+		List<String> routes() {
+			return bean(MqttRouteRegistry.class).routes().stream().map(MqttRouteSnapshot::id).sorted().toList();
+		}
+
+		void awaitRoutes(String... ids) {
+			await().until(this::routes, List.of(ids)::equals);
+		}
+
+		MqttSessionParts parts() {
+			return bean(SessionEngines.class).get("default").parts();
+		}
+
+		boolean isReady() {
+			return bean(ApplicationAvailability.class).getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC;
+		}
+
+		String health() {
+			return new MqttSessionHealthIndicator(parts(), SessionClock.SYSTEM).health().toString();
+		}
+
+		JsonNode endpoint(Show values) {
+			return JsonMapper.shared()
+				.valueToTree(new MqttEndpoint(List.of(parts()), new ReconcileJournal(), SessionClock.SYSTEM, null,
+						List.of(), values, Set.of())
+					.session("default"));
+		}
+
+	}
+
+	@ImportAutoConfiguration({ ApplicationAvailabilityAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class })
+	static class Application {
+
+	}
+
+	static class Alarms {
+
+		final CompletableFuture<String> received = new CompletableFuture<>();
+
+		@MqttRoute(id = "alarms", topic = "alarms")
+		void handle(String alarm) {
+			this.received.complete(alarm);
+		}
+
+	}
+
+}
