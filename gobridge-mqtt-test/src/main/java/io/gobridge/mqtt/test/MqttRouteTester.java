@@ -35,7 +35,7 @@ import org.springframework.context.Lifecycle;
  * After the decoder, a message takes the same path as in production: through the router
  * to the lanes of the routes, conversion, validation, handler, retries, and whatever
  * follows a failure. The first message starts the sessions. May be used from any thread;
- * one message is sent at a time.
+ * one message is sent at a time. Providers of routes are asked before each message.
  * <p>
  * To answer a request of the application, send a message to its response topic, with its
  * correlation data. That does not wait for another {@code send}, whose handler may be the
@@ -63,13 +63,15 @@ public final class MqttRouteTester {
 
 	private final List<Lifecycle> lifecycles;
 
+	private final TestProviders providers;
+
 	/**
 	 * Creates it.
 	 * @param lifecycles the beans that start the sessions, in order
 	 */
 	MqttRouteTester(WirelessBroker broker, CapturedDeadLetters deadLetters, TestOutboxes outboxes,
 			DefaultMqttRouteRegistry registry, Collection<ManagedSession> sessions, SessionEngines engines,
-			List<Lifecycle> lifecycles) {
+			List<Lifecycle> lifecycles, TestProviders providers) {
 		this.broker = broker;
 		this.deadLetters = deadLetters;
 		this.outboxes = outboxes;
@@ -77,6 +79,7 @@ public final class MqttRouteTester {
 		this.sessions = sessions;
 		this.engines = engines;
 		this.lifecycles = lifecycles;
+		this.providers = providers;
 	}
 
 	/**
@@ -128,8 +131,8 @@ public final class MqttRouteTester {
 	 * @param timeout how long the routes have; after that the message is
 	 * {@code UNSETTLED}
 	 * @return what became of it
-	 * @throws IllegalStateException if several sessions subscribe to the topic, or a
-	 * session cannot start
+	 * @throws IllegalStateException if several sessions subscribe to the topic, a session
+	 * cannot start, or none subscribes to it and a provider of routes fails
 	 */
 	public MqttRouteResult send(TestMessage message, Duration timeout) {
 		if (!this.lock.tryLock()) {
@@ -142,7 +145,16 @@ public final class MqttRouteTester {
 		}
 		try {
 			start();
+			Throwable unanswered = this.providers.ask();
+			if (this.providers.exist()) {
+				this.sessions.forEach(this::awaitSubscriptions);
+			}
 			ManagedSession session = receiver(message.topic());
+			if (session == null && unanswered != null) {
+				throw new IllegalStateException("No route takes '" + message.topic()
+						+ "', and an MqttTopologyProvider has not answered. Give it its data before the message is sent",
+						unanswered);
+			}
 			this.broker.forgetPublished();
 			this.deadLetters.clear();
 			return (session != null) ? send(session, message, timeout)
@@ -170,6 +182,12 @@ public final class MqttRouteTester {
 						+ TIMEOUT + ", and was to be ACTIVE: " + session.snapshot().lastError());
 			}
 		}
+	}
+
+	/** An answer of the providers is applied before the broker knows of it. */
+	private void awaitSubscriptions(ManagedSession session) {
+		await(() -> isReady(session) && session.reconcile().handle((outcome, failure) -> failure == null).join(),
+				TIMEOUT);
 	}
 
 	private boolean isReady(ManagedSession session) {
@@ -251,7 +269,7 @@ public final class MqttRouteTester {
 		Map<String, Counts> routes = new LinkedHashMap<>();
 		this.registry.routes(session.name())
 			.stream()
-			.filter((route) -> route.definition().filters().stream().anyMatch((filter) -> filter.matches(topic)))
+			.filter((route) -> route.routedFilters().stream().anyMatch((filter) -> filter.matches(topic)))
 			.forEach((route) -> routes.put(route.id(),
 					new Counts(route.snapshot(), route.duplicates(), route.skipped())));
 		return routes;

@@ -25,11 +25,11 @@ import org.springframework.test.context.junit.jupiter.SpringExtension;
  * run with conversion, validation, retry and dead letters as in production, and a
  * {@link MqttRouteTester} sends them messages.
  * <p>
- * Component scanning finds beans with routes, inherited ones too, and the interceptors
- * and converters for their messages (see {@link #includeFilters()} for more). Services,
- * repositories, controllers and configuration classes with their {@code @Bean} methods
- * are left out: a test provides them, usually with {@code @MockitoBean} or
- * {@code @Import}. For the whole application without a broker use
+ * Component scanning finds beans with routes, inherited ones too, providers of routes,
+ * and the interceptors and converters for their messages (see {@link #includeFilters()}
+ * for more). Services, repositories, controllers and configuration classes with their
+ * {@code @Bean} methods are left out: a test provides them, usually with
+ * {@code @MockitoBean} or {@code @Import}. For the whole application without a broker use
  * {@link AutoConfigureMqttRouteTester @AutoConfigureMqttRouteTester} on a
  * {@code @SpringBootTest} instead.
  * <p>

@@ -9,6 +9,7 @@ import io.gobridge.mqtt.route.MqttFailureHandler;
 import io.gobridge.mqtt.route.MqttHandler;
 import io.gobridge.mqtt.route.MqttHandlerInterceptor;
 import io.gobridge.mqtt.route.MqttRoute;
+import io.gobridge.mqtt.topology.MqttTopologyProvider;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.test.context.filter.annotation.StandardAnnotationCustomizableTypeExcludeFilter;
@@ -27,8 +28,8 @@ import org.springframework.util.ReflectionUtils;
 import org.springframework.validation.Validator;
 
 /**
- * Finds the beans for an {@link MqttTest @MqttTest}: those with routes, and those that
- * intercept, convert and validate messages.
+ * Finds the beans for an {@link MqttTest @MqttTest}: those that have or provide routes,
+ * and those that intercept, convert and validate messages.
  */
 final class MqttTypeExcludeFilter extends StandardAnnotationCustomizableTypeExcludeFilter<MqttTest> {
 
@@ -38,7 +39,7 @@ final class MqttTypeExcludeFilter extends StandardAnnotationCustomizableTypeExcl
 
 	private static final Set<Class<?>> KNOWN = Set.of(MessageConverter.class, HandlerMethodArgumentResolver.class,
 			Converter.class, GenericConverter.class, Validator.class, MqttFailureHandler.class,
-			MqttHandlerInterceptor.class, MqttSessionCustomizer.class);
+			MqttHandlerInterceptor.class, MqttSessionCustomizer.class, MqttTopologyProvider.class);
 
 	private final @Nullable ClassLoader classLoader;
 

@@ -6,6 +6,7 @@ import io.gobridge.mqtt.engine.InboxBypass;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
+import io.gobridge.mqtt.topology.ProviderPoll;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -38,6 +39,8 @@ record RouteTesterContextCustomizer() implements ContextCustomizer {
 			.register("mqttTestMessageKeys", TestMessageKeys.class, () -> new TestMessageKeys(context.getBeanFactory()))
 			.setPrimary(true);
 		beans.register("mqttTestInboxBypass", InboxBypass.class, InboxBypass::new);
+		beans.register("mqttTestProviders", TestProviders.class,
+				() -> new TestProviders(context.getBeanProvider(ProviderPoll.class)));
 		// Lazy, since a test may have disabled what it needs.
 		beans.register("mqttRouteTester", MqttRouteTester.class, () -> tester(context.getBeanFactory()))
 			.setLazyInit(true);
@@ -47,7 +50,8 @@ record RouteTesterContextCustomizer() implements ContextCustomizer {
 		return new MqttRouteTester(beans.getBean(WirelessBroker.class), beans.getBean(CapturedDeadLetters.class),
 				beans.getBean(TestOutboxes.class), beans.getBean(DefaultMqttRouteRegistry.class),
 				beans.getBeansOfType(ManagedSession.class).values(), beans.getBean(SessionEngines.class),
-				LIFECYCLES.stream().map((name) -> beans.getBean(name, Lifecycle.class)).toList());
+				LIFECYCLES.stream().map((name) -> beans.getBean(name, Lifecycle.class)).toList(),
+				beans.getBean(TestProviders.class));
 	}
 
 }

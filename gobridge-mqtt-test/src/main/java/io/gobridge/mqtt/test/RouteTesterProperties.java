@@ -74,6 +74,9 @@ final class RouteTesterProperties {
 			replace(PREFIX + ".routes" + route + ".retry.initial-interval", NO_WAIT);
 			replace(PREFIX + ".routes" + route + ".retry.max-interval", NO_WAIT);
 		}
+		// Each message asks the providers. A call in between could meet a mock that the
+		// test is stubbing.
+		this.properties.put(PREFIX + ".topology.refresh-interval", "1d");
 		MutablePropertySources sources = this.environment.getPropertySources();
 		MapPropertySource own = new MapPropertySource("mqttRouteTester", this.properties);
 		if (sources.contains(TestPropertySourceUtils.INLINED_PROPERTIES_PROPERTY_SOURCE_NAME)) {
