@@ -351,6 +351,11 @@ tests:
       - series: gobridge_mqtt_session_degradations{job="rolling-move", instance="new", session="default", reason="other-broker"}
         values: _x20 1x5 0x14
 
+      - series: gobridge_mqtt_session_degradations{job="failing-provider", instance="new", session="default", reason="topology-provider"}
+        values: _x20 2x19
+      - series: gobridge_mqtt_session_degradations{job="slow-first-answer", instance="new", session="default", reason="topology-provider"}
+        values: _x20 1 0x18
+
       - series: gobridge_mqtt_session_degradations{job="broker-away", instance="a", session="default", reason="publish-connection"}
         values: 1x40
       - series: gobridge_mqtt_session_state{job="broker-away", instance="a", session="default", state="reconnecting"}
@@ -368,6 +373,7 @@ tests:
           - { labels: '{job="small-buffer", instance="a", alertname="MqttLeaseWentBack"}', value: 1 }
           - { labels: '{job="wrong-password", instance="new", alertname="MqttPublishConnectionDown"}', value: 1 }
           - { labels: '{job="second-site", instance="south", alertname="MqttOtherBroker"}', value: 1 }
+          - { labels: '{job="failing-provider", instance="new", alertname="MqttProvidedRoutes"}', value: 1 }
           - { labels: '{job="broker-away", instance="a", alertname="MqttBrokerAway"}', value: 1 }
 
   # One cause raises one alert, and a second one only for a loss that the first does not predict.

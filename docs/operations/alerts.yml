@@ -513,6 +513,15 @@ groups:
           summary: "{{ $labels.instance }} stands by for session {{ $labels.session }}, but its leader uses another broker"
           runbook_url: docs/operations/runbooks.md#other-broker
 
+      - alert: MqttProvidedRoutes
+        expr: gobridge_mqtt_session_degradations{reason=~"topology-provider|topology-entry"} > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Session {{ $labels.session }} of {{ $labels.instance }} lacks changes to its provided routes: {{ $labels.reason }}"
+          runbook_url: docs/operations/runbooks.md#provided-routes
+
       - alert: MqttMigrationRequired
         expr: gobridge_mqtt_session_state{state="migration-required"} == 1
         labels:

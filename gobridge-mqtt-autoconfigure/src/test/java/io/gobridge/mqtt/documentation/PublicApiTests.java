@@ -36,7 +36,7 @@ class PublicApiTests {
 	private static final String ENTRANCES = """
 			MqttRoute MqttRoutes MqttHandler TopicVariable UserProperty
 			MqttRouteRegistry MqttRouteDefinition MqttFailureHandler MqttBatchException PayloadFormat MqttMessageHeaders
-			MqttHandlerInterceptor
+			MqttHandlerInterceptor MqttTopologyProvider MqttTopologyManager
 			MqttDelivery Acknowledgment DeliveryContext RunsOn TopicNames
 			MqttTemplate MqttOperations MqttPublishException MqttRequestException
 			MqttSession MqttCredentialsProvider MqttAuthenticator ReasonCodes

@@ -22,6 +22,7 @@ import io.gobridge.mqtt.session.event.*;
 import io.gobridge.mqtt.test.*;
 import io.gobridge.mqtt.test.MqttRouteResult.Outcome;
 import io.gobridge.mqtt.topic.RetainHandling;
+import io.gobridge.mqtt.topology.*;
 import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
