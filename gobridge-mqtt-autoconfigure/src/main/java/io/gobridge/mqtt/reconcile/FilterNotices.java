@@ -1,6 +1,8 @@
 package io.gobridge.mqtt.reconcile;
 
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.plan.WantedSubscription;
@@ -9,6 +11,7 @@ import io.gobridge.mqtt.reconcile.Answer.Refusal;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.topic.RetainHandling;
 import io.gobridge.mqtt.topic.TopicFilter;
+import io.gobridge.mqtt.topic.TopicTrie;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,12 +32,18 @@ final class FilterNotices {
 
 	private int downgraded;
 
+	/** Built when needed, since thousands of filters may be removed together. */
+	private @Nullable TopicTrie<TopicFilter> wantedFilters;
+
 	FilterNotices(ReconcilePorts ports) {
 		this.ports = ports;
 	}
 
 	void changed(ManagedFilter before, ManagedFilter after, Collection<ManagedFilter> all) {
 		WantedSubscription wanted = after.wanted();
+		if ((wanted == null) != (before.wanted() == null)) {
+			this.wantedFilters = null;
+		}
 		if (wanted != null) {
 			if (wanted.filter().isShared()) {
 				shared(before.wanted(), wanted);
@@ -147,12 +156,22 @@ final class FilterNotices {
 		}
 	}
 
-	private static String remainingMessages(TopicFilter removed, Collection<ManagedFilter> all) {
-		return all.stream()
-			.filter((other) -> other.wanted() != null && other.filter().covers(removed))
-			.findFirst()
-			.map((heir) -> "Its messages are still handled, since '" + shown(heir.filter()) + "' covers it")
-			.orElse("Its remaining messages become dead letters, unless another route matches their topic");
+	private String remainingMessages(TopicFilter removed, Collection<ManagedFilter> all) {
+		List<TopicFilter> heirs = new ArrayList<>();
+		return wantedAmong(all).anyIntersecting(removed, (other) -> other.covers(removed) && heirs.add(other))
+				? "Its messages are still handled, since '" + shown(heirs.get(0)) + "' covers it"
+				: "Its remaining messages become dead letters, unless another route matches their topic";
+	}
+
+	private TopicTrie<TopicFilter> wantedAmong(Collection<ManagedFilter> all) {
+		if (this.wantedFilters == null) {
+			TopicTrie.Builder<TopicFilter> trie = TopicTrie.builder();
+			all.stream()
+				.filter((each) -> each.wanted() != null)
+				.forEach((each) -> trie.add(each.filter(), each.filter()));
+			this.wantedFilters = trie.build();
+		}
+		return this.wantedFilters;
 	}
 
 	int refused() {

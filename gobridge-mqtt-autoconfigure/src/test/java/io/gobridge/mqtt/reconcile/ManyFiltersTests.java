@@ -1,10 +1,16 @@
 package io.gobridge.mqtt.reconcile;
 
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.AbstractList;
+import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 import com.sun.management.ThreadMXBean;
+import io.gobridge.mqtt.ledger.LedgerEntry;
+import io.gobridge.mqtt.topic.TopicFilter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -76,6 +82,40 @@ class ManyFiltersTests {
 		fixture.change(plan("a", "b"));
 		fixture.answerAll();
 		assertThat(fixture.coverages).hasSize(1);
+	}
+
+	@Test
+	void announcingRemovalsReadsTheWantedFiltersOnceForEachPlan() {
+		ReconcileFixture fixture = new ReconcileFixture(true, Duration.ZERO);
+		FilterNotices notices = new FilterNotices(
+				new ReconcilePorts(new ReconcileSettings("test", true, GRACE, 8, GRACE, GRACE, Duration.ZERO),
+						fixture.loop, fixture.clock, fixture.coverages::add, null, fixture.displaced, fixture));
+		ManagedFilter unknown = ManagedFilter.of(TopicFilter.of("new"));
+		ManagedFilter wanted = unknown.wanted(plan("new").get("new"));
+		AtomicInteger reads = new AtomicInteger();
+		List<ManagedFilter> all = new AbstractList<>() {
+
+			@Override
+			public ManagedFilter get(int index) {
+				reads.incrementAndGet();
+				return wanted;
+			}
+
+			@Override
+			public int size() {
+				return 1;
+			}
+
+		};
+		for (int plans = 1; plans <= 2; plans++) {
+			notices.changed(unknown, wanted, all);
+			for (String filter : filters(10)) {
+				ManagedFilter inherited = new ManagedFilter(LedgerEntry.of(TopicFilter.of(filter)), null,
+						LedgerState.RECORDED, BrokerState.INHERITED, null, null, null);
+				notices.changed(inherited, inherited.draining(0, 0), all);
+			}
+			assertThat(reads).hasValue(plans);
+		}
 	}
 
 	private static String[] filters(int count) {
