@@ -37,6 +37,19 @@ final class BareValues {
 	private static final List<Class<?>> SCALARS = List.of(Enum.class, Boolean.class, Character.class, Number.class,
 			TemporalAccessor.class, TemporalAmount.class, Date.class, UUID.class, URI.class);
 
+	/**
+	 * Each missing method costs an exception, and thousands of routes may share a type.
+	 */
+	private static final ClassValue<Boolean> HAS_FACTORY = new ClassValue<>() {
+
+		@Override
+		protected Boolean computeValue(Class<?> type) {
+			return Stream.of("valueOf", "of", "from")
+				.anyMatch((factory) -> ClassUtils.getStaticMethod(type, factory, String.class) != null);
+		}
+
+	};
+
 	/** The service would read "1 2" as 12, and "70F" as 70. */
 	private static final Pattern NUMBER = Pattern
 		.compile("[+-]?(\\d++\\.?\\d*+|\\.\\d++)([eE][+-]?\\d++)?|-?0[xX]\\p{XDigit}++");
@@ -77,8 +90,7 @@ final class BareValues {
 	static boolean isScalar(Class<?> raw) {
 		Class<?> type = ClassUtils.resolvePrimitiveIfNecessary(raw);
 		return SCALARS.stream().anyMatch((scalar) -> scalar.isAssignableFrom(type))
-				|| (!type.getName().startsWith("java.") && Stream.of("valueOf", "of", "from")
-					.anyMatch((factory) -> ClassUtils.getStaticMethod(type, factory, String.class) != null));
+				|| (!type.getName().startsWith("java.") && HAS_FACTORY.get(type));
 	}
 
 	/**
