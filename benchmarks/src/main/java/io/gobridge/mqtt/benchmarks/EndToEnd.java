@@ -56,6 +56,9 @@ final class EndToEnd {
 			if (options.parts().contains(Part.KEYS)) {
 				new KeyComparison(testbed).run();
 			}
+			if (options.parts().contains(Part.ROUTES)) {
+				new RouteCountComparison(testbed).run();
+			}
 			if (options.parts().contains(Part.BACKLOG)) {
 				new BacklogRun(testbed, Setup.INBOX).run();
 				new BacklogRun(testbed, Setup.PRESET).run();

@@ -10,7 +10,8 @@ import io.gobridge.mqtt.route.TopicVariable;
 import org.springframework.context.annotation.Profile;
 
 /**
- * The routes of {@link ReadingsApplication} on GoBridge.
+ * The routes of {@link ReadingsApplication} on GoBridge, besides the
+ * {@link AnnotatedRowRoute}.
  */
 @Profile("gobridge")
 final class GoBridgeRoutes implements ReadingsApplication.Routes {
@@ -25,11 +26,6 @@ final class GoBridgeRoutes implements ReadingsApplication.Routes {
 		this.readings = readings;
 		this.registry = registry;
 		this.deadLetters = deadLetters;
-	}
-
-	@MqttRoute(id = "row", topic = "sensors/{site}/temperature", group = "${group:}")
-	void row(@TopicVariable String site, Readings.Reading reading) throws InterruptedException {
-		this.readings.store(site, reading);
 	}
 
 	@MqttRoute(id = "batch", topic = "bulk/{site}/temperature", batchSize = "" + Ingest.BATCH_SIZE,

@@ -24,7 +24,7 @@ final class RateComparison {
 
 	/** Their batches would be those of other setups. */
 	private static final List<Setup> ROW_SETUPS = List.of(Setup.PRESET_DEDUP, Setup.PRESET_TX, Setup.RECORDING_TX,
-			Setup.PRESET_TX_DEDUP, Setup.REPLICATED, Setup.REPLICATED_TX);
+			Setup.PRESET_TX_DEDUP, Setup.PROVIDED, Setup.PROVIDED_TX, Setup.REPLICATED, Setup.REPLICATED_TX);
 
 	private static final String FASTEST_PEER = "fastest peer";
 
@@ -63,6 +63,8 @@ final class RateComparison {
 			new Target(ROW, Setup.RECORDING.name(), Setup.PRESET.name(), Target.NONE),
 			new Target(ROW, Setup.RECORDING_TX.name(), Setup.PRESET_TX.name(), Target.NONE),
 			new Target(BATCH, Setup.RECORDING.name(), Setup.PRESET.name(), Target.NONE),
+			new Target(ROW, Setup.PROVIDED.name(), Setup.PRESET.name(), 100),
+			new Target(ROW, Setup.PROVIDED_TX.name(), Setup.PRESET_TX.name(), 100),
 			new Target(ROW, Setup.REPLICATED.name(), Setup.PRESET.name(), 70),
 			new Target(ROW, Setup.REPLICATED_TX.name(), Setup.PRESET_TX.name(), 70));
 

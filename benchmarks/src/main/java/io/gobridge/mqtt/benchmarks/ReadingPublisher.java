@@ -75,6 +75,10 @@ final class ReadingPublisher implements AutoCloseable {
 		publish(ingest.topic(id), 1, payload(id));
 	}
 
+	void reading(String topic, long id) throws IOException {
+		publish(topic, 1, payload(id));
+	}
+
 	void reading(Fleet fleet, long id) throws IOException {
 		publish(fleet.topic(id), fleet.qos(), payload(id));
 	}

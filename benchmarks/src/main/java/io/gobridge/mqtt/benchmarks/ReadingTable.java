@@ -16,6 +16,7 @@ final class ReadingTable {
 		this.sql = PostgreSql.sql(this.url);
 		this.sql.execute(Readings.TABLE);
 		this.sql.execute(Readings.DEAD_LETTER_TABLE);
+		this.sql.execute(DeviceRoutes.TABLE);
 	}
 
 	String url() {

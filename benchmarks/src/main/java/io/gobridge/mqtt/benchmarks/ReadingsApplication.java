@@ -11,6 +11,8 @@ import java.nio.file.Path;
 
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.router.traffic.Recording;
+import io.gobridge.mqtt.topology.MqttTopologyManager;
+import io.gobridge.mqtt.topology.MqttTopologyProvider;
 import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -37,7 +39,8 @@ import org.springframework.transaction.support.TransactionTemplate;
  */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
-@Import({ GoBridgeRoutes.class, SpringIntegrationPeer.class, HiveMqPeer.class })
+@Import({ GoBridgeRoutes.class, AnnotatedRowRoute.class, DeviceRoutes.class, SpringIntegrationPeer.class,
+		HiveMqPeer.class })
 final class ReadingsApplication {
 
 	private static final PrintStream REPORTS = System.out;
@@ -46,6 +49,16 @@ final class ReadingsApplication {
 	Readings readings(JdbcTemplate jdbc, TransactionTemplate transactions, @Value("${directory}") String directory)
 			throws IOException {
 		return new Readings(jdbc, transactions, new SharedCounter(Path.of(directory, Deployment.STORED)));
+	}
+
+	/** Takes the place of the {@link AnnotatedRowRoute}. */
+	@Bean
+	@ConditionalOnBooleanProperty("provided-row")
+	MqttTopologyProvider providedRowRoute(Readings readings) {
+		return (topology) -> topology.route(Ingest.ROW.id(),
+				(route) -> route.topic(Ingest.ROW.topic("{site}"))
+					.handler(Readings.Reading.class,
+							(reading, context) -> readings.store(context.topicVariable("site"), reading)));
 	}
 
 	@Bean
@@ -93,6 +106,14 @@ final class ReadingsApplication {
 			case "pause" -> context.getBean(Routes.class).pause();
 			case "resume" -> context.getBean(Routes.class).resume();
 			case "delay" -> context.getBean(Readings.class).delay(Long.parseLong(command[1]));
+			case "refresh" -> context.getBean(MqttTopologyManager.class).refresh().join();
+			case "await-call" -> {
+				return context.getBean(DeviceRoutes.class).awaitCall();
+			}
+			case "await-subscriptions" -> {
+				return context.getBean(DeviceRoutes.class)
+					.awaitSubscriptions(context.getBean(SessionEngines.class).get("default"));
+			}
 			case "dead-letters" -> {
 				return context.getBean(Routes.class).deadLetters();
 			}

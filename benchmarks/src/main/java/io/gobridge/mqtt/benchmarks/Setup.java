@@ -52,6 +52,10 @@ record Setup(String name, String client, List<String> properties, boolean raised
 
 	static final Setup RECORDING_TX = RECORDING.variant("tx", TRANSACTION_SIZE);
 
+	static final Setup PROVIDED = GOBRIDGE.variant("provided", "gobridge.mqtt.preset=resilient", "provided-row=true");
+
+	static final Setup PROVIDED_TX = PROVIDED.variant("tx", TRANSACTION_SIZE);
+
 	private static final String REPLICAS = "gobridge.mqtt.preset=replicated";
 
 	static final Setup REPLICATED = GOBRIDGE.variant("replicated", REPLICAS,
@@ -81,9 +85,9 @@ record Setup(String name, String client, List<String> properties, boolean raised
 	static final Setup SORTED = storingKeys("sorted");
 
 	static final List<Setup> ALL = List.of(SPRING_INTEGRATION, HIVEMQ, HIVEMQ_WIDE, GOBRIDGE, GOBRIDGE_WIDE, INBOX,
-			PRESET, DEDUP, INBOX_DEDUP, PRESET_DEDUP, PRESET_TX, PRESET_TX_DEDUP, RECORDING, RECORDING_TX, REPLICATED,
-			REPLICATED_TX, SPRING_INTEGRATION_X8, HIVEMQ_X8, PRESET_X8, REPLICATED_X8, PRESET_TX_X8, REPLICATED_TX_X8,
-			DIGESTS, SORTED);
+			PRESET, DEDUP, INBOX_DEDUP, PRESET_DEDUP, PRESET_TX, PRESET_TX_DEDUP, RECORDING, RECORDING_TX, PROVIDED,
+			PROVIDED_TX, REPLICATED, REPLICATED_TX, SPRING_INTEGRATION_X8, HIVEMQ_X8, PRESET_X8, REPLICATED_X8,
+			PRESET_TX_X8, REPLICATED_TX_X8, DIGESTS, SORTED);
 
 	private static Setup of(String client) {
 		return new Setup(client, client, List.of(), false);

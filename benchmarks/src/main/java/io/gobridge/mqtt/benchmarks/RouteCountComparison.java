@@ -1,0 +1,151 @@
+package io.gobridge.mqtt.benchmarks;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Measures what changed and unchanged answers of the {@link DeviceRoutes} cost, with a
+ * new application for each number of routes.
+ */
+final class RouteCountComparison {
+
+	private static final List<Setup> SETUPS = List.of(Setup.PRESET, Setup.PRESET_DEDUP, Setup.REPLICATED);
+
+	private static final List<String> JVM = List.of("-Xmx1g", "-XX:+ExitOnOutOfMemoryError");
+
+	/** Fits into the broker's default queue. */
+	private static final int AHEAD = 800;
+
+	private final Testbed testbed;
+
+	private final List<String> changes = new ArrayList<>();
+
+	private final List<String> rests = new ArrayList<>();
+
+	RouteCountComparison(Testbed testbed) {
+		this.testbed = testbed;
+	}
+
+	void run() throws Exception {
+		for (Setup setup : SETUPS) {
+			for (int routes : this.testbed.options().routes()) {
+				this.testbed.deploy(List.of(setup.withEndpoints().with("device-routes=true")), JVM,
+						(all) -> measure(all.get(0), routes));
+			}
+		}
+		print("Provided routes: seconds until the broker has confirmed a change (the application's processor seconds)",
+				List.of("Add all", "Stop", "Start", "Edit one", "Edit all", "Remove all"), this.changes);
+		print("Provided routes: share of a processor with unchanged answers",
+				List.of("Asking thread", "Whole process", "Heap"), this.rests);
+	}
+
+	private void measure(Deployment deployment, int routes) throws Exception {
+		List<String> cells = new ArrayList<>();
+		cells.add(change(deployment, "insert into device select n, '" + DeviceRoutes.PREFIX
+				+ "' || n || '/first' from generate_series(1, " + routes + ") as n"));
+		// Before the edits: a start would have to prove the removal of their old filters.
+		cells.addAll(restart(deployment));
+		verify(deployment, routes, "/first");
+		this.rests.add(row(deployment, routes, rest(deployment.application())));
+		String edit = "update device set topic = replace(topic, '/first', '/second')";
+		cells.add(change(deployment, edit + " where id = 1"));
+		cells.add(change(deployment, edit));
+		verify(deployment, routes, "/second");
+		cells.add(change(deployment, "delete from device"));
+		this.changes.add(row(deployment, routes, cells));
+	}
+
+	private String change(Deployment deployment, String statement) throws Exception {
+		this.testbed.note("%s: %s", deployment.setup().name(), statement);
+		ApplicationProcess application = deployment.application();
+		PostgreSql.sql(deployment.table().url()).execute(statement);
+		long start = System.currentTimeMillis();
+		Duration used = application.cpuTime();
+		application.ask("refresh");
+		return awaitSubscriptions(application, start, used);
+	}
+
+	private List<String> restart(Deployment deployment) throws Exception {
+		this.testbed.note("Restarting");
+		long stop = System.currentTimeMillis();
+		deployment.application().stop();
+		long start = System.currentTimeMillis();
+		deployment.relaunch();
+		return List.of(String.format(Locale.ROOT, "%.1f", (start - stop) / 1e3),
+				awaitSubscriptions(deployment.application(), start, Duration.ZERO));
+	}
+
+	private static String awaitSubscriptions(ApplicationProcess application, long start, Duration used)
+			throws Exception {
+		long millis = application.ask("await-subscriptions") - start;
+		return String.format(Locale.ROOT, "%.1f (%.1f)", millis / 1e3,
+				application.cpuTime().minus(used).toMillis() / 1e3);
+	}
+
+	/** Also gives each route the meters and state of one that is in use. */
+	private void verify(Deployment deployment, int routes, String suffix) throws Exception {
+		this.testbed.note("Publishing a reading to each route");
+		long before = deployment.stored();
+		ReadingPublisher publisher = deployment.publisher();
+		publisher.flood((id) -> publisher.reading(DeviceRoutes.PREFIX + id + suffix, id), routes, AHEAD,
+				() -> deployment.stored() - before);
+		deployment.table().verifyAndClear(routes);
+	}
+
+	private List<String> rest(ApplicationProcess application) throws Exception {
+		Options options = this.testbed.options().common();
+		this.testbed.note("Warming up unchanged answers");
+		long warm = System.nanoTime() + options.warmup().toNanos();
+		while (System.nanoTime() < warm) {
+			application.ask("refresh");
+		}
+		Usage before = Usage.atNextCall(application);
+		this.testbed.note("Measuring %d intervals", options.runs());
+		double[] thread = new double[options.runs()];
+		double[] process = new double[options.runs()];
+		for (int i = 0; i < options.runs(); i++) {
+			Usage after = Usage.atNextCall(application);
+			thread[i] = 100.0 * (after.thread() - before.thread()) / (after.time() - before.time());
+			process[i] = 100.0 * (after.process() - before.process()) / (after.time() - before.time());
+			before = after;
+		}
+		return List.of(share(thread), share(process), (application.ask("heap") >> 20) + " MiB");
+	}
+
+	private static String share(double[] percentages) {
+		Spread spread = Spread.of(percentages);
+		return String.format(Locale.ROOT, "%.2f %% (%.2f to %.2f)", spread.median(), spread.min(), spread.max());
+	}
+
+	private static String row(Deployment deployment, int routes, List<String> cells) {
+		return String.format(Locale.ROOT, "| `%s` | %,d | %s |", deployment.setup().name(), routes,
+				String.join(" | ", cells));
+	}
+
+	private void print(String title, List<String> columns, List<String> rows) {
+		if (!rows.isEmpty()) {
+			this.testbed.print("%n**%s**%n%n| Client | Routes | %s |%n|%s", title, String.join(" | ", columns),
+					"---|".repeat(2 + columns.size()));
+			rows.forEach((row) -> this.testbed.print("%s", row));
+		}
+	}
+
+	/**
+	 * The processor time used so far, in nanoseconds.
+	 *
+	 * @param thread by the thread that asks the provider
+	 * @param process by the whole application
+	 * @param time when it was read
+	 */
+	private record Usage(long thread, long process, long time) {
+
+		/** At the beginning of a call, so that each interval has one whole answer. */
+		static Usage atNextCall(ApplicationProcess application) throws Exception {
+			return new Usage(application.ask("await-call"), application.cpuTime().toNanos(), System.nanoTime());
+		}
+
+	}
+
+}
