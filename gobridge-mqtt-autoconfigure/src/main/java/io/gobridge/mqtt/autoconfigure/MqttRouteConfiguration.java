@@ -56,6 +56,11 @@ final class MqttRouteConfiguration implements RouteConfiguration, SmartInitializ
 	/** By the id as written in the configuration. */
 	private final Map<String, RouteOverride> overrides;
 
+	/**
+	 * The keys of the overrides. Each answer of the providers looks up all its routes.
+	 */
+	private final Map<String, String> byPlainName = new HashMap<>();
+
 	private final Map<String, MqttRetry> retries = new HashMap<>();
 
 	private final MqttSessionNames sessions;
@@ -75,6 +80,7 @@ final class MqttRouteConfiguration implements RouteConfiguration, SmartInitializ
 			ObjectProvider<MqttFailureHandler> failureHandler) {
 		this.properties = properties;
 		this.overrides = new LinkedHashMap<>(properties.getRoutes());
+		this.overrides.keySet().forEach((id) -> this.byPlainName.putIfAbsent(EntryName.plain(id), id));
 		this.overrides.forEach((id, route) -> this.retries.put(id, check("routes[" + id + "].", route)));
 		this.sessions = sessions;
 		this.beanFactory = beanFactory;
@@ -236,12 +242,7 @@ final class MqttRouteConfiguration implements RouteConfiguration, SmartInitializ
 		if (this.overrides.containsKey(id)) {
 			return id;
 		}
-		String plain = EntryName.plain(id);
-		return this.overrides.keySet()
-			.stream()
-			.filter((known) -> EntryName.plain(known).equals(plain))
-			.findFirst()
-			.orElse(null);
+		return this.byPlainName.get(EntryName.plain(id));
 	}
 
 	private static String keys(String configured) {
