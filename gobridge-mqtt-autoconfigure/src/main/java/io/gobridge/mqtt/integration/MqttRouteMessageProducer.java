@@ -348,8 +348,9 @@ public class MqttRouteMessageProducer extends MessageProducerSupport {
 	@Override
 	public void destroy() {
 		super.destroy();
-		if (this.registered != null) {
-			LocalChangeWarning.exempt(() -> registry().unregister(this.registered));
+		String id = this.registered;
+		if (id != null) {
+			LocalChangeWarning.exempt(() -> registry().unregister(id));
 			this.registered = null;
 		}
 	}

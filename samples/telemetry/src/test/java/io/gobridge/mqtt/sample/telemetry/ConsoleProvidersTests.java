@@ -40,7 +40,6 @@ class ConsoleProvidersTests {
 				page.awaitText("#sessions", "Degraded", "Providers answered", " ago", "Refused route", "'panel-10'");
 				page.press("#sessions .problem", "Refused route", "Show more");
 				page.awaitText("#sessions", "'panel-21' is refused", "<img src=x>/#/21", "no previous version");
-						this.browser.getScreenshotAs(org.openqa.selenium.OutputType.BYTES));
 				page.assertTextOnlyWithinTheScreen();
 				assertThat(page.errors()).isEmpty();
 			}
