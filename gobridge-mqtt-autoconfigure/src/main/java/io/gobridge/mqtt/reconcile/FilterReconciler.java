@@ -82,6 +82,7 @@ public final class FilterReconciler implements Reconciler {
 	@RunsOn(RunsOn.Kind.SESSION)
 	public CompletableFuture<Void> plan(SubscriptionPlan plan) {
 		CompletableFuture<Void> applied = new CompletableFuture<>();
+		this.waiting.removeIf(CompletableFuture::isCancelled);
 		this.waiting.add(applied);
 		this.plan = plan;
 		// Not a task on the loop: the first plan is set on another thread, before the

@@ -14,6 +14,8 @@ final class HandlerReference {
 
 	private volatile @Nullable MqttFailureHandler failureHandler;
 
+	private volatile @Nullable HandlerReference successor;
+
 	HandlerReference(MqttRouteDefinitionBuilder route) {
 		swap(route);
 	}
@@ -24,14 +26,27 @@ final class HandlerReference {
 		this.failureHandler = route.failureHandler;
 	}
 
+	/** From now on, gives the handlers of the route's next version. */
+	void forwardTo(HandlerReference next) {
+		this.successor = next;
+	}
+
+	private HandlerReference newest() {
+		HandlerReference newest = this;
+		for (HandlerReference next = this.successor; next != null; next = next.successor) {
+			newest = next;
+		}
+		return newest;
+	}
+
 	/** The lambda, or the object whose method is the handler. */
 	@SuppressWarnings({ "unchecked", "TypeParameterUnusedInFormals" })
 	<F> F function() {
-		return (F) Objects.requireNonNull(this.function);
+		return (F) Objects.requireNonNull(newest().function);
 	}
 
 	@Nullable MqttFailureHandler failureHandler() {
-		return this.failureHandler;
+		return newest().failureHandler;
 	}
 
 }

@@ -64,13 +64,14 @@ public final class MqttRouteDefinition {
 	/**
 	 * Creates the handler of one registration.
 	 * @param settings the converters
-	 * @return this, or the same definition with its handler
+	 * @return the same definition, with a handler reference of its own
 	 * @throws InvalidRouteException if the handler cannot be created
 	 */
 	MqttRouteDefinition bind(Supplier<HandlerMethodSettings> settings) {
 		HandlerSource source = this.source;
 		if (source == null) {
-			return this;
+			return new MqttRouteDefinition(this.origin, this.templates, this.order, this.handler, null,
+					new HandlerReference(this.origin));
 		}
 		MqttRouteDefinitionBuilder origin = this.origin.withoutWarnings();
 		HandlerReference own = new HandlerReference(origin);

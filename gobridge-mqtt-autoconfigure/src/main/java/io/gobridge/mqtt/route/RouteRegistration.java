@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 
-import org.jspecify.annotations.Nullable;
-
 import io.gobridge.mqtt.plan.Demand;
 import io.gobridge.mqtt.plan.DemandOrigin;
 import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.topic.TopicFilter;
+import io.gobridge.mqtt.topic.TopicTemplate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A registered route: its definition, the requested state, and its counts. Created by the
@@ -224,7 +224,15 @@ public final class RouteRegistration {
 	 * @return the filters
 	 */
 	public List<TopicFilter> backlogFilters() {
-		return this.definition.values().dropped.isEmpty() ? this.routed : this.definition.filters();
+		return droppedFilters().isEmpty() ? this.routed : this.definition.filters();
+	}
+
+	/**
+	 * The filters that edits have dropped, and whose messages the handler can still read.
+	 * @return the filters, whether or not they are still routed
+	 */
+	public List<TopicFilter> droppedFilters() {
+		return this.definition.values().dropped.stream().map(TopicTemplate::filter).toList();
 	}
 
 	/**
@@ -370,10 +378,9 @@ public final class RouteRegistration {
 			this.state = previous.state;
 		}
 		MqttRouteDefinitionBuilder before = previous.values();
-		if (before.signature.equals(values().signature) && before.ackMode == values().ackMode
-				&& values().topics.containsAll(before.topics)) {
+		if (before.signature.equals(values().signature) && before.ackMode == values().ackMode) {
 			// For the messages that the previous version has begun, and has to finish.
-			previous.definition.reference().swap(values());
+			previous.definition.reference().forwardTo(this.definition.reference());
 		}
 	}
 

@@ -1,6 +1,8 @@
 package io.gobridge.mqtt.topology;
 
 import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 
 import javax.sql.DataSource;
@@ -87,6 +89,31 @@ class ProviderStandbyTests extends ProviderFixture {
 		this.gate.complete(null);
 		standby.awaitRoutes("a", "b");
 		assertThat(output).doesNotContain(WARNING);
+	}
+
+	@Test
+	void exclusiveStandbyGivesNoMessageToRoutesThatWereRemovedWhileItStoodBy() throws Exception {
+		this.answer = topics(Map.of("deleted", "t/1", "moved", "t/2", "back", "t/3"));
+		Instance leader = instance("exclusive").reach(SessionState.ACTIVE).settled();
+		Instance standby = instance("exclusive").reach(SessionState.STANDBY);
+		standby.refresh().join();
+		this.answer = topics(Map.of("moved", "t/9"));
+		standby.refresh().join();
+		this.answer = topics(Map.of("moved", "t/9", "first", "t/1", "second", "t/2", "back", "t/3"));
+		standby.refresh().join();
+		List.of("deleted", "moved", "back").forEach(leader.bean(MqttRouteRegistry.class)::pause);
+		try (TestClient device = TestClient.connect(this.mosquitto.port())) {
+			List.of("1", "2", "3").forEach((number) -> device.publish("t/" + number, 1, number));
+		}
+		leader.context().close();
+		await().until(() -> this.handled.size() >= 3);
+		standby.context().close();
+		assertThat(this.handled).containsExactlyInAnyOrder("first:1", "second:2", "back:3");
+	}
+
+	private MqttTopologyProvider topics(Map<String, String> byId) {
+		return (topology) -> byId.forEach((id, topic) -> topology.route(id, (route) -> route.topic(topic)
+			.handler(String.class, (text, context) -> this.handled.add(id + ":" + text))));
 	}
 
 	@Test

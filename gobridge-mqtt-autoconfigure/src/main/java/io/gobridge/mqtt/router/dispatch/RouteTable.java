@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class RouteTable {
 
 	private static final RouteTable EMPTY = new RouteTable(TopicTrie.<RouteDispatch>builder().build(),
-			new OfFilters(Map.of(), Map.of(), SubscriptionPlan.empty()), Set.of(), Naming.UNKNOWN);
+			new OfFilters(Map.of(), Map.of(), Map.of(), SubscriptionPlan.empty()), Set.of(), Naming.UNKNOWN);
 
 	private final TopicTrie<RouteDispatch> byTopic;
 
@@ -57,7 +57,9 @@ public final class RouteTable {
 	public RouteTable next(Collection<RouteDispatch> routes, SubscriptionPlan plan) {
 		TopicTrie.Builder<RouteDispatch> byTopic = TopicTrie.builder();
 		Map<String, List<RouteDispatch>> byFilter = new HashMap<>();
+		Map<String, RouteDispatch> byId = new HashMap<>();
 		for (RouteDispatch route : routes) {
+			byId.put(route.route().id(), route);
 			// Two templates may have the same filter.
 			for (TopicFilter filter : new LinkedHashSet<>(route.route().registration().routedFilters())) {
 				byTopic.add(filter, route);
@@ -80,7 +82,8 @@ public final class RouteTable {
 				byIdentifier.putIfAbsent(identifier, new OfFilter(before.subscription, false, List.copyOf(owners)));
 			}
 		});
-		return new RouteTable(byTopic.build(), new OfFilters(byIdentifier, byFilter, plan), Set.of(), this.naming);
+		return new RouteTable(byTopic.build(), new OfFilters(byIdentifier, byFilter, byId, plan), Set.of(),
+				this.naming);
 	}
 
 	/** The provided routes that the table may lack. */
@@ -166,10 +169,17 @@ public final class RouteTable {
 	}
 
 	/**
-	 * The routes that run and whose filters match a topic.
+	 * The routes that can take a stored retry or a dead letter, including paused ones.
+	 * Its own route is among them even if an edit has dropped the topic.
 	 */
-	public List<RouteDispatch> running(String topic) {
-		return matching(topic).stream().filter((route) -> !this.paused.contains(route)).toList();
+	public List<RouteDispatch> matching(String topic, @Nullable String ownRoute) {
+		List<RouteDispatch> routes = new ArrayList<>(matching(topic));
+		RouteDispatch own = (ownRoute != null) ? this.filters.byId.get(ownRoute) : null;
+		if (own != null
+				&& own.route().registration().droppedFilters().stream().anyMatch((filter) -> filter.matches(topic))) {
+			routes.add(own);
+		}
+		return distinct(routes);
 	}
 
 	/**
@@ -309,12 +319,16 @@ public final class RouteTable {
 
 		private final Map<String, List<RouteDispatch>> routes;
 
+		private final Map<String, RouteDispatch> byId;
+
 		private final SubscriptionPlan plan;
 
 		/** Built when it is needed: many a table is replaced before that. */
 		private volatile @Nullable TopicTrie<OfFilter> byTopic;
 
-		OfFilters(Map<Integer, OfFilter> byIdentifier, Map<String, List<RouteDispatch>> routes, SubscriptionPlan plan) {
+		OfFilters(Map<Integer, OfFilter> byIdentifier, Map<String, List<RouteDispatch>> routes,
+				Map<String, RouteDispatch> byId, SubscriptionPlan plan) {
+			this.byId = byId;
 			this.routes = routes;
 			this.plan = plan;
 			this.byIdentifier = byIdentifier;

@@ -144,7 +144,9 @@ public final class Outages {
 
 	/** Starts the timeout of a reply that has failed just now. */
 	Wait replyFailed(MqttDelivery request) {
-		return new Wait(request, null, false, this.clock.nanoTime());
+		Wait wait = new Wait(request, null, false, this.clock.nanoTime());
+		wait.reply = true;
+		return wait;
 	}
 
 	/** Starts the timeout of a message, or continues that of its earlier delivery. */
@@ -217,6 +219,8 @@ public final class Outages {
 
 		private final AtomicBoolean timeoutLogged = new AtomicBoolean();
 
+		private volatile boolean reply;
+
 		private Wait(MqttDelivery message, @Nullable ByteBuffer fingerprint, boolean atMostOnce, long failed) {
 			this.message = message;
 			this.atMostOnce = atMostOnce;
@@ -259,7 +263,12 @@ public final class Outages {
 		 * return.
 		 */
 		private boolean mayWait() {
-			return !Outages.this.route.isRemoved() || mustLeave();
+			return !isRouteGone() || mustLeave();
+		}
+
+		/** A reply outlasts an edit, or the next version would repeat its handler. */
+		private boolean isRouteGone() {
+			return Outages.this.route.isRemoved() && !(this.reply && Outages.this.route.isReplaced());
 		}
 
 		private boolean isPastTimeout() {
@@ -277,8 +286,7 @@ public final class Outages {
 
 		/** Whether the message goes back to its source instead of waiting here. */
 		boolean mustLeave() {
-			return Outages.this.life.isStopping()
-					|| (Outages.this.route.isRemoved() && readsInbox() && !this.atMostOnce);
+			return Outages.this.life.isStopping() || (isRouteGone() && readsInbox() && !this.atMostOnce);
 		}
 
 		Duration nextDelay() {

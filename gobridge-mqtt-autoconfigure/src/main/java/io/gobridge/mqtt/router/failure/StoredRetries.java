@@ -300,7 +300,7 @@ public final class StoredRetries {
 	private void retry(StoredRetry stored) {
 		DeadLetterMetadata metadata = stored.message().metadata();
 		RouteTable table = this.routes.get();
-		List<RouteDispatch> matching = table.matching(metadata.topic());
+		List<RouteDispatch> matching = table.matching(metadata.topic(), metadata.route());
 		String id = RouteSuccessor.of(metadata.route(), matching);
 		// It may have been stored under an earlier name of the session or route.
 		StoredRetry message = new StoredRetry(stored.message().reassign(this.session, id), stored.retries(),

@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 import io.gobridge.mqtt.RunsOn;
@@ -173,6 +174,7 @@ final class InboundMessageDispatcher {
 			// A route is owed the postponed messages, so it leaves only after them.
 			Set<RouteRegistration> next = new LinkedHashSet<>(this.suspended ? this.routes.registrations() : List.of());
 			next.removeAll(RouteVersions.successors(next, routes).keySet());
+			RouteVersions.returned(next, routes).forEach(next::remove);
 			next.addAll(routes);
 			InboxRouting inbox = this.routes.inbox();
 			if (inbox != null) {
@@ -478,7 +480,12 @@ final class InboundMessageDispatcher {
 		// A later copy need not wait for the others, which may have come before it.
 		List<WantedSubscription> missed = packet.served.isEmpty() ? this.evidence.missed(by, delivery, identifiers)
 				: List.of();
-		offer(delivery, receipt, identifiers, routes, awaited + (missed.isEmpty() ? 0 : 1));
+		CompletableFuture<Boolean> earlier = packet.earlierCopies;
+		offer(delivery, receipt, identifiers, routes,
+				awaited + (missed.isEmpty() ? 0 : 1) + ((earlier != null) ? 1 : 0));
+		if (earlier != null && receipt != null) {
+			receipt.follow(earlier);
+		}
 		if (!missed.isEmpty()) {
 			this.evidence.hold(delivery, receipt, identifiers, routes, missed);
 			if (this.evidence.isFull()) {

@@ -9,11 +9,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.plan.Coverage;
 import io.gobridge.mqtt.router.settlement.Fingerprint;
+import io.gobridge.mqtt.router.settlement.Receipt;
 import io.gobridge.mqtt.topic.TopicFilter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Recognizes the copies that a broker sends of one message, one for each matching
@@ -144,6 +147,19 @@ final class MessageCopies {
 		private int packets;
 
 		private boolean retained;
+
+		/** Whether all its copies so far are settled. */
+		private @Nullable CompletableFuture<Boolean> fate;
+
+		/** Adds the receipt of a copy, and returns the fate of the earlier ones. */
+		@Nullable CompletableFuture<Boolean> add(@Nullable Receipt receipt) {
+			CompletableFuture<Boolean> earlier = this.fate;
+			if (receipt != null && hasCopies()) {
+				this.fate = (earlier != null) ? earlier.thenCombine(receipt.fate(), Boolean::logicalAnd)
+						: receipt.fate();
+			}
+			return earlier;
+		}
 
 		/** Whether it comes in several copies, or may do so. */
 		boolean hasCopies() {

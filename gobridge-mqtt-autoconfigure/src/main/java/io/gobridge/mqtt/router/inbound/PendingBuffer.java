@@ -5,6 +5,7 @@ import java.util.Iterator;
 import java.util.LinkedList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -146,6 +147,13 @@ final class PendingBuffer {
 
 		/** The ids of the routes that have another copy of the message. */
 		final Set<String> served;
+
+		/**
+		 * Set if it relies on earlier copies. If one of those goes back to the broker, so
+		 * must this one: after a redelivery, each may serve only the routes that it
+		 * names.
+		 */
+		@Nullable CompletableFuture<Boolean> earlierCopies;
 
 		/** Whether it was counted as one that waits past the grace window. */
 		private boolean retained;

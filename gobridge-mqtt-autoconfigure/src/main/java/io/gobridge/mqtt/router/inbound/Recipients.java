@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
@@ -26,11 +27,13 @@ record Recipients(PendingBuffer.Entry packet, List<RouteDispatch> routes, List<Q
 	static Recipients of(PendingBuffer.Entry packet, MessageCopies.Original message, List<RouteDispatch> wanting,
 			List<QueueKey> awaited) {
 		int qos = packet.delivery.qos();
+		CompletableFuture<Boolean> earlier = message.add(packet.receipt);
 		if (wanting.isEmpty() && awaited.isEmpty()) {
 			// One copy waits for all, so it must not name a single subscription.
 			int[] identifiers = message.hasCopies() ? new int[0] : packet.identifiers;
-			return new Recipients(new PendingBuffer.Entry(packet.delivery, packet.receipt, identifiers), List.of(),
-					List.of(), message.assignToAll(qos));
+			PendingBuffer.Entry unnamed = new PendingBuffer.Entry(packet.delivery, packet.receipt, identifiers);
+			unnamed.earlierCopies = earlier;
+			return new Recipients(unnamed, List.of(), List.of(), message.assignToAll(qos));
 		}
 		// By id, since a route that is registered again is in the table twice.
 		Map<String, Boolean> needs = new HashMap<>();
@@ -45,6 +48,7 @@ record Recipients(PendingBuffer.Entry packet, List<RouteDispatch> routes, List<Q
 		backlogs.removeIf((key) -> !message.assign(key.route(), qos));
 		PendingBuffer.Entry assigned = new PendingBuffer.Entry(packet.delivery, packet.receipt, packet.identifiers,
 				served);
+		assigned.earlierCopies = (served.isEmpty() && backlogs.size() == awaited.size()) ? null : earlier;
 		return new Recipients(assigned, assigned.unserved(wanting), backlogs, false);
 	}
 

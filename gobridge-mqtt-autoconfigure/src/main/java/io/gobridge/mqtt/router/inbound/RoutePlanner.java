@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -45,6 +46,8 @@ public final class RoutePlanner implements RouteRegistryListener {
 
 	private final SessionLoop loop;
 
+	private final BooleanSupplier standby;
+
 	private final PlanTarget target;
 
 	private final Executor callers;
@@ -71,6 +74,9 @@ public final class RoutePlanner implements RouteRegistryListener {
 	private boolean starting;
 
 	private AwaitedRoutes awaited = AwaitedRoutes.NONE;
+
+	/** Whether the application has the future of the scheduled change. */
+	private boolean promised;
 
 	/** They complete when the scheduled change is in the table. */
 	private final List<CompletableFuture<Void>> unrouted = new ArrayList<>();
@@ -103,6 +109,7 @@ public final class RoutePlanner implements RouteRegistryListener {
 		this.dispatcher = router.dispatcher();
 		this.scaleIn = router.scaleIn();
 		this.loop = loop;
+		this.standby = router::isStandby;
 		this.target = target;
 		this.callers = callers;
 		this.declared = List.copyOf(declared);
@@ -145,7 +152,8 @@ public final class RoutePlanner implements RouteRegistryListener {
 	}
 
 	private Wanted takeWanted() {
-		Wanted wanted = new Wanted(List.copyOf(this.routes), this.awaited, List.copyOf(this.unrouted));
+		Wanted wanted = new Wanted(List.copyOf(this.routes), this.awaited, this.promised, List.copyOf(this.unrouted));
+		this.promised = false;
 		this.unrouted.clear();
 		this.scheduled = null;
 		return wanted;
@@ -169,7 +177,9 @@ public final class RoutePlanner implements RouteRegistryListener {
 
 	@Override
 	public CompletableFuture<Void> exchanged(RouteExchange exchange) {
-		CompletableFuture<Void> answered = change(() -> {
+		boolean provided = Stream.concat(exchange.removed().stream(), exchange.added().stream())
+			.allMatch(RouteRegistration::isProvided);
+		CompletableFuture<Void> answered = change(!provided, () -> {
 			exchange.removed().forEach(this.routes::remove);
 			this.routes.addAll(exchange.added());
 			this.awaited = exchange.awaited();
@@ -222,7 +232,12 @@ public final class RoutePlanner implements RouteRegistryListener {
 	}
 
 	private CompletableFuture<Void> change(Runnable change) {
+		return change(true, change);
+	}
+
+	private CompletableFuture<Void> change(boolean promised, Runnable change) {
 		return this.lock.get(() -> {
+			this.promised |= promised;
 			change.run();
 			if (!this.started) {
 				return this.first;
@@ -266,21 +281,35 @@ public final class RoutePlanner implements RouteRegistryListener {
 		Wanted wanted = this.lock.get(this::takeWanted);
 		List<RouteRegistration> current = wanted.routes();
 		try {
+			// Nothing is on its way to a standby. By the time that it leads, the topics
+			// of a removed route may be another user's.
+			boolean standsBy = this.standby.getAsBoolean();
+			if (standsBy) {
+				leaving(current.stream().filter(RouteRegistration::isProvided).toList())
+					.forEach(RouteRegistration::unroute);
+			}
 			// Before the plan, which must not have any of these filters.
 			Map<RouteRegistration, List<TopicFilter>> leaving = leaving(current);
 			SubscriptionPlan plan = plan(wanted);
 			Set<RouteRegistration> removed = new LinkedHashSet<>(this.routed);
 			current.forEach(removed::remove);
 			Set<RouteRegistration> replaced = new LinkedHashSet<>(RouteVersions.successors(removed, current).keySet());
-			replaced.addAll(RouteVersions.renamed(removed, current));
+			replaced.addAll(RouteVersions.returned(removed, current));
+			if (standsBy) {
+				removed.stream().filter(RouteRegistration::isProvided).forEach(replaced::add);
+			}
 			this.routed.removeAll(replaced);
 			this.routed.addAll(current);
 			this.dispatcher.routes(this.routed, plan);
 			// Their successors begin when they have ended, which needs no broker.
 			whenDrained(replaced, () -> {
 			});
-			this.target.plan(subscribed(plan))
-				.whenComplete((done, failure) -> answered(removed, leaving, future, failure));
+			CompletableFuture<Void> applied = this.target.plan(subscribed(plan));
+			applied.whenComplete((done, failure) -> answered(removed, leaving, future, failure));
+			if (standsBy && !wanted.promised()) {
+				// Otherwise each answer would leave its futures, for months.
+				applied.cancel(false);
+			}
 		}
 		catch (RuntimeException ex) {
 			complete(future, ex);
@@ -364,7 +393,7 @@ public final class RoutePlanner implements RouteRegistryListener {
 		return SubscriptionPlan.of(demands).awaiting(wanted.awaited());
 	}
 
-	private record Wanted(List<RouteRegistration> routes, AwaitedRoutes awaited,
+	private record Wanted(List<RouteRegistration> routes, AwaitedRoutes awaited, boolean promised,
 			List<CompletableFuture<Void>> unrouted) {
 	}
 

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.router.inbound;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -241,14 +242,23 @@ final class RouteSet {
 	}
 
 	RouteTable table(RouteTable before, SubscriptionPlan plan) {
-		return before.next(this.dispatches.values(), plan).withPaused(this.paused);
+		return table(before.next(this.dispatches.values(), plan));
 	}
 
 	/**
 	 * The same table for what is paused now.
 	 */
 	RouteTable table(RouteTable before) {
-		return before.withPaused(this.paused);
+		return before.withPaused(this.paused.stream().filter((route) -> !isDroppingFilters(route)).toList());
+	}
+
+	/**
+	 * Such a route takes its messages into its paused lanes. Among the deliveries without
+	 * a route, they would lose their coverage with the filter.
+	 */
+	private static boolean isDroppingFilters(RouteDispatch dispatch) {
+		RouteRegistration route = dispatch.route().registration();
+		return !Collections.disjoint(route.droppedFilters(), route.routedFilters());
 	}
 
 	/**

@@ -10,7 +10,7 @@ import java.util.Set;
 
 import io.gobridge.mqtt.route.RouteRegistration;
 
-/** Tells an edited or renamed route from a removed one. */
+/** Tells a route that continues in another registration from one that is gone. */
 final class RouteVersions {
 
 	private RouteVersions() {
@@ -36,14 +36,18 @@ final class RouteVersions {
 	}
 
 	/**
-	 * Returns the removed routes that a provider has given a new id. Both ids would get
-	 * the messages until the broker has answered, if the old one stayed in the table.
+	 * Returns the removed provided routes that are back, under their id or a new one. If
+	 * they stayed in the table until the broker has answered, both would get the
+	 * messages.
 	 */
-	static List<RouteRegistration> renamed(Collection<RouteRegistration> removed,
+	static List<RouteRegistration> returned(Collection<RouteRegistration> removed,
 			Collection<RouteRegistration> current) {
-		Set<String> formerIds = new HashSet<>();
-		current.forEach((route) -> formerIds.addAll(route.formerly()));
-		return removed.stream().filter((route) -> route.isProvided() && formerIds.contains(route.id())).toList();
+		Set<String> ids = new HashSet<>();
+		for (RouteRegistration route : current) {
+			ids.add(route.id());
+			ids.addAll(route.formerly());
+		}
+		return removed.stream().filter((route) -> route.isProvided() && ids.contains(route.id())).toList();
 	}
 
 }

@@ -27,7 +27,6 @@ import io.gobridge.mqtt.router.dispatch.BrokerWindow;
 import io.gobridge.mqtt.router.dispatch.OpenRedeliveries;
 import io.gobridge.mqtt.router.dispatch.RedriveSource;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
-import io.gobridge.mqtt.router.dispatch.RouteTable;
 import io.gobridge.mqtt.router.failure.DeadLetterWriter;
 import io.gobridge.mqtt.router.failure.FailureLog;
 import io.gobridge.mqtt.router.failure.PoisonMessages;
@@ -194,6 +193,11 @@ public final class Router implements InboundFlow, ContinuedIntake {
 			.stream()
 			.anyMatch(
 					(dispatch) -> dispatch.route().registration().definition().retainHandling() == RetainHandling.SEND);
+	}
+
+	/** Whether it has its routes, while another instance may have the session. */
+	boolean isStandby() {
+		return connection() == null && this.routes.inbox() == null && !this.context.ports().ours().getAsBoolean();
 	}
 
 	InboundMessageDispatcher dispatcher() {
@@ -721,10 +725,10 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	 * and otherwise with what the handler threw
 	 */
 	public CompletableFuture<Void> redrive(String id, MqttDelivery delivery, @Nullable String route) {
-		RouteTable table = this.dispatcher.table();
+		List<RouteDispatch> matching = this.dispatcher.table().matching(delivery.topic(), route);
 		CompletableFuture<Void> handled = RedriveSource.begin(this.redeliveries, id, delivery,
-				RouteSuccessor.of(route, table.matching(delivery.topic())),
-				isStopping() ? List.of() : table.running(delivery.topic()));
+				RouteSuccessor.of(route, matching),
+				isStopping() ? List.of() : matching.stream().filter((taker) -> !taker.route().isPaused()).toList());
 		if (!handled.isDone()) {
 			// A redrive needs no connection.
 			this.watch.keepLooking();

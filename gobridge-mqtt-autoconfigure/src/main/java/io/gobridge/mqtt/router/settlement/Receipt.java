@@ -85,6 +85,9 @@ public class Receipt implements Settlement {
 	/** Completed at release; exists only if someone asked for the result. */
 	private volatile @Nullable CompletableFuture<SettlementResult> result;
 
+	/** Exists only if the broker may send further copies of the message. */
+	private volatile @Nullable CompletableFuture<Boolean> fate;
+
 	Receipt(ConnectionEpoch epoch, int packetId, SettlementLine line, @Nullable MqttDelivery delivery) {
 		this.epoch = epoch;
 		this.packetId = packetId;
@@ -293,6 +296,38 @@ public class Receipt implements Settlement {
 		}
 	}
 
+	/**
+	 * Tells whether the packet is settled or goes back to the broker, on the thread that
+	 * decides it. Ask once, before a route has the packet.
+	 */
+	public final CompletableFuture<Boolean> fate() {
+		CompletableFuture<Boolean> future = new CompletableFuture<>();
+		this.fate = future;
+		if (isDone()) {
+			future.complete(isSettled());
+		}
+		return future;
+	}
+
+	private void tellFate(boolean settled) {
+		CompletableFuture<Boolean> future = this.fate;
+		if (future != null) {
+			future.complete(settled);
+		}
+	}
+
+	/** Lets the {@link #fate()} of other packets count like one of its routes. */
+	public final void follow(CompletableFuture<Boolean> others) {
+		others.thenAccept((settled) -> {
+			if (settled) {
+				settledByRoute();
+			}
+			else if (isOwed()) {
+				leave();
+			}
+		});
+	}
+
 	/** Settles a packet that no route gets, if there is one to settle. */
 	public static void settle(@Nullable Receipt receipt) {
 		if (receipt != null) {
@@ -310,6 +345,7 @@ public class Receipt implements Settlement {
 			if (advance(SETTLED)) {
 				settled();
 				this.line.done(this);
+				tellFate(true);
 			}
 			else if (PROGRESS.compareAndSet(this, GIVEN_BACK, STALE)) {
 				settled();
@@ -439,6 +475,7 @@ public class Receipt implements Settlement {
 	 */
 	final void abandon() {
 		forget();
+		tellFate(false);
 		CompletableFuture<SettlementResult> future = this.result;
 		if (future != null) {
 			this.line.connection.complete(future, SettlementResult.STALE);

@@ -14,6 +14,7 @@ import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.Fleet;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
+import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttRouteContext;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
@@ -131,7 +132,9 @@ class RouteEditTests extends PanelFixture {
 			publish("a", "1");
 			routes(context).replace(route("panels", "a", "b").build()).join();
 			publish("b", "2");
-			routes(context).replace(route("panels", "a", "b").qos(2).build()).join();
+			routes(context).register(route("marker", "marker").build()).join();
+			handledUntilNow("marker", "marker");
+			routes(context).replace(route("panels", "a").qos(2).build()).join();
 			assertThat(handled("panels")).isEmpty();
 			routes(context).resume("panels");
 			assertThat(handledUntilNow("panels", "a")).containsExactly("1", "2");
@@ -147,10 +150,29 @@ class RouteEditTests extends PanelFixture {
 			}).build()).join();
 			publish("a", "1", "2");
 			await().until(() -> engine(context).session().state() == SessionState.DEGRADED);
-			routes(context).replace(route("panels", "a").concurrency(2).build()).join();
-			assertThat(handledUntilNow("panels", "a")).containsExactly("1", "2");
+			routes(context).replace(route("panels", "b").build()).join();
+			assertThat(handledUntilNow("panels", "b")).containsExactly("1", "2");
 			await().until(() -> engine(context).session().state() == SessionState.ACTIVE);
 		});
+	}
+
+	@Test
+	void storedRetryOfADroppedTopicGoesToTheNewVersion() {
+		application(this.preset, "route.on-failure=retry-later", "route.retry.max-retries=0",
+				"route.retry-later.max-retries=1000", "route.retry-later.initial-interval=200ms",
+				"route.retry-later.multiplier=1")
+			.run((context) -> {
+				routes(context).register(route("panels", "a").handler(this::refuse).build()).join();
+				publish("a", "1");
+				await().until(() -> engine(context).router().storedRetries() == 1);
+				routes(context).replace(route("panels", "b").handler(this::refuse).build()).join();
+				routes(context).replace(route("panels", "b").build());
+				await().until(() -> handled("panels").contains("1"));
+			});
+	}
+
+	private void refuse(MqttDelivery delivery) {
+		throw new IllegalStateException("Later");
 	}
 
 	@Test

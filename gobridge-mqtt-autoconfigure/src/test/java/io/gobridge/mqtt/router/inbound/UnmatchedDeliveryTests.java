@@ -25,6 +25,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 @ExtendWith(OutputCaptureExtension.class)
 class UnmatchedDeliveryTests extends RouterFixture {
 
+	@Test
+	void secondCopyIsLeftToTheBrokerWithTheFirstThatWaitedForBoth() {
+		wanted("site/1", "site/#");
+		InboundFlow.OfEpoch epoch = open(1, true);
+		epoch.accept(delivered("site/1", "on", 1), 1, new int[] { 1 });
+		epoch.accept(delivered("site/1", "on", 1), 2, new int[] { 2 });
+		epoch.accept(delivered("site/2", "behind", 1), 3, new int[] { 2 });
+		route(manual("wide", "site/#"));
+		runLanes();
+		assertThat(this.handled).containsExactly("wide:on", "wide:behind");
+		this.acknowledgments.get(0).redeliver();
+		this.acknowledgments.get(1).acknowledge();
+		assertThat(this.connection.written).containsExactly("PUBACK 3");
+	}
+
 	private RouterStatistics counted() {
 		return this.router.statistics();
 	}
