@@ -27,6 +27,9 @@ record RegistrationFactory(List<String> sessions, String defaultSession, Supplie
 	private static final Logger logger = LoggerFactory.getLogger(DefaultMqttRouteRegistry.class);
 
 	RouteRegistration create(MqttRouteDefinition unbound, RouteOrigin origin) {
+		if (origin == RouteOrigin.PROVIDED) {
+			EnteredFilterCheck.check(unbound);
+		}
 		MqttRouteDefinition definition = unbound.bind(this.settings);
 		String session = sessionOf(definition);
 		TransactionalHandler transactional = TransactionalHandler.of(definition, session, this.configuration,

@@ -13,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.RunsOn;
@@ -281,28 +282,25 @@ public final class RoutePlanner implements RouteRegistryListener {
 		Wanted wanted = this.lock.get(this::takeWanted);
 		List<RouteRegistration> current = wanted.routes();
 		try {
-			// Nothing is on its way to a standby. By the time that it leads, the topics
-			// of a removed route may be another user's.
-			boolean standsBy = this.standby.getAsBoolean();
-			if (standsBy) {
-				leaving(current.stream().filter(RouteRegistration::isProvided).toList())
-					.forEach(RouteRegistration::unroute);
-			}
 			// Before the plan, which must not have any of these filters.
 			Map<RouteRegistration, List<TopicFilter>> leaving = leaving(current);
 			SubscriptionPlan plan = plan(wanted);
 			Set<RouteRegistration> removed = new LinkedHashSet<>(this.routed);
 			current.forEach(removed::remove);
-			Set<RouteRegistration> replaced = new LinkedHashSet<>(RouteVersions.successors(removed, current).keySet());
-			replaced.addAll(RouteVersions.returned(removed, current));
-			if (standsBy) {
-				removed.stream().filter(RouteRegistration::isProvided).forEach(replaced::add);
-			}
-			this.routed.removeAll(replaced);
+			// A provided route keeps a filter only while its UNSUBSCRIBE is under way.
+			// Otherwise it would get the messages of the topic's next user.
+			boolean standsBy = this.standby.getAsBoolean();
+			Predicate<TopicFilter> atOnce = (filter) -> standsBy || plan.get(filter.value()) != null;
+			leaving.forEach((route, filters) -> unrouteIfProvided(route, filters, atOnce));
+			removed.forEach((route) -> unrouteIfProvided(route, route.routedFilters(), atOnce));
+			Set<RouteRegistration> ended = new LinkedHashSet<>(RouteVersions.successors(removed, current).keySet());
+			ended.addAll(RouteVersions.returned(removed, current));
+			removed.stream().filter((route) -> route.routedFilters().isEmpty()).forEach(ended::add);
+			this.routed.removeAll(ended);
 			this.routed.addAll(current);
 			this.dispatcher.routes(this.routed, plan);
 			// Their successors begin when they have ended, which needs no broker.
-			whenDrained(replaced, () -> {
+			whenDrained(ended, () -> {
 			});
 			CompletableFuture<Void> applied = this.target.plan(subscribed(plan));
 			applied.whenComplete((done, failure) -> answered(removed, leaving, future, failure));
@@ -316,6 +314,13 @@ public final class RoutePlanner implements RouteRegistryListener {
 		}
 		finally {
 			wanted.unrouted().forEach((routed) -> complete(routed, null));
+		}
+	}
+
+	private static void unrouteIfProvided(RouteRegistration route, List<TopicFilter> filters,
+			Predicate<TopicFilter> chosen) {
+		if (route.isProvided()) {
+			route.unroute(filters.stream().filter(chosen).toList());
 		}
 	}
 

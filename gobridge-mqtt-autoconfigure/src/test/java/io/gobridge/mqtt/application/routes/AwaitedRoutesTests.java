@@ -96,6 +96,19 @@ class AwaitedRoutesTests extends PanelFixture {
 	}
 
 	@Test
+	void filtersForWhichMosquittoEndsTheConnectionAreRefused() {
+		String deepest = "d/".repeat(199) + "d";
+		this.table = rows("tab", "t/\te", "line", "t/e\r\n", "c1", "t/\u0085", "none", "t/\uFFFF", "deep",
+				"d/d/" + deepest, "a", deepest);
+		providing("resilient").run((context) -> {
+			awaitSubscribed(context, deepest);
+			assertThat(handledUntilNow("a", deepest)).isEmpty();
+			assertThat(ledger(context)).containsExactly(deepest);
+			assertThat(engine(context).session().snapshot().epoch()).isOne();
+		});
+	}
+
+	@Test
 	void routeThatMovesFromAnAnnotationToAProviderLosesNothing() {
 		withAudit(application("resilient"), "site/1").run((context) -> awaitSubscribed(context, "site/1"));
 		publish("site/1", "1");

@@ -3,12 +3,18 @@ package io.gobridge.mqtt.router.inbound;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.plan.SubscriptionPlan;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
+import io.gobridge.mqtt.route.MqttRouteDefinition;
+import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.session.ConnectionClosedException;
+import io.gobridge.mqtt.session.InboundFlow;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -46,6 +52,28 @@ class RoutePlannerTests extends RouterFixture {
 		assertThat(registered).as("not by the thread of the session").isNotDone();
 		this.completions.forEach(Runnable::run);
 		assertThat(registered).isCompleted();
+	}
+
+	@Test
+	void topicThatMovesBetweenProvidedRoutesNeverReachesBoth() {
+		provide(Map.of("deleted", "a", "edited", "b"));
+		this.registry.attach("default", this.planner);
+		this.planner.start();
+		InboundFlow.OfEpoch epoch = open(1, false);
+		provide(Map.of("edited", "c", "first", "a", "second", "b"));
+		this.loop.runReady();
+		epoch.accept(delivered("a", "", 1), 1, NONE);
+		epoch.accept(delivered("b", "", 1), 2, NONE);
+		runLanes();
+		assertThat(this.handled).containsExactly("first", "second");
+		assertThat(this.plans).hasSize(2).allMatch((plan) -> plan.get("a") != null && plan.get("b") != null);
+	}
+
+	private void provide(Map<String, String> topics) {
+		Map<String, MqttRouteDefinitionBuilder> entries = new HashMap<>();
+		topics.forEach((id, topic) -> entries.put(id,
+				MqttRouteDefinition.builder(id).topic(topic).handler((delivery) -> this.handled.add(id))));
+		this.registry.provided().apply(0, entries, Set.of());
 	}
 
 	@Test

@@ -1,0 +1,48 @@
+package io.gobridge.mqtt.route;
+
+import java.util.Locale;
+
+import io.gobridge.mqtt.topic.TopicFilter;
+import io.gobridge.mqtt.topic.TopicNames;
+
+import org.springframework.util.StringUtils;
+
+/**
+ * Refuses the legal filters for which brokers end the connection. One user's entry would
+ * otherwise stop all routes, even after its removal, since the UNSUBSCRIBE fails too.
+ * Only for provided routes: a released program may use such a filter at a broker that
+ * allows it.
+ */
+final class EnteredFilterCheck {
+
+	/** Mosquitto takes a filter with more than 200 separators for a malformed packet. */
+	private static final int MAX_LEVELS = 200;
+
+	private EnteredFilterCheck() {
+	}
+
+	static void check(MqttRouteDefinition route) {
+		for (TopicFilter filter : route.filters()) {
+			filter.value().codePoints().filter(EnteredFilterCheck::isDisallowed).findFirst().ifPresent((character) -> {
+				throw refusal(route, filter, String.format(Locale.ROOT, "the invisible character U+%04X", character),
+						"Remove that character.");
+			});
+			if (StringUtils.countOccurrencesOf(filter.value(), "/") >= MAX_LEVELS) {
+				throw refusal(route, filter, "more than " + MAX_LEVELS + " levels", "Use fewer levels.");
+			}
+		}
+	}
+
+	/** Control characters and non-characters (MQTT 5, section 1.5.4). */
+	private static boolean isDisallowed(int character) {
+		return Character.isISOControl(character) || (character >= 0xFDD0 && character <= 0xFDEF)
+				|| (character & 0xFFFE) == 0xFFFE;
+	}
+
+	private static InvalidRouteException refusal(MqttRouteDefinition route, TopicFilter filter, String fault,
+			String remedy) {
+		return new InvalidRouteException(route.description(), "the filter " + TopicNames.printable(filter.value())
+				+ " has " + fault + ", for which brokers end the connection", remedy, null);
+	}
+
+}
