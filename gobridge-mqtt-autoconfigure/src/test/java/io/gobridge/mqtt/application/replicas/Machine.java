@@ -22,12 +22,10 @@ public final class Machine implements AutoCloseable {
 
 	private final ChildProcess process;
 
-	/** Starts it, with its log beside the directory. */
-	Machine(Path directory, String member, String classPath, List<String> arguments) {
-		this(directory, member, classPath, MachineApplication.class, arguments);
-	}
-
-	/** Starts another application, which need not answer questions. */
+	/**
+	 * Starts an application, which need not answer questions, with its log beside the
+	 * directory. The arguments may name another preset and store.
+	 */
 	public Machine(Path directory, String member, String classPath, Class<?> main, List<String> arguments) {
 		this.member = member;
 		this.directory = directory;
@@ -39,6 +37,8 @@ public final class Machine implements AutoCloseable {
 		}
 		List<String> all = new ArrayList<>(List.of("--gobridge.mqtt.preset=replicated",
 				"--gobridge.mqtt.store.path=" + directory, "--member=" + member));
+		all.removeIf(
+				(standard) -> arguments.stream().anyMatch((given) -> given.startsWith(standard.split("=")[0] + "=")));
 		all.addAll(arguments);
 		this.process = ChildProcess.start(List.of(),
 				List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-cp", classPath),
@@ -104,12 +104,12 @@ public final class Machine implements AutoCloseable {
 		}
 	}
 
-	private Machine awaitAnswer(String question, String part) {
+	Machine awaitAnswer(String question, String part) {
 		await(question + " of " + this).until(() -> ask(question), (answer) -> answer.contains(part));
 		return this;
 	}
 
-	private String ask(String question) {
+	String ask(String question) {
 		this.process.say(question);
 		String answer = this.process.line();
 		assertThat(answer).as("the answer of %s", this).isNotNull();

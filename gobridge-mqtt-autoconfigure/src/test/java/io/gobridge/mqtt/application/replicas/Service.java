@@ -48,6 +48,9 @@ final class Service implements AutoCloseable {
 	/** That of the machines that start from now on. */
 	String classPath = System.getProperty("java.class.path");
 
+	/** The main class of the machines that start from now on. */
+	Class<?> application = MachineApplication.class;
+
 	/** The number of the first reading of the next event. */
 	int nextReading;
 
@@ -117,7 +120,7 @@ final class Service implements AutoCloseable {
 					List.of("--gobridge.mqtt.jdbc.url=" + url(port(this.store)), "--gobridge.mqtt.jdbc.username=app"));
 		}
 		Machine machine = new Machine(this.logs.resolve("machine-" + this.machines.size()), member, this.classPath,
-				arguments);
+				this.application, arguments);
 		this.machines.add(machine);
 		return machine;
 	}

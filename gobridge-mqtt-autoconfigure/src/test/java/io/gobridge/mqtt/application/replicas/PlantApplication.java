@@ -1,0 +1,187 @@
+package io.gobridge.mqtt.application.replicas;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+
+import javax.sql.DataSource;
+
+import io.gobridge.mqtt.actuate.MqttSessionParts;
+import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
+import io.gobridge.mqtt.deadletter.DeadLetterFilter;
+import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.route.MqttRetry;
+import io.gobridge.mqtt.route.MqttRoute;
+import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
+import io.gobridge.mqtt.route.MqttRouteSnapshot;
+import io.gobridge.mqtt.topology.MqttTopology;
+import io.gobridge.mqtt.topology.MqttTopologyManager;
+import io.gobridge.mqtt.topology.MqttTopologyProvider;
+
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
+import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
+import org.springframework.context.ApplicationContext;
+import org.springframework.core.env.Environment;
+import org.springframework.jdbc.core.DataClassRowMapper;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/**
+ * The process of a {@link Machine} whose routes are the rows of a table. It answers
+ * questions on its standard input, and takes any other line as SQL that edits the table.
+ */
+@ImportAutoConfiguration({ LifecycleAutoConfiguration.class, ApplicationAvailabilityAutoConfiguration.class,
+		DataSourceAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class,
+		MqttJdbcAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class })
+class PlantApplication {
+
+	/** The device for which the handler of a refusing row throws. */
+	static final int REFUSED_DEVICE = 3;
+
+	public static void main(String... arguments) throws IOException {
+		PrintStream answers = System.out;
+		System.setOut(System.err);
+		ApplicationContext context = new SpringApplicationBuilder(PlantApplication.class, Routes.class)
+			.web(WebApplicationType.NONE)
+			.run(arguments);
+		BufferedReader questions = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+		try {
+			for (String question = questions.readLine(); question != null; question = questions.readLine()) {
+				answers.println(answer(context, question).toString().replace('\n', ' '));
+			}
+		}
+		catch (RuntimeException ex) {
+			ex.printStackTrace();
+		}
+		// The test has ended without stopping it, or would wait for an answer forever.
+		Runtime.getRuntime().halt(1);
+	}
+
+	private static Object answer(ApplicationContext context, String question) {
+		MqttSessionParts parts = context.getBean(SessionEngines.class).parts().get(0);
+		Routes routes = context.getBean(Routes.class);
+		return switch (question) {
+			case "state" -> parts.session().state();
+			case "readiness" -> context.getBean(ApplicationAvailability.class).getReadinessState();
+			case "problems" -> parts.session().snapshot().degradations();
+			case "routes" -> parts.registry().routes().stream().map(MqttRouteSnapshot::id).toList();
+			case "subscriptions" -> parts.reconciler()
+				.snapshot()
+				.subscriptions()
+				.stream()
+				.filter((status) -> status.grantedQos() != null)
+				.toList();
+			case "refusing revision" -> routes.refusingRevision;
+			case "failed answers" -> routes.failedAnswers;
+			case "mend" -> routes.failing = false;
+			case "dead letters" -> context.getBean(MqttDeadLetters.class)
+				.list(DeadLetterFilter.ALL, null, 10_000)
+				.stream()
+				.collect(Collectors.groupingBy((letter) -> letter.topic().split("/")[1] + " " + letter.code(),
+						Collectors.counting()));
+			default -> new TransactionTemplate(context.getBean(PlatformTransactionManager.class)).execute((status) -> {
+				routes.jdbc.execute(question);
+				return context.getBean(MqttTopologyManager.class).refresh();
+			}).thenApply((none) -> "refreshed").orTimeout(2, TimeUnit.MINUTES).join();
+		};
+	}
+
+	/** A size of 0 is not set, and spaces separate the filters. */
+	record Row(String id, int revision, String filters, boolean deduplicate, int concurrency, int batchSize,
+			int transactionSize, boolean refusing) {
+	}
+
+	static final class ProviderFailure extends Exception {
+
+		private static final long serialVersionUID = 1;
+
+	}
+
+	static class Routes implements MqttTopologyProvider {
+
+		/** A refused message waits until an edit accepts it, however long that takes. */
+		private static final MqttRetry PATIENT = MqttRetry.DEFAULT.withMaxRetries(10_000)
+			.withIntervals(Duration.ofMillis(200), 2, Duration.ofSeconds(1));
+
+		private final JdbcTemplate jdbc;
+
+		private final AtomicInteger failedAnswers = new AtomicInteger();
+
+		private volatile boolean failing;
+
+		private volatile int refusingRevision;
+
+		Routes(DataSource dataSource, Environment environment) {
+			this.jdbc = new JdbcTemplate(dataSource);
+			this.failing = environment.containsProperty("failing");
+		}
+
+		@Override
+		public void provide(MqttTopology topology) throws ProviderFailure {
+			for (Row row : this.jdbc.query("select * from route", new DataClassRowMapper<>(Row.class))) {
+				topology.route(row.id(), (route) -> define(route, row));
+				// Halfway, since a partial answer would remove the other routes.
+				if (this.failing) {
+					this.failedAnswers.incrementAndGet();
+					throw new ProviderFailure();
+				}
+			}
+		}
+
+		private void define(MqttRouteDefinitionBuilder route, Row row) {
+			route.topic(row.filters().split(" "))
+				.deduplicateBy(row.deduplicate() ? "payload" : null)
+				.concurrency(row.concurrency())
+				.retry(PATIENT);
+			if (row.transactionSize() > 0) {
+				route.transactionSize(row.transactionSize());
+			}
+			if (row.batchSize() > 0) {
+				route.batchSize(row.batchSize())
+					.batchHandler(Integer.class, (ids, contexts) -> ids.forEach((id) -> store(row, id)));
+			}
+			else {
+				route.handler(Integer.class, (id, context) -> store(row, id));
+			}
+		}
+
+		private void store(Row row, int id) {
+			insert(PlantDevices.plant(id).table(), row.id(), row.revision(), id, PlantDevices.number(id));
+			if (row.refusing() && PlantDevices.device(id) == REFUSED_DEVICE) {
+				this.refusingRevision = row.revision();
+				throw new IllegalStateException("A refused device");
+			}
+		}
+
+		/**
+		 * Overlaps each provided route in one device only, so that it cannot hide a lost
+		 * subscription.
+		 */
+		@MqttRoute(id = "annotated", topic = "plants/+/0", deduplicateBy = "payload")
+		void annotated(int id) {
+			insert("annotated", "annotated", 0, id, id / PlantDevices.PER_PLANT);
+		}
+
+		private void insert(String table, String route, int revision, int id, int number) {
+			this.jdbc.update("insert into " + table + " (member, revision, device, number) values (?, ?, ?, ?)", route,
+					revision, id % PlantDevices.COUNT, number);
+		}
+
+	}
+
+}
