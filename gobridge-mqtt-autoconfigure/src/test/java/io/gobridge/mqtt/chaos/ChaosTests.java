@@ -106,9 +106,16 @@ class ChaosTests {
 		String classPath = (System.getProperty("test.release") != null) ? ClassPaths.ofRelease() : ClassPaths.BUILD;
 		Totals totals = new Totals();
 		return LongStream.range(SEED, SEED + Integer.getInteger("chaos.rounds", 1))
-			.mapToObj((seed) -> (schedule != null) ? Round.ofSchedule(schedule) : Round.ofSeed(seed))
+			.mapToObj((seed) -> (schedule != null) ? Round.ofSchedule(schedule) : Round.ofSeed(seed, providesRoutes()))
 			.map((round) -> DynamicTest.dynamicTest("round", () -> round.running(classPath, classPath).run(totals)))
 			.onClose(() -> System.out.println("chaos: in all " + totals));
+	}
+
+	/** Returns {@code null} if the seed chooses. A release may have no providers. */
+	private static @Nullable Boolean providesRoutes() {
+		String choice = System.getProperty("chaos.provided",
+				(System.getProperty("test.release") != null) ? "false" : null);
+		return (choice != null) ? Boolean.valueOf(choice) : null;
 	}
 
 	/**

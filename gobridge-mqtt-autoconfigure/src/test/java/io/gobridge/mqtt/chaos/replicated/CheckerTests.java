@@ -75,8 +75,8 @@ class CheckerTests {
 
 	private Verdict check() {
 		Span life = new Span(0, Long.MAX_VALUE);
-		return Checker.check(new History(new Setup("postgresql", 1, 2, 1, "single", true, 1), this.deliveries.keySet(),
-				this.deliveries, this.rows, this.deadLetters, this.received,
+		return Checker.check(new History(new Setup("postgresql", 1, 2, 1, "single", true, 1, false),
+				this.deliveries.keySet(), this.deliveries, this.rows, this.deadLetters, this.received,
 				List.of(new Replica("leader", "leader", life, List.of(), this.published, 0, List.of(), this.warnings),
 						new Replica("standby", "standby", life, this.standbyHindered, Set.of(), 0, this.losses,
 								List.of())),

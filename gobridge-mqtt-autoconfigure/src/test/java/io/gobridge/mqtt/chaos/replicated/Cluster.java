@@ -138,6 +138,12 @@ final class Cluster implements AutoCloseable {
 			if (classPath.equals(ClassPaths.BUILD)) {
 				keys.add(prefix + "session.broker-type=mosquitto");
 			}
+			if (this.setup.provided()) {
+				// A failing provider is to outlast the window. Also, the removal of an
+				// inherited filter degrades a session for two windows.
+				keys.add(prefix + "router.unmatched-grace=5s");
+				continue;
+			}
 			String route = "routes." + session + ".";
 			keys.add(route + "concurrency=" + this.setup.concurrency());
 			if (this.setup.deduplicate()) {

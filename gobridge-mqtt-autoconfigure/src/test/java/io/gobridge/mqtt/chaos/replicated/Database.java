@@ -70,7 +70,9 @@ final class Database implements AutoCloseable {
 		if (hasRows) {
 			// It has no key, so it shows what was handled twice.
 			jdbc().execute("create table reading (position serial, number int, topic varchar(40), token varchar(40), "
-					+ "process varchar(10), called_at bigint)");
+					+ "process varchar(10), called_at bigint, route varchar(10), revision int)");
+			jdbc().execute("create table route (id varchar(10) primary key, revision int)");
+			setup.sessionNames().forEach((route) -> jdbc().update("insert into route values (?, 0)", route));
 		}
 		if (failsOver) {
 			this.postgreSql.catchUp();
@@ -200,6 +202,11 @@ final class Database implements AutoCloseable {
 			letters.put(row.getString(1), payload.matches("\\d+") ? Integer.parseInt(payload) : 0);
 		});
 		return letters;
+	}
+
+	/** The number of edits of the routes that this database has committed and kept. */
+	int revision() {
+		return jdbc().queryForObject("select max(revision) from route", Integer.class);
 	}
 
 	int unsentPublishes() {

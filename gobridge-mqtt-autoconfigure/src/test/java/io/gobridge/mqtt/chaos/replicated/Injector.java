@@ -98,6 +98,7 @@ final class Injector {
 			case FAILOVER, SILENT_FAILOVER, ZONE -> failOver(step);
 			case BLOCK -> block(step);
 			case BURST -> during(step, (begins) -> replica.order(begins ? "burst" : "steady"));
+			case EDIT -> replica.order("edit");
 			case DEPLOY -> {
 				return deploy(replica);
 			}

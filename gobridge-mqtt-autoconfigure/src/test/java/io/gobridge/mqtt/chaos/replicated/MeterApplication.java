@@ -61,8 +61,9 @@ class MeterApplication {
 		Setup setup = Setup.parse(new SimpleCommandLinePropertySource(arguments).getProperty("setup"));
 		List<Class<?>> routes = setup.handler().equals("batch") ? List.of(Batches.class, SecondBatches.class)
 				: List.of(Singles.class, SecondSingles.class);
+		List<Class<?>> sources = setup.provided() ? List.of(EditedRoutes.class) : routes.subList(0, setup.sessions());
 		ConfigurableApplicationContext context = new SpringApplicationBuilder(MeterApplication.class, Work.class)
-			.sources(routes.subList(0, setup.sessions()).toArray(Class<?>[]::new))
+			.sources(sources.toArray(Class<?>[]::new))
 			.bannerMode(Banner.Mode.OFF)
 			.listeners(new Watch())
 			.run(arguments);
@@ -70,6 +71,10 @@ class MeterApplication {
 		Thread requests = daemon(() -> request(context));
 		BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
 		for (String order = orders.readLine(); order != null; order = orders.readLine()) {
+			if (order.equals("edit")) {
+				daemon(() -> context.getBean(EditedRoutes.class).edit());
+				continue;
+			}
 			betweenRequests = order.equals("burst") ? IN_A_BURST : BETWEEN_REQUESTS;
 			requesting &= !order.equals("quiet");
 			LockSupport.unpark(requests);
@@ -160,25 +165,31 @@ class MeterApplication {
 		}
 
 		void handle(String session, int number) {
+			handle(session, 0, number);
+		}
+
+		void handle(String session, int revision, int number) {
 			if (Setup.isBad(number)) {
 				throw new IllegalArgumentException("A bad reading");
 			}
 			// A redrive is not ordered with its device's other messages.
-			store(session, number, (number < 0) ? "out/redrive" + number : "out/" + Setup.device(number));
+			store(session, revision, number, (number < 0) ? "out/redrive" + number : "out/" + Setup.device(number));
 		}
 
 		void request() {
-			store("default", 0, "out/" + this.process).stored().whenComplete((none, failure) -> {
+			store("default", 0, 0, "out/" + this.process).stored().whenComplete((none, failure) -> {
 				if (failure != null) {
 					NEWS.println("unstored");
 				}
 			});
 		}
 
-		private DurablePublish store(String session, int number, String topic) {
+		private DurablePublish store(String session, int revision, int number, String topic) {
 			String token = this.process + "-" + this.tokens.incrementAndGet();
-			this.jdbc.update("insert into reading (number, topic, token, process, called_at) values (?, ?, ?, ?, ?)",
-					number, topic, token, this.process, System.currentTimeMillis());
+			this.jdbc.update(
+					"insert into reading (number, topic, token, process, called_at, route, revision) "
+							+ "values (?, ?, ?, ?, ?, ?, ?)",
+					number, topic, token, this.process, System.currentTimeMillis(), session, revision);
 			DurablePublish publish = this.beans.getBean(SessionEngines.class)
 				.get(session)
 				.template()

@@ -28,25 +28,51 @@ final class RandomSchedule {
 
 	private final SplittableRandom random;
 
+	/**
+	 * A stream of its own, so that a seed has the same faults with either kind of route.
+	 */
+	private final SplittableRandom routes;
+
 	private final List<Step> steps = new ArrayList<>();
 
 	private RandomSchedule(long seed) {
 		this.random = new SplittableRandom(seed);
+		this.routes = new SplittableRandom(seed).split();
 	}
 
-	/** Every fifth seed runs on MariaDB. */
 	static Schedule of(long seed) {
-		return new RandomSchedule(seed).create((seed % 5 == 0) ? "mariadb" : "postgresql");
+		return of(seed, null);
 	}
 
-	private Schedule create(String platform) {
+	/**
+	 * Every fifth seed runs on MariaDB.
+	 * @param provided whether the routes are provided, or {@code null} to let the seed
+	 * choose
+	 */
+	static Schedule of(long seed, Boolean provided) {
+		return new RandomSchedule(seed).create((seed % 5 == 0) ? "mariadb" : "postgresql", provided);
+	}
+
+	private Schedule create(String platform, Boolean provided) {
+		boolean chosen = this.routes.nextBoolean();
 		Setup setup = new Setup(platform, pick(List.of(1, 1, 1, 2)), pick(List.of(2, 2, 3)), pick(List.of(1, 1, 2)),
-				pick(List.of("single", "shared", "batch")), pick(List.of(true, true, false)), pick(List.of(1, 4)));
+				pick(List.of("single", "shared", "batch")), pick(List.of(true, true, false)), pick(List.of(1, 4)),
+				(provided != null) ? provided : chosen);
 		double at = 1;
 		for (int episode = 0; episode < EPISODES; episode++) {
 			at = episode(at, setup.isPostgreSql() && chance(0.45)) + between(1, 6);
 		}
+		if (setup.provided()) {
+			this.steps.stream().filter((step) -> step.action().isFault()).toList().forEach(this::addEdit);
+		}
 		return new Schedule(setup, this.steps);
+	}
+
+	/** Edits just before the fault, which then meets the change, or while it lasts. */
+	private void addEdit(Step fault) {
+		double delay = this.routes.nextBoolean() ? -this.routes.nextDouble(0.3)
+				: this.routes.nextDouble(fault.seconds() + 1);
+		add(fault.at() + delay, Action.EDIT, this.routes.nextBoolean() ? Role.LEADER : Role.STANDBY, null, 0);
 	}
 
 	/** Returns the time at which its main fault ends. */

@@ -118,7 +118,10 @@ final class ReplicaProcess implements AutoCloseable {
 		return this.replaced.compareAndSet(false, true);
 	}
 
-	/** Takes {@code burst}, {@code steady} or {@code quiet}, for its requests. */
+	/**
+	 * Takes {@code burst}, {@code steady} or {@code quiet}, for its requests, or
+	 * {@code edit}.
+	 */
 	synchronized void order(String order) {
 		if (!wasEnded()) {
 			this.machine.process().say(order);

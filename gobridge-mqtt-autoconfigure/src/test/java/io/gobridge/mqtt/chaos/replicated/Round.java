@@ -53,8 +53,9 @@ public final class Round {
 		this.schedule = schedule;
 	}
 
-	public static Round ofSeed(long seed) {
-		return new Round("seed-" + seed, RandomSchedule.of(seed));
+	/** Takes whether the routes are provided, or {@code null} to let the seed choose. */
+	public static Round ofSeed(long seed, Boolean provided) {
+		return new Round("seed-" + seed, RandomSchedule.of(seed, provided));
 	}
 
 	/** Takes the line that a round has printed, or a part of its steps. */
@@ -122,7 +123,8 @@ public final class Round {
 					List.copyOf(cluster.leaseChanges), List.copyOf(injector.requests.sent), unhealthy);
 			Verdict verdict = Checker.check(history);
 			verdict.reject(7, "blocks of writes with too many connections", injector.crowdedBlocks);
-			log(this.name + ": " + totals.add(history, injector.injected, traffic.bursts(), verdict));
+			log(this.name + ": " + totals.add(history, injector.injected, traffic.bursts(),
+					cluster.application.revision(), verdict));
 			if (!verdict.violations().isEmpty()) {
 				cluster.packets.write(this.logs.resolve("packets.log"));
 				write("rows.log", history.rows());
@@ -141,6 +143,7 @@ public final class Round {
 			if (leader != null) {
 				cluster.setup.sessionNames().forEach((route) -> requests.resumeIfPaused(leader, route));
 			}
+			problems.addAll(outdatedRoutes(cluster));
 			return problems.isEmpty() ? silentDevices(cluster, ended) : problems;
 		});
 	}
@@ -162,6 +165,21 @@ public final class Round {
 			}
 		}
 		return problems;
+	}
+
+	/**
+	 * Complains unless the last call of each route went to the handler of the last edit.
+	 */
+	private static List<String> outdatedRoutes(Cluster cluster) {
+		int revision = cluster.application.revision();
+		return cluster.setup.sessionNames()
+			.stream()
+			.filter((route) -> cluster.application.jdbc()
+				.queryForObject(
+						"select revision from reading where number > 0 and route = ? order by position desc limit 1",
+						Integer.class, route) != revision)
+			.map((route) -> "the route " + route + " does not run revision " + revision)
+			.toList();
 	}
 
 	/** Complains unless each device has got a row since a time. It may have a backlog. */

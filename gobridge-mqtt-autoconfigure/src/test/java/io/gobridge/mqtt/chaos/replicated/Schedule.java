@@ -16,6 +16,8 @@ record Schedule(Setup setup, List<Step> steps) {
 			Assert.isTrue(!failover || setup.isPostgreSql(), () -> "'" + step + "' needs platform=postgresql");
 			Assert.isTrue(step.server() != Step.Server.BROKER || !step.action().needsDatabase(),
 					() -> "'" + step + "' needs the server database or inbox");
+			Assert.isTrue(step.action() != Step.Action.EDIT || setup.provided(),
+					() -> "'" + step + "' needs provided=true");
 		}
 		steps = steps.stream().sorted(Comparator.comparingDouble(Step::at)).toList();
 	}

@@ -30,12 +30,22 @@ class ScheduleTests {
 	}
 
 	@Test
+	void providedRoutesOnlyAddEditsToTheStepsOfASeed() {
+		for (long seed = 0; seed < 20; seed++) {
+			assertThat(RandomSchedule.of(seed, true).steps()).filteredOn((step) -> step.action() != Step.Action.EDIT)
+				.isEqualTo(RandomSchedule.of(seed, false).steps());
+		}
+	}
+
+	@Test
 	void aLineThatCannotRunIsRefused() {
 		assertThatIllegalArgumentException().isThrownBy(() -> Schedule.parse(SETUP + "; 1 cut leader 5"))
 			.withMessageContaining("'1 cut leader 5' is no step")
 			.withMessageContaining("<second> cut <replica> <server> <duration>");
 		assertThatIllegalArgumentException().isThrownBy(() -> Schedule.parse(SETUP + "; 1 failover inbox 2"))
 			.withMessageContaining("needs platform=postgresql");
+		assertThatIllegalArgumentException().isThrownBy(() -> Schedule.parse(SETUP + "; 1 edit leader 0"))
+			.withMessageContaining("needs provided=true");
 		assertThatIllegalArgumentException().isThrownBy(() -> Schedule.parse("platform=mariadb"))
 			.withMessageContaining("lacks databases=");
 	}

@@ -16,9 +16,10 @@ import org.springframework.util.Assert;
  * {@code batch}
  * @param databases 1, or 2 if the inbox has its own
  * @param sessions 1 or 2
+ * @param provided whether the routes come from a table, and not from annotations
  */
 record Setup(String platform, int databases, int replicas, int sessions, String handler, boolean deduplicate,
-		int concurrency) {
+		int concurrency, boolean provided) {
 
 	static final int DEVICES = 50;
 
@@ -51,7 +52,7 @@ record Setup(String platform, int databases, int replicas, int sessions, String 
 		return new Setup(value.apply("platform"), Integer.parseInt(value.apply("databases")),
 				Integer.parseInt(value.apply("replicas")), Integer.parseInt(value.apply("sessions")),
 				value.apply("handler"), Boolean.parseBoolean(value.apply("deduplicate")),
-				Integer.parseInt(value.apply("concurrency")));
+				Integer.parseInt(value.apply("concurrency")), Boolean.parseBoolean(values.get("provided")));
 	}
 
 	boolean isPostgreSql() {
@@ -92,7 +93,7 @@ record Setup(String platform, int databases, int replicas, int sessions, String 
 	public String toString() {
 		return "platform=%s databases=%d replicas=%d sessions=%d handler=%s deduplicate=%s concurrency=%d".formatted(
 				this.platform, this.databases, this.replicas, this.sessions, this.handler, this.deduplicate,
-				this.concurrency);
+				this.concurrency) + (this.provided ? " provided=true" : "");
 	}
 
 }

@@ -93,7 +93,12 @@ record Step(double at, Action action, Role replica, Server server, double second
 		REDRIVE(true, false),
 
 		/** Has the replica publish durably at full speed. It only builds up work. */
-		BURST(true, false);
+		BURST(true, false),
+
+		/**
+		 * Has the replica edit the provided routes. The others find that in the table.
+		 */
+		EDIT(true, false);
 
 		final boolean takesReplica;
 
@@ -107,6 +112,10 @@ record Step(double at, Action action, Role replica, Server server, double second
 		String usage() {
 			return "<second> " + word(this) + (this.takesReplica ? " <replica>" : "")
 					+ (this.takesServer ? " <server>" : "") + " <duration>";
+		}
+
+		boolean isFault() {
+			return this != BURST && this != EDIT;
 		}
 
 		boolean needsDatabase() {

@@ -12,8 +12,8 @@ public final class Totals {
 	private final Map<String, Long> counts = new LinkedHashMap<>();
 
 	/** Adds a round, and returns its own counts. */
-	Map<String, Long> add(History history, List<Step> injected, int bursts, Verdict verdict) {
-		List<Action> faults = injected.stream().map(Step::action).filter((action) -> action != Action.BURST).toList();
+	Map<String, Long> add(History history, List<Step> injected, int bursts, int edits, Verdict verdict) {
+		List<Action> faults = injected.stream().map(Step::action).filter(Action::isFault).toList();
 		Map<String, Long> round = new LinkedHashMap<>();
 		round.put("rounds", 1L);
 		round.put("failed", verdict.violations().isEmpty() ? 0L : 1L);
@@ -21,6 +21,8 @@ public final class Totals {
 		round.put("kills", faults.stream().filter(Action.KILL::equals).count());
 		round.put("failovers", faults.stream().filter(Action::isFailover).count());
 		round.put("onMariaDb", history.setup().isPostgreSql() ? 0L : faults.size());
+		round.put("withProvidedRoutes", history.setup().provided() ? faults.size() : 0L);
+		round.put("edits", (long) edits);
 		round.put("messages", (long) history.confirmed().size());
 		round.put("deviceBursts", (long) bursts);
 		round.put("publishes", (long) history.rows().size());

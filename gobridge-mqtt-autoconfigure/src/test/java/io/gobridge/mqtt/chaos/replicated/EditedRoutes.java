@@ -1,0 +1,98 @@
+package io.gobridge.mqtt.chaos.replicated;
+
+import java.time.Duration;
+import java.util.List;
+
+import io.gobridge.mqtt.chaos.replicated.MeterApplication.Work;
+import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
+import io.gobridge.mqtt.topology.MqttTopology;
+import io.gobridge.mqtt.topology.MqttTopologyManager;
+import io.gobridge.mqtt.topology.MqttTopologyProvider;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.core.env.Environment;
+import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.TransactionException;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/**
+ * The routes of a {@link MeterApplication} from a table, which it reads through the same
+ * link as its handlers. A row has only a revision, from which filters and settings
+ * follow. They never exceed the {@link Setup}'s concurrency and batch size, on which the
+ * check of pauses relies.
+ */
+final class EditedRoutes implements MqttTopologyProvider {
+
+	private final Setup setup;
+
+	private final Work work;
+
+	private final JdbcTemplate jdbc;
+
+	private final TransactionTemplate transaction;
+
+	private final ObjectProvider<MqttTopologyManager> manager;
+
+	EditedRoutes(Environment environment, Work work, JdbcTemplate jdbc, TransactionTemplate transaction,
+			ObjectProvider<MqttTopologyManager> manager) {
+		this.setup = Setup.parse(environment.getRequiredProperty("setup"));
+		this.work = work;
+		this.jdbc = jdbc;
+		this.transaction = transaction;
+		this.manager = manager;
+	}
+
+	void edit() {
+		try {
+			this.transaction.executeWithoutResult((status) -> {
+				this.jdbc.update("update route set revision = revision + 1");
+				this.manager.getObject().refresh();
+			});
+		}
+		catch (DataAccessException | TransactionException ex) {
+			// The user would get an error.
+		}
+	}
+
+	@Override
+	public void provide(MqttTopology topology) {
+		this.jdbc.query("select id, revision from route", (row) -> {
+			String session = row.getString(1);
+			int revision = row.getInt(2);
+			topology.route(session, (route) -> define(route, session, revision));
+		});
+	}
+
+	/** Every second revision changes settings, and every third changes filters. */
+	private void define(MqttRouteDefinitionBuilder route, String session, int revision) {
+		switch (revision / 3 % 3) {
+			case 0 -> route.topic("in/" + session + "/+");
+			case 1 -> route.topic("in/" + session + "/+", "spare/" + session);
+			default -> route.topic("in/" + session + "/#");
+		}
+		int settings = revision / 2;
+		route.session(session)
+			.deduplicateBy(this.setup.deduplicate() ? "payload" : null)
+			.concurrency(this.setup.concurrency() - settings % this.setup.concurrency());
+		int size = Setup.BATCH_SIZE / (1 + settings % 2);
+		String otherHandler = this.setup.handler().equals("single") ? "shared" : "single";
+		String handler = (settings % 3 == 1) ? otherHandler : this.setup.handler();
+		if (handler.equals("batch")) {
+			route.batchSize(size)
+				.batchTimeout(Duration.ofMillis(50))
+				.batchHandler(Integer.class, (numbers, contexts) -> store(session, revision, numbers));
+			return;
+		}
+		if (handler.equals("shared")) {
+			route.transactionSize(size);
+		}
+		route.handler(Integer.class, (number, context) -> store(session, revision, List.of(number)));
+	}
+
+	private void store(String session, int revision, List<Integer> numbers) {
+		this.transaction
+			.executeWithoutResult((status) -> numbers.forEach((number) -> this.work.handle(session, revision, number)));
+	}
+
+}
