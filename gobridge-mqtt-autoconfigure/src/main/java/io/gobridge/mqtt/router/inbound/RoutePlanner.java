@@ -352,6 +352,11 @@ public final class RoutePlanner implements RouteRegistryListener {
 			return;
 		}
 		this.loop.execute(() -> {
+			if (!leaving.isEmpty() && this.dispatcher.isSuspended()) {
+				// Messages of these filters may wait for the inbox to be opened again.
+				this.loop.schedule(() -> answered(removed, leaving, future, null), DRAIN_CHECK);
+				return;
+			}
 			if (this.routed.removeAll(removed) || !leaving.isEmpty()) {
 				leaving.forEach(RouteRegistration::unroute);
 				// A newer plan may have followed the one that the broker has answered.

@@ -13,6 +13,7 @@ import io.gobridge.mqtt.plan.SubscriptionPlan;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
+import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.session.ConnectionClosedException;
 import io.gobridge.mqtt.session.InboundFlow;
 import org.junit.jupiter.api.Test;
@@ -67,6 +68,20 @@ class RoutePlannerTests extends RouterFixture {
 		runLanes();
 		assertThat(this.handled).containsExactly("first", "second");
 		assertThat(this.plans).hasSize(2).allMatch((plan) -> plan.get("a") != null && plan.get("b") != null);
+	}
+
+	@Test
+	void filterThatIsDroppedDuringAFailoverKeepsItsPostponedMessages() {
+		provide(Map.of("edited", "a"));
+		this.registry.attach("default", this.planner);
+		this.planner.start();
+		this.answer.complete(null);
+		this.router.dispatcher().suspend();
+		open(1, false).accept(delivered("a", "", 1), 1, NONE);
+		provide(Map.of("edited", "b"));
+		this.loop.runReady();
+		this.router.dispatcher().releasePostponed();
+		assertThat(dispatches().stream().mapToInt(RouteDispatch::queued).sum()).isOne();
 	}
 
 	private void provide(Map<String, String> topics) {
