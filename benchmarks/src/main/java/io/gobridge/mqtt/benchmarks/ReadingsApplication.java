@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.router.traffic.Recording;
 import io.gobridge.mqtt.topology.MqttTopologyManager;
-import io.gobridge.mqtt.topology.MqttTopologyProvider;
 import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -31,6 +30,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Profile;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.ClassUtils;
 
 /**
  * The Spring Boot application of the end-to-end benchmark, with the client that its
@@ -39,8 +39,7 @@ import org.springframework.transaction.support.TransactionTemplate;
  */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
-@Import({ GoBridgeRoutes.class, AnnotatedRowRoute.class, DeviceRoutes.class, SpringIntegrationPeer.class,
-		HiveMqPeer.class })
+@Import({ GoBridgeRoutes.class, AnnotatedRowRoute.class, SpringIntegrationPeer.class, HiveMqPeer.class })
 final class ReadingsApplication {
 
 	private static final PrintStream REPORTS = System.out;
@@ -49,16 +48,6 @@ final class ReadingsApplication {
 	Readings readings(JdbcTemplate jdbc, TransactionTemplate transactions, @Value("${directory}") String directory)
 			throws IOException {
 		return new Readings(jdbc, transactions, new SharedCounter(Path.of(directory, Deployment.STORED)));
-	}
-
-	/** Takes the place of the {@link AnnotatedRowRoute}. */
-	@Bean
-	@ConditionalOnBooleanProperty("provided-row")
-	MqttTopologyProvider providedRowRoute(Readings readings) {
-		return (topology) -> topology.route(Ingest.ROW.id(),
-				(route) -> route.topic(Ingest.ROW.topic("{site}"))
-					.handler(Readings.Reading.class,
-							(reading, context) -> readings.store(context.topicVariable("site"), reading)));
 	}
 
 	@Bean
@@ -85,8 +74,11 @@ final class ReadingsApplication {
 		// Log lines must not be read as reports.
 		System.setOut(System.err);
 		report("starting", "");
-		try (ConfigurableApplicationContext context = new SpringApplicationBuilder(ReadingsApplication.class)
-			.web(WebApplicationType.NONE)
+		SpringApplicationBuilder application = new SpringApplicationBuilder(ReadingsApplication.class);
+		if (ClassUtils.isPresent("io.gobridge.mqtt.topology.MqttTopologyProvider", null)) {
+			application.sources(ProviderBeans.class);
+		}
+		try (ConfigurableApplicationContext context = application.web(WebApplicationType.NONE)
 			.bannerMode(Banner.Mode.OFF)
 			.run(args)) {
 			report("started", "");
