@@ -44,6 +44,13 @@ public record StoredDelivery(String topic, byte[] payload, int qos, boolean reta
 				this.subscriptionIdentifiers, this.session, this.receivedAt);
 	}
 
+	/** The same message, for every route that matches its topic. */
+	public StoredDelivery withoutIdentifiers() {
+		return new StoredDelivery(this.topic, this.payload, this.qos, this.retained, this.duplicate, this.contentType,
+				this.responseTopic, this.correlationData, this.messageExpiry, this.payloadIsUtf8, this.userProperties,
+				List.of(), this.session, this.receivedAt);
+	}
+
 	StoredDelivery withPayload(byte[] payload) {
 		return new StoredDelivery(this.topic, payload, this.qos, this.retained, this.duplicate, this.contentType,
 				this.responseTopic, this.correlationData, this.messageExpiry, this.payloadIsUtf8, this.userProperties,

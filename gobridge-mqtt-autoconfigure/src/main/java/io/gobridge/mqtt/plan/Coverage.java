@@ -154,7 +154,8 @@ public final class Coverage {
 	/**
 	 * The subscriptions for which a broker may send copies of one message.
 	 * @param topic the topic name
-	 * @return the held and displaced filters that match it, if there are several
+	 * @return the held and displaced filters that match it, if there are several and the
+	 * topic is covered
 	 */
 	public List<TopicFilter> overlappingOn(String topic) {
 		TopicTrie<TopicFilter> known = this.overlapping;
@@ -165,7 +166,8 @@ public final class Coverage {
 			this.overlapping = known;
 		}
 		List<TopicFilter> matching = known.match(topic);
-		return (matching.size() > 1) ? matching : List.of();
+		// The removal of each displaced filter watches its own dead letters.
+		return (matching.size() > 1 && covers(topic)) ? matching : List.of();
 	}
 
 	private boolean overlapsAnother(TopicFilter filter) {

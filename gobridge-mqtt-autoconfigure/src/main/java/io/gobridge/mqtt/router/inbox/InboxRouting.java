@@ -26,6 +26,7 @@ import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.deadletter.DeadLetter;
+import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.inbox.InboxSettings;
 import io.gobridge.mqtt.inbox.queue.BacklogOrder;
@@ -450,8 +451,12 @@ public final class InboxRouting {
 		if (receipt != null) {
 			receipt.expect(1);
 		}
-		append(delivery, receipt, identifiers, (coveredBy != null) ? this.waiting.of(QueueKey.Kind.COVERED, coveredBy)
-				: this.waiting.of(QueueKey.Kind.UNMATCHED, List.of()), List.of());
+		// Until it is on the disk, it is sorted by its own identifiers.
+		boolean unnamed = identifiers.length < delivery.subscriptionIdentifiers().size();
+		append(unnamed ? StoredDelivery.of(delivery).withoutIdentifiers() : delivery, receipt, identifiers,
+				(coveredBy != null) ? this.waiting.of(QueueKey.Kind.COVERED, coveredBy)
+						: this.waiting.of(QueueKey.Kind.UNMATCHED, List.of()),
+				List.of());
 	}
 
 	/** Stores a dead letter, which is then written to its store like any backlog. */

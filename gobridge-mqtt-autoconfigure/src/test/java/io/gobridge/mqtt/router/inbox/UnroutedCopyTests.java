@@ -1,0 +1,38 @@
+package io.gobridge.mqtt.router.inbox;
+
+import java.time.Instant;
+import java.util.List;
+
+import io.gobridge.mqtt.message.BareDelivery;
+import io.gobridge.mqtt.plan.SubscriptionPlan;
+import io.gobridge.mqtt.route.RouteRegistration;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** One copy of a message waits in the inbox for the routes of all its subscriptions. */
+class UnroutedCopyTests extends InboxRouterFixture {
+
+	@Test
+	void copyThatIsNotOnTheDiskYetReachesEveryRoute() {
+		deploy();
+		wanted("site/1", "site/#");
+		this.registry.register(running("exact", "site/1").build());
+		this.registry.register(running("wide", "site/#").build());
+		int packetId = 0;
+		for (RouteRegistration route : this.registry.routes("default")) {
+			int identifier = SubscriptionPlan.of(route.demands(false)).subscriptions().iterator().next().identifier();
+			epoch().accept(
+					new Copy("site/1", new byte[] { '1' }, 1, false, "test", this.clock.now(), List.of(identifier)),
+					++packetId, new int[] { identifier });
+		}
+		applyRoutes();
+		settle();
+		assertThat(this.handled).containsExactlyInAnyOrder("exact:1", "wide:1");
+	}
+
+	private record Copy(String topic, byte[] payload, int qos, boolean duplicate, String session, Instant receivedAt,
+			List<Integer> subscriptionIdentifiers) implements BareDelivery {
+	}
+
+}
