@@ -126,7 +126,10 @@ class StandbyTests {
 		assertThat(standby.bean(MqttDeadLetters.class).count()).isZero();
 		assertThat(output.getAll()).containsOnlyOnce("stands by")
 			.contains("is in use by process " + holder.pid())
-			.doesNotContain("WARN", "ERROR");
+			.doesNotContain("ERROR");
+		assertThat(output.getAll().lines().filter((line) -> line.contains("WARN"))).singleElement()
+			.asString()
+			.contains("register, replace and unregister change only this instance");
 		assertThat(DirectoryHolder.canLock(this.store)).isFalse();
 	}
 
