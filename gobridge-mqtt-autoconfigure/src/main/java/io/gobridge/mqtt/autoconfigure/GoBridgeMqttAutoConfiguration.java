@@ -1,10 +1,8 @@
 package io.gobridge.mqtt.autoconfigure;
 
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,7 +20,6 @@ import io.gobridge.mqtt.autoconfigure.properties.MapEntryCache;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
 import io.gobridge.mqtt.autoconfigure.properties.SessionInheritance;
-import io.gobridge.mqtt.autoconfigure.ssl.ReloadedBundle;
 import io.gobridge.mqtt.autoconfigure.stores.ApplicationStores;
 import io.gobridge.mqtt.autoconfigure.stores.DatabaseStores;
 import io.gobridge.mqtt.autoconfigure.stores.SessionStores;
@@ -33,9 +30,7 @@ import io.gobridge.mqtt.deadletter.StoredDeadLetters;
 import io.gobridge.mqtt.engine.EnginePorts;
 import io.gobridge.mqtt.engine.EngineSettings;
 import io.gobridge.mqtt.engine.JvmKeepAlive;
-import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
-import io.gobridge.mqtt.engine.SessionStore;
 import io.gobridge.mqtt.engine.TemplateReplies;
 import io.gobridge.mqtt.outbox.OutboxDecorator;
 import io.gobridge.mqtt.publish.PublishObservations;
@@ -206,33 +201,15 @@ public final class GoBridgeMqttAutoConfiguration {
 			.settings(customizers);
 		PayloadReader replies = new PayloadReader(mqttPayloadConverters.text(), mqttPayloadConverters.ofApplication(),
 				mqttPayloadConverters.format());
-		Map<String, SessionEngine> engines = new LinkedHashMap<>();
-		Set<String> automatic = new LinkedHashSet<>();
-		ApplicationPools pools = new ApplicationPools(() -> dataSources(beanFactory));
-		for (EngineSettings each : settings) {
-			String name = each.session().name();
-			SessionStore store = mqttSessionStores.of(each).decorate(name, outboxDecorator.getIfAvailable());
-			boolean autoStartup = properties.connection(name).isAutoStartup();
-			if (autoStartup) {
-				automatic.add(name);
-			}
-			EnginePorts ports = new EnginePorts(mqttRouteRegistry, mqttPayloadConverters.outbound(), replies::read,
-					options, receiveObservations.getIfAvailable(() -> ReceiveObservations.NONE),
-					publishObservations.getIfAvailable(() -> PublishObservations.NONE), events::publishEvent,
-					connector.getIfAvailable(), SessionClock.SYSTEM, pools);
-			SessionEngine engine = new SessionEngine(each, store, SessionElections.of(each, elections.getIfAvailable()),
-					ports);
-			if (!autoStartup) {
-				engine.refusePublishing();
-			}
-			if (each.session().sslSocketFactory() instanceof ReloadedBundle bundle) {
-				sslBundles.ifAvailable((bundles) -> bundle.follow(bundles, engine.session()));
-			}
-			engines.put(name, engine);
-		}
-		mqttSessionStores.share(engines.values(), (engine) -> automatic.contains(engine.session().name()),
-				new StoreOwners(properties, environment)::of);
-		SessionEngines all = new SessionEngines(engines, automatic);
+		EnginePorts ports = new EnginePorts(mqttRouteRegistry, mqttPayloadConverters.outbound(), replies::read, options,
+				receiveObservations.getIfAvailable(() -> ReceiveObservations.NONE),
+				publishObservations.getIfAvailable(() -> PublishObservations.NONE), events::publishEvent,
+				connector.getIfAvailable(), SessionClock.SYSTEM, new ApplicationPools(() -> dataSources(beanFactory)));
+		EngineFactory factory = new EngineFactory(mqttSessionStores, ports, elections.getIfAvailable(),
+				outboxDecorator.getIfAvailable(), sslBundles);
+		SessionEngines all = new SessionEngines((name) -> properties.connection(name).isAutoStartup());
+		settings.forEach((each) -> all.enter(factory.create(each)));
+		mqttSessionStores.share(all.all(), all::isAutomatic, new StoreOwners(properties, environment)::of);
 		mqttLocalChangeWarning.sharedIf((name) -> all.get(name).mayRunElsewhere());
 		return all;
 	}

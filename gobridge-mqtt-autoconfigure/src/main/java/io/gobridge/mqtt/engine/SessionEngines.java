@@ -4,22 +4,23 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.actuate.MqttSessionParts;
 import io.gobridge.mqtt.publish.MqttTemplate;
+import io.gobridge.mqtt.runtime.MutableSessionSet;
+import io.gobridge.mqtt.runtime.SessionSet;
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionState;
@@ -28,37 +29,53 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The engines of all sessions by the names of the sessions.
+ * Owns the set of sessions, and starts and stops them together.
  */
 public final class SessionEngines implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(SessionEngines.class);
 
-	private final Map<String, SessionEngine> engines;
+	private final MutableSessionSet<SessionEngine> engines = new MutableSessionSet<>();
 
-	private final List<SessionEngine> automatic;
+	private final Predicate<String> automatic;
 
 	/**
-	 * Creates them.
-	 * @param engines the engines by the names of their sessions
-	 * @param automatic the names of those that start with the context
+	 * Creates the set without sessions.
+	 * @param automatic whether the session of a name starts with the context
 	 */
-	public SessionEngines(Map<String, SessionEngine> engines, Set<String> automatic) {
-		this.engines = Collections.unmodifiableMap(new LinkedHashMap<>(engines));
-		this.automatic = automatic.stream().map(this::get).toList();
-		RequestReplies.link(engines.values().stream().flatMap(SessionEngine::replies).toList());
+	public SessionEngines(Predicate<String> automatic) {
+		this.automatic = automatic;
+	}
+
+	/** Adds a session that has not been started. */
+	public void enter(SessionEngine engine) {
+		if (!isAutomatic(engine)) {
+			engine.refusePublishing();
+		}
+		this.engines.put(engine.session().name(), engine);
+		RequestReplies.link(all().stream().flatMap(SessionEngine::replies).toList());
+	}
+
+	/** The sessions, for readers that outlive a change. */
+	public SessionSet<SessionEngine> set() {
+		return this.engines;
+	}
+
+	/** Whether a session starts with the context. */
+	public boolean isAutomatic(SessionEngine engine) {
+		return this.automatic.test(engine.session().name());
 	}
 
 	/**
 	 * Whether any of them starts with the context.
 	 */
 	public boolean isAutoStartup() {
-		return !this.automatic.isEmpty();
+		return all().stream().anyMatch(this::isAutomatic);
 	}
 
 	/** Whether a session starts with the context, and has yet to open its stores. */
 	boolean isAwaitingStart(SessionEngine engine) {
-		return this.automatic.contains(engine) && !engine.wasStarted();
+		return isAutomatic(engine) && !engine.wasStarted();
 	}
 
 	/**
@@ -74,7 +91,7 @@ public final class SessionEngines implements AutoCloseable {
 	 * started by hand, and that means all of them.
 	 */
 	private Collection<SessionEngine> toStart() {
-		return isAutoStartup() ? this.automatic : all();
+		return isAutoStartup() ? all().stream().filter(this::isAutomatic).toList() : all();
 	}
 
 	/**
@@ -90,7 +107,7 @@ public final class SessionEngines implements AutoCloseable {
 	}
 
 	public SessionEngine get(String session) {
-		SessionEngine engine = this.engines.get(session);
+		SessionEngine engine = this.engines.find(session);
 		if (engine == null) {
 			throw new IllegalArgumentException("There is no session '" + session + "'");
 		}
@@ -106,7 +123,7 @@ public final class SessionEngines implements AutoCloseable {
 	}
 
 	public Collection<SessionEngine> all() {
-		return this.engines.values();
+		return this.engines.all();
 	}
 
 	public void openPublishing() {

@@ -1,0 +1,80 @@
+package io.gobridge.mqtt.runtime;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A {@link SessionSet} as its owner sees it. Readers take no lock.
+ *
+ * @param <T> what stands for a session
+ */
+public final class MutableSessionSet<T> implements SessionSet<T> {
+
+	private static final Logger logger = LoggerFactory.getLogger(SessionSet.class);
+
+	private final Mutex lock = new Mutex();
+
+	private final List<Consumer<T>> onEntry = new CopyOnWriteArrayList<>();
+
+	private final List<Consumer<T>> onExit = new CopyOnWriteArrayList<>();
+
+	/** Copied for each change. */
+	private volatile Map<String, T> sessions = Map.of();
+
+	@Override
+	public List<T> all() {
+		return List.copyOf(this.sessions.values());
+	}
+
+	@Override
+	public @Nullable T find(String name) {
+		return this.sessions.get(name);
+	}
+
+	@Override
+	public void watch(Consumer<T> entered, Consumer<T> left) {
+		this.lock.run(() -> {
+			this.onEntry.add(entered);
+			this.onExit.add(left);
+			all().forEach(entered);
+		});
+	}
+
+	/**
+	 * Adds, replaces or removes a session. A reader never misses one that is replaced.
+	 * @param session {@code null} removes it
+	 */
+	public void put(String name, @Nullable T session) {
+		this.lock.run(() -> {
+			Map<String, T> next = new LinkedHashMap<>(this.sessions);
+			T previous = (session != null) ? next.put(name, session) : next.remove(name);
+			this.sessions = next;
+			if (previous != null) {
+				tell(this.onExit, name, previous);
+			}
+			if (session != null) {
+				tell(this.onEntry, name, session);
+			}
+		});
+	}
+
+	private void tell(List<Consumer<T>> watchers, String name, T session) {
+		for (Consumer<T> watcher : watchers) {
+			try {
+				watcher.accept(session);
+			}
+			catch (RuntimeException ex) {
+				// A meter filter that throws must not keep a session from its messages.
+				logger.error("Session '{}' has been added or removed, but an observer of it has failed", name, ex);
+			}
+		}
+	}
+
+}
