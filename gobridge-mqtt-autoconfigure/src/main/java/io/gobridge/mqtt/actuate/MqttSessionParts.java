@@ -49,13 +49,15 @@ import org.jspecify.annotations.Nullable;
  * @param pauses the pauses that operators ask for
  * @param replica who leads, or {@code null} unless replicas share the session
  * @param publishing the problems of its connection for publishing
- * @param topology what came of asking the providers of routes
+ * @param topology what came of asking the providers
+ * @param provided whether the session comes from a provider
  */
 public record MqttSessionParts(ManagedSession session, Router router, FilterReconciler reconciler,
 		PublishStatistics publish, RequestStatistics requests, DefaultMqttRouteRegistry registry,
 		@Nullable RecordedHistory ledger, @Nullable OutboxStatistics outbox, @Nullable DeadLetterLevel deadLetters,
 		Supplier<@Nullable StoreException> storeRefusal, Losses losses, OperatorPauses pauses,
-		@Nullable ReplicaStatus replica, Supplier<List<Degradation>> publishing, TopologyReport topology) {
+		@Nullable ReplicaStatus replica, Supplier<List<Degradation>> publishing, TopologyReport topology,
+		boolean provided) {
 
 	/** Whether instances elect the one that has the session. */
 	boolean hasLeader() {

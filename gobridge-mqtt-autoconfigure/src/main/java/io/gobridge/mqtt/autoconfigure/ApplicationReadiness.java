@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.autoconfigure;
 
 import io.gobridge.mqtt.engine.JvmKeepAlive;
-import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
 
 import org.springframework.boot.context.event.ApplicationReadyEvent;
@@ -33,8 +32,8 @@ record ApplicationReadiness(SessionEngines engines, JvmKeepAlive keepAlive,
 				&& refreshed.getApplicationContext().containsBean(STARTED_BY_BOOT)) {
 			return;
 		}
-		this.engines.all().forEach(SessionEngine::applicationReady);
-		this.keepAlive.applicationReady(this.engines.all().stream().anyMatch(SessionEngine::isConsuming));
+		this.engines.applicationReady();
+		this.keepAlive.applicationReady(this.engines.isConsuming());
 		this.others.run();
 	}
 

@@ -44,16 +44,16 @@ final class DeduplicationConfiguration {
 	JdbcDeduplication mqttDeduplication(ConfigurableListableBeanFactory beanFactory, Environment environment,
 			MqttProperties properties, MqttSessionNames mqttSessionNames) {
 		// The sessions share the table: it is created if any of them wants that.
-		List<DatabaseInitializationMode> modes = mqttSessionNames.names()
+		List<DatabaseInitializationMode> modes = mqttSessionNames.withCommonKeys()
 			.stream()
-			.map((session) -> properties.connection(session).getJdbc().getInitializeSchema())
+			.map((session) -> properties.connectionOrCommon(session).getJdbc().getInitializeSchema())
 			.toList();
 		Predicate<Connection> creates = (connection) -> modes.contains(DatabaseInitializationMode.ALWAYS)
 				|| (modes.contains(DatabaseInitializationMode.EMBEDDED) && isEmbedded(connection));
 		return new JdbcDeduplication(beanFactory, environment.getProperty("spring.application.name", ""),
-				(session) -> properties.connection(session).getRoute().getDeduplicationRetention(),
-				(session) -> properties.connection(session).getRoute().getDeduplicationKeys(),
-				(session) -> ReplicaKeys.of(properties.connection(session)).transactionIdleTimeout(), creates,
+				(session) -> properties.connectionOrCommon(session).getRoute().getDeduplicationRetention(),
+				(session) -> properties.connectionOrCommon(session).getRoute().getDeduplicationKeys(),
+				(session) -> ReplicaKeys.of(properties.connectionOrCommon(session)).transactionIdleTimeout(), creates,
 				SessionClock.SYSTEM, oldestWaiting(beanFactory));
 	}
 

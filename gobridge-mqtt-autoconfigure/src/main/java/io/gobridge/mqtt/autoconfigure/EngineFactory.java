@@ -1,9 +1,10 @@
 package io.gobridge.mqtt.autoconfigure;
 
-import io.gobridge.mqtt.autoconfigure.ssl.ReloadedBundle;
+import io.gobridge.mqtt.autoconfigure.ssl.BundleReloads;
 import io.gobridge.mqtt.autoconfigure.stores.SessionStores;
 import io.gobridge.mqtt.engine.EnginePorts;
 import io.gobridge.mqtt.engine.EngineSettings;
+import io.gobridge.mqtt.engine.ProvidedSessions;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionStore;
 import io.gobridge.mqtt.outbox.OutboxDecorator;
@@ -13,7 +14,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.ssl.SslBundles;
 
 /** Creates the engine of a session from its settings and the application's beans. */
-final class EngineFactory {
+final class EngineFactory implements ProvidedSessions.Factory {
 
 	private final SessionStores stores;
 
@@ -23,7 +24,7 @@ final class EngineFactory {
 
 	private final @Nullable OutboxDecorator outboxDecorator;
 
-	private final ObjectProvider<SslBundles> sslBundles;
+	private final BundleReloads reloads;
 
 	EngineFactory(SessionStores stores, EnginePorts ports, @Nullable SessionElections elections,
 			@Nullable OutboxDecorator outboxDecorator, ObjectProvider<SslBundles> sslBundles) {
@@ -31,18 +32,23 @@ final class EngineFactory {
 		this.ports = ports;
 		this.elections = elections;
 		this.outboxDecorator = outboxDecorator;
-		this.sslBundles = sslBundles;
+		this.reloads = new BundleReloads(sslBundles::getIfAvailable);
 	}
 
-	/** Opens and starts nothing. */
-	SessionEngine create(EngineSettings settings) {
-		SessionStore store = this.stores.of(settings).decorate(settings.session().name(), this.outboxDecorator);
+	@Override
+	public SessionEngine create(EngineSettings settings) {
+		String name = settings.session().name();
+		SessionStore store = this.stores.of(settings).decorate(name, this.outboxDecorator);
 		SessionEngine engine = new SessionEngine(settings, store, SessionElections.of(settings, this.elections),
-				this.ports);
-		if (settings.session().sslSocketFactory() instanceof ReloadedBundle bundle) {
-			this.sslBundles.ifAvailable((bundles) -> bundle.follow(bundles, engine.session()));
-		}
+				settings.provided() ? this.ports.forProvided(name) : this.ports);
+		this.reloads.follow(engine.session());
 		return engine;
+	}
+
+	@Override
+	public void release(EngineSettings settings) {
+		this.reloads.forget(settings.session().name());
+		this.stores.release(settings);
 	}
 
 }

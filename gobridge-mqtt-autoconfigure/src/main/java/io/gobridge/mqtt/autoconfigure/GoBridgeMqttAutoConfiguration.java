@@ -30,8 +30,10 @@ import io.gobridge.mqtt.deadletter.StoredDeadLetters;
 import io.gobridge.mqtt.engine.EnginePorts;
 import io.gobridge.mqtt.engine.EngineSettings;
 import io.gobridge.mqtt.engine.JvmKeepAlive;
+import io.gobridge.mqtt.engine.SessionAdmission;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.engine.TemplateReplies;
+import io.gobridge.mqtt.engine.inventory.StoreAssignment;
 import io.gobridge.mqtt.outbox.OutboxDecorator;
 import io.gobridge.mqtt.publish.PublishObservations;
 import io.gobridge.mqtt.retire.Retirements;
@@ -67,7 +69,6 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
-import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.core.env.Environment;
@@ -184,7 +185,6 @@ public final class GoBridgeMqttAutoConfiguration {
 	}
 
 	@Bean(SessionBeans.ENGINES)
-	@DependsOn(TopologyConfiguration.POLL)
 	SessionEngines mqttSessionEngines(MqttSessionNames mqttSessionNames, MqttProperties properties,
 			ConfigurableListableBeanFactory beanFactory, Environment environment,
 			DefaultMqttRouteRegistry mqttRouteRegistry, ObjectProvider<SslBundles> sslBundles,
@@ -194,11 +194,12 @@ public final class GoBridgeMqttAutoConfiguration {
 			ObjectProvider<PublishObservations> publishObservations, ApplicationEventPublisher events,
 			SessionStores mqttSessionStores, ObjectProvider<BrokerConnector> connector,
 			ObjectProvider<SessionElections> elections, ObjectProvider<OutboxDecorator> outboxDecorator,
-			LocalChangeWarning mqttLocalChangeWarning) {
+			LocalChangeWarning mqttLocalChangeWarning, ProviderPoll mqttProviderPoll) {
 		List<MqttSessionCustomizer> customizers = sessionCustomizers.orderedStream().toList();
 		List<MqttConnectionOptionsCustomizer> options = optionsCustomizers.orderedStream().toList();
-		List<EngineSettings> settings = new ConfiguredSessions(mqttSessionNames, properties, environment, beanFactory)
-			.settings(customizers);
+		SettingsFactory settings = new SettingsFactory(mqttSessionNames, properties, environment, beanFactory,
+				customizers);
+		List<EngineSettings> configured = settings.configured();
 		PayloadReader replies = new PayloadReader(mqttPayloadConverters.text(), mqttPayloadConverters.ofApplication(),
 				mqttPayloadConverters.format());
 		EnginePorts ports = new EnginePorts(mqttRouteRegistry, mqttPayloadConverters.outbound(), replies::read, options,
@@ -207,9 +208,17 @@ public final class GoBridgeMqttAutoConfiguration {
 				connector.getIfAvailable(), SessionClock.SYSTEM, new ApplicationPools(() -> dataSources(beanFactory)));
 		EngineFactory factory = new EngineFactory(mqttSessionStores, ports, elections.getIfAvailable(),
 				outboxDecorator.getIfAvailable(), sslBundles);
-		SessionEngines all = new SessionEngines((name) -> properties.connection(name).isAutoStartup());
-		settings.forEach((each) -> all.enter(factory.create(each)));
-		mqttSessionStores.share(all.all(), all::isAutomatic, new StoreOwners(properties, environment)::of);
+		SessionEngines all = new SessionEngines((name) -> properties.connectionOrCommon(name).isAutoStartup());
+		configured.forEach((each) -> all.enter(factory.create(each)));
+		if (mqttSessionNames.hasProvider()) {
+			EngineSettings blueprint = settings.blueprint();
+			mqttSessionStores.expect(blueprint);
+			SessionAdmission admission = new SessionAdmission(settings::provided, mqttSessionNames::covers,
+					() -> mqttSessionStores.assignments().stream().map(StoreAssignment::settings).toList(),
+					properties.getTopology().getMaxSessions());
+			mqttProviderPoll.giveSessionsTo(all.provide(blueprint, admission, factory, mqttRouteRegistry.provided()));
+		}
+		mqttSessionStores.share(all, new StoreOwners(properties, environment)::of);
 		mqttLocalChangeWarning.sharedIf((name) -> all.get(name).mayRunElsewhere());
 		return all;
 	}
@@ -268,7 +277,7 @@ public final class GoBridgeMqttAutoConfiguration {
 	@Bean
 	DatabaseWarnings mqttDatabaseWarnings(MqttSessionNames mqttSessionNames, MqttProperties properties,
 			Environment environment, ObjectProvider<DataSource> dataSource) {
-		return new DatabaseWarnings(List.copyOf(mqttSessionNames.names()), properties, environment, dataSource);
+		return new DatabaseWarnings(mqttSessionNames.withCommonKeys(), properties, environment, dataSource);
 	}
 
 	/** Without a wire there is no broker that could drop messages. */

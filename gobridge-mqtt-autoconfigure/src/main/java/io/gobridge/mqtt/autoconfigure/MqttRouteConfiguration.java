@@ -152,7 +152,7 @@ final class MqttRouteConfiguration implements RouteConfiguration, SmartInitializ
 
 	@Override
 	public BatchRollback batchRollback(String session) {
-		return PresetKeys.of(this.properties.connection(session)).batchRollback();
+		return PresetKeys.of(this.properties.connectionOrCommon(session)).batchRollback();
 	}
 
 	@Override
@@ -175,11 +175,11 @@ final class MqttRouteConfiguration implements RouteConfiguration, SmartInitializ
 			return null;
 		}
 		Integer minQos = Objects.requireNonNull(this.overrides.get(configured)).inboxMinQos();
-		if (minQos != null && minQos == 0 && !PresetKeys.of(this.properties.connection(session)).inbox()) {
+		if (minQos != null && minQos == 0 && !PresetKeys.of(this.properties.connectionOrCommon(session)).inbox()) {
 			throw new MqttConfigurationException(keys(configured) + ".inbox-min-qos",
 					"is 0, but the session '" + session + "' has no inbox",
 					"Set " + Remedies.inbox(SessionSettings.prefix(session),
-							this.properties.connection(session).getSession().getMode() == SessionMode.EXCLUSIVE)
+							this.properties.connectionOrCommon(session).getSession().getMode() == SessionMode.EXCLUSIVE)
 							+ ", or remove the key.");
 		}
 		return minQos;
@@ -189,7 +189,7 @@ final class MqttRouteConfiguration implements RouteConfiguration, SmartInitializ
 	public @Nullable Duration maxLag(String id, String session) {
 		String configured = find(id);
 		Duration own = (configured != null) ? Objects.requireNonNull(this.overrides.get(configured)).maxLag() : null;
-		return (own != null) ? own : this.properties.connection(session).getRoute().getMaxLag();
+		return (own != null) ? own : this.properties.connectionOrCommon(session).getRoute().getMaxLag();
 	}
 
 	@Override

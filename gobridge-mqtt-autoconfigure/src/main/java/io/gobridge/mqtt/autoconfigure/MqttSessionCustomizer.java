@@ -4,9 +4,9 @@ import io.gobridge.mqtt.session.SessionSettings;
 
 /**
  * Changes the settings of the sessions before they are checked. Beans of this type are
- * called in their order, once for every session, while the application starts and before
- * anything is connected; an exception fails the start. They see the values from the
- * properties, and have the last word.
+ * called in their order, once for every configured session, while the application starts
+ * and before anything is connected; an exception fails the start. They see the values
+ * from the properties, and have the last word.
  */
 @FunctionalInterface
 public interface MqttSessionCustomizer {
@@ -17,5 +17,15 @@ public interface MqttSessionCustomizer {
 	 * @param settings the settings as configured
 	 */
 	void customize(String session, SessionSettings.Builder settings);
+
+	/**
+	 * Whether this bean also applies to a session of a topology provider. That session's
+	 * broker may be anybody's, and could read what it sets.
+	 * @param session the name of the provided session
+	 * @return {@code false} by default
+	 */
+	default boolean appliesToProvidedSession(String session) {
+		return false;
+	}
 
 }

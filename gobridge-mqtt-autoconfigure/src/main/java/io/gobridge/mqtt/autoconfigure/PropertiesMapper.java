@@ -95,6 +95,8 @@ final class PropertiesMapper {
 
 	private boolean bypassesInbox;
 
+	private boolean provided;
+
 	private InboundMemory memory = new InboundMemory(1);
 
 	PropertiesMapper(String session, ConnectionProperties properties, @Nullable String applicationName) {
@@ -113,6 +115,11 @@ final class PropertiesMapper {
 			@Nullable MqttAuthenticator authenticator) {
 		this.credentials = credentials;
 		this.authenticator = authenticator;
+		return this;
+	}
+
+	PropertiesMapper provided(boolean provided) {
+		this.provided = provided;
 		return this;
 	}
 
@@ -146,7 +153,7 @@ final class PropertiesMapper {
 					publish(), replyTopic(settings), this.properties.getRoute().isErrorReplies(),
 					lanes(settings, handlers), declared(), this.properties.getSession().isNoLocal(),
 					stores(settings, builder.clusterId()), outbox(), retries(), needOfMqtt5(settings),
-					exclusive(settings), ownConnection(), narrowWindow);
+					exclusive(settings), ownConnection(), narrowWindow, this.provided);
 		}
 		catch (InvalidSettingException ex) {
 			throw new MqttConfigurationException(this.session, ex);

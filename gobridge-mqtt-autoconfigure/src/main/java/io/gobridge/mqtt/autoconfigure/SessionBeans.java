@@ -14,6 +14,7 @@ import io.gobridge.mqtt.autoconfigure.properties.SessionBeanNames;
 import io.gobridge.mqtt.integration.MqttSessionClientManager;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
+import io.gobridge.mqtt.topology.MqttTopologyProvider;
 
 import org.springframework.beans.factory.aot.BeanRegistrationAotProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -110,7 +111,8 @@ final class SessionBeans implements BeanDefinitionRegistryPostProcessor, Environ
 				MqttSessionNames.DEFAULT)
 			.of(MqttSessionNames.DEFAULT);
 		List<String> names = new ArrayList<>(named);
-		if (named.isEmpty() || own.of(MqttSessionNames.DEFAULT) != null
+		boolean hasProvider = beanFactory.getBeanNamesForType(MqttTopologyProvider.class, true, false).length > 0;
+		if ((named.isEmpty() && !hasProvider) || own.of(MqttSessionNames.DEFAULT) != null
 				|| MqttSessionNames.hasDefault(this.environment)) {
 			names.add(0, MqttSessionNames.DEFAULT);
 		}
@@ -119,7 +121,7 @@ final class SessionBeans implements BeanDefinitionRegistryPostProcessor, Environ
 			String bean = (common != null) ? common : own.of(name);
 			connectionDetails.put(name, (bean != null) ? bean : MqttSessionNames.beanName(name, "ConnectionDetails"));
 		}
-		return new MqttSessionNames(List.copyOf(names), Map.copyOf(connectionDetails));
+		return new MqttSessionNames(List.copyOf(names), Map.copyOf(connectionDetails), hasProvider);
 	}
 
 	/**

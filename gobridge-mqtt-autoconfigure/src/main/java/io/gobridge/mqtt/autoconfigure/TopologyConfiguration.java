@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.autoconfigure;
 
+import java.util.function.UnaryOperator;
+
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
@@ -22,12 +24,10 @@ import org.springframework.context.annotation.Lazy;
 @Configuration(proxyBeanMethods = false)
 class TopologyConfiguration {
 
-	static final String POLL = "mqttProviderPoll";
-
 	/**
 	 * Created before the sessions, since a bean may start one while it is initialized.
 	 */
-	@Bean(POLL)
+	@Bean
 	ProviderPoll mqttProviderPoll(DefaultMqttRouteRegistry mqttRouteRegistry, MqttProperties properties,
 			ListableBeanFactory beanFactory, ObjectProvider<SessionClock> clock) {
 		properties.getTopology().validate();
@@ -42,9 +42,11 @@ class TopologyConfiguration {
 	@Bean
 	DefaultMqttTopologyManager mqttTopologyManager(ProviderPoll mqttProviderPoll, SessionEngines mqttSessionEngines,
 			RouteConfiguration mqttRouteConfiguration) {
-		return new DefaultMqttTopologyManager(mqttProviderPoll,
-				(name) -> mqttSessionEngines.session(mqttRouteConfiguration.session(name)),
-				(name) -> mqttSessionEngines.template(mqttRouteConfiguration.session(name)));
+		// A refused entry must not lead to a configured session with a similar name.
+		UnaryOperator<String> exact = (name) -> (mqttSessionEngines.isAnswered() && mqttSessionEngines.isDeclared(name))
+				? name : mqttRouteConfiguration.session(name);
+		return new DefaultMqttTopologyManager(mqttProviderPoll, (name) -> mqttSessionEngines.session(exact.apply(name)),
+				(name) -> mqttSessionEngines.template(exact.apply(name)));
 	}
 
 	@Bean

@@ -42,12 +42,13 @@ import org.jspecify.annotations.Nullable;
  * @param ownConnection whether the template publishes over a connection of its own
  * @param narrowWindow the Receive Maximum that the session would have without an inbox,
  * which its second connection and its retired sessions announce
+ * @param provided whether the session comes from a topology provider
  */
 public record EngineSettings(SessionSettings session, NetworkSettings network, RouterSettings router,
 		ReconcileSettings reconcile, PublishSettings publish, ReplyTopic replyTopic, boolean errorReplies,
 		LaneSettings lanes, List<Demand> declared, boolean noLocal, StoreSettings stores, OutboxChoice outbox,
 		@Nullable RetryChoice retries, @Nullable InvalidSettingException needOfMqtt5,
-		@Nullable ExclusiveSettings exclusive, boolean ownConnection, int narrowWindow) {
+		@Nullable ExclusiveSettings exclusive, boolean ownConnection, int narrowWindow, boolean provided) {
 
 	/** Connects to the same broker in the same way, without the will. */
 	SessionSettings.Builder connection(String name, String clientId) {
@@ -99,7 +100,7 @@ public record EngineSettings(SessionSettings session, NetworkSettings network, R
 						reconcile.unmatchedGrace(), reconcile.orphanUnsubscribeTimeout(),
 						reconcile.qosRecheckInterval(), emptying != null, broker),
 				publish, replyTopic, false, this.lanes, List.of(), false, stores, OutboxChoice.NONE, null,
-				(emptying != null) ? null : this.needOfMqtt5, null, false, session.receiveMaximum());
+				(emptying != null) ? null : this.needOfMqtt5, null, false, session.receiveMaximum(), this.provided);
 	}
 
 	/** Names the broker, however its addresses are spelled. */

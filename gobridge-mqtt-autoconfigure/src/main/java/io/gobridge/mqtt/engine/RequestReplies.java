@@ -1,9 +1,9 @@
 package io.gobridge.mqtt.engine;
 
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.MqttDelivery;
@@ -39,7 +39,7 @@ final class RequestReplies implements ReplySubscription, ReplyIntake {
 
 	private final RequestFlow requests;
 
-	/** The requests of all sessions: a route may ask over any of them. */
+	/** The requests of the sessions over which a route of this one may ask. */
 	private RequestFlow[] allSessions;
 
 	private final AtomicBoolean warned = new AtomicBoolean();
@@ -68,9 +68,9 @@ final class RequestReplies implements ReplySubscription, ReplyIntake {
 		});
 	}
 
-	/** Called before any session starts. */
-	static void link(List<RequestReplies> sessions) {
-		RequestFlow[] flows = sessions.stream().map(RequestReplies::requests).toArray(RequestFlow[]::new);
+	/** Lets sessions that have not started know the replies to the requests of others. */
+	static void link(Stream<RequestReplies> sessions, Stream<RequestReplies> asked) {
+		RequestFlow[] flows = asked.map(RequestReplies::requests).toArray(RequestFlow[]::new);
 		sessions.forEach((session) -> session.allSessions = flows);
 	}
 

@@ -42,9 +42,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Starts and stops the components of one session, which {@link SessionAssembly} creates.
- * Lives as long as the context; can be restarted after a stop, as happens when a context
- * is paused. It alone holds the session's {@link EngineState}. Apart from those of a stop
- * and a recovery, each move is made under the lock of its {@link Takeover}.
+ * Lives as long as the context, or until a provider changes or removes the session. It
+ * can be restarted after a stop, as happens when a context is paused. It alone holds the
+ * session's {@link EngineState}. Apart from those of a stop and a recovery, each move is
+ * made under the lock of its {@link Takeover}.
  */
 public final class SessionEngine implements AutoCloseable {
 
@@ -111,7 +112,7 @@ public final class SessionEngine implements AutoCloseable {
 		return this.requested.copy();
 	}
 
-	/** Called before the start, for a session that is configured and no replica. */
+	/** Called before the start, for a session that is no replica. */
 	void join(StoreOwner owner, @Nullable Takeover shared) {
 		this.owner = owner;
 		if (shared != null) {
@@ -168,7 +169,7 @@ public final class SessionEngine implements AutoCloseable {
 	}
 
 	/** Whether it waits for a directory, a lease or an election. */
-	private boolean waitsForAnother() {
+	boolean waitsForAnother() {
 		return isStandingBy() || (state() == EngineState.ACTIVE && settings().session().mode() == SessionMode.EXCLUSIVE
 				&& !this.assembly.handle.isOurs());
 	}
@@ -326,6 +327,21 @@ public final class SessionEngine implements AutoCloseable {
 			await(stopPublishing());
 			degradations().stop();
 			throw ex;
+		}
+	}
+
+	/** Starts a session whose failure must not reach the caller: it becomes FAILED. */
+	void beginOrFail() {
+		try {
+			begin();
+		}
+		catch (RuntimeException | Error ex) {
+			degradations().start();
+			if (standBy(EngineState.STOPPED)) {
+				fail(ex);
+			}
+			logger.error("Session '{}' cannot start. It is FAILED until it is restarted or its keys change", this.name,
+					ex);
 		}
 	}
 

@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -19,12 +20,16 @@ import java.util.stream.Stream;
 
 import io.gobridge.mqtt.actuate.MqttSessionParts;
 import io.gobridge.mqtt.publish.MqttTemplate;
+import io.gobridge.mqtt.route.ProvidedRoutes;
+import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.MutableSessionSet;
 import io.gobridge.mqtt.runtime.SessionSet;
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
+import io.gobridge.mqtt.topology.SessionTarget;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +44,12 @@ public final class SessionEngines implements AutoCloseable {
 
 	private final Predicate<String> automatic;
 
+	private volatile @Nullable ProvidedSessions provided;
+
+	private volatile @Nullable ProvidedDirectory directory;
+
+	private volatile boolean applicationReady;
+
 	/**
 	 * Creates the set without sessions.
 	 * @param automatic whether the session of a name starts with the context
@@ -47,13 +58,110 @@ public final class SessionEngines implements AutoCloseable {
 		this.automatic = automatic;
 	}
 
-	/** Adds a session that has not been started. */
+	/** Adds a session that has not been started, in place of any with its name. */
 	public void enter(SessionEngine engine) {
-		if (!isAutomatic(engine)) {
+		boolean isProvided = engine.settings().provided();
+		// Each message is compared with all linked sessions, so users' sessions stay
+		// apart.
+		List<RequestReplies> linked = Stream.concat(configured(), Stream.of(engine))
+			.flatMap(SessionEngine::replies)
+			.toList();
+		RequestReplies.link(isProvided ? engine.replies() : linked.stream(), linked.stream());
+		if (!isProvided && !isAutomatic(engine)) {
 			engine.refusePublishing();
 		}
 		this.engines.put(engine.session().name(), engine);
-		RequestReplies.link(all().stream().flatMap(SessionEngine::replies).toList());
+		if (this.applicationReady) {
+			engine.applicationReady();
+		}
+	}
+
+	void remove(String session) {
+		this.engines.put(session, null);
+	}
+
+	/**
+	 * Lets topology providers add sessions. Call it once, before the start.
+	 * @param blueprint the settings that those sessions inherit
+	 */
+	public SessionTarget provide(EngineSettings blueprint, SessionAdmission admission, ProvidedSessions.Factory factory,
+			ProvidedRoutes routes) {
+		ProvidedSessions sessions = new ProvidedSessions(this, blueprint, admission, factory, routes);
+		this.provided = sessions;
+		return sessions;
+	}
+
+	/** Sets the directory of the provided sessions, and who shares it with them. */
+	public void keep(ProvidedDirectory directory, List<SessionEngine> configured) {
+		directory.arrange(configured, this::isAutomatic, areProvidedAutomatic());
+		this.directory = directory;
+	}
+
+	Optional<ProvidedDirectory> directory() {
+		return Optional.ofNullable(this.directory);
+	}
+
+	private Optional<ProvidedSessions> provided() {
+		return Optional.ofNullable(this.provided);
+	}
+
+	private Stream<SessionEngine> configured() {
+		return all().stream().filter((engine) -> !engine.settings().provided());
+	}
+
+	/**
+	 * The settings that all provided sessions inherit, including their stores. No session
+	 * is built from them.
+	 * @return {@code null} without a provider
+	 */
+	public @Nullable EngineSettings blueprint() {
+		return provided().map(ProvidedSessions::blueprint).orElse(null);
+	}
+
+	/** Whether the providers have answered in this process, or there are none. */
+	public boolean isAnswered() {
+		return provided().map(ProvidedSessions::isAnswered).orElse(true);
+	}
+
+	/** Whether a session exists, has a refused entry, or may be in the first answer. */
+	public boolean isDeclared(String name) {
+		return this.engines.find(name) != null
+				|| provided().filter((sessions) -> sessions.isDeclared(name)).isPresent();
+	}
+
+	/** Runs a task, which must not block, whenever {@link #isDeclared} has changed. */
+	public void onDeclared(Runnable task) {
+		provided().ifPresent((sessions) -> sessions.onDeclared(task));
+	}
+
+	/**
+	 * Whether another instance may have the provided sessions, which this one would take.
+	 */
+	public boolean standsBy() {
+		return provided().filter((sessions) -> sessions.isRunning() && (sessions.blueprint().takesTurns()
+				? !leadsConfigured() : directory().map(ProvidedDirectory::refusal).isPresent()))
+			.isPresent();
+	}
+
+	private boolean leadsConfigured() {
+		return configured().anyMatch((engine) -> engine.settings().takesTurns() && engine.state() == EngineState.ACTIVE
+				&& !engine.waitsForAnother());
+	}
+
+	private boolean areProvidedAutomatic() {
+		return provided().filter((sessions) -> this.automatic.test(sessions.blueprint().session().name())).isPresent();
+	}
+
+	/** Tells the present sessions and all later ones that the application is ready. */
+	public void applicationReady() {
+		this.applicationReady = true;
+		all().forEach(SessionEngine::applicationReady);
+	}
+
+	/** Whether messages may arrive, now or through a session that is provided later. */
+	public boolean isConsuming() {
+		return provided().filter(ProvidedSessions::isRunning).isPresent()
+				|| all().stream().anyMatch(SessionEngine::isConsuming);
 	}
 
 	/** The sessions, for readers that outlive a change. */
@@ -70,7 +178,7 @@ public final class SessionEngines implements AutoCloseable {
 	 * Whether any of them starts with the context.
 	 */
 	public boolean isAutoStartup() {
-		return all().stream().anyMatch(this::isAutomatic);
+		return areProvidedAutomatic() || configured().anyMatch(this::isAutomatic);
 	}
 
 	/** Whether a session starts with the context, and has yet to open its stores. */
@@ -87,31 +195,42 @@ public final class SessionEngines implements AutoCloseable {
 	}
 
 	/**
-	 * The sessions to start with the context. If none starts by itself, the context was
-	 * started by hand, and that means all of them.
+	 * The configured sessions to start with the context. If none starts by itself, the
+	 * context was started by hand, and that means all of them.
 	 */
 	private Collection<SessionEngine> toStart() {
-		return isAutoStartup() ? all().stream().filter(this::isAutomatic).toList() : all();
+		return configured().filter((engine) -> isAutomatic(engine) || !isAutoStartup()).toList();
 	}
 
 	/**
-	 * The states of all sessions.
+	 * The states that decide about readiness. A user's broker must not, so those of
+	 * provided sessions are left out.
 	 */
 	public Stream<SessionState> states() {
-		return all().stream().map((engine) -> engine.session().state());
+		return configured().map((engine) -> engine.session().state());
 	}
 
 	/** Whether a deployment must not yet stop an older instance in favour of this one. */
 	public boolean isUnproven() {
-		return all().stream().anyMatch(SessionEngine::isUnproven);
+		return configured().anyMatch(SessionEngine::isUnproven) || (!isAnswered() && standsBy())
+				|| provided().filter(ProvidedSessions::isUnproven).isPresent()
+				|| directory().filter(ProvidedDirectory::hasFailed).isPresent();
 	}
 
 	public SessionEngine get(String session) {
 		SessionEngine engine = this.engines.find(session);
 		if (engine == null) {
-			throw new IllegalArgumentException("There is no session '" + session + "'");
+			throw new IllegalArgumentException(
+					"There is no session '" + LogText.escaped(session) + "'" + whyMissing(session));
 		}
 		return engine;
+	}
+
+	private String whyMissing(String session) {
+		if (!isAnswered()) {
+			return ". The topology providers have not answered yet: wait for MqttTopologyManager.refresh()";
+		}
+		return isDeclared(session) ? ". Its entry is refused or not yet applied: see the endpoint 'mqtt'" : "";
 	}
 
 	public ManagedSession session(String name) {
@@ -141,10 +260,16 @@ public final class SessionEngines implements AutoCloseable {
 				engine.begin();
 				started.add(engine);
 			}
+			if (areProvidedAutomatic() || !isAutoStartup()) {
+				directory().ifPresent(ProvidedDirectory::start);
+				provided().ifPresent(ProvidedSessions::resume);
+			}
 			started.forEach(SessionEngine::awaitBroker);
 			started.forEach((engine) -> awaitFirstConnection(engine.session()));
 		}
 		catch (RuntimeException ex) {
+			halt();
+			all().stream().filter((engine) -> engine.settings().provided()).forEach(started::add);
 			SessionEngine.await(inParallel(started, SessionEngine::stop));
 			throw ex;
 		}
@@ -173,7 +298,14 @@ public final class SessionEngines implements AutoCloseable {
 
 	/** Lets the handlers of all sessions finish, each within its drain timeout. */
 	public CompletableFuture<Void> quiesce() {
+		halt();
 		return inParallel(all(), SessionEngine::quiesce);
+	}
+
+	/** From now on, no provided session starts. */
+	private void halt() {
+		provided().ifPresent(ProvidedSessions::halt);
+		directory().ifPresent(ProvidedDirectory::stopWaiting);
 	}
 
 	public CompletableFuture<Void> stop() {
@@ -187,13 +319,15 @@ public final class SessionEngines implements AutoCloseable {
 	 * receiving, once all its sessions have stopped; may block
 	 */
 	public CompletableFuture<Void> stop(Consumer<Path> handedOver) {
+		halt();
 		List<CompletableFuture<Void>> stops = new ArrayList<>();
 		byDirectory(all()).forEach((directory, engines) -> {
 			boolean keepsReceiving = engines.stream().anyMatch((engine) -> engine.router().keepsReceiving());
 			stops.add(keepsReceiving ? handOver(engines, () -> handedOver.accept(directory))
 					: inParallel(engines, SessionEngine::stop));
 		});
-		return CompletableFuture.allOf(stops.toArray(CompletableFuture[]::new));
+		return CompletableFuture.allOf(stops.toArray(CompletableFuture[]::new))
+			.thenRun(() -> directory().ifPresent(ProvidedDirectory::stopped));
 	}
 
 	/** Groups sessions by their canonical store directory, and keeps their order. */
@@ -207,7 +341,7 @@ public final class SessionEngines implements AutoCloseable {
 	 * The next process connects only when the directory is free, so its sessions receive
 	 * until the slowest is ready to disconnect.
 	 */
-	private static CompletableFuture<Void> handOver(List<SessionEngine> engines, Runnable release) {
+	private CompletableFuture<Void> handOver(List<SessionEngine> engines, Runnable release) {
 		// Both steps may block, which the threads of the sessions must not.
 		Executor thread = (task) -> Threads.daemon("gobridge-mqtt-handover", null, task).start();
 		return inParallel(engines, SessionEngines::windDown)
@@ -224,14 +358,18 @@ public final class SessionEngines implements AutoCloseable {
 			});
 	}
 
-	private static CompletableFuture<Void> windDown(SessionEngine engine) {
+	static CompletableFuture<Void> windDown(SessionEngine engine) {
 		return engine.router().keepsReceiving() ? engine.quiesce().thenCompose((none) -> engine.session().windDown())
 				: engine.stop();
 	}
 
-	private static CompletableFuture<Void> inParallel(Collection<SessionEngine> engines,
+	private CompletableFuture<Void> inParallel(Collection<SessionEngine> engines,
 			Function<SessionEngine, CompletableFuture<Void>> action) {
-		return CompletableFuture.allOf(engines.stream().map(action).toArray(CompletableFuture[]::new));
+		ProvidedSessions sessions = this.provided;
+		return CompletableFuture.allOf(engines.stream()
+			.map((engine) -> (sessions != null && engine.settings().provided()) ? sessions.inOrder(engine, action)
+					: action.apply(engine))
+			.toArray(CompletableFuture[]::new));
 	}
 
 	/**
@@ -247,6 +385,7 @@ public final class SessionEngines implements AutoCloseable {
 	 */
 	@Override
 	public void close() {
+		provided().ifPresent(ProvidedSessions::close);
 		SessionEngine.await(stop());
 		all().forEach(SessionEngine::close);
 	}

@@ -1,12 +1,16 @@
 package io.gobridge.mqtt.engine;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.runtime.Mutex;
@@ -16,6 +20,7 @@ import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.store.DirectoryClaim;
 import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.store.StoreOwner;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Starts the sessions that share a {@link Turn}: at once if it is theirs, and otherwise
@@ -37,6 +42,9 @@ public final class Takeover {
 
 	private boolean watching;
 
+	/** Cancelled while nobody has {@link #reserve reserved} the turn. */
+	private CompletableFuture<Grant> reservation = noReservation();
+
 	Takeover(Turn turn, List<SessionEngine> sessions, String threadName, Mutex lock) {
 		this.turn = turn;
 		this.sessions = List.copyOf(sessions);
@@ -48,16 +56,25 @@ public final class Takeover {
 	 * Gives the sessions of a directory their owner, and a takeover if one of them waits
 	 * for the directory. Begins to open the stores of those that start with the context,
 	 * except in a {@link TrainingRun}.
+	 * @param provided stands for the provided sessions, if they use this directory
 	 */
 	public static void arrange(EmbeddedStores.Use directory, StoreOwner owner, List<SessionEngine> sessions,
-			Predicate<SessionEngine> automatic) {
+			Predicate<SessionEngine> automatic, @Nullable ProvidedDirectory provided) {
 		directory.store().ownedBy(owner);
-		Takeover takeover = sessions.stream()
-			.filter((engine) -> engine.settings().stores().onLocked() == OnLocked.WAIT)
+		List<EngineSettings> users = Stream
+			.concat(sessions.stream().map(SessionEngine::settings),
+					Stream.ofNullable(provided).map(ProvidedDirectory::blueprint))
+			.toList();
+		Takeover takeover = users.stream()
+			.filter((user) -> user.stores().onLocked() == OnLocked.WAIT)
 			.findFirst()
-			.filter((engine) -> sessions.stream().anyMatch(Takeover::needsDirectory))
-			.map((engine) -> share(directory, owner, sessions, SessionSettings.prefix(engine.session().name())))
+			.filter((user) -> users.stream().anyMatch(Takeover::needsDirectory))
+			.map((user) -> turn(directory, owner, users, SessionSettings.prefix(user.session().name())))
+			.map((turn) -> new Takeover(turn, sessions, "gobridge-mqtt-standby", directory.takeovers()))
 			.orElse(null);
+		if (provided != null) {
+			provided.takenBy(takeover);
+		}
 		sessions.forEach((engine) -> engine.join(owner, takeover));
 		List<SessionEngine> starting = sessions.stream().filter(automatic).toList();
 		if (TrainingRun.isActive()) {
@@ -72,30 +89,26 @@ public final class Takeover {
 		}
 	}
 
-	private static Takeover share(EmbeddedStores.Use directory, StoreOwner owner, List<SessionEngine> sessions,
-			String keys) {
+	private static Turn turn(EmbeddedStores.Use directory, StoreOwner owner, List<EngineSettings> users, String keys) {
 		Set<Path> inboxes = new HashSet<>();
-		sessions.forEach((engine) -> inboxes
-			.add(directory.path().resolve(engine.settings().stores().path().relativize(inboxOf(engine)))));
-		Turn turn = new DirectoryTurn(directory.store(), new DirectoryClaim(directory.store(), owner, inboxes, keys));
-		return new Takeover(turn, sessions, "gobridge-mqtt-standby", directory.takeovers());
+		users.forEach((user) -> inboxes.add(directory.path().resolve(user.stores().path().relativize(inboxOf(user)))));
+		return new DirectoryTurn(directory.store(), new DirectoryClaim(directory.store(), owner, inboxes, keys));
 	}
 
 	/**
 	 * Instances of an exclusive or ephemeral session that keep nothing there run side by
 	 * side. Those of a persistent one would take each other's connection.
 	 */
-	private static boolean needsDirectory(SessionEngine engine) {
-		EngineSettings settings = engine.settings();
+	private static boolean needsDirectory(EngineSettings settings) {
 		return settings.session().mode() == SessionMode.PERSISTENT || settings.router().inbox().enabled()
-				|| settings.outbox().isEmbedded() || Inbox.needsOpening(inboxOf(engine));
+				|| settings.outbox().isEmbedded() || Inbox.needsOpening(inboxOf(settings));
 	}
 
-	private static Path inboxOf(SessionEngine engine) {
-		return engine.settings().stores().inbox(engine.session().name());
+	private static Path inboxOf(EngineSettings settings) {
+		return settings.stores().inbox(settings.session().name());
 	}
 
-	private boolean claimEarly() {
+	boolean claimEarly() {
 		try {
 			return this.lock.get(() -> this.turn.take() != null);
 		}
@@ -122,13 +135,7 @@ public final class Takeover {
 			if (engine.state() != EngineState.STOPPED) {
 				return;
 			}
-			// Unless a session is open, another context may have opened their inboxes.
-			Grant grant = !waiting().isEmpty() ? null
-					: this.sessions.stream()
-						.map(SessionEngine::grant)
-						.filter(Objects::nonNull)
-						.findAny()
-						.orElseGet(this.turn::take);
+			Grant grant = currentGrant();
 			if (grant != null) {
 				takeOver(List.of(engine), EngineState.STOPPED, grant);
 			}
@@ -141,6 +148,25 @@ public final class Takeover {
 		}
 	}
 
+	private @Nullable Grant currentGrant() {
+		if (isAwaited()) {
+			return null;
+		}
+		if (!this.reservation.isCompletedExceptionally()) {
+			return this.reservation.join();
+		}
+		// Unless a session is open, another context may have opened their inboxes.
+		return this.sessions.stream()
+			.map(SessionEngine::grant)
+			.filter(Objects::nonNull)
+			.findAny()
+			.orElseGet(this.turn::take);
+	}
+
+	private boolean isAwaited() {
+		return !waiting().isEmpty() || !this.reservation.isDone();
+	}
+
 	private List<SessionEngine> waiting() {
 		return this.sessions.stream().filter((engine) -> engine.state() == EngineState.STANDING_BY).toList();
 	}
@@ -148,18 +174,67 @@ public final class Takeover {
 	private void standBy(SessionEngine engine, EngineState from) {
 		if (engine.standBy(from)) {
 			this.turn.standBy(engine.session().name());
-			if (!this.watching) {
-				Threads.daemon(this.threadName, null, this::watch).start();
-				this.watching = true;
-			}
+			beginToWatch();
 		}
+	}
+
+	private void beginToWatch() {
+		if (!this.watching) {
+			Threads.daemon(this.threadName, null, this::watch).start();
+			this.watching = true;
+		}
+	}
+
+	/**
+	 * Takes the turn for sessions that come later, or begins to wait for it.
+	 * @return completes after the sessions that stand by have taken over
+	 */
+	CompletableFuture<Grant> reserve() {
+		return this.lock.get(() -> {
+			if (this.reservation.isCancelled()) {
+				Grant grant = currentGrant();
+				this.reservation = new CompletableFuture<>();
+				if (grant != null) {
+					fulfil(grant);
+				}
+				else {
+					beginToWatch();
+				}
+			}
+			return this.reservation;
+		});
+	}
+
+	private void fulfil(Grant grant) {
+		try {
+			grant.prepare();
+			grant.activated();
+			this.reservation.complete(grant);
+		}
+		catch (IOException ex) {
+			this.reservation.completeExceptionally(ex);
+		}
+	}
+
+	/** Stops waiting for the turn. A reservation that has it already stays. */
+	void cancelReservation() {
+		withdraw(() -> this.reservation.cancel(false));
+	}
+
+	/** Ends the reservation, after the sessions that relied on it have stopped. */
+	void endReservation() {
+		withdraw(() -> this.reservation = noReservation());
+	}
+
+	private static CompletableFuture<Grant> noReservation() {
+		return CompletableFuture.failedFuture(new CancellationException());
 	}
 
 	/** Lets a session leave, once a start or takeover that is under way has ended. */
 	void withdraw(Runnable leave) {
 		this.lock.run(() -> {
 			leave.run();
-			if (waiting().isEmpty()) {
+			if (!isAwaited()) {
 				this.turn.withdraw();
 			}
 		});
@@ -171,17 +246,21 @@ public final class Takeover {
 			try {
 				awaitTurnAndLock();
 				List<SessionEngine> waiting = waiting();
-				Grant grant = waiting.isEmpty() ? null : this.turn.take();
+				Grant grant = (waiting.isEmpty() && this.reservation.isDone()) ? null : this.turn.take();
 				if (grant != null) {
 					takeOver(waiting, EngineState.STANDING_BY, grant);
+					if (!this.reservation.isDone()) {
+						fulfil(grant);
+					}
 				}
 			}
 			catch (RuntimeException | Error ex) {
 				this.turn.giveUp(ex);
+				this.reservation.completeExceptionally(ex);
 				waiting().forEach((engine) -> engine.fail(ex));
 			}
 			finally {
-				waits = !waiting().isEmpty();
+				waits = isAwaited();
 				this.watching = waits;
 				this.lock.unlock();
 			}

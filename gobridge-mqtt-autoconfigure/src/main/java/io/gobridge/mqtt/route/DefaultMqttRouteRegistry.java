@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -81,7 +82,8 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	 */
 	public DefaultMqttRouteRegistry(Collection<String> sessions, String defaultSession,
 			Supplier<HandlerMethodSettings> settings, RouteConfiguration configuration) {
-		this.factory = new RegistrationFactory(List.copyOf(sessions), defaultSession, settings, configuration);
+		this.factory = new RegistrationFactory(List.copyOf(sessions), ConcurrentHashMap.newKeySet(), defaultSession,
+				settings, configuration);
 		this.provided = new ProvidedRoutes(this, this.lock, this.book, this.factory);
 	}
 
@@ -464,7 +466,7 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	 * @throws IllegalStateException if the session already has a listener
 	 */
 	public void attach(String session, RouteRegistryListener listener) {
-		if (!this.factory.sessions().contains(session)) {
+		if (!this.factory.sessions().contains(session) && !this.factory.providedSessions().contains(session)) {
 			throw new IllegalArgumentException("Session '" + session + "' is not one of " + this.factory.sessions());
 		}
 		this.lock.run(() -> {
@@ -489,6 +491,12 @@ public final class DefaultMqttRouteRegistry implements MqttRouteRegistry {
 	 */
 	public void detach(String session) {
 		this.lock.run(() -> this.listeners.remove(session));
+	}
+
+	/** Drops a session that has stopped, with its routes. Called under the lock. */
+	void forget(String session) {
+		this.book.removeSession(session);
+		this.holds.remove(session);
 	}
 
 }

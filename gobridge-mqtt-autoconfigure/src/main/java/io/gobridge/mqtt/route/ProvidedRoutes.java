@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,6 +18,8 @@ import io.gobridge.mqtt.runtime.Mutex;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import org.springframework.util.StringUtils;
 
 /**
  * Makes the provided routes in the registry equal to an answer of the topology providers.
@@ -77,6 +80,37 @@ public final class ProvidedRoutes {
 		}
 	}
 
+	/**
+	 * Lets provided routes name a provided session.
+	 * @param session the name of the session
+	 */
+	public void addSession(String session) {
+		this.factory.providedSessions().add(session);
+	}
+
+	/**
+	 * Drops a provided session that has stopped, with its routes. Nothing is
+	 * unsubscribed.
+	 * @param session the name of the session
+	 */
+	public void removeSession(String session) {
+		this.lock.run(() -> {
+			this.factory.providedSessions().remove(session);
+			this.awaited.remove(session);
+			this.leadingSince.remove(session);
+			this.registry.forget(session);
+		});
+	}
+
+	/**
+	 * Reads the session of an entry.
+	 * @param entry a route that has not been built
+	 * @return the name as the entry spells it, or {@code null} if it names none
+	 */
+	public static @Nullable String sessionOf(MqttRouteDefinitionBuilder entry) {
+		return StringUtils.hasLength(entry.session) ? entry.session : null;
+	}
+
 	AwaitedRoutes awaitedBy(String session) {
 		return this.awaited.getOrDefault(session, AwaitedRoutes.NONE);
 	}
@@ -94,10 +128,13 @@ public final class ProvidedRoutes {
 	 * @param mark taken before the providers were asked
 	 * @param entries the routes by id. Only those that have changed are built
 	 * @param invalid the ids of entries that the caller has refused
+	 * @param changing sessions that stop or have yet to be created. Routes that are in
+	 * one or name one stay as they are, so that its subscriptions outlast it
 	 * @return what could not be applied
 	 */
-	public Outcome apply(long mark, Map<String, MqttRouteDefinitionBuilder> entries, Set<String> invalid) {
-		Answer answer = new Answer(mark, invalid);
+	public Outcome apply(long mark, Map<String, MqttRouteDefinitionBuilder> entries, Set<String> invalid,
+			Set<String> changing) {
+		Answer answer = new Answer(mark, invalid, changing);
 		answer.prepare(entries);
 		Outcome outcome = this.lock.get(answer::commit);
 		answer.announce();
@@ -108,13 +145,11 @@ public final class ProvidedRoutes {
 	 * The result of applying an answer.
 	 *
 	 * @param refused why the registry has refused entries, by id
-	 * @param absent the refused and invalid entries that have no earlier version
 	 * @param outdated whether a session began to lead after the mark. Its routes were
 	 * neither edited nor removed, and the providers have to be asked again
 	 * @param routed completes when the running sessions route by this answer
 	 */
-	public record Outcome(Map<String, RuntimeException> refused, Set<String> absent, boolean outdated,
-			CompletableFuture<Void> routed) {
+	public record Outcome(Map<String, RuntimeException> refused, boolean outdated, CompletableFuture<Void> routed) {
 	}
 
 	/** One answer on its way into the registry. */
@@ -123,6 +158,8 @@ public final class ProvidedRoutes {
 		private final long mark;
 
 		private final Set<String> invalid;
+
+		private final Set<String> changing;
 
 		private final Map<String, RouteRegistration> running = new LinkedHashMap<>();
 
@@ -138,7 +175,8 @@ public final class ProvidedRoutes {
 
 		private CompletableFuture<Void> carriedOut = CompletableFuture.completedFuture(null);
 
-		Answer(long mark, Set<String> invalid) {
+		Answer(long mark, Set<String> invalid, Set<String> changing) {
+			this.changing = changing;
 			this.mark = mark;
 			this.invalid = new HashSet<>(invalid);
 			ProvidedRoutes.this.lock.get(() -> List.copyOf(ProvidedRoutes.this.book.all()))
@@ -158,7 +196,18 @@ public final class ProvidedRoutes {
 			});
 			Map<String, MqttRouteDefinitionBuilder> before = new LinkedHashMap<>();
 			this.running.forEach((id, route) -> before.put(id, route.values()));
-			RouteChanges changes = RouteChanges.between(before, valid, this.invalid);
+			Set<String> kept = new HashSet<>(this.invalid);
+			this.running.values()
+				.stream()
+				.filter((route) -> this.changing.contains(route.session()))
+				.forEach((route) -> kept.add(route.id()));
+			valid.forEach((id, entry) -> {
+				if (entry.session != null && this.changing.contains(entry.session)) {
+					kept.add(id);
+				}
+			});
+			valid.keySet().removeAll(kept);
+			RouteChanges changes = RouteChanges.between(before, valid, kept);
 			for (String id : changes.unchanged()) {
 				running(id).definition().reference().swap(Objects.requireNonNull(valid.get(id)));
 			}
@@ -195,7 +244,10 @@ public final class ProvidedRoutes {
 			Set<String> absent = Set
 				.copyOf(this.invalid.stream().filter((id) -> !this.running.containsKey(id)).toList());
 			AwaitedRoutes awaited = new AwaitedRoutes(false, absent);
-			for (String session : ProvidedRoutes.this.factory.sessions()) {
+			Set<String> sessions = new LinkedHashSet<>(ProvidedRoutes.this.factory.sessions());
+			sessions.addAll(ProvidedRoutes.this.factory.providedSessions());
+			sessions.removeAll(this.changing);
+			for (String session : sessions) {
 				if (!isOutdatedFor(session) && !awaited.equals(awaitedBy(session))) {
 					ProvidedRoutes.this.awaited.put(session, awaited);
 					this.exchanges.put(session, new RouteExchange(awaited));
@@ -207,7 +259,7 @@ public final class ProvidedRoutes {
 			this.added.forEach((route) -> registry.exchange(null, route, this.exchanges));
 			this.carriedOut = registry.tell(this.exchanges);
 			Stream<CompletableFuture<Void>> routed = this.exchanges.values().stream().map(RouteExchange::routed);
-			return new Outcome(this.refused, absent, ProvidedRoutes.this.leads > this.mark,
+			return new Outcome(this.refused, ProvidedRoutes.this.leads > this.mark,
 					CompletableFuture.allOf(routed.toArray(CompletableFuture[]::new)));
 		}
 

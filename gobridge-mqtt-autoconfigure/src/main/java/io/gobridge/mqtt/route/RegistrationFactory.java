@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
  * Turns configured definitions into registrations. That may create beans and reach the
  * database, so it happens outside the lock of the registry.
  */
-record RegistrationFactory(List<String> sessions, String defaultSession, Supplier<HandlerMethodSettings> settings,
-		RouteConfiguration configuration) {
+record RegistrationFactory(List<String> sessions, Set<String> providedSessions, String defaultSession,
+		Supplier<HandlerMethodSettings> settings, RouteConfiguration configuration) {
 
 	/**
 	 * How many topics of still earlier versions an edited route can read, besides those
@@ -31,7 +31,7 @@ record RegistrationFactory(List<String> sessions, String defaultSession, Supplie
 			EnteredFilterCheck.check(unbound);
 		}
 		MqttRouteDefinition definition = unbound.bind(this.settings);
-		String session = sessionOf(definition);
+		String session = sessionOf(definition, origin);
 		TransactionalHandler transactional = TransactionalHandler.of(definition, session, this.configuration,
 				this.settings);
 		if (definition.handler() instanceof StagedHandler handler) {
@@ -42,7 +42,16 @@ record RegistrationFactory(List<String> sessions, String defaultSession, Supplie
 		return new RouteRegistration(definition, session, origin, this.configuration, transactional);
 	}
 
-	private String sessionOf(MqttRouteDefinition definition) {
+	private String sessionOf(MqttRouteDefinition definition, RouteOrigin origin) {
+		if (this.providedSessions.contains(definition.session())) {
+			if (origin != RouteOrigin.PROVIDED) {
+				// The route would vanish with the next change of the session's keys.
+				throw new InvalidRouteException(definition.description(),
+						"its session '" + definition.session() + "' comes from an MqttTopologyProvider",
+						"Declare the route in a provider too.", null);
+			}
+			return definition.session();
+		}
 		String session = definition.session().isEmpty() ? this.defaultSession
 				: this.configuration.session(definition.session());
 		if (!this.sessions.contains(session)) {
@@ -57,7 +66,7 @@ record RegistrationFactory(List<String> sessions, String defaultSession, Supplie
 	 */
 	RouteRegistration nextVersion(RouteRegistration previous, MqttRouteDefinition edited) {
 		List<TopicTemplate> dropped = droppedTopics(previous, edited);
-		if (!dropped.isEmpty() && previous.session().equals(sessionOf(edited))) {
+		if (!dropped.isEmpty() && previous.session().equals(sessionOf(edited, previous.origin()))) {
 			try {
 				RouteRegistration next = create(edited.alsoReading(dropped), previous.origin());
 				next.narrow(edited);

@@ -70,6 +70,12 @@ final class RouteBook {
 		withdraw(route);
 	}
 
+	void removeSession(String session) {
+		all().stream().filter((route) -> route.session().equals(session)).toList().forEach(this::remove);
+		this.demands.remove(session);
+		this.limits.remove(session);
+	}
+
 	private void checkAndEnter(RouteRegistration route) {
 		checkLimits(route);
 		FormerIdCheck.check(route, this.routes, this.successors.getOrDefault(route.id(), List.of()));

@@ -35,6 +35,16 @@ public interface MqttAuthenticator {
 	Exchange begin() throws Exception;
 
 	/**
+	 * Whether this bean also applies to a session of a topology provider. That session's
+	 * broker may be anybody's, and could read its secrets.
+	 * @param session the name of the provided session
+	 * @return {@code false} by default
+	 */
+	default boolean appliesToProvidedSession(String session) {
+		return false;
+	}
+
+	/**
 	 * One exchange, from the side of the client.
 	 */
 	interface Exchange {

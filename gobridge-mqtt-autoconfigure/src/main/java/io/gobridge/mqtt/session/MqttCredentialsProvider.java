@@ -48,4 +48,14 @@ public interface MqttCredentialsProvider {
 		return FixedCredentials.of(username, password);
 	}
 
+	/**
+	 * Whether this bean also applies to a session of a topology provider. That session's
+	 * broker may be anybody's, and could read its credentials.
+	 * @param session the name of the provided session
+	 * @return {@code false} by default
+	 */
+	default boolean appliesToProvidedSession(String session) {
+		return false;
+	}
+
 }

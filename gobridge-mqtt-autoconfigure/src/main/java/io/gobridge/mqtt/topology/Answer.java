@@ -1,8 +1,11 @@
 package io.gobridge.mqtt.topology;
 
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.route.MqttRouteDefinition;
@@ -19,16 +22,89 @@ final class Answer {
 
 	private static final Logger logger = LoggerFactory.getLogger(MqttTopologyManager.class);
 
-	final Map<String, MqttRouteDefinitionBuilder> routes = new LinkedHashMap<>();
+	/** From {@code ProvidedRoutes.mark()}, before the providers were asked. */
+	final long mark;
 
-	/** Why each of the other entries is invalid, by its id. */
-	final Map<String, Cause> invalid = new LinkedHashMap<>();
+	final Entries<MqttRouteDefinitionBuilder> routes = new Entries<>("route", "id");
+
+	final Entries<Map<String, String>> sessions = new Entries<>("session", "name");
+
+	Answer(long mark) {
+		this.mark = mark;
+	}
 
 	/** Adds the entries of a provider. After a failure, the answer is incomplete. */
 	void ask(MqttTopologyProvider provider) throws Exception {
 		try (Call call = new Call(ClassNames.ofInstance(provider))) {
 			provider.provide(call);
 		}
+	}
+
+	/** Copies values as text, so that two answers compare by content. */
+	private static void putText(Map<String, String> keys, String key, @Nullable Object value) {
+		if (value instanceof Optional<?> optional) {
+			putText(keys, key, optional.orElse(null));
+		}
+		else if (value instanceof Collection<?> list) {
+			putText(keys, key, list.toArray());
+		}
+		else if (value instanceof Object[] elements) {
+			for (int i = 0; i < elements.length; i++) {
+				putText(keys, key + "[" + i + "]", elements[i]);
+			}
+		}
+		else if (value instanceof char[] characters) {
+			keys.put(key, new String(characters));
+		}
+		else if (value != null) {
+			String text = value.toString();
+			// Such a text differs in each answer, and would restart the session each
+			// time.
+			if (text.startsWith(value.getClass().getName() + "@")) {
+				throw ValueFreeText.mark(new IllegalArgumentException(
+						"The value of " + key + " is a " + value.getClass().getTypeName() + ". Put a String"));
+			}
+			keys.put(key, text);
+		}
+	}
+
+	/** The entries of one kind. */
+	static final class Entries<T> {
+
+		final Map<String, T> valid = new LinkedHashMap<>();
+
+		final Map<String, Cause> invalid = new LinkedHashMap<>();
+
+		private final String kind;
+
+		/** What the key of an entry is called. */
+		private final String key;
+
+		private Entries(String kind, String key) {
+			this.kind = kind;
+			this.key = key;
+		}
+
+		int size() {
+			return this.valid.size() + this.invalid.size();
+		}
+
+		private void add(String id, T entry, @Nullable Cause failure) {
+			if (id.isBlank()) {
+				this.invalid.put(id, new Cause("it has no " + this.key, null));
+			}
+			else if (this.valid.remove(id) != null || this.invalid.containsKey(id)) {
+				// Neither wins, since the order of rows may differ between instances.
+				this.invalid.put(id, new Cause("the providers declare its " + this.key + " more than once", null));
+			}
+			else if (failure != null) {
+				this.invalid.put(id, failure);
+			}
+			else {
+				this.valid.put(id, entry);
+			}
+		}
+
 	}
 
 	private final class Call implements MqttTopology, AutoCloseable {
@@ -47,40 +123,40 @@ final class Answer {
 		public void route(@Nullable String id, Consumer<MqttRouteDefinitionBuilder> route) {
 			String key = Objects.requireNonNullElse(id, "");
 			MqttRouteDefinitionBuilder builder = MqttRouteDefinition.builder(key);
-			add(key, builder, key.isBlank() ? new Cause("it has no id", null) : fill(builder, route));
+			add(Answer.this.routes, key, builder, attempt(() -> route.accept(builder)));
 		}
 
-		private static @Nullable Cause fill(MqttRouteDefinitionBuilder builder,
-				Consumer<MqttRouteDefinitionBuilder> route) {
+		@Override
+		public void session(@Nullable String name, Consumer<Map<String, @Nullable Object>> keys) {
+			Map<String, String> text = new TreeMap<>();
+			add(Answer.this.sessions, Objects.requireNonNullElse(name, ""), text, attempt(() -> {
+				Map<String, @Nullable Object> values = new LinkedHashMap<>();
+				keys.accept(values);
+				values.forEach((key, value) -> putText(text, key, value));
+			}));
+		}
+
+		private static @Nullable Cause attempt(Runnable callback) {
 			try {
-				route.accept(builder);
+				callback.run();
 				return null;
 			}
 			catch (Throwable ex) {
-				logger.debug("The callback of a provided route has failed", ex);
+				logger.debug("The callback of a provider's entry has failed", ex);
 				return Cause.of("its callback threw", ex);
 			}
 		}
 
-		private synchronized void add(String id, MqttRouteDefinitionBuilder builder, @Nullable Cause failure) {
+		private synchronized <T> void add(Entries<T> entries, String id, T entry, @Nullable Cause failure) {
 			if (this.returned) {
-				throw tooLate();
+				throw tooLate(entries.kind);
 			}
-			if (!id.isBlank() && (Answer.this.routes.remove(id) != null || Answer.this.invalid.containsKey(id))) {
-				// Neither wins, since the order of rows may differ between instances.
-				Answer.this.invalid.put(id, new Cause("the providers declare its id more than once", null));
-			}
-			else if (failure != null) {
-				Answer.this.invalid.put(id, failure);
-			}
-			else {
-				Answer.this.routes.put(id, builder);
-			}
+			entries.add(id, entry, failure);
 		}
 
-		private IllegalStateException tooLate() {
-			String text = "The provider " + this.provider + " declares a route after its call has returned, so "
-					+ "the route is not in the answer. Wait for the data inside provide()";
+		private IllegalStateException tooLate(String kind) {
+			String text = "The provider " + this.provider + " declares a " + kind + " after its call has returned, so "
+					+ "the " + kind + " is not in the answer. Wait for the data inside provide()";
 			if (!this.warned) {
 				// An asynchronous caller may swallow the exception.
 				this.warned = true;

@@ -1,8 +1,10 @@
 package io.gobridge.mqtt.topology;
 
+import java.util.Map;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the entries of one call of an {@link MqttTopologyProvider}. Any thread may use it
@@ -23,5 +25,23 @@ public interface MqttTopology {
 	 * @throws IllegalStateException if the provider has already returned
 	 */
 	void route(String id, Consumer<MqttRouteDefinitionBuilder> route);
+
+	/**
+	 * Declares a session, which provided routes can name. It inherits the keys directly
+	 * under {@code gobridge.mqtt} as a named session does. If its keys differ from those
+	 * of the last answer, the session restarts. <b>The application must check which
+	 * addresses its users may enter.</b>
+	 * <p>
+	 * If the callback throws, or the name or a key is unfit, only this entry and its
+	 * routes are refused. Their previous versions keep running.
+	 * @param name identifies the session's stored data, so never reuse it for another
+	 * user. Up to 64 ASCII letters, digits, dots, underscores and dashes
+	 * @param keys puts the keys that describe the connection, such as {@code url} and
+	 * {@code session.keep-alive}; called at once. A {@code null} value is unset, a
+	 * collection is a list, and any other value counts as its text. Placeholders and
+	 * expressions are not resolved
+	 * @throws IllegalStateException if the provider has already returned
+	 */
+	void session(String name, Consumer<Map<String, @Nullable Object>> keys);
 
 }

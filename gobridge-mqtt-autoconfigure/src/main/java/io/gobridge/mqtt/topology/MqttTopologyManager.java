@@ -17,7 +17,8 @@ public interface MqttTopologyManager {
 	 * <p>
 	 * The future does not wait for a broker or a leader, so <b>a new route may not be
 	 * subscribed yet</b> when it completes. It has no timeout, and a refused entry does
-	 * not fail it. Its callbacks may block.
+	 * not fail it. It waits for the restart of a session whose keys have changed, which
+	 * can take {@code shutdown.drain-timeout}. Its callbacks may block.
 	 * <p>
 	 * Inside a transaction that is bound to the thread, the providers are asked after the
 	 * commit. Before the context has started, they are asked at its start. A
@@ -31,7 +32,8 @@ public interface MqttTopologyManager {
 	CompletableFuture<Void> refresh();
 
 	/**
-	 * Returns a session.
+	 * Returns a session. A provided session is replaced when its keys change, so do not
+	 * keep the result.
 	 * @param name its name, which is {@code default} for the keys directly under
 	 * {@code gobridge.mqtt}
 	 * @return the session, in any state
@@ -40,7 +42,8 @@ public interface MqttTopologyManager {
 	MqttSession session(String name);
 
 	/**
-	 * Returns the template that publishes through a session.
+	 * Returns the template that publishes through a session. Ask again for each use: that
+	 * of a provided session stops sending when the session is changed or removed.
 	 * @param name the name of the session
 	 * @return the template
 	 * @throws IllegalArgumentException if there is no such session

@@ -5,9 +5,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -17,7 +16,6 @@ import java.util.function.Consumer;
 
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.ProvidedRoutes;
-import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.runtime.CallerThreads;
 import io.gobridge.mqtt.runtime.ClassNames;
 import io.gobridge.mqtt.runtime.Futures;
@@ -26,17 +24,16 @@ import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.runtime.ValueFreeText;
+import io.gobridge.mqtt.topology.AnswerApplier.Applied;
 import io.gobridge.mqtt.topology.TopologyStatus.Cause;
 import io.gobridge.mqtt.topology.TopologyStatus.Refusal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import org.springframework.util.StringUtils;
-
 /**
- * Asks the providers on one thread, and gives each complete answer to the registry.
- * Internal. Any thread may call it, and no method waits for a provider.
+ * Asks the providers on one thread, and has each complete answer applied. Internal. Any
+ * thread may call it, and no method waits for a provider.
  */
 public final class ProviderPoll implements AutoCloseable {
 
@@ -61,8 +58,17 @@ public final class ProviderPoll implements AutoCloseable {
 
 	private final CompletableFuture<Void> firstAnswer = new CompletableFuture<>();
 
-	/** Keeps an answer from before a restart from overwriting a later one. */
+	/** Lets one thread at a time apply an answer, and guards {@link #latest}. */
 	private final Mutex applying = new Mutex();
+
+	private @Nullable Answer latest;
+
+	private volatile AnswerApplier applier;
+
+	/** Whether a thread is about to apply the latest answer again, for all that ask. */
+	private final AtomicBoolean applicationDue = new AtomicBoolean();
+
+	private final AtomicBoolean readinessDue = new AtomicBoolean();
 
 	/** Guards the fields below. Never held while the registry or a provider is called. */
 	private final Mutex lock = new Mutex();
@@ -92,6 +98,17 @@ public final class ProviderPoll implements AutoCloseable {
 		this.registry = registry;
 		this.interval = interval;
 		this.clock = clock;
+		this.applier = AnswerApplier.refusingSessions(registry);
+	}
+
+	/** Sets who gets the sessions of each answer. Call it before the start. */
+	public void giveSessionsTo(SessionTarget sessions) {
+		this.applier = new AnswerApplier(this.registry, sessions);
+	}
+
+	/** Returns what has come of asking the providers so far. */
+	public TopologyStatus status() {
+		return this.lock.get(() -> this.status);
 	}
 
 	/** Declares that there are providers. Call it before any session starts. */
@@ -109,7 +126,7 @@ public final class ProviderPoll implements AutoCloseable {
 	/**
 	 * Sets who is told of the status.
 	 * @param listener called now and after each round; must not block
-	 * @param readiness called after each round up to the first answer; may block
+	 * @param readiness called after each round and each start of a session; may block
 	 */
 	public void reportTo(Consumer<TopologyStatus> listener, Runnable readiness) {
 		this.lock.run(() -> {
@@ -207,26 +224,37 @@ public final class ProviderPoll implements AutoCloseable {
 	}
 
 	private void publish(TopologyStatus next) {
-		boolean unanswered = this.status.answeredAt() == null;
 		this.status = next;
 		this.listener.accept(next);
-		if (unanswered) {
-			this.callers.execute(this.readiness);
+		if (this.readinessDue.compareAndSet(false, true)) {
+			Runnable look = this.readiness;
+			this.callers.execute(() -> {
+				this.readinessDue.set(false);
+				look.run();
+			});
 		}
 	}
 
-	private List<Refusal> refusals(Answer answer, ProvidedRoutes.Outcome outcome) {
-		Map<String, Cause> causes = new TreeMap<>(answer.invalid);
-		outcome.refused().forEach((id, failure) -> causes.putIfAbsent(id, Cause.of("its registration threw", failure)));
-		List<Refusal> refusals = new ArrayList<>();
-		causes.forEach((id, cause) -> {
-			logger.debug("The provided route '{}' is refused: {}", LogText.escaped(id),
-					LogText.sentences(cause.summary(), StringUtils.hasLength(cause.text()) ? cause.text() : null));
-			RouteRegistration previous = this.registry.find(id);
-			refusals
-				.add(new Refusal(id, cause, (previous != null && previous.isProvided()) ? previous.session() : null));
-		});
-		return refusals;
+	/**
+	 * Continues a change after a session has started or stopped. The providers are not
+	 * asked, since one that fails or hangs would leave the session without a successor.
+	 */
+	private void applyAgain() {
+		if (!this.applicationDue.compareAndSet(false, true)) {
+			return;
+		}
+		try {
+			this.applying.run(() -> {
+				this.applicationDue.set(false);
+				List<Refusal> refused = this.applier.apply(Objects.requireNonNull(this.latest), this::applyAgain)
+					.refusals();
+				this.lock
+					.run(() -> publish(new TopologyStatus(this.status.answeredAt(), this.status.failure(), refused)));
+			});
+		}
+		catch (RuntimeException | Error ex) {
+			logger.error("A change of the provided sessions has failed. It continues with the next answer", ex);
+		}
 	}
 
 	/** The thread of one start. A call that outlasts the stop changes nothing. */
@@ -309,12 +337,16 @@ public final class ProviderPoll implements AutoCloseable {
 			try {
 				timer.completeOnTimeout(null, ProviderPoll.this.clock.realTime(PATIENCE).toNanos(),
 						TimeUnit.NANOSECONDS);
-				Answer answer = new Answer();
-				ProvidedRoutes.Outcome outcome = askAndApply(answer);
-				ended.set(true);
-				if (outcome != null) {
-					applied(answer, outcome, refreshes);
-				}
+				Answer answer = ask();
+				this.callee = "the registration of the providers' answer";
+				ProviderPoll.this.applying.run(() -> {
+					if (isCurrent()) {
+						ProviderPoll.this.latest = answer;
+						Applied outcome = ProviderPoll.this.applier.apply(answer, ProviderPoll.this::applyAgain);
+						ended.set(true);
+						applied(answer, outcome, refreshes);
+					}
+				});
 			}
 			catch (Throwable ex) {
 				ended.set(true);
@@ -326,10 +358,9 @@ public final class ProviderPoll implements AutoCloseable {
 			}
 		}
 
-		/** Returns {@code null} after a stop. */
-		private ProvidedRoutes.@Nullable Outcome askAndApply(Answer answer) throws Exception {
-			ProvidedRoutes routes = ProviderPoll.this.registry.provided();
-			long mark = routes.mark();
+		/** The answer is incomplete after a stop. */
+		private Answer ask() throws Exception {
+			Answer answer = new Answer(ProviderPoll.this.registry.provided().mark());
 			for (MqttTopologyProvider provider : this.providers) {
 				if (isCurrent()) {
 					this.callee = "the provider " + ClassNames.ofInstance(provider);
@@ -337,23 +368,17 @@ public final class ProviderPoll implements AutoCloseable {
 					Thread.interrupted();
 				}
 			}
-			this.callee = "the registration of the providers' answer";
-			ProviderPoll.this.applying.lock();
-			try {
-				return isCurrent() ? routes.apply(mark, answer.routes, answer.invalid.keySet()) : null;
-			}
-			finally {
-				ProviderPoll.this.applying.unlock();
-			}
+			return answer;
 		}
 
-		private void applied(Answer answer, ProvidedRoutes.Outcome outcome, List<CompletableFuture<Void>> refreshes) {
+		private void applied(Answer answer, Applied applied, List<CompletableFuture<Void>> refreshes) {
 			this.logged.clear();
-			TopologyStatus next = new TopologyStatus(ProviderPoll.this.clock.now(), null, refusals(answer, outcome));
+			TopologyStatus next = new TopologyStatus(ProviderPoll.this.clock.now(), null, applied.refusals());
 			if (ifCurrent(() -> publish(next)) && ProviderPoll.this.firstAnswer.complete(null)) {
-				logger.info("The providers have answered. Routes: {}, of which refused: {}",
-						answer.routes.size() + answer.invalid.size(), next.refused().size());
+				logger.info("The providers have answered. Sessions: {}, routes: {}, refused entries: {}",
+						answer.sessions.size(), answer.routes.size(), next.refused().size());
 			}
+			ProvidedRoutes.Outcome outcome = applied.routes();
 			if (!outcome.routed().isDone()) {
 				this.routed = CompletableFuture.allOf(this.routed, outcome.routed());
 			}
@@ -361,7 +386,8 @@ public final class ProviderPoll implements AutoCloseable {
 				wake();
 			}
 			else if (!refreshes.isEmpty()) {
-				this.routed.whenComplete((none, failure) -> complete(refreshes, failure));
+				CompletableFuture.allOf(this.routed, ProviderPoll.this.applier.sessions().started())
+					.whenComplete((none, failure) -> complete(refreshes, failure));
 			}
 		}
 

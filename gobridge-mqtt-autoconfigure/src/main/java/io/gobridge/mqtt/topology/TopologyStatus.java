@@ -17,7 +17,7 @@ import org.springframework.util.StringUtils;
  *
  * @param answeredAt when the last answer was applied; {@code null} before the first
  * @param failure why there is no newer answer, or {@code null}
- * @param refused the refused entries of the last answer, ordered by id
+ * @param refused the refused entries of the last answer, sessions first, and then by id
  */
 public record TopologyStatus(@Nullable Instant answeredAt, @Nullable Cause failure, List<Refusal> refused) {
 
@@ -36,11 +36,21 @@ public record TopologyStatus(@Nullable Instant answeredAt, @Nullable Cause failu
 	/**
 	 * An entry that was refused.
 	 *
-	 * @param id the id of the route, or an empty text if it has none
+	 * @param kind what it declares
+	 * @param id the id of the route or the name of the session, or an empty text if it
+	 * has none
 	 * @param cause why it was refused
 	 * @param runsIn the session of its previous version, or {@code null} if it has none
+	 * @param named the session that the entry declares or names, if that is known
 	 */
-	public record Refusal(String id, Cause cause, @Nullable String runsIn) {
+	public record Refusal(Kind kind, String id, Cause cause, @Nullable String runsIn, @Nullable String named) {
+	}
+
+	/** What an entry declares. */
+	public enum Kind {
+
+		SESSION, ROUTE
+
 	}
 
 	/**
@@ -56,7 +66,7 @@ public record TopologyStatus(@Nullable Instant answeredAt, @Nullable Cause failu
 		/**
 		 * The engine's refusals quote only a route's settings, so they are not masked.
 		 */
-		static Cause of(String action, Throwable failure) {
+		public static Cause of(String action, Throwable failure) {
 			String message = failure.getMessage();
 			if (failure instanceof InvalidRouteException invalid) {
 				return open(invalid.reason() + ". " + invalid.remedy());
@@ -75,7 +85,8 @@ public record TopologyStatus(@Nullable Instant answeredAt, @Nullable Cause failu
 					: new Cause(summary, (message != null) ? StringUtils.truncate(message, LONGEST_TEXT) : null);
 		}
 
-		private static Cause open(String text) {
+		/** For a text that quotes no secret. */
+		public static Cause open(String text) {
 			return new Cause(StringUtils.truncate(StringUtils.trimTrailingCharacter(text, '.'), LONGEST_TEXT), null);
 		}
 

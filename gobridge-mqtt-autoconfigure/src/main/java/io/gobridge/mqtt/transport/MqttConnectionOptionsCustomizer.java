@@ -23,4 +23,14 @@ public interface MqttConnectionOptionsCustomizer {
 	 */
 	void customize(String session, MqttConnectionOptions options);
 
+	/**
+	 * Whether this bean also applies to a session of a topology provider. That session's
+	 * broker may be anybody's, and could read what it sets.
+	 * @param session the name of the provided session
+	 * @return {@code false} by default
+	 */
+	default boolean appliesToProvidedSession(String session) {
+		return false;
+	}
+
 }

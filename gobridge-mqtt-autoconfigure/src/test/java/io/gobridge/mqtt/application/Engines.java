@@ -82,7 +82,7 @@ public final class Engines implements AutoCloseable {
 				declared.stream().map(Engines::declared).toList(), false,
 				new StoreSettings(Path.of("unused"), LedgerStorage.EMBEDDED, List.of(), UnknownHistory.FAIL,
 						DeadLetterStorage.NONE, "unused", 1, null),
-				OutboxChoice.NONE, null, null, null, false, settings.receiveMaximum()), NO_STORE, null,
+				OutboxChoice.NONE, null, null, null, false, settings.receiveMaximum(), false), NO_STORE, null,
 				ports(this.registry, this.events::add));
 	}
 

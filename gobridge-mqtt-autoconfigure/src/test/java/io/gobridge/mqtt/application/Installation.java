@@ -86,7 +86,7 @@ public final class Installation implements AutoCloseable {
 				new LaneSettings(LaneThreads.platform(version.name), version.receiveMaximum, 1024, 1), List.of(), false,
 				new StoreSettings(version.store, LedgerStorage.EMBEDDED, version.baseline, version.unknownHistory,
 						version.deadLetters, "dead", 10_000, null),
-				version.outbox, null, null, null, false, version.receiveMaximum);
+				version.outbox, null, null, null, false, version.receiveMaximum, false);
 		SessionStore store = version.remembers ? this.stores.of(settings) : Engines.NO_STORE;
 		this.engine = new SessionEngine(settings, version.decorate(store), null,
 				Engines.ports(this.registry, this.events::add));

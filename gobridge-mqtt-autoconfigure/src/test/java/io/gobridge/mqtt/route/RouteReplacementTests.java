@@ -119,7 +119,7 @@ class RouteReplacementTests {
 		answer(route("a"));
 		long mark = provided.mark();
 		provided.beginLead("default");
-		assertThat(provided.apply(mark, routes(route("b")), Set.of()).outdated()).isTrue();
+		assertThat(provided.apply(mark, routes(route("b")), Set.of(), Set.of()).outdated()).isTrue();
 		assertThat(this.calls).containsExactly("ask");
 		assertThat(this.registry.routes()).extracting(MqttRouteSnapshot::id).containsExactly("a", "b");
 		assertThat(provided.awaitedBy("default")).isEqualTo(AwaitedRoutes.ALL);
@@ -149,7 +149,7 @@ class RouteReplacementTests {
 	}
 
 	private ProvidedRoutes.Outcome answer(MqttRouteDefinitionBuilder... entries) {
-		return this.registry.provided().apply(this.registry.provided().mark(), routes(entries), Set.of());
+		return this.registry.provided().apply(this.registry.provided().mark(), routes(entries), Set.of(), Set.of());
 	}
 
 	record Site(String name, List<String> calls) {

@@ -118,4 +118,12 @@ public final class MqttProperties extends ConnectionProperties {
 		return connection;
 	}
 
+	/**
+	 * The properties that hold a session's keys for routes and stores. A provided session
+	 * cannot set those, so it has the ones directly under the prefix.
+	 */
+	public ConnectionProperties connectionOrCommon(String session) {
+		return this.sessions.getOrDefault(session, this);
+	}
+
 }

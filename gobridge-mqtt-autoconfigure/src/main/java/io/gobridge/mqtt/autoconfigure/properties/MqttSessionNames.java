@@ -3,6 +3,7 @@ package io.gobridge.mqtt.autoconfigure.properties;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.engine.MqttConfigurationException;
 
@@ -15,8 +16,9 @@ import org.springframework.core.env.Environment;
  *
  * @param names the names, with {@code default} first if there is such a session
  * @param connectionDetails the names of the beans that tell where each session connects
+ * @param hasProvider whether a topology provider may add sessions
  */
-public record MqttSessionNames(List<String> names, Map<String, String> connectionDetails) {
+public record MqttSessionNames(List<String> names, Map<String, String> connectionDetails, boolean hasProvider) {
 
 	/** The session configured directly under the prefix. */
 	public static final String DEFAULT = "default";
@@ -62,6 +64,18 @@ public record MqttSessionNames(List<String> names, Map<String, String> connectio
 	 */
 	public String primary() {
 		return (this.names.size() == 1) ? this.names.get(0) : DEFAULT;
+	}
+
+	/** Whether a name is that of the default or a configured session, in any spelling. */
+	public boolean covers(String name) {
+		String plain = EntryName.plain(name);
+		return plain.equals(DEFAULT) || this.names.stream().map(EntryName::plain).anyMatch(plain::equals);
+	}
+
+	/** The names, and {@code default} for the keys that provided sessions inherit. */
+	public List<String> withCommonKeys() {
+		return this.hasProvider ? Stream.concat(Stream.of(DEFAULT), this.names.stream()).distinct().toList()
+				: this.names;
 	}
 
 	/** The name of a session's bean: {@code mqttTemplate}, {@code plantMqttTemplate}. */

@@ -11,6 +11,7 @@ import org.springframework.boot.context.properties.bind.AbstractBindHandler;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
@@ -61,13 +62,16 @@ public final class SessionInheritance implements ConfigurationPropertiesBindHand
 		}
 		// Credentials are for one proxy.
 		boolean ownProxy = context.getBinder().bind(session.append("proxy.url"), Bindable.of(String.class)).isBound();
-		ConnectionProperties inherited = context.getBinder()
-			.bindOrCreate(ROOT, Bindable.of(ConnectionProperties.class),
-					new EmptyValues().apply(new BareZero().apply(new InheritedKeys(ownProxy))));
-		inherited.getSession().inherited();
 		@SuppressWarnings("unchecked")
-		T existing = (T) inherited;
+		T existing = (T) inherited(context.getBinder(), ownProxy);
 		return target.withExistingValue(existing);
+	}
+
+	static ConnectionProperties inherited(Binder binder, boolean ownProxy) {
+		ConnectionProperties inherited = binder.bindOrCreate(ROOT, Bindable.of(ConnectionProperties.class),
+				new EmptyValues().apply(new BareZero().apply(new InheritedKeys(ownProxy))));
+		inherited.getSession().inherited();
+		return inherited;
 	}
 
 	/**

@@ -6,7 +6,7 @@ import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.session.InvalidSettingException;
 
 /**
- * How the providers of routes are asked.
+ * How the providers of routes and sessions are asked.
  */
 public final class TopologyProperties {
 
@@ -15,6 +15,19 @@ public final class TopologyProperties {
 	 * A change that was made through another instance takes this long to arrive.
 	 */
 	private Duration refreshInterval = Duration.ofSeconds(5);
+
+	/**
+	 * Most sessions that the providers may declare. Further entries are refused.
+	 */
+	private int maxSessions = 200;
+
+	public int getMaxSessions() {
+		return this.maxSessions;
+	}
+
+	public void setMaxSessions(int maxSessions) {
+		this.maxSessions = maxSessions;
+	}
 
 	public Duration getRefreshInterval() {
 		return this.refreshInterval;
@@ -27,6 +40,10 @@ public final class TopologyProperties {
 	public void validate() {
 		try {
 			InvalidSettingException.checkPositive("topology.refresh-interval", this.refreshInterval);
+			if (this.maxSessions < 1) {
+				throw new InvalidSettingException("topology.max-sessions", "is " + this.maxSessions,
+						"Set it to 1 or more.");
+			}
 		}
 		catch (InvalidSettingException ex) {
 			throw new MqttConfigurationException(MqttSessionNames.DEFAULT, ex);

@@ -45,20 +45,13 @@ public final class ReloadedBundle implements Supplier<@Nullable SSLSocketFactory
 		return this.current;
 	}
 
-	/**
-	 * Follows the bundle from now on, if it is one that can be reloaded.
-	 * @param bundles the bundles of the application
-	 * @param session the session that connects with this one
-	 */
-	public void follow(SslBundles bundles, ManagedSession session) {
-		// The bundle may come from connection details instead.
-		if (this.name != null && bundles.getBundleNames().contains(this.name)
-				&& bundles.getBundle(this.name) == this.first) {
-			bundles.addBundleUpdateHandler(this.name, (updated) -> reload(updated, session));
-		}
+	/** Returns {@code null} if the bundle comes from connection details instead. */
+	@Nullable String nameIn(SslBundles bundles) {
+		return (this.name != null && bundles.getBundleNames().contains(this.name)
+				&& bundles.getBundle(this.name) == this.first) ? this.name : null;
 	}
 
-	private void reload(SslBundle updated, ManagedSession session) {
+	void reload(SslBundle updated, ManagedSession session) {
 		try {
 			this.current = new BundleSocketFactory(updated, this.name);
 		}

@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.autoconfigure.stores;
 
 import java.nio.file.Path;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +9,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
@@ -25,6 +23,7 @@ import io.gobridge.mqtt.engine.EngineSettings;
 import io.gobridge.mqtt.engine.LedgerStorage;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.engine.OutboxChoice;
+import io.gobridge.mqtt.engine.ProvidedDirectory;
 import io.gobridge.mqtt.engine.RetryChoice;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
@@ -104,18 +103,34 @@ public final class SessionStores implements AutoCloseable {
 	 * of those that start with the context.
 	 * @param owners whose directory it is, given the sessions that share it
 	 */
-	public void share(Collection<SessionEngine> engines, Predicate<SessionEngine> automatic,
-			Function<List<SessionEngine>, StoreOwner> owners) {
+	public void share(SessionEngines engines, Function<List<SessionEngine>, StoreOwner> owners) {
 		Map<Path, List<SessionEngine>> byDirectory = SessionEngines
-			.byDirectory(engines.stream().filter((engine) -> engine.leadership() == null).toList());
+			.byDirectory(engines.all().stream().filter((engine) -> engine.leadership() == null).toList());
+		EngineSettings blueprint = engines.blueprint();
 		this.lock.lock();
 		try {
+			if (blueprint != null && !blueprint.isReplicated()) {
+				Selection provided = new Selection(blueprint);
+				List<SessionEngine> sessions = Objects.requireNonNullElse(byDirectory.remove(provided.directory.path()),
+						List.of());
+				engines.keep(new ProvidedDirectory(provided.directory, owners.apply(sessions), blueprint,
+						provided.needsEmbedded()), sessions);
+			}
 			byDirectory.forEach((path, sessions) -> Takeover.arrange(Objects.requireNonNull(this.uses.get(path)),
-					owners.apply(sessions), sessions, automatic));
+					owners.apply(sessions), sessions, engines::isAutomatic, null));
 		}
 		finally {
 			this.lock.unlock();
 		}
+	}
+
+	/** Announces the stores of the provided sessions, before any of those exists. */
+	public void expect(EngineSettings blueprint) {
+	}
+
+	/** Forgets a session that has left, or could not be built. Its data stays. */
+	public void release(EngineSettings settings) {
+		this.assignments.removeIf((assignment) -> assignment.settings() == settings);
 	}
 
 	/** The stores of the sessions created so far. */

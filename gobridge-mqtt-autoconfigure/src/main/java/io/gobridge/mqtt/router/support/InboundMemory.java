@@ -47,7 +47,12 @@ public final class InboundMemory {
 	 * @param sessions the number of its sessions
 	 */
 	public InboundMemory(int sessions) {
-		this.sessions = sessions;
+		this(sessions, 0);
+	}
+
+	/** Creates the budgets of an application whose providers may add sessions. */
+	public InboundMemory(int configured, int maxProvided) {
+		this.sessions = Math.max(1, configured);
 	}
 
 	/**

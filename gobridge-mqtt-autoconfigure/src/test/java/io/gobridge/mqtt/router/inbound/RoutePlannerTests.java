@@ -88,7 +88,7 @@ class RoutePlannerTests extends RouterFixture {
 		Map<String, MqttRouteDefinitionBuilder> entries = new HashMap<>();
 		topics.forEach((id, topic) -> entries.put(id,
 				MqttRouteDefinition.builder(id).topic(topic).handler((delivery) -> this.handled.add(id))));
-		this.registry.provided().apply(0, entries, Set.of());
+		this.registry.provided().apply(0, entries, Set.of(), Set.of());
 	}
 
 	@Test

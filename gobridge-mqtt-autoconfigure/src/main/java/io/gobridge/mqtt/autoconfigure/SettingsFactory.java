@@ -1,0 +1,164 @@
+package io.gobridge.mqtt.autoconfigure;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+
+import io.gobridge.mqtt.autoconfigure.diagnostics.MissingDefaultSession;
+import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
+import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
+import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
+import io.gobridge.mqtt.autoconfigure.properties.ProvidedKeys;
+import io.gobridge.mqtt.autoconfigure.properties.ReplicaKeys;
+import io.gobridge.mqtt.autoconfigure.properties.SessionBeanNames;
+import io.gobridge.mqtt.autoconfigure.properties.SessionInheritance;
+import io.gobridge.mqtt.engine.EngineSettings;
+import io.gobridge.mqtt.engine.InboxBypass;
+import io.gobridge.mqtt.engine.MqttConfigurationException;
+import io.gobridge.mqtt.router.lane.LaneThreads;
+import io.gobridge.mqtt.router.support.InboundMemory;
+import io.gobridge.mqtt.session.InvalidSettingException;
+import io.gobridge.mqtt.session.MqttAuthenticator;
+import io.gobridge.mqtt.session.MqttCredentialsProvider;
+import io.gobridge.mqtt.session.SessionSettings;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.boot.thread.Threading;
+import org.springframework.core.env.Environment;
+
+/**
+ * Creates the settings of a session from its keys and the beans that belong to it. Each
+ * method throws an {@link MqttConfigurationException} if they do not work.
+ */
+final class SettingsFactory {
+
+	private final MqttSessionNames names;
+
+	private final MqttProperties properties;
+
+	private final Environment environment;
+
+	private final ConfigurableListableBeanFactory beanFactory;
+
+	/** They have the last word, in this order. */
+	private final List<MqttSessionCustomizer> customizers;
+
+	private final InboundMemory memory;
+
+	SettingsFactory(MqttSessionNames names, MqttProperties properties, Environment environment,
+			ConfigurableListableBeanFactory beanFactory, List<MqttSessionCustomizer> customizers) {
+		this.names = names;
+		this.properties = properties;
+		this.environment = environment;
+		this.beanFactory = beanFactory;
+		this.customizers = customizers;
+		this.memory = new InboundMemory(names.names().size(),
+				names.hasProvider() ? properties.getTopology().getMaxSessions() : 0);
+	}
+
+	List<EngineSettings> configured() {
+		if (!this.names.names().contains(MqttSessionNames.DEFAULT)) {
+			MissingDefaultSession.warnOfItsKeys(this.environment, this.names.names());
+		}
+		List<EngineSettings> settings = new ArrayList<>();
+		SessionIdentities identities = new SessionIdentities();
+		for (String name : this.names.names()) {
+			EngineSettings mapped = configured(name);
+			identities.add(mapped);
+			new IdentityWarnings(this.environment).check(mapped, this.properties.connection(name));
+			settings.add(mapped);
+		}
+		return settings;
+	}
+
+	private EngineSettings configured(String name) {
+		MqttConnectionDetails details = this.beanFactory
+			.getBean(Objects.requireNonNull(this.names.connectionDetails().get(name)), MqttConnectionDetails.class);
+		try {
+			return mapper(name, this.properties.connection(name))
+				.identifiedBy(bean(MqttCredentialsProvider.class, name), bean(MqttAuthenticator.class, name))
+				.map(details, this.customizers, handlers(name));
+		}
+		catch (MqttConfigurationException ex) {
+			throw ex.at(SessionInheritance.written(ex.key(), this.environment));
+		}
+	}
+
+	/** The broker may be anybody's, so only the beans that opt in apply. */
+	EngineSettings provided(String name, Map<String, String> keys) {
+		try {
+			ConnectionProperties bound = ProvidedKeys.bind(keys, this.environment);
+			MqttConnectionDetails forAll = this.beanFactory.getBeanProvider(MqttConnectionDetails.ForAllSessions.class)
+				.getIfAvailable();
+			return mapper(name, bound).provided(true)
+				.identifiedBy(optedIn(MqttCredentialsProvider.class, (bean) -> bean.appliesToProvidedSession(name)),
+						optedIn(MqttAuthenticator.class, (bean) -> bean.appliesToProvidedSession(name)))
+				.map((forAll != null) ? forAll : details(name, bound),
+						this.customizers.stream().filter((bean) -> bean.appliesToProvidedSession(name)).toList(),
+						handlers(name));
+		}
+		catch (InvalidSettingException ex) {
+			throw new MqttConfigurationException(name, ex);
+		}
+	}
+
+	/**
+	 * The settings that all provided sessions inherit. They have the default session's
+	 * name, so that errors name the keys directly under {@code gobridge.mqtt}.
+	 */
+	EngineSettings blueprint() {
+		String name = MqttSessionNames.DEFAULT;
+		ConnectionProperties common = ProvidedKeys.bind(Map.of("client-id", "provided"), this.environment);
+		return mapper(name, common).provided(true).map(details(name, common), List.of(), handlers(name));
+	}
+
+	private MqttConnectionDetails details(String name, ConnectionProperties keys) {
+		return new PropertiesMqttConnectionDetails(name, keys, this.beanFactory.getBeanProvider(SslBundles.class));
+	}
+
+	private PropertiesMapper mapper(String name, ConnectionProperties keys) {
+		checkIdleTimeout(name, keys);
+		return new PropertiesMapper(name, keys, this.environment.getProperty("spring.application.name"))
+			.sharing(this.memory)
+			.bypassingInbox(this.beanFactory.getBeanNamesForType(InboxBypass.class, false, false).length > 0);
+	}
+
+	private <T> @Nullable T optedIn(Class<T> type, Predicate<T> applies) {
+		Map<String, T> beans = new TreeMap<>(this.beanFactory.getBeansOfType(type));
+		beans.values().removeIf(applies.negate());
+		if (beans.size() > 1) {
+			throw new InvalidSettingException(type.getSimpleName(),
+					"is needed once, but the beans " + beans.keySet() + " all apply",
+					"Let appliesToProvidedSession() of only one return true.");
+		}
+		return beans.values().stream().findFirst().orElse(null);
+	}
+
+	private static void checkIdleTimeout(String session, ConnectionProperties keys) {
+		Duration timeout = ReplicaKeys.of(keys).transactionIdleTimeout();
+		if (timeout.isNegative()) {
+			throw new MqttConfigurationException(SessionSettings.prefix(session) + "route.transaction-idle-timeout",
+					"is " + timeout, "Set it to a positive duration such as 30s, or to 0 for none.");
+		}
+	}
+
+	private <T> @Nullable T bean(Class<T> type, String session) {
+		List<String> candidates = List.of(this.beanFactory.getBeanNamesForType(type));
+		String bean = new SessionBeanNames(this.beanFactory, type, candidates, this.names.names(), this.names.primary())
+			.of(session);
+		return (bean != null) ? this.beanFactory.getBean(bean, type) : null;
+	}
+
+	private Executor handlers(String session) {
+		return Threading.VIRTUAL.isActive(this.environment) ? LaneThreads.virtual(session)
+				: LaneThreads.platform(session);
+	}
+
+}

@@ -1,0 +1,108 @@
+package io.gobridge.mqtt.autoconfigure.properties;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.session.InvalidSettingException;
+
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
+import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.core.env.Environment;
+import org.springframework.util.StringUtils;
+
+/**
+ * Binds the keys of a provided session. Users may have entered them, so no placeholder is
+ * resolved, and no value is quoted in an error.
+ */
+public final class ProvidedKeys {
+
+	/**
+	 * The keys that describe a connection. None names a store, imports or discards
+	 * records, or can stop the process, as a huge payload could.
+	 */
+	public static final List<String> ALLOWED = List.of("url", "cluster-id", "client-id", "client-id-suffix", "username",
+			"password", "allow-plaintext-credentials", "ssl.bundle", "ssl.verify-hostname", "ssl.alpn", "proxy.url",
+			"proxy.username", "proxy.password", "session.mode", "session.protocol", "session.broker-type",
+			"session.expiry", "session.keep-alive", "session.connect-timeout", "session.receive-maximum",
+			"session.no-local", "session.will.topic", "session.will.payload", "session.will.qos", "session.will.retain",
+			"session.will.delay", "session.birth.topic", "session.birth.payload", "session.birth.qos",
+			"session.birth.retain", "reconnect.initial-delay", "reconnect.max-delay", "reconnect.multiplier",
+			"reconcile.max-filters-per-packet", "publish.own-connection", "publish.rate-limit", "publish.reply-topic",
+			"subscriptions.filter", "subscriptions.qos");
+
+	private static final Set<ConfigurationPropertyName> NAMES = ALLOWED.stream()
+		.map(KnownKeys.ROOT::append)
+		.collect(Collectors.toUnmodifiableSet());
+
+	private static final Pattern INDEX = Pattern.compile("\\[\\d{1,4}]");
+
+	private static final String PREFIX = KnownKeys.ROOT + ".";
+
+	private ProvidedKeys() {
+	}
+
+	/**
+	 * Binds the keys over those that a named session inherits.
+	 * @throws InvalidSettingException if a key is not allowed, or its value has another
+	 * type
+	 */
+	public static ConnectionProperties bind(Map<String, String> keys, Environment environment) {
+		Map<String, String> prefixed = new LinkedHashMap<>();
+		keys.forEach((key, value) -> prefixed.put(PREFIX + checked(key), value));
+		Binder own = new Binder(new MapConfigurationPropertySource(prefixed));
+		ConnectionProperties properties = SessionInheritance.inherited(Binder.get(environment),
+				own.bind(PREFIX + "proxy.url", String.class).isBound());
+		// One user's broker must not fail the application.
+		properties.getSession().setFailFast(false);
+		try {
+			own.bind(KnownKeys.ROOT, Bindable.ofInstance(properties), new EmptyValues()
+				.apply(new BareZero().apply(new NoUnboundElementsBindHandler(BindHandler.DEFAULT))));
+			return properties;
+		}
+		catch (BindException ex) {
+			throw unbound(ex);
+		}
+	}
+
+	private static String checked(String key) {
+		if (!NAMES.contains(ConfigurationPropertyName.adapt(PREFIX + INDEX.matcher(key).replaceAll(""), '.'))) {
+			throw new InvalidSettingException(LogText.escaped(StringUtils.truncate(key)),
+					"is not a key that a provided session may set",
+					"Use those in docs/provided-sessions.md#keys, and set others for all sessions, directly under gobridge.mqtt.");
+		}
+		return key;
+	}
+
+	/** Leaves out the cause, which quotes the value. */
+	private static InvalidSettingException unbound(BindException failure) {
+		if (failure.getCause() instanceof UnboundConfigurationPropertiesException left) {
+			return new InvalidSettingException(relative(left.getUnboundProperties().iterator().next().getName()),
+					"has a missing or wrong index",
+					"Number the elements of a list from [0], and give other keys one value.");
+		}
+		Class<?> type = failure.getTarget().getType().toClass();
+		String expected = type.isEnum() ? "one of " + Arrays.toString(type.getEnumConstants()).toLowerCase(Locale.ROOT)
+				: (type == Duration.class) ? "a duration such as 30s" : "a value of type " + type.getSimpleName();
+		return new InvalidSettingException(relative(failure.getName()), "cannot be read",
+				"Set it to " + expected + ".");
+	}
+
+	private static String relative(ConfigurationPropertyName name) {
+		return name.subName(KnownKeys.ROOT.getNumberOfElements()).toString();
+	}
+
+}

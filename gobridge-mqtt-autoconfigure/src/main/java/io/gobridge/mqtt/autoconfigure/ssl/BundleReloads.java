@@ -1,0 +1,62 @@
+package io.gobridge.mqtt.autoconfigure.ssl;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+import io.gobridge.mqtt.session.lifecycle.ManagedSession;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslBundles;
+
+/**
+ * Passes the reloads of SSL bundles to the sessions that use them. Spring Boot cannot
+ * remove a handler, so each bundle has one for all sessions. Safe for any thread.
+ */
+public final class BundleReloads {
+
+	private final Supplier<@Nullable SslBundles> bundles;
+
+	private final Set<String> watched = ConcurrentHashMap.newKeySet();
+
+	/** By the name of the session. */
+	private final Map<String, Follower> followers = new ConcurrentHashMap<>();
+
+	public BundleReloads(Supplier<@Nullable SslBundles> bundles) {
+		this.bundles = bundles;
+	}
+
+	/** Lets a session follow its bundle, if it has one that can be reloaded. */
+	public void follow(ManagedSession session) {
+		if (!(session.settings().sslSocketFactory() instanceof ReloadedBundle bundle)) {
+			return;
+		}
+		SslBundles all = this.bundles.get();
+		String name = (all != null) ? bundle.nameIn(all) : null;
+		if (all != null && name != null) {
+			this.followers.put(session.name(), new Follower(name, bundle, session));
+			if (this.watched.add(name)) {
+				all.addBundleUpdateHandler(name, (updated) -> reload(name, updated));
+			}
+		}
+	}
+
+	/** Drops a session that no longer exists. */
+	public void forget(String session) {
+		this.followers.remove(session);
+	}
+
+	private void reload(String name, SslBundle updated) {
+		for (Follower follower : this.followers.values()) {
+			if (follower.bundleName().equals(name)) {
+				follower.bundle().reload(updated, follower.session());
+			}
+		}
+	}
+
+	private record Follower(String bundleName, ReloadedBundle bundle, ManagedSession session) {
+	}
+
+}

@@ -1,0 +1,341 @@
+package io.gobridge.mqtt.engine;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.gobridge.mqtt.engine.SessionAdmission.Version;
+import io.gobridge.mqtt.route.ProvidedRoutes;
+import io.gobridge.mqtt.runtime.Mutex;
+import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.topology.SessionTarget;
+import io.gobridge.mqtt.topology.TopologyStatus.Cause;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates, starts and stops the sessions of the topology providers. A change is a
+ * removal, and an addition once the old engine has stopped. Each start and stop has a
+ * thread of its own, so that no session waits for another. Thread-safe.
+ */
+public final class ProvidedSessions implements SessionTarget {
+
+	private static final Logger logger = LoggerFactory.getLogger(ProvidedSessions.class);
+
+	private final SessionEngines engines;
+
+	private final EngineSettings blueprint;
+
+	private final SessionAdmission admission;
+
+	private final Factory factory;
+
+	private final ProvidedRoutes routes;
+
+	private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
+
+	private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+
+	/** Guards the changes of the fields below, and of each {@link Slot}. */
+	private final Mutex lock = new Mutex();
+
+	private final Map<String, Slot> slots = new ConcurrentHashMap<>();
+
+	/** By name, for each wanted version that has yet to start. */
+	private final Map<String, CompletableFuture<Void>> unstarted = new HashMap<>();
+
+	private volatile Map<String, Version> wanted = Map.of();
+
+	/** The names in the answer that is being applied, and of sessions that still stop. */
+	private Set<String> names = Set.of();
+
+	/** Those names once they have their routes; {@code null} before the first answer. */
+	private volatile @Nullable Set<String> declared;
+
+	private volatile Runnable progress = () -> {
+	};
+
+	private volatile boolean running;
+
+	private boolean closed;
+
+	ProvidedSessions(SessionEngines engines, EngineSettings blueprint, SessionAdmission admission, Factory factory,
+			ProvidedRoutes routes) {
+		this.engines = engines;
+		this.blueprint = blueprint;
+		this.admission = admission;
+		this.factory = factory;
+		this.routes = routes;
+	}
+
+	@Override
+	public Outcome prepare(Map<String, Map<String, String>> entries, Set<String> invalid, Runnable progress) {
+		// Outside the lock, since it calls the application's beans.
+		SessionAdmission.Result admitted = this.admission.admit(this.wanted, entries, invalid);
+		return this.lock.get(() -> {
+			this.progress = progress;
+			this.wanted = admitted.wanted();
+			Map<String, Cause> refused = new HashMap<>(admitted.refused());
+			if (!this.closed) {
+				change(refused);
+			}
+			this.names = Stream.of(entries.keySet(), invalid, this.slots.keySet())
+				.flatMap(Set::stream)
+				.collect(Collectors.toSet());
+			Set<String> changing = new HashSet<>(this.wanted.keySet());
+			changing.addAll(this.slots.keySet());
+			this.slots.values().stream().filter((slot) -> !slot.leaving).forEach((slot) -> changing.remove(slot.name));
+			return new Outcome(refused, this.wanted.keySet(), changing);
+		});
+	}
+
+	private void change(Map<String, Cause> refused) {
+		List<Slot> stopped = this.slots.values().stream().filter((slot) -> slot.leaving && slot.work.isDone()).toList();
+		stopped.forEach(this::discard);
+		this.slots.values().stream().filter((slot) -> slot.version != this.wanted.get(slot.name)).forEach(Slot::leave);
+		Map<String, Version> viable = new LinkedHashMap<>(this.wanted);
+		this.wanted.forEach((name, version) -> {
+			Slot slot = this.slots.get(name);
+			if (slot == null || slot.leaving) {
+				this.unstarted.computeIfAbsent(name, (absent) -> new CompletableFuture<>());
+				try {
+					createUnlessBlocked(name, version);
+				}
+				catch (RuntimeException ex) {
+					release(version.settings());
+					viable.remove(name);
+					refused.put(name, SessionAdmission.cause(name, ex));
+				}
+			}
+		});
+		this.wanted = viable;
+		stopped.stream()
+			.map((slot) -> slot.name)
+			.filter((name) -> !this.slots.containsKey(name))
+			.forEach(this.engines::remove);
+	}
+
+	/** A session that still stops may have the same name or client identifier. */
+	private void createUnlessBlocked(String name, Version version) {
+		if (this.slots.values()
+			.stream()
+			.anyMatch((slot) -> slot.leaving
+					&& SessionAdmission.clash(version.settings(), slot.engine.settings()) != null)) {
+			return;
+		}
+		this.routes.addSession(name);
+		SessionEngine engine = this.factory.create(version.settings());
+		this.engines.directory().ifPresent((directory) -> directory.admit(engine));
+		if (this.running) {
+			engine.openPublishing();
+		}
+		else {
+			engine.refusePublishing();
+		}
+		this.slots.put(name, new Slot(version, engine));
+		this.engines.enter(engine);
+	}
+
+	private void discard(Slot slot) {
+		this.slots.remove(slot.name);
+		slot.engine.close();
+		release(slot.engine.settings());
+	}
+
+	private void release(EngineSettings settings) {
+		this.routes.removeSession(settings.session().name());
+		this.factory.release(settings);
+	}
+
+	@Override
+	public void start() {
+		boolean changed = this.lock.get(() -> {
+			this.slots.values().forEach((slot) -> slot.routed = true);
+			this.slots.values().forEach(Slot::begin);
+			List.copyOf(this.unstarted.keySet())
+				.stream()
+				.filter(this::isSettled)
+				.forEach((name) -> Objects.requireNonNull(this.unstarted.remove(name)).complete(null));
+			Set<String> before = this.declared;
+			this.declared = this.names;
+			return !this.names.equals(before);
+		});
+		if (changed) {
+			this.listeners.forEach(Runnable::run);
+		}
+	}
+
+	private boolean isSettled(String name) {
+		Slot slot = this.slots.get(name);
+		return !this.wanted.containsKey(name) || (slot != null && !slot.leaving && !slot.starting);
+	}
+
+	@Override
+	public CompletableFuture<Void> started() {
+		return this.lock.get(() -> CompletableFuture.allOf(this.unstarted.values().toArray(CompletableFuture[]::new)));
+	}
+
+	/** Starts the sessions with the context, and each later one at once. */
+	void resume() {
+		this.lock.run(() -> {
+			this.running = true;
+			this.slots.values().forEach(Slot::begin);
+		});
+	}
+
+	/** Starts no further session. The caller stops those that run. */
+	void halt() {
+		this.lock.run(() -> {
+			this.running = false;
+			this.slots.values().forEach((slot) -> slot.begun = false);
+		});
+	}
+
+	/** From now on, no answer changes the set. */
+	void close() {
+		this.lock.run(() -> this.closed = true);
+	}
+
+	/**
+	 * Runs a step of the context's stop after the session's start, unless it stops
+	 * anyway.
+	 */
+	CompletableFuture<Void> inOrder(SessionEngine engine, Function<SessionEngine, CompletableFuture<Void>> step) {
+		return this.lock.get(() -> {
+			Slot slot = this.slots.get(engine.session().name());
+			if (slot == null || slot.engine != engine) {
+				return CompletableFuture.completedFuture(null);
+			}
+			return slot.leaving ? slot.work : slot.then(step);
+		});
+	}
+
+	EngineSettings blueprint() {
+		return this.blueprint;
+	}
+
+	boolean isRunning() {
+		return this.running;
+	}
+
+	boolean isAnswered() {
+		return this.declared != null;
+	}
+
+	boolean isDeclared(String name) {
+		Set<String> known = this.declared;
+		return known == null || known.contains(name);
+	}
+
+	void onDeclared(Runnable listener) {
+		this.listeners.add(listener);
+	}
+
+	/**
+	 * Whether a replica has yet to show that it can use the tables. Only the first
+	 * answer's sessions count, and one suffices, so that no user can make it unready.
+	 */
+	boolean isUnproven() {
+		List<Slot> first = this.slots.values()
+			.stream()
+			.filter((slot) -> slot.first && slot.engine.leadership() != null)
+			.toList();
+		return !first.isEmpty() && first.stream()
+			.allMatch((slot) -> slot.starting || Objects.requireNonNull(slot.engine.leadership()).isUnproven());
+	}
+
+	/** Creates the engines of all sessions. */
+	public interface Factory {
+
+		/** Opens and starts nothing. */
+		SessionEngine create(EngineSettings settings);
+
+		/** Frees what {@link #create} has taken, also if that has failed. */
+		void release(EngineSettings settings);
+
+	}
+
+	/** One version of a session, from its creation until it is closed. */
+	private final class Slot {
+
+		private final Version version;
+
+		private final SessionEngine engine;
+
+		private final String name;
+
+		/** Whether it came with the first answer. */
+		private final boolean first = !isAnswered();
+
+		/** The last of its starts and stops. Never fails. */
+		private CompletableFuture<Void> work = CompletableFuture.completedFuture(null);
+
+		private boolean routed;
+
+		/** Whether it has been started since the context last started. */
+		private boolean begun;
+
+		private volatile boolean starting;
+
+		private boolean leaving;
+
+		Slot(Version version, SessionEngine engine) {
+			this.version = version;
+			this.engine = engine;
+			this.name = engine.session().name();
+		}
+
+		void begin() {
+			if (isRunning() && this.routed && !this.begun && !this.leaving) {
+				this.begun = true;
+				this.starting = true;
+				then((session) -> {
+					session.openPublishing();
+					session.beginOrFail();
+					return CompletableFuture.completedFuture(null);
+				}).thenRunAsync(() -> {
+					this.starting = false;
+					ProvidedSessions.this.progress.run();
+				}, this::runAlone);
+			}
+		}
+
+		/** Takes the steps of a shutdown, so the broker keeps the subscriptions. */
+		void leave() {
+			if (!this.leaving) {
+				this.leaving = true;
+				logger.info("Session '{}' stops, since the topology providers have {} it", this.name,
+						ProvidedSessions.this.wanted.containsKey(this.name) ? "changed" : "removed");
+				then(SessionEngine::quiesce);
+				then(SessionEngines::windDown);
+				then(SessionEngine::stop).thenRunAsync(ProvidedSessions.this.progress, this::runAlone);
+			}
+		}
+
+		CompletableFuture<Void> then(Function<SessionEngine, CompletableFuture<Void>> step) {
+			this.work = this.work.thenComposeAsync((none) -> step.apply(this.engine), this::runAlone)
+				.exceptionally((failure) -> {
+					logger.error("Session '{}': a step of its start or stop has failed", this.name, failure);
+					return null;
+				});
+			return this.work;
+		}
+
+		private void runAlone(Runnable task) {
+			Threads.daemon("gobridge-mqtt-" + this.name + "-lifecycle", ProvidedSessions.this.loader, task).start();
+		}
+
+	}
+
+}

@@ -1,0 +1,184 @@
+package io.gobridge.mqtt.engine;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import io.gobridge.mqtt.session.BrokerAddress;
+import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.topology.TopologyStatus.Cause;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which sessions of an answer are to run. A refused entry keeps its previous
+ * version, and a new one never displaces another. For one thread at a time.
+ */
+public final class SessionAdmission {
+
+	/** A name becomes a directory on any system, a part of a URL and a meter's tag. */
+	private static final Pattern FIT_NAME = Pattern.compile("(?i)(?!(con|prn|aux|nul|com\\d|lpt\\d)$)\\w[\\w.-]{0,63}");
+
+	private final BiFunction<String, Map<String, String>, EngineSettings> settings;
+
+	private final Predicate<String> reservedName;
+
+	private final Supplier<List<EngineSettings>> existing;
+
+	private final int maxSessions;
+
+	/**
+	 * Creates the rules of an application.
+	 * @param settings checks the keys of a named session
+	 * @param reservedName whether a name would be mistaken for a configured session's
+	 * @param existing all sessions, including those that are being retired
+	 */
+	public SessionAdmission(BiFunction<String, Map<String, String>, EngineSettings> settings,
+			Predicate<String> reservedName, Supplier<List<EngineSettings>> existing, int maxSessions) {
+		this.settings = settings;
+		this.reservedName = reservedName;
+		this.existing = existing;
+		this.maxSessions = maxSessions;
+	}
+
+	/** Changes nothing. An unchanged entry keeps its {@link Version} object. */
+	Result admit(Map<String, Version> previous, Map<String, Map<String, String>> entries, Set<String> invalid) {
+		Map<String, Version> wanted = new LinkedHashMap<>(previous);
+		wanted.keySet().removeIf((name) -> !entries.containsKey(name) && !invalid.contains(name));
+		Map<String, Cause> refused = new HashMap<>();
+		entries.forEach((name, keys) -> {
+			Version known = previous.get(name);
+			String unfit = (known != null) ? null : refusalOfNew(name, wanted.size());
+			if (unfit != null) {
+				refused.put(name, new Cause(unfit, null));
+			}
+			else if (known == null || !known.keys.equals(keys)) {
+				try {
+					wanted.put(name, new Version(keys, this.settings.apply(name, keys)));
+				}
+				catch (RuntimeException ex) {
+					refused.put(name, cause(name, ex));
+				}
+			}
+		});
+		// A version that comes back may clash with an entry that was to take its place.
+		for (Map<String, Cause> clashes = clashes(previous, wanted); !clashes.isEmpty(); clashes = clashes(previous,
+				wanted)) {
+			refused.putAll(clashes);
+			clashes.keySet().forEach((name) -> wanted.compute(name, (key, version) -> previous.get(key)));
+		}
+		return new Result(wanted, refused);
+	}
+
+	private @Nullable String refusalOfNew(String name, int sessions) {
+		if (!FIT_NAME.matcher(name).matches()) {
+			return "its name is unfit. Use up to 64 ASCII letters, digits, underscores, dots and dashes, "
+					+ "with no dot or dash at the beginning, and no name of a Windows device";
+		}
+		if (this.reservedName.test(name)) {
+			return "its name is reserved for a configured session, whatever the case and punctuation. Choose another";
+		}
+		return (sessions < this.maxSessions) ? null : "there are " + this.maxSessions
+				+ " provided sessions already. Remove one, or raise gobridge.mqtt.topology.max-sessions";
+	}
+
+	private Map<String, Cause> clashes(Map<String, Version> previous, Map<String, Version> wanted) {
+		List<EngineSettings> configured = this.existing.get()
+			.stream()
+			.filter((session) -> !session.provided())
+			.toList();
+		Map<String, Cause> clashes = new HashMap<>();
+		wanted.forEach((name, version) -> {
+			if (version != previous.get(name)) {
+				Stream<EngineSettings> rivals = wanted.values()
+					.stream()
+					.filter((other) -> other != version && !wasFirst(version, other, previous))
+					.map((other) -> other.settings);
+				Stream.concat(configured.stream(), rivals)
+					.flatMap((other) -> Stream.ofNullable(clash(version.settings, other)))
+					.findFirst()
+					.ifPresent((reason) -> clashes.put(name, new Cause(reason, null)));
+			}
+		});
+		return clashes;
+	}
+
+	/** Whether only the first of two sessions had the identity that both want. */
+	private static boolean wasFirst(Version one, Version other, Map<String, Version> previous) {
+		return had(one, other, previous) && !had(other, one, previous);
+	}
+
+	private static boolean had(Version one, Version other, Map<String, Version> previous) {
+		Version before = previous.get(one.settings.session().name());
+		return before != null && clash(before.settings, other.settings) != null;
+	}
+
+	/** Says why a session cannot run beside another, or returns {@code null}. */
+	static @Nullable String clash(EngineSettings one, EngineSettings other) {
+		String rival = other.session().name();
+		if (one.session().name().equalsIgnoreCase(rival)) {
+			return "its name differs only in case from that of the session '" + rival + "'. Choose another";
+		}
+		String clientId = one.session().clientId();
+		if (!clientId.isEmpty() && clientId.equals(other.session().clientId()) && shareBroker(one, other)) {
+			return "the session '" + rival + "' has the same client-id at the same broker, and the two would "
+					+ "end each other's connections. Give it a client-id of its own";
+		}
+		return null;
+	}
+
+	private static boolean shareBroker(EngineSettings one, EngineSettings other) {
+		String cluster = one.stores().clusterId();
+		return (cluster != null && cluster.equals(other.stores().clusterId()))
+				|| addresses(one).anyMatch((own) -> addresses(other).anyMatch((rival) -> isOneBroker(own, rival)));
+	}
+
+	private static Stream<BrokerAddress> addresses(EngineSettings settings) {
+		return settings.session().addresses().stream().map(BrokerAddress::parse);
+	}
+
+	/** A broker has a port for each scheme, while a hoster gives each broker a port. */
+	private static boolean isOneBroker(BrokerAddress one, BrokerAddress other) {
+		boolean sameHost = one.host().equalsIgnoreCase(other.host()) || (one.isLoopback() && other.isLoopback());
+		boolean sameScheme = one.tls() == other.tls() && one.webSocket() == other.webSocket();
+		return sameHost && (one.port() == other.port() || !sameScheme);
+	}
+
+	/** Spells keys as the provider's map does. */
+	static Cause cause(String session, RuntimeException failure) {
+		if (failure instanceof MqttConfigurationException invalid) {
+			String text = invalid.key() + " " + invalid.reason() + ". " + invalid.action();
+			return Cause.open(text.replace(SessionSettings.prefix(session), ""));
+		}
+		return Cause.of("its creation threw", failure);
+	}
+
+	/** The sessions that are to run, and the causes of refusals, by name. */
+	record Result(Map<String, Version> wanted, Map<String, Cause> refused) {
+	}
+
+	/** An accepted entry. No record, whose text would show the password. */
+	static final class Version {
+
+		private final Map<String, String> keys;
+
+		private final EngineSettings settings;
+
+		private Version(Map<String, String> keys, EngineSettings settings) {
+			this.keys = keys;
+			this.settings = settings;
+		}
+
+		EngineSettings settings() {
+			return this.settings;
+		}
+
+	}
+
+}
