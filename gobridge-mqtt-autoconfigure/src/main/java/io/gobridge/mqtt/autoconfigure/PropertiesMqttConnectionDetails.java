@@ -7,6 +7,7 @@ import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 
@@ -57,7 +58,7 @@ final class PropertiesMqttConnectionDetails implements MqttConnectionDetails {
 		if (bundle == null || bundle.isEmpty()) {
 			return null;
 		}
-		return this.sslBundles.getObject().getBundle(bundle);
+		return this.sslBundles.getIfAvailable(DefaultSslBundleRegistry::new).getBundle(bundle);
 	}
 
 }

@@ -97,12 +97,18 @@ final class SettingsFactory {
 			ConnectionProperties bound = ProvidedKeys.bind(keys, this.environment);
 			MqttConnectionDetails forAll = this.beanFactory.getBeanProvider(MqttConnectionDetails.ForAllSessions.class)
 				.getIfAvailable();
-			return mapper(name, bound).provided(true)
+			EngineSettings settings = mapper(name, bound).provided(true)
 				.identifiedBy(optedIn(MqttCredentialsProvider.class, (bean) -> bean.appliesToProvidedSession(name)),
 						optedIn(MqttAuthenticator.class, (bean) -> bean.appliesToProvidedSession(name)))
 				.map((forAll != null) ? forAll : details(name, bound),
 						this.customizers.stream().filter((bean) -> bean.appliesToProvidedSession(name)).toList(),
 						handlers(name));
+			if (forAll != null && forAll.isStandIn() && !forAll.getAddresses().equals(settings.session().addresses())) {
+				throw new InvalidSettingException("url",
+						"is set by an MqttSessionCustomizer, but all sessions are to use a test's broker",
+						"Leave that customizer out of the test.");
+			}
+			return settings;
 		}
 		catch (InvalidSettingException ex) {
 			throw new MqttConfigurationException(name, ex);

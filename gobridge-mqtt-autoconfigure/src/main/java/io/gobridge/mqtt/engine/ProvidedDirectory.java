@@ -60,19 +60,11 @@ public final class ProvidedDirectory implements Turn {
 
 	/** Shares the directory with the configured sessions that use it. */
 	void arrange(List<SessionEngine> configured, Predicate<SessionEngine> automatic, boolean startsWithContext) {
-		Takeover.arrange(this.directory, this.owner, configured, automatic, this);
-		Takeover shared = this.takeover;
+		Takeover shared = Takeover.arrange(this.directory, this.owner, configured, automatic, this.blueprint);
+		this.takeover = shared;
 		if (shared != null && startsWithContext && !TrainingRun.isActive() && !shared.claimEarly()) {
 			WarmUp.begin(this.blueprint);
 		}
-	}
-
-	EngineSettings blueprint() {
-		return this.blueprint;
-	}
-
-	void takenBy(@Nullable Takeover takeover) {
-		this.takeover = takeover;
 	}
 
 	void admit(SessionEngine engine) {

@@ -221,6 +221,11 @@ public final class ProvidedSessions implements SessionTarget {
 		});
 	}
 
+	boolean isLeaving(SessionEngine engine) {
+		Slot slot = this.slots.get(engine.session().name());
+		return slot == null || slot.engine != engine || slot.leaving;
+	}
+
 	EngineSettings blueprint() {
 		return this.blueprint;
 	}
@@ -288,7 +293,7 @@ public final class ProvidedSessions implements SessionTarget {
 
 		private volatile boolean starting;
 
-		private boolean leaving;
+		private volatile boolean leaving;
 
 		Slot(Version version, SessionEngine engine) {
 			this.version = version;

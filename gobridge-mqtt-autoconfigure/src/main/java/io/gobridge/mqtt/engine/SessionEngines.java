@@ -118,6 +118,14 @@ public final class SessionEngines implements AutoCloseable {
 		return provided().map(ProvidedSessions::blueprint).orElse(null);
 	}
 
+	/**
+	 * Whether a provided session is stopping for good, since its entry has changed or
+	 * gone.
+	 */
+	public boolean isLeaving(SessionEngine engine) {
+		return engine.settings().provided() && provided().filter((sessions) -> sessions.isLeaving(engine)).isPresent();
+	}
+
 	/** Whether the providers have answered in this process, or there are none. */
 	public boolean isAnswered() {
 		return provided().map(ProvidedSessions::isAnswered).orElse(true);

@@ -56,14 +56,14 @@ public final class Takeover {
 	 * Gives the sessions of a directory their owner, and a takeover if one of them waits
 	 * for the directory. Begins to open the stores of those that start with the context,
 	 * except in a {@link TrainingRun}.
-	 * @param provided stands for the provided sessions, if they use this directory
+	 * @param blueprint stands for the provided sessions, if they use this directory
+	 * @return {@code null} if no session waits for the directory
 	 */
-	public static void arrange(EmbeddedStores.Use directory, StoreOwner owner, List<SessionEngine> sessions,
-			Predicate<SessionEngine> automatic, @Nullable ProvidedDirectory provided) {
+	public static @Nullable Takeover arrange(EmbeddedStores.Use directory, StoreOwner owner,
+			List<SessionEngine> sessions, Predicate<SessionEngine> automatic, @Nullable EngineSettings blueprint) {
 		directory.store().ownedBy(owner);
 		List<EngineSettings> users = Stream
-			.concat(sessions.stream().map(SessionEngine::settings),
-					Stream.ofNullable(provided).map(ProvidedDirectory::blueprint))
+			.concat(sessions.stream().map(SessionEngine::settings), Stream.ofNullable(blueprint))
 			.toList();
 		Takeover takeover = users.stream()
 			.filter((user) -> user.stores().onLocked() == OnLocked.WAIT)
@@ -72,9 +72,6 @@ public final class Takeover {
 			.map((user) -> turn(directory, owner, users, SessionSettings.prefix(user.session().name())))
 			.map((turn) -> new Takeover(turn, sessions, "gobridge-mqtt-standby", directory.takeovers()))
 			.orElse(null);
-		if (provided != null) {
-			provided.takenBy(takeover);
-		}
 		sessions.forEach((engine) -> engine.join(owner, takeover));
 		List<SessionEngine> starting = sessions.stream().filter(automatic).toList();
 		if (TrainingRun.isActive()) {
@@ -87,6 +84,7 @@ public final class Takeover {
 		else {
 			starting.forEach((engine) -> engine.assembly().store.beginToOpen());
 		}
+		return takeover;
 	}
 
 	private static Turn turn(EmbeddedStores.Use directory, StoreOwner owner, List<EngineSettings> users, String keys) {

@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
@@ -33,10 +34,9 @@ record ExternalDatabaseWarning(BeanFactory beans) implements SmartInitializingSi
 	}
 
 	private void check(StoreDatabase database) {
-		List<EngineSettings> sessions = this.beans.getBean(SessionEngines.class)
-			.all()
-			.stream()
-			.map(SessionEngine::settings)
+		SessionEngines engines = this.beans.getBean(SessionEngines.class);
+		List<EngineSettings> sessions = Stream
+			.concat(engines.all().stream().map(SessionEngine::settings), Stream.ofNullable(engines.blueprint()))
 			.toList();
 		List<String> stores = new ArrayList<>();
 		boolean external = isExternal(database.dataSource());

@@ -2,7 +2,6 @@ package io.gobridge.mqtt.test;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,6 +12,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.publish.RequestStatistics;
 import io.gobridge.mqtt.publish.RequestStatistics.Reply;
@@ -35,7 +35,7 @@ import org.springframework.context.Lifecycle;
  * After the decoder, a message takes the same path as in production: through the router
  * to the lanes of the routes, conversion, validation, handler, retries, and whatever
  * follows a failure. The first message starts the sessions. May be used from any thread;
- * one message is sent at a time. Providers of routes are asked before each message.
+ * one message is sent at a time. Topology providers are asked before each message.
  * <p>
  * To answer a request of the application, send a message to its response topic, with its
  * correlation data. That does not wait for another {@code send}, whose handler may be the
@@ -57,8 +57,6 @@ public final class MqttRouteTester {
 
 	private final DefaultMqttRouteRegistry registry;
 
-	private final Collection<ManagedSession> sessions;
-
 	private final SessionEngines engines;
 
 	private final List<Lifecycle> lifecycles;
@@ -70,13 +68,12 @@ public final class MqttRouteTester {
 	 * @param lifecycles the beans that start the sessions, in order
 	 */
 	MqttRouteTester(WirelessBroker broker, CapturedDeadLetters deadLetters, TestOutboxes outboxes,
-			DefaultMqttRouteRegistry registry, Collection<ManagedSession> sessions, SessionEngines engines,
-			List<Lifecycle> lifecycles, TestProviders providers) {
+			DefaultMqttRouteRegistry registry, SessionEngines engines, List<Lifecycle> lifecycles,
+			TestProviders providers) {
 		this.broker = broker;
 		this.deadLetters = deadLetters;
 		this.outboxes = outboxes;
 		this.registry = registry;
-		this.sessions = sessions;
 		this.engines = engines;
 		this.lifecycles = lifecycles;
 		this.providers = providers;
@@ -136,7 +133,7 @@ public final class MqttRouteTester {
 	 */
 	public MqttRouteResult send(TestMessage message, Duration timeout) {
 		if (!this.lock.tryLock()) {
-			ManagedSession asking = this.sessions.stream().anyMatch((session) -> isReply(session, message))
+			ManagedSession asking = sessions().stream().anyMatch((session) -> isReply(session, message))
 					? receiver(message.topic()) : null;
 			if (asking != null) {
 				return send(asking, message, timeout);
@@ -147,7 +144,7 @@ public final class MqttRouteTester {
 			start();
 			Throwable unanswered = this.providers.ask();
 			if (this.providers.exist()) {
-				this.sessions.forEach(this::awaitSubscriptions);
+				sessions().forEach(this::awaitSubscriptions);
 			}
 			ManagedSession session = receiver(message.topic());
 			if (session == null && unanswered != null) {
@@ -174,9 +171,18 @@ public final class MqttRouteTester {
 		return this.broker.published();
 	}
 
+	/** Leaves out a provided session that is stopping because its entry is gone. */
+	private List<ManagedSession> sessions() {
+		return this.engines.all()
+			.stream()
+			.filter((engine) -> !this.engines.isLeaving(engine))
+			.map(SessionEngine::session)
+			.toList();
+	}
+
 	private void start() {
 		this.lifecycles.stream().filter((lifecycle) -> !lifecycle.isRunning()).forEach(Lifecycle::start);
-		for (ManagedSession session : this.sessions) {
+		for (ManagedSession session : sessions()) {
 			if (!await(() -> isReady(session), TIMEOUT)) {
 				throw new IllegalStateException("The session '" + session.name() + "' is " + session.state() + " after "
 						+ TIMEOUT + ", and was to be ACTIVE: " + session.snapshot().lastError());
@@ -200,7 +206,7 @@ public final class MqttRouteTester {
 	}
 
 	private @Nullable ManagedSession receiver(String topic) {
-		List<ManagedSession> subscribed = this.sessions.stream()
+		List<ManagedSession> subscribed = sessions().stream()
 			.filter((session) -> wireless(session).isSubscribed(topic))
 			.toList();
 		if (subscribed.size() > 1) {

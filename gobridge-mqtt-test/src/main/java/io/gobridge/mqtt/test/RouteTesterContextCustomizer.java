@@ -5,7 +5,6 @@ import java.util.List;
 import io.gobridge.mqtt.engine.InboxBypass;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
-import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.gobridge.mqtt.topology.ProviderPoll;
 
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -49,7 +48,7 @@ record RouteTesterContextCustomizer() implements ContextCustomizer {
 	private static MqttRouteTester tester(ListableBeanFactory beans) {
 		return new MqttRouteTester(beans.getBean(WirelessBroker.class), beans.getBean(CapturedDeadLetters.class),
 				beans.getBean(TestOutboxes.class), beans.getBean(DefaultMqttRouteRegistry.class),
-				beans.getBeansOfType(ManagedSession.class).values(), beans.getBean(SessionEngines.class),
+				beans.getBean(SessionEngines.class),
 				LIFECYCLES.stream().map((name) -> beans.getBean(name, Lifecycle.class)).toList(),
 				beans.getBean(TestProviders.class));
 	}

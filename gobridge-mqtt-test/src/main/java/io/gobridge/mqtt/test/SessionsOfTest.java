@@ -1,7 +1,7 @@
 package io.gobridge.mqtt.test;
 
-import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 import io.gobridge.mqtt.autoconfigure.MqttSessionCustomizer;
 import io.gobridge.mqtt.session.BrokerAddress;
@@ -23,7 +23,7 @@ final class SessionsOfTest implements MqttSessionCustomizer, SmartInitializingSi
 
 	private final ObjectProvider<ManagedSession> sessions;
 
-	private final Map<String, String> clientIds = new HashMap<>();
+	private final Map<String, String> clientIds = new ConcurrentHashMap<>();
 
 	SessionsOfTest(ObjectProvider<ManagedSession> sessions) {
 		this.sessions = sessions;
@@ -59,6 +59,11 @@ final class SessionsOfTest implements MqttSessionCustomizer, SmartInitializingSi
 						+ "of the test");
 			}
 		}));
+	}
+
+	@Override
+	public boolean appliesToProvidedSession(String session) {
+		return true;
 	}
 
 	@Override

@@ -17,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /** Tests for {@link MqttTest @MqttTest} with a provider that reads from a mock. */
-@MqttTest(properties = "gobridge.mqtt.preset=replicated")
+@MqttTest(properties = { "gobridge.mqtt.preset=replicated", "gobridge.mqtt.url=mqtt://localhost" })
 @Timeout(120)
 class ProviderSliceTests {
 
