@@ -100,8 +100,13 @@ abstract class ProviderFixture {
 			.bannerMode(Banner.Mode.OFF)
 			.registerShutdownHook(false)
 			.properties("spring.application.name=panels", "gobridge.mqtt.preset=resilient",
-					"gobridge.mqtt.url=" + this.broker.url(), "gobridge.mqtt.topology.refresh-interval=1h")
+					"gobridge.mqtt.topology.refresh-interval=1h")
+			.properties(defaultSession())
 			.initializers((context) -> TestPropertyValues.of("gobridge.mqtt.store.path=" + store).applyTo(context));
+	}
+
+	String[] defaultSession() {
+		return new String[] { "gobridge.mqtt.url=" + this.broker.url() };
 	}
 
 	SpringApplicationBuilder application(Class<?>... beans) {

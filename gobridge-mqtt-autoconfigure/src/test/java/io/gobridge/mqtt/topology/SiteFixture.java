@@ -1,0 +1,111 @@
+package io.gobridge.mqtt.topology;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
+
+import javax.sql.DataSource;
+
+import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.session.SessionState;
+import io.gobridge.mqtt.store.DatabaseKind;
+
+import org.springframework.boot.builder.SpringApplicationBuilder;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** An application without a configured session, whose provider reads a table of sites. */
+abstract class SiteFixture extends ProviderFixture {
+
+	/** The keys of each session. Its route has the same name, and takes {@code t/#}. */
+	final Map<String, Map<String, Object>> sites = new ConcurrentSkipListMap<>();
+
+	private DataSource database;
+
+	SiteFixture() {
+		this.answer = this::provideSites;
+	}
+
+	void provideSites(MqttTopology topology) {
+		this.sites.forEach((name, row) -> {
+			topology.session(name, (keys) -> keys.putAll(row));
+			topology.route(name, (route) -> route.session(name).topic("t/#").handler(String.class, (text, context) -> {
+				this.handled.add(name + ":" + text);
+				if (text.equals("slow")) {
+					this.gate.join();
+				}
+			}));
+		});
+	}
+
+	void site(String name, String url, Object... keysAndValues) {
+		Map<String, Object> row = new HashMap<>(Map.of("url", url));
+		for (int i = 0; i < keysAndValues.length; i += 2) {
+			row.put((String) keysAndValues[i], keysAndValues[i + 1]);
+		}
+		this.sites.put(name, row);
+	}
+
+	@Override
+	String[] defaultSession() {
+		return new String[0];
+	}
+
+	SpringApplicationBuilder with(String preset, Class<?>... beans) {
+		SpringApplicationBuilder application = application(beans).properties("gobridge.mqtt.preset=" + preset);
+		if (preset.equals("replicated")) {
+			this.database = (this.database != null) ? this.database : createDatabase();
+			application.sources(ProviderStandbyTests.Jdbc.class).initializers(bean(DataSource.class, this.database));
+		}
+		return application;
+	}
+
+	DataSource createDatabase() {
+		return DatabaseKind.H2.create();
+	}
+
+	static MqttTopologyManager manager(Instance instance) {
+		return instance.bean(MqttTopologyManager.class);
+	}
+
+	static List<String> sessions(Instance instance) {
+		return instance.bean(SessionEngines.class).all().stream().map((engine) -> engine.session().name()).toList();
+	}
+
+	/** Applies the table, and waits until these sessions have subscribed. */
+	static Instance subscribed(Instance instance, String... names) {
+		instance.refresh().join();
+		for (String name : names) {
+			await().pollInterval(Duration.ofMillis(5))
+				.atMost(Duration.ofSeconds(60))
+				.until(() -> manager(instance).session(name).state(),
+						Set.of(SessionState.ACTIVE, SessionState.DEGRADED)::contains);
+		}
+		return instance;
+	}
+
+	/** Applies the table, and returns why entries are refused. */
+	static Map<String, String> refused(Instance instance, TopologyStatus.Kind kind) {
+		instance.refresh().join();
+		return instance.bean(ProviderPoll.class)
+			.status()
+			.refused()
+			.stream()
+			.filter((entry) -> entry.kind() == kind)
+			.collect(Collectors.toMap(TopologyStatus.Refusal::id, (entry) -> entry.cause().toString()));
+	}
+
+	static Map<String, String> refused(Instance instance) {
+		return refused(instance, TopologyStatus.Kind.SESSION);
+	}
+
+	void awaitHandled(String... messages) {
+		await().untilAsserted(() -> assertThat(this.handled).containsExactlyInAnyOrder(messages));
+	}
+
+}
