@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.autoconfigure;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 
 import io.gobridge.mqtt.autoconfigure.stores.SessionStores;
@@ -28,21 +27,23 @@ final class DeadLetterRetentionFactory {
 
 	static DeadLetterRetention create(SessionEngines engines, SessionStores stores,
 			@Nullable StoredDeadLetters deadLetters, SessionClock clock) {
-		List<DeadLetterRetention.Rule> rules = new ArrayList<>();
-		for (SessionEngine engine : engines.all()) {
-			Duration retention = engine.settings().stores().deadLetterRetention();
-			if (retention == null) {
-				continue;
-			}
-			String session = engine.session().name();
-			if (engine.settings().stores().deadLetters() == DeadLetterStorage.TOPIC) {
-				logger.warn("Session '{}': dead-letter.retention does not apply to dead letters that are published to "
-						+ "a topic. Let their subscriber delete them", session);
-			}
-			rules.add(new DeadLetterRetention.Rule(session, retention, () -> usesItsStores(engine),
-					engine.parts().losses()));
+		DeadLetterRetention rules = new DeadLetterRetention(stores.deadLetters(), List.of(), deadLetters, clock);
+		engines.set().watch((engine) -> addRule(engine, rules), (engine) -> rules.remove(engine.session().name()));
+		return rules;
+	}
+
+	private static void addRule(SessionEngine engine, DeadLetterRetention rules) {
+		Duration retention = engine.settings().stores().deadLetterRetention();
+		if (retention == null) {
+			return;
 		}
-		return new DeadLetterRetention(stores.deadLetters(), rules, deadLetters, clock);
+		String session = engine.session().name();
+		if (engine.settings().stores().deadLetters() == DeadLetterStorage.TOPIC) {
+			logger.warn("Session '{}': dead-letter.retention does not apply to dead letters that are published to "
+					+ "a topic. Let their subscriber delete them", session);
+		}
+		rules.add(
+				new DeadLetterRetention.Rule(session, retention, () -> usesItsStores(engine), engine.parts().losses()));
 	}
 
 	private static boolean usesItsStores(SessionEngine engine) {

@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.autoconfigure;
 
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -25,7 +24,7 @@ import io.gobridge.mqtt.autoconfigure.stores.DatabaseStores;
 import io.gobridge.mqtt.autoconfigure.stores.SessionStores;
 import io.gobridge.mqtt.deadletter.DeadLetterRetention;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
-import io.gobridge.mqtt.deadletter.Redrive;
+import io.gobridge.mqtt.deadletter.RedriveTarget;
 import io.gobridge.mqtt.deadletter.StoredDeadLetters;
 import io.gobridge.mqtt.engine.EnginePorts;
 import io.gobridge.mqtt.engine.EngineSettings;
@@ -47,6 +46,7 @@ import io.gobridge.mqtt.route.PayloadReader;
 import io.gobridge.mqtt.route.RouteConfiguration;
 import io.gobridge.mqtt.router.ReceiveObservations;
 import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.SessionSet;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.topic.TopicFilter;
 import io.gobridge.mqtt.topology.LocalChangeWarning;
@@ -242,9 +242,8 @@ public final class GoBridgeMqttAutoConfiguration {
 	@ConditionalOnMissingBean(MqttDeadLetters.class)
 	StoredDeadLetters mqttDeadLetters(SessionEngines mqttSessionEngines, SessionStores mqttSessionStores,
 			MqttRouteRegistry mqttRouteRegistry) {
-		Map<String, Redrive> redrives = new LinkedHashMap<>();
-		mqttSessionEngines.all()
-			.forEach((engine) -> redrives.put(engine.session().name(),
+		SessionSet<RedriveTarget> redrives = mqttSessionEngines.set()
+			.map((engine) -> new RedriveTarget(engine.session().name(),
 					engine.redrive().limitedTo(engine.settings().session().maxPayloadSize())));
 		Function<String, Map<String, String>> routes = (topic) -> mqttRouteRegistry.routes()
 			.stream()

@@ -57,10 +57,10 @@ final class StoreInventoryConfiguration {
 		DataSource dataSource = jdbc ? beanFactory.getBeanProvider(DataSource.class).getIfUnique() : null;
 		StoreDatabase database = jdbc ? beanFactory.getBeanProvider(StoreDatabase.class).getIfAvailable() : null;
 		if (database == null || !database.isSeparate()) {
-			return new StoreInventory(applicationName(environment), mqttSessionStores.assignments(),
+			return new StoreInventory(applicationName(environment), mqttSessionStores::assignments,
 					records(dataSource, shared, "database"), null);
 		}
-		return new StoreInventory(applicationName(environment), mqttSessionStores.assignments(),
+		return new StoreInventory(applicationName(environment), mqttSessionStores::assignments,
 				records(database.dataSource(), shared, "database of jdbc.url"),
 				records(dataSource, null, "application's database"));
 	}

@@ -1,11 +1,11 @@
 package io.gobridge.mqtt.deadletter;
 
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,6 +17,7 @@ import io.gobridge.mqtt.deadletter.Redrive.Role;
 import io.gobridge.mqtt.deadletter.RedriveResult.Outcome;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.runtime.SessionSet;
 import io.gobridge.mqtt.runtime.ValueFreeText;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,7 @@ final class DeadLetterRedriver {
 
 	private static final Logger logger = LoggerFactory.getLogger(DeadLetterRedriver.class);
 
-	private final Map<String, Redrive> redrives;
+	private final SessionSet<RedriveTarget> sessions;
 
 	/** The routes that match a topic, as session names by route id. */
 	private final Function<String, Map<String, String>> routes;
@@ -45,13 +46,12 @@ final class DeadLetterRedriver {
 
 	/**
 	 * Creates it.
-	 * @param redrives gives a dead letter to its route, by the name of the session
 	 * @param threads run what blocks on the stores
 	 */
-	DeadLetterRedriver(Map<String, Redrive> redrives, Function<String, Map<String, String>> routes, Executor threads,
-			InstantSource clock) {
+	DeadLetterRedriver(SessionSet<RedriveTarget> sessions, Function<String, Map<String, String>> routes,
+			Executor threads, InstantSource clock) {
 		this.routes = routes;
-		this.redrives = new TreeMap<>(redrives);
+		this.sessions = sessions;
 		this.threads = threads;
 		this.clock = clock;
 	}
@@ -96,7 +96,7 @@ final class DeadLetterRedriver {
 	/** Why only another instance can redrive a dead letter, or {@code null}. */
 	private @Nullable StandbyException standby(DeadLetterMetadata metadata, @Nullable String targetRoute) {
 		String session = sessionFor(metadata, targetRoute);
-		Redrive redrive = this.redrives.get(session);
+		Redrive redrive = redriveOf(session);
 		if (redrive == null || (metadata.direction() == DeadLetterDirection.OUT && redrive.hasOwnConnection())) {
 			return null;
 		}
@@ -105,13 +105,18 @@ final class DeadLetterRedriver {
 				: null;
 	}
 
+	private @Nullable Redrive redriveOf(String session) {
+		RedriveTarget target = this.sessions.find(session);
+		return (target != null) ? target.redrive() : null;
+	}
+
 	private String sessionFor(DeadLetterMetadata metadata, @Nullable String targetRoute) {
 		String own = configuredSession(metadata.session());
 		return (targetRoute != null) ? this.routes.apply(metadata.topic()).getOrDefault(targetRoute, own) : own;
 	}
 
 	boolean hasRole(Role role) {
-		return this.redrives.values().stream().anyMatch((redrive) -> redrive.role() == role);
+		return this.sessions.all().stream().anyMatch((target) -> target.redrive().role() == role);
 	}
 
 	/**
@@ -120,11 +125,12 @@ final class DeadLetterRedriver {
 	 * @param selected the only session of the run, if it names one
 	 */
 	boolean takesOnlyOwnSessions(@Nullable String selected) {
-		Redrive only = (selected != null) ? this.redrives.get(configuredSession(selected)) : null;
+		Redrive only = (selected != null) ? redriveOf(configuredSession(selected)) : null;
 		return hasRole(Role.LEADER) && (only == null || isReplica(only.role()))
-				&& this.redrives.values()
+				&& this.sessions.all()
 					.stream()
-					.map(Redrive::role)
+					.sorted(Comparator.comparing(RedriveTarget::session))
+					.map((target) -> target.redrive().role())
 					.filter(DeadLetterRedriver::isReplica)
 					.findFirst()
 					.equals(Optional.of(Role.FOLLOWER));
@@ -142,7 +148,7 @@ final class DeadLetterRedriver {
 	Predicate<DeadLetterMetadata> share(@Nullable String targetRoute, boolean holdsStores) {
 		// As they are now: a run that loses a session has to fail, not to complete.
 		Map<String, Role> roles = new HashMap<>();
-		this.redrives.forEach((session, redrive) -> roles.put(session, redrive.role()));
+		this.sessions.all().forEach((target) -> roles.put(target.session(), target.redrive().role()));
 		return (metadata) -> switch (roles.getOrDefault(sessionFor(metadata, targetRoute), Role.ACTIVE)) {
 			case LEADER -> true;
 			case FOLLOWER -> false;
@@ -157,7 +163,7 @@ final class DeadLetterRedriver {
 
 	/** Gives up the redrive of a dead letter, in whichever session has it. */
 	void abandon(String id) {
-		this.redrives.values().forEach((redrive) -> redrive.abandon(id));
+		this.sessions.all().forEach((target) -> target.redrive().abandon(id));
 	}
 
 	/** Only after the abandonment was noted, which the end of the call replaces. */
@@ -186,7 +192,7 @@ final class DeadLetterRedriver {
 	private CompletableFuture<Attempt> deliver(DeadLetter deadLetter, @Nullable Correction correction) {
 		String id = deadLetter.id();
 		String session = deadLetter.metadata().session();
-		Redrive redrive = this.redrives.get(configuredSession(session));
+		Redrive redrive = redriveOf(configuredSession(session));
 		if (redrive == null) {
 			return refused(id, "There is no session '" + session + "' in this application" + remedy(deadLetter));
 		}

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -45,7 +46,7 @@ public final class DeadLetterRetention implements SmartLifecycle {
 
 	private final List<DeadLetterStore> stores;
 
-	private final List<SessionSweep> sweeps;
+	private final List<SessionSweep> sweeps = new CopyOnWriteArrayList<>();
 
 	private final Predicate<String> beingRedriven;
 
@@ -53,7 +54,10 @@ public final class DeadLetterRetention implements SmartLifecycle {
 
 	private final ClockSteps steps;
 
-	private volatile @Nullable ScheduledThreadPoolExecutor scheduler;
+	private volatile boolean running;
+
+	/** Exists while it runs and has a rule. */
+	private @Nullable ScheduledThreadPoolExecutor scheduler;
 
 	/**
 	 * Creates it. Touches no store.
@@ -64,10 +68,22 @@ public final class DeadLetterRetention implements SmartLifecycle {
 	public DeadLetterRetention(Collection<DeadLetterStore> stores, Collection<Rule> rules,
 			@Nullable StoredDeadLetters deadLetters, SessionClock clock) {
 		this.stores = List.copyOf(stores);
-		this.sweeps = rules.stream().map((rule) -> new SessionSweep(rule, clock.nanoTime())).toList();
 		this.beingRedriven = (deadLetters != null) ? deadLetters::isBeingRedriven : (id) -> false;
 		this.clock = clock;
 		this.steps = new ClockSteps(clock);
+		rules.forEach(this::add);
+	}
+
+	/** Applies the rule of a session that has entered. */
+	public void add(Rule rule) {
+		this.sweeps.add(new SessionSweep(rule, this.clock.nanoTime()));
+		adjustScheduler();
+	}
+
+	/** Forgets a session that has left. Its dead letters stay. */
+	public void remove(String session) {
+		this.sweeps.removeIf((sweep) -> sweep.rule.session.equals(session));
+		adjustScheduler();
 	}
 
 	/** How many dead letters of a session this instance has deleted for their age. */
@@ -80,28 +96,34 @@ public final class DeadLetterRetention implements SmartLifecycle {
 
 	@Override
 	public void start() {
-		if (this.sweeps.isEmpty() || isRunning()) {
-			return;
-		}
-		ScheduledThreadPoolExecutor started = Threads.scheduler((task) -> Threads
-			.daemon("gobridge-mqtt-dead-letter-retention", DeadLetterRetention.class.getClassLoader(), task));
-		this.scheduler = started;
-		started.scheduleWithFixedDelay(() -> sweep(started::isShutdown), 1, 1, TimeUnit.SECONDS);
+		this.running = true;
+		adjustScheduler();
 	}
 
 	/** A sweep under way ends after its current page. */
 	@Override
 	public void stop() {
-		ScheduledThreadPoolExecutor running = this.scheduler;
-		this.scheduler = null;
-		if (running != null) {
-			running.shutdown();
-		}
+		this.running = false;
+		adjustScheduler();
 	}
 
 	@Override
 	public boolean isRunning() {
-		return this.scheduler != null;
+		return this.running;
+	}
+
+	private synchronized void adjustScheduler() {
+		boolean wanted = this.running && !this.sweeps.isEmpty();
+		if (wanted && this.scheduler == null) {
+			ScheduledThreadPoolExecutor started = Threads.scheduler((task) -> Threads
+				.daemon("gobridge-mqtt-dead-letter-retention", DeadLetterRetention.class.getClassLoader(), task));
+			this.scheduler = started;
+			started.scheduleWithFixedDelay(() -> sweep(started::isShutdown), 1, 1, TimeUnit.SECONDS);
+		}
+		else if (!wanted && this.scheduler != null) {
+			this.scheduler.shutdown();
+			this.scheduler = null;
+		}
 	}
 
 	/** Sweeps for the sessions that are due. Called by one thread at a time. */

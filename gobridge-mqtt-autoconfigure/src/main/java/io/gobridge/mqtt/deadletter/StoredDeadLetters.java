@@ -17,6 +17,7 @@ import io.gobridge.mqtt.deadletter.DeadLetterRun.State;
 import io.gobridge.mqtt.deadletter.Redrive.Role;
 import io.gobridge.mqtt.deadletter.RedriveResult.Outcome;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.runtime.SessionSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,24 +62,27 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 	public StoredDeadLetters(Collection<DeadLetterStore> stores, Map<String, Redrive> redrives,
 			Function<String, Predicate<String>> topicFilters, Executor threads, InstantSource clock,
 			LongSupplier nanoTime) {
-		this(stores, redrives, (topic) -> Map.of(), topicFilters, threads, clock, nanoTime);
+		this(stores,
+				SessionSet.of(redrives.entrySet(), Map.Entry::getKey)
+					.map((entry) -> new RedriveTarget(entry.getKey(), entry.getValue())),
+				(topic) -> Map.of(), topicFilters, threads, clock, nanoTime);
 	}
 
 	/**
 	 * Creates an instance that can redrive to other routes. Touches no store.
 	 * @param stores the stores that can be read
-	 * @param redrives the redrive of each session, by its name
+	 * @param sessions the sessions that take dead letters again
 	 * @param routes finds the routes that match a topic, as session names by route id
 	 * @param topicFilters parses a topic filter
 	 * @param threads threads that may block
 	 * @param clock the wall clock
 	 * @param nanoTime the monotonic clock
 	 */
-	public StoredDeadLetters(Collection<DeadLetterStore> stores, Map<String, Redrive> redrives,
+	public StoredDeadLetters(Collection<DeadLetterStore> stores, SessionSet<RedriveTarget> sessions,
 			Function<String, Map<String, String>> routes, Function<String, Predicate<String>> topicFilters,
 			Executor threads, InstantSource clock, LongSupplier nanoTime) {
 		this.catalog = new DeadLetterCatalog(stores, topicFilters);
-		this.redriver = new DeadLetterRedriver(redrives, routes, threads, clock);
+		this.redriver = new DeadLetterRedriver(sessions, routes, threads, clock);
 		this.threads = threads;
 		this.clock = clock;
 		this.nanoTime = nanoTime;

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
@@ -42,27 +43,38 @@ public final class StoreInventory {
 
 	private final Map<Path, RecordStore> embedded = new LinkedHashMap<>();
 
-	private final Map<String, StoreAssignment> sessions = new LinkedHashMap<>();
-
-	/** Includes retired sessions. */
-	private final Map<LedgerIdentity, StoreAssignment> identities = new HashMap<>();
+	/** As they are now, including those of retired sessions. */
+	private final Supplier<List<StoreAssignment>> assignments;
 
 	/**
 	 * Opens nothing.
 	 * @param database the one that {@code jdbc.url} names, or else the application's
 	 * @param ofApplication the application's, if {@code jdbc.url} is set
 	 */
-	public StoreInventory(String application, List<StoreAssignment> assignments, @Nullable JdbcRecordStore database,
-			@Nullable JdbcRecordStore ofApplication) {
+	public StoreInventory(String application, Supplier<List<StoreAssignment>> assignments,
+			@Nullable JdbcRecordStore database, @Nullable JdbcRecordStore ofApplication) {
 		this.ofApplication = ofApplication;
 		this.application = application;
 		this.database = database;
-		for (StoreAssignment assignment : assignments) {
+		this.assignments = assignments;
+		for (StoreAssignment assignment : assignments.get()) {
 			this.embedded.computeIfAbsent(assignment.directory().path(),
 					(path) -> new EmbeddedRecordStore(assignment.directory(), application, assignment.settings()));
-			this.sessions.putIfAbsent(assignment.session(), assignment);
-			assignment.identities().forEach((identity) -> this.identities.put(identity, assignment));
 		}
+	}
+
+	private Map<String, StoreAssignment> bySession() {
+		Map<String, StoreAssignment> sessions = new LinkedHashMap<>();
+		this.assignments.get().forEach((assignment) -> sessions.putIfAbsent(assignment.session(), assignment));
+		return sessions;
+	}
+
+	private Map<LedgerIdentity, StoreAssignment> byIdentity() {
+		Map<LedgerIdentity, StoreAssignment> identities = new HashMap<>();
+		for (StoreAssignment assignment : this.assignments.get()) {
+			assignment.identities().forEach((identity) -> identities.put(identity, assignment));
+		}
+		return identities;
 	}
 
 	String application() {
@@ -70,7 +82,7 @@ public final class StoreInventory {
 	}
 
 	List<String> sessions() {
-		return List.copyOf(this.sessions.keySet());
+		return List.copyOf(bySession().keySet());
 	}
 
 	public List<RecordStore> stores() {
@@ -106,7 +118,7 @@ public final class StoreInventory {
 	List<InboxCatalog.Entry> unclaimedInboxes(JdbcRecordStore store) {
 		List<InboxCatalog.Entry> inboxes = store.listInboxes()
 			.stream()
-			.filter((inbox) -> !isHomeOfReplicas(store) || this.sessions.values()
+			.filter((inbox) -> !isHomeOfReplicas(store) || bySession().values()
 				.stream()
 				.map(StoreAssignment::settings)
 				.noneMatch((own) -> own.isReplicated() && own.session().clientId().equals(inbox.identity().clientId())))
@@ -122,7 +134,7 @@ public final class StoreInventory {
 	/** The sessions that keep something in the directory of a replicated one. */
 	List<StoreAssignment> localNeighboursOf(String session) {
 		Path directory = assignment(session).directory().path();
-		return this.sessions.values()
+		return bySession().values()
 			.stream()
 			.filter((other) -> !other.settings().isReplicated() && other.directory().path().equals(directory))
 			.toList();
@@ -202,14 +214,15 @@ public final class StoreInventory {
 		if (isAlias(store)) {
 			return List.of();
 		}
-		List<LedgerIdentity> elsewhere = this.identities.entrySet()
+		Map<LedgerIdentity, StoreAssignment> identities = byIdentity();
+		List<LedgerIdentity> elsewhere = identities.entrySet()
 			.stream()
 			.filter((entry) -> !hasLedgerIn(entry.getValue(), store))
 			.map(Map.Entry::getKey)
 			.toList();
 		List<History> histories = new ArrayList<>();
 		store.histories(elsewhere).forEach((identity, history) -> {
-			StoreAssignment owner = this.identities.get(identity);
+			StoreAssignment owner = identities.get(identity);
 			if (owner == null || elsewhere.contains(identity)) {
 				histories.add(new History(identity, history, owner));
 			}
@@ -220,7 +233,7 @@ public final class StoreInventory {
 	/** The sessions in use whose ledger is in a store, by their current identity. */
 	Map<LedgerIdentity, StoreAssignment> ledgersIn(RecordStore store) {
 		Map<LedgerIdentity, StoreAssignment> ledgers = new HashMap<>();
-		for (StoreAssignment assignment : this.sessions.values()) {
+		for (StoreAssignment assignment : bySession().values()) {
 			LedgerIdentity identity = assignment.store().identity();
 			if (identity != null && hasLedgerIn(assignment, store)) {
 				ledgers.put(identity, assignment);
@@ -231,7 +244,7 @@ public final class StoreInventory {
 
 	/** Whether a session in use or a retired one has this identity. */
 	boolean isConfigured(LedgerIdentity identity) {
-		return this.identities.containsKey(identity);
+		return byIdentity().containsKey(identity);
 	}
 
 	/** The first filters of a history, for the log. */
@@ -251,7 +264,7 @@ public final class StoreInventory {
 	}
 
 	StoreAssignment assignment(String session) {
-		return Objects.requireNonNull(this.sessions.get(session));
+		return Objects.requireNonNull(bySession().get(session));
 	}
 
 	/**
