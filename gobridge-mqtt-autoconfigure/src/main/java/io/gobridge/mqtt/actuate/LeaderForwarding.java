@@ -1,12 +1,12 @@
 package io.gobridge.mqtt.actuate;
 
 import java.io.InputStream;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 
+import io.gobridge.mqtt.runtime.SessionSet;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -50,7 +50,7 @@ public final class LeaderForwarding implements OperationInvokerAdvisor, SmartIni
 	 * @param sessions supplies all sessions
 	 * @param beans has the endpoints, whose discovery needs this bean
 	 */
-	public LeaderForwarding(Supplier<Collection<MqttSessionParts>> sessions, BeanFactory beans) {
+	public LeaderForwarding(Supplier<SessionSet<MqttSessionParts>> sessions, BeanFactory beans) {
 		this.beans = beans;
 		this.leaders = SingletonSupplier.of(() -> new Leaders(sessions.get(),
 				beans.getBeanProvider(JsonMapper.class).getIfUnique(JsonMapper::shared)))::obtain;
@@ -65,7 +65,12 @@ public final class LeaderForwarding implements OperationInvokerAdvisor, SmartIni
 
 	@Override
 	public void afterSingletonsInstantiated() {
-		this.leaders.get().replicated().forEach((parts) -> Leaders.replica(parts).answerWith(this::answer));
+		this.leaders.get().sessions().watch((entered) -> {
+			if (entered.replica() != null) {
+				entered.replica().answerWith(this::answer);
+			}
+		}, (left) -> {
+		});
 	}
 
 	@Override

@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.actuate;
 
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +7,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.runtime.SessionSet;
 import io.gobridge.mqtt.store.UnansweredRequestException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
@@ -20,20 +20,20 @@ import org.springframework.boot.actuate.endpoint.OperationType;
  * @param sessions all sessions, also those that no replicas share
  * @param mapper the application's, which writes the answers
  */
-record Leaders(Collection<MqttSessionParts> sessions, JsonMapper mapper) {
+record Leaders(SessionSet<MqttSessionParts> sessions, JsonMapper mapper) {
 
 	private static final int CONTENT_TOO_LARGE = 413;
 
 	List<MqttSessionParts> replicated() {
-		return this.sessions.stream().filter((parts) -> parts.replica() != null).toList();
+		return this.sessions.all().stream().filter((parts) -> parts.replica() != null).toList();
 	}
 
 	@Nullable MqttSessionParts find(@Nullable String session) {
-		return this.sessions.stream().filter((parts) -> parts.name().equals(session)).findAny().orElse(null);
+		return (session != null) ? this.sessions.find(session) : null;
 	}
 
 	List<MqttSessionParts> ledElsewhere() {
-		return this.sessions.stream().filter(MqttSessionParts::isLedElsewhere).toList();
+		return this.sessions.all().stream().filter(MqttSessionParts::isLedElsewhere).toList();
 	}
 
 	/** One of these sessions for each leader, and one of those without a leader. */

@@ -1,17 +1,19 @@
 package io.gobridge.mqtt.actuate;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The meters of our sessions and their routes in one registry, including the timers that
+ * The meters of all sessions and their routes in one registry, including the timers that
  * observations add to it. A registry can only be searched meter by meter, and has more
  * than a hundred thousand when there are thousands of routes.
  */
@@ -19,19 +21,14 @@ final class MetersByRoute {
 
 	private final MeterRegistry registry;
 
-	private final Set<String> sessions;
-
-	private final Map<Owner, List<Meter>> meters = new ConcurrentHashMap<>();
+	/** By session and route. Each inner map is used only while its entry is locked. */
+	private final Map<String, Map<Optional<String>, List<Meter>>> meters = new ConcurrentHashMap<>();
 
 	private volatile boolean closed;
 
-	/**
-	 * Finds what the registry has, and what it gets from now on.
-	 * @param sessions the names of our sessions
-	 */
-	MetersByRoute(MeterRegistry registry, Set<String> sessions) {
+	/** Finds what the registry has, and what it gets from now on. */
+	MetersByRoute(MeterRegistry registry) {
 		this.registry = registry;
-		this.sessions = sessions;
 		registry.config().onMeterAdded(this::added).onMeterRemoved(this::removed);
 		registry.getMeters().forEach(this::added);
 	}
@@ -40,58 +37,55 @@ final class MetersByRoute {
 		return this.registry;
 	}
 
+	/** Returns {@code null} for a meter that is not one of a session. */
+	static @Nullable String session(Meter.Id id) {
+		return id.getName().startsWith(MeterBinding.PREFIX) ? id.getTag(MeterBinding.SESSION) : null;
+	}
+
 	private void added(Meter meter) {
-		Owner owner = owner(meter);
-		if (owner != null && !this.closed) {
-			this.meters.compute(owner, (any, known) -> {
-				List<Meter> all = (known != null) ? known : new ArrayList<>();
-				if (!all.contains(meter)) {
-					all.add(meter);
-				}
-				return all;
-			});
-		}
+		change(session(meter.getId()), meter.getId().getTag("route"), (known) -> {
+			if (!known.contains(meter)) {
+				known.add(meter);
+			}
+		});
 	}
 
 	private void removed(Meter meter) {
-		Owner owner = owner(meter);
-		if (owner != null) {
-			this.meters.computeIfPresent(owner, (any, known) -> {
-				known.remove(meter);
-				return known.isEmpty() ? null : known;
-			});
+		change(session(meter.getId()), meter.getId().getTag("route"), (known) -> known.remove(meter));
+	}
+
+	private void change(@Nullable String session, @Nullable String route, Consumer<List<Meter>> change) {
+		if (session == null || this.closed) {
+			return;
 		}
+		this.meters.compute(session, (name, known) -> {
+			Map<Optional<String>, List<Meter>> routes = (known != null) ? known : new HashMap<>();
+			Optional<String> key = Optional.ofNullable(route);
+			change.accept(routes.computeIfAbsent(key, (any) -> new ArrayList<>()));
+			routes.remove(key, List.of());
+			return routes.isEmpty() ? null : routes;
+		});
 	}
 
-	private @Nullable Owner owner(Meter meter) {
-		Meter.Id id = meter.getId();
-		String session = id.getName().startsWith(MeterBinding.PREFIX) ? id.getTag(MeterBinding.SESSION) : null;
-		return (session != null && this.sessions.contains(session)) ? new Owner(session, id.getTag("route")) : null;
-	}
-
-	/**
-	 * Removes the meters of a route from the registry.
-	 */
+	/** Removes the meters of a route from the registry. */
 	void remove(String session, String route) {
-		remove(new Owner(session, route));
+		List<Meter> gone = new ArrayList<>();
+		change(session, route, gone::addAll);
+		gone.forEach(this.registry::remove);
 	}
 
-	private void remove(Owner owner) {
-		List<Meter> gone = this.meters.remove(owner);
+	/** Removes the meters of a session and its routes from the registry. */
+	void remove(String session) {
+		Map<Optional<String>, List<Meter>> gone = this.meters.remove(session);
 		if (gone != null) {
-			gone.forEach(this.registry::remove);
+			gone.values().forEach((route) -> route.forEach(this.registry::remove));
 		}
 	}
 
-	/**
-	 * Removes the meters of our sessions from the registry, which may outlive them.
-	 */
+	/** Stops following the registry, which may outlive the application. */
 	void close() {
 		this.closed = true;
-		List.copyOf(this.meters.keySet()).forEach(this::remove);
-	}
-
-	private record Owner(String session, @Nullable String route) {
+		this.meters.clear();
 	}
 
 }

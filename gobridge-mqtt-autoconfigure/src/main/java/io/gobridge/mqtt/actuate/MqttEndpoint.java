@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 
 import io.gobridge.mqtt.retire.Retirements;
 import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.SessionSet;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.SessionState;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,7 @@ public final class MqttEndpoint {
 	 */
 	private static final String ID_IN_FIELD = "-";
 
-	private final Map<String, MqttSessionParts> sessions = new LinkedHashMap<>();
+	private final SessionSet<MqttSessionParts> sessions;
 
 	private final SessionDescriber describer;
 
@@ -66,6 +67,14 @@ public final class MqttEndpoint {
 		this(sessions, journal, clock, retirements, List.of(), Show.NEVER, Set.of());
 	}
 
+	/** Creates an endpoint for sessions that never change. */
+	public MqttEndpoint(Collection<MqttSessionParts> sessions, ReconcileJournal journal, SessionClock clock,
+			@Nullable Retirements retirements, Iterable<SanitizingFunction> sanitizers, Show showValues,
+			Set<String> roles) {
+		this(SessionSet.of(sessions, MqttSessionParts::name), journal, clock, retirements, sanitizers, showValues,
+				roles);
+	}
+
 	/**
 	 * Creates the endpoint.
 	 * @param sessions all sessions
@@ -76,14 +85,14 @@ public final class MqttEndpoint {
 	 * @param showValues whether values are shown at all
 	 * @param roles the roles that may see values; empty for all authenticated users
 	 */
-	public MqttEndpoint(Collection<MqttSessionParts> sessions, ReconcileJournal journal, SessionClock clock,
+	public MqttEndpoint(SessionSet<MqttSessionParts> sessions, ReconcileJournal journal, SessionClock clock,
 			@Nullable Retirements retirements, Iterable<SanitizingFunction> sanitizers, Show showValues,
 			Set<String> roles) {
 		this.messages = new MessageDescriber(sanitizers);
 		this.sanitized = sanitizers.iterator().hasNext();
 		this.access = new ValueAccess("mqtt", showValues, roles);
 		this.retirements = retirements;
-		sessions.forEach((parts) -> this.sessions.put(parts.name(), parts));
+		this.sessions = sessions;
 		this.describer = new SessionDescriber(journal, clock, this.messages);
 	}
 
@@ -103,7 +112,7 @@ public final class MqttEndpoint {
 	@ReadOperation
 	public Map<String, Object> sessions(SecurityContext security) {
 		Map<String, Object> described = new LinkedHashMap<>();
-		this.sessions.forEach((name, parts) -> described.put(name, describe(parts, security)));
+		this.sessions.all().forEach((parts) -> described.put(parts.name(), describe(parts, security)));
 		return Map.of("sessions", described, "retired",
 				(this.retirements != null)
 						? this.retirements.statuses().stream().map(SessionDescriber::describe).toList() : List.of(),
@@ -127,7 +136,7 @@ public final class MqttEndpoint {
 	 */
 	@ReadOperation
 	public @Nullable Object session(SecurityContext security, @Selector String session) {
-		MqttSessionParts parts = this.sessions.get(session);
+		MqttSessionParts parts = this.sessions.find(session);
 		return (parts != null) ? describe(parts, security) : null;
 	}
 
@@ -147,7 +156,7 @@ public final class MqttEndpoint {
 	 * no such session or action
 	 */
 	public @Nullable Object progress(String session, String action) {
-		MqttSessionParts parts = this.sessions.get(session);
+		MqttSessionParts parts = this.sessions.find(session);
 		return (parts != null && "drain".equals(action)) ? new DrainOperation(parts).show() : null;
 	}
 
@@ -163,7 +172,7 @@ public final class MqttEndpoint {
 	 */
 	@ReadOperation
 	public @Nullable Object inspect(@Selector String session, @Selector String action, @Nullable String topic) {
-		MqttSessionParts parts = this.sessions.get(session);
+		MqttSessionParts parts = this.sessions.find(session);
 		return (parts != null && "match".equals(action))
 				? Responses.onLeader(parts, () -> new MatchOperation(parts).run(topic)) : progress(session, action);
 	}
@@ -221,7 +230,7 @@ public final class MqttEndpoint {
 			@Selector String id, @Selector String action, @Nullable String route, @Nullable String after,
 			@Nullable Integer limit, @Nullable String topicFilter, @Nullable OffsetDateTime olderThan,
 			@Nullable String format, @Nullable String values, @Nullable String topic) {
-		MqttSessionParts parts = this.sessions.get(session);
+		MqttSessionParts parts = this.sessions.find(session);
 		if (parts == null || !"routes".equals(kind) || !Set.of("backlog", "recent", "topics").contains(action)) {
 			return Responses.notFound();
 		}
@@ -282,7 +291,7 @@ public final class MqttEndpoint {
 	@WriteOperation
 	public WebEndpointResponse<Object> confirm(@Selector String session, @Selector String action,
 			@Nullable String confirm, @Nullable String broker, @Nullable Boolean discardMessages) {
-		MqttSessionParts parts = this.sessions.get(session);
+		MqttSessionParts parts = this.sessions.find(session);
 		if (parts == null) {
 			return Responses.notFound();
 		}
@@ -331,7 +340,7 @@ public final class MqttEndpoint {
 	@WriteOperation
 	public WebEndpointResponse<Object> actOnLedger(@Selector String session, @Selector String kind,
 			@Selector String action, String filters) {
-		MqttSessionParts parts = this.sessions.get(session);
+		MqttSessionParts parts = this.sessions.find(session);
 		if (parts == null || !"ledger".equals(kind) || !"baseline".equals(action)) {
 			return Responses.notFound();
 		}
@@ -402,7 +411,7 @@ public final class MqttEndpoint {
 			@Selector String action, @Nullable String route, @Nullable String message, @Nullable String topicFilter,
 			@Nullable OffsetDateTime olderThan, @Nullable String confirm, @Nullable String targetRoute,
 			@Nullable Boolean persist) {
-		MqttSessionParts parts = this.sessions.get(session);
+		MqttSessionParts parts = this.sessions.find(session);
 		if (parts == null || !"routes".equals(kind)) {
 			return Responses.notFound();
 		}

@@ -1,16 +1,16 @@
 package io.gobridge.mqtt.actuate;
 
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Collectors;
 
-import io.gobridge.mqtt.route.RouteRegistration;
-import io.gobridge.mqtt.router.support.RouterStatistics;
+import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.SessionSet;
 import io.gobridge.mqtt.session.event.MqttReconciledEvent;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -19,46 +19,37 @@ import org.springframework.context.ApplicationListener;
 
 /**
  * The meters of all sessions. They read counters that exist anyway; a topic is never a
- * tag. The meters of a route come and go with it, and all are removed when the
+ * tag. The meters of a session or route come and go with it, and all are removed when the
  * application closes, even from registries that outlive it.
  */
 public final class MqttMeters implements MeterBinder, ApplicationListener<MqttReconciledEvent>, AutoCloseable {
 
-	private final List<MqttSessionParts> sessions;
+	private final SessionSet<MqttSessionParts> sessions;
 
 	private final SessionClock clock;
 
-	private final List<MetersByRoute> registries = new CopyOnWriteArrayList<>();
+	private final List<BoundRegistry> registries = new CopyOnWriteArrayList<>();
 
-	/** Registries warn about a meter that is registered twice. */
-	private final Set<RouteKey> routes = ConcurrentHashMap.newKeySet();
-
-	private final Map<String, RecentActivity> activities = new ConcurrentHashMap<>();
+	/** Creates the meters of sessions that never change. */
+	public MqttMeters(Collection<MqttSessionParts> sessions, SessionClock clock) {
+		this(SessionSet.of(sessions, MqttSessionParts::name), clock);
+	}
 
 	/**
 	 * Creates the meters.
 	 * @param sessions all sessions
 	 * @param clock the time
 	 */
-	public MqttMeters(Collection<MqttSessionParts> sessions, SessionClock clock) {
-		this.sessions = List.copyOf(sessions);
+	public MqttMeters(SessionSet<MqttSessionParts> sessions, SessionClock clock) {
+		this.sessions = sessions;
 		this.clock = clock;
-		this.sessions.stream().map(MqttSessionParts::registry).distinct().forEach((any) -> any.watch(this::changed));
 	}
 
 	@Override
 	public void bindTo(MeterRegistry registry) {
-		MetersByRoute meters = new MetersByRoute(registry,
-				this.sessions.stream().map(MqttSessionParts::name).collect(Collectors.toUnmodifiableSet()));
-		for (MqttSessionParts parts : this.sessions) {
-			MeterBinding binding = new MeterBinding(registry, parts);
-			new SessionMeters(binding, this.clock).bind();
-			new InboxMeters(binding, activity(parts), this.clock).bindSession();
-		}
-		this.registries.add(meters);
-		for (MqttSessionParts parts : this.sessions) {
-			parts.routes().forEach((route) -> add(new RouteKey(meters, parts, route.id())));
-		}
+		BoundRegistry bound = new BoundRegistry(new MetersByRoute(registry), this.clock);
+		this.registries.add(bound);
+		this.sessions.watch(bound::entered, bound::left);
 	}
 
 	/**
@@ -70,54 +61,59 @@ public final class MqttMeters implements MeterBinder, ApplicationListener<MqttRe
 	public void onApplicationEvent(MqttReconciledEvent event) {
 	}
 
-	private void changed(String session, String route) {
-		for (MqttSessionParts parts : this.sessions) {
-			if (parts.name().equals(session)) {
-				this.registries.forEach((meters) -> change(new RouteKey(meters, parts, route)));
-			}
-		}
-	}
-
-	private void change(RouteKey route) {
-		if (!route.isRegistered() && !route.id().equals(RouterStatistics.NO_ROUTE)) {
-			// Also its timers, which are not ours: an application that keeps registering
-			// routes would pile them up.
-			route.meters().remove(route.parts().name(), route.id());
-			route.parts().router().statistics().forget(route.id());
-			this.routes.remove(route);
-		}
-		// It may have been registered again while its meters were being removed.
-		if (route.isRegistered()) {
-			add(route);
-		}
-	}
-
-	private void add(RouteKey route) {
-		if (this.routes.add(route)) {
-			RecentActivity activity = activity(route.parts());
-			MeterBinding binding = new MeterBinding(route.meters().registry(), route.parts());
-			new RouteMeters(binding).bind(route.id(), activity, this.clock);
-			if (route.parts().router().isInboxEnabled()) {
-				new InboxMeters(binding, activity, this.clock).bindRoute(route.id());
-			}
-		}
-	}
-
-	private RecentActivity activity(MqttSessionParts parts) {
-		return this.activities.computeIfAbsent(parts.name(), (name) -> new RecentActivity(parts.router(), this.clock));
-	}
-
 	@Override
 	public void close() {
-		this.registries.forEach(MetersByRoute::close);
+		this.registries.forEach(BoundRegistry::close);
 		this.registries.clear();
 	}
 
-	private record RouteKey(MetersByRoute meters, MqttSessionParts parts, String id) {
+	/** Passes the changes of sessions and routes on to their meters in one registry. */
+	private static final class BoundRegistry {
 
-		boolean isRegistered() {
-			RouteRegistration found = this.parts.registry().find(this.id);
-			return found != null && found.session().equals(this.parts.name());
+		private final Map<String, BoundSession> sessions = new ConcurrentHashMap<>();
+
+		private final Set<DefaultMqttRouteRegistry> watched = new HashSet<>();
+
+		private final MetersByRoute meters;
+
+		private final SessionClock clock;
+
+		private volatile boolean closed;
+
+		BoundRegistry(MetersByRoute meters, SessionClock clock) {
+			this.meters = meters;
+			this.clock = clock;
+		}
+
+		void entered(MqttSessionParts parts) {
+			if (this.watched.add(parts.registry())) {
+				parts.registry().watch(this::routeChanged);
+			}
+			if (!this.closed) {
+				BoundSession session = new BoundSession(this.meters, parts, this.clock);
+				this.sessions.put(parts.name(), session);
+				session.bind();
+			}
+		}
+
+		private void routeChanged(String name, String route) {
+			BoundSession session = this.sessions.get(name);
+			if (session != null) {
+				session.routeChanged(route);
+			}
+		}
+
+		void left(MqttSessionParts parts) {
+			BoundSession session = this.sessions.remove(parts.name());
+			if (session != null) {
+				session.close();
+			}
+		}
+
+		void close() {
+			this.closed = true;
+			this.sessions.values().forEach(BoundSession::close);
+			this.meters.close();
 		}
 
 	}

@@ -3,7 +3,9 @@ package io.gobridge.mqtt.actuate;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
+import io.gobridge.mqtt.runtime.SessionSet;
 import io.gobridge.mqtt.session.Reconciler;
 import io.gobridge.mqtt.session.event.MqttReconciledEvent;
 import org.jspecify.annotations.Nullable;
@@ -17,9 +19,19 @@ public final class ReconcileJournal implements ApplicationListener<MqttReconcile
 
 	private final Map<String, Entry> entries = new ConcurrentHashMap<>();
 
+	private volatile Predicate<String> exists = (session) -> true;
+
+	/** Forgets each session that leaves, and ignores its late events. */
+	public void follow(SessionSet<MqttSessionParts> sessions) {
+		this.exists = (session) -> sessions.find(session) != null;
+		sessions.watch((entered) -> {
+		}, (left) -> this.entries.remove(left.name()));
+	}
+
 	@Override
 	public void onApplicationEvent(MqttReconciledEvent event) {
-		this.entries.put(event.session(), new Entry(Instant.ofEpochMilli(event.getTimestamp()), event.outcome()));
+		Entry entry = new Entry(Instant.ofEpochMilli(event.getTimestamp()), event.outcome());
+		this.entries.compute(event.session(), (session, last) -> this.exists.test(session) ? entry : null);
 	}
 
 	@Nullable Entry last(String session) {

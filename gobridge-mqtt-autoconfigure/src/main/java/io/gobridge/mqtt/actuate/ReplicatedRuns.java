@@ -8,12 +8,11 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.Function;
 
+import io.gobridge.mqtt.deadletter.StoredDeadLetters;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
-
-import io.gobridge.mqtt.deadletter.StoredDeadLetters;
 
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
@@ -170,7 +169,7 @@ final class ReplicatedRuns {
 	 */
 	private @Nullable MqttSessionParts onlyHere() {
 		List<MqttSessionParts> replicated = this.leaders.replicated();
-		return this.leaders.sessions().stream().filter((parts) -> {
+		return this.leaders.sessions().all().stream().filter((parts) -> {
 			DeadLetterLevel store = parts.deadLetters();
 			return parts.replica() == null && store != null && !store.isTopic() && (parts.hasLeader()
 					|| replicated.stream().noneMatch((other) -> store.hasStoreOf(other.deadLetters())));

@@ -4,6 +4,7 @@ import io.gobridge.mqtt.actuate.EndpointArgumentValidator;
 import io.gobridge.mqtt.actuate.MqttEndpoint;
 import io.gobridge.mqtt.actuate.ReconcileJournal;
 import io.gobridge.mqtt.autoconfigure.properties.MqttEndpointProperties;
+import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.retire.Retirements;
 import io.gobridge.mqtt.router.traffic.Recording;
@@ -58,7 +59,9 @@ public final class MqttEndpointAutoConfiguration {
 		}
 		Recording recording = new Recording(wanted.isEnabled() ? wanted.getMaxSize().toBytes() : 0,
 				properties.getShowValues() != Show.NEVER);
-		return () -> mqttSessionEngines.parts().forEach((parts) -> parts.router().traffic().record(recording));
+		return () -> mqttSessionEngines.set()
+			.watch((entered) -> entered.router().traffic().record(recording), (left) -> {
+			});
 	}
 
 	@Bean
@@ -66,12 +69,19 @@ public final class MqttEndpointAutoConfiguration {
 		return new ReconcileJournal();
 	}
 
+	/** The journal is a listener, so an early event must be able to create it alone. */
+	@Bean
+	SmartInitializingSingleton mqttReconcileJournalUpkeep(ReconcileJournal mqttReconcileJournal,
+			SessionEngines mqttSessionEngines) {
+		return () -> mqttReconcileJournal.follow(mqttSessionEngines.set().map(SessionEngine::parts));
+	}
+
 	@Bean
 	@ConditionalOnMissingBean
 	MqttEndpoint mqttEndpoint(SessionEngines mqttSessionEngines, ReconcileJournal mqttReconcileJournal,
 			ObjectProvider<Retirements> retirements, MqttEndpointProperties properties,
 			ObjectProvider<SanitizingFunction> sanitizers) {
-		return new MqttEndpoint(mqttSessionEngines.parts(), mqttReconcileJournal, SessionClock.SYSTEM,
+		return new MqttEndpoint(mqttSessionEngines.set().map(SessionEngine::parts), mqttReconcileJournal, SessionClock.SYSTEM,
 				retirements.getIfAvailable(), sanitizers.orderedStream().toList(), properties.getShowValues(),
 				properties.getRoles());
 	}

@@ -8,6 +8,7 @@ import io.gobridge.mqtt.actuate.ReactiveEndpointAdapter;
 import io.gobridge.mqtt.actuate.ServletBodyAdvice;
 import io.gobridge.mqtt.actuate.ServletEndpointAdapter;
 import io.gobridge.mqtt.actuate.ServletOriginGuard;
+import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
 
 import org.springframework.beans.factory.BeanFactory;
@@ -49,7 +50,7 @@ public final class MqttEndpointWebAutoConfiguration {
 
 		@Bean
 		LeaderForwarding mqttLeaderForwarding(ObjectProvider<SessionEngines> engines, BeanFactory beans) {
-			return new LeaderForwarding(() -> engines.getObject().parts(), beans);
+			return new LeaderForwarding(() -> engines.getObject().set().map(SessionEngine::parts), beans);
 		}
 
 	}

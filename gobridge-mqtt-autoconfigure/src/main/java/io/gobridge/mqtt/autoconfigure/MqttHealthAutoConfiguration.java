@@ -1,12 +1,11 @@
 package io.gobridge.mqtt.autoconfigure;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
+import io.gobridge.mqtt.actuate.MqttHealthContributor;
 import io.gobridge.mqtt.actuate.MqttSessionHealthIndicator;
-import io.gobridge.mqtt.actuate.MqttSessionParts;
 import io.gobridge.mqtt.actuate.OrderedStatusAggregator;
+import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.runtime.SessionClock;
 
@@ -63,11 +62,7 @@ public final class MqttHealthAutoConfiguration {
 	}
 
 	private static CompositeHealthContributor contributor(SessionEngines mqttSessionEngines) {
-		Map<String, HealthIndicator> indicators = new LinkedHashMap<>();
-		for (MqttSessionParts parts : mqttSessionEngines.parts()) {
-			indicators.put(parts.session().name(), new MqttSessionHealthIndicator(parts, SessionClock.SYSTEM));
-		}
-		return CompositeHealthContributor.fromMap(indicators);
+		return new MqttHealthContributor(mqttSessionEngines.set().map(SessionEngine::parts), SessionClock.SYSTEM);
 	}
 
 	/**

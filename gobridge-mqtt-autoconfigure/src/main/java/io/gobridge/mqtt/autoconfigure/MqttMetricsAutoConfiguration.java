@@ -1,11 +1,10 @@
 package io.gobridge.mqtt.autoconfigure;
 
-import java.util.List;
-
 import io.gobridge.mqtt.actuate.DeadLetterRetentionMeters;
 import io.gobridge.mqtt.actuate.MqttMeters;
 import io.gobridge.mqtt.actuate.TimerDescriptions;
 import io.gobridge.mqtt.deadletter.DeadLetterRetention;
+import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -31,14 +30,14 @@ public final class MqttMetricsAutoConfiguration {
 	@Bean
 	@ConditionalOnMissingBean
 	MqttMeters mqttMeters(SessionEngines mqttSessionEngines) {
-		return new MqttMeters(mqttSessionEngines.parts(), SessionClock.SYSTEM);
+		return new MqttMeters(mqttSessionEngines.set().map(SessionEngine::parts), SessionClock.SYSTEM);
 	}
 
 	@Bean
 	@ConditionalOnBean(DeadLetterRetention.class)
 	DeadLetterRetentionMeters mqttDeadLetterRetentionMeters(SessionEngines mqttSessionEngines,
 			DeadLetterRetention mqttDeadLetterRetention) {
-		return new DeadLetterRetentionMeters(List.copyOf(mqttSessionEngines.parts()), mqttDeadLetterRetention);
+		return new DeadLetterRetentionMeters(mqttSessionEngines.set().map(SessionEngine::parts), mqttDeadLetterRetention);
 	}
 
 	@Bean
