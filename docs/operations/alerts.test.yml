@@ -500,3 +500,18 @@ tests:
           - { labels: '{job="down", instance="a", alertname="MqttApplicationDown"}', value: 1 }
           - { labels: '{job="outage", instance="a", alertname="MqttRouteOutage"}', value: 1 }
           - { labels: '{job="held", instance="a", alertname="MqttKeysHeld"}', value: 1 }
+
+  # An application with a provider may have no session.
+  - interval: 1m
+    input_series:
+      - series: gobridge_mqtt_session_leader{job="last-session-removed", instance="a", session="site-1"}
+        values: 1x9 stale
+      - series: gobridge_mqtt_session_degradations{job="last-session-removed", instance="a", session="@application", reason="topology-provider"}
+        values: 0x40
+      - series: gobridge_mqtt_session_degradations{job="refused-session", instance="a", session="@application", reason="topology-entry"}
+        values: 1x40
+    promql_expr_test:
+      - expr: count by (job, instance, alertname) (max_over_time(ALERTS{alertstate="firing"}[40m]))
+        eval_time: 40m
+        exp_samples:
+          - { labels: '{job="refused-session", instance="a", alertname="MqttProvidedRoutes"}', value: 1 }

@@ -6,6 +6,9 @@
 # than the longest delay between two attempts to connect. Each `runbook_url` is a path in the repository: prefix it with the address
 # of your copy.
 #
+# With a provider, the session `@application` has the problems that belong to no session. A cause that all sessions share, such as
+# their database, raises its alert for each of them: with many sessions, let Alertmanager group by `alertname` and `job`.
+#
 # `increase` misses what a process has counted before its first scrape, such as a session that was lost during a deployment.
 # So a counter counts in full while its series is new, or its process is younger than the window:
 #
@@ -427,10 +430,12 @@ groups:
           runbook_url: docs/operations/runbooks.md#store-damaged
 
       # Pods that leave service discovery leave no `up` behind. It ends after six hours, for a service that is meant to be gone.
+      # An application whose last provided session was removed is still there.
       - alert: MqttServiceGone
         expr: |
           max by (job, session) (last_over_time(gobridge_mqtt_session_leader[6h]))
             unless on (job) gobridge_mqtt_session_leader
+            unless on (job) gobridge_mqtt_session_degradations{reason="topology-provider"}
             unless on (job) (up == 0 and on (job, instance) last_over_time(gobridge_mqtt_session_leader[6h]))
         for: 2m
         labels:
@@ -519,7 +524,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Session {{ $labels.session }} of {{ $labels.instance }} lacks changes to its provided routes: {{ $labels.reason }}"
+          summary: "Session {{ $labels.session }} of {{ $labels.instance }} lacks changes to its provided routes or sessions: {{ $labels.reason }}"
           runbook_url: docs/operations/runbooks.md#provided-routes
 
       - alert: MqttMigrationRequired
