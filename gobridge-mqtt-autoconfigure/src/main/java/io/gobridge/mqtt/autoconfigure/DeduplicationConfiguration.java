@@ -10,6 +10,7 @@ import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
 import io.gobridge.mqtt.autoconfigure.properties.ReplicaKeys;
 import io.gobridge.mqtt.deduplication.JdbcDeduplication;
 import io.gobridge.mqtt.engine.OldestArrival;
+import io.gobridge.mqtt.engine.ProvidedBacklogs;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.ExpiryHold;
@@ -61,8 +62,10 @@ final class DeduplicationConfiguration {
 	private static Supplier<@Nullable ExpiryHold> oldestWaiting(ConfigurableListableBeanFactory beanFactory) {
 		OldestArrival oldest = new OldestArrival(SessionClock.SYSTEM);
 		return () -> beanFactory.containsSingleton(SessionBeans.ENGINES)
-				? oldest.find(beanFactory.getBean(SessionBeans.ENGINES, SessionEngines.class))
-				: ExpiryHold.ofAll("the sessions do not exist yet. Check what delays the application's start");
+				&& beanFactory.containsSingleton(StoreInventoryConfiguration.PROVIDED_DATA)
+						? oldest.find(beanFactory.getBean(SessionBeans.ENGINES, SessionEngines.class),
+								beanFactory.getBean(StoreInventoryConfiguration.PROVIDED_DATA, ProvidedBacklogs.class))
+						: ExpiryHold.ofAll("the sessions do not exist yet. Check what delays the application's start");
 	}
 
 	private static boolean isEmbedded(Connection connection) {

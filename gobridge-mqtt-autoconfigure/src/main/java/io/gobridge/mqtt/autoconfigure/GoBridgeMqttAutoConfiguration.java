@@ -212,7 +212,7 @@ public final class GoBridgeMqttAutoConfiguration {
 		configured.forEach((each) -> all.enter(factory.create(each)));
 		if (mqttSessionNames.hasProvider()) {
 			EngineSettings blueprint = settings.blueprint();
-			mqttSessionStores.expect(blueprint);
+			mqttSessionStores.expect(blueprint, StoreInventoryConfiguration.applicationName(environment));
 			SessionAdmission admission = new SessionAdmission(settings::provided, mqttSessionNames::covers,
 					() -> mqttSessionStores.assignments().stream().map(StoreAssignment::settings).toList(),
 					properties.getTopology().getMaxSessions());
@@ -243,7 +243,7 @@ public final class GoBridgeMqttAutoConfiguration {
 	StoredDeadLetters mqttDeadLetters(SessionEngines mqttSessionEngines, SessionStores mqttSessionStores,
 			MqttRouteRegistry mqttRouteRegistry) {
 		SessionSet<RedriveTarget> redrives = mqttSessionEngines.set()
-			.map((engine) -> new RedriveTarget(engine.session().name(),
+			.map((engine) -> new RedriveTarget(engine.session().name(), engine.settings().provided(),
 					engine.redrive().limitedTo(engine.settings().session().maxPayloadSize())));
 		Function<String, Map<String, String>> routes = (topic) -> mqttRouteRegistry.routes()
 			.stream()

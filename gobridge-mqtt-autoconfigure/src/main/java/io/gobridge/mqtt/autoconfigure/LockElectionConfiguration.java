@@ -7,6 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.integration.LockElection;
+import io.gobridge.mqtt.replica.ReplicaIdentity;
 import io.gobridge.mqtt.runtime.ClassNames;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.SessionSettings;
@@ -20,6 +21,7 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.Phased;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 import org.springframework.integration.support.locks.DefaultLockRegistry;
 import org.springframework.integration.support.locks.LockRegistry;
@@ -41,19 +43,21 @@ class LockElectionConfiguration {
 
 	@Bean
 	SessionElections mqttSessionElections(ListableBeanFactory beanFactory, ObjectProvider<LockRegistry<?>> registries,
-			ApplicationEventPublisher events, MqttProperties properties) {
+			ApplicationEventPublisher events, MqttProperties properties, Environment environment) {
+		String application = StoreInventoryConfiguration.applicationName(environment);
 		Map<String, String> sessions = new ConcurrentHashMap<>();
-		return (session, settings) -> {
-			String other = sessions.putIfAbsent(settings.lockKey(), session);
+		return (session, settings, provided) -> {
+			String lockKey = provided ? ReplicaIdentity.ofProvided(application, session).name() : settings.lockKey();
+			String other = provided ? sessions.get(lockKey) : sessions.putIfAbsent(lockKey, session);
 			if (other != null) {
 				throw new MqttConfigurationException(
-						SessionSettings.prefix(session) + "exclusive.lock-key", "is '" + settings.lockKey()
+						SessionSettings.prefix(session) + "exclusive.lock-key", "is '" + lockKey
 								+ "', and so is that of the session '" + other + "': only one of them could lead",
 						"Set it to a name of its own.");
 			}
 			LockRegistry<?> registry = registry(session, beanFactory, registries);
 			stopRedisLast(registry, beanFactory, properties.getLifecycle().getPublisherPhase());
-			return new LockElection(session, registry, settings.lockKey(), settings.role(), settings.timeToLive(),
+			return new LockElection(session, registry, lockKey, settings.role(), settings.timeToLive(),
 					SessionClock.SYSTEM, events);
 		};
 	}

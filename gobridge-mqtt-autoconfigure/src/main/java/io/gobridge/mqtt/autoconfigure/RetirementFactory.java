@@ -70,11 +70,17 @@ record RetirementFactory(SessionStores stores, List<MqttConnectionOptionsCustomi
 			}
 			retirements.add(create(engines.get(session), retired.get(i), key, identities));
 		}
-		Duration begin = this.clock.realTime(EmptyingSettings.grace(engines.get(names.names().get(0)).settings()));
+		Duration begin = retirements.isEmpty() ? Duration.ZERO
+				: this.clock.realTime(EmptyingSettings.grace(engines.get(names.names().get(0)).settings()));
 		Retirements all = new Retirements(retirements, engines.isAutoStartup(), begin, EmptyingSettings.FIRST_DELAY,
 				(session, discard) -> create(engines.get(session), discard),
 				(session) -> engines.get(session).countStoredWork());
-		all.postponeWhile((session) -> engines.get(session).storeRefusal() != null);
+		all.postponeWhile((session) -> {
+			SessionEngine engine = engines.set().find(session);
+			return engine != null && engine.storeRefusal() != null;
+		});
+		engines.set().watch((engine) -> {
+		}, (engine) -> all.forget(engine.session()));
 		return all;
 	}
 
@@ -195,6 +201,9 @@ record RetirementFactory(SessionStores stores, List<MqttConnectionOptionsCustomi
 		SessionSettings session = settings.session();
 		SessionStore store = this.stores.of(settings);
 		SubscriptionLedger ledger = Objects.requireNonNull(store.ledger());
+		List<MqttConnectionOptionsCustomizer> applying = this.customizers.stream()
+			.filter((bean) -> !used.provided() || bean.appliesToProvidedSession(used.session().name()))
+			.toList();
 		return new Retirement(
 				new RetiredSession(used.session().name(), session, Objects.requireNonNull(store.identity()), key,
 						filters, used.router().unmatchedGrace(), own, discard, remedy),
@@ -203,7 +212,7 @@ record RetirementFactory(SessionStores stores, List<MqttConnectionOptionsCustomi
 						EmptyingSettings.engine(used,
 								connection.addresses(address).protocol(SessionProtocol.of(protocol)), filters),
 						protocol, store, connector, this.clock, this.events, own ? null : engine.template()),
-				new PahoBrokerConnector(session.name(), SessionClock.SYSTEM, network, this.customizers), this.clock,
+				new PahoBrokerConnector(session.name(), SessionClock.SYSTEM, network, applying), this.clock,
 				this.events, own ? engine::countStoredWork : () -> null);
 	}
 

@@ -18,9 +18,10 @@ interface SessionElections {
 	 * Creates the election of one session.
 	 * @param session the name of the session
 	 * @param settings how it is elected
+	 * @param provided whether it is a provided session, whose name is the key of its lock
 	 * @throws MqttConfigurationException if there is no way to elect a leader
 	 */
-	Election create(String session, ExclusiveSettings settings);
+	Election create(String session, ExclusiveSettings settings, boolean provided);
 
 	/**
 	 * Creates the election of one session if it needs one.
@@ -39,7 +40,7 @@ interface SessionElections {
 					"Add spring-boot-starter-integration, and spring-integration-jdbc or another module with a "
 							+ "LockRegistry.");
 		}
-		return elections.create(session, exclusive);
+		return elections.create(session, exclusive, settings.provided());
 	}
 
 }

@@ -17,12 +17,15 @@ import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.engine.TrainingRun;
 import io.gobridge.mqtt.engine.inventory.JdbcRecordStore;
+import io.gobridge.mqtt.engine.inventory.ProvidedData;
 import io.gobridge.mqtt.engine.inventory.ReplicaImports;
 import io.gobridge.mqtt.engine.inventory.StoreImporter;
 import io.gobridge.mqtt.engine.inventory.StoreInventory;
 import io.gobridge.mqtt.engine.inventory.UnclaimedInboxes;
 import io.gobridge.mqtt.engine.inventory.UnclaimedRecordsReporter;
 import io.gobridge.mqtt.retire.Retirements;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.session.Degradations;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -40,6 +43,8 @@ import org.springframework.util.ClassUtils;
 @Configuration(proxyBeanMethods = false)
 final class StoreInventoryConfiguration {
 
+	static final String PROVIDED_DATA = "mqttProvidedData";
+
 	/** The width of the column. */
 	private static final int MAX_APPLICATION_NAME = 200;
 
@@ -47,10 +52,12 @@ final class StoreInventoryConfiguration {
 	StoreInventory mqttStoreInventory(SessionStores mqttSessionStores, ObjectProvider<Retirements> retirements,
 			Environment environment, ConfigurableBeanFactory beanFactory) {
 		// Creating these assigns the stores of the sessions, in use and retired.
-		beanFactory.getBean(SessionBeans.ENGINES);
+		SessionEngines engines = beanFactory.getBean(SessionBeans.ENGINES, SessionEngines.class);
 		retirements.getIfAvailable();
 		DatabaseStores stores = beanFactory.getBeanProvider(DatabaseStores.class).getIfAvailable();
-		DataSource shared = (stores != null) ? stores.replicaConnections() : null;
+		// Without a session, nothing keeps those connections open.
+		boolean replica = configured(engines).stream().anyMatch((engine) -> engine.leadership() != null);
+		DataSource shared = (stores != null && replica) ? stores.replicaConnections() : null;
 		// A native image may not find the class by its name.
 		boolean jdbc = stores != null || ClassUtils.isPresent("org.springframework.jdbc.core.simple.JdbcClient",
 				beanFactory.getBeanClassLoader());
@@ -58,10 +65,10 @@ final class StoreInventoryConfiguration {
 		StoreDatabase database = jdbc ? beanFactory.getBeanProvider(StoreDatabase.class).getIfAvailable() : null;
 		if (database == null || !database.isSeparate()) {
 			return new StoreInventory(applicationName(environment), mqttSessionStores::assignments,
-					records(dataSource, shared, "database"), null);
+					mqttSessionStores.expected(), records(dataSource, shared, "database"), null);
 		}
 		return new StoreInventory(applicationName(environment), mqttSessionStores::assignments,
-				records(database.dataSource(), shared, "database of jdbc.url"),
+				mqttSessionStores.expected(), records(database.dataSource(), shared, "database of jdbc.url"),
 				records(dataSource, null, "application's database"));
 	}
 
@@ -79,7 +86,7 @@ final class StoreInventoryConfiguration {
 	@Bean
 	ReplicaImports mqttReplicaImports(StoreInventory mqttStoreInventory, SessionEngines mqttSessionEngines,
 			MqttProperties properties) {
-		return new ReplicaImports(mqttStoreInventory, mqttSessionEngines.all(), importFrom(properties));
+		return new ReplicaImports(mqttStoreInventory, configured(mqttSessionEngines), importFrom(properties));
 	}
 
 	private static Function<String, List<String>> importFrom(MqttProperties properties) {
@@ -91,16 +98,29 @@ final class StoreInventoryConfiguration {
 			ObjectProvider<DatabaseStores> database, SessionEngines mqttSessionEngines,
 			ReplicaImports mqttReplicaImports) {
 		return new UnclaimedRecordsReporter(mqttStoreInventory, database.getIfAvailable() != null,
-				mqttSessionEngines.all(), mqttReplicaImports::areRunning);
+				configured(mqttSessionEngines), mqttReplicaImports::areRunning, mqttSessionEngines::isAnswered);
+	}
+
+	@Bean(PROVIDED_DATA)
+	ProvidedData mqttProvidedData(StoreInventory mqttStoreInventory, SessionEngines mqttSessionEngines,
+			ReplicaImports mqttReplicaImports) {
+		return new ProvidedData(mqttStoreInventory, mqttSessionEngines,
+				new Degradations("@application", SessionClock.SYSTEM), mqttReplicaImports::areRunning,
+				SessionClock.SYSTEM);
+	}
+
+	/** Only these import, and they never leave. */
+	private static List<SessionEngine> configured(SessionEngines engines) {
+		return engines.all().stream().filter((engine) -> !engine.settings().provided()).toList();
 	}
 
 	@Bean
 	SmartInitializingSingleton mqttStoreImport(StoreInventory mqttStoreInventory,
 			UnclaimedRecordsReporter mqttUnclaimedRecordsReporter, SessionEngines mqttSessionEngines,
-			MqttProperties properties, Environment environment) {
+			MqttProperties properties, ProvidedData mqttProvidedData) {
 		Function<String, List<String>> importFrom = importFrom(properties);
 		Consumer<List<SessionEngine>> importer = (engines) -> {
-			new UnclaimedInboxes(applicationName(environment), engines, mqttSessionEngines.all(), importFrom)
+			new UnclaimedInboxes(mqttStoreInventory, engines, configured(mqttSessionEngines), importFrom)
 				.importOrReport();
 			for (SessionEngine engine : engines) {
 				String session = engine.session().name();
@@ -114,15 +134,17 @@ final class StoreInventoryConfiguration {
 				return;
 			}
 			List<SessionEngine> now = new ArrayList<>();
-			for (SessionEngine engine : mqttSessionEngines.all()) {
+			for (SessionEngine engine : configured(mqttSessionEngines)) {
 				if (!engine.takeover().defer(importer)) {
 					now.add(engine);
 				}
 			}
 			importer.accept(now);
+			mqttProvidedData.start();
 			boolean imported = now.stream().anyMatch((engine) -> !importFrom.apply(engine.session().name()).isEmpty());
 			// Otherwise the first connection starts it.
-			if (now.size() == mqttSessionEngines.all().size() && (imported || mqttSessionEngines.isAutoStartup())) {
+			if (now.size() == configured(mqttSessionEngines).size()
+					&& (imported || mqttSessionEngines.isAutoStartup())) {
 				mqttUnclaimedRecordsReporter.start();
 			}
 		};

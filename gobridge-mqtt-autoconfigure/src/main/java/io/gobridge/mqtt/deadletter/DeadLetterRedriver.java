@@ -129,7 +129,7 @@ final class DeadLetterRedriver {
 		return hasRole(Role.LEADER) && (only == null || isReplica(only.role()))
 				&& this.sessions.all()
 					.stream()
-					.sorted(Comparator.comparing(RedriveTarget::session))
+					.sorted(Comparator.comparing(RedriveTarget::provided).thenComparing(RedriveTarget::session))
 					.map((target) -> target.redrive().role())
 					.filter(DeadLetterRedriver::isReplica)
 					.findFirst()
@@ -289,7 +289,14 @@ final class DeadLetterRedriver {
 		if (deadLetter.metadata().direction() == DeadLetterDirection.OUT) {
 			return ". If the session was renamed, set its store.import-from";
 		}
-		Set<String> candidates = new TreeSet<>(this.routes.apply(deadLetter.metadata().topic()).keySet());
+		String own = configuredSession(deadLetter.metadata().session());
+		Set<String> candidates = new TreeSet<>();
+		this.routes.apply(deadLetter.metadata().topic()).forEach((route, session) -> {
+			RedriveTarget target = this.sessions.find(session);
+			if (target == null || !target.provided() || session.equals(own)) {
+				candidates.add(route);
+			}
+		});
 		return candidates.isEmpty() ? "" : ". Candidates for targetRoute: " + candidates;
 	}
 

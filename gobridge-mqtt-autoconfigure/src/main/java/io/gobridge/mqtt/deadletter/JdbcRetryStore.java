@@ -69,6 +69,8 @@ public final class JdbcRetryStore implements RetryStore {
 	/** That count when the store was last found empty. */
 	private volatile long emptyAt = -1;
 
+	private volatile boolean closed;
+
 	/**
 	 * Creates a store.
 	 * @param store the database
@@ -118,6 +120,10 @@ public final class JdbcRetryStore implements RetryStore {
 		long added = this.added.get();
 		CompletableFuture<Boolean> needed = (added == this.emptyAt) ? this.watch.hasMessages(this.owner)
 				: CompletableFuture.completedFuture(true);
+		if (this.closed) {
+			// A late look has joined the watch again.
+			close();
+		}
 		return needed
 			.thenCompose((any) -> any ? takeAndCount(now, until, latest, limit)
 					: CompletableFuture.completedFuture(new Taken(List.of(), 0, null)))
@@ -201,6 +207,12 @@ public final class JdbcRetryStore implements RetryStore {
 	@Override
 	public boolean isShared() {
 		return true;
+	}
+
+	@Override
+	public void close() {
+		this.closed = true;
+		this.watch.remove(this.owner);
 	}
 
 	private record Due(String id, int taken) {

@@ -79,6 +79,10 @@ public interface RetryStore {
 	 */
 	boolean isShared();
 
+	/** Its session has left. The messages stay. */
+	default void close() {
+	}
+
 	/**
 	 * The taken messages, and what is in the store.
 	 *

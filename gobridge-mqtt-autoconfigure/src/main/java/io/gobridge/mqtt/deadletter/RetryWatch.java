@@ -43,6 +43,10 @@ public final class RetryWatch {
 		this.poll.join(owner);
 	}
 
+	void remove(JdbcText owner) {
+		this.poll.leave(owner);
+	}
+
 	/** Whether an owner had messages recently; {@code false} while a slow poll rests. */
 	CompletableFuture<Boolean> hasMessages(JdbcText owner) {
 		return this.poll.next(owner, INTERVAL, this::withMessages).thenApply((found) -> found.contains(owner));

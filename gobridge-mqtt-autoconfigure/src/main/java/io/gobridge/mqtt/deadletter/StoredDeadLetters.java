@@ -64,7 +64,7 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 			LongSupplier nanoTime) {
 		this(stores,
 				SessionSet.of(redrives.entrySet(), Map.Entry::getKey)
-					.map((entry) -> new RedriveTarget(entry.getKey(), entry.getValue())),
+					.map((entry) -> new RedriveTarget(entry.getKey(), false, entry.getValue())),
 				(topic) -> Map.of(), topicFilters, threads, clock, nanoTime);
 	}
 

@@ -1,10 +1,11 @@
 package io.gobridge.mqtt.engine;
 
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -69,8 +70,8 @@ public final class EmbeddedStores {
 
 		private final EmbeddedStore store;
 
-		/** By outbox name. */
-		private final Map<String, EmbeddedOutbox.Place> outboxes = new ConcurrentHashMap<>();
+		/** By outbox name, for as long as an outbox can use them. Guarded by itself. */
+		private final Map<String, WeakReference<EmbeddedOutbox.Place>> outboxes = new HashMap<>();
 
 		/** Lets one context at a time take the directory over. */
 		private final Mutex takeovers = new Mutex();
@@ -117,7 +118,15 @@ public final class EmbeddedStores {
 
 		/** The state shared by the outboxes with this name. */
 		public EmbeddedOutbox.Place outbox(String name) {
-			return this.shared.outboxes.computeIfAbsent(name, (missing) -> new EmbeddedOutbox.Place());
+			Map<String, WeakReference<EmbeddedOutbox.Place>> places = this.shared.outboxes;
+			synchronized (places) {
+				places.values().removeIf((unused) -> unused.refersTo(null));
+				EmbeddedOutbox.Place place = Optional.ofNullable(places.get(name))
+					.map(WeakReference::get)
+					.orElseGet(EmbeddedOutbox.Place::new);
+				places.put(name, new WeakReference<>(place));
+				return place;
+			}
 		}
 
 		@Override

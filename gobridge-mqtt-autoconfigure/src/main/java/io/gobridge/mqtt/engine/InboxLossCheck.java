@@ -20,7 +20,7 @@ public final class InboxLossCheck {
 
 	private final SessionAssembly assembly;
 
-	private final String session;
+	private final String inboxName;
 
 	private final StoreSettings stores;
 
@@ -33,7 +33,7 @@ public final class InboxLossCheck {
 
 	InboxLossCheck(SessionAssembly assembly) {
 		this.assembly = assembly;
-		this.session = assembly.settings.session().name();
+		this.inboxName = InboxName.of(assembly.settings);
 		this.stores = assembly.settings.stores();
 		this.marks = new InboxMarks(this.stores, assembly.store.embedded());
 	}
@@ -48,9 +48,9 @@ public final class InboxLossCheck {
 	 * @return whether it is marked
 	 */
 	public boolean checkOwn() {
-		boolean marked = markedSessions().contains(this.session);
+		boolean marked = markedSessions().contains(this.inboxName);
 		if (marked) {
-			reportIfGone(this.stores.inbox(this.session));
+			reportIfGone(this.stores.inbox(this.inboxName));
 		}
 		return marked;
 	}
@@ -64,8 +64,8 @@ public final class InboxLossCheck {
 		if (!Inbox.isGone(inbox)) {
 			return false;
 		}
-		try (ClosedInbox own = new ClosedInbox(new InboxSettings(this.session, this.stores.inbox(this.session),
-				this.assembly.settings.router().inbox().maxSize(), 0, 0))) {
+		try (ClosedInbox own = new ClosedInbox(new InboxSettings(this.assembly.settings.session().name(),
+				this.stores.inbox(this.inboxName), this.assembly.settings.router().inbox().maxSize(), 0, 0))) {
 			own.reportLossOf(inbox);
 		}
 		return true;
@@ -82,9 +82,9 @@ public final class InboxLossCheck {
 		routerStart.run();
 		boolean opened = this.assembly.router.inbox() != null;
 		// A full disk may have kept a new inbox from writing its first checkpoint.
-		boolean exists = opened && !Inbox.isGone(this.stores.inbox(this.session));
+		boolean exists = opened && !Inbox.isGone(this.stores.inbox(this.inboxName));
 		if (exists != marked) {
-			mark(this.session, exists);
+			mark(this.inboxName, exists);
 		}
 		synchronized (this) {
 			this.open = opened;
@@ -107,7 +107,7 @@ public final class InboxLossCheck {
 			return;
 		}
 		if (inbox.routes().isEmpty() && inbox.unrouted() == 0) {
-			this.marks.update(this.session, false);
+			this.marks.update(this.inboxName, false);
 		}
 		else {
 			checkDrainedLater(run);
@@ -116,9 +116,9 @@ public final class InboxLossCheck {
 
 	/** The inbox is closed. The embedded store finishes the update before it closes. */
 	synchronized void stopped() {
-		Path inbox = this.stores.inbox(this.session);
+		Path inbox = this.stores.inbox(this.inboxName);
 		if (this.open && !Inbox.isGone(inbox)) {
-			this.marks.update(this.session, Inbox.hasSegments(inbox));
+			this.marks.update(this.inboxName, Inbox.hasSegments(inbox));
 		}
 		this.open = false;
 	}

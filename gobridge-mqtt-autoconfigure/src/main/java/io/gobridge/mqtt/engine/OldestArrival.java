@@ -37,7 +37,10 @@ public final class OldestArrival {
 	private final SessionClock clock;
 
 	/** One reading can miss the records that an inbox is moving to another segment. */
-	private Map<SessionEngine, Reading> previous = Map.of();
+	private Map<String, Reading> previous = Map.of();
+
+	/** The last reading of each provided session in any tenure of this replica. */
+	private final Map<String, Reading> lastLed = new HashMap<>();
 
 	private @Nullable ArrivalTable table;
 
@@ -49,56 +52,76 @@ public final class OldestArrival {
 	 * Reads the sessions, and may wait for their stores.
 	 * @return {@code null} if no message waits
 	 */
-	public synchronized @Nullable ExpiryHold find(SessionEngines engines) {
-		Map<SessionEngine, Reading> readings = new HashMap<>();
+	public synchronized @Nullable ExpiryHold find(SessionEngines engines, ProvidedBacklogs provided) {
+		Set<String> known = new HashSet<>();
+		Map<String, Reading> readings = new HashMap<>();
 		Map<SessionEngine, LeaseCandidate> replicated = new HashMap<>();
 		for (SessionEngine engine : engines.all()) {
-			readings.put(engine, read(engine, engines.isAwaitingStart(engine)));
+			String name = engine.session().name();
+			Reading reading = read(engine, engines.isAwaitingStart(engine));
+			readings.put(name, reading);
 			LeaseCandidate candidate = engine.assembly().store.lease();
 			if (candidate != null) {
 				replicated.put(engine, candidate);
+			}
+			if (candidate == null || reading.continues(this.previous.get(name))) {
+				known.add(name);
 			}
 		}
 		List<ExpiryHold> holds = new ArrayList<>();
 		Stream.concat(readings.values().stream(), this.previous.values().stream())
 			.forEach((reading) -> reading.hold().ifPresent(holds::add));
 		try {
-			holds.addAll(replicated.isEmpty() ? List.of() : exchange(replicated, readings));
+			holds
+				.addAll(replicated.isEmpty() ? List.of() : exchange(replicated, readings, engines.blueprint() != null));
 		}
 		catch (SQLException ex) {
 			logger.debug("The backlogs of the replicas cannot be recorded or read", ex);
 			holds.add(ExpiryHold.ofAll("the backlogs of the replicas cannot be recorded or read: "
 					+ LeaseCandidate.describe(ex) + ". Check the database of the inbox"));
 		}
+		holds.addAll(provided.holds(known));
 		this.previous = readings;
+		this.lastLed.keySet().retainAll(readings.keySet());
 		return holds.stream().min(Comparator.comparing(ExpiryHold::since)).orElse(null);
 	}
 
 	/**
 	 * Records the sessions that this replica leads, and reads the records of the rest.
+	 * @param hasProvider whether those of provided sessions are left to
+	 * {@link ProvidedBacklogs}
 	 */
-	private List<ExpiryHold> exchange(Map<SessionEngine, LeaseCandidate> replicated,
-			Map<SessionEngine, Reading> readings) throws SQLException {
+	private List<ExpiryHold> exchange(Map<SessionEngine, LeaseCandidate> replicated, Map<String, Reading> readings,
+			boolean hasProvider) throws SQLException {
 		// All replicated sessions have the same database and application.
 		LeaseCandidate any = replicated.values().iterator().next();
 		ArrivalTable records = (this.table != null) ? this.table : new ArrivalTable(any.group.connections);
 		this.table = records;
-		RecordedBacklogs backlogs = new RecordedBacklogs(records.read(), this.clock.now());
+		RecordedBacklogs backlogs = new RecordedBacklogs(
+				records.read().stream().filter((entry) -> !hasProvider || !entry.identity().isProvided()).toList(),
+				this.clock.now());
 		List<ExpiryHold> holds = new ArrayList<>();
 		Set<String> clientIds = new HashSet<>();
 		for (Map.Entry<SessionEngine, LeaseCandidate> session : replicated.entrySet()) {
 			SessionEngine engine = session.getKey();
 			ReplicaIdentity identity = session.getValue().identity;
 			clientIds.add(identity.clientId());
-			Reading last = Objects.requireNonNull(readings.get(engine));
-			Reading before = this.previous.get(engine);
-			if (before != null && last.tenure() != 0 && last.tenure() == before.tenure()) {
-				records.write(identity, new Arrival(last.tenure(), before.at(),
-						Collections.min(List.of(before.at(), before.oldest(), last.oldest()))));
+			String name = engine.session().name();
+			Reading last = Objects.requireNonNull(readings.get(name));
+			Reading before = this.previous.get(name);
+			if (identity.isProvided()) {
+				// Tenures are short while its broker is down. It imports nothing, so an
+				// earlier one's reading stays true.
+				Reading earlier = (last.tenure() != 0) ? this.lastLed.put(name, last) : null;
+				if (earlier != null) {
+					records.write(identity, last.confirming(earlier));
+				}
+			}
+			else if (before != null && last.continues(before)) {
+				records.write(identity, last.confirming(before));
 			}
 			else {
-				backlogs.of(engine.session().name(), identity.clientId(), engine.state() == EngineState.STOPPED)
-					.ifPresent(holds::add);
+				backlogs.of(name, identity.clientId(), engine.state() == EngineState.STOPPED).ifPresent(holds::add);
 			}
 		}
 		holds.addAll(backlogs.ofOthers(any.identity.application(), clientIds));
@@ -126,7 +149,7 @@ public final class OldestArrival {
 					+ "' stands by. See the log of the process that has its directory, and let one process run all sessions"));
 		}
 		if (awaitingStart
-				|| (engine.router().inbox() == null && Inbox.hasSegments(engine.settings().stores().inbox(name)))) {
+				|| (engine.router().inbox() == null && Inbox.hasSegments(InboxName.directory(engine.settings())))) {
 			return Optional
 				.of(ExpiryHold.ofAll("session '" + name + "' may have a backlog, and does not run. Start it"));
 		}
@@ -145,6 +168,14 @@ public final class OldestArrival {
 	 * 0
 	 */
 	private record Reading(Instant at, long tenure, Optional<ExpiryHold> hold) {
+
+		boolean continues(@Nullable Reading before) {
+			return before != null && this.tenure != 0 && this.tenure == before.tenure;
+		}
+
+		Arrival confirming(Reading before) {
+			return new Arrival(this.tenure, before.at, Collections.min(List.of(before.at, before.oldest(), oldest())));
+		}
 
 		Instant oldest() {
 			return this.hold.map(ExpiryHold::since).orElse(this.at);

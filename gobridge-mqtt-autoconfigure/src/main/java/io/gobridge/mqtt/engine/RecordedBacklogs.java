@@ -50,7 +50,7 @@ record RecordedBacklogs(List<ArrivalTable.Entry> entries, Instant now) {
 		return this.entries.stream()
 			.filter((entry) -> entry.identity().application().equals(application)
 					&& !ownClientIds.contains(entry.identity().clientId()) && isRecent(entry.arrival()))
-			.map((entry) -> hold("the session with client id '" + LogText.escaped(entry.identity().clientId()) + "'",
+			.map((entry) -> hold("the session with client id '" + LogText.escaped(entry.identity().name()) + "'",
 					entry))
 			.toList();
 	}

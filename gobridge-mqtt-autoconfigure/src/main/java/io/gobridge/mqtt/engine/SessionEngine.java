@@ -454,7 +454,7 @@ public final class SessionEngine implements AutoCloseable {
 		try {
 			await(router().suspendInbox());
 			grant.prepare();
-			await(router().reopenInbox(grant.inbox(settings().stores().inbox(this.name)), this.assembly.inboxThread));
+			await(router().reopenInbox(grant.inbox(InboxName.directory(settings())), this.assembly.inboxThread));
 			reconciler().recordAgain();
 			// A stop must not hand over without them.
 			CompletableFuture.anyOf(this.assembly.pauses.storeAgain(), grant.interrupted()).join();
@@ -507,7 +507,7 @@ public final class SessionEngine implements AutoCloseable {
 		}
 		this.assembly.recovery.started();
 		openSessionPublishing();
-		startRouter(grant.inbox(settings().stores().inbox(this.name)));
+		startRouter(grant.inbox(InboxName.directory(settings())));
 		this.assembly.pauses.open(router().inbox() != null && !settings().isReplicated());
 		// A paused route must not begin with its backlog.
 		while (settings().isReplicated() && !grant.isOver() && !arePausesRead(grant)) {

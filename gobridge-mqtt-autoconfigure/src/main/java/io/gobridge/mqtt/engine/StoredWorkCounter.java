@@ -51,7 +51,7 @@ record StoredWorkCounter(SessionAssembly session) {
 		if (this.session.router.inbox() != null) {
 			return this.session.router.backlog();
 		}
-		if (Inbox.hasSegments(this.session.settings.stores().inbox(this.session.session.name()))) {
+		if (Inbox.hasSegments(InboxName.directory(this.session.settings))) {
 			// Opening it here would lock it, and fail a start at that moment.
 			return null;
 		}

@@ -3,8 +3,10 @@ package io.gobridge.mqtt.inbox;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 import io.gobridge.mqtt.inbox.log.InboxHealth;
@@ -52,6 +54,16 @@ public final class ClosedInbox implements AutoCloseable {
 	/** How many unfinished messages it holds, once for each of their routes. */
 	public long backlog() {
 		return this.queues.backlogs().stream().mapToLong(QueueBacklog::messages).sum();
+	}
+
+	/** When the oldest message arrived that may still reach a handler. */
+	public Optional<Instant> oldestArrival() {
+		return this.queues.backlogs()
+			.stream()
+			.filter((backlog) -> backlog.key().kind() != QueueKey.Kind.GIVEN_UP
+					&& backlog.key().kind() != QueueKey.Kind.DEAD_LETTER)
+			.map(QueueBacklog::oldest)
+			.min(Instant::compareTo);
 	}
 
 	/**

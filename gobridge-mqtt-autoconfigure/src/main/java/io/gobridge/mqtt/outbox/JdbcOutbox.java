@@ -130,6 +130,8 @@ public final class JdbcOutbox implements Outbox {
 	/** Whether the last question for outcomes found a sender that leaves no receipts. */
 	private volatile boolean withoutReceipts;
 
+	private volatile boolean closed;
+
 	/**
 	 * Creates an outbox.
 	 * @param store the database
@@ -187,6 +189,12 @@ public final class JdbcOutbox implements Outbox {
 	@Override
 	public void open() {
 		// A database may be unavailable for a while.
+	}
+
+	@Override
+	public void close() {
+		this.closed = true;
+		this.watch.remove(this);
 	}
 
 	@Override
@@ -387,6 +395,10 @@ public final class JdbcOutbox implements Outbox {
 	@Override
 	public CompletableFuture<Size> recentSize() {
 		return this.watch.count(this).whenComplete((told, failure) -> {
+			if (this.closed) {
+				// A late count has joined the watch again.
+				close();
+			}
 			if (failure != null) {
 				// The failure of a read is reported.
 				this.uncounted.set(true);

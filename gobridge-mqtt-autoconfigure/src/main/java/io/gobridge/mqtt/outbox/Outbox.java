@@ -50,6 +50,10 @@ public interface Outbox {
 	 */
 	void open();
 
+	/** Its session has left. The messages stay. */
+	default void close() {
+	}
+
 	/**
 	 * Stores a message, in the transaction of the calling thread if there is one and the
 	 * store takes part in it. Throws nothing. If it fails, such a transaction is not

@@ -76,6 +76,10 @@ public final class OutboxWatch {
 		return this.counts.next(outbox, DurableOutbox.LOOK_INTERVAL, this::poll);
 	}
 
+	void remove(JdbcOutbox outbox) {
+		this.counts.leave(outbox);
+	}
+
 	boolean isResting() {
 		return this.countPace.isResting();
 	}

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
+import io.gobridge.mqtt.ledger.LedgerIdentity;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.store.RecordFiles;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,11 @@ public final class PauseStores {
 			String clientId) {
 		return new PauseStores(new DirectoryPauseStore(new RecordFiles(directory, "pauses", keys), threads),
 				(ledger != null) ? LedgerPauseStore.of(ledger, clientId) : null);
+	}
+
+	/** The history that has the pauses in the ledger, if they can be there. */
+	public @Nullable LedgerIdentity history() {
+		return (this.ledger instanceof LedgerPauseStore stored) ? stored.identity() : null;
 	}
 
 	/** The same places for a replica, whose writes fail unless it certainly leads. */

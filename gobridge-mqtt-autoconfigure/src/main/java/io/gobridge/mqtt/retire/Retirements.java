@@ -146,6 +146,17 @@ public final class Retirements implements SmartLifecycle {
 		}));
 	}
 
+	/**
+	 * Interrupts and forgets the purge of a session that has left, as a shutdown would.
+	 * @param session the session, which has stopped
+	 */
+	public void forget(ManagedSession session) {
+		this.lock.run(() -> {
+			this.turns.stream().filter((turn) -> turn.used == session).forEach(Turn::abandon);
+			this.turns.removeIf((turn) -> turn.used == session);
+		});
+	}
+
 	private @Nullable Turn find(String session, String clientId, String broker) {
 		return this.turns.stream().filter((turn) -> {
 			RetirementStatus status = turn.retirement.status();
@@ -249,10 +260,24 @@ public final class Retirements implements SmartLifecycle {
 			}
 		}
 
+		void abandon() {
+			if (this.next != null) {
+				this.next.cancel(true);
+			}
+			RetirementStatus status = this.retirement.status();
+			if (this.requested && status.state() != RetirementState.ENDED) {
+				logger.warn(
+						"Session '{}' was changed or removed before its purge had ended, so the broker may keep it until it expires. "
+								+ "See docs/erasing-a-session.md",
+						status.session());
+			}
+		}
+
 		private void schedule(Duration delay) {
 			cancel();
 			ScheduledThreadPoolExecutor threads = Retirements.this.threads;
-			this.next = (threads != null) ? threads.schedule(this, delay.toMillis(), TimeUnit.MILLISECONDS) : null;
+			this.next = (threads != null && Retirements.this.turns.contains(this))
+					? threads.schedule(this, delay.toMillis(), TimeUnit.MILLISECONDS) : null;
 		}
 
 		@Override

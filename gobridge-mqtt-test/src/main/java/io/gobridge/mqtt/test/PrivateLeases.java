@@ -4,6 +4,7 @@ import java.lang.reflect.Proxy;
 import java.util.UUID;
 
 import io.gobridge.mqtt.autoconfigure.stores.DatabaseStores;
+import io.gobridge.mqtt.replica.ReplicaIdentity;
 
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.util.ReflectionUtils;
@@ -25,8 +26,14 @@ final class PrivateLeases implements BeanPostProcessor {
 		}
 		return Proxy.newProxyInstance(DatabaseStores.class.getClassLoader(), new Class<?>[] { DatabaseStores.class },
 				(proxy, method, arguments) -> method.getName().equals("lease")
-						? stores.lease(arguments[0] + this.suffix, (String) arguments[1])
+						? stores.lease(privateKey((String) arguments[0]), (String) arguments[1])
 						: ReflectionUtils.invokeMethod(method, stores, arguments));
+	}
+
+	/** The key of a provided session has to end with its name. */
+	private String privateKey(String key) {
+		String session = new ReplicaIdentity(key, "").providedSession();
+		return (session != null) ? ReplicaIdentity.ofProvided(this.suffix, session).clientId() : key + this.suffix;
 	}
 
 }

@@ -9,6 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
@@ -38,6 +39,7 @@ import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.outbox.EmbeddedOutbox;
 import io.gobridge.mqtt.outbox.Outbox;
 import io.gobridge.mqtt.pause.PauseStores;
+import io.gobridge.mqtt.replica.ReplicaIdentity;
 import io.gobridge.mqtt.replica.lease.LeaseCandidate;
 import io.gobridge.mqtt.retire.Claim;
 import io.gobridge.mqtt.router.support.RetryLater;
@@ -72,6 +74,11 @@ public final class SessionStores implements AutoCloseable {
 
 	private final StoreThreads pauseThreads = new StoreThreads("gobridge-mqtt-pauses-");
 
+	/** Stands for all provided sessions. */
+	private volatile @Nullable StoreAssignment expected;
+
+	private volatile String applicationName = "";
+
 	/**
 	 * Creates it without opening anything.
 	 * @param application has the beans that replace our stores
@@ -89,7 +96,8 @@ public final class SessionStores implements AutoCloseable {
 	public SessionStore of(EngineSettings settings) {
 		this.lock.lock();
 		try {
-			StoreAssignment assignment = new Selection(settings).assign();
+			Selection selection = new Selection(settings);
+			StoreAssignment assignment = selection.assign(selection.lease());
 			this.assignments.add(assignment);
 			return assignment.store();
 		}
@@ -124,16 +132,38 @@ public final class SessionStores implements AutoCloseable {
 		}
 	}
 
-	/** Announces the stores of the provided sessions, before any of those exists. */
-	public void expect(EngineSettings blueprint) {
+	/**
+	 * Chooses the stores of the provided sessions before any of those exists, so that
+	 * their dead letters can be read without one.
+	 * @param application part of the keys of their data
+	 */
+	public void expect(EngineSettings blueprint, String application) {
+		this.lock.lock();
+		try {
+			this.applicationName = application;
+			StoreAssignment assignment = new Selection(blueprint).assign(null);
+			assignment.release();
+			this.expected = assignment;
+		}
+		finally {
+			this.lock.unlock();
+		}
+	}
+
+	/** The stores of every provided session, or {@code null} without a provider. */
+	public @Nullable StoreAssignment expected() {
+		return this.expected;
 	}
 
 	/** Forgets a session that has left, or could not be built. Its data stays. */
 	public void release(EngineSettings settings) {
-		this.assignments.removeIf((assignment) -> assignment.settings() == settings);
+		// By name, which includes the assignments of its purges.
+		Predicate<StoreAssignment> own = (assignment) -> assignment.session().equals(settings.session().name());
+		this.assignments.stream().filter(own).forEach(StoreAssignment::release);
+		this.assignments.removeIf(own);
 	}
 
-	/** The stores of the sessions created so far. */
+	/** The stores of the present sessions. */
 	public List<StoreAssignment> assignments() {
 		return List.copyOf(this.assignments);
 	}
@@ -184,7 +214,19 @@ public final class SessionStores implements AutoCloseable {
 		}
 	}
 
-	private static LedgerIdentity identity(EngineSettings settings) {
+	/**
+	 * What the lease, the inbox in a database and the pauses of a session are stored
+	 * under.
+	 */
+	private String keyOf(EngineSettings settings) {
+		SessionSettings session = settings.session();
+		return settings.provided()
+				? ReplicaIdentity.ofProvided(this.applicationName, SessionSettings.configured(session.name()))
+					.clientId()
+				: session.clientId();
+	}
+
+	private LedgerIdentity identity(EngineSettings settings) {
 		SessionSettings session = settings.session();
 		String clusterId = settings.stores().clusterId();
 		try {
@@ -193,7 +235,10 @@ public final class SessionStores implements AutoCloseable {
 				.stream()
 				.map((url) -> LedgerIdentity.of(url, session.clientId()))
 				.toList();
-			return (clusterId != null) ? LedgerIdentity.ofCluster(clusterId, session.clientId()) : addresses.get(0);
+			// Two users may give their own clusters the same id.
+			String scope = settings.provided() ? keyOf(settings) : "";
+			return (clusterId != null) ? LedgerIdentity.ofCluster(scope + clusterId, session.clientId())
+					: addresses.get(0);
 		}
 		catch (IllegalArgumentException ex) {
 			throw new MqttConfigurationException(SessionSettings.prefix(session.name()) + "url",
@@ -255,16 +300,19 @@ public final class SessionStores implements AutoCloseable {
 					(path) -> EmbeddedStores.use(path, this.prefix));
 		}
 
-		StoreAssignment assign() {
-			LeaseCandidate lease = this.settings.isReplicated()
-					? database(this.session, "inbox.store").lease(this.session.clientId(), this.prefix) : null;
+		@Nullable LeaseCandidate lease() {
+			return this.settings.isReplicated()
+					? database(this.session, "inbox.store").lease(keyOf(this.settings), this.prefix) : null;
+		}
+
+		StoreAssignment assign(@Nullable LeaseCandidate lease) {
 			if (lease != null && this.ledgerBean == null) {
 				lease.includeLedger();
 			}
 			SubscriptionLedger ledger = ledger();
 			PauseStores pauses = PauseStores.of(this.directory.path(), this.prefix, SessionStores.this.pauseThreads,
 					(this.ledgerBean != null || this.stores.ledger() == LedgerStorage.JDBC) ? ledger : null,
-					this.session.clientId());
+					keyOf(this.settings));
 			if (ledger != null) {
 				ledger = new ClusterLedger(ledger,
 						(this.stores.clusterId() != null) ? this.session.addresses() : List.of(),
@@ -296,7 +344,8 @@ public final class SessionStores implements AutoCloseable {
 				return this.ledgerBean;
 			}
 			if (this.stores.ledger() == LedgerStorage.JDBC) {
-				DatabaseStores database = database(this.session, "ledger.store");
+				DatabaseStores database = database(this.session,
+						this.settings.isReplicated() ? "inbox.store" : "ledger.store");
 				return this.settings.isReplicated() ? database.replicaLedger(this.prefix) : database.ledger();
 			}
 			refuseIfShared("ledger.store", "jdbc");

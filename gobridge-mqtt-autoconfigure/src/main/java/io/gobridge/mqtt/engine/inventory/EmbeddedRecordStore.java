@@ -52,6 +52,11 @@ final class EmbeddedRecordStore implements RecordStore {
 		return this.use.store().inspect(this::groups, List.<RecordGroup>of()).join();
 	}
 
+	@Override
+	public Collection<String> retryOwners() {
+		return this.use.store().inspect(EmbeddedRetryStore::countByOwner, Map.<String, Long>of()).join().keySet();
+	}
+
 	private List<RecordGroup> groups(StoreTransaction transaction) {
 		List<RecordGroup> groups = new ArrayList<>();
 		EmbeddedDeadLetterStore.countBySession(transaction)

@@ -16,6 +16,7 @@ import io.gobridge.mqtt.inbox.InboxSettings;
 import io.gobridge.mqtt.replica.ReplicaIdentity;
 import io.gobridge.mqtt.replica.lease.LeaseCandidate;
 import io.gobridge.mqtt.replica.volume.FormerInbox;
+import io.gobridge.mqtt.replica.volume.InboxCatalog;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -91,10 +92,10 @@ final class FormerInboxes implements AutoCloseable {
 		boolean ownName = this.names.namesInDatabase(ImportNames.of(application, this.session));
 		return this.inventory.unclaimedInboxes(database)
 			.stream()
-			.map((inbox) -> inbox.identity().clientId())
-			.filter((clientId) -> this.names.namesInDatabase(clientId)
-					|| (ownName && clientId.equals(settings().session().clientId())))
-			.map((clientId) -> database.inboxes().former(new ReplicaIdentity(clientId, application)))
+			.map(InboxCatalog.Entry::identity)
+			.filter((identity) -> this.names.namesInDatabase(identity.name())
+					|| (ownName && identity.clientId().equals(settings().session().clientId())))
+			.map((identity) -> database.inboxes().former(new ReplicaIdentity(identity.clientId(), application)))
 			.toList();
 	}
 

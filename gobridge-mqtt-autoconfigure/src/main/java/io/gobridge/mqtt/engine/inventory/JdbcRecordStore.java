@@ -32,6 +32,7 @@ import io.gobridge.mqtt.ledger.LedgerIdentity;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.outbox.JdbcOutbox;
 import io.gobridge.mqtt.outbox.Outbox;
+import io.gobridge.mqtt.replica.lease.ArrivalTable;
 import io.gobridge.mqtt.replica.volume.InboxCatalog;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.BrokerSchema;
@@ -55,6 +56,8 @@ public final class JdbcRecordStore implements RecordStore {
 
 	private final InboxCatalog inboxes;
 
+	private final ArrivalTable arrivals;
+
 	private final String name;
 
 	private volatile boolean hasLeases;
@@ -72,6 +75,7 @@ public final class JdbcRecordStore implements RecordStore {
 	public JdbcRecordStore(DataSource dataSource, DataSource polled, DataSource unpooled, String name) {
 		this.dataSource = dataSource;
 		this.inboxes = new InboxCatalog(polled, unpooled);
+		this.arrivals = new ArrivalTable(polled);
 		this.name = name;
 		this.store = new JdbcStore(dataSource, Runnable::run);
 	}
@@ -85,6 +89,14 @@ public final class JdbcRecordStore implements RecordStore {
 		ifTableExists("GOBRIDGE_OUTBOX",
 				() -> groups.addAll(count(RecordGroup.Type.OUTBOX, "OUTBOX", "GOBRIDGE_OUTBOX WHERE STATE = 0")));
 		return groups;
+	}
+
+	@Override
+	public Collection<String> retryOwners() {
+		List<String> owners = new ArrayList<>();
+		ifTableExists("GOBRIDGE_RETRY", () -> count(RecordGroup.Type.RETRIES, "OWNER", "GOBRIDGE_RETRY")
+			.forEach((group) -> owners.add(group.key())));
+		return owners;
 	}
 
 	private Collection<RecordGroup> countDeadLetters() {
@@ -197,6 +209,19 @@ public final class JdbcRecordStore implements RecordStore {
 
 	InboxCatalog inboxes() {
 		return this.inboxes;
+	}
+
+	/**
+	 * The leases of all applications, with what their leaders have recorded. For one
+	 * thread at a time.
+	 */
+	List<ArrivalTable.Entry> arrivals() {
+		try {
+			return this.arrivals.read();
+		}
+		catch (SQLException ex) {
+			throw unavailable(ex);
+		}
 	}
 
 	/** The inboxes that it holds, of all applications. */

@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Reports backlogs that have to do with replicas, and that nobody reads: in a database
  * under a lease of this application that nobody renews, or on the disk of a session that
- * is replicated now. It only reads. For one thread.
+ * is replicated now. It leaves to {@link ProvidedData} what no configured session is to
+ * be offered. It only reads. For one thread.
  */
 final class LeftInboxWatch {
 
@@ -37,7 +38,7 @@ final class LeftInboxWatch {
 	 * After an outage of the database, a leader has a lease time between the second look
 	 * and the third. A handover changes the lease as a renewal does.
 	 */
-	private static final int UNCHANGED_LOOKS = 3;
+	static final int UNCHANGED_LOOKS = 3;
 
 	private final StoreInventory inventory;
 
@@ -95,6 +96,9 @@ final class LeftInboxWatch {
 
 	/** Returns whether the database has to be watched further. */
 	boolean check(JdbcRecordStore database) {
+		if (this.engines.isEmpty()) {
+			return false;
+		}
 		boolean home = !this.replicas.isEmpty() && this.inventory.isHomeOfReplicas(database);
 		if (home) {
 			// Once a round, since only that database is watched for good.
@@ -104,6 +108,7 @@ final class LeftInboxWatch {
 			List<InboxCatalog.Entry> inboxes = this.inventory.unclaimedInboxes(database)
 				.stream()
 				.filter((inbox) -> inbox.identity().application().equals(this.inventory.application()))
+				.filter((inbox) -> !inbox.identity().isProvided() || !this.inventory.hasProvider())
 				.toList();
 			Set<String> subjects = new HashSet<>();
 			inboxes.forEach((inbox) -> subjects.add(check(database, inbox)));
@@ -128,7 +133,7 @@ final class LeftInboxWatch {
 
 	/** Returns the subject of its report. */
 	private String check(JdbcRecordStore database, InboxCatalog.Entry inbox) {
-		String subject = "'" + LogText.escaped(inbox.identity().clientId()) + "' in the " + database;
+		String subject = "'" + LogText.escaped(inbox.identity().name()) + "' in the " + database;
 		Sighting sighting = this.sightings.get(subject);
 		if (sighting == null || !sighting.lease.equals(inbox.lease())) {
 			if (sighting != null) {
@@ -170,8 +175,9 @@ final class LeftInboxWatch {
 		boolean own = heir.settings().session().clientId().equals(identity.clientId());
 		report(heir, sighting.subject, "the inbox " + sighting.subject + " " + content + ", but no replica reads it",
 				own ? this.inventory.importName(session, sighting.database,
-						ImportNames.of(this.inventory.application(), session)) : LogText.escaped(identity.clientId()),
-				own ? "" : "Or start a replica with that client id again: the broker may keep messages for it too. ");
+						ImportNames.of(this.inventory.application(), session)) : LogText.escaped(identity.name()),
+				own ? "" : identity.isProvided() ? "Or provide its session again. "
+						: "Or start a replica with that client id again: the broker may keep messages for it too. ");
 	}
 
 	private static void report(SessionEngine engine, String subject, String problem, String name, String more) {

@@ -1,6 +1,10 @@
 package io.gobridge.mqtt.engine.inventory;
 
+import java.util.List;
 import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +32,15 @@ public record RecordGroup(Type type, String key, @Nullable String application, l
 	/** The configured session of dead letters, which may be from a retired one. */
 	String session() {
 		return SessionSettings.configured(this.key);
+	}
+
+	/** Says how many messages of each kind some groups have. */
+	static String counts(List<RecordGroup> groups) {
+		StringJoiner counts = new StringJoiner(", ");
+		groups.stream()
+			.collect(Collectors.groupingBy(RecordGroup::type, TreeMap::new, Collectors.summingLong(RecordGroup::count)))
+			.forEach((type, count) -> counts.add(type.label() + ": " + count));
+		return counts.toString();
 	}
 
 	public enum Type {

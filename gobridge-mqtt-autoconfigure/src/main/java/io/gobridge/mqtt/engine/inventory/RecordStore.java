@@ -23,6 +23,9 @@ public interface RecordStore {
 	/** Counts the messages. Creates nothing. */
 	List<RecordGroup> groups();
 
+	/** The owners that have retries. Creates nothing. */
+	Collection<String> retryOwners();
+
 	/** Reads the given histories, and all others unless the store is shared. */
 	Map<LedgerIdentity, LedgerHistory> histories(Collection<LedgerIdentity> identities);
 

@@ -2,12 +2,14 @@ package io.gobridge.mqtt.engine.inventory;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.engine.EmbeddedStores;
 import io.gobridge.mqtt.engine.EngineSettings;
 import io.gobridge.mqtt.engine.SessionStore;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
+import io.gobridge.mqtt.outbox.Outbox;
 import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +26,7 @@ public record StoreAssignment(EngineSettings settings, SessionStore store, @Null
 		boolean hasLedgerBean, EmbeddedStores.Use directory) {
 
 	/** The configured session, also for a retired one that belongs to it. */
-	String session() {
+	public String session() {
 		return SessionSettings.configured(this.settings.session().name());
 	}
 
@@ -44,6 +46,12 @@ public record StoreAssignment(EngineSettings settings, SessionStore store, @Null
 			}
 		}
 		return identities;
+	}
+
+	/** Leaves the polls that it shares with other sessions. */
+	public void release() {
+		Optional.ofNullable(this.store.outbox()).ifPresent(Outbox::close);
+		Optional.ofNullable(this.store.retries()).ifPresent((retries) -> retries.store().close());
 	}
 
 }

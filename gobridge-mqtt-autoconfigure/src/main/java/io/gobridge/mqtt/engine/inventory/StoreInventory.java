@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -46,26 +47,36 @@ public final class StoreInventory {
 	/** As they are now, including those of retired sessions. */
 	private final Supplier<List<StoreAssignment>> assignments;
 
+	private final @Nullable StoreAssignment provided;
+
 	/**
 	 * Opens nothing.
+	 * @param provided stands for all provided sessions; {@code null} without a provider
 	 * @param database the one that {@code jdbc.url} names, or else the application's
 	 * @param ofApplication the application's, if {@code jdbc.url} is set
 	 */
 	public StoreInventory(String application, Supplier<List<StoreAssignment>> assignments,
-			@Nullable JdbcRecordStore database, @Nullable JdbcRecordStore ofApplication) {
+			@Nullable StoreAssignment provided, @Nullable JdbcRecordStore database,
+			@Nullable JdbcRecordStore ofApplication) {
 		this.ofApplication = ofApplication;
 		this.application = application;
 		this.database = database;
 		this.assignments = assignments;
-		for (StoreAssignment assignment : assignments.get()) {
+		this.provided = provided;
+		for (StoreAssignment assignment : Stream.concat(assignments.get().stream(), Stream.ofNullable(provided))
+			.toList()) {
 			this.embedded.computeIfAbsent(assignment.directory().path(),
 					(path) -> new EmbeddedRecordStore(assignment.directory(), application, assignment.settings()));
 		}
 	}
 
+	/** Only configured sessions import records, or are offered those of others. */
 	private Map<String, StoreAssignment> bySession() {
 		Map<String, StoreAssignment> sessions = new LinkedHashMap<>();
-		this.assignments.get().forEach((assignment) -> sessions.putIfAbsent(assignment.session(), assignment));
+		this.assignments.get()
+			.stream()
+			.filter((assignment) -> !assignment.settings().provided())
+			.forEach((assignment) -> sessions.putIfAbsent(assignment.session(), assignment));
 		return sessions;
 	}
 
@@ -81,6 +92,34 @@ public final class StoreInventory {
 		return this.application;
 	}
 
+	boolean hasProvider() {
+		return this.provided != null;
+	}
+
+	/** Stands for all provided sessions. Needs a provider. */
+	StoreAssignment provided() {
+		return Objects.requireNonNull(this.provided);
+	}
+
+	/** The stores of a provided session, while it exists. */
+	Optional<StoreAssignment> provided(String session) {
+		return this.assignments.get()
+			.stream()
+			.filter((assignment) -> assignment.settings().provided() && assignment.session().equals(session))
+			.findFirst();
+	}
+
+	/**
+	 * The provided session that would own records of this name, or {@code null} if none
+	 * could.
+	 */
+	@Nullable String providedOwner(String name) {
+		String session = name.substring(name.lastIndexOf('/') + 1);
+		return (hasProvider() && name.equals(ImportNames.of(this.application, session))
+				&& !bySession().containsKey(session)) ? session : null;
+	}
+
+	/** The configured sessions. */
 	List<String> sessions() {
 		return List.copyOf(bySession().keySet());
 	}
@@ -163,6 +202,10 @@ public final class StoreInventory {
 		return store.groups()
 			.stream()
 			.filter((group) -> sessions().stream().noneMatch((session) -> claims(session, store, group)))
+			.filter((group) -> Optional.ofNullable(providedOwner(group.name()))
+				.flatMap(this::provided)
+				.filter((owner) -> store == storeOf(owner, group.type()))
+				.isEmpty())
 			.toList();
 	}
 
@@ -173,12 +216,15 @@ public final class StoreInventory {
 
 	/** Where a session keeps such messages; {@code null} for nowhere or in a bean. */
 	@Nullable RecordStore storeOf(String session, RecordGroup.Type type) {
-		StoreAssignment assignment = assignment(session);
+		return storeOf(assignment(session), type);
+	}
+
+	@Nullable RecordStore storeOf(StoreAssignment assignment, RecordGroup.Type type) {
 		EngineSettings settings = assignment.settings();
 		// The embedded dead letters are also listed with a topic or without a store.
 		RecordStore deadLetters = choose(assignment, settings.stores().deadLetters() == DeadLetterStorage.JDBC);
 		return switch (type) {
-			case DEAD_LETTERS -> (deadLetterBean(session) == null) ? deadLetters : null;
+			case DEAD_LETTERS -> (assignment.deadLetterBean() == null) ? deadLetters : null;
 			case RETRIES -> (assignment.store().retries() != null) ? deadLetters : null;
 			case OUTBOX -> (assignment.store().outbox() != null) ? outboxOf(assignment) : null;
 		};

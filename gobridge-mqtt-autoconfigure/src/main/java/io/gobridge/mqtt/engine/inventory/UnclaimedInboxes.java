@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.engine.EmbeddedStores;
+import io.gobridge.mqtt.engine.InboxName;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.StoreSettings;
 import io.gobridge.mqtt.inbox.ClosedInbox;
@@ -36,6 +37,8 @@ public final class UnclaimedInboxes {
 
 	private final String application;
 
+	private final boolean hasProvider;
+
 	private final Collection<SessionEngine> engines;
 
 	private final Collection<SessionEngine> all;
@@ -44,14 +47,14 @@ public final class UnclaimedInboxes {
 
 	/**
 	 * Creates it.
-	 * @param application the name of the application, or empty
 	 * @param engines the sessions whose directories are searched
-	 * @param all the sessions of the application
+	 * @param all the configured sessions
 	 * @param importFrom the value of {@code store.import-from}, by session
 	 */
-	public UnclaimedInboxes(String application, Collection<SessionEngine> engines, Collection<SessionEngine> all,
+	public UnclaimedInboxes(StoreInventory inventory, Collection<SessionEngine> engines, Collection<SessionEngine> all,
 			Function<String, List<String>> importFrom) {
-		this.application = application;
+		this.application = inventory.application();
+		this.hasProvider = inventory.hasProvider();
 		// Sessions with a directory first, so that they report what is in it.
 		this.engines = engines.stream().sorted(Comparator.comparing(UnclaimedInboxes::isReplica)).toList();
 		this.all = all;
@@ -67,16 +70,22 @@ public final class UnclaimedInboxes {
 				Path inbox = engine.settings().stores().inbox(name);
 				SessionEngine heir = importerOf(name).orElse(engine);
 				if (!configured.contains(EmbeddedStores.canonical(inbox)) && !isReplica(heir) && !isForReplica(inbox)
-						&& heir.inboxLoss().reportIfGone(inbox)) {
+						&& !isProvided(name) && heir.inboxLoss().reportIfGone(inbox)) {
 					unmark(inbox);
 				}
 			}
 			for (Path inbox : neighbours(inboxOf(engine))) {
-				if (seen.add(EmbeddedStores.canonical(inbox)) && Inbox.hasSegments(inbox) && !isForReplica(inbox)) {
+				if (seen.add(EmbeddedStores.canonical(inbox)) && Inbox.hasSegments(inbox) && !isForReplica(inbox)
+						&& !(this.hasProvider && isProvided(StoreSettings.sessionOf(inbox)))) {
 					importOrReport(inbox, engine);
 				}
 			}
 		}
+	}
+
+	/** Whether an inbox is that of a provided session, and no import names it. */
+	private boolean isProvided(String name) {
+		return InboxName.providedSession(name) != null && importerOf(name).isEmpty();
 	}
 
 	private Optional<SessionEngine> importerOf(String name) {

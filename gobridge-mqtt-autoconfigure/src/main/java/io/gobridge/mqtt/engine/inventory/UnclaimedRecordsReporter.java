@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -55,14 +54,19 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 
 	private final BooleanSupplier importing;
 
+	private final BooleanSupplier answered;
+
 	private final LeftInboxWatch inboxes;
 
 	/**
 	 * Starts nothing.
+	 * @param engines the configured sessions
 	 * @param importing whether a replica has yet to finish an import
+	 * @param answered whether the provided sessions are known
 	 */
 	public UnclaimedRecordsReporter(StoreInventory inventory, boolean usesDatabase, Collection<SessionEngine> engines,
-			BooleanSupplier importing) {
+			BooleanSupplier importing, BooleanSupplier answered) {
+		this.answered = answered;
 		this.importing = importing;
 		this.inboxes = new LeftInboxWatch(inventory, engines);
 		this.inventory = inventory;
@@ -87,12 +91,14 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 			checks.add(once(store,
 					() -> this.inventory.unclaimed(store)
 						.stream()
+						.filter((group) -> !RemovedRecords.covers(this.inventory, group))
 						.collect(Collectors.groupingBy(RecordGroup::name, TreeMap::new, Collectors.toList()))
 						.forEach((name, groups) -> reportMessages(store, name, groups))));
-			checks.add(once(store, () -> reportHistories(store)));
+			BooleanSupplier histories = once(store, () -> reportHistories(store));
+			checks.add(() -> this.answered.getAsBoolean() && histories.getAsBoolean());
 			if (this.inventory.isShared(store)) {
 				AbandonedSessionDetector detector = new AbandonedSessionDetector(this.inventory, store);
-				checks.add(() -> detector.check(SessionClock.SYSTEM.now()));
+				checks.add(() -> this.answered.getAsBoolean() && detector.check(SessionClock.SYSTEM.now()));
 			}
 		}
 		repeat(checks, this::finishes, RETRY);
@@ -144,23 +150,19 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 			.findFirst()
 			.orElse(sessions.get(0));
 		String prefix = SessionSettings.prefix(session);
-		StringJoiner counts = new StringJoiner(", ");
 		StringBuilder remedy = new StringBuilder();
-		groups.stream()
-			.collect(Collectors.groupingBy(RecordGroup::type, TreeMap::new, Collectors.summingLong(RecordGroup::count)))
-			.forEach((type, count) -> {
-				counts.add(type.label() + ": " + count);
-				if (!this.inventory.accepts(session, type)) {
-					remedy.append("set ")
-						.append(prefix)
-						.append(type.property())
-						.append(" to " + Remedies.stores(this.inventory.takesTurns(session)) + ", ");
-				}
-			});
+		groups.stream().map(RecordGroup::type).distinct().sorted().forEach((type) -> {
+			if (!this.inventory.accepts(session, type)) {
+				remedy.append("set ")
+					.append(prefix)
+					.append(type.property())
+					.append(" to " + Remedies.stores(this.inventory.takesTurns(session)) + ", ");
+			}
+		});
 		logger.warn("The {} holds records of '{}' that no session is configured for ({}). "
 				+ "To move them to session '{}', {}add '{}' to {}store.import-from and restart. "
 				+ "If the client id changed too, as its default does with the name, set {}client-id to the old one: "
-				+ "the broker keeps messages for it{}", store, name, counts, session, remedy,
+				+ "the broker keeps messages for it{}", store, name, RecordGroup.counts(groups), session, remedy,
 				this.inventory.importName(session, store, name), prefix, prefix, this.inventory.isShared(store)
 						? ". Ignore this if they belong to another application that shares the database" : "");
 	}
@@ -172,7 +174,13 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 			if (seen != null && seen.isExpired(SessionClock.SYSTEM.now())) {
 				continue;
 			}
-			if (history.owner() != null) {
+			if (history.owner() != null && history.owner().settings().provided()) {
+				logger.warn(
+						"The {} holds a ledger of the provided session '{}', which now uses another store. If the session "
+								+ "asks for a baseline, give it these subscriptions through the endpoint 'mqtt': {}",
+						store, history.owner().session(), StoreInventory.shown(history.content().filters()));
+			}
+			else if (history.owner() != null) {
 				reportHistory(this.inventory.application(), store, history.owner().session(), history);
 			}
 			else {
@@ -185,13 +193,23 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 			}
 		}
 		if (!abandoned.isEmpty()) {
-			logger
-				.warn("The {} records {} subscription(s) for a client id or broker address that no durable session uses: {}. "
-						+ "The broker may still queue messages for them. To keep those as dead letters, set "
-						+ "gobridge.mqtt.retired[0].client-id to the old client id, and its url if the broker changed. "
-						+ "Ignore this if only the address or cluster-id of the same broker changed", store,
-						abandoned.size(), StoreInventory.shown(abandoned));
+			logger.warn(
+					"The {} records {} subscription(s) for a client id or broker address that no durable session uses: {}. "
+							+ "The broker may still queue messages for them. {}"
+							+ "Ignore this if only the address or cluster-id of the same broker changed",
+					store, abandoned.size(), StoreInventory.shown(abandoned), remedyForAbandoned());
 		}
+	}
+
+	/** A history does not say whether its session was provided. */
+	private String remedyForAbandoned() {
+		String provided = "For a provided session that is removed, refused or changed, provide it as it was, or let it expire. ";
+		String configured = "keep those as dead letters, set gobridge.mqtt.retired[0].client-id to the old client id, "
+				+ "and its url if the broker changed. ";
+		if (!this.inventory.hasProvider()) {
+			return "To " + configured;
+		}
+		return this.inventory.sessions().isEmpty() ? provided : provided + "For a configured one, to " + configured;
 	}
 
 	private void reportHistory(String application, RecordStore store, String session, StoreInventory.History history) {

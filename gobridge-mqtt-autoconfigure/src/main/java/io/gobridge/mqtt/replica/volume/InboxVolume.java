@@ -61,7 +61,7 @@ public final class InboxVolume {
 
 	/** Starts no thread, so the caller has to {@link #sync()} and to delete. */
 	InboxVolume(Lease lease, FrameTable table) throws IOException {
-		String location = "'" + LogText.escaped(lease.identity.clientId()) + "' in the database";
+		String location = "'" + LogText.escaped(lease.identity.name()) + "' in the database";
 		this.lease = lease;
 		this.table = table;
 		FrameTable.Row stored = table.newestListing();

@@ -1,0 +1,241 @@
+package io.gobridge.mqtt.engine.inventory;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+import io.gobridge.mqtt.Runbook;
+import io.gobridge.mqtt.deadletter.RetryStore;
+import io.gobridge.mqtt.engine.ProvidedBacklogs;
+import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.replica.lease.Lease;
+import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.store.ExpiryHold;
+import io.gobridge.mqtt.store.StoreException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Watches the stored data of provided sessions, from the first answer on. What a removed
+ * one has left is a problem of the application, since the other sessions may be those of
+ * other users. Does nothing without a provider.
+ */
+public final class ProvidedData implements ProvidedBacklogs, AutoCloseable {
+
+	static final String OTHER_STORE = "A provided session imports nothing: restore the earlier store settings until these messages are handled";
+
+	private static final Logger logger = LoggerFactory.getLogger(ProvidedData.class);
+
+	private static final int CLOSE_MILLIS = 1000;
+
+	private final StoreInventory inventory;
+
+	private final SessionEngines engines;
+
+	private final Degradations problems;
+
+	private final BooleanSupplier importing;
+
+	private final @Nullable UnreadDirectories directories;
+
+	private final List<UnreadLeases> leases = new ArrayList<>();
+
+	private final List<Runnable> checks = new ArrayList<>();
+
+	/** By owner. Each remembers the arrivals that it has read. */
+	private final Map<String, RetryStore> retries = new ConcurrentHashMap<>();
+
+	private final AtomicBoolean started = new AtomicBoolean();
+
+	private final CountDownLatch closed = new CountDownLatch(1);
+
+	private final Thread thread = Threads.daemon("gobridge-mqtt-provided-data", null, this::watch);
+
+	/**
+	 * Starts nothing.
+	 * @param problems those of the application
+	 * @param importing whether a replica has yet to finish an import
+	 */
+	public ProvidedData(StoreInventory inventory, SessionEngines engines, Degradations problems,
+			BooleanSupplier importing, SessionClock clock) {
+		this.inventory = inventory;
+		this.engines = engines;
+		this.problems = problems;
+		this.importing = importing;
+		this.directories = inventory.hasProvider() ? new UnreadDirectories(inventory, engines.set()) : null;
+		if (this.directories != null) {
+			this.checks.add(reporting(this.directories::find, this.directories.isHome()));
+			for (JdbcRecordStore database : inventory.databases()) {
+				UnreadLeases unread = new UnreadLeases(inventory, database, this::isProvided, clock);
+				this.leases.add(unread);
+				this.checks.add(new ProvidedOwners(inventory, database, engines.set())::record);
+				this.checks.add(reporting(unread::find, unread.isHome()));
+			}
+			inventory.stores()
+				.forEach((store) -> this.checks.add(new RemovedRecords(inventory, store, engines)::check));
+		}
+	}
+
+	static String remedyForRemoved(String session) {
+		return "Provide the session '" + LogText.escaped(session)
+				+ "' again to continue it, or erase it: docs/erasing-a-session.md";
+	}
+
+	/** Begins to watch, unless it has. Call it after the imports of the start. */
+	public void start() {
+		if (!this.checks.isEmpty() && this.started.compareAndSet(false, true)) {
+			this.thread.start();
+		}
+	}
+
+	private void watch() {
+		try {
+			while (!SessionClock.SYSTEM.await(this.closed, Lease.DURATION)) {
+				check();
+			}
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+	/** Looks at each store once. */
+	synchronized void check() {
+		for (Runnable check : this.checks) {
+			try {
+				if (this.closed.getCount() > 0 && mayLook() && !this.importing.getAsBoolean()) {
+					check.run();
+				}
+			}
+			catch (RuntimeException ex) {
+				// A session that needs the store reports its failure.
+				logger.debug("A store cannot be searched for the data of provided sessions", ex);
+			}
+		}
+	}
+
+	private boolean mayLook() {
+		return this.engines.isAnswered() && this.directories != null
+				&& !(this.directories.isHome() && this.directories.isAwaited());
+	}
+
+	/** A configured session of that name does not read a provided one's inbox. */
+	private boolean isProvided(String session) {
+		return this.engines.isDeclared(session) && !this.inventory.sessions().contains(session);
+	}
+
+	/** Returns a check that keeps the problems of one store up to date. */
+	private Runnable reporting(Supplier<List<UnreadInbox>> inboxes, boolean home) {
+		Set<String> reported = new HashSet<>();
+		return () -> {
+			Set<String> solved = new HashSet<>(reported);
+			for (UnreadInbox inbox : inboxes.get()) {
+				String remedy = (inbox.messages() != 0) ? remedy(inbox.session(), home) : null;
+				if (remedy != null) {
+					this.problems.begin(Degradation.Reason.INBOX_STRANDED, inbox.location(), inbox.problem(), remedy);
+					reported.add(inbox.location());
+					solved.remove(inbox.location());
+				}
+			}
+			solved.forEach((location) -> this.problems.end(Degradation.Reason.INBOX_STRANDED, location));
+			reported.removeAll(solved);
+		};
+	}
+
+	/** Returns {@code null} for an inbox whose session is going to read it. */
+	private @Nullable String remedy(@Nullable String session, boolean home) {
+		if (session == null) {
+			return "It is that of a configured session. Configure that again until its backlog is handled. "
+					+ Runbook.INBOX_STRANDED;
+		}
+		if (!home) {
+			return OTHER_STORE + ". " + Runbook.INBOX_STRANDED;
+		}
+		return isProvided(session) ? null : remedyForRemoved(session);
+	}
+
+	@Override
+	public List<ExpiryHold> holds(Set<String> read) {
+		if (this.directories == null) {
+			return List.of();
+		}
+		if (!mayLook()) {
+			return List.of(ExpiryHold.ofAll(this.engines.isAnswered()
+					? "another process has the directory of the provided sessions. See its log"
+					: "the topology providers have not answered yet. Restore what they read"));
+		}
+		try {
+			Set<String> except = new HashSet<>(read);
+			this.inventory.sessions().forEach(except::remove);
+			// In the order in which a message moves, so that none is missed on its way.
+			List<Map<String, Instant>> arrivals = new ArrayList<>();
+			arrivals.add(this.directories.isHome() ? this.directories.arrivals(except) : Map.of());
+			this.leases.stream().filter(UnreadLeases::isHome).forEach((home) -> arrivals.add(home.arrivals(except)));
+			arrivals.add(retryArrivals());
+			return arrivals.stream()
+				.flatMap((each) -> each.entrySet().stream())
+				.map((oldest) -> hold(oldest.getKey(), oldest.getValue()))
+				.toList();
+		}
+		catch (StoreException | CompletionException ex) {
+			logger.debug("The backlogs of the provided sessions cannot be read", ex);
+			return List
+				.of(ExpiryHold.ofAll("the backlogs of the provided sessions cannot be read. Check their stores"));
+		}
+	}
+
+	private Map<String, Instant> retryArrivals() {
+		RecordStore store = this.inventory.storeOf(this.inventory.provided(), RecordGroup.Type.RETRIES);
+		if (store == null) {
+			return Map.of();
+		}
+		Collection<String> owners = store.retryOwners();
+		this.retries.keySet().retainAll(owners);
+		Map<String, Instant> arrivals = new HashMap<>();
+		for (String owner : owners) {
+			String session = this.inventory.providedOwner(owner);
+			if (session != null) {
+				this.retries.computeIfAbsent(owner, store::retries)
+					.oldestArrival()
+					.join()
+					.ifPresent((oldest) -> arrivals.put(session, oldest));
+			}
+		}
+		return arrivals;
+	}
+
+	private ExpiryHold hold(String session, Instant oldest) {
+		return new ExpiryHold(oldest,
+				"an older message may wait in session '" + LogText.escaped(session) + "'. " + (isProvided(session)
+						? "See its health, and check that its entry is accepted" : remedyForRemoved(session)));
+	}
+
+	/** Does not interrupt: that would close the file of an embedded database. */
+	@Override
+	public void close() {
+		this.closed.countDown();
+		try {
+			this.thread.join(CLOSE_MILLIS);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+}

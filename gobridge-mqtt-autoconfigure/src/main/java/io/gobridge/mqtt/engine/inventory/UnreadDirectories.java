@@ -1,0 +1,138 @@
+package io.gobridge.mqtt.engine.inventory;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+import io.gobridge.mqtt.engine.InboxName;
+import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.engine.StoreSettings;
+import io.gobridge.mqtt.inbox.Inbox;
+import io.gobridge.mqtt.runtime.SessionSet;
+import io.gobridge.mqtt.store.StoreException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the inboxes in the directory of the provided sessions that no session has open.
+ * Reads each once. Thread-safe.
+ */
+final class UnreadDirectories {
+
+	private static final Logger logger = LoggerFactory.getLogger(UnreadDirectories.class);
+
+	private final StoreAssignment provided;
+
+	private final SessionSet<SessionEngine> sessions;
+
+	/** Otherwise {@link UnclaimedInboxes} reports the inboxes of configured sessions. */
+	private final boolean alone;
+
+	/**
+	 * A read locks the inbox, on which the start of its session would fail. So a session
+	 * that returns waits for the read of its own inbox.
+	 */
+	private final Map<Path, CompletableFuture<@Nullable UnreadInbox>> reads = new ConcurrentHashMap<>();
+
+	UnreadDirectories(StoreInventory inventory, SessionSet<SessionEngine> sessions) {
+		this.provided = inventory.provided();
+		this.sessions = sessions;
+		Path directory = this.provided.directory().path();
+		this.alone = inventory.sessions()
+			.stream()
+			.noneMatch((session) -> inventory.assignment(session).directory().path().equals(directory));
+		sessions.watch(this::forget, this::forget);
+	}
+
+	private void forget(SessionEngine engine) {
+		Optional.ofNullable(this.reads.remove(InboxName.directory(engine.settings())))
+			.ifPresent(CompletableFuture::join);
+	}
+
+	/** Whether another process has the directory. */
+	boolean isAwaited() {
+		return this.provided.directory().store().isRefusing();
+	}
+
+	/** Whether the provided sessions have their inboxes here. */
+	boolean isHome() {
+		return !this.provided.settings().isReplicated();
+	}
+
+	/** Returns the inboxes that may hold messages. */
+	List<UnreadInbox> find() {
+		List<Path> inboxes = withSegments(this::isUnread);
+		this.reads.entrySet().removeIf((read) -> read.getValue().isDone() && !inboxes.contains(read.getKey()));
+		return inboxes.stream().flatMap((inbox) -> Stream.ofNullable(readOnce(inbox))).toList();
+	}
+
+	/** The oldest arrivals by provided session, except for some sessions. */
+	Map<String, Instant> arrivals(Set<String> except) {
+		Map<String, Instant> arrivals = new HashMap<>();
+		for (Path inbox : withSegments((each) -> sessionOf(each) != null && !except.contains(sessionOf(each)))) {
+			UnreadInbox content = readOnce(inbox);
+			Instant oldest = (content != null) ? content.oldest() : Instant.EPOCH;
+			if (oldest != null) {
+				arrivals.put(Objects.requireNonNull(sessionOf(inbox)), oldest);
+			}
+		}
+		return arrivals;
+	}
+
+	private List<Path> withSegments(Predicate<Path> wanted) {
+		return UnclaimedInboxes.neighbours(InboxName.directory(this.provided.settings()))
+			.stream()
+			.filter(wanted)
+			.filter(Inbox::hasSegments)
+			.toList();
+	}
+
+	private static @Nullable String sessionOf(Path inbox) {
+		return InboxName.providedSession(StoreSettings.sessionOf(inbox));
+	}
+
+	private boolean isUnread(Path inbox) {
+		String session = sessionOf(inbox);
+		SessionEngine engine = (session != null && isHome()) ? this.sessions.find(session) : null;
+		return !isAwaited() && (session != null || this.alone) && (engine == null || !engine.settings().provided());
+	}
+
+	/** Returns {@code null} if it is in use. */
+	private @Nullable UnreadInbox readOnce(Path inbox) {
+		CompletableFuture<@Nullable UnreadInbox> read = new CompletableFuture<>();
+		CompletableFuture<@Nullable UnreadInbox> earlier = this.reads.putIfAbsent(inbox, read);
+		if (earlier != null) {
+			return earlier.join();
+		}
+		UnreadInbox content = null;
+		try {
+			// Checked after the read is announced, so that no session enters in between.
+			if (isUnread(inbox)) {
+				content = UnreadInbox.read(inbox.toString(), sessionOf(inbox), inbox, this.provided.settings());
+			}
+		}
+		catch (StoreException ex) {
+			logger.debug("The inbox {} cannot be counted", inbox, ex);
+			content = (ex.getKind() != StoreException.Kind.IN_USE)
+					? UnreadInbox.unreadable(inbox.toString(), sessionOf(inbox)) : null;
+		}
+		finally {
+			if (content == null || !content.isCounted()) {
+				this.reads.remove(inbox, read);
+			}
+			read.complete(content);
+		}
+		return content;
+	}
+
+}

@@ -1,0 +1,48 @@
+package io.gobridge.mqtt.engine.inventory;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Objects;
+
+import io.gobridge.mqtt.engine.EngineSettings;
+import io.gobridge.mqtt.inbox.ClosedInbox;
+import io.gobridge.mqtt.inbox.Inbox;
+import io.gobridge.mqtt.inbox.InboxSettings;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an inbox holds that no session has open.
+ *
+ * @param location names it in messages
+ * @param session the provided session that it belongs to; {@code null} for a configured
+ * one
+ * @param messages negative if it cannot be read
+ * @param oldest the arrival of the oldest message that may still reach a handler
+ */
+record UnreadInbox(String location, @Nullable String session, long messages, @Nullable Instant oldest) {
+
+	static UnreadInbox read(String location, @Nullable String session, Path directory, EngineSettings settings) {
+		if (!Inbox.hasSegments(directory)) {
+			return new UnreadInbox(location, session, 0, null);
+		}
+		try (ClosedInbox inbox = new ClosedInbox(
+				new InboxSettings(Objects.requireNonNullElse(session, settings.session().name()), directory,
+						settings.router().inbox().maxSize(), 0, 0))) {
+			return new UnreadInbox(location, session, inbox.backlog(), inbox.oldestArrival().orElse(null));
+		}
+	}
+
+	static UnreadInbox unreadable(String location, @Nullable String session) {
+		return new UnreadInbox(location, session, -1, Instant.EPOCH);
+	}
+
+	boolean isCounted() {
+		return this.messages >= 0;
+	}
+
+	String problem() {
+		return "the inbox " + this.location + (isCounted() ? " holds " + this.messages : " may hold")
+				+ " messages, but no session reads it";
+	}
+
+}
