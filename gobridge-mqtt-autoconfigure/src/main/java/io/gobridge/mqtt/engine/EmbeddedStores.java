@@ -5,7 +5,6 @@ import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -121,9 +120,9 @@ public final class EmbeddedStores {
 			Map<String, WeakReference<EmbeddedOutbox.Place>> places = this.shared.outboxes;
 			synchronized (places) {
 				places.values().removeIf((unused) -> unused.refersTo(null));
-				EmbeddedOutbox.Place place = Optional.ofNullable(places.get(name))
-					.map(WeakReference::get)
-					.orElseGet(EmbeddedOutbox.Place::new);
+				WeakReference<EmbeddedOutbox.Place> known = places.get(name);
+				EmbeddedOutbox.Place used = (known != null) ? known.get() : null;
+				EmbeddedOutbox.Place place = (used != null) ? used : new EmbeddedOutbox.Place();
 				places.put(name, new WeakReference<>(place));
 				return place;
 			}

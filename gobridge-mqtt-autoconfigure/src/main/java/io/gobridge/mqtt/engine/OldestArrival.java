@@ -143,12 +143,15 @@ public final class OldestArrival {
 
 	private static Optional<ExpiryHold> hold(SessionEngine engine, boolean awaitingStart) {
 		String name = engine.session().name();
-		if (engine.isStandingBy() || engine.storeRefusal() != null) {
+		// A provided session that has failed must not keep the keys of all, unless it has
+		// files.
+		boolean onlyForFiles = engine.settings().provided() && engine.leadership() == null;
+		if (!onlyForFiles && (engine.isStandingBy() || engine.storeRefusal() != null)) {
 			// The active instance may have a backlog, which only a replica records.
 			return (engine.leadership() != null) ? Optional.empty() : Optional.of(ExpiryHold.ofAll("session '" + name
 					+ "' stands by. See the log of the process that has its directory, and let one process run all sessions"));
 		}
-		if (awaitingStart
+		if ((awaitingStart && !onlyForFiles)
 				|| (engine.router().inbox() == null && Inbox.hasSegments(InboxName.directory(engine.settings())))) {
 			return Optional
 				.of(ExpiryHold.ofAll("session '" + name + "' may have a backlog, and does not run. Start it"));

@@ -1,0 +1,263 @@
+package io.gobridge.mqtt.engine.inventory;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
+
+import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.Ports;
+import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.deadletter.DeadLetterFilter;
+import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
+import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.engine.OldestArrival;
+import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.reconcile.ReconcileState;
+import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
+import io.gobridge.mqtt.route.OnFailure;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.store.DatabaseKind;
+import io.gobridge.mqtt.store.ExpiryHold;
+import io.gobridge.mqtt.topology.MqttTopology;
+import io.gobridge.mqtt.topology.MqttTopologyManager;
+import io.gobridge.mqtt.topology.MqttTopologyProvider;
+import org.awaitility.core.ConditionFactory;
+
+import org.springframework.boot.Banner;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.test.util.ReflectionTestUtils;
+
+import static org.awaitility.Awaitility.await;
+
+/**
+ * An application with a provided session for each site, beside its broker and database.
+ * Each site has one route with the site's name, on the topics below {@code meters}.
+ */
+public final class Sites implements AutoCloseable {
+
+	public final MosquittoBroker broker = MosquittoBroker.run();
+
+	public final JdbcTemplate sql;
+
+	/** The site and payload of each handled message. */
+	public final List<String> handled = new CopyOnWriteArrayList<>();
+
+	final Map<String, Map<String, String>> rows = new ConcurrentHashMap<>();
+
+	volatile boolean providerFails;
+
+	private final Path store;
+
+	private final String preset;
+
+	private ConfigurableApplicationContext context;
+
+	public Sites(String preset, DatabaseKind database, Path store) {
+		this.preset = preset;
+		this.store = store;
+		this.sql = new JdbcTemplate(database.create());
+	}
+
+	/** Starts it without a web server, after stopping the running instance. */
+	void start(String... keys) {
+		start(new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE), keys);
+	}
+
+	public void start(SpringApplicationBuilder application, String... keys) {
+		stop();
+		this.context = application.bannerMode(Banner.Mode.OFF)
+			.registerShutdownHook(false)
+			.properties("spring.application.name=fleet", "gobridge.mqtt.preset=" + this.preset,
+					"gobridge.mqtt.jdbc.initialize-schema=always", "gobridge.mqtt.topology.refresh-interval=1h",
+					"gobridge.mqtt.route.retry.max-retries=0", "gobridge.mqtt.route.retry-later.initial-interval=1h",
+					"gobridge.mqtt.shutdown.drain-timeout=1s",
+					"gobridge.mqtt.publish.outbox.store=" + (isReplicated() ? "jdbc" : "embedded"))
+			.initializers((GenericApplicationContext beans) -> {
+				beans.registerBean(MqttTopologyProvider.class, () -> this::provide);
+				beans.registerBean(DataSource.class, this.sql::getDataSource);
+				beans.registerBean(DataSourceTransactionManager.class,
+						() -> new DataSourceTransactionManager(this.sql.getDataSource()));
+			})
+			.run(Stream.concat(Stream.of("store.path=" + this.store), Stream.of(keys))
+				.map((key) -> "--gobridge.mqtt." + key)
+				.toArray(String[]::new));
+		if (!this.providerFails) {
+			refresh();
+		}
+	}
+
+	public boolean isReplicated() {
+		return "replicated".equals(this.preset);
+	}
+
+	private void provide(MqttTopology topology) {
+		if (this.providerFails) {
+			throw new IllegalStateException("The table is away");
+		}
+		this.rows.forEach((site, keys) -> {
+			topology.session(site, (session) -> session.putAll(keys));
+			topology.route(site,
+					(route) -> route.session(site)
+						.topic("meters/#")
+						.deduplicateBy("payload")
+						.onFailure(OnFailure.RETRY_LATER)
+						.handler(Integer.class, (reading, context) -> {
+							if (reading < 0) {
+								throw new IllegalStateException("Not yet");
+							}
+							this.handled.add(site + ":" + reading);
+						}));
+		});
+	}
+
+	public <T> T bean(Class<T> type) {
+		return this.context.getBean(type);
+	}
+
+	SessionEngine engine(String site) {
+		return bean(SessionEngines.class).get(site);
+	}
+
+	void refresh() {
+		bean(MqttTopologyManager.class).refresh().join();
+	}
+
+	/** Adds or changes a site, and does not wait for its broker. */
+	void enter(String site, Map<String, String> keys) {
+		this.rows.put(site, keys);
+		refresh();
+	}
+
+	public void connect(String site) {
+		connect(site, Map.of("url", this.broker.url()));
+	}
+
+	void connect(String site, Map<String, String> keys) {
+		enter(site, keys);
+		awaitSubscription(site);
+	}
+
+	void awaitSubscription(String site) {
+		eventually().until(() -> engine(site).reconciler().snapshot().state() == ReconcileState.CONVERGED
+				&& engine(site).session().snapshot().connAck() != null
+				&& engine(site).reconciler().snapshot().recorded().contains("meters/#"));
+	}
+
+	public void remove(String site) {
+		this.rows.remove(site);
+		refresh();
+		eventually().until(() -> !bean(SessionEngines.class).isDeclared(site));
+	}
+
+	public void publish(String payload) {
+		publish(this.broker, payload);
+	}
+
+	static void publish(MosquittoBroker broker, String payload) {
+		try (TestClient meter = TestClient.connect(broker.port())) {
+			meter.publish("meters/" + payload, 1, payload);
+		}
+	}
+
+	public void pause(String site) {
+		engine(site).parts().pauses().pausePersistently(bean(DefaultMqttRouteRegistry.class).find(site)).join();
+	}
+
+	public void resume(String site) {
+		engine(site).parts().pauses().resume(site).join();
+	}
+
+	/** Pauses the route, and leaves the reading 1 in its backlog. */
+	public void leaveBacklog(String site) {
+		pause(site);
+		publish("1");
+		awaitBacklog(site, 1);
+	}
+
+	public void awaitBacklog(String site, long messages) {
+		eventually().until(() -> engine(site).router().backlog() == messages);
+	}
+
+	public void leaveDeadLetter(String site) {
+		publish("unreadable");
+		eventually().until(() -> deadLetters(site).size() == 1);
+		awaitBacklog(site, 0);
+	}
+
+	public void leaveRetry(String site) {
+		publish("-1");
+		eventually().until(() -> Long.valueOf(1).equals(engine(site).countStoredWork().storedRetries()));
+		awaitBacklog(site, 0);
+	}
+
+	/** Moves the session to an address without a broker, and publishes there. */
+	public void leaveOutboxMessage(String site) {
+		enter(site, withoutBroker());
+		engine(site).template().publishDurably("meters/9", "9").stored().join();
+	}
+
+	static Map<String, String> withoutBroker() {
+		return Map.of("url", "mqtt://127.0.0.1:" + Ports.free());
+	}
+
+	public List<DeadLetterMetadata> deadLetters(String site) {
+		return bean(MqttDeadLetters.class).list(DeadLetterFilter.ALL.withSession(site), null, 10);
+	}
+
+	/** The application's reports, after enough looks to read and confirm an inbox. */
+	public List<String> stranded() {
+		for (int look = 0; look <= LeftInboxWatch.UNCHANGED_LOOKS; look++) {
+			bean(ProvidedData.class).check();
+		}
+		return ((Degradations) ReflectionTestUtils.getField(bean(ProvidedData.class), "problems")).current()
+			.stream()
+			.filter((problem) -> problem.reason() == Degradation.Reason.INBOX_STRANDED)
+			.map(Degradation::text)
+			.toList();
+	}
+
+	/** What keeps de-duplication keys from expiring, or {@code null}. */
+	ExpiryHold hold() {
+		stranded();
+		return new OldestArrival(SessionClock.SYSTEM).find(bean(SessionEngines.class), bean(ProvidedData.class));
+	}
+
+	public static ConditionFactory eventually() {
+		return await().atMost(Duration.ofSeconds(60));
+	}
+
+	void stop() {
+		if (this.context != null) {
+			this.context.close();
+		}
+	}
+
+	@Override
+	public void close() {
+		stop();
+		this.broker.close();
+	}
+
+	@ImportAutoConfiguration({ GoBridgeMqttAutoConfiguration.class, MqttJdbcAutoConfiguration.class })
+	static class Application {
+
+	}
+
+}
