@@ -33,6 +33,8 @@ class CheckerTests {
 
 	private static final int BAD = 211;
 
+	private static final Setup SETUP = new Setup("postgresql", 1, 2, 1, "single", true, 1, true, true);
+
 	private final Map<Integer, Delivery> deliveries = new HashMap<>();
 
 	private final List<Row> rows = new ArrayList<>();
@@ -48,6 +50,8 @@ class CheckerTests {
 	private final List<String> warnings = new ArrayList<>();
 
 	private final List<Span> standbyHindered = new ArrayList<>();
+
+	private final List<Long> guestStarts = new ArrayList<>();
 
 	private final List<Failover> failovers = new ArrayList<>();
 
@@ -70,16 +74,23 @@ class CheckerTests {
 	}
 
 	private void lease(long at, long number, int renewals, String holder) {
-		this.leases.add(new LeaseChange(at, "default", new LeaseState(number, renewals, holder)));
+		leases(number, renewals, holder)
+			.forEach((session, state) -> this.leases.add(new LeaseChange(at, session, state)));
+	}
+
+	private static Map<String, LeaseState> leases(long number, int renewals, String holder) {
+		LeaseState state = new LeaseState(number, renewals, holder);
+		return Map.of("default", state, Guest.NAME, state);
 	}
 
 	private Verdict check() {
 		Span life = new Span(0, Long.MAX_VALUE);
-		return Checker.check(new History(new Setup("postgresql", 1, 2, 1, "single", true, 1, false),
-				this.deliveries.keySet(), this.deliveries, this.rows, this.deadLetters, this.received,
-				List.of(new Replica("leader", "leader", life, List.of(), this.published, 0, List.of(), this.warnings),
-						new Replica("standby", "standby", life, this.standbyHindered, Set.of(), 0, this.losses,
-								List.of())),
+		return Checker.check(new History(SETUP, this.deliveries.keySet(), this.deliveries, this.rows, this.deadLetters,
+				this.received,
+				List.of(new Replica("leader", "leader", life, List.of(), this.guestStarts, this.published, 0, List.of(),
+						this.warnings),
+						new Replica("standby", "standby", life, this.standbyHindered, this.guestStarts, Set.of(), 0,
+								this.losses, List.of())),
 				this.failovers, this.leases, this.requests, this.unhealthy));
 	}
 
@@ -91,14 +102,13 @@ class CheckerTests {
 		this.rows.removeIf((row) -> row.number() == number);
 	}
 
-	/** Takes the commits of 10 to 13 s, and with them message 110. */
+	/** Takes the commits of 10 to 13 s, and with them message 108. */
 	private void failOver() {
 		lease(11_000, 1, 44, "leader");
-		this.failovers.add(new Failover(true, true, 10_000, 13_000, 14_000, Set.of(),
-				Map.of("default", new LeaseState(1, 52, "leader")),
-				Map.of("default", new LeaseState(1, 40, "leader"))));
+		this.failovers.add(new Failover(true, true, 10_000, 13_000, 14_000, Set.of(), leases(1, 52, "leader"),
+				leases(1, 40, "leader")));
 		lease(14_000, 1, 40, "leader");
-		loseRow(110);
+		loseRow(108);
 	}
 
 	@Test
@@ -212,6 +222,33 @@ class CheckerTests {
 		loseRow(90);
 		loseRow(140);
 		assertRejected("Rule 1, missing messages: 2");
+	}
+
+	@Test
+	void aRestartOfTheGuestBeforeItsRecoveryExcusesOnlyItsOwnMessages() {
+		failOver();
+		loseRow(110);
+		lease(18_000, 2, 12, "leader");
+		this.guestStarts.addAll(List.of(9_000L, 19_000L));
+		assertRejected("Rule 1, missing messages: 2");
+		this.guestStarts.add(12_000L);
+		assertRejected("Rule 1, missing messages: 1, such as [108]");
+	}
+
+	@Test
+	void aSuccessorThatHasRestartedTheGuestIsNoWitnessOfItsLoss() {
+		failOver();
+		loseRow(110);
+		lease(17_000, 2, 0, "standby");
+		assertRejected("Rule 5, losses without a report: 2");
+		this.guestStarts.add(15_000L);
+		assertRejected("Rule 5, losses without a report: 1, such as [1 messages of default");
+	}
+
+	@Test
+	void onlyADeviceOfTheGuestCountsFromItsFirstDeliveredMessage() {
+		assertThat(Guest.sinceSubscription(SETUP, Set.of(1, 2, 3, 51, 52, 102), Set.of(51, 52)))
+			.containsExactlyInAnyOrder(1, 3, 51, 52, 102);
 	}
 
 	@Test

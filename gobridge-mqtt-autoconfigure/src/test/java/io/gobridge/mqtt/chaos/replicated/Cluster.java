@@ -110,7 +110,8 @@ final class Cluster implements AutoCloseable {
 		Link toBroker = new Link(TcpTap.noisy(this.broker.port(), this.packets), BROKER_SLOWNESS);
 		Link toApplication = this.application.newLink();
 		Link toInbox = (this.inbox != this.application) ? this.inbox.newLink() : toApplication;
-		List<String> arguments = new ArrayList<>(List.of("--setup=" + this.setup, "--spring.application.name=meters",
+		List<String> arguments = new ArrayList<>(List.of("--setup=" + this.setup,
+				"--spring.application.name=" + Setup.APPLICATION,
 				"--spring.datasource.url=" + this.application.url(toApplication), "--server.port=0",
 				"--server.address=127.0.0.1", "--management.endpoints.web.exposure.include=health,mqtt,mqttdeadletters",
 				"--management.endpoint.health.show-details=always",
@@ -128,7 +129,7 @@ final class Cluster implements AutoCloseable {
 		if (this.inbox != this.application) {
 			keys.add("jdbc.url=" + this.inbox.url(toInbox));
 		}
-		for (String session : this.setup.sessionNames()) {
+		for (String session : this.setup.configuredSessions()) {
 			String prefix = session.equals("default") ? "" : "sessions." + session + ".";
 			keys.add(prefix + "url=mqtt://127.0.0.1:" + toBroker.port());
 			keys.add(prefix + "client-id=" + Setup.clientId(session));

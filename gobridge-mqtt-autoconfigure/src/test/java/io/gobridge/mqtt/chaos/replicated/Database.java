@@ -73,6 +73,7 @@ final class Database implements AutoCloseable {
 					+ "process varchar(10), called_at bigint, route varchar(10), revision int)");
 			jdbc().execute("create table route (id varchar(10) primary key, revision int)");
 			setup.sessionNames().forEach((route) -> jdbc().update("insert into route values (?, 0)", route));
+			Guest.createTable(jdbc());
 		}
 		if (failsOver) {
 			this.postgreSql.catchUp();
@@ -133,7 +134,7 @@ final class Database implements AutoCloseable {
 
 	/** The size of a replica's pool, plus the connections that it holds beside it. */
 	int connectionsOfReplica() {
-		return POOL_SIZE + (this.hasInbox ? 1 + 2 * this.setup.sessions() : 0);
+		return POOL_SIZE + (this.hasInbox ? Math.min(6, 1 + 2 * this.setup.sessionNames().size()) : 0);
 	}
 
 	/**
@@ -183,15 +184,24 @@ final class Database implements AutoCloseable {
 	Map<String, LeaseState> leases(JdbcTemplate jdbc) {
 		Map<String, LeaseState> leases = new HashMap<>();
 		if (this.hasInbox) {
+			if (this.setup.guest()) {
+				// Its row is made during the faults, and a failover can take it away.
+				leases.put(Guest.NAME, new LeaseState(0, 0, null));
+			}
 			jdbc.query("select INBOX_ID, LEASE_NUMBER, BEAT, HOLDER from GOBRIDGE_SESSION_LEASE", (row) -> {
-				for (String session : this.setup.sessionNames()) {
-					if (new ReplicaIdentity(Setup.clientId(session), "").inbox() == row.getLong(1)) {
-						leases.put(session, new LeaseState(row.getLong(2), (int) row.getLong(3), row.getString(4)));
-					}
-				}
+				leases.put(session(row.getLong(1)),
+						new LeaseState(row.getLong(2), (int) row.getLong(3), row.getString(4)));
 			});
 		}
 		return leases;
+	}
+
+	private String session(long inbox) {
+		return this.setup.configuredSessions()
+			.stream()
+			.filter((session) -> new ReplicaIdentity(Setup.clientId(session), "").inbox() == inbox)
+			.findAny()
+			.orElse(Guest.NAME);
 	}
 
 	/** The numbers by the identifiers of their dead letters, or 0 for other payloads. */

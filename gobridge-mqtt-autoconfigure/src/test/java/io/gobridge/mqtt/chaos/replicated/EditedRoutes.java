@@ -20,11 +20,13 @@ import org.springframework.transaction.support.TransactionTemplate;
  * The routes of a {@link MeterApplication} from a table, which it reads through the same
  * link as its handlers. A row has only a revision, from which filters and settings
  * follow. They never exceed the {@link Setup}'s concurrency and batch size, on which the
- * check of pauses relies.
+ * check of pauses relies. It also provides the {@link Guest}.
  */
 final class EditedRoutes implements MqttTopologyProvider {
 
 	private final Setup setup;
+
+	private final String brokerUrl;
 
 	private final Work work;
 
@@ -37,16 +39,25 @@ final class EditedRoutes implements MqttTopologyProvider {
 	EditedRoutes(Environment environment, Work work, JdbcTemplate jdbc, TransactionTemplate transaction,
 			ObjectProvider<MqttTopologyManager> manager) {
 		this.setup = Setup.parse(environment.getRequiredProperty("setup"));
+		this.brokerUrl = environment.getRequiredProperty("gobridge.mqtt.url");
 		this.work = work;
 		this.jdbc = jdbc;
 		this.transaction = transaction;
 		this.manager = manager;
 	}
 
-	void edit() {
+	void editRoutes() {
+		edit("update route set revision = revision + 1");
+	}
+
+	void editGuest() {
+		edit(Guest.EDIT);
+	}
+
+	private void edit(String sql) {
 		try {
 			this.transaction.executeWithoutResult((status) -> {
-				this.jdbc.update("update route set revision = revision + 1");
+				this.jdbc.update(sql);
 				this.manager.getObject().refresh();
 			});
 		}
@@ -57,10 +68,22 @@ final class EditedRoutes implements MqttTopologyProvider {
 
 	@Override
 	public void provide(MqttTopology topology) {
+		Guest guest = Guest.read(this.jdbc);
+		if (guest.isPresent()) {
+			topology.session(Guest.NAME, (keys) -> {
+				keys.put("url", this.brokerUrl);
+				keys.put("client-id", Setup.clientId(Guest.NAME));
+				keys.put("cluster-id", "broker");
+				keys.put("session.broker-type", "mosquitto");
+				keys.put("session.keep-alive", guest.keepAlive() + "s");
+			});
+		}
 		this.jdbc.query("select id, revision from route", (row) -> {
 			String session = row.getString(1);
 			int revision = row.getInt(2);
-			topology.route(session, (route) -> define(route, session, revision));
+			if (guest.isPresent() || !session.equals(Guest.NAME)) {
+				topology.route(session, (route) -> define(route, session, revision));
+			}
 		});
 	}
 

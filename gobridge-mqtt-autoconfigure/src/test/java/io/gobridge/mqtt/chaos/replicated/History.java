@@ -72,12 +72,19 @@ record History(Setup setup, Set<Integer> confirmed, Map<Integer, Delivery> deliv
 	 * @param holder its name in a lease
 	 * @param life from its readiness until it was killed or told to stop
 	 * @param hindered when it was frozen, or its link to a database had a fault
+	 * @param guestStarts when it added the guest, or restarted it with new keys
 	 * @param published the tokens whose {@code published()} has succeeded
 	 * @param unstored how many publishes of its requests were not stored
 	 * @param warnings the lines of its log that are warnings or errors
 	 */
-	record Replica(String name, String holder, Span life, List<Span> hindered, Set<String> published, int unstored,
-			List<Report> losses, List<String> warnings) {
+	record Replica(String name, String holder, Span life, List<Span> hindered, List<Long> guestStarts,
+			Set<String> published, int unstored, List<Report> losses, List<String> warnings) {
+
+		/** Such a session has no failover buffer and no memory of earlier renewals. */
+		boolean started(String session, Span time) {
+			return session.equals(Guest.NAME) && this.guestStarts.stream().anyMatch(time::contains);
+		}
+
 	}
 
 	/** A rise in a counter of the endpoint's losses. */

@@ -99,6 +99,7 @@ final class Injector {
 			case BLOCK -> block(step);
 			case BURST -> during(step, (begins) -> replica.order(begins ? "burst" : "steady"));
 			case EDIT -> replica.order("edit");
+			case GUEST -> replica.order("guest");
 			case DEPLOY -> {
 				return deploy(replica);
 			}
@@ -214,7 +215,7 @@ final class Injector {
 	}
 
 	private boolean pause(Step step, ReplicaProcess through) {
-		List<String> routes = this.cluster.setup.sessionNames();
+		List<String> routes = this.cluster.setup.configuredSessions();
 		String route = routes.get(this.pauses.getAndIncrement() % routes.size());
 		AtomicBoolean taken = this.pausing.computeIfAbsent(route, (name) -> new AtomicBoolean());
 		if (!taken.compareAndSet(false, true)) {

@@ -71,9 +71,13 @@ record Limits(History history) {
 		}
 		Span exposed = new Span(failover.lagBegan(), recoveredAt(failover, session));
 		String leader = failover.after().get(session).holder();
+		// A restarted session can have its lease back before the tester has seen it free.
+		boolean restarts = this.history.replicas()
+			.stream()
+			.anyMatch((replica) -> replica.holder().equals(leader) && replica.started(session, exposed));
 		return changes(session)
 			.anyMatch((change) -> exposed.contains(change.at()) && !Objects.equals(change.state().holder(), leader))
-				|| !Objects.equals(leader, failover.before().get(session).holder()) || leader == null;
+				|| !Objects.equals(leader, failover.before().get(session).holder()) || leader == null || restarts;
 	}
 
 	private long recoveredAt(Failover failover, String session) {
@@ -115,6 +119,7 @@ record Limits(History history) {
 					.anyMatch((replica) -> replica.holder().equals(takeover.state().holder())
 							&& replica.life().contains(lastLooks.from())
 							&& replica.life().contains(takeover.at() + LOOKS)
+							&& !replica.started(session, new Span(lastLooks.from(), takeover.at() + LOOKS))
 							&& replica.hindered().stream().noneMatch(lastLooks::overlaps));
 	}
 

@@ -6,7 +6,10 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -15,7 +18,11 @@ import java.util.concurrent.locks.LockSupport;
 import io.gobridge.mqtt.actuate.MqttSessionParts;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.publish.DurablePublish;
+import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.route.MqttRoute;
+import io.gobridge.mqtt.runtime.Losses;
+import io.gobridge.mqtt.session.lifecycle.ManagedSession;
+import io.gobridge.mqtt.topology.MqttTopologyManager;
 
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -71,8 +78,9 @@ class MeterApplication {
 		Thread requests = daemon(() -> request(context));
 		BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
 		for (String order = orders.readLine(); order != null; order = orders.readLine()) {
-			if (order.equals("edit")) {
-				daemon(() -> context.getBean(EditedRoutes.class).edit());
+			if (order.equals("edit") || order.equals("guest")) {
+				EditedRoutes provider = context.getBean(EditedRoutes.class);
+				daemon(order.equals("edit") ? provider::editRoutes : provider::editGuest);
 				continue;
 			}
 			betweenRequests = order.equals("burst") ? IN_A_BURST : BETWEEN_REQUESTS;
@@ -105,10 +113,17 @@ class MeterApplication {
 		NEWS.println("quiet");
 	}
 
-	/** Tells the replica's name, its readiness and the endpoint's losses. */
+	/**
+	 * Tells the replica's name, its readiness, each start of the guest, and the losses.
+	 */
 	private static final class Watch implements ApplicationListener<ApplicationEvent> {
 
 		private final Set<String> told = ConcurrentHashMap.newKeySet();
+
+		/** With the session's name. Also those of a guest that has left. */
+		private final Map<Losses, String> losses = new IdentityHashMap<>();
+
+		private ManagedSession guest;
 
 		@Override
 		public void onApplicationEvent(ApplicationEvent event) {
@@ -117,27 +132,31 @@ class MeterApplication {
 				tell("ready");
 			}
 			if (event instanceof ContextRefreshedEvent refreshed) {
-				List<MqttSessionParts> sessions = refreshed.getApplicationContext()
-					.getBean(SessionEngines.class)
-					.parts();
-				tell("name " + sessions.get(0).replica().name());
-				SpringApplication.getShutdownHandlers().add(() -> tellLosses(sessions));
+				SessionEngines sessions = refreshed.getApplicationContext().getBean(SessionEngines.class);
+				tell("name " + sessions.parts().get(0).replica().name());
+				SpringApplication.getShutdownHandlers().add(() -> look(sessions));
 				daemon(() -> {
 					while (true) {
-						tellLosses(sessions);
+						look(sessions);
 						LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
 					}
 				});
 			}
 		}
 
-		private void tellLosses(List<MqttSessionParts> sessions) {
-			for (MqttSessionParts session : sessions) {
-				session.losses()
-					.all()
-					.forEach((tally) -> tell(
-							"loss " + session.session().name() + " " + tally.kind() + " " + tally.count()));
+		private synchronized void look(SessionEngines sessions) {
+			for (MqttSessionParts parts : sessions.parts()) {
+				ManagedSession session = parts.session();
+				this.losses.put(parts.losses(), session.name());
+				if (session.name().equals(Guest.NAME) && session != this.guest) {
+					this.guest = session;
+					NEWS.println("guest " + session.settings().keepAlive().toSeconds());
+				}
 			}
+			Map<String, Long> counts = new HashMap<>();
+			this.losses.forEach((ofSession, name) -> ofSession.all()
+				.forEach((tally) -> counts.merge(name + " " + tally.kind(), tally.count(), Long::sum)));
+			counts.forEach((subject, count) -> tell("loss " + subject + " " + count));
 		}
 
 		private void tell(String line) {
@@ -190,10 +209,11 @@ class MeterApplication {
 					"insert into reading (number, topic, token, process, called_at, route, revision) "
 							+ "values (?, ?, ?, ?, ?, ?, ?)",
 					number, topic, token, this.process, System.currentTimeMillis(), session, revision);
-			DurablePublish publish = this.beans.getBean(SessionEngines.class)
-				.get(session)
-				.template()
-				.publishDurably(topic, token);
+			// An earlier release has no manager.
+			MqttOperations template = session.equals(Guest.NAME)
+					? this.beans.getBean(MqttTopologyManager.class).template(session)
+					: this.beans.getBean(SessionEngines.class).get(session).template();
+			DurablePublish publish = template.publishDurably(topic, token);
 			publish.published().thenRun(() -> NEWS.println("published " + token));
 			return publish;
 		}

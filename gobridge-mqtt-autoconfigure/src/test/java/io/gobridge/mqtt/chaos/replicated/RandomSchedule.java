@@ -46,8 +46,8 @@ final class RandomSchedule {
 
 	/**
 	 * Every fifth seed runs on MariaDB.
-	 * @param provided whether the routes are provided, or {@code null} to let the seed
-	 * choose
+	 * @param provided whether the routes and a session are provided, or {@code null} to
+	 * let the seed choose
 	 */
 	static Schedule of(long seed, Boolean provided) {
 		return new RandomSchedule(seed).create((seed % 5 == 0) ? "mariadb" : "postgresql", provided);
@@ -55,24 +55,30 @@ final class RandomSchedule {
 
 	private Schedule create(String platform, Boolean provided) {
 		boolean chosen = this.routes.nextBoolean();
+		boolean hasProvider = (provided != null) ? provided : chosen;
 		Setup setup = new Setup(platform, pick(List.of(1, 1, 1, 2)), pick(List.of(2, 2, 3)), pick(List.of(1, 1, 2)),
 				pick(List.of("single", "shared", "batch")), pick(List.of(true, true, false)), pick(List.of(1, 4)),
-				(provided != null) ? provided : chosen);
+				hasProvider, hasProvider);
 		double at = 1;
 		for (int episode = 0; episode < EPISODES; episode++) {
 			at = episode(at, setup.isPostgreSql() && chance(0.45)) + between(1, 6);
 		}
 		if (setup.provided()) {
-			this.steps.stream().filter((step) -> step.action().isFault()).toList().forEach(this::addEdit);
+			List<Step> faults = this.steps.stream().filter((step) -> step.action().isFault()).toList();
+			faults.forEach((fault) -> addEdit(fault, Action.EDIT));
+			// Some faults are to meet a guest that keeps running.
+			faults.stream()
+				.filter((fault) -> this.routes.nextInt(3) > 0)
+				.forEach((fault) -> addEdit(fault, Action.GUEST));
 		}
 		return new Schedule(setup, this.steps);
 	}
 
 	/** Edits just before the fault, which then meets the change, or while it lasts. */
-	private void addEdit(Step fault) {
+	private void addEdit(Step fault, Action edit) {
 		double delay = this.routes.nextBoolean() ? -this.routes.nextDouble(0.3)
 				: this.routes.nextDouble(fault.seconds() + 1);
-		add(fault.at() + delay, Action.EDIT, this.routes.nextBoolean() ? Role.LEADER : Role.STANDBY, null, 0);
+		add(fault.at() + delay, edit, this.routes.nextBoolean() ? Role.LEADER : Role.STANDBY, null, 0);
 	}
 
 	/** Returns the time at which its main fault ends. */

@@ -34,6 +34,8 @@ final class ReplicaProcess implements AutoCloseable {
 
 	private final List<Span> hindered = new CopyOnWriteArrayList<>();
 
+	private final List<Long> guestStarts = new CopyOnWriteArrayList<>();
+
 	private final AtomicBoolean replaced = new AtomicBoolean();
 
 	private volatile String holder = "";
@@ -45,6 +47,8 @@ final class ReplicaProcess implements AutoCloseable {
 	private volatile long endedAt = Long.MAX_VALUE;
 
 	private volatile boolean quiet;
+
+	private volatile int guestKeepAlive;
 
 	private int freezes;
 
@@ -66,6 +70,10 @@ final class ReplicaProcess implements AutoCloseable {
 				case "published" -> this.published.add(words[1]);
 				case "unstored" -> this.unstored.incrementAndGet();
 				case "quiet" -> this.quiet = true;
+				case "guest" -> {
+					this.guestStarts.add(System.currentTimeMillis());
+					this.guestKeepAlive = Integer.parseInt(words[1]);
+				}
 				case "loss" -> {
 					long count = Long.parseLong(words[3]);
 					long earlier = Objects.requireNonNullElse(counts.put(words[1] + words[2], count), 0L);
@@ -109,6 +117,10 @@ final class ReplicaProcess implements AutoCloseable {
 		return this.endedAt != Long.MAX_VALUE;
 	}
 
+	boolean runs(Guest guest) {
+		return this.guestKeepAlive == guest.keepAlive();
+	}
+
 	boolean isQuiet() {
 		return this.quiet;
 	}
@@ -120,7 +132,7 @@ final class ReplicaProcess implements AutoCloseable {
 
 	/**
 	 * Takes {@code burst}, {@code steady} or {@code quiet}, for its requests, or
-	 * {@code edit}.
+	 * {@code edit} or {@code guest}.
 	 */
 	synchronized void order(String order) {
 		if (!wasEnded()) {
@@ -161,7 +173,8 @@ final class ReplicaProcess implements AutoCloseable {
 
 	History.Replica history() {
 		return new History.Replica(this.name, this.holder, new Span(this.readyAt, this.endedAt),
-				List.copyOf(this.hindered), Set.copyOf(this.published), this.unstored.get(), List.copyOf(this.losses),
+				List.copyOf(this.hindered), List.copyOf(this.guestStarts), Set.copyOf(this.published),
+				this.unstored.get(), List.copyOf(this.losses),
 				this.machine.log()
 					.stream()
 					.filter((line) -> line.contains(" WARN ") || line.contains(" ERROR "))

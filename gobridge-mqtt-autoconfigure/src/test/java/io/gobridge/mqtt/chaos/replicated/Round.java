@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -53,7 +54,7 @@ public final class Round {
 		this.schedule = schedule;
 	}
 
-	/** Takes whether the routes are provided, or {@code null} to let the seed choose. */
+	/** Takes whether there is a provider, or {@code null} to let the seed choose. */
 	public static Round ofSeed(long seed, Boolean provided) {
 		return new Round("seed-" + seed, RandomSchedule.of(seed, provided));
 	}
@@ -108,23 +109,26 @@ public final class Round {
 			require(RECOVERY, () -> cluster.serving().stream().anyMatch(cluster::leads) ? List.of()
 					: List.of("the lease names no replica"));
 			traffic.resume();
-			require(RECOVERY, () -> silentDevices(cluster, 0));
+			require(RECOVERY, () -> silentDevices(cluster, setup.configuredSessions(), 0));
 			Injector injector = new Injector(cluster, this.laterClassPath, this::log);
 			injector.run(this.schedule.steps());
 			log("the faults have ended");
 			this.unsentAtStops = injector.unsentAtStops;
+			Guest guest = Guest.read(cluster.application.jdbc());
 			List<String> unhealthy = awaitRecovery(cluster, injector.requests);
 			awaitRest(cluster, traffic);
-			History history = new History(setup, Set.copyOf(traffic.promised.keySet()),
-					History.Delivery.of(cluster.packets.passed()), cluster.application.rows(),
-					cluster.inbox.deadLetters(), traffic.received().stream().map(TestClient.Received::payload).toList(),
+			Map<Integer, History.Delivery> deliveries = History.Delivery.of(cluster.packets.passed());
+			History history = new History(setup,
+					Guest.sinceSubscription(setup, traffic.promised.keySet(), deliveries.keySet()), deliveries,
+					cluster.application.rows(), cluster.inbox.deadLetters(),
+					traffic.received().stream().map(TestClient.Received::payload).toList(),
 					cluster.replicas.stream().map(ReplicaProcess::history).toList(),
 					injector.failovers.stream().sorted(Comparator.comparing(History.Failover::cutAt)).toList(),
 					List.copyOf(cluster.leaseChanges), List.copyOf(injector.requests.sent), unhealthy);
 			Verdict verdict = Checker.check(history);
 			verdict.reject(7, "blocks of writes with too many connections", injector.crowdedBlocks);
 			log(this.name + ": " + totals.add(history, injector.injected, traffic.bursts(),
-					cluster.application.revision(), verdict));
+					cluster.application.revision(), guest, verdict));
 			if (!verdict.violations().isEmpty()) {
 				cluster.packets.write(this.logs.resolve("packets.log"));
 				write("rows.log", history.rows());
@@ -141,10 +145,15 @@ public final class Round {
 			List<String> problems = healthProblems(cluster);
 			ReplicaProcess leader = cluster.find(Role.LEADER);
 			if (leader != null) {
-				cluster.setup.sessionNames().forEach((route) -> requests.resumeIfPaused(leader, route));
+				cluster.setup.configuredSessions().forEach((route) -> requests.resumeIfPaused(leader, route));
 			}
 			problems.addAll(outdatedRoutes(cluster));
-			return problems.isEmpty() ? silentDevices(cluster, ended) : problems;
+			if (cluster.setup.guest()) {
+				// At each look, since an edit that a fault has held up may still commit.
+				Guest.bringBack(cluster.application.jdbc());
+				problems.addAll(outdatedGuests(cluster));
+			}
+			return problems.isEmpty() ? silentDevices(cluster, cluster.setup.sessionNames(), ended) : problems;
 		});
 	}
 
@@ -174,20 +183,37 @@ public final class Round {
 		int revision = cluster.application.revision();
 		return cluster.setup.sessionNames()
 			.stream()
-			.filter((route) -> cluster.application.jdbc()
-				.queryForObject(
+			.filter((route) -> !cluster.application.jdbc()
+				.queryForList(
 						"select revision from reading where number > 0 and route = ? order by position desc limit 1",
-						Integer.class, route) != revision)
+						Integer.class, route)
+				.contains(revision))
 			.map((route) -> "the route " + route + " does not run revision " + revision)
 			.toList();
 	}
 
-	/** Complains unless each device has got a row since a time. It may have a backlog. */
-	private static List<String> silentDevices(Cluster cluster, long since) {
+	private static List<String> outdatedGuests(Cluster cluster) {
+		Guest guest = Guest.read(cluster.application.jdbc());
+		return cluster.serving()
+			.stream()
+			.filter((replica) -> !replica.runs(guest))
+			.map((replica) -> replica.name + " does not run " + guest)
+			.toList();
+	}
+
+	/**
+	 * Complains unless each device of the sessions has got a row since a time. It may
+	 * have a backlog.
+	 */
+	private static List<String> silentDevices(Cluster cluster, List<String> sessions, long since) {
+		long expected = IntStream.range(0, Setup.DEVICES)
+			.mapToObj(cluster.setup::session)
+			.filter(sessions::contains)
+			.count();
 		int devices = cluster.application.jdbc()
 			.queryForObject("select count(distinct topic) from reading where number > 0 and called_at > ?",
 					Integer.class, since);
-		return (devices == Setup.DEVICES) ? List.of() : List.of("only " + devices + " devices have new rows");
+		return (devices == expected) ? List.of() : List.of("only " + devices + " devices have new rows");
 	}
 
 	/**

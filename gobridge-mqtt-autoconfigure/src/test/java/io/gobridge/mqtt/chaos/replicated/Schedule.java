@@ -18,6 +18,7 @@ record Schedule(Setup setup, List<Step> steps) {
 					() -> "'" + step + "' needs the server database or inbox");
 			Assert.isTrue(step.action() != Step.Action.EDIT || setup.provided(),
 					() -> "'" + step + "' needs provided=true");
+			Assert.isTrue(step.action() != Step.Action.GUEST || setup.guest(), () -> "'" + step + "' needs guest=true");
 		}
 		steps = steps.stream().sorted(Comparator.comparingDouble(Step::at)).toList();
 	}

@@ -30,9 +30,10 @@ class ScheduleTests {
 	}
 
 	@Test
-	void providedRoutesOnlyAddEditsToTheStepsOfASeed() {
+	void aProviderOnlyAddsEditsToTheStepsOfASeed() {
 		for (long seed = 0; seed < 20; seed++) {
-			assertThat(RandomSchedule.of(seed, true).steps()).filteredOn((step) -> step.action() != Step.Action.EDIT)
+			assertThat(RandomSchedule.of(seed, true).steps())
+				.filteredOn((step) -> step.action() != Step.Action.EDIT && step.action() != Step.Action.GUEST)
 				.isEqualTo(RandomSchedule.of(seed, false).steps());
 		}
 	}
@@ -46,6 +47,8 @@ class ScheduleTests {
 			.withMessageContaining("needs platform=postgresql");
 		assertThatIllegalArgumentException().isThrownBy(() -> Schedule.parse(SETUP + "; 1 edit leader 0"))
 			.withMessageContaining("needs provided=true");
+		assertThatIllegalArgumentException().isThrownBy(() -> Schedule.parse(SETUP + "; 1 guest leader 0"))
+			.withMessageContaining("needs guest=true");
 		assertThatIllegalArgumentException().isThrownBy(() -> Schedule.parse("platform=mariadb"))
 			.withMessageContaining("lacks databases=");
 	}

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 import org.springframework.util.Assert;
 
@@ -15,11 +16,14 @@ import org.springframework.util.Assert;
  * @param handler {@code single}, {@code shared} for {@code transactionSize}, or
  * {@code batch}
  * @param databases 1, or 2 if the inbox has its own
- * @param sessions 1 or 2
+ * @param sessions the number of configured sessions, 1 or 2
  * @param provided whether the routes come from a table, and not from annotations
+ * @param guest whether there is also a provided session, the {@link Guest}
  */
 record Setup(String platform, int databases, int replicas, int sessions, String handler, boolean deduplicate,
-		int concurrency, boolean provided) {
+		int concurrency, boolean provided, boolean guest) {
+
+	static final String APPLICATION = "meters";
 
 	static final int DEVICES = 50;
 
@@ -36,6 +40,7 @@ record Setup(String platform, int databases, int replicas, int sessions, String 
 	Setup {
 		Assert.isTrue(List.of("postgresql", "mariadb").contains(platform), "platform is postgresql or mariadb");
 		Assert.isTrue(List.of("single", "shared", "batch").contains(handler), "handler is single, shared or batch");
+		Assert.isTrue(provided || !guest, "guest=true needs provided=true");
 	}
 
 	static Setup parse(String text) {
@@ -52,7 +57,8 @@ record Setup(String platform, int databases, int replicas, int sessions, String 
 		return new Setup(value.apply("platform"), Integer.parseInt(value.apply("databases")),
 				Integer.parseInt(value.apply("replicas")), Integer.parseInt(value.apply("sessions")),
 				value.apply("handler"), Boolean.parseBoolean(value.apply("deduplicate")),
-				Integer.parseInt(value.apply("concurrency")), Boolean.parseBoolean(values.get("provided")));
+				Integer.parseInt(value.apply("concurrency")), Boolean.parseBoolean(values.get("provided")),
+				Boolean.parseBoolean(values.get("guest")));
 	}
 
 	boolean isPostgreSql() {
@@ -61,6 +67,11 @@ record Setup(String platform, int databases, int replicas, int sessions, String 
 
 	/** Each has one route, whose id is the session's name. */
 	List<String> sessionNames() {
+		return this.guest ? Stream.concat(configuredSessions().stream(), Stream.of(Guest.NAME)).toList()
+				: configuredSessions();
+	}
+
+	List<String> configuredSessions() {
 		return SESSIONS.subList(0, this.sessions);
 	}
 
@@ -69,7 +80,8 @@ record Setup(String platform, int databases, int replicas, int sessions, String 
 	}
 
 	String session(int number) {
-		return SESSIONS.get(device(number) / 2 % this.sessions);
+		List<String> names = sessionNames();
+		return names.get(device(number) / 2 % names.size());
 	}
 
 	String topic(int number) {
@@ -86,14 +98,14 @@ record Setup(String platform, int databases, int replicas, int sessions, String 
 	}
 
 	static String clientId(String session) {
-		return "meters-" + session;
+		return APPLICATION + "-" + session;
 	}
 
 	@Override
 	public String toString() {
 		return "platform=%s databases=%d replicas=%d sessions=%d handler=%s deduplicate=%s concurrency=%d".formatted(
 				this.platform, this.databases, this.replicas, this.sessions, this.handler, this.deduplicate,
-				this.concurrency) + (this.provided ? " provided=true" : "");
+				this.concurrency) + (this.provided ? " provided=true" : "") + (this.guest ? " guest=true" : "");
 	}
 
 }

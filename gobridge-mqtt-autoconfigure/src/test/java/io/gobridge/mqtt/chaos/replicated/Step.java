@@ -98,7 +98,10 @@ record Step(double at, Action action, Role replica, Server server, double second
 		/**
 		 * Has the replica edit the provided routes. The others find that in the table.
 		 */
-		EDIT(true, false);
+		EDIT(true, false),
+
+		/** Has the replica add, change or remove the {@link Guest}, whichever is next. */
+		GUEST(true, false);
 
 		final boolean takesReplica;
 
@@ -115,7 +118,7 @@ record Step(double at, Action action, Role replica, Server server, double second
 		}
 
 		boolean isFault() {
-			return this != BURST && this != EDIT;
+			return this != BURST && this != EDIT && this != GUEST;
 		}
 
 		boolean needsDatabase() {

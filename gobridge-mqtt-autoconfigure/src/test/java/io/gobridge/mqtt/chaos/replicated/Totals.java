@@ -12,7 +12,7 @@ public final class Totals {
 	private final Map<String, Long> counts = new LinkedHashMap<>();
 
 	/** Adds a round, and returns its own counts. */
-	Map<String, Long> add(History history, List<Step> injected, int bursts, int edits, Verdict verdict) {
+	Map<String, Long> add(History history, List<Step> injected, int bursts, int edits, Guest guest, Verdict verdict) {
 		List<Action> faults = injected.stream().map(Step::action).filter(Action::isFault).toList();
 		Map<String, Long> round = new LinkedHashMap<>();
 		round.put("rounds", 1L);
@@ -23,6 +23,9 @@ public final class Totals {
 		round.put("onMariaDb", history.setup().isPostgreSql() ? 0L : faults.size());
 		round.put("withProvidedRoutes", history.setup().provided() ? faults.size() : 0L);
 		round.put("edits", (long) edits);
+		round.put("sessionsAdded", (long) guest.additions());
+		round.put("sessionsChanged", (long) guest.changes());
+		round.put("sessionsRemoved", (long) guest.removals());
 		round.put("messages", (long) history.confirmed().size());
 		round.put("deviceBursts", (long) bursts);
 		round.put("publishes", (long) history.rows().size());
