@@ -1,12 +1,7 @@
 package io.gobridge.mqtt.application.replicas;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
@@ -23,10 +18,8 @@ import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.MqttRouteSnapshot;
 import io.gobridge.mqtt.topology.MqttTopology;
-import io.gobridge.mqtt.topology.MqttTopologyManager;
 import io.gobridge.mqtt.topology.MqttTopologyProvider;
 
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
@@ -38,8 +31,6 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.DataClassRowMapper;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.transaction.PlatformTransactionManager;
-import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * The process of a {@link Machine} whose routes are the rows of a table. It answers
@@ -54,22 +45,8 @@ class PlantApplication {
 	static final int REFUSED_DEVICE = 3;
 
 	public static void main(String... arguments) throws IOException {
-		PrintStream answers = System.out;
-		System.setOut(System.err);
-		ApplicationContext context = new SpringApplicationBuilder(PlantApplication.class, Routes.class)
-			.web(WebApplicationType.NONE)
-			.run(arguments);
-		BufferedReader questions = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-		try {
-			for (String question = questions.readLine(); question != null; question = questions.readLine()) {
-				answers.println(answer(context, question).toString().replace('\n', ' '));
-			}
-		}
-		catch (RuntimeException ex) {
-			ex.printStackTrace();
-		}
-		// The test has ended without stopping it, or would wait for an answer forever.
-		Runtime.getRuntime().halt(1);
+		Questions.serve(new SpringApplicationBuilder(PlantApplication.class, Routes.class), arguments,
+				PlantApplication::answer);
 	}
 
 	private static Object answer(ApplicationContext context, String question) {
@@ -94,10 +71,7 @@ class PlantApplication {
 				.stream()
 				.collect(Collectors.groupingBy((letter) -> letter.topic().split("/")[1] + " " + letter.code(),
 						Collectors.counting()));
-			default -> new TransactionTemplate(context.getBean(PlatformTransactionManager.class)).execute((status) -> {
-				routes.jdbc.execute(question);
-				return context.getBean(MqttTopologyManager.class).refresh();
-			}).thenApply((none) -> "refreshed").orTimeout(2, TimeUnit.MINUTES).join();
+			default -> Questions.edit(context, question);
 		};
 	}
 

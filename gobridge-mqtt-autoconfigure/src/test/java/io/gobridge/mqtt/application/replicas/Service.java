@@ -51,6 +51,9 @@ final class Service implements AutoCloseable {
 	/** The main class of the machines that start from now on. */
 	Class<?> application = MachineApplication.class;
 
+	/** Whether the machines that start from now on have a configured session. */
+	boolean configuresBroker = true;
+
 	/** The number of the first reading of the next event. */
 	int nextReading;
 
@@ -108,9 +111,11 @@ final class Service implements AutoCloseable {
 
 	/** Starts a machine, and does not wait for it. */
 	Machine start(String member, String... further) {
-		List<String> arguments = new ArrayList<>(
-				List.of("--spring.application.name=meters", "--spring.datasource.url=" + this.url,
-						"--gobridge.mqtt.url=" + this.broker.url(), "--gobridge.mqtt.jdbc.initialize-schema=always"));
+		List<String> arguments = new ArrayList<>(List.of("--spring.application.name=meters",
+				"--spring.datasource.url=" + this.url, "--gobridge.mqtt.jdbc.initialize-schema=always"));
+		if (this.configuresBroker) {
+			arguments.add("--gobridge.mqtt.url=" + this.broker.url());
+		}
 		arguments.addAll(member.equals(ONLY) ? List.of("--group=")
 				: List.of("--group=meters", "--gobridge.mqtt.client-id=" + member));
 		arguments.add("--spring.datasource.username=" + (this.url.startsWith("jdbc:postgresql") ? "app" : "root"));
