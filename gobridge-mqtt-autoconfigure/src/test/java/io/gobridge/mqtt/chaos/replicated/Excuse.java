@@ -28,6 +28,12 @@ enum Excuse {
 	HANDLER_OUTLIVED_LEASE,
 
 	/** replicas.md: a failover has undone an operator's request. Counts requests. */
-	REQUEST_COMMIT_LOST
+	REQUEST_COMMIT_LOST,
+
+	/**
+	 * provided-sessions.md: the ledger lacks the guest's first connection, so it needs a
+	 * baseline. That excuses no missing message. Counts baselines.
+	 */
+	FIRST_CONNECTION_UNRECORDED
 
 }

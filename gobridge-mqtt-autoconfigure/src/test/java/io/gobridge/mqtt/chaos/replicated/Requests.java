@@ -51,6 +51,18 @@ final class Requests {
 		}
 	}
 
+	/**
+	 * Names each filter that the guest may have had. Only a suspended session takes it.
+	 */
+	void offerBaseline(ReplicaProcess through) {
+		long now = System.currentTimeMillis();
+		if (through.operator()
+			.post("mqtt/guest/ledger/baseline", "{'filters': ['in/guest/+', 'in/guest/#', 'spare/guest']}")
+			.status() == 202) {
+			this.sent.add(new Request("baseline", Guest.NAME, 0, new Span(now, System.currentTimeMillis()), true));
+		}
+	}
+
 	private boolean post(ReplicaProcess through, String action, String subject, int number, String path, String body) {
 		long sentAt = System.currentTimeMillis();
 		boolean confirmed;

@@ -130,6 +130,7 @@ public final class Round {
 			log(this.name + ": " + totals.add(history, injector.injected, traffic.bursts(),
 					cluster.application.revision(), guest, verdict));
 			if (!verdict.violations().isEmpty()) {
+				write("violations.log", verdict.violations());
 				cluster.packets.write(this.logs.resolve("packets.log"));
 				write("rows.log", history.rows());
 				write("leases.log", history.leases());
@@ -151,6 +152,9 @@ public final class Round {
 			if (cluster.setup.guest()) {
 				// At each look, since an edit that a fault has held up may still commit.
 				Guest.bringBack(cluster.application.jdbc());
+				if (!cluster.inbox.hasLedgerOfGuest()) {
+					cluster.serving().forEach(requests::offerBaseline);
+				}
 				problems.addAll(outdatedGuests(cluster));
 			}
 			return problems.isEmpty() ? silentDevices(cluster, cluster.setup.sessionNames(), ended) : problems;
