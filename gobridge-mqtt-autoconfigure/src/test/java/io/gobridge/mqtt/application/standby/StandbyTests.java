@@ -112,8 +112,8 @@ class StandbyTests {
 		assertThat(standby.health().getStatus()).isEqualTo(Status.UP);
 		assertThat(standby.health().getDetails().get("standby")).asString().contains("process " + holder.pid());
 		assertThat(standby.engine().isConsuming()).isTrue();
-		assertThat(new OldestArrival(SessionClock.SYSTEM).find(standby.bean(SessionEngines.class)).since())
-			.isEqualTo(Instant.EPOCH);
+		assertThat(new OldestArrival(SessionClock.SYSTEM).find(standby.bean(SessionEngines.class), (read) -> List.of())
+			.since()).isEqualTo(Instant.EPOCH);
 		assertStoreIsUnavailable(standby);
 		try (Stream<Path> files = Files.list(this.store)) {
 			assertThat(files).containsExactly(this.store.resolve("gobridge.lock"));
